@@ -46,6 +46,24 @@ internal static class EtcdMethods
             NeedsLogin = false,
         },
         new UnaryMethod<EmptyRequest, AuthStatusResponse>(Auth, "AuthStatus", AuthService.ShowStatusAsync, "auth/status"),
+        new UnaryMethod<EmptyRequest, HeaderResponse>(Auth, "AuthEnable", AuthService.EnableAsync, "auth/enable"),
+        new UnaryMethod<EmptyRequest, HeaderResponse>(Auth, "AuthDisable", AuthService.DisableAsync, "auth/disable"),
+        new UnaryMethod<UserAddRequest, HeaderResponse>(Auth, "UserAdd", AuthService.AddUserAsync, "auth/user/add"),
+        new UnaryMethod<NameRequest, RolesResponse>(Auth, "UserGet", AuthService.GetUserAsync, "auth/user/get"),
+        new UnaryMethod<EmptyRequest, UserListResponse>(Auth, "UserList", AuthService.ListUsersAsync, "auth/user/list"),
+        new UnaryMethod<NameRequest, HeaderResponse>(Auth, "UserDelete", AuthService.DeleteUserAsync, "auth/user/delete"),
+        new UnaryMethod<UserChangePasswordRequest, HeaderResponse>(
+            Auth, "UserChangePassword", AuthService.ChangePasswordAsync, "auth/user/changepw"),
+        new UnaryMethod<UserGrantRoleRequest, HeaderResponse>(Auth, "UserGrantRole", AuthService.GrantRoleAsync, "auth/user/grant"),
+        new UnaryMethod<UserRevokeRoleRequest, HeaderResponse>(Auth, "UserRevokeRole", AuthService.RevokeRoleAsync, "auth/user/revoke"),
+        new UnaryMethod<NameRequest, HeaderResponse>(Auth, "RoleAdd", AuthService.AddRoleAsync, "auth/role/add"),
+        new UnaryMethod<RoleRequest, RoleGetResponse>(Auth, "RoleGet", AuthService.GetRoleAsync, "auth/role/get"),
+        new UnaryMethod<EmptyRequest, RolesResponse>(Auth, "RoleList", AuthService.ListRolesAsync, "auth/role/list"),
+        new UnaryMethod<RoleRequest, HeaderResponse>(Auth, "RoleDelete", AuthService.DeleteRoleAsync, "auth/role/delete"),
+        new UnaryMethod<RoleGrantPermissionRequest, HeaderResponse>(
+            Auth, "RoleGrantPermission", AuthService.GrantPermissionAsync, "auth/role/grant"),
+        new UnaryMethod<RoleRevokePermissionRequest, HeaderResponse>(
+            Auth, "RoleRevokePermission", AuthService.RevokePermissionAsync, "auth/role/revoke"),
 
         new UnaryMethod<LockRequest, LockResponse>(Lock, "Lock", LockService.LockAsync, "lock/lock"),
         new UnaryMethod<UnlockRequest, HeaderResponse>(Lock, "Unlock", LockService.UnlockAsync, "lock/unlock"),

@@ -96,6 +96,7 @@ internal sealed class RestFrontEnd : IDisposable
             new UserCalls(access, _calls, passwords),
             new SessionCalls(access, sessions, passwords, links),
             new BackupCalls(backups, changes, access),
+            new KeyspaceAccessCalls(_calls),
             new KeyspaceCalls(cluster, _calls),
             _watches,
             new OpenApiCalls(cluster));

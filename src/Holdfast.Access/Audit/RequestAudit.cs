@@ -23,7 +23,9 @@ public static class RequestAudit
     };
 
     /// <summary>A change of a user. Nothing of it is secret but what is not said here.</summary>
-    public static Deed Describe(UserChange change) => new("user", $"{change.Kind} {change.Name}".TrimEnd(), SentenceOf(change));
+    public static Deed Describe(UserChange change) => change is { Kind: UserChangeKind.SpaceAccess, Space: { } inSpace }
+        ? SpaceAccessAudit.Describe(change.Name, inSpace)
+        : new("user", $"{change.Kind} {change.Name}".TrimEnd(), SentenceOf(change));
 
     /// <summary>A change of the libraries of functions.</summary>
     public static Deed Describe(LibraryChange change)

@@ -9,6 +9,7 @@ public sealed class KeyPattern
 {
     private readonly byte[] _pattern;
     private readonly byte[] _prefix;
+    private readonly (byte[] Start, byte[] End)? _range;
 
     private KeyPattern(string text, KeyAccess access, int database = 0)
     {
@@ -17,6 +18,13 @@ public sealed class KeyPattern
         _pattern = [.. KeyDatabase.Prefix(database), .. Encoding.UTF8.GetBytes(text)];
         _prefix = GlobPattern.LiteralPrefix(_pattern).ToArray();
         IsPrefix = _pattern.AsSpan(_prefix.Length) is [(byte)'*'];
+    }
+
+    private KeyPattern(byte[] prefix, byte[] start, byte[] end, KeyAccess access)
+    {
+        Text = $"{Convert.ToHexString(start)}..{Convert.ToHexString(end)}";
+        Access = access;
+        (_pattern, _prefix, _range) = ([], prefix, (start, end));
     }
 
     /// <summary>All keys.</summary>
@@ -44,7 +52,25 @@ public sealed class KeyPattern
     public ReadOnlySpan<byte> Bytes => _pattern;
 
     /// <summary>Whether a key is one of them.</summary>
-    public bool Matches(ReadOnlySpan<byte> key) => IsPrefix ? key.StartsWith(_prefix) : GlobPattern.Matches(_pattern, key);
+    public bool Matches(ReadOnlySpan<byte> key) =>
+        IsPrefix ? key.StartsWith(_prefix)
+        : _range is var (start, end) ? key.SequenceCompareTo(start) >= 0 && key.SequenceCompareTo(end) < 0
+        : GlobPattern.Matches(_pattern, key);
+
+    /// <summary>The keys from a start up to an end, which all have a prefix. Only the roles of spaces have such patterns.</summary>
+    internal static KeyPattern OfRange(byte[] prefix, byte[] start, byte[] end, KeyAccess access) => new(prefix, start, end, access);
+
+    /// <summary>Whether all keys of a range are among them. An empty start or end is the first or last of all keys.</summary>
+    internal bool Covers(ReadOnlySpan<byte> start, ReadOnlySpan<byte> end)
+    {
+        if ((!IsPrefix && _range is null) || start.SequenceCompareTo(_range?.Start ?? _prefix) < 0)
+        {
+            return false;
+        }
+
+        ReadOnlySpan<byte> last = _range is { } range ? range.End : KeyRange.EndOfPrefix(_prefix);
+        return last.IsEmpty || (!end.IsEmpty && end.SequenceCompareTo(last) <= 0);
+    }
 
     /// <summary>The same pattern for the stored keys of a database.</summary>
     internal KeyPattern InDatabase(int database) => new(Text, Access, database);

@@ -42,7 +42,7 @@ public sealed class KeyRights
     {
         foreach (KeyPattern pattern in _patterns)
         {
-            if ((pattern.Access & access) == access && pattern.IsPrefix && start.SequenceCompareTo(pattern.Prefix) >= 0 && IsWithin(end, pattern.Prefix))
+            if ((pattern.Access & access) == access && pattern.Covers(start, end))
             {
                 return true;
             }
@@ -110,6 +110,12 @@ public sealed class KeyRights
     /// <summary>The words that make these rights.</summary>
     public override string ToString() => string.Join(' ', _patterns.AsEnumerable());
 
+    /// <summary>The keys that any of the patterns allows.</summary>
+    internal static KeyRights Of(KeyPattern[] patterns) => new(patterns);
+
+    /// <summary>Only the patterns that spell out a prefix.</summary>
+    internal KeyRights Under(byte[] prefix) => new(Array.FindAll(_patterns, pattern => pattern.Prefix.StartsWith(prefix)));
+
     /// <summary>The keys that any of several rights allow.</summary>
     internal static KeyRights Union(KeyRights[] rights) => rights is [var only] ? only
         : Array.Find(rights, static one => one.AllowsAll) ?? new([.. rights.SelectMany(static one => one._patterns)]);
@@ -134,11 +140,5 @@ public sealed class KeyRights
         }
 
         return false;
-    }
-
-    private static bool IsWithin(ReadOnlySpan<byte> end, ReadOnlySpan<byte> prefix)
-    {
-        ReadOnlySpan<byte> last = KeyRange.EndOfPrefix(prefix);
-        return last.IsEmpty || (!end.IsEmpty && end.SequenceCompareTo(last) <= 0);
     }
 }

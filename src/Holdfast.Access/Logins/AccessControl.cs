@@ -86,7 +86,7 @@ public sealed class AccessControl(Func<UserDirectory> users, IAccessClock clock,
 
         SecretHash hash = SecretHash.Of(secret);
         (User User, Secret Secret)? found = FindSecret(directory, name, hash);
-        if (found is { } known && known.User.IsOn && !known.Secret.HasEnded(clock.UnixMs))
+        if (found is { } known && known.User.IsOn && !known.Secret.HasEnded(clock.UnixMs) && directory.Admits(caller, known.User))
         {
             hash = known.Secret.Hash;
             _uses[hash] = clock.UnixMs;
@@ -154,6 +154,7 @@ public sealed class AccessControl(Func<UserDirectory> users, IAccessClock clock,
         UserDirectory directory = Users;
         long endsMs = Math.Min(session.EndsMs, directory.SessionKeys.AcceptedUntilMs(signedBy.Span));
         return directory.Find(session.User) is { IsOn: true } user && session.BeganMs >= user.SessionsFromMs && clock.UnixMs < endsMs
+            && directory.Admits(caller, user)
             ? new Login(directory, user, caller, LoginKind.Session)
             {
                 BeganMs = session.BeganMs,
@@ -172,7 +173,8 @@ public sealed class AccessControl(Func<UserDirectory> users, IAccessClock clock,
     {
         UserDirectory directory = Users;
         bool wasEnded = directory.SessionKeys.EndedSessions && login.BeganMs < directory.SessionKeys.RotatedMs;
-        if (wasEnded || directory.Find(login.User.Name) is not { IsOn: true } user || login.BeganMs < user.SessionsFromMs)
+        if (wasEnded || directory.Find(login.User.Name) is not { IsOn: true } user || login.BeganMs < user.SessionsFromMs
+            || !directory.Admits(login.Caller, user))
         {
             return null;
         }
@@ -218,7 +220,10 @@ public sealed class AccessControl(Func<UserDirectory> users, IAccessClock clock,
             return Delegate(login.User.Name, directory.Version, login.Caller, login.Kind);
         }
 
-        if (login.Kind == LoginKind.None)
+        // A space's user with the certificate's name may have come or gone.
+        if (login.Kind == LoginKind.None
+            || (login is { Kind: LoginKind.Certificate, Caller.Keyspace: not null }
+                && FindByCertificate(directory, login.Caller)?.Name != login.User.Name))
         {
             return Begin(login.Caller);
         }
@@ -234,6 +239,7 @@ public sealed class AccessControl(Func<UserDirectory> users, IAccessClock clock,
         }
 
         bool holds = directory.Find(login.User.Name) is { IsOn: true } user && (login.EndsMs == 0 || clock.UnixMs < login.EndsMs)
+            && directory.Admits(login.Caller, user)
             && (login.Kind == LoginKind.Secret
                 ? user.FindSecret(login.Secret) is not null || TakesAnySecret(directory, user, login.Caller)
                 : user.TakesCertificate);
@@ -270,6 +276,9 @@ public sealed class AccessControl(Func<UserDirectory> users, IAccessClock clock,
         return meter;
     }
 
+    private static User? FindByCertificate(UserDirectory directory, Caller caller) => caller.CertificateNames
+        .Select(name => directory.FindFor(caller, name)).FirstOrDefault(static user => user is { IsOn: true, TakesCertificate: true });
+
     // The identifier of a slow hash is the fast hash of its text, which ACL LIST shows. That text must not work as a password.
     private (User User, Secret Secret)? FindSecret(UserDirectory directory, string? name, SecretHash hash)
     {
@@ -303,7 +312,7 @@ public sealed class AccessControl(Func<UserDirectory> users, IAccessClock clock,
     private Login? LogInByCertificate(Caller caller)
     {
         UserDirectory directory = Users;
-        User? user = caller.CertificateNames.Select(directory.Find).FirstOrDefault(static user => user is { IsOn: true, TakesCertificate: true });
+        User? user = FindByCertificate(directory, caller);
         return user is null ? null : Welcome(new Login(directory, user, caller, LoginKind.Certificate) { Meter = MeterOf(user) });
     }
 

@@ -39,6 +39,12 @@ public sealed record BrowserSession(string User, long BeganMs, long EndsMs)
             long.Parse(parts[1], CultureInfo.InvariantCulture));
     }
 
+    /// <summary>The user that a text names, whoever has signed it; null if the text is malformed.</summary>
+    public static string? ClaimedUserOf(string text) =>
+        text.Split('.') is [_, _, var name, _] && name.Length % 2 == 0 && name.All(char.IsAsciiHexDigit)
+            ? Encoding.UTF8.GetString(Convert.FromHexString(name))
+            : null;
+
     private static string Signature(string text, ReadOnlySpan<byte> key) =>
         Convert.ToHexStringLower(HMACSHA256.HashData(key, Encoding.UTF8.GetBytes($"{Purpose}.{text}")));
 }

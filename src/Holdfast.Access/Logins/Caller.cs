@@ -12,6 +12,9 @@ public sealed record Caller(string Address, bool IsLocal, string Protocol)
     /// <summary>What its certificate calls it, which an authority of this node confirmed; empty without one.</summary>
     public IReadOnlyList<string> CertificateNames { get; init; } = [];
 
+    /// <summary>The space that an etcd client has connected to; null for all other clients.</summary>
+    public string? Keyspace { get; init; }
+
     /// <summary>The other side of a connection.</summary>
     /// <param name="remote">Its address; null when the kernel no longer knew.</param>
     /// <param name="protocol">What it speaks.</param>

@@ -20,6 +20,7 @@ public enum LoginKind
 public sealed class Login
 {
     private readonly bool _isFree;
+    private SpaceRules? _spaceRules;
 
     internal Login(UserDirectory directory, User user, Caller caller, LoginKind kind)
     {
@@ -74,4 +75,8 @@ public sealed class Login
 
     /// <summary>The cluster's key that signed the session of a browser; empty if the node's own did.</summary>
     internal ReadOnlyMemory<byte> SignedBy { get; init; }
+
+    /// <summary>What it may do in a space.</summary>
+    public SpaceRules RulesIn(Api.SpaceName space) =>
+        _spaceRules is { } known && known.Space.Equals(space) ? known : _spaceRules = new SpaceRules(Directory, User, space);
 }

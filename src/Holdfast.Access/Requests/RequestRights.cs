@@ -17,8 +17,16 @@ public static class RequestRights
     public static Fault? Refuse(Login login, in Request request) =>
         login.IsUnchecked ? null
         : login.IsNobody ? Refused(FaultCode.LoginRequired, "log in first")
-        : Refuse(login.User, request) is { } problem ? Refused(FaultCode.Forbidden, $"user '{login.User.Name}' {problem}")
+        : (Refuse(login.User, request) ?? RefusePrivateSpace(login, request)) is { } problem
+            ? Refused(FaultCode.Forbidden, $"user '{login.User.Name}' {problem}")
         : null;
+
+    // These calls bypass the rules within a space, and a rule such as +@admin allows them for all spaces.
+    private static string? RefusePrivateSpace(Login login, in Request request) =>
+        request.IsOnSpace() && SpaceName.OfKey(request.Key) is { } space && login.Directory.AccessTo(space.ToString()).IsPrivate
+        && !Administrators.MayChangeUsers(login.User) && !login.RulesIn(space).AllowsAll
+            ? $"may not use the private etcd keyspace '{space}'"
+            : null;
 
     /// <summary>What of a request its rules don't let a user do; null when they let it.</summary>
     private static string? Refuse(User user, in Request request)

@@ -7,9 +7,12 @@ public static class Administrators
 {
     private static readonly CommandWord SetUser = CommandWord.Of(Operation.SetUser.Row());
 
+    /// <summary>Whether a user's rules are those of an administrator.</summary>
+    public static bool MayChangeUsers(User user) => user.Permissions.AllowsCommand(SetUser);
+
     /// <summary>Whether a user is an administrator at a time.</summary>
     public static bool Includes(User user, long unixMs) =>
-        user.IsOn && user.Permissions.AllowsCommand(SetUser)
+        user.IsOn && MayChangeUsers(user)
         && (user.NeedsNoSecret || user.TakesCertificate || user.Password is not null
             || user.Secrets.Any(secret => !secret.HasEnded(unixMs)));
 

@@ -32,6 +32,12 @@ public sealed record User(string Name)
     /// <summary>The commands, keys and channels that it may use.</summary>
     public Permissions Permissions { get; init; } = Permissions.None;
 
+    /// <summary>The one space that it belongs to; null for a user of the whole cluster.</summary>
+    public SpaceMember? Member { get; init; }
+
+    /// <summary>Whether clients are this user without any credentials.</summary>
+    public bool IsAnonymous => NeedsNoSecret && Name == DefaultName;
+
     /// <summary>Its secrets.</summary>
     public IReadOnlyList<Secret> Secrets { get; init; } = [];
 

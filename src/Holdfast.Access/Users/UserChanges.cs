@@ -5,7 +5,7 @@ namespace Holdfast.Access;
 /// <summary>What becomes of the users by a change that somebody asks for.</summary>
 public static class UserChanges
 {
-    /// <summary>The most users of a cluster.</summary>
+    /// <summary>The most users of a cluster, besides those of its spaces, and the most of each space.</summary>
     public const int MaxUsers = 4096;
 
     /// <summary>The most secrets of a user.</summary>
@@ -42,7 +42,12 @@ public static class UserChanges
             return (null, Bad(problem));
         }
 
-        after = WithSecrets(after, change);
+        after = WithSecrets(after, change) with { Member = change.Member ?? after.Member };
+        if (SpaceUsers.FindProblem(after) is { } misfit)
+        {
+            return (null, Bad(misfit));
+        }
+
         if (after.Secrets.Count > MaxSecrets || after.Secrets.DistinctBy(secret => secret.Name, StringComparer.Ordinal).Count() < after.Secrets.Count)
         {
             return (null, Bad($"a user can have at most {MaxSecrets} secrets, and their names must be unique"));
@@ -76,9 +81,12 @@ public static class UserChanges
 
     private static Fault? RefuseKind(UserDirectory users, UserChange change, User? before)
     {
-        if (change.Name.Length is 0 or > MaxNameLength || change.Name.Any(static letter => char.IsWhiteSpace(letter) || char.IsControl(letter)))
+        string? keyspace = (change.Member ?? before?.Member)?.Keyspace;
+        int maxLength = keyspace is null ? MaxNameLength : SpaceAccessChanges.MaxNameLength;
+        int length = change.Name.Length - (keyspace is null ? 0 : SpaceUsers.PrefixOf(keyspace).Length);
+        if (length <= 0 || length > maxLength || change.Name.Any(static letter => char.IsWhiteSpace(letter) || char.IsControl(letter)))
         {
-            return Bad($"a user name must have 1 to {MaxNameLength} characters and no spaces");
+            return Bad($"a user name must have 1 to {maxLength} characters and no spaces");
         }
 
         if (change.IfVersion is { } version && version != users.Version)
@@ -98,7 +106,8 @@ public static class UserChanges
 
         return change.Kind == UserChangeKind.Remove && change.Name == User.DefaultName ? Bad(
             "the user 'default' can't be removed; disable it with the rule 'off'")
-            : before is null && users.All.Count() >= MaxUsers ? Bad($"a cluster can have at most {MaxUsers} users")
+            : before is null && users.All.Count(user => user.Member?.Keyspace == keyspace) >= MaxUsers
+                ? Bad($"a {(keyspace is null ? "cluster" : "keyspace")} can have at most {MaxUsers} users")
             : null;
     }
 

@@ -1,16 +1,20 @@
+using Holdfast.Api;
+
 namespace Holdfast.Access;
 
 /// <summary>All users of the cluster as a node knows them at a moment. Immutable.</summary>
 public sealed class UserDirectory
 {
     private readonly Dictionary<string, User> _users;
+    private readonly Dictionary<string, SpaceAccess> _spaces;
     private readonly Dictionary<SecretHash, List<(User User, Secret Secret)>> _secrets = [];
 
     /// <summary>The users of a version. The default one is there in any case.</summary>
-    public UserDirectory(ulong version, IEnumerable<User> users, SessionKeys sessionKeys)
+    public UserDirectory(ulong version, IEnumerable<User> users, SessionKeys sessionKeys, IEnumerable<SpaceAccess>? spaces = null)
     {
         Version = version;
         SessionKeys = sessionKeys;
+        _spaces = (spaces ?? []).ToDictionary(space => space.Keyspace, StringComparer.Ordinal);
         _users = users.ToDictionary(user => user.Name, StringComparer.Ordinal);
         _users.TryAdd(User.DefaultName, User.Open);
         Default = _users[User.DefaultName];
@@ -67,6 +71,12 @@ public sealed class UserDirectory
         from holders in _secrets.Values
         where holders.Count > 1
         select holders.Select(static holder => holder.User.Name).Order(StringComparer.Ordinal).AsEnumerable();
+
+    /// <summary>The settings of the spaces whose access was ever changed, by name.</summary>
+    public IEnumerable<SpaceAccess> Spaces => _spaces.Values.OrderBy(space => space.Keyspace, StringComparer.Ordinal);
+
+    /// <summary>The access settings of a space.</summary>
+    public SpaceAccess AccessTo(string keyspace) => _spaces.GetValueOrDefault(keyspace) ?? new(keyspace, IsPrivate: false, []);
 
     /// <summary>The user of a name; null when there is none.</summary>
     public User? Find(string name) => _users.GetValueOrDefault(name);

@@ -65,7 +65,7 @@ public static class UserWords
         "resetpass" => (user with { NeedsNoSecret = false, Secrets = [] }, ""),
         "cert" => (user with { TakesCertificate = true }, ""),
         "nocert" => (user with { TakesCertificate = false }, ""),
-        "reset" => (new User(user.Name) { Limits = user.Limits, SessionsFromMs = user.SessionsFromMs }, ""),
+        "reset" => (new User(user.Name) { Member = user.Member, Limits = user.Limits, SessionsFromMs = user.SessionsFromMs }, ""),
         "sanitize-payload" or "skip-sanitize-payload" => (user, ""),
         "clearselectors" => (user with { Permissions = user.Permissions.WithoutSelectors() }, ""),
         ['#' or '!', _, ..] when IsWellFormed(word) => ApplySecret(user, word),

@@ -22,6 +22,9 @@ public enum UserChangeKind
 
     /// <summary>The key that signs browser sessions is replaced, and all sessions end. Names no user.</summary>
     EndSessions,
+
+    /// <summary>The users, roles or privacy of a space are changed by <see cref="UserChange.Space"/>. The name is the space's.</summary>
+    SpaceAccess,
 }
 
 /// <summary>A change of a user: the value of <see cref="Operation.SetUser"/>, as JSON. No part of it is secret.</summary>
@@ -75,6 +78,14 @@ public sealed record UserChange
     /// <summary>Whether to accept rules for commands that don't exist, which old backups and configurations may have.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool KeepsUnknownCommands { get; init; }
+
+    /// <summary>The space that the user belongs to, with its roles there; null leaves that as it is.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public SpaceMember? Member { get; init; }
+
+    /// <summary>The change for <see cref="UserChangeKind.SpaceAccess"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public SpaceAccessChange? Space { get; init; }
 }
 
 /// <summary>A secret of a user, as the cluster keeps it.</summary>

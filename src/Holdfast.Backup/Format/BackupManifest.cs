@@ -152,4 +152,8 @@ public sealed record BackupFile(string Name, int Bytes, int Unpacked, string Sha
 /// <summary>The users of a cluster, each as the change that makes it anew.</summary>
 /// <param name="Version">The number of the last change of users.</param>
 /// <param name="Users">The users.</param>
-public sealed record BackupUsers(long Version, IReadOnlyList<UserChange> Users);
+/// <param name="Spaces">The roles and privacy of etcd keyspaces; null if none has any.</param>
+public sealed record BackupUsers(
+    long Version,
+    IReadOnlyList<UserChange> Users,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] IReadOnlyList<SpaceAccess>? Spaces = null);

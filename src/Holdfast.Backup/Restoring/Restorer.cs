@@ -82,6 +82,11 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
             result = result with { Evicted = evicted, Keys = Math.Min(result.Keys, left) };
         }
 
+        // A private keyspace must not be readable by others in between.
+        IEnumerable<SpaceAccess> spaceAccess = (options.WithSettings ? plan.Users?.Spaces : null) ?? [];
+        await RestoreUsersAsync(
+            [.. spaceAccess.Select(static space => new SpaceAccessChange(SpaceAccessAction.Restore, Restored: space).In(space.Keyspace))],
+            cancellation);
         await PublishSpacesAsync(options.Replaces, cancellation);
         if (place.AreAll && plan.Libraries is { All.Count: > 0 } libraries)
         {

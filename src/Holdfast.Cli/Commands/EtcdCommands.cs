@@ -22,6 +22,7 @@ internal abstract class EtcdCommand(CliHost host, string name, string descriptio
     public static Command Of(CliHost host) => new("etcd", "List, import and remove etcd keyspaces")
     {
         new EtcdListCommand(host),
+        new EtcdAccessCommand(host),
         new EtcdImportCommand(host),
         new EtcdBumpCommand(host),
         new EtcdRemoveCommand(host),

@@ -19,6 +19,14 @@ internal sealed class KeyspaceApi(HoldfastClientOptions options) : IDisposable
     public Task<KeyspacesBody> ListAsync(CancellationToken cancellationToken) =>
         CallAsync(HttpMethod.Get, "", [], KeyspaceJson.Default.KeyspacesBody, cancellationToken);
 
+    public Task<KeyspaceAccessBody> ReadAccessAsync(SpaceName space, CancellationToken cancellationToken) =>
+        CallAsync(HttpMethod.Get, $"/{space}/access", [], KeyspaceJson.Default.KeyspaceAccessBody, cancellationToken);
+
+    public Task<KeyspaceAccessBody> SetPrivateAsync(SpaceName space, bool isPrivate, CancellationToken cancellationToken) => CallAsync(
+        HttpMethod.Patch, $"/{space}/access",
+        JsonSerializer.SerializeToUtf8Bytes(new KeyspaceAccessChangeBody(isPrivate), KeyspaceJson.Default.KeyspaceAccessChangeBody),
+        KeyspaceJson.Default.KeyspaceAccessBody, cancellationToken);
+
     public Task<KeyspaceRevisionBody> RemoveAsync(SpaceName space, CancellationToken cancellationToken) =>
         CallAsync(HttpMethod.Delete, $"/{space}", [], KeyspaceJson.Default.KeyspaceRevisionBody, cancellationToken);
 
@@ -57,10 +65,15 @@ internal sealed class KeyspaceApi(HoldfastClientOptions options) : IDisposable
     }
 }
 
+/// <summary>The output of <c>etcd access --json</c>.</summary>
+internal sealed record AccessReport(IReadOnlyList<KeyspaceAccessBody> Keyspaces);
+
 /// <summary>The output of <c>etcd import --json</c>.</summary>
 internal sealed record ImportReport(string Keyspace, long Keys, long Leases, long SourceRevision, long Revision, bool SourceChanged);
 
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower)]
+[JsonSerializable(typeof(AccessReport))]
+[JsonSerializable(typeof(KeyspaceAccessChangeBody))]
 [JsonSerializable(typeof(KeyspacesBody))]
 [JsonSerializable(typeof(KeyspaceRevisionBody))]
 [JsonSerializable(typeof(ImportPartBody))]

@@ -38,6 +38,7 @@ internal static class UserRights
         AddIf(MayWrite(user), "write");
         AddIf(MayAdminister(user.Rules), "administer");
         AddIf(user.Rules.Any(rule => rule.StartsWith('(')), "selectors");
+        AddIf(user.EtcdRoles is [_, ..], $"etcd roles {string.Join(' ', user.EtcdRoles ?? [])}");
         return may.Count > 0 ? string.Join(", ", may) : user.Rules.Any(rule => rule.StartsWith('+')) ? "some commands" : "nothing";
 
         void AddIf(bool condition, string word)
@@ -53,7 +54,7 @@ internal static class UserRights
     public static string DescribeKeys(this UserBody user)
     {
         string[] patterns = [.. user.Rules.Where(rule => rule.StartsWith('~') || rule.StartsWith('%')).Select(rule => DescribePattern(rule, MayWrite(user)))];
-        return patterns is [] ? "none" : string.Join(", ", patterns);
+        return user.EtcdRoles is [_, ..] ? "by role" : patterns is [] ? "none" : string.Join(", ", patterns);
     }
 
     private static string DescribePattern(string rule, bool mayWrite)

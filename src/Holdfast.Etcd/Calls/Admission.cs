@@ -50,12 +50,12 @@ internal sealed class Admission(SpaceDirectory spaces, NodeServices node)
         if (!method.NeedsLogin)
         {
             http.Features.GetRequiredFeature<IHttpMaxRequestBodySizeFeature>().MaxRequestBodySize = MaxAnonymousBytes;
-            return new EtcdCall(http, space, node.Logins.Anonymous(http), requiresLeader);
+            return new EtcdCall(http, space, node.Logins.Anonymous(http, space.Name), requiresLeader);
         }
 
-        Login login = node.Logins.Find(http, HeaderOf(http.Request, "token", "Authorization"))
+        Login login = node.Logins.Find(http, space.Name, HeaderOf(http.Request, "token", "Authorization"))
             ?? throw EtcdErrors.Of(StatusCode.Unauthenticated, "invalid auth token");
-        if (login.IsNobody)
+        if (login.IsNobody || (login.User.IsAnonymous && node.Access.Users.AccessTo(space.Name.ToString()).IsPrivate))
         {
             throw EtcdErrors.Of(StatusCode.InvalidArgument, "user name is empty");
         }

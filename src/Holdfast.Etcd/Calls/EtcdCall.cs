@@ -125,6 +125,7 @@ internal sealed class EtcdCall(HttpContext http, EtcdSpace space, Login login, b
         if (!Node.Access.IsCurrent(known))
         {
             Login = Node.Access.Renew(known) is { IsNobody: false } renewed && renewed.User.HasRightsOf(known.User)
+                && renewed.RulesIn(space.Name).IsSameAs(known.RulesIn(space.Name))
                 ? renewed
                 : throw EtcdErrors.Of(StatusCode.Unavailable, "the login has expired, or the user's permissions have changed");
         }

@@ -64,8 +64,7 @@ internal static class EtcdErrors
     public static RpcException Unimplemented(string path)
     {
         bool Has(string word) => path.Contains(word, StringComparison.OrdinalIgnoreCase);
-        string advice = Has("auth") ? "Holdfast has its own users; use 'holdfast user'"
-            : Has("member") ? "Holdfast has its own nodes; use 'holdfast node', or start one with 'holdfast server --join'"
+        string advice = Has("member") ? "Holdfast has its own nodes; use 'holdfast node', or start one with 'holdfast server --join'"
             : Has("hash") ? "Holdfast compares the checksums of its replicas continuously; 'holdfast status' shows any problem"
             : Has("leader") ? "Holdfast places leaders by itself; 'holdfast node drain' moves all replicas off a node"
             : Has("downgrade") ? "to be able to downgrade Holdfast, start its nodes with 'holdfast server --max-feature-level'"

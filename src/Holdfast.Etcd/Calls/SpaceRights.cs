@@ -4,36 +4,16 @@ using Holdfast.Api;
 
 namespace Holdfast.Etcd;
 
-/// <summary>
-/// Checks a user's permissions in a space. Key patterns are matched against <c>etcd:SPACE:KEY</c>. Reads count as the command
-/// <c>etcd|read</c> in the category <c>@read</c>, and writes as <c>etcd|write</c> in <c>@write</c>.
-/// </summary>
+/// <summary>Checks the requests of a login against its <see cref="SpaceRules"/>, and records refusals.</summary>
 internal readonly struct SpaceRights(AccessControl access, Login login, SpaceName space)
 {
-    private static readonly CommandWord Read = new("etcd|read", CommandCategories.Read);
-    private static readonly CommandWord Write = new("etcd|write", CommandCategories.Write);
+    private readonly SpaceRules _rules = login.RulesIn(space);
 
-    /// <summary>Whether the user may access all the keys. A range is allowed as a whole or not at all.</summary>
-    public bool Allows(SpaceKeys keys, KeyAccess use)
-    {
-        if (login.User.MayDoAll)
-        {
-            return true;
-        }
+    /// <summary>Whether the user may read and write all keys.</summary>
+    public bool AllowsAll => _rules.AllowsAll;
 
-        byte[] start = NameOf(keys.Key.Span);
-        ReadOnlySpan<byte> end = keys.IsSingle ? default : keys.IsOpenEnded ? KeyRange.EndOfPrefix(NameOf([])) : NameOf(keys.End.Span);
-        foreach (Selector selector in login.User.Permissions.All)
-        {
-            if (AllowsCommands(selector, use)
-                && (keys.IsSingle ? selector.Keys.Allows(start, use) : selector.Keys.AllowsRange(start, end, use)))
-            {
-                return true;
-            }
-        }
-
-        return false;
-    }
+    /// <inheritdoc cref="SpaceRules.Allows"/>
+    public bool Allows(SpaceKeys keys, KeyAccess use) => _rules.Allows(keys, use);
 
     /// <summary>Like <see cref="Allows"/>, but records a refusal.</summary>
     public bool Check(SpaceKeys keys, KeyAccess use)
@@ -41,7 +21,7 @@ internal readonly struct SpaceRights(AccessControl access, Login login, SpaceNam
         bool isAllowed = Allows(keys, use);
         if (!isAllowed)
         {
-            access.Refused(login, "key", Encoding.UTF8.GetString(NameOf(keys.Key.Span)));
+            access.Refused(login, "key", Encoding.UTF8.GetString(_rules.NameOf(keys.Key.Span)));
         }
 
         return isAllowed;
@@ -58,7 +38,7 @@ internal readonly struct SpaceRights(AccessControl access, Login login, SpaceNam
     /// <summary>Requires the permissions for both branches, as etcd does.</summary>
     public void Require(SpaceTxn txn)
     {
-        if (login.User.MayDoAll)
+        if (AllowsAll)
         {
             return;
         }
@@ -91,17 +71,20 @@ internal readonly struct SpaceRights(AccessControl access, Login login, SpaceNam
     /// <summary>For calls that name no key, such as those on leases: the user needs this access to some key of the space.</summary>
     public void RequireAnyKey(KeyAccess use)
     {
-        byte[] prefix = NameOf([]);
-        if (!login.User.Permissions.All.Any(selector => AllowsCommands(selector, use) && selector.Keys.MayAllowUnder(prefix, use)))
+        if (!_rules.AllowsAnyKey(use))
         {
-            access.Refused(login, "key", Encoding.UTF8.GetString(prefix));
+            access.Refused(login, "key", Encoding.UTF8.GetString(_rules.NameOf([])));
             throw EtcdErrors.PermissionDenied;
         }
     }
 
-    private static bool AllowsCommands(Selector selector, KeyAccess use) =>
-        (!use.HasFlag(KeyAccess.Read) || selector.Commands.Allows(Read))
-        && (!use.HasFlag(KeyAccess.Write) || selector.Commands.Allows(Write));
-
-    private byte[] NameOf(ReadOnlySpan<byte> key) => [.. "etcd:"u8, .. space.Key.Span[SpaceName.Prefix.Length..], (byte)':', .. key];
+    /// <summary>Requires the space's <c>root</c> role, or an administrator of the cluster.</summary>
+    public void RequireManagement()
+    {
+        if (!_rules.MayManage)
+        {
+            access.Refused(login, "command", "acl|setuser");
+            throw EtcdErrors.PermissionDenied;
+        }
+    }
 }

@@ -79,7 +79,7 @@ internal static class KeyService
     /// <summary>Runs a transaction if the user may.</summary>
     public static ValueTask<SpaceReply<SpaceTxnResult>> RunAsync(EtcdCall call, SpaceTxn txn, bool isStale = false)
     {
-        return call.Login.User.MayDoAll ? SendAsync(call, txn, isStale) : AuthorizeAndSendAsync(call, txn, isStale);
+        return call.Rights.AllowsAll ? SendAsync(call, txn, isStale) : AuthorizeAndSendAsync(call, txn, isStale);
 
         static ValueTask<SpaceReply<SpaceTxnResult>> SendAsync(EtcdCall call, SpaceTxn txn, bool isStale) =>
             call.SendAsync(SpaceCalls.Txn(call.Space.Name, txn), isStale);

@@ -76,6 +76,8 @@ namespace Holdfast.Rest.Json;
 [JsonSerializable(typeof(RestoreBody))]
 [JsonSerializable(typeof(RestoredBody))]
 [JsonSerializable(typeof(ProgressBody))]
+[JsonSerializable(typeof(KeyspaceAccessBody))]
+[JsonSerializable(typeof(KeyspaceAccessChangeBody))]
 [JsonSerializable(typeof(KeyspacesBody))]
 [JsonSerializable(typeof(KeyspaceRevisionBody))]
 [JsonSerializable(typeof(ImportPartBody))]

@@ -21,31 +21,33 @@ internal sealed class ConnectionUser
     private UserMeter _connectedAs = UserMeter.Unlimited;
     private bool _isClosed;
 
-    private ConnectionUser(AccessControl access, BrowserSessions sessions, ConnectionInfo connection)
+    private ConnectionUser(AccessControl access, BrowserSessions sessions, ConnectionInfo connection, string? keyspace)
     {
         _access = access;
         _sessions = sessions;
         IPAddress? address = connection.RemoteIpAddress;
         address = address is { IsIPv4MappedToIPv6: true } ? address.MapToIPv4() : address;
         Caller = Caller.Of(address is null ? null : new IPEndPoint(address, connection.RemotePort), "http", connection.ClientCertificate);
+        Caller = Caller with { Keyspace = keyspace };
     }
 
     /// <summary>Where the calls come from.</summary>
     public Caller Caller { get; }
 
-    /// <summary>That of the connection that a call came on.</summary>
-    public static ConnectionUser Of(HttpContext http, AccessControl access, BrowserSessions sessions)
+    /// <summary>That of the connection that a call came on. Its etcd calls have their own, since a keyspace has users too.</summary>
+    public static ConnectionUser Of(HttpContext http, AccessControl access, BrowserSessions sessions, string? keyspace = null)
     {
+        Type item = keyspace is null ? typeof(ConnectionUser) : typeof(TokenLogins);
         IConnectionItemsFeature connection = http.Features.GetRequiredFeature<IConnectionItemsFeature>();
         lock (connection)
         {
-            if (connection.Items.TryGetValue(typeof(ConnectionUser), out object? known))
+            if (connection.Items.TryGetValue(item, out object? known))
             {
                 return (ConnectionUser)known!;
             }
 
-            var user = new ConnectionUser(access, sessions, http.Connection);
-            connection.Items[typeof(ConnectionUser)] = user;
+            var user = new ConnectionUser(access, sessions, http.Connection, keyspace);
+            connection.Items[item] = user;
             http.Features.GetRequiredFeature<IConnectionLifetimeFeature>().ConnectionClosed.UnsafeRegister(static user => ((ConnectionUser)user!).Leave(), user);
             return user;
         }

@@ -1,10 +1,11 @@
 using Holdfast.Access;
+using Holdfast.Api;
 using Holdfast.Rest.Sessions;
 using Microsoft.AspNetCore.Http;
 
 namespace Holdfast.Rest.Logins;
 
-/// <summary>Logins for another protocol on the same HTTP connections, whose clients exchange a password for a token. Thread-safe.</summary>
+/// <summary>Logins for the etcd API on the same HTTP connections. Its clients exchange a password for a token. Thread-safe.</summary>
 public sealed class TokenLogins
 {
     private const long TokenLastsMs = 3_600_000;
@@ -19,15 +20,19 @@ public sealed class TokenLogins
     public bool CanMakeTokens => !_access.Users.SessionKeys.Current.IsEmpty;
 
     /// <summary>The login of a request that needs none.</summary>
-    public Login Anonymous(HttpContext http) => _access.Begin(ConnectionOf(http).Caller);
+    public Login Anonymous(HttpContext http, SpaceName space) => _access.Begin(ConnectionOf(http, space.ToString()).Caller);
 
     /// <summary>The login for a token or an Authorization header; null if that is invalid. Without one, the certificate counts.</summary>
     /// <remarks>A connection stays logged in after its token has expired, because some clients authenticate only once.</remarks>
-    public Login? Find(HttpContext http, string token) => ConnectionOf(http).Find(
-        new Credentials(token.Length == 0 || token.Contains(' ') ? token : Scheme + token, Session: "") { ExtendsToken = true });
+    public Login? Find(HttpContext http, SpaceName space, string token)
+    {
+        token = IsIgnored(token, space.ToString()) ? "" : token;
+        return ConnectionOf(http, space.ToString()).Find(
+            new Credentials(token.Length == 0 || token.Contains(' ') ? token : Scheme + token, Session: "") { ExtendsToken = true });
+    }
 
     /// <summary>Counts the connection as one of the user's; false if that is one too many.</summary>
-    public bool TryConnect(HttpContext http, Login login) => ConnectionOf(http).TryConnect(login);
+    public bool TryConnect(HttpContext http, Login login) => ConnectionOf(http, login.Caller.Keyspace).TryConnect(login);
 
     /// <summary>A token that all nodes accept for an hour; null if the name or the secret is wrong.</summary>
     public async Task<string?> MakeTokenAsync(Caller caller, string name, byte[] secret)
@@ -42,5 +47,11 @@ public sealed class TokenLogins
                 : null;
     }
 
-    private ConnectionUser ConnectionOf(HttpContext http) => ConnectionUser.Of(http, _access, _sessions);
+    // After 'auth disable', etcd's clients keep sending their tokens, and etcd ignores them.
+    private bool IsIgnored(string token, string keyspace) =>
+        token.Length > 0 && _access.Users is var users && !users.AccessTo(keyspace).IsPrivate
+        && BrowserSession.ClaimedUserOf(token) is { } name && name.StartsWith(SpaceUsers.PrefixOf(keyspace), StringComparison.Ordinal)
+        && users.Find(name) is not { Member: null };
+
+    private ConnectionUser ConnectionOf(HttpContext http, string? keyspace) => ConnectionUser.Of(http, _access, _sessions, keyspace);
 }

@@ -68,6 +68,7 @@ internal sealed partial class ResourceTable
         UserCalls users,
         SessionCalls sessions,
         BackupCalls backups,
+        KeyspaceAccessCalls keyspaceAccess,
         KeyspaceCalls keyspaces,
         WatchCalls watches,
         OpenApiCalls openApi)
@@ -103,6 +104,7 @@ internal sealed partial class ResourceTable
         AddOperations(operations);
         AddUsers(users, sessions);
         AddBackups(backups);
+        AddKeyspaceAccess(keyspaceAccess);
         AddKeyspaces(keyspaces);
         _fixed["/v1/watch"] = new Resource(new Verb(Get, Right.To(Operation.Changes), watches.WatchAsync, WatchDocs.Watch));
         _fixed["/openapi/v1.json"] = Readable(Right.Info, openApi.DescribeAsync, OpenApiDocs.Describe);
@@ -248,6 +250,11 @@ internal sealed partial class ResourceTable
             new Verb(Patch, Place, Serving(backups.ScheduleAsync), BackupDocs.Schedule, IsWrite: true));
         _fixed["/v1/restore"] = new Resource(new Verb(Post, Right.Backup, Serving(backups.RestoreAsync), BackupDocs.Restore, IsWrite: true));
     }
+
+    private void AddKeyspaceAccess(KeyspaceAccessCalls access) => AddPattern(
+        "/v1/etcd/{keyspace}/access",
+        new Verb(Get, Right.Users, Serving(access.ShowAsync), KeyspaceAccessCalls.ShowDoc),
+        new Verb(Patch, Right.To(Operation.SetUser), Serving(access.ChangeAsync), KeyspaceAccessCalls.ChangeDoc, IsWrite: true));
 
     private void AddKeyspaces(KeyspaceCalls keyspaces)
     {

@@ -18,6 +18,7 @@ public sealed record UsersBody(IReadOnlyList<UserBody> Users);
 /// <param name="Secrets">Its secrets.</param>
 /// <param name="HasPassword">Whether it has a password for the console.</param>
 /// <param name="Limits">What it may take of each node.</param>
+/// <param name="EtcdRoles">The roles of a user that belongs to an etcd keyspace; null for other users.</param>
 public sealed record UserBody(
     string Name,
     bool Enabled,
@@ -26,7 +27,8 @@ public sealed record UserBody(
     IReadOnlyList<string> Rules,
     IReadOnlyList<SecretBody> Secrets,
     bool HasPassword,
-    UserLimits Limits);
+    UserLimits Limits,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] IReadOnlyList<string>? EtcdRoles = null);
 
 /// <summary>What may be told of a secret.</summary>
 public sealed record SecretBody(string Name, DateTimeOffset? Made, DateTimeOffset? Ends, DateTimeOffset? LastUsed);

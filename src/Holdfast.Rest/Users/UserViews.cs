@@ -10,7 +10,9 @@ internal static class UserViews
     {
         (string Role, IReadOnlyList<string> Prefixes)? role = Roles.Recognize(user);
         SecretBody[] secrets = [.. user.Secrets.Select(secret => Describe(secret, access))];
-        return new UserBody(user.Name, user.IsOn, role?.Role, role?.Prefixes, user.Words, secrets, user.Password is not null, user.Limits);
+        return new UserBody(
+            user.Name, user.IsOn, role?.Role, role?.Prefixes, user.Words, secrets, user.Password is not null, user.Limits,
+            user.Member?.Roles);
     }
 
     /// <summary>An instant; null where 0 stands for none.</summary>

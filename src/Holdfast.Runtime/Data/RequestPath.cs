@@ -94,7 +94,7 @@ internal sealed class RequestPath
         Messages = new MessageHub(
             options.Self, setup.Random, clock, Counts, Table.Deadlines, setup.MessageTimeoutMicros, setup.MessageTargets);
         SystemRequests = new SystemRequests(
-            new UserRequests(options, Records, setup.SystemGroup, clock),
+            new UserRequests(options, Records, setup.SystemGroup, setup.Peers, clock, setup.Random),
             new LibraryRequests(options.Self, Records, setup.SystemGroup, setup.Peers, clock, setup.Random),
             new SettingRequests(options.Self, Records, setup.SystemGroup, setup.Peers, clock),
             setup.Placement);

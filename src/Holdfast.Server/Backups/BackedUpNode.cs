@@ -13,7 +13,9 @@ internal sealed class BackedUpNode(IRequestGate gate, IRouteMap routes, ICluster
     public ClusterView View => views.Current;
 
     /// <inheritdoc/>
-    public BackupUsers? Users => access.Users is { Version: > 0 } users ? new BackupUsers((long)users.Version, [.. users.All.Select(Describe)]) : null;
+    public BackupUsers? Users => access.Users is { Version: > 0 } users
+        ? new BackupUsers((long)users.Version, [.. users.All.Select(Describe)], users.Spaces.Any() ? [.. users.Spaces] : null)
+        : null;
 
     /// <inheritdoc/>
     public FunctionLibraries Libraries => libraries();
@@ -32,5 +34,6 @@ internal sealed class BackedUpNode(IRequestGate gate, IRouteMap routes, ICluster
         AddSecrets = [.. user.Secrets.Select(static secret => new SecretRecord(secret.Name, secret.HashText, secret.MadeMs, secret.EndsMs, secret.UsedMs))],
         Password = user.Password?.ToString() ?? "",
         Limits = user.Limits,
+        Member = user.Member,
     };
 }

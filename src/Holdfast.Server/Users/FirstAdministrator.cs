@@ -35,7 +35,7 @@ internal sealed class FirstAdministrator(string secret)
         if (_restricted is not { } known || known.Stored != stored)
         {
             IEnumerable<User> users = stored.All.Select(static user => user.IsProtected ? user : user with { IsOn = false });
-            _restricted = known = new Restricted(stored, new UserDirectory(stored.Version, users, stored.SessionKeys));
+            _restricted = known = new Restricted(stored, new UserDirectory(stored.Version, users, stored.SessionKeys, stored.Spaces));
         }
 
         return known.Users;

@@ -55,7 +55,6 @@ public sealed class RefusalTests(EtcdNode node)
     }
 
     [Theory]
-    [InlineData("Auth/UserAdd", "auth/user/add", "'holdfast user'")]
     [InlineData("Cluster/MemberRemove", "cluster/member/remove", "'holdfast node'")]
     public async Task An_unimplemented_method_names_the_command_to_use(string method, string route, string command)
     {

@@ -97,6 +97,8 @@ public sealed class ApiDocumentTests
         ("POST /v1/etcd/{keyspace}/import", "/v1/etcd/events/import", Import, 200, null),
         ("POST /v1/etcd/{keyspace}/import", "/v1/etcd/events/import", Import, 409, null),
         ("POST /v1/etcd/{keyspace}/bump", "/v1/etcd/events/bump", null, 200, null),
+        ("PATCH /v1/etcd/{keyspace}/access", "/v1/etcd/events/access", """{"private":false}""", 200, null),
+        ("GET /v1/etcd/{keyspace}/access", "/v1/etcd/events/access", null, 200, null),
         ("GET /v1/etcd", "/v1/etcd", null, 200, null),
         ("DELETE /v1/etcd/{keyspace}", "/v1/etcd/events", null, 200, null),
         ("DELETE /v1/etcd/{keyspace}", "/v1/etcd/absent", null, 404, null),

@@ -44,8 +44,6 @@ public sealed class EtcdErrorsTests
             "request timed out", () => throw EtcdErrors.Of(new Fault(fault, Outcome.Unknown, "")), StatusCode.Unavailable));
 
     [Theory]
-    [InlineData("/etcdserverpb.Auth/UserAdd", "'holdfast user'")]
-    [InlineData("auth/role/grant", "'holdfast user'")]
     [InlineData("/etcdserverpb.Cluster/MemberRemove", "'holdfast node'")]
     [InlineData("/etcdserverpb.Maintenance/HashKV", "'holdfast status'")]
     [InlineData("/etcdserverpb.Maintenance/MoveLeader", "'holdfast node drain'")]

@@ -111,6 +111,8 @@ public sealed partial class RightsTests : HostedTest
         ("POST /v1/restore", "admin", "/v1/restore", "{}"),
         ("GET /v1/etcd", "reader", "/v1/etcd", null),
         ("HEAD /v1/etcd", "reader", "/v1/etcd", null),
+        ("GET /v1/etcd/*/access", "admin", "/v1/etcd/default/access", null),
+        ("PATCH /v1/etcd/*/access", "admin", "/v1/etcd/default/access", """{"private":false}"""),
         ("DELETE /v1/etcd/*", "admin", "/v1/etcd/default", null),
         ("POST /v1/etcd/*/bump", "admin", "/v1/etcd/default/bump", null),
         ("POST /v1/etcd/*/import", "admin", "/v1/etcd/default/import", "{}"),

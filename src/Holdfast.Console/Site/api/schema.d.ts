@@ -467,6 +467,21 @@ export interface components {
         readonly KeyspaceRevision: {
             readonly revision: number;
         };
+        readonly KeyspaceAccess: {
+            readonly name: string;
+            readonly private: boolean;
+            readonly users: readonly {
+                readonly name: string;
+                readonly read: string;
+                readonly write: string;
+                readonly roles: readonly string[] | null;
+                readonly administrator: boolean;
+                readonly anonymous: boolean;
+            }[];
+        };
+        readonly KeyspaceAccessChange: {
+            readonly private: boolean;
+        };
         readonly ImportPart: {
             /** @default null */
             readonly id?: string | null;
@@ -815,6 +830,8 @@ export interface components {
                     /** @default 0 */
                     readonly connections: number;
                 };
+                /** @default null */
+                readonly etcd_roles?: readonly string[];
             }[];
         };
         readonly NewUser: {
@@ -866,6 +883,8 @@ export interface components {
                     /** @default 0 */
                     readonly connections: number;
                 };
+                /** @default null */
+                readonly etcd_roles?: readonly string[];
             };
             readonly secret: string | null;
         };
@@ -894,6 +913,8 @@ export interface components {
                 /** @default 0 */
                 readonly connections: number;
             };
+            /** @default null */
+            readonly etcd_roles?: readonly string[];
         };
         readonly UserChange: {
             readonly enabled?: boolean | null;

@@ -69,8 +69,14 @@ internal sealed class SystemFollower(
 
         if ((system.State.Users?.Version ?? 0) != _records.Users.Version)
         {
+            ulong lastId = _records.RecentUserChanges.LastOrDefault();
             _records.SetUsers(system.State.Users);
             _requests.Users.Process();
+            if (_records.RecentUserChanges.LastOrDefault() != lastId)
+            {
+                // The client that made this change waits until all nodes report the new version.
+                reporter.Broadcast();
+            }
         }
 
         // Serving any earlier could admit a user who was just removed. A new node has the map before it has received the users.

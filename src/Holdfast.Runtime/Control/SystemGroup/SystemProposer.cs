@@ -45,7 +45,11 @@ internal sealed class SystemProposer(LocalNode node, GroupSet groups, PeerTable 
         }
         else if (command.User is { } user && FeatureLevel >= UserRecords.LevelOf(user))
         {
-            _lastUser = groups.ProposeOnce(system, _lastUser, command.ToByteArray());
+            // An outdated change would have no effect, and a current one would be dropped while it is in flight.
+            if (user.Version > (system.State.Users?.Version ?? 0))
+            {
+                _lastUser = groups.ProposeOnce(system, _lastUser, command.ToByteArray());
+            }
         }
         else if (command.Libraries is not null && FeatureLevel >= FeatureLevels.Libraries)
         {

@@ -22,7 +22,14 @@ internal sealed class SystemRecords
     /// <summary>The libraries as group 0 stores them, with the ids of recent changes. For the engine's thread only.</summary>
     public LibraryState? StoredLibraries { get; private set; }
 
-    public void SetUsers(UserState? state) => _users = UserRecords.Read(state);
+    /// <summary>The ids of the latest changes of the access to spaces, oldest first. For the engine's thread only.</summary>
+    public ulong[] RecentUserChanges { get; private set; } = [];
+
+    public void SetUsers(UserState? state)
+    {
+        RecentUserChanges = state is null ? [] : [.. state.RecentIds];
+        _users = UserRecords.Read(state);
+    }
 
     public void SetLibraries(LibraryState state)
     {

@@ -44,12 +44,13 @@ internal abstract class SystemRequestQueue(NodeId self, ISystemGroup group, Raft
     /// <summary>Replies to finished requests and retries the others. Call it periodically and when the record changes.</summary>
     public void Process()
     {
-        for (int i = _pending.Count - 1; i >= 0; i--)
+        // Oldest first, since only the first proposal for a version wins.
+        for (int i = 0; i < _pending.Count; i++)
         {
             if (Advance(_pending[i]) == Progress.Replied)
             {
                 _pending[i].Request.Release();
-                _pending.RemoveAt(i);
+                _pending.RemoveAt(i--);
             }
         }
     }

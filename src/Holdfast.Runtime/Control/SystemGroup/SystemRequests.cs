@@ -42,6 +42,7 @@ internal sealed class SystemRequests(UserRequests users, LibraryRequests librari
     /// <summary>Processes the changes whose replies wait until the other nodes report that they have them.</summary>
     public void OnPeerReport()
     {
+        users.Process();
         libraries.Process();
         settings.Process();
     }

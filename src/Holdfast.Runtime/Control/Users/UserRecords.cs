@@ -18,7 +18,8 @@ internal static class UserRecords
         : new UserDirectory(
             state.Version,
             state.Users.Select(Read),
-            new SessionKeys(state.SessionKey.Memory, state.PreviousSessionKey.Memory, state.RotatedMs));
+            new SessionKeys(state.SessionKey.Memory, state.PreviousSessionKey.Memory, state.RotatedMs),
+            state.Spaces.Select(SpaceAccessRecords.Read));
 
     /// <summary>Whether a change lets a user other than the default one log in without a secret.</summary>
     public static bool OpensNamedUser(UserUpdate update) =>
@@ -27,9 +28,13 @@ internal static class UserRecords
     /// <summary>Whether a change gives a user a secret that another user has.</summary>
     public static bool SharesSecret(UserUpdate update) => update.User?.Secrets.Any(IsCopy) == true;
 
+    /// <summary>Whether a change is about the users, roles or privacy of a space.</summary>
+    public static bool ConcernsSpace(UserUpdate update) => update.Id != 0 || update.User?.Keyspace.Length > 0;
+
     /// <summary>The feature level that a change needs.</summary>
     public static uint LevelOf(UserUpdate update) =>
-        update.User?.Rules.Any(static rule => rule.StartsWith('(')) == true ? FeatureLevels.Selectors
+        ConcernsSpace(update) ? FeatureLevels.SpaceAccess
+        : update.User?.Rules.Any(static rule => rule.StartsWith('(')) == true ? FeatureLevels.Selectors
         : SharesSecret(update) ? FeatureLevels.SharedSecrets
         : OpensNamedUser(update) ? FeatureLevels.NamedUsersWithoutSecrets
         : update.User?.Secrets.Any(secret => PasswordHash.Read(secret.Hash) is not null) == true ? FeatureLevels.SharedSettings
@@ -57,6 +62,8 @@ internal static class UserRecords
         MaxBytes = user.Limits.Bytes,
         MaxConnections = user.Limits.Connections,
         SessionsFromMs = user.SessionsFromMs,
+        Keyspace = user.Member?.Keyspace ?? "",
+        Roles = { user.Member?.Roles ?? [] },
     };
 
     /// <summary>Changes the state of group 0 by an entry, unless another change came before it.</summary>
@@ -88,6 +95,8 @@ internal static class UserRecords
         {
             state.Users.Users.Add(user);
         }
+
+        SpaceAccessRecords.Apply(state.Users, update);
     }
 
     /// <summary>A word that a newer program wrote is one more thing that the user can't do here.</summary>
@@ -105,6 +114,7 @@ internal static class UserRecords
             Password = PasswordHash.Read(record.Password),
             Limits = new UserLimits(record.MaxRequests, record.MaxBytes, record.MaxConnections),
             SessionsFromMs = record.SessionsFromMs,
+            Member = record.Keyspace.Length == 0 ? null : new SpaceMember(record.Keyspace, [.. record.Roles]),
         };
     }
 

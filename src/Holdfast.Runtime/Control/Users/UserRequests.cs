@@ -4,20 +4,36 @@ using Holdfast.Api;
 using Holdfast.Consensus;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Control.SystemGroup;
+using Holdfast.Runtime.Peers;
 using Holdfast.Wire.Control;
 
 namespace Holdfast.Runtime.Control.Users;
 
 /// <summary>
 /// Changes of users. The reply waits until the local copy of the users shows the change, so a client that creates a user can log in
-/// as that user immediately.
+/// as that user immediately. A change of the access to a space also waits for the other nodes, because etcd clients send each call to
+/// another one.
 /// </summary>
-internal sealed class UserRequests(EngineOptions options, SystemRecords records, ISystemGroup group, RaftClock clock)
+internal sealed class UserRequests(
+    EngineOptions options, SystemRecords records, ISystemGroup group, PeerTable peers, RaftClock clock, SeededRandom random)
     : SystemRequestQueue(options.Self, group, clock)
 {
+    /// <summary>How long a reply waits for the other nodes. One that is silent for longer gets the change when it is back.</summary>
+    private const long SpreadTimeoutMicros = 2_000_000;
+
+    private const long YieldMicros = 100_000;
+
+    private Change? _lastSpaceChange;
+    private (ulong Version, long Micros) _lastWin;
+
     /// <inheritdoc/>
     protected override Progress Check(Change change)
     {
+        if (change.Proposed?.User is { Id: not 0 } proposed)
+        {
+            return CheckSpaceChange(change, proposed);
+        }
+
         if (ReadJson(change, UserJson.Default.UserChange) is not { } wanted)
         {
             return Fail(change, BadRequest("the request to change the user is malformed"));
@@ -38,9 +54,12 @@ internal sealed class UserRequests(EngineOptions options, SystemRecords records,
     protected override (SystemCommand? Command, Fault? Fault) Plan(Change change)
     {
         UserChange wanted = ReadJson(change, UserJson.Default.UserChange)!;
-        (UserUpdate? update, Fault? fault) = wanted.Kind is UserChangeKind.RotateSessionKey or UserChangeKind.EndSessions
-            ? PlanRotation(wanted)
-            : PlanUser(wanted);
+        (UserUpdate? update, Fault? fault) = wanted.Kind switch
+        {
+            UserChangeKind.RotateSessionKey or UserChangeKind.EndSessions => PlanRotation(wanted),
+            UserChangeKind.SpaceAccess => PlanSpaceChange(change, wanted),
+            _ => PlanUser(wanted),
+        };
         if (update is null)
         {
             return (null, fault);
@@ -48,7 +67,8 @@ internal sealed class UserRequests(EngineOptions options, SystemRecords records,
 
         if (UserRecords.LevelOf(update) is var level && FeatureLevel < level)
         {
-            string feature = UserRecords.OpensNamedUser(update) ? "'nopass' for a user other than 'default'"
+            string feature = UserRecords.ConcernsSpace(update) ? "the users, roles and privacy of etcd keyspaces"
+                : UserRecords.OpensNamedUser(update) ? "'nopass' for a user other than 'default'"
                 : UserRecords.SharesSecret(update) ? "a password that another user has too"
                 : level == FeatureLevels.Selectors ? "selectors"
                 : "passwords of fewer than 32 characters";
@@ -80,6 +100,52 @@ internal sealed class UserRequests(EngineOptions options, SystemRecords records,
         (User? user, Fault? fault) = UserChanges.Apply(records.Users, wanted);
         return fault is not null ? (null, fault)
             : (user is null ? new UserUpdate { Removed = wanted.Name } : new UserUpdate { User = UserRecords.Write(user) }, null);
+    }
+
+    // Later changes may have overwritten its effect, and another node's change may have the same one, so only the id identifies it.
+    private Progress CheckSpaceChange(Change change, UserUpdate proposed)
+    {
+        if (change.CommittedMicros is null && !records.RecentUserChanges.Contains(proposed.Id))
+        {
+            return records.Users.Version < proposed.Version + SpaceAccessRecords.RecentChanges
+                ? Progress.Pending
+                : Fail(change, new Fault(FaultCode.Timeout, Outcome.Unknown, "the users changed too many times during the request"));
+        }
+
+        if (change.CommittedMicros is null)
+        {
+            change.CommittedMicros = NowMicros;
+            _lastWin = (proposed.Version, NowMicros);
+        }
+
+        long untilMicros = Math.Min(change.CommittedMicros.Value + SpreadTimeoutMicros, change.Request.DeadlineMicros);
+        return IsSpread(proposed.Version) || NowMicros >= untilMicros ? Succeed(change, proposed.Version) : Progress.Committed;
+    }
+
+    private bool IsSpread(ulong version) => peers.All.All(peer => !peers.IsUp(peer) || peer.Report?.UserVersion >= version);
+
+    // The leader learns of each version first, and would always win the next one. So a recent winner lets the other nodes go first.
+    private bool Yields() => NowMicros < _lastWin.Micros + YieldMicros
+        && records.Users.Version < _lastWin.Version + (ulong)peers.All.Count && !IsSpread(records.Users.Version);
+
+    private (UserUpdate? Update, Fault? Fault) PlanSpaceChange(Change change, UserChange wanted)
+    {
+        // Only one proposal for a version can win, so planning the others would be wasted work.
+        if ((_lastSpaceChange is { Proposed: not null } last && !IsSuperseded(last) && NowMicros < last.RetryMicros) || Yields())
+        {
+            return (null, null);
+        }
+
+        SpaceAccessEffect effect = SpaceAccessChanges.Apply(records.Users, wanted);
+        if (effect.Fault is not null)
+        {
+            return (null, effect.Fault);
+        }
+
+        _lastSpaceChange = change;
+        UserUpdate update = SpaceAccessRecords.Write(effect, records.Users);
+        update.Id = change.Proposed?.User.Id ?? (random.NextUInt64() | 1);
+        return (update, null);
     }
 
     private (UserUpdate? Update, Fault? Fault) PlanRotation(UserChange wanted)

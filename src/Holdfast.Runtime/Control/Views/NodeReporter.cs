@@ -137,6 +137,7 @@ internal sealed class NodeReporter(EngineParts parts, DirectoryMarks marks, Leve
             SyncUs = Math.Max(usualSyncMicros, syncInProgressMicros),
             IsDiskBehind = _node.IsDiskBehind,
             LibraryVersion = parts.Requests.Records.Libraries.Version,
+            UserVersion = parts.Requests.Records.Users.Version,
             SettingVersion = parts.Requests.Records.Settings.Version,
             SentinelPort = (uint)parts.Options.SentinelPort,
             ReplicaPort = (uint)ReplicaPort,

@@ -203,6 +203,61 @@ public sealed class UserRequestsTests : IDisposable
         Assert.Contains("can't be stored until all nodes are upgraded", _sink.Find(_id)!.Payload, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void Concurrent_changes_of_a_keyspace_each_take_effect_once_and_are_known_everywhere_at_their_reply()
+    {
+        Answer(0, new SpaceAccessChange(SpaceAccessAction.AddUser, "ada").In("default"));
+        IRequestSession[] sessions = [.. Enumerable.Range(0, 3).Select(node => _cluster[(uint)node].Engine.Open(_sink))];
+        int CountSuccesses(Func<int, SpaceAccessChange> change)
+        {
+            int before = _sink.Replies.Count;
+            for (int i = 0; i < 30; i++)
+            {
+                Submit(sessions[i % 3], change(i).In("default"));
+            }
+
+            _cluster.Until(() => _sink.Replies.Count == before + 30);
+            return _sink.Replies.Skip(before).Count(reply => reply.Fault == FaultCode.None);
+        }
+
+        Assert.Equal(10, CountSuccesses(i => new(SpaceAccessAction.AddRole, Role: $"role{i / 3}")));
+        Assert.Equal(30, CountSuccesses(i => new(SpaceAccessAction.GrantRole, "ada", $"role{i % 10}")));
+        Assert.Equal(30, CountSuccesses(i => new(
+            SpaceAccessAction.GrantPermission, Role: "role0", Permission: new(new[] { (byte)i }, default, KeyAccess.Read))));
+        Assert.Equal(FaultCode.None, Answer(1, new SpaceAccessChange(SpaceAccessAction.DeleteRole, Role: "role9").In("default")).Fault);
+
+        void AssertStored(UserDirectory users) => Assert.Equal(
+            (9, 30), (users.FindIn("default", "ada")!.Member!.Roles.Count, users.AccessTo("default").Roles[0].Permissions.Count));
+        Assert.All(_cluster.Nodes, node => AssertStored(node.Engine.Users));
+        _cluster.Crash(0);
+        TestNode restarted = _cluster.Restart(0);
+        _cluster.Until(() => restarted.Engine.Users.Version == _cluster[1].Engine.Users.Version);
+        AssertStored(restarted.Engine.Users);
+    }
+
+    [Fact]
+    public void Nodes_take_turns_with_changes_of_a_keyspace_and_each_serves_its_oldest_first()
+    {
+        IRequestSession[] sessions = [.. Enumerable.Range(0, 3).Select(node => _cluster[(uint)node].Engine.Open(_sink))];
+        for (int i = 0; i < 90; i++)
+        {
+            Submit(sessions[i % 3], new SpaceAccessChange(SpaceAccessAction.AddRole, Role: $"role{i}").In("default"));
+        }
+
+        _cluster.Until(() => _sink.Replies.Count >= 45);
+        Assert.All(Enumerable.Range(1, 15), id => Assert.Equal(FaultCode.None, _sink.Find((ulong)id)?.Fault));
+    }
+
+    [Fact]
+    public void A_keyspace_becomes_private_only_when_all_nodes_enforce_it()
+    {
+        using TestCluster old = TestCluster.Formed(1, 1, options => options with { ProvesPeers = true, MaxFeatureLevel = 17 });
+        old.Until(() => old[0].Engine.BuildView().FeatureLevel?.Active == 17);
+        Submit(old[0].Engine.Open(_sink), new SpaceAccessChange(SpaceAccessAction.MakePrivate).In("default"));
+        old.Until(() => _sink.Find(_id) is not null);
+        Assert.Contains("can't be stored until all nodes are upgraded", _sink.Find(_id)!.Payload, StringComparison.Ordinal);
+    }
+
     private static byte[] KeyOf(byte fill) => [.. Enumerable.Repeat(fill, SecretText.RandomBytes)];
 
     private static UserChange Change(UserChangeKind kind, string name, params string[] rules) => new() { Kind = kind, Name = name, Rules = rules };

@@ -1,0 +1,158 @@
+using System.Net;
+using System.Net.Http.Headers;
+using System.Text.Json.Nodes;
+using Holdfast.EndToEnd.Harness;
+using static Holdfast.EndToEnd.EtcdApi.EtcdText;
+
+namespace Holdfast.EndToEnd.EtcdApi;
+
+public sealed class AuthTests : IDisposable
+{
+    private static readonly GatewayError Denied = new(403, 7, "etcdserver: permission denied");
+    private static readonly GatewayError NoLogin = new(400, 3, "etcdserver: user name is empty");
+    private static readonly object ShopKey = new { key = Utf8("/shop/a") };
+
+    private readonly TemporaryFolder _folder = new();
+    private readonly HttpClient _http = new();
+
+    public void Dispose()
+    {
+        _http.Dispose();
+        _folder.Dispose();
+    }
+
+    [Fact]
+    [Trait("Tier", "Extended")]
+    public async Task Tenants_are_provisioned_through_any_node_and_reach_only_their_keys()
+    {
+        await using Cluster cluster = await StartAsync(nodes: 3);
+        GatewayClient[] nodes = [.. cluster.Ids.Select(id => new GatewayClient(_http, cluster.PortOf(id)))];
+        await ProvisionAsync(nodes);
+
+        Assert.Equal(NoLogin, await nodes[1].FailAsync("kv/range", ShopKey));
+        Assert.Equal(NoLogin, await nodes[2].FailAsync("auth/disable", "{}"));
+        GatewayClient tenant = await nodes[1].LogInAsync("tenant", "pw");
+        await tenant.PutAsync("/shop/a", lease: await tenant.GrantAsync());
+        Assert.Equal(Denied, await tenant.FailAsync("kv/put", new { key = Utf8("/other") }));
+        Assert.Equal(Denied, await tenant.FailAsync("auth/user/grant", new { user = "tenant", role = "root" }));
+        Assert.Equal(Denied, await tenant.FailAsync("auth/user/get", new { name = "root" }));
+        Assert.Equal("""["shop"]""", (await tenant.CallAsync("auth/user/get", new { name = "tenant" }))["roles"]!.ToJsonString());
+
+        GatewayClient root = await nodes[2].LogInAsync("root", "pw");
+        Assert.Equal("""["root","tenant"]""", (await root.CallAsync("auth/user/list", "{}"))["users"]!.ToJsonString());
+        Assert.Equal(HttpStatusCode.Unauthorized, await StatusOverHttpAsync(cluster, new("Bearer", root.Token)));
+        string basic = Convert.ToBase64String(Utf8("root:pw"));
+        Assert.Equal(HttpStatusCode.Unauthorized, await StatusOverHttpAsync(cluster, new("Basic", basic)));
+        Assert.Contains("etcd keyspace 'default' is private", (await cluster.HoldfastAsync(2, ["status"])).Out, StringComparison.Ordinal);
+
+        using GrpcCall watch = new(_http, tenant.Port, "Watch/Watch", [Proto.Of((1, Proto.Of((1, "/shop/a"))))], true, tenant.Token);
+        await watch.ReadAsync();
+        await root.CallAsync("auth/role/delete", new { role = "shop" });
+        await root.PutAsync("/shop/a", "hidden");
+        Assert.Equal(14, (await watch.ReadStatusAsync()).Code);
+        await root.CallAsync("auth/role/add", new { name = "shop" });
+        Assert.Null((await root.CallAsync("auth/user/get", new { name = "tenant" }))["roles"]);
+
+        await root.CallAsync("auth/user/changepw", new { name = "tenant", password = "next" });
+        Assert.Equal(16, (await tenant.FailAsync("kv/range", ShopKey)).Code);
+
+        await root.CallAsync("auth/disable", "{}");
+        await root.CallAsync("kv/range", ShopKey);
+        await nodes[0].CallAsync("kv/range", ShopKey);
+        Assert.Equal(
+            new GatewayError(400, 9, "etcdserver: authentication is not enabled"),
+            await nodes[0].FailAsync("auth/authenticate", new { name = "root", password = "pw" }));
+    }
+
+    [Fact]
+    public async Task A_private_keyspace_keeps_out_other_writers_and_disabling_auth_admits_no_anonymous_client()
+    {
+        await using Cluster cluster = await StartAsync(nodes: 1);
+        var anonymous = new GatewayClient(_http, cluster.PortOf(0));
+        async Task<GatewayClient> AddAsync(string name, params string[] flags) =>
+            await anonymous.LogInAsync(name, (await cluster.HoldfastAsync(0, ["user", "add", name, .. flags])).Succeeded().Out.Trim());
+        GatewayClient cache = await AddAsync("cache", "--role", "writer");
+        GatewayClient kube = await AddAsync("kube", "--role", "writer", "--prefix", "etcd:default:");
+        GatewayClient ops = await AddAsync("ops", "--role", "admin");
+        await cache.PutAsync("/shop/a");
+
+        string json = (await cluster.HoldfastAsync(0, ["etcd", "access", "default", "--private", "--json"])).Succeeded().Out;
+        Assert.Equal(
+            ["default none", "kube all", "ops all"],
+            JsonNode.Parse(json)!["keyspaces"]![0]!["users"]!.AsArray().Select(static user => $"{user!["name"]} {user["read"]}"));
+        Assert.Equal(Denied, await cache.FailAsync("kv/range", ShopKey));
+        Assert.Equal(Denied, await cache.FailAsync("kv/deleterange", ShopKey));
+        Assert.Equal(Denied, await cache.FailAsync("watch", new { create_request = ShopKey }));
+        Assert.Equal(Denied, await kube.FailAsync("auth/disable", "{}"));
+        Assert.Equal("/shop/a", Assert.Single(await kube.ListAsync("/shop")));
+
+        (await cluster.HoldfastAsync(0, ["user", "set", "default", "--off", "--yes"])).Succeeded();
+        await ops.CallAsync("auth/disable", "{}");
+        await cache.CallAsync("kv/range", ShopKey);
+        Assert.Equal(NoLogin, await anonymous.FailAsync("kv/range", ShopKey));
+        Assert.Equal(HttpStatusCode.Unauthorized, await StatusOverHttpAsync(cluster, credentials: null));
+    }
+
+    [Fact]
+    [Trait("Tier", "Extended")]
+    public async Task A_restore_into_a_new_cluster_keeps_users_roles_and_privacy()
+    {
+        await using (Cluster old = await StartAsync(nodes: 1))
+        {
+            var before = new GatewayClient(_http, old.PortOf(0));
+            await before.PutAsync("/shop/a");
+            await ProvisionAsync([before]);
+            (await old.HoldfastAsync(0, ["backup", "now"])).Succeeded();
+        }
+
+        string source = Path.GetFileName(Assert.Single(Directory.GetDirectories(_folder["backups"])));
+        await using Cluster cluster = await StartAsync(nodes: 1);
+        (await cluster.HoldfastAsync(0, ["restore", "--cluster", source, "--users", "--yes"])).Succeeded();
+
+        var anonymous = new GatewayClient(_http, cluster.PortOf(0));
+        Assert.Equal(NoLogin, await anonymous.FailAsync("kv/range", ShopKey));
+        GatewayClient tenant = await anonymous.LogInAsync("tenant", "pw");
+        Assert.Equal("/shop/a", Assert.Single(await tenant.ListAsync("/shop")));
+        Assert.Equal(Denied, await tenant.FailAsync("kv/put", new { key = Utf8("/other") }));
+    }
+
+    /// <summary>Sends each call to another node, as etcd's clients do.</summary>
+    private static async Task ProvisionAsync(GatewayClient[] nodes)
+    {
+        (string Route, object Request)[] steps =
+        [
+            ("user/add", new { name = "root", password = "pw" }),
+            ("user/grant", new { user = "root", role = "root" }),
+            ("user/add", new { name = "tenant", password = "pw" }),
+            ("role/add", new { name = "shop" }),
+            ("role/grant", new { name = "shop", perm = new { permType = "READWRITE", key = Utf8("/shop/"), range_end = Utf8("/shop0") } }),
+            ("user/grant", new { user = "tenant", role = "shop" }),
+            ("enable", "{}"),
+        ];
+        for (int i = 0; i < steps.Length; i++)
+        {
+            await nodes[i % nodes.Length].CallAsync("auth/" + steps[i].Route, steps[i].Request);
+        }
+    }
+
+    private async Task<Cluster> StartAsync(int nodes)
+    {
+        Cluster cluster =
+            await Cluster.StartAsync(null, nodes, "--cluster-secret-file", _folder["secret"], "--backups", _folder["backups"]);
+        foreach (int id in cluster.Ids)
+        {
+            var client = new GatewayClient(_http, cluster.PortOf(id));
+            await cluster.UntilAsync("the newest feature level is active", () => client.AcceptsAsync("auth/disable", "{}"));
+        }
+
+        return cluster;
+    }
+
+    private async Task<HttpStatusCode> StatusOverHttpAsync(Cluster cluster, AuthenticationHeaderValue? credentials)
+    {
+        using var request = new HttpRequestMessage(HttpMethod.Get, $"http://{cluster.AddressOf(0)}/v1/session");
+        request.Headers.Authorization = credentials;
+        using HttpResponseMessage response = await _http.SendAsync(request);
+        return response.StatusCode;
+    }
+}
