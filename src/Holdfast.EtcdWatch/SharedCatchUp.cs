@@ -10,11 +10,14 @@ namespace Holdfast.EtcdWatch;
 internal sealed class SharedCatchUp(SpaceName space, WatchOptions options, WatcherSet watchers, WatchMemory memory)
 {
     private const int WaitMs = 1000;
+    private const int MaxRestMs = 1000;
 
     private readonly WatcherGroup _group = watchers.Shared;
     private SpaceKeys _keys;
     private bool _withPrevious;
     private long _nextAdmissionMs;
+    private long _passStartMs;
+    private long _nextPassMs;
     private long _retryAtMs;
 
     public WatchCall? Call { get; private set; }
@@ -30,7 +33,7 @@ internal sealed class SharedCatchUp(SpaceName space, WatchOptions options, Watch
         if (watchers.Waiting.Count > 0 && nowMs >= _nextAdmissionMs)
         {
             _nextAdmissionMs = nowMs + options.AdmissionIntervalMs;
-            Admit();
+            Admit(nowMs);
         }
 
         if (Call is null && _group.Members.Count > 0 && nowMs >= _retryAtMs)
@@ -52,6 +55,8 @@ internal sealed class SharedCatchUp(SpaceName space, WatchOptions options, Watch
         (Call, _retryAtMs) = (null, _group.Position == from ? nowMs + Math.Max(pauseMs, Backoff.MinPauseMs) : 0);
         if (watchers.IsInReachOfFeed(_group.Position))
         {
+            // While watchers keep arriving, passes would otherwise take a whole core.
+            _nextPassMs = nowMs + Math.Min(2 * (nowMs - _passStartMs), MaxRestMs);
             Release(static _ => true, watchers.Resume);
         }
         else if (watchers.Waiting.Count > waiting)
@@ -78,7 +83,7 @@ internal sealed class SharedCatchUp(SpaceName space, WatchOptions options, Watch
         return new SpaceKeys(first, end ?? SpaceKeys.All.End);
     }
 
-    private void Admit()
+    private void Admit(long nowMs)
     {
         List<Watcher> waiting = watchers.Waiting;
         waiting.RemoveAll(watcher => watcher.HasEnded || watchers.TryJoinFeed(watcher));
@@ -90,8 +95,9 @@ internal sealed class SharedCatchUp(SpaceName space, WatchOptions options, Watch
             waiting.RemoveAll(isReady);
             ready.ForEach(watchers.ReadAlone);
         }
-        else if (_group.Members.Count == 0 && !memory.IsFull)
+        else if (_group.Members.Count == 0 && !memory.IsFull && nowMs >= _nextPassMs)
         {
+            _passStartMs = nowMs;
             waiting.RemoveAll(isReady);
             _group.StartAt(ready.Min(static watcher => watcher.Position.Revision));
             ready.ForEach(_group.Add);
