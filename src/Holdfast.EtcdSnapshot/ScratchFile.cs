@@ -3,14 +3,17 @@ namespace Holdfast.EtcdSnapshot;
 /// <summary>Creates temporary files for a keyspace's data, which no other user can open and no crash leaves behind.</summary>
 public static class ScratchFile
 {
-    /// <summary>Creates an unbuffered file that is freed when it is closed.</summary>
-    public static FileStream Create(string directory, FileOptions flags = FileOptions.None)
+    /// <summary>Reads of this size bypass the buffer of the file.</summary>
+    internal const int BufferBytes = 16 * 1024;
+
+    /// <summary>Creates a file that is freed when it is closed.</summary>
+    public static FileStream Create(string directory)
     {
         string path = Path.Combine(directory, $"etcd-snapshot-{Guid.NewGuid():N}.tmp");
-        var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.ReadWrite, BufferSize = 0, Options = flags };
+        var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.ReadWrite, BufferSize = BufferBytes };
         if (OperatingSystem.IsWindows())
         {
-            options.Options |= FileOptions.DeleteOnClose;
+            options.Options = FileOptions.DeleteOnClose;
             return new FileStream(path, options);
         }
 

@@ -139,7 +139,7 @@ public sealed class SpaceSnapshotTests : IDisposable
             _space.Compact(elapsedMs: 60_000);
         };
 
-        Assert.Null(await SpaceSnapshot.TakeAsync(_space, Small, default));
+        Assert.Null(await SpaceSnapshot.TakeAsync(_space, Small));
     }
 
     [Fact]
@@ -210,7 +210,7 @@ public sealed class SpaceSnapshotTests : IDisposable
 
     private async Task<byte[]> SaveAsync(SnapshotOptions options)
     {
-        using SpaceSnapshot snapshot = (await SpaceSnapshot.TakeAsync(_space, options, default))!;
+        using SpaceSnapshot snapshot = (await SpaceSnapshot.TakeAsync(_space, options))!;
         var file = new ArrayBufferWriter<byte>();
         await foreach (SnapshotChunk chunk in snapshot.ReadAsync(default))
         {

@@ -1,3 +1,4 @@
+using System.Threading.Channels;
 using Google.Protobuf;
 using Grpc.Core;
 using Holdfast.Api;
@@ -9,33 +10,34 @@ namespace Holdfast.Etcd;
 /// <param name="directory">Where temporary files go.</param>
 internal sealed class SnapshotService(string directory)
 {
-    /// <summary>Each call holds some MiB of memory and a temporary file.</summary>
-    private const int MaxCalls = 4;
+    /// <summary>Each call holds a temporary file, some MiB of memory, and three copies of the largest value.</summary>
+    private const int MaxCalls = 2;
 
     private static readonly TimeSpan SendTimeout = TimeSpan.FromMinutes(1);
 
-    private int _calls;
+    private readonly Channel<bool> _running = Channel.CreateBounded<bool>(MaxCalls);
 
     public async Task SaveAsync(StreamCall<EmptyRequest, SnapshotResponse> stream)
     {
         await stream.ReadOnlyRequestAsync();
         stream.Call.Rights.Require(SpaceKeys.All, KeyAccess.Read);
+        await _running.Writer.WriteAsync(true, stream.Call.Cancellation);
         try
         {
-            using SpaceSnapshot snapshot =
-                Interlocked.Increment(ref _calls) <= MaxCalls ? await TakeAsync(stream.Call) : throw EtcdErrors.TooManyRequests;
+            using SpaceSnapshot snapshot = await TakeAsync(stream.Call);
             await SendAsync(stream, snapshot);
         }
         finally
         {
-            Interlocked.Decrement(ref _calls);
+            _running.Reader.TryRead(out _);
         }
     }
 
     private static async Task SendAsync(StreamCall<EmptyRequest, SnapshotResponse> stream, SpaceSnapshot snapshot)
     {
         EtcdCall call = stream.Call;
-        using var timeout = new Timer(_ => call.End(EtcdErrors.Of(StatusCode.DeadlineExceeded, "the client stopped reading the snapshot")));
+        await using var timeout =
+            new Timer(_ => call.End(EtcdErrors.Of(StatusCode.DeadlineExceeded, "the client stopped reading the snapshot")));
         ResponseHeader? header = call.Space.Headers.Of(snapshot.Header);
         await foreach ((ReadOnlyMemory<byte> bytes, long remaining) in snapshot.ReadAsync(call.Cancellation))
         {
@@ -50,7 +52,7 @@ internal sealed class SnapshotService(string directory)
     {
         try
         {
-            return await SpaceSnapshot.TakeAsync(new SpaceReader(call), new SnapshotOptions(directory), call.Cancellation)
+            return await SpaceSnapshot.TakeAsync(new SpaceReader(call), new SnapshotOptions(directory))
                 ?? throw EtcdErrors.Of(StatusCode.Aborted, "the keyspace's history was freed faster than the snapshot read it; try again");
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)

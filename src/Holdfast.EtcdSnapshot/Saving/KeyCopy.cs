@@ -12,7 +12,7 @@ namespace Holdfast.EtcdSnapshot;
 /// <param name="start">Its header at the revision to copy, which was current just now.</param>
 /// <param name="add">Takes the deletions first, and then the keys in any order.</param>
 /// <param name="pageBytes">The size of a page.</param>
-internal sealed class KeyCopy(ISpaceReader space, SpaceHeader start, Func<SpaceKeyValue, ValueTask> add, int pageBytes)
+internal sealed class KeyCopy(ISpaceReader space, SpaceHeader start, Action<SpaceKeyValue> add, int pageBytes)
 {
     // Nested transactions can put a key and then delete it. Both events then have the same previous version.
     private readonly HashSet<byte[]> _putInRevision = new(BytesComparer.Instance);
@@ -35,7 +35,7 @@ internal sealed class KeyCopy(ISpaceReader space, SpaceHeader start, Func<SpaceK
 
             foreach (SpaceKeyValue item in page.Items.Where(item => item.ModRevision <= start.Revision))
             {
-                await add(item);
+                add(item);
             }
         }
 
@@ -58,7 +58,7 @@ internal sealed class KeyCopy(ISpaceReader space, SpaceHeader start, Func<SpaceK
             {
                 // An event may be newer than the page, which then has the replaced version itself.
                 bool isUnread = change.Item.ModRevision <= pageRevision || afterPage?.Contains(change.Item.Key.Span) == true;
-                if (isUnread && !await TryAddAsync(change))
+                if (isUnread && !TryAdd(change))
                 {
                     return false;
                 }
@@ -68,23 +68,29 @@ internal sealed class KeyCopy(ISpaceReader space, SpaceHeader start, Func<SpaceK
         return true;
     }
 
-    private async ValueTask<bool> TryAddAsync(SpaceEvent change)
+    private bool TryAdd(SpaceEvent change)
     {
         if (change.Item.ModRevision == start.Revision)
         {
-            await (change.IsDeletion ? add(change.Item) : default);
-        }
-        else if (IsFirstOfKeyInRevision(change) && change.Item.Version != 1)
-        {
-            if (change.Previous is not { } previous)
+            if (change.IsDeletion)
             {
-                return false;
+                add(change.Item);
             }
 
-            await (previous.ModRevision <= start.Revision ? add(previous) : default);
+            return true;
         }
 
-        return true;
+        if (!IsFirstOfKeyInRevision(change) || change.Item.Version == 1)
+        {
+            return true;
+        }
+
+        if (change.Previous is { } previous && previous.ModRevision <= start.Revision)
+        {
+            add(previous);
+        }
+
+        return change.Previous is not null;
     }
 
     private bool IsFirstOfKeyInRevision(SpaceEvent change)

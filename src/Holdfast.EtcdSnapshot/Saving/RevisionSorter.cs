@@ -21,30 +21,34 @@ internal sealed class RevisionSorter(SnapshotOptions options, long keptFreeBytes
 
     private readonly ArrayBufferWriter<byte> _messages = new();
     private readonly List<(long Revision, int Start, int Length, bool IsDeletion)> _unsorted = [];
-    private readonly MemoryStream _sorted = new();
     private readonly List<(long Start, long End)> _runs = [];
-    private FileStream? _file;
+    private Stream? _store;
+
+    private int UnsortedBytes => _messages.WrittenCount + (_unsorted.Count * HeaderBytes);
 
     /// <exception cref="IOException">The disk has too little room, or fails.</exception>
-    public ValueTask AddAsync(SpaceKeyValue item, CancellationToken cancellation)
+    public void Add(SpaceKeyValue item)
     {
         int start = _messages.WrittenCount;
         EtcdSchema.WriteKeyValue(item, _messages);
         _unsorted.Add((item.ModRevision, start, _messages.WrittenCount - start, item.Version == 0));
-        return _messages.WrittenCount + (_unsorted.Count * HeaderBytes) >= options.RunBytes ? WriteRunAsync(cancellation) : default;
+        if (UnsortedBytes >= options.RunBytes)
+        {
+            WriteRunToFile();
+        }
     }
 
     /// <summary>Call this after the last version.</summary>
-    public async ValueTask FinishAsync(CancellationToken cancellation)
+    public void Finish()
     {
-        if (_file is not null)
+        if (_store is null)
         {
-            await WriteRunAsync(cancellation);
-            return;
+            WriteRun(_store = new MemoryStream(UnsortedBytes));
         }
-
-        Sort();
-        _runs.Add((0, _sorted.Length));
+        else
+        {
+            WriteRunToFile();
+        }
     }
 
     /// <summary>Reads all versions. It can be repeated.</summary>
@@ -63,7 +67,7 @@ internal sealed class RevisionSorter(SnapshotOptions options, long keptFreeBytes
 
         foreach ((long start, long end) in _runs)
         {
-            await EnqueueAsync(new Run((Stream?)_file ?? _sorted, start, end));
+            await EnqueueAsync(new Run(_store!, start, end));
         }
 
         while (next.TryDequeue(out Run? run, out (long Revision, long Start) place))
@@ -76,47 +80,43 @@ internal sealed class RevisionSorter(SnapshotOptions options, long keptFreeBytes
         }
     }
 
-    public void Dispose()
+    public void Dispose() => _store?.Dispose();
+
+    private void WriteRunToFile()
     {
-        _file?.Dispose();
-        _sorted.Dispose();
+        if (new DriveInfo(options.Directory).AvailableFreeSpace - UnsortedBytes < keptFreeBytes)
+        {
+            throw new IOException($"less than {keptFreeBytes >> 20} MiB of its disk would stay free");
+        }
+
+        var file = (FileStream)(_store ??= ScratchFile.Create(options.Directory));
+        WriteRun(file);
+
+        // Otherwise the kernel would later write all runs at once, and delay the syncs of the node's log.
+        file.Flush(flushToDisk: true);
     }
 
-    private void Sort()
+    private void WriteRun(Stream store)
     {
+        _runs.Add((store.Position, store.Position + UnsortedBytes));
         _unsorted.Sort();
-        _sorted.SetLength(0);
         Span<byte> header = stackalloc byte[HeaderBytes];
         foreach ((long revision, int start, int length, bool isDeletion) in _unsorted)
         {
             BinaryPrimitives.WriteInt64LittleEndian(header, revision);
             BinaryPrimitives.WriteInt32LittleEndian(header[sizeof(long)..], length);
             header[^1] = isDeletion ? (byte)1 : (byte)0;
-            _sorted.Write(header);
-            _sorted.Write(_messages.WrittenSpan.Slice(start, length));
+            store.Write(header);
+            store.Write(_messages.WrittenSpan.Slice(start, length));
         }
 
         _unsorted.Clear();
         _messages.ResetWrittenCount();
     }
 
-    private async ValueTask WriteRunAsync(CancellationToken cancellation)
-    {
-        Sort();
-        if (new DriveInfo(options.Directory).AvailableFreeSpace - _sorted.Length < keptFreeBytes)
-        {
-            throw new IOException($"less than {keptFreeBytes >> 20} MiB of its disk would stay free");
-        }
-
-        // Otherwise the kernel would later write all runs at once, and delay the syncs of the node's log.
-        _file ??= ScratchFile.Create(options.Directory, FileOptions.WriteThrough);
-        _runs.Add((_file.Position, _file.Position + _sorted.Length));
-        await _file.WriteAsync(_sorted.GetBuffer().AsMemory(0, (int)_sorted.Length), cancellation);
-    }
-
     private sealed class Run(Stream store, long start, long end)
     {
-        private readonly byte[] _buffer = new byte[Math.Min(16 * 1024, end - start)];
+        private readonly byte[] _buffer = new byte[Math.Min(ScratchFile.BufferBytes, end - start)];
         private Memory<byte> _buffered;
         private long _loaded;
 

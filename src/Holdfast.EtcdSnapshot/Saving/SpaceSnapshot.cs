@@ -29,7 +29,7 @@ public sealed class SpaceSnapshot : IDisposable
 
     /// <summary>Copies a space. Returns null if each of several attempts lost events that it needed.</summary>
     /// <exception cref="IOException">The temporary file can't be written.</exception>
-    public static async Task<SpaceSnapshot?> TakeAsync(ISpaceReader space, SnapshotOptions options, CancellationToken cancellation)
+    public static async Task<SpaceSnapshot?> TakeAsync(ISpaceReader space, SnapshotOptions options)
     {
         for (int attempt = 0; attempt < MaxAttempts; attempt++)
         {
@@ -40,7 +40,7 @@ public sealed class SpaceSnapshot : IDisposable
             bool isComplete = false;
             try
             {
-                isComplete = await snapshot.TryCopyAsync(space, leases, size.Keys, options.PageBytes, cancellation);
+                isComplete = await snapshot.TryCopyAsync(space, leases, size.Keys, options.PageBytes);
                 if (isComplete)
                 {
                     return snapshot;
@@ -59,12 +59,13 @@ public sealed class SpaceSnapshot : IDisposable
     public async IAsyncEnumerable<SnapshotChunk> ReadAsync([EnumeratorCancellation] CancellationToken cancellation)
     {
         // The header pages name the last page, which only a first pass can find.
-        await foreach (ReadOnlyMemory<byte> _ in WritePagesAsync(new ArrayBufferWriter<byte>(), cancellation))
+        var output = new ArrayBufferWriter<byte>();
+        await foreach (ReadOnlyMemory<byte> _ in WritePagesAsync(output, cancellation))
         {
             cancellation.ThrowIfCancellationRequested();
         }
 
-        var output = new ArrayBufferWriter<byte>();
+        output.ResetWrittenCount();
         BoltWriter.WriteStart(_meta, output);
         long remaining = (long)_meta.Pages * BoltWriter.PageBytes;
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
@@ -85,20 +86,20 @@ public sealed class SpaceSnapshot : IDisposable
     /// <inheritdoc/>
     public void Dispose() => _versions.Dispose();
 
-    private async Task<bool> TryCopyAsync(ISpaceReader space, LeaseCopy leases, long keys, int pageBytes, CancellationToken cancellation)
+    private async Task<bool> TryCopyAsync(ISpaceReader space, LeaseCopy leases, long keys, int pageBytes)
     {
         // A new etcd is at revision 1 without any version.
         bool hasLastRevision = Header.Revision == 1;
-        ValueTask AddAsync(SpaceKeyValue item)
+        void Add(SpaceKeyValue item)
         {
             keys -= item.Version > 0 ? 1 : 0;
             hasLastRevision |= item.ModRevision == Header.Revision;
             leases.Include(item.Lease);
-            return _versions.AddAsync(item, cancellation);
+            _versions.Add(item);
         }
 
         await leases.IncludeCurrentAsync();
-        if (!await new KeyCopy(space, Header, AddAsync, pageBytes).TryRunAsync())
+        if (!await new KeyCopy(space, Header, Add, pageBytes).TryRunAsync())
         {
             return false;
         }
@@ -107,10 +108,10 @@ public sealed class SpaceSnapshot : IDisposable
         if (!hasLastRevision)
         {
             // An import or a restore changed no key. etcdutl takes the revision from the last version, and no client sees an empty key.
-            await AddAsync(new SpaceKeyValue(default, default, CreateRevision: 0, Header.Revision, Version: 0, Lease: 0));
+            Add(new SpaceKeyValue(default, default, CreateRevision: 0, Header.Revision, Version: 0, Lease: 0));
         }
 
-        await _versions.FinishAsync(cancellation);
+        _versions.Finish();
         _leases = await leases.FinishAsync();
         return true;
     }

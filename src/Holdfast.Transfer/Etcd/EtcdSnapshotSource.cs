@@ -49,7 +49,8 @@ internal sealed class EtcdSnapshotSource(string name, SnapshotFile snapshot) : I
     {
         byte[] start = new byte[SnapshotFile.StartBytes];
         if (input is FileStream { CanSeek: true } file
-            && SnapshotFile.IsStart(start.AsSpan(0, RandomAccess.Read(file.SafeFileHandle, start, 0))))
+            && await RandomAccess.ReadAsync(file.SafeFileHandle, start, 0, cancellationToken) == start.Length
+            && SnapshotFile.IsStart(start))
         {
             return file;
         }
