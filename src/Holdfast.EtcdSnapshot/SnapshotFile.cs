@@ -93,7 +93,7 @@ public sealed class SnapshotFile
     // A deletion has version zero. So has the entry without a key that only sets the revision, as 'etcdutl --bump-revision' writes it.
     private static SpaceKeyValue VersionOf(BoltEntry entry)
     {
-        if (!entry.IsBucket && EtcdSchema.ReadRevision(entry.Key.Span) is (> 0 and var revision, var isDeletion)
+        if (!entry.IsBucket && EtcdSchema.ReadRevision(entry.Key.Span) is ( > 0 and var revision, var isDeletion)
             && EtcdSchema.ReadKeyValue(entry.Value) is { } item
             && (isDeletion || entry.Value.IsEmpty
                 ? item.Version == 0

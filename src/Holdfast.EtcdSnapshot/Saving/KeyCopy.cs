@@ -46,15 +46,17 @@ internal sealed class KeyCopy(ISpaceReader space, SpaceHeader start, Action<Spac
     {
         while (_nextEvent.Revision <= pageRevision)
         {
+            // The values that the copied revision replaced are not needed, and may be large. Later events are read again with theirs.
+            bool isOwnRevision = _nextEvent.Revision == start.Revision;
             (SpaceHeader header, SpaceChanges changes) =
-                await space.ReadAsync(SpaceCalls.Changes(space.Name, _nextEvent, fromPage, withPrevious: true));
+                await space.ReadAsync(SpaceCalls.Changes(space.Name, _nextEvent, fromPage, withPrevious: !isOwnRevision));
             if (header.Restores != start.Restores || changes.Next == _nextEvent)
             {
                 return false;
             }
 
-            _nextEvent = changes.Next;
-            foreach (SpaceEvent change in changes.Events)
+            _nextEvent = isOwnRevision && changes.Next.Revision > start.Revision ? new SpacePosition(start.Revision + 1) : changes.Next;
+            foreach (SpaceEvent change in changes.Events.Where(change => !isOwnRevision || change.Item.ModRevision == start.Revision))
             {
                 // An event may be newer than the page, which then has the replaced version itself.
                 bool isUnread = change.Item.ModRevision <= pageRevision || afterPage?.Contains(change.Item.Key.Span) == true;

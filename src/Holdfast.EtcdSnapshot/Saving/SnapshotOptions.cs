@@ -4,8 +4,8 @@ namespace Holdfast.EtcdSnapshot;
 /// <param name="Directory">Where the temporary file of a large snapshot goes.</param>
 public sealed record SnapshotOptions(string Directory)
 {
-    /// <summary>The size of one read of keys.</summary>
-    public int PageBytes { get; init; } = 512 * 1024;
+    /// <summary>The size of one read of keys. Larger replies would fill the large object heap faster than it is collected.</summary>
+    public int PageBytes { get; init; } = 64 * 1024;
 
     /// <summary>How much is sorted in memory at a time. A smaller snapshot needs no file.</summary>
     public int RunBytes { get; init; } = 3 * 1024 * 1024;
