@@ -1,6 +1,6 @@
 // Generated from the OpenAPI document. To update it, run:
 // HOLDFAST_REWRITE=1 dotnet test tests/Holdfast.Rest.Tests --filter ConsoleTypes
-// Checksum: e7cbd7398e47ee733ec3c5b519dda9179f8905fbcdda6ebb6ee72f20604a6549
+// Checksum: a896299c797215aa45f5830619a1d8651545166eae06e7141eb06a4c39e17765
 
 export type paths = Record<string, never>;
 export type webhooks = Record<string, never>;
