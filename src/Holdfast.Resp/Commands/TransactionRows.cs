@@ -51,7 +51,6 @@ internal static class TransactionRows
         {
             Arguments = "key...",
             Keys = KeyPositions.All("RO"),
-            AsksKeyByKey = true,
             BeginsWatch = true,
             InTransaction = TransactionRule.AtOnce,
             Topics = CommandCategories.Transaction,

@@ -205,7 +205,7 @@ public sealed partial class RespSession
             Keys.First: > 0, Channels: null, MayBlock: false, RunsScript: false, ComesAfterReplies: false, BeginsWatch: false,
         } || spec.Handler == TransactionCommands.Multi);
 
-    /// <summary>The lane of a command that doesn't span partitions. Null for a WATCH of keys in several lanes.</summary>
+    /// <summary>The lane of a command that doesn't span partitions.</summary>
     private int? LaneOf(CommandSpec spec, in RespCommand command)
     {
         if (!Context.OrdersAcrossKeys)

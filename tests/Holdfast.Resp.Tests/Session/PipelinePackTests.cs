@@ -153,6 +153,15 @@ public sealed class PipelinePackTests : IDisposable
     }
 
     [Fact]
+    public void A_watch_across_partitions_waits_for_earlier_commands()
+    {
+        _client.Feed($"INCR {_shards.KeyIn(3, "other")}\r\nWATCH {_one} {_two}\r\n");
+        Assert.Equal(1, _node.Gate.Requests);
+
+        Assert.Equal(":1\r\n+OK\r\n", _client.Send(""));
+    }
+
+    [Fact]
     public void An_aborted_transaction_does_not_undo_a_later_SELECT()
     {
         _client.Send("WATCH k\r\nSET k 1\r\n");
