@@ -14,9 +14,6 @@ public static class Backend
     /// <summary>Whether the portable back end is in use. If not, the system is Linux.</summary>
     public static bool IsPortable { get; } = !OperatingSystem.IsLinux() || Environment.GetEnvironmentVariable(Variable) == Portable;
 
-    /// <summary>The name of the back end in use.</summary>
-    public static string Name => IsPortable ? Portable : Linux;
-
     /// <summary>What is wrong with a value of <see cref="Variable"/>; null if it is valid.</summary>
     public static string? Check(string? value) => value switch
     {
