@@ -34,6 +34,13 @@ public sealed class DiskLanes : IDiskLanes, IDisposable
         set => _log.MayPoll = value;
     }
 
+    /// <summary>Receives the duration of each write and sync of the log, on the log's thread.</summary>
+    public Action<TimeSpan>? LogTimed
+    {
+        get => _log.Timed;
+        init => _log.Timed = value;
+    }
+
     /// <inheritdoc/>
     public void Submit(DiskLane lane, DiskWork work) => Of(lane).Submit(work);
 

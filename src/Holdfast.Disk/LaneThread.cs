@@ -39,6 +39,9 @@ internal sealed class LaneThread : IDisposable
         set => _queue.MayPoll = value;
     }
 
+    /// <summary>Receives the duration of each piece of work, on the lane's thread.</summary>
+    public Action<TimeSpan>? Timed { get; set; }
+
     public void Submit(DiskWork work) => _queue.Add(work);
 
     public void Stop() => _queue.End();
@@ -115,6 +118,7 @@ internal sealed class LaneThread : IDisposable
                 long ticks = Stopwatch.GetElapsedTime(_runningSince!.Value).Ticks;
                 _durations[_count++ % Remembered] = ticks;
                 _totalTicks += ticks;
+                Timed?.Invoke(new TimeSpan(ticks));
                 _runningSince = null;
             }
         }

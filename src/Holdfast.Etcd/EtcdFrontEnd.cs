@@ -7,31 +7,34 @@ namespace Holdfast.Etcd;
 /// <summary>Connects the methods of the etcd API to both transports. Thread-safe.</summary>
 internal sealed class EtcdFrontEnd
 {
-    private readonly SpaceDirectory _spaces;
     private readonly IReadOnlyList<EtcdMethod> _methods = EtcdMethods.Create();
     private readonly Lazy<GrpcTransport> _grpc;
     private readonly Lazy<JsonGateway> _gateway;
 
-    public EtcdFrontEnd(IReadOnlyDictionary<int, SpaceName> ports, NodeServices node)
+    public EtcdFrontEnd(SpaceDirectory spaces, NodeServices node)
     {
-        _spaces = new SpaceDirectory(ports, node);
-        var admission = new Admission(_spaces, node);
+        Spaces = spaces;
+        var admission = new Admission(spaces, node);
         _grpc = new(() => new GrpcTransport(_methods, admission, node));
         _gateway = new(() => new JsonGateway(_methods, admission));
-        Probes = new GatewayProbes(_spaces);
     }
 
     public GrpcTransport Grpc => _grpc.Value;
 
     public JsonGateway Gateway => _gateway.Value;
 
-    public GatewayProbes Probes { get; }
+    public SpaceDirectory Spaces { get; }
 
     public EtcdActivity ReadActivity()
     {
-        WatchCounts[] watches = [.. _spaces.All.Select(static space => space.Watches.Counts)];
+        WatchCounts[] watches = [.. Spaces.All.Select(static space => space.Watches.Counts)];
+        ILookup<EtcdMethod, MethodCounts> calls =
+            Spaces.All.SelectMany(static space => space.Counts.Methods).ToLookup(static pair => pair.Key, static pair => pair.Value);
+
+        // gRPC's health service is no part of the etcd API, and also has a method named Watch.
+        IEnumerable<EtcdMethod> methods = _methods.Where(static method => method.Service != EtcdMethods.Health);
         return new EtcdActivity(
-            [.. _methods.Select(static method => (method.Name, method.Calls, method.Failures))],
+            [.. methods.Select(one => (one.Name, calls[one].Sum(static c => c.Started), calls[one].Sum(static c => c.Failures)))],
             watches.Sum(static counts => counts.Streams),
             watches.Sum(static counts => counts.Watchers),
             watches.Sum(static counts => counts.LaggingWatchers),

@@ -3,6 +3,8 @@ namespace Holdfast.Etcd;
 /// <summary>The methods of the etcd API, each with its gRPC name and its routes in the JSON gateway.</summary>
 internal static class EtcdMethods
 {
+    public const string Health = "grpc.health.v1.Health";
+
     private const string Keys = "etcdserverpb.KV";
     private const string Watch = "etcdserverpb.Watch";
     private const string Lease = "etcdserverpb.Lease";
@@ -21,11 +23,14 @@ internal static class EtcdMethods
         new UnaryMethod<TxnRequest, TxnResponse>(Keys, "Txn", KeyService.TxnAsync, "kv/txn"),
         new UnaryMethod<CompactionRequest, HeaderResponse>(Keys, "Compact", KeyService.CompactAsync, "kv/compaction"),
 
-        new StreamMethod<WatchRequest, WatchMessage>(Watch, "Watch", WatchService.WatchAsync, "watch"),
+        new StreamMethod<WatchRequest, WatchMessage>(Watch, "Watch", WatchService.WatchAsync, "watch") { IsBidirectional = true },
 
         new UnaryMethod<LeaseGrantRequest, LeaseResponse>(Lease, "LeaseGrant", LeaseService.GrantAsync, "lease/grant"),
         new UnaryMethod<LeaseId, HeaderResponse>(Lease, "LeaseRevoke", LeaseService.RevokeAsync, "lease/revoke", "kv/lease/revoke"),
-        new StreamMethod<LeaseId, LeaseResponse>(Lease, "LeaseKeepAlive", LeaseService.KeepAliveAsync, "lease/keepalive"),
+        new StreamMethod<LeaseId, LeaseResponse>(Lease, "LeaseKeepAlive", LeaseService.KeepAliveAsync, "lease/keepalive")
+        {
+            IsBidirectional = true,
+        },
         new UnaryMethod<LeaseTimeToLiveRequest, LeaseTimeToLiveResponse>(
             Lease, "LeaseTimeToLive", LeaseService.DescribeAsync, "lease/timetolive", "kv/lease/timetolive"),
         new UnaryMethod<EmptyRequest, LeaseLeasesResponse>(Lease, "LeaseLeases", LeaseService.ListAsync, "lease/leases", "kv/lease/leases"),
@@ -36,7 +41,11 @@ internal static class EtcdMethods
             NeedsLogin = false,
         },
         new UnaryMethod<EmptyRequest, StatusResponse>(Maintenance, "Status", ClusterService.ShowStatusAsync, "maintenance/status"),
-        new UnaryMethod<AlarmRequest, AlarmResponse>(Maintenance, "Alarm", ClusterService.AlarmAsync, "maintenance/alarm"),
+        new UnaryMethod<AlarmRequest, AlarmResponse>(Maintenance, "Alarm", AlarmService.RunAsync, "maintenance/alarm"),
+        new UnaryMethod<EmptyRequest, HashResponse>(Maintenance, "Hash", HashService.HashAsync, "maintenance/hash"),
+        new UnaryMethod<HashRequest, HashResponse>(Maintenance, "HashKV", HashService.HashAtAsync, "maintenance/hashkv"),
+        new UnaryMethod<MoveLeaderRequest, HeaderResponse>(
+            Maintenance, "MoveLeader", LeaderTransfer.MoveAsync, "maintenance/transfer-leadership"),
         new UnaryMethod<EmptyRequest, HeaderResponse>(Maintenance, "Defragment", ClusterService.DefragmentAsync, "maintenance/defragment"),
         new StreamMethod<EmptyRequest, SnapshotResponse>(
             Maintenance, "Snapshot", static stream => stream.Call.Node.Snapshots.SaveAsync(stream), "maintenance/snapshot"),
@@ -73,5 +82,8 @@ internal static class EtcdMethods
         new UnaryMethod<LeaderRequest, LeaderResponse>(Election, "Leader", ElectionService.FindLeaderAsync, "election/leader"),
         new StreamMethod<LeaderRequest, LeaderResponse>(Election, "Observe", ElectionService.ObserveAsync, "election/observe"),
         new UnaryMethod<ResignRequest, HeaderResponse>(Election, "Resign", ElectionService.ResignAsync, "election/resign"),
+
+        new UnaryMethod<HealthCheckRequest, HealthCheckResponse>(Health, "Check", HealthService.CheckAsync) { NeedsLogin = false },
+        new StreamMethod<HealthCheckRequest, HealthCheckResponse>(Health, "Watch", HealthService.WatchAsync) { NeedsLogin = false },
     ];
 }

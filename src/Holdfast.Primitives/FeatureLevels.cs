@@ -63,6 +63,9 @@ public static class FeatureLevels
     /// <summary>The first level at which a space has a lease clock and remembers compacted changes, and its replies name a term.</summary>
     public const uint SpaceNotes = 18;
 
+    /// <summary>The first level at which clients can activate alarms in a space.</summary>
+    public const uint ActivatedAlarms = 18;
+
     /// <summary>The first level at which a prepared transaction refuses writes to the keys of spaces also when it commits.</summary>
     public const uint GuardedCommits = 18;
 

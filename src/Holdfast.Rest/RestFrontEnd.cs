@@ -89,7 +89,7 @@ internal sealed class RestFrontEnd : IDisposable
             new SlowCalls(cluster, requests),
             new TrafficCalls(cluster, routes, access, requests, options, _isStopping),
             new MemoryCalls(gate, routes, cluster, _calls, _isStopping),
-            new MetricsCalls(Metrics),
+            new MetricsCalls(Metrics, options),
             new PlacementCalls(gate, _calls),
             new NodeCalls(changes),
             new OperationCalls(cluster, changes),

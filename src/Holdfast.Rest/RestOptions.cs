@@ -4,6 +4,7 @@ using Holdfast.Rest.Cluster;
 using Holdfast.Rest.Commands;
 using Holdfast.Rest.Metrics;
 using Holdfast.Rest.Streaming;
+using Microsoft.AspNetCore.Http;
 
 namespace Holdfast.Rest;
 
@@ -57,6 +58,9 @@ public sealed record RestOptions
 
     /// <summary>Reads the counters of the etcd API; null before its first request. Thread-safe.</summary>
     public Func<EtcdActivity?> Etcd { get; init; } = static () => null;
+
+    /// <summary>Reads the metrics that have etcd's names, for the keyspace of a request's port. Thread-safe.</summary>
+    public Func<HttpContext, IReadOnlyList<MetricFamily>> EtcdMetrics { get; init; } = static _ => [];
 
     /// <summary>The bounds of watches.</summary>
     public WatchHubOptions Watch { get; init; } = new();

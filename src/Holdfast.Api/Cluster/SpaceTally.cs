@@ -16,6 +16,9 @@ public readonly record struct SpaceTally(string Name, long Revision, long Compac
     /// <summary>Whether only clients compact it.</summary>
     public bool IsCompactionOff { get; init; }
 
+    /// <summary>Whether a client has activated an alarm, so that it refuses puts.</summary>
+    public bool HasAlarm { get; init; }
+
     /// <summary>Whether it is at its quota, and so refuses puts. History that is about to be compacted does not count.</summary>
     public bool IsOverQuota() => QuotaBytes > 0 && Size.Bytes - (IsCompactionOff ? 0 : SpareHistoryUnder(QuotaBytes)) >= QuotaBytes;
 

@@ -3,7 +3,11 @@ namespace Holdfast.Api;
 /// <summary>The timing of the node that made a view.</summary>
 /// <param name="ElectionTimeout">The longest among its engines.</param>
 /// <param name="RoundTrips">To the other nodes that are up, once they are measured.</param>
-public sealed record TimingView(ElectionTimeoutView ElectionTimeout, IReadOnlyList<RoundTripView> RoundTrips);
+public sealed record TimingView(ElectionTimeoutView ElectionTimeout, IReadOnlyList<RoundTripView> RoundTrips)
+{
+    /// <summary>For each other node: the times of all probes that returned, and the number of probes sent while it was down.</summary>
+    public IReadOnlyList<(uint Node, LatencyCounts RoundTrips, long Failures)> Probes { get; init; } = [];
+}
 
 /// <summary>The shortest election timeout that is in effect.</summary>
 /// <param name="Milliseconds">The timeout.</param>

@@ -399,4 +399,8 @@ public enum Function : ushort
     [SpaceWrite("space publish", OtherAccess = KeyAccess.Both, Needs = WriteNeed.Nothing, NeedsTime = true)] SpacePublish = 322,
     [SpaceWrite("space bump", Needs = WriteNeed.Nothing, NeedsTime = true)] SpaceBump = 323,
     [SpaceWrite("space remove", Needs = WriteNeed.Nothing)] SpaceRemove = 324,
+
+    // The alarms that clients have activated in a space.
+    [SpaceRead("space alarms", ActivatedAlarms)] SpaceAlarms = 330,
+    [SpaceWrite("space setalarm", ActivatedAlarms, Needs = WriteNeed.Nothing)] SpaceSetAlarm = 331,
 }

@@ -96,8 +96,8 @@ internal sealed class SpaceReadAttribute(string name, uint level = FeatureLevels
 [AttributeUsage(AttributeTargets.Field)]
 internal sealed class SpaceWriteAttribute : WriteAttribute
 {
-    public SpaceWriteAttribute(string name)
-        : base(name, FeatureLevels.Spaces, keys: 1, arguments: 1) => Event = KeyEvent.None;
+    public SpaceWriteAttribute(string name, uint level = FeatureLevels.Spaces)
+        : base(name, level, keys: 1, arguments: 1) => Event = KeyEvent.None;
 
     public override OperationRow ToRow() => base.ToRow() with { IsAdmin = true, Place = OperationPlace.Request };
 }

@@ -7,7 +7,7 @@ namespace Holdfast.Api;
 public static class SpaceCalls
 {
     /// <summary>Whether a function works on a space. No other function sees one.</summary>
-    public static bool IsOnSpace(this Function function) => function is >= Function.SpaceRead and <= Function.SpaceRemove;
+    public static bool IsOnSpace(this Function function) => function is >= Function.SpaceRead and <= Function.SpaceSetAlarm;
 
     /// <summary>Whether a request is a call on a space.</summary>
     public static bool IsOnSpace(this in Request request) =>
@@ -73,6 +73,21 @@ public static class SpaceCalls
 
     /// <summary>Reads the header and the size, in logarithmic time.</summary>
     public static SpaceCall<SpaceSize> Size(SpaceName space) => Create(space, Function.SpaceSize, static _ => { }, SpaceResultReader.Size);
+
+    /// <summary>Lists the member IDs of the alarms that clients have activated.</summary>
+    public static SpaceCall<IReadOnlyList<long>> Alarms(SpaceName space) =>
+        Create(space, Function.SpaceAlarms, static _ => { }, static input => input.List(static id => id.Number()));
+
+    /// <summary>Activates or disarms the alarm of a member. The result is whether it was active before.</summary>
+    public static SpaceCall<bool> SetAlarm(SpaceName space, long member, bool isActive) => Create(
+        space,
+        Function.SpaceSetAlarm,
+        output =>
+        {
+            output.Number(member);
+            output.Flag(isActive);
+        },
+        static input => input.Flag());
 
     /// <summary>
     /// Reads a page of the events of some keys. A page does bounded work, so it may be empty although later events exist. Events below

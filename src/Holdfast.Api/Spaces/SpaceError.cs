@@ -38,6 +38,9 @@ public enum SpaceError
 
     /// <summary>A transaction would exceed <see cref="SpaceLimits.MaxVisitedKeys"/>.</summary>
     TooMuchWork,
+
+    /// <summary>A client has activated an alarm, so the space refuses puts and new leases.</summary>
+    NoSpace,
 }
 
 /// <summary>The texts of <see cref="SpaceError"/>. Replicas store them to answer retries, so they never change.</summary>
@@ -56,6 +59,7 @@ public static class SpaceErrors
         SpaceError.ReplyTooLarge => "the response would be larger than 32 MiB",
         SpaceError.Malformed => "the call is malformed",
         SpaceError.TooMuchWork => "the transaction would visit too many keys; split it, or narrow its ranges",
+        SpaceError.NoSpace => "mvcc: database space exceeded",
         _ => throw Invariant.Unreachable("every error has a text"),
     };
 

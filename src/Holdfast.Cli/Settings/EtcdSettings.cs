@@ -14,6 +14,12 @@ internal static class EtcdSettings
         ReadOnlyDictionary<int, SpaceName>.Empty, TryParsePorts,
         $"a list of [NAME=]PORT in which no name or port repeats, such as 2379,events=2381; {SpaceName.Rule}");
 
+    private static readonly Setting<IReadOnlyDictionary<int, SpaceName>> MetricsPorts = new(
+        "etcd-metrics-port",
+        new(Subject.Network, "ports", "Ports for etcd's probes and metrics, without TLS or a login: [NAME=]PORT[,...], such as 2381"),
+        ReadOnlyDictionary<int, SpaceName>.Empty, TryParsePorts,
+        $"a list of [NAME=]PORT in which no name or port repeats, such as 2381,events=2481; {SpaceName.Rule}");
+
     private static readonly Setting<TimeSpan?> History = new(
         "etcd-history",
         new(Subject.Memory, "time", "How long etcd keyspaces keep old revisions, or off to keep them until a client compacts", "1h"),
@@ -25,16 +31,22 @@ internal static class EtcdSettings
         ReadOnlyDictionary<string, long>.Empty, TryParseQuotas,
         $"a list of [NAME=]SIZE in which no name repeats, such as 2GiB,events=512MiB; {SpaceName.Rule}");
 
-    public static IReadOnlyList<Setting> OfProxy { get; } = [Ports];
+    public static IReadOnlyList<Setting> OfProxy { get; } = [Ports, MetricsPorts];
 
-    public static IReadOnlyList<Setting> OfServer { get; } = [Ports, History, Quotas];
-
-    /// <exception cref="UsageException">A setting can't be read.</exception>
-    public static ProxyOptions AddTo(ProxyOptions options, SettingSources sources) => options with { EtcdPorts = Ports.In(sources) };
+    public static IReadOnlyList<Setting> OfServer { get; } = [Ports, MetricsPorts, History, Quotas];
 
     /// <exception cref="UsageException">A setting can't be read.</exception>
-    public static ServerOptions AddTo(ServerOptions options, SettingSources sources) =>
-        options with { EtcdPorts = Ports.In(sources), EtcdHistory = History.In(sources), EtcdQuotas = Quotas.In(sources) };
+    public static ProxyOptions AddTo(ProxyOptions options, SettingSources sources) =>
+        options with { EtcdPorts = Ports.In(sources), EtcdMetricsPorts = MetricsPorts.In(sources) };
+
+    /// <exception cref="UsageException">A setting can't be read.</exception>
+    public static ServerOptions AddTo(ServerOptions options, SettingSources sources) => options with
+    {
+        EtcdPorts = Ports.In(sources),
+        EtcdMetricsPorts = MetricsPorts.In(sources),
+        EtcdHistory = History.In(sources),
+        EtcdQuotas = Quotas.In(sources),
+    };
 
     private static bool TryParsePorts(string text, out IReadOnlyDictionary<int, SpaceName> value)
     {

@@ -11,10 +11,15 @@ internal sealed class Admission(SpaceDirectory spaces, NodeServices node)
     private const int MaxAnonymousBytes = 64 * 1024;
     private const int StartupPollMs = 50;
 
+    /// <summary>Counts a call in the metrics of its space. The transport reports its end.</summary>
+    public CountedCall Count(HttpContext http, EtcdMethod method, EtcdSpace? named = null) =>
+        (named ?? spaces.Of(http)).Counts.Start(method);
+
+    /// <summary>Admits a call on the space of its port. If its path names a space instead, it logs in as on the HTTP API.</summary>
     /// <exception cref="RpcException">The call is refused.</exception>
-    public async ValueTask<EtcdCall> AdmitAsync(HttpContext http, EtcdMethod method)
+    public async ValueTask<EtcdCall> AdmitAsync(HttpContext http, EtcdMethod method, EtcdSpace? named = null)
     {
-        EtcdSpace space = spaces.Of(http);
+        EtcdSpace space = named ?? spaces.Of(http);
         bool requiresLeader = HeaderOf(http.Request, "hasleader", "Grpc-Metadata-Hasleader") is "true";
 
         // Clients spread their calls over all nodes that accept connections, and retry neither writes nor refused watches.
@@ -23,16 +28,7 @@ internal sealed class Admission(SpaceDirectory spaces, NodeServices node)
             await Task.Delay(StartupPollMs, CancellationToken.None);
         }
 
-        method.CountCall();
-        try
-        {
-            return Admit(http, method, space, requiresLeader);
-        }
-        catch (RpcException)
-        {
-            method.CountFailure();
-            throw;
-        }
+        return Admit(http, method, space, requiresLeader, isOfHttpApi: named is not null);
     }
 
     private static string HeaderOf(HttpRequest request, string name, string gatewayName) =>
@@ -40,7 +36,7 @@ internal sealed class Admission(SpaceDirectory spaces, NodeServices node)
 
     private bool IsStarting(EtcdSpace space, bool requiresLeader) => !node.HasStarted || (requiresLeader && !space.HasSeenLeader());
 
-    private EtcdCall Admit(HttpContext http, EtcdMethod method, EtcdSpace space, bool requiresLeader)
+    private EtcdCall Admit(HttpContext http, EtcdMethod method, EtcdSpace space, bool requiresLeader, bool isOfHttpApi)
     {
         if (!node.HasStarted || (requiresLeader && space.Headers.Partition?.Leader is null))
         {
@@ -53,7 +49,8 @@ internal sealed class Admission(SpaceDirectory spaces, NodeServices node)
             return new EtcdCall(http, space, node.Logins.Anonymous(http, space.Name), requiresLeader);
         }
 
-        Login login = node.Logins.Find(http, space.Name, HeaderOf(http.Request, "token", "Authorization"))
+        Login login = (isOfHttpApi ? node.Logins.FindOfHttpApi(http)
+                : node.Logins.Find(http, space.Name, HeaderOf(http.Request, "token", "Authorization")))
             ?? throw EtcdErrors.Of(StatusCode.Unauthenticated, "invalid auth token");
         if (login.IsNobody || (login.User.IsAnonymous && node.Access.Users.AccessTo(space.Name.ToString()).IsPrivate))
         {

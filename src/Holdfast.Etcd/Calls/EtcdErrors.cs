@@ -32,7 +32,7 @@ internal static class EtcdErrors
             SpaceError.Compacted or SpaceError.FutureRevision or SpaceError.LeaseTtlTooLarge => StatusCode.OutOfRange,
             SpaceError.LeaseNotFound => StatusCode.NotFound,
             SpaceError.LeaseExists => StatusCode.FailedPrecondition,
-            SpaceError.ReplyTooLarge or SpaceError.TooMuchWork => StatusCode.ResourceExhausted,
+            SpaceError.ReplyTooLarge or SpaceError.TooMuchWork or SpaceError.NoSpace => StatusCode.ResourceExhausted,
             _ => StatusCode.InvalidArgument,
         },
         error.Text());
@@ -65,8 +65,6 @@ internal static class EtcdErrors
     {
         bool Has(string word) => path.Contains(word, StringComparison.OrdinalIgnoreCase);
         string advice = Has("member") ? "Holdfast has its own nodes; use 'holdfast node', or start one with 'holdfast server --join'"
-            : Has("hash") ? "Holdfast compares the checksums of its replicas continuously; 'holdfast status' shows any problem"
-            : Has("leader") ? "Holdfast places leaders by itself; 'holdfast node drain' moves all replicas off a node"
             : Has("downgrade") ? "to be able to downgrade Holdfast, start its nodes with 'holdfast server --max-feature-level'"
             : "Holdfast has no such method";
         return Of(StatusCode.Unimplemented, advice);

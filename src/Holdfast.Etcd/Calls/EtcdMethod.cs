@@ -28,9 +28,6 @@ internal interface IMethodBinder
 /// <summary>A method of the etcd API, apart from any transport. It fails only with an <see cref="RpcException"/>. Thread-safe.</summary>
 internal abstract class EtcdMethod(string service, string name, string[] routes)
 {
-    private long _calls;
-    private long _failures;
-
     public string Service => service;
 
     public string Name => name;
@@ -40,26 +37,19 @@ internal abstract class EtcdMethod(string service, string name, string[] routes)
 
     public bool NeedsLogin { get; init; } = true;
 
+    /// <summary>Whether the client also sends a stream.</summary>
+    public bool IsBidirectional { get; init; }
+
     /// <summary>Whether it is about the cluster or its users, and so doesn't learn its header from a current read of the space.</summary>
     protected bool NeedsHeaderRefresh { get; } = service is "etcdserverpb.Cluster" or "etcdserverpb.Maintenance" or "etcdserverpb.Auth";
-
-    public long Calls => Interlocked.Read(ref _calls);
-
-    /// <summary>The calls that ended with an error, apart from those that their clients canceled.</summary>
-    public long Failures => Interlocked.Read(ref _failures);
 
     /// <summary>Whether a call has one request and one response.</summary>
     public virtual bool IsUnary => false;
 
     public abstract void BindTo(IMethodBinder transport);
 
-    /// <summary>Counts a call, whether or not it is admitted.</summary>
-    public void CountCall() => Interlocked.Increment(ref _calls);
-
-    public void CountFailure() => Interlocked.Increment(ref _failures);
-
     /// <summary>The error to report for any exception of a handler.</summary>
-    protected RpcException ErrorOf(Exception failure, EtcdCall call)
+    protected static RpcException ErrorOf(Exception failure, EtcdCall call)
     {
         // A client that resets its stream can fail a read before the call's token is canceled.
         if (call.Aborted.IsCancellationRequested
@@ -68,7 +58,6 @@ internal abstract class EtcdMethod(string service, string name, string[] routes)
             return new RpcException(new Status(StatusCode.Cancelled, "context canceled"));
         }
 
-        CountFailure();
         if (failure is RpcException error)
         {
             return error;

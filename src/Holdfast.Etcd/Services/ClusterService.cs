@@ -1,4 +1,3 @@
-using Grpc.Core;
 using Holdfast.Api;
 
 namespace Holdfast.Etcd;
@@ -41,6 +40,7 @@ internal static class ClusterService
     public static async ValueTask<StatusResponse> ShowStatusAsync(EtcdCall call, EmptyRequest _)
     {
         (SpaceHeader header, SpaceSize size) = await ReadSizeAsync(call);
+        IReadOnlyList<long> activated = await AlarmService.ReadActivatedAsync(call.Space, isStale: true, call.Cancellation);
         PartitionView? partition = call.Space.Headers.Partition;
         uint? self = call.Node.Cluster.Current.Self;
 
@@ -52,6 +52,7 @@ internal static class ClusterService
             Version = Version,
             DbSize = bytes,
             DbSizeInUse = bytes,
+            DbSizeQuota = call.Space.Tally.QuotaBytes,
             Leader = partition?.Leader is { } leader ? ResponseHeaders.MemberIdOf(leader) : 0,
             RaftIndex = partition?.Commit ?? 0,
             RaftAppliedIndex = partition?.Replicas.FirstOrDefault(replica => replica.Node == self)?.Applied ?? partition?.Commit ?? 0,
@@ -62,39 +63,13 @@ internal static class ClusterService
             response.Errors.Add(EtcdErrors.NoLeader.Status.Detail);
         }
 
-        response.Errors.Add(FindAlarms(call, size).Select(static alarm => $"memberID:{alarm.MemberID} alarm:NOSPACE "));
+        response.Errors.Add(AlarmService.MembersOf(call.Space, size, activated).Select(static id => $"memberID:{id} alarm:NOSPACE "));
         return response;
-    }
-
-    /// <summary>An alarm lasts as long as its cause, so disarming it succeeds and does nothing.</summary>
-    public static async ValueTask<AlarmResponse> AlarmAsync(EtcdCall call, AlarmRequest request)
-    {
-        if (request.Action == AlarmRequest.Types.AlarmAction.Activate)
-        {
-            throw EtcdErrors.Of(StatusCode.Unimplemented, "Holdfast raises and clears alarms by itself; 'holdfast status' shows them");
-        }
-
-        (SpaceHeader header, SpaceSize size) = await ReadSizeAsync(call);
-        bool lists = request is { Action: AlarmRequest.Types.AlarmAction.Get, Alarm: AlarmType.None or AlarmType.Nospace };
-        return new AlarmResponse { Header = call.Space.Headers.Of(header), Alarms = { lists ? FindAlarms(call, size) : [] } };
     }
 
     /// <summary>There is nothing to defragment, but maintenance scripts expect success.</summary>
     public static async ValueTask<HeaderResponse> DefragmentAsync(EtcdCall call, EmptyRequest _) =>
         new() { Header = call.Space.Headers.Of((await ReadSizeAsync(call)).Header) };
-
-    // One alarm for each node on which the space lacks room. The size is newer than the node's view of the cluster.
-    private static IEnumerable<AlarmMember> FindAlarms(EtcdCall call, SpaceSize size)
-    {
-        ClusterView view = call.Node.Cluster.Current;
-        PartitionView? partition = call.Space.Headers.Partition;
-        SpaceTally space = (partition?.Spaces ?? []).FirstOrDefault(known => known.Name == call.Space.Name.ToString()) with { Size = size };
-        return from node in view.Nodes
-               where partition?.Replicas.Any(replica => replica.Node == node.Id) == true
-               where space.IsOverQuota() || space.FillsMemoryOf(node)
-                   || view.Problems.Any(problem => problem.RefusesWrites && problem.Node == node.Id)
-               select new AlarmMember { MemberID = ResponseHeaders.MemberIdOf(node.Id), Alarm = AlarmType.Nospace };
-    }
 
     // Stale, because operators need the status most when there is no leader.
     private static ValueTask<SpaceReply<SpaceSize>> ReadSizeAsync(EtcdCall call)

@@ -36,6 +36,14 @@ internal sealed class EtcdSpace
 
     public LeaseRenewals Renewals { get; }
 
+    public CallCounts Counts { get; } = new();
+
+    /// <summary>The space in the node's view of the cluster. All its numbers are zero while it is empty.</summary>
+    public SpaceTally Tally => (Headers.Partition?.Spaces ?? []).FirstOrDefault(known => known.Name == Name.ToString());
+
+    /// <summary>The node's own replica of the space's partition, if it has one.</summary>
+    public ReplicaView? Replica => Headers.Partition?.Replicas.FirstOrDefault(replica => replica.Node == Node.Cluster.Current.Self);
+
     /// <summary>Whether the node knows the space's leader, or knew one at an earlier call of this method.</summary>
     public bool HasSeenLeader()
     {
@@ -69,7 +77,16 @@ internal sealed class EtcdSpace
         using GateCall gate = Node.Calls.RentForFrontEnd(client?.Memory);
         while (true)
         {
-            await gate.SendAsync(call.ToRequest() with { TimeoutMs = timeoutMs, Flags = flags }, cancellation);
+            try
+            {
+                await gate.SendAsync(call.ToRequest() with { TimeoutMs = timeoutMs, Flags = flags }, cancellation);
+            }
+            catch (OperationCanceledException) when (call.IsWrite)
+            {
+                Counts.CountFailedWrite();
+                throw;
+            }
+
             if (gate.Reply is not { Fault: FaultCode.Starting, Outcome: Outcome.NotApplied } || timeoutMs <= StartupRetryMs)
             {
                 break;
@@ -77,6 +94,11 @@ internal sealed class EtcdSpace
 
             timeoutMs -= StartupRetryMs;
             await Task.Delay(StartupRetryMs, cancellation);
+        }
+
+        if (gate.Reply is { Fault: FaultCode.NoLeader or FaultCode.Timeout } or { Outcome: Outcome.Unknown } && call.IsWrite)
+        {
+            Counts.CountFailedWrite();
         }
 
         if (meter != UserMeter.Unlimited)

@@ -9,16 +9,21 @@ internal sealed class SpaceDirectory
     private readonly Dictionary<int, EtcdSpace> _byPort;
     private readonly EtcdSpace _default;
 
-    public SpaceDirectory(IReadOnlyDictionary<int, SpaceName> ports, NodeServices node)
+    public SpaceDirectory(IReadOnlyDictionary<int, SpaceName> ports, IReadOnlyDictionary<int, SpaceName> metricsPorts, NodeServices node)
     {
-        Dictionary<SpaceName, EtcdSpace> byName = ports.Values.Append(SpaceName.Default).Distinct().ToDictionary(
+        SpaceName[] names = [.. ports.Values, .. metricsPorts.Values, SpaceName.Default];
+        Dictionary<SpaceName, EtcdSpace> byName = names.Distinct().ToDictionary(
             static name => name, name => new EtcdSpace(name, ports.FirstOrDefault(port => port.Value.Equals(name)).Key, node));
-        _byPort = ports.ToDictionary(static port => port.Key, port => byName[port.Value]);
+        _byPort = ports.Concat(metricsPorts).ToDictionary(static port => port.Key, port => byName[port.Value]);
         _default = byName[SpaceName.Default];
         All = byName.Values;
     }
 
     public IReadOnlyCollection<EtcdSpace> All { get; }
+
+    /// <summary>A space by name. One without a port is not kept, so it must serve only calls with one response.</summary>
+    public EtcdSpace Named(SpaceName name) =>
+        All.FirstOrDefault(space => space.Name.Equals(name)) ?? new EtcdSpace(name, port: 0, _default.Node);
 
     public EtcdSpace Of(HttpContext http) => _byPort.Count == 0 ? _default : _byPort.GetValueOrDefault(http.Connection.LocalPort, _default);
 }

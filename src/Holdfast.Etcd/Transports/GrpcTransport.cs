@@ -4,12 +4,14 @@ using System.Collections.Frozen;
 using System.Globalization;
 using System.IO.Pipelines;
 using Google.Protobuf;
+using Grpc.AspNetCore.Server;
 using Grpc.AspNetCore.Server.Model;
 using Grpc.Core;
 using Holdfast.Api;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -63,11 +65,13 @@ internal sealed class GrpcTransport
             http.Features.Get<IConnectionLifetimeNotificationFeature>()?.RequestClose();
         }
 
+        (CountedCall counted, StatusCode code) = (default, StatusCode.Cancelled);
         try
         {
             string path = http.Request.Path.Value ?? "";
             (EtcdMethod method, RequestDelegate serve) =
                 _byPath.TryGetValue(path, out var found) ? found : throw EtcdErrors.Unimplemented(path);
+            counted = _admission.Count(http, method);
             using EtcdCall call = await _admission.AdmitAsync(http, method);
             if (method.IsUnary && await PeekLengthAsync(http) is var length and <= MaxMessageBytes)
             {
@@ -77,9 +81,11 @@ internal sealed class GrpcTransport
             http.Features.Set(call);
             http.RequestServices = _services;
             await serve(http);
+            code = http.Features.GetRequiredFeature<IServerCallContextFeature>().ServerCallContext.Status.StatusCode;
         }
         catch (RpcException refusal)
         {
+            code = refusal.StatusCode;
             http.Response.ContentType = "application/grpc";
             http.Response.Headers.GrpcStatus = ((int)refusal.StatusCode).ToString(CultureInfo.InvariantCulture);
             http.Response.Headers.GrpcMessage = refusal.Status.Detail;
@@ -87,6 +93,10 @@ internal sealed class GrpcTransport
         catch (Exception gone) when (gone is IOException or OperationCanceledException)
         {
             http.Abort();
+        }
+        finally
+        {
+            counted.End(code);
         }
     }
 
@@ -153,23 +163,14 @@ internal sealed class GrpcTransport
                 type,
                 method.Service,
                 method.Name,
-                new Marshaller<TRequest>(Write, input => Read<TRequest>(input, type == MethodType.Unary ? method : null)),
+                new Marshaller<TRequest>(Write, Read<TRequest>),
                 new Marshaller<TResponse>(Write, static _ => throw new NotSupportedException("A server reads no responses.")));
 
-        // The failure of a stream is counted when its handler ends, but a unary handler does not run without a request.
-        private static T Read<T>(DeserializationContext input, EtcdMethod? unary)
+        private static T Read<T>(DeserializationContext input)
             where T : class, IMessage<T>, new()
         {
             ReadOnlySequence<byte> bytes = input.PayloadAsReadOnlySequence();
-            try
-            {
-                return RequestParser.Parse<T>(bytes.IsSingleSegment ? bytes.FirstSpan : bytes.ToArray());
-            }
-            catch (RpcException)
-            {
-                unary?.CountFailure();
-                throw;
-            }
+            return RequestParser.Parse<T>(bytes.IsSingleSegment ? bytes.FirstSpan : bytes.ToArray());
         }
 
         private static void Write(IMessage message, SerializationContext output)

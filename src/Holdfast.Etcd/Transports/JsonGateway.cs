@@ -38,13 +38,21 @@ internal sealed class JsonGateway : IMethodBinder
         : path.StartsWith("/v3beta/", StringComparison.Ordinal) ? path["/v3beta/".Length..]
         : null;
 
+    /// <summary>The space and the route in <c>/v1/etcd/NAME/v3/ROUTE</c>, where the console reads; null for other paths.</summary>
+    public static (SpaceName Space, string Route)? NamedRouteOf(string path) =>
+        path.StartsWith("/v1/etcd/", StringComparison.Ordinal)
+        && path.Split('/', 6) is [_, _, _, var name, "v3", "kv/range" or "lease/leases" or "lease/timetolive"] parts
+        && SpaceName.TryParse(name, out SpaceName? space)
+            ? (space, parts[^1])
+            : null;
+
     public static Task ReplyAsync(HttpContext http, int status, ReadOnlyMemory<byte> json)
     {
         (http.Response.StatusCode, http.Response.ContentType, http.Response.ContentLength) = (status, "application/json", json.Length);
         return http.Response.Body.WriteAsync(json, CancellationToken.None).AsTask();
     }
 
-    public async Task ServeAsync(HttpContext http, string path)
+    public async Task ServeAsync(HttpContext http, string path, EtcdSpace? named = null)
     {
         Route? route = _routes.GetValueOrDefault(path);
         if (route is not null && !HttpMethods.IsPost(http.Request.Method))
@@ -56,9 +64,7 @@ internal sealed class JsonGateway : IMethodBinder
 
         try
         {
-            using EtcdCall call = await _admission.AdmitAsync(http, route?.Method ?? throw EtcdErrors.Unimplemented(path));
-            call.Begin(timeout: null, MaxResponseBytes, route.IsStream ? 0 : ResponseCopies, http.RequestAborted);
-            await route.Serve(call);
+            await RunAsync(http, route ?? throw EtcdErrors.Unimplemented(path), named);
         }
         catch (RpcException error)
         {
@@ -79,17 +85,7 @@ internal sealed class JsonGateway : IMethodBinder
         where TRequest : class, IMessage<TRequest>, new()
         where TResponse : class, IMessage
     {
-        TRequest request;
-        try
-        {
-            request = await ReadBodyAsync<TRequest>(call);
-        }
-        catch (RpcException)
-        {
-            method.CountFailure();
-            throw;
-        }
-
+        TRequest request = await ReadBodyAsync<TRequest>(call);
         await ReplyAsync(call.Http, StatusCodes.Status200OK, JsonResponses.Of(await method.RunAsync(call, request)));
     }
 
@@ -123,6 +119,27 @@ internal sealed class JsonGateway : IMethodBinder
         }
 
         throw EtcdErrors.RequestTooLarge;
+    }
+
+    private async Task RunAsync(HttpContext http, Route route, EtcdSpace? named)
+    {
+        (CountedCall counted, StatusCode code) = (_admission.Count(http, route.Method, named), StatusCode.Cancelled);
+        try
+        {
+            using EtcdCall call = await _admission.AdmitAsync(http, route.Method, named);
+            call.Begin(timeout: null, MaxResponseBytes, route.IsStream ? 0 : ResponseCopies, http.RequestAborted);
+            await route.Serve(call);
+            code = StatusCode.OK;
+        }
+        catch (RpcException error)
+        {
+            code = error.StatusCode;
+            throw;
+        }
+        finally
+        {
+            counted.End(code);
+        }
     }
 
     private void Add(Route route)

@@ -116,6 +116,9 @@ internal static class JsonResponses
             case FieldType.Enum:
                 json.WriteStringValue(field.EnumType.FindValueByNumber((int)number).Name);
                 break;
+            case FieldType.UInt32:
+                json.WriteNumberValue(number);
+                break;
             case FieldType.UInt64:
                 json.WriteStringValue(number.ToString(CultureInfo.InvariantCulture));
                 break;

@@ -27,6 +27,7 @@ internal static class SpaceLeaseFunctions
         var input = new SpaceDecoder(argument);
         var lease = new StoredLease(input.Number(), Math.Max(input.Number(), SpaceLimits.MinLeaseSeconds), DeadlineMs: 0);
         SpaceError error = !input.IsComplete || lease.Id == 0 ? SpaceError.Malformed
+            : space.View.HasAlarm ? SpaceError.NoSpace
             : lease.Seconds > SpaceLimits.MaxLeaseSeconds ? SpaceError.LeaseTtlTooLarge
             : space.View.TryGetLease(lease.Id, out _) ? SpaceError.LeaseExists
             : SpaceError.None;

@@ -60,7 +60,11 @@ public static class SpaceLookup
             {
                 var view = SpaceView.Of(record);
                 (long bytes, long history) = SpaceUsage.Of(record);
-                spaces.Add(new(name.ToString(), view.Revision, view.Header.Compacted, view.SizeWith(bytes)) { HistoryBytes = history });
+                spaces.Add(new(name.ToString(), view.Revision, view.Header.Compacted, view.SizeWith(bytes))
+                {
+                    HistoryBytes = history,
+                    HasAlarm = view.HasAlarm,
+                });
             }
         }
 

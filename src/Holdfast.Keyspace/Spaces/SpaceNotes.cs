@@ -16,6 +16,9 @@ internal enum SpaceNote : byte
 
     /// <summary>A range of keys in <see cref="CompactedChanges"/>.</summary>
     FreedKeys = 0x82,
+
+    /// <summary>The member ID of one of the <see cref="SpaceAlarms"/>.</summary>
+    Alarm = 0x83,
 }
 
 /// <summary>What all notes have in common.</summary>
@@ -29,7 +32,7 @@ internal static class SpaceNotes
     public static bool HasLayout(ReadOnlySpan<byte> note) => (SpaceNote)note[1] switch
     {
         SpaceNote.LeaseClock => note.Length == LeaseClock.Size,
-        SpaceNote.KnownFrom => note.Length == NameSize + sizeof(long),
+        SpaceNote.KnownFrom or SpaceNote.Alarm => note.Length == NameSize + sizeof(long),
         SpaceNote.FreedKeys => CompactedChanges.IsRange(note),
         _ => false,
     };

@@ -23,6 +23,11 @@ internal struct SpaceTxnRun
     /// <summary>Runs a transaction and writes its result. After an error, nothing has changed.</summary>
     public static SpaceError Run(in CallContext call, SpaceEdit space, SpaceTxn txn, SpaceOutput output)
     {
+        if (txn.Has<SpacePut>() && space.View.HasAlarm)
+        {
+            return SpaceError.NoSpace;
+        }
+
         txn = call.Bugs.IgnoresCompares ? txn with { Compares = [] } : txn;
         var plan = new SpaceTxnPlan(space, txn, call.HasBoundedSpaces ? SpaceLimits.MaxVisitedKeys : long.MaxValue);
         SpaceError error = plan.Error;

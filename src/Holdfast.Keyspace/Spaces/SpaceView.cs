@@ -13,6 +13,10 @@ internal readonly struct SpaceView(Block root, long count)
 
     public bool HasLeases => AllOf(SpacePart.Lease).Count > 0;
 
+    /// <summary>Whether a client has activated one of the <see cref="SpaceAlarms"/>.</summary>
+    public bool HasAlarm => Seek([(byte)SpacePart.Head, (byte)SpaceNote.Alarm]) is var index && index < count
+        && this[index] is [(byte)SpacePart.Head, (byte)SpaceNote.Alarm, ..];
+
     public SpaceHead Head => Exists ? SpaceHead.Read(this[0]) : SpaceHead.Initial;
 
     /// <summary>The ID of the latest version; zero if there is none.</summary>

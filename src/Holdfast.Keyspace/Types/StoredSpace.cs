@@ -5,7 +5,7 @@ namespace Holdfast.Keyspace;
 internal sealed class StoredSpace() : StoredType<SpaceEdit>(KeyType.Space)
 {
     public override FunctionImplementation[] Functions =>
-        [.. SpaceKeyFunctions.All, .. SpaceLeaseFunctions.All, SpaceAdvance.Implementation, .. SpaceAdminFunctions.All];
+        [.. SpaceKeyFunctions.All, .. SpaceLeaseFunctions.All, SpaceAdvance.Implementation, .. SpaceAdminFunctions.All, .. SpaceAlarms.All];
 
     public override bool MayBeSmall => false;
 

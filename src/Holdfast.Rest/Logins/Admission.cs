@@ -32,7 +32,7 @@ internal sealed class Admission(IRequestGate gate, AccessControl access, Browser
         return needs == Right.OfAnybody || found is { IsUnchecked: true } ? null
             : found is not null ? Check(connection, needs, found)
             : gate.PartitionCount == 0 ? Starting()
-            : IsOfAnotherNode(http) ? Check(connection, needs, login)
+            : IsOfAnotherNode(access, http) ? Check(connection, needs, login)
             : RefuseCredentials(http);
     }
 
@@ -40,7 +40,7 @@ internal sealed class Admission(IRequestGate gate, AccessControl access, Browser
     /// Until somebody makes users, each node signs sessions by a key of its own, and browsers bring them to all nodes of a machine, also after a restart. Nobody could
     /// log in then, so those of others count for nothing.
     /// </summary>
-    private bool IsOfAnotherNode(HttpContext http) =>
+    public static bool IsOfAnotherNode(AccessControl access, HttpContext http) =>
         access.Users.SessionKeys.Current.IsEmpty && http.Request.Headers.Authorization.Count == 0;
 
     /// <summary>A browser would bring a session that is over with each call, and could not even ask as the default user.</summary>

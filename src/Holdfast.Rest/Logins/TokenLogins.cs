@@ -34,6 +34,14 @@ public sealed class TokenLogins
     /// <summary>Counts the connection as one of the user's; false if that is one too many.</summary>
     public bool TryConnect(HttpContext http, Login login) => ConnectionOf(http, login.Caller.Keyspace).TryConnect(login);
 
+    /// <summary>The login of a request by the rules of the HTTP API, which accepts a browser's session; null if it is invalid.</summary>
+    public Login? FindOfHttpApi(HttpContext http)
+    {
+        ConnectionUser connection = ConnectionUser.Of(http, _access, _sessions);
+        return connection.Find(Credentials.Of(http.Request))
+            ?? (Admission.IsOfAnotherNode(_access, http) ? _access.Begin(connection.Caller) : null);
+    }
+
     /// <summary>A token that all nodes accept for an hour; null if the name or the secret is wrong.</summary>
     public async Task<string?> MakeTokenAsync(Caller caller, string name, byte[] secret)
     {

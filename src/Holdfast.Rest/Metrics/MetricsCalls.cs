@@ -4,10 +4,10 @@ using Holdfast.Rest.Problems;
 namespace Holdfast.Rest.Metrics;
 
 /// <summary>Tells Prometheus what monitoring reads. Thread-safe.</summary>
-internal sealed class MetricsCalls(NodeMetrics metrics)
+internal sealed class MetricsCalls(NodeMetrics metrics, RestOptions options)
 {
     /// <summary><c>GET /metrics</c>: the node, and the cluster as it sees it.</summary>
-    public ValueTask<Problem?> NodeAsync(RestCall call) => AnswerAsync(call, metrics.ReadNode());
+    public ValueTask<Problem?> NodeAsync(RestCall call) => AnswerAsync(call, [.. metrics.ReadNode(), .. options.EtcdMetrics(call.Http)]);
 
     /// <summary><c>GET /metrics/partitions</c>: those that the node leads.</summary>
     public ValueTask<Problem?> PartitionsAsync(RestCall call) => AnswerAsync(call, metrics.ReadPartitions());

@@ -4,7 +4,7 @@ using Holdfast.Api;
 namespace Holdfast.Rest.Metrics;
 
 /// <summary>Gathers families of samples.</summary>
-internal sealed class MetricsList
+public sealed class MetricsList
 {
     private readonly List<MetricFamily> _families = [];
     private List<MetricSample> _samples = [];
@@ -41,7 +41,7 @@ internal sealed class MetricsList
     }
 
     /// <summary>A histogram of the family. Its buckets hold each what those before hold, too.</summary>
-    public void Add(LatencyCounts latencies, (string Name, string Value) label)
+    public void Add(LatencyCounts latencies, params ReadOnlySpan<(string Name, string Value)> labels)
     {
         // One read of each number: what is counted meanwhile must not make a bucket larger than the next.
         long count = 0;
@@ -51,12 +51,12 @@ internal sealed class MetricsList
             long end = LatencyCounts.Buckets.HighestOf(i) + 1;
             if (long.IsPow2(end) && end is >= 16 and < LatencyCounts.LongestMicros)
             {
-                Add("_bucket", count, label, ("le", (end / 1e6m).ToString(CultureInfo.InvariantCulture)));
+                Add("_bucket", count, [.. labels, ("le", (end / 1e6m).ToString(CultureInfo.InvariantCulture))]);
             }
         }
 
-        Add("_bucket", count, label, ("le", "+Inf"));
-        Add("_sum", latencies.SumMicros / 1e6, label);
-        Add("_count", count, label);
+        Add("_bucket", count, [.. labels, ("le", "+Inf")]);
+        Add("_sum", latencies.SumMicros / 1e6, labels);
+        Add("_count", count, labels);
     }
 }

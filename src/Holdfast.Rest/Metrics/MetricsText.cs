@@ -4,7 +4,7 @@ using System.Text;
 namespace Holdfast.Rest.Metrics;
 
 /// <summary>Writes Prometheus' text format: families of samples, each under its help and type.</summary>
-internal static class MetricsText
+public static class MetricsText
 {
     /// <summary>The media type.</summary>
     public const string ContentType = "text/plain; version=0.0.4; charset=utf-8";

@@ -69,7 +69,10 @@ internal sealed class NodeTotals(
 
     public TimingView Timing => new(
         others.Statuses.Select(static other => other.ElectionTimeout).Prepend(OwnElectionTimeout).MaxBy(static own => own.Milliseconds),
-        timing.DescribeRoundTrips());
+        timing.DescribeRoundTrips())
+    {
+        Probes = timing.DescribeProbes(),
+    };
 
     /// <summary>One of this engine's replicas became leader or stopped being one.</summary>
     public void NoteRoleChange(Replica replica)

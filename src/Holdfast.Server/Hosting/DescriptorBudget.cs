@@ -51,7 +51,7 @@ internal static class DescriptorBudget
 
     private static int PortsOf(FrontOptions node) =>
         1 + new[] { node.HttpPort, node.RespPort, node.PeerPort, node.SentinelPort, node.Tls.Port }.Count(port => port is not null)
-        + node.EtcdPorts.Count + (node.UnixSocket is null ? 0 : 1)
+        + node.EtcdPorts.Count + node.EtcdMetricsPorts.Count + (node.UnixSocket is null ? 0 : 1)
         + (node is ServerOptions server
             ? new[] { NodeSettings.ClusterPortOf(server), NodeSettings.ReplicaPortOf(server) }.Count(port => port is not null)
             : 0);

@@ -1,3 +1,4 @@
+using Holdfast.Api;
 using Holdfast.Disk;
 using Holdfast.Net.Linux;
 using Holdfast.Net.Loop;
@@ -40,7 +41,11 @@ internal sealed class EngineHost : IDisposable
         var task = new EngineTask(new Strangers(hasSecret: node.Transport.Secret is not null), slices);
         _transport = new PeerTransport(_loop, node.Transport, task);
         var completed = new Inbox<DiskWork>(_loop, work => Engine!.Complete(work));
-        _lanes = new DiskLanes(node.Disk, completed.Add, node.Fail, _loop.Options.MaxPollMicros, () => slices?.AddCallingThread());
+        var logSyncs = new LatencyCounts();
+        _lanes = new DiskLanes(node.Disk, completed.Add, node.Fail, _loop.Options.MaxPollMicros, () => slices?.AddCallingThread())
+        {
+            LogTimed = time => logSyncs.Add((long)time.TotalMicroseconds),
+        };
         Engine = new Engine(node.Engine, recovered, _transport, _lanes, random, _loop.NowMicros, siblings) { WhenRemoved = node.Fail };
         Letters = new Inbox<EngineMessage>(_loop, Engine.Receive);
         Loaded = new Inbox<StateLoad>(_loop, Engine.Complete);
@@ -49,7 +54,7 @@ internal sealed class EngineHost : IDisposable
         task.Attach(Engine, _lanes);
         _loop.SetTask(task);
         _monitor = new DiskMonitor(node.Disk, node.DiskBytes, _lanes, _loop, Engine, node.Fail);
-        Running = new RunningEngine(_loop, Engine, task, Engine);
+        Running = new RunningEngine(_loop, Engine, task, Engine) { LogSyncs = logSyncs };
     }
 
     /// <summary>The engine.</summary>

@@ -156,7 +156,9 @@ internal sealed class FrontEnds : IAsyncDisposable
 
         engine.NodeService = new BackupBroadcasts(deletions, resp.NodeService);
         var calls = new RespCalls(_respOptions.ForCalls(), resp, address.ToString(), work => loop.Post(new LoopWork(work)));
-        var etcd = new EtcdEndpoints(options.EtcdPorts, files?.Directory ?? Path.GetTempPath());
+        var etcd = new EtcdEndpoints(
+            options.EtcdPorts, options.EtcdMetricsPorts, () => LatencyCounts.Sum(engines.Select(static running => running.LogSyncs)),
+            files?.Directory ?? Path.GetTempPath());
         var restOptions = new RestOptions
         {
             AllowedHosts = [.. options.AllowedHosts, address.Host],
@@ -173,6 +175,7 @@ internal sealed class FrontEnds : IAsyncDisposable
             Commands = calls.CarryOutAsync,
             Streams = calls.StreamAsync,
             Etcd = etcd.ReadActivity,
+            EtcdMetrics = http => etcd.ReadMetrics(_app!.Services, http),
         };
         _app = HttpHost.Create(_http, gate, _access, engine.View, engine.Routes, engine.Requests, _backups, restOptions, etcd, log);
         _log = log;
@@ -192,6 +195,12 @@ internal sealed class FrontEnds : IAsyncDisposable
         foreach (int? port in options.EtcdPorts.Keys.Cast<int?>().Prepend(options.HttpPort))
         {
             Listen(port, Handle, new HashSet<Protocol> { Protocol.Http1, Protocol.Http2 });
+        }
+
+        foreach (int port in options.EtcdMetricsPorts.Keys)
+        {
+            // The kubelet's probes have no client certificate.
+            Listen(port, Handle, new HashSet<Protocol> { Protocol.Http1 }, offersTls: false);
         }
 
         Listen(options.RespPort, Handle, new HashSet<Protocol> { Protocol.Resp });
@@ -326,7 +335,9 @@ internal sealed class FrontEnds : IAsyncDisposable
 
     private void CloseListeners() => _listeners.ForEach(listener => listener.Dispose());
 
-    private void Listen(int? port, Func<Protocol, IConnectionHandler?> handlers, IReadOnlySet<Protocol>? only, bool requiresTls = false)
+    private void Listen(
+        int? port, Func<Protocol, IConnectionHandler?> handlers, IReadOnlySet<Protocol>? only, bool requiresTls = false,
+        bool offersTls = true)
     {
         if (port is { } number)
         {
@@ -337,7 +348,7 @@ internal sealed class FrontEnds : IAsyncDisposable
                 Http = _http,
                 Clients = _clientLimit,
                 Only = only,
-                Tls = _tls,
+                Tls = offersTls ? _tls : null,
                 RequiresTls = requiresTls,
                 RequiresClientCertificate = _options.Tls.RequiresClientCertificate,
             }));

@@ -10,4 +10,8 @@ namespace Holdfast.Server.Hosting;
 /// <param name="Engine">What answers.</param>
 /// <param name="Frames">Takes what nodes send.</param>
 /// <param name="Memory">The memory of the node's keys, for INFO and CONFIG; null where there are none.</param>
-internal sealed record RunningEngine(EventLoop Loop, IEngine Engine, IFrameReceiver Frames, IMemoryControl? Memory);
+internal sealed record RunningEngine(EventLoop Loop, IEngine Engine, IFrameReceiver Frames, IMemoryControl? Memory)
+{
+    /// <summary>How long the writes and syncs of its log took. A proxy has none.</summary>
+    public LatencyCounts LogSyncs { get; init; } = new();
+}

@@ -24,7 +24,8 @@ internal static class SettingsReport
         ("resp-port", options.RespPort),
         ("peer-port", options.PeerPort),
         ("sentinel-port", options.SentinelPort),
-        ("etcd-port", options.EtcdPorts.Count == 0 ? null : string.Join(',', options.EtcdPorts.Select(port => $"{port.Value}={port.Key}"))),
+        ("etcd-port", FormatPorts(options.EtcdPorts)),
+        ("etcd-metrics-port", FormatPorts(options.EtcdMetricsPorts)),
         ("tls-port", options.Tls.Port),
         ("bind", options.Bind.Count == 0 ? "localhost" : string.Join(',', options.Bind)),
         ("advertise", options.Advertise),
@@ -84,4 +85,7 @@ internal static class SettingsReport
         TimeSpan time => string.Create(CultureInfo.InvariantCulture, $"{(long)time.TotalMilliseconds}ms"),
         _ => Convert.ToString(value, CultureInfo.InvariantCulture) ?? Unset,
     };
+
+    private static string? FormatPorts(IReadOnlyDictionary<int, SpaceName> ports) =>
+        ports.Count == 0 ? null : string.Join(',', ports.Select(static port => $"{port.Value}={port.Key}"));
 }

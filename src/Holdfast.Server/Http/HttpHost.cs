@@ -60,6 +60,7 @@ internal static class HttpHost
         builder.Services.AddSingleton(backups);
         builder.Services.AddHoldfastRest(options);
         WebApplication app = builder.Build();
+        app.Use(next => etcd.UseMonitoring(app.Services, next));
         app.Use(next => etcd.UseGrpc(app.Services, next));
         RestEndpoints.Map(app);
         app.Use(next => etcd.UseGateway(app.Services, next));

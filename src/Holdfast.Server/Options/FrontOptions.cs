@@ -112,6 +112,9 @@ public record FrontOptions
     /// <summary>Additional ports for HTTP, each with the etcd keyspace that it serves.</summary>
     public IReadOnlyDictionary<int, SpaceName> EtcdPorts { get; init; } = ReadOnlyDictionary<int, SpaceName>.Empty;
 
+    /// <summary>Ports that serve only the probes and metrics of an etcd keyspace, without TLS or a login.</summary>
+    public IReadOnlyDictionary<int, SpaceName> EtcdMetricsPorts { get; init; } = ReadOnlyDictionary<int, SpaceName>.Empty;
+
     /// <summary>The master names that SENTINEL MASTERS lists.</summary>
     public IReadOnlyList<string> SentinelMasterNames { get; init; } = DefaultMasterNames;
 

@@ -41,6 +41,14 @@ internal sealed record GatewayClient(HttpClient Http, int Port, string? Token = 
         return new GatewayResponses(response, new StreamReader(await response.Content.ReadAsStreamAsync()));
     }
 
+    /// <summary>The status and the text of a probe or of the metrics.</summary>
+    public async Task<(int Status, string Text)> GetAsync(string path, string? host = null)
+    {
+        using var message = new HttpRequestMessage(HttpMethod.Get, $"http://127.0.0.1:{Port}{path}") { Headers = { Host = host } };
+        using HttpResponseMessage response = await Http.SendAsync(message);
+        return ((int)response.StatusCode, await response.Content.ReadAsStringAsync());
+    }
+
     public Task<JsonNode> PutAsync(string key, string value = "", string lease = "0") =>
         CallAsync("kv/put", new { key = Utf8(key), value = Utf8(value), lease });
 

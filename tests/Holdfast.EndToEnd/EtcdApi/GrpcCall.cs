@@ -6,7 +6,7 @@ using Holdfast.EndToEnd.Harness;
 
 namespace Holdfast.EndToEnd.EtcdApi;
 
-/// <summary>A gRPC call to a service of <c>etcdserverpb</c>, framed by hand. Disposing it cancels the call.</summary>
+/// <summary>A gRPC call, by default in the package <c>etcdserverpb</c>, framed by hand. Disposing it cancels the call.</summary>
 internal sealed class GrpcCall : IDisposable
 {
     private const int PrefixBytes = 5;
@@ -17,7 +17,8 @@ internal sealed class GrpcCall : IDisposable
 
     public GrpcCall(HttpClient http, int port, string method, byte[][] requests, bool staysOpen = false, string? token = null)
     {
-        var message = new HttpRequestMessage(HttpMethod.Post, $"http://127.0.0.1:{port}/etcdserverpb.{method}")
+        string path = method.Contains('.') ? method : $"etcdserverpb.{method}";
+        var message = new HttpRequestMessage(HttpMethod.Post, $"http://127.0.0.1:{port}/{path}")
         {
             Version = HttpVersion.Version20,
             VersionPolicy = HttpVersionPolicy.RequestVersionExact,

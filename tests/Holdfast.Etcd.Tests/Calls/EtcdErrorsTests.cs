@@ -45,9 +45,6 @@ public sealed class EtcdErrorsTests
 
     [Theory]
     [InlineData("/etcdserverpb.Cluster/MemberRemove", "'holdfast node'")]
-    [InlineData("/etcdserverpb.Maintenance/HashKV", "'holdfast status'")]
-    [InlineData("/etcdserverpb.Maintenance/MoveLeader", "'holdfast node drain'")]
-    [InlineData("maintenance/transfer-leadership", "'holdfast node drain'")]
     [InlineData("/etcdserverpb.Maintenance/Downgrade", "--max-feature-level")]
     [InlineData("/other.Service/Method", "no such method")]
     public void An_unimplemented_method_names_the_command_to_use(string path, string advice)

@@ -84,6 +84,20 @@ internal sealed class ClusterDescriber(
         };
     }
 
+    /// <summary>Whether a partition has another leader than in a view.</summary>
+    public bool HasOtherLeaders(ClusterView view)
+    {
+        for (int i = 0; i < view.Partitions.Count; i++)
+        {
+            if (view.Partitions[i].Leader != table.LeaderOf(new PartitionId((uint)i))?.Value)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
     /// <summary>How many replicas each partition has.</summary>
     public int EffectiveReplicas()
     {

@@ -75,6 +75,7 @@ internal static class GroupReports
         HistoryBytes = report.HistoryBytes,
         QuotaBytes = report.QuotaBytes,
         IsCompactionOff = report.IsCompactionOff,
+        HasAlarm = report.HasAlarm,
     };
 
     private static SpaceReport ToReport(SpaceTally space) => new()
@@ -89,6 +90,7 @@ internal static class GroupReports
         HistoryBytes = space.HistoryBytes,
         QuotaBytes = space.QuotaBytes,
         IsCompactionOff = space.IsCompactionOff,
+        HasAlarm = space.HasAlarm,
     };
 
     private static DatabaseTally ToTally(DatabaseReport report) =>

@@ -9,7 +9,8 @@ using Holdfast.Runtime.Durability.Space;
 namespace Holdfast.Runtime.Control.Views;
 
 /// <summary>
-/// Builds the node's view of its cluster: ten times a second while it has readers, and otherwise once a second or at a new feature level.
+/// Builds the node's view of its cluster: ten times a second while it has readers, and otherwise once a second, or when the feature
+/// level or a leader changes.
 /// </summary>
 internal sealed class NodeViewBuilder(
     ClusterDescriber describer,
@@ -38,7 +39,7 @@ internal sealed class NodeViewBuilder(
             _hasReadersUntilMicros = clock.Micros + ReaderTimeoutMicros;
         }
 
-        if (HasReaders || isSecond || view.Latest.FeatureLevel?.Active != levels.Active)
+        if (HasReaders || isSecond || view.Latest.FeatureLevel?.Active != levels.Active || describer.HasOtherLeaders(view.Latest))
         {
             view.Refresh();
         }

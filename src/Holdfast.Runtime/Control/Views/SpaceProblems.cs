@@ -19,6 +19,17 @@ internal static class SpaceProblems
             };
         }
 
+        string alarmed = NamesOf(partitions.SelectMany(static partition => partition.Spaces).Where(static space => space.HasAlarm));
+        if (alarmed.Length > 0)
+        {
+            yield return new NodeProblem
+            {
+                Code = "etcd-alarm-active",
+                What = $"a client has activated the alarm NOSPACE, so these etcd keyspaces refuse puts: {alarmed}",
+                Remedy = "run 'etcdctl alarm disarm'",
+            };
+        }
+
         string filling = NamesOf(
             from partition in partitions
             from space in partition.Spaces

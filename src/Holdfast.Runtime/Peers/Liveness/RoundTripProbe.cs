@@ -1,4 +1,5 @@
 using System.Buffers;
+using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Wire.Frames;
 
@@ -17,8 +18,15 @@ internal sealed class RoundTripProbe(ITransport transport, PeerHandle peer, Peer
     /// <summary>The recent round-trip time; zero until three probes have returned.</summary>
     public long Micros => _samples.Value;
 
-    public void Send(long nowMicros)
+    /// <summary>All round-trip times since the start.</summary>
+    public LatencyCounts Times { get; } = new();
+
+    /// <summary>The number of probes that were sent while the node was down.</summary>
+    public long Failures { get; private set; }
+
+    public void Send(long nowMicros, bool isUp)
     {
+        Failures += isUp ? 0 : 1;
         _frame.ResetWrittenCount();
         header.Write(_frame);
         HeartbeatFrame.Write(_frame, ((ulong)nowMicros * EngineIndex.MaxEngines) + (ulong)header.EngineIndex.Number, default);
@@ -33,6 +41,7 @@ internal sealed class RoundTripProbe(ITransport transport, PeerHandle peer, Peer
         if (sentMicros > _lastReplyMicros && sentMicros <= nowMicros)
         {
             _samples.Add(nowMicros - sentMicros);
+            Times.Add(nowMicros - sentMicros);
             _lastReplyMicros = nowMicros;
         }
     }

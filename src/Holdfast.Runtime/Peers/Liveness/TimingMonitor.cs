@@ -37,6 +37,10 @@ internal sealed class TimingMonitor
         .Where(peer => _peers.IsUp(peer) && peer.RoundTrip.Micros > 0)
         .Select(static peer => new RoundTripView(peer.Id.Value, peer.RoundTrip.Micros))];
 
+    /// <inheritdoc cref="TimingView.Probes"/>
+    public (uint Node, LatencyCounts RoundTrips, long Failures)[] DescribeProbes() =>
+        [.. _peers.All.Select(static peer => (peer.Id.Value, peer.RoundTrip.Times, peer.RoundTrip.Failures))];
+
     /// <summary>A timer made a replica give up its leader: another node, or itself for lack of a quorum.</summary>
     public void OnLeaderTimedOut(Replica replica, ReplicaId leader)
     {
@@ -86,7 +90,7 @@ internal sealed class TimingMonitor
         Publish(roundTripMicros);
         foreach (Peer peer in _peers.All)
         {
-            peer.RoundTrip.Send(_clock.Micros);
+            peer.RoundTrip.Send(_clock.Micros, _peers.IsUp(peer));
         }
     }
 
