@@ -3,6 +3,17 @@ import type { Schemas } from './types.js';
 /** A proxy's error response may lack any field. */
 type ProblemFields = Partial<Schemas['Problem']>;
 
+/** An error of etcd's JSON gateway. The code is gRPC's. */
+interface EtcdError {
+  readonly code: number;
+  readonly message: string;
+}
+
+const ETCD_CODES: Readonly<Record<number, string>> = { 7: 'forbidden', 16: 'login-required' };
+
+const fieldsOf = ({ code, message }: EtcdError): ProblemFields =>
+  ({ code: ETCD_CODES[code] ?? `grpc-${code}`, detail: message.replace(/^etcdserver: /, '') }) as ProblemFields;
+
 /** What a node refused, in its own words (docs/reference/http-api.md). */
 export class Problem extends Error {
   constructor(
@@ -16,7 +27,10 @@ export class Problem extends Error {
   }
 
   static async of(response: Response): Promise<Problem> {
-    return Problem.read(response.status, await response.json().catch(() => ({})) as ProblemFields, response.statusText);
+    const body = await response.json().catch(() => ({})) as ProblemFields | EtcdError;
+    return typeof body.code === 'number'
+      ? Problem.read(response.status, fieldsOf(body as EtcdError))
+      : Problem.read(response.status, body as ProblemFields, response.statusText);
   }
 
   static read(status: number, { code, detail, title, outcome }: ProblemFields, otherwise = ''): Problem {

@@ -19,6 +19,10 @@ export interface ScreenRow {
 export const SCREENS: readonly ScreenRow[] = [
   { id: 'overview', title: 'Overview', letter: 'o', load: () => Promise.resolve(overview) },
   { id: 'keys', title: 'Keys', letter: 'k', load: async () => (await import('../screens/keys/keys.js')).keys, needs: ['read', '+@read'] },
+  {
+    id: 'etcd', title: 'etcd', letter: 'd', needs: ['see', '+info'],
+    load: async () => (await import('../screens/etcd/etcd.js')).etcd,
+  },
   { id: 'changes', title: 'Changes', letter: 'c', load: async () => (await import('../screens/changes/changes.js')).changes, needs: ['watch', '+@read'] },
   { id: 'commands', title: 'Command line', letter: 't', load: async () => (await import('../screens/commands/commands.js')).commands },
   {

@@ -4,6 +4,7 @@ import { svg } from './elements.js';
 const PATHS = {
   overview: 'M1.5 8.5h3l2-5 3 9 2-4h3',
   keys: 'M10.5 9.5a4 4 0 1 0-3.8-2.8L2 11.4V14h2.6v-1.7h1.7v-1.7h1.2l1-1M11.5 4.8v0',
+  etcd: 'M8 1.75 13.5 4.9v6.2L8 14.25 2.5 11.1V4.9zM6 8h0M10 8h0',
   commands: 'M2.5 4l4 4-4 4M8.5 12.5h5',
   changes: 'M2 4h8M2 8h12M2 12h5M11 12h3',
   partitions: 'M2 2.5h3v3H2zM6.5 2.5h3v3h-3zM11 2.5h3v3h-3zM2 10.5h3v3H2zM6.5 10.5h3v3h-3zM11 10.5h3v3h-3z',

@@ -14,7 +14,7 @@ export const keyspacesPanel = (keyspaces: readonly KeyspaceBody[]): Child =>
   keyspaces.length > 0 && panel('etcd keyspaces', {}, table(COLUMNS, keyspaces.map(row)));
 
 const row = (space: KeyspaceBody): HTMLElement => h('tr', { key: `keyspace-${space.name}` },
-  h('td', space.name),
+  h('td', h('a', { href: link('etcd', { keyspace: space.name }) }, space.name)),
   h('td.r.desk', h('a', { href: link('partitions', { p: space.partition }) }, String(space.partition))),
   h('td.r.desk', num(space.revision)),
   h('td.r.desk', num(space.compacted)),

@@ -1,0 +1,104 @@
+// etcd: browse the keys, revisions and leases of a keyspace.
+import { type KeyspaceBody, readKeyspaces } from '../../api/etcd.js';
+import { NO_KEY } from '../../api/key.js';
+import { replaceAddress } from '../../frame/address.js';
+import { link, type Page, type Screen } from '../../frame/page.js';
+import { choice, go } from '../../parts/buttons.js';
+import { unread } from '../../parts/failures.js';
+import { plainInput } from '../../parts/fields.js';
+import { spell, typedKey } from '../../parts/keynames.js';
+import { blank, bones, head } from '../../parts/panels.js';
+import { poll } from '../../parts/polling.js';
+import { type Child, h } from '../../view/elements.js';
+import { icon } from '../../view/icons.js';
+import { bytes, num, plural } from '../../view/text.js';
+import { fact } from '../keys/parts.js';
+import { keyspacesPanel } from '../overview/keyspaces.js';
+import { keyDetail } from './key.js';
+import { keyList } from './keylist.js';
+import { leaseDetail, leaseList } from './leases.js';
+import { CLOSED, type Place, placeLink, readPlace, readRevision } from './place.js';
+
+const TYPING_PAUSE_MS = 250;
+
+export function etcd(page: Page): Screen {
+  let keyspaces: readonly KeyspaceBody[] = [];
+  const polled = poll(page, (signal) => readKeyspaces({ signal }), (found) => { keyspaces = found; });
+  const lists = [keyList(page), leaseList(page)];
+  const details = [keyDetail(page), leaseDetail(page)];
+  const here = (): Place => readPlace(page.ask, keyspaces[0]?.name ?? '');
+
+  /** The text of the fields. It changes with the address, but not while the user types. */
+  let typed = { prefix: '', revision: '' };
+  let typing = 0;
+  function moved(): void {
+    clearTimeout(typing);
+    typed = { prefix: spell(here().prefix), revision: String(here().revision || '') };
+  }
+
+  function type(changes: Partial<typeof typed>): void {
+    typed = { ...typed, ...changes };
+    clearTimeout(typing);
+    typing = setTimeout(() => {
+      const place = here();
+      replaceAddress(placeLink(place, {
+        prefix: typedKey(typed.prefix, place.prefix), from: NO_KEY, revision: readRevision(typed.revision), at: 0,
+      }));
+      page.redraw();
+    }, TYPING_PAUSE_MS);
+  }
+
+  function tools(place: Place): Child {
+    const onchange = (event: Event): void => { location.hash = link('etcd', { keyspace: (event.target as HTMLSelectElement).value }); };
+    const option = ({ name, keys }: KeyspaceBody): Child => h('option', { value: name }, `${name} (${plural(keys, 'key')})`);
+    return h('div.tools',
+      h('select', { 'aria-label': 'Keyspace', value: place.keyspace, onchange }, keyspaces.map(option)),
+      choice<Place['list']>('List', [['keys', 'Keys'], ['leases', 'Leases']], place.list,
+        (list) => { location.hash = placeLink(place, { ...CLOSED, list }); }),
+      place.list === 'keys' && [
+        h('div.seek', icon('search'), plainInput('etcd-prefix', typed.prefix, (prefix) => type({ prefix }),
+          { type: 'search', placeholder: 'Prefix, such as /registry/', 'aria-label': 'Prefix', 'data-search': true })),
+        plainInput('etcd-revision', typed.revision, (revision) => type({ revision }),
+          { inputmode: 'numeric', placeholder: 'At revision', 'aria-label': 'At revision' }),
+      ]);
+  }
+
+  function render(): Child {
+    const place = here();
+    const space = keyspaces.find(({ name }) => name === place.keyspace);
+    if (!space) return h('div.page', head('etcd'), h('section.panel', withoutKeyspace()));
+    const isOpen = Boolean(place.key || place.lease);
+    return h('div.keys.etcd', { 'data-open': isOpen },
+      h('section.list', { 'aria-label': 'List' }, tools(place), lists.map((list) => list(place))),
+      h('section.detail', { 'aria-label': 'Details' }, h('div.in', { key: `${place.lease} ${place.key}` },
+        go('Back', placeLink(place, CLOSED), { kind: 'quiet small narrow-only back', mark: 'back' }),
+        details.map((detail) => detail(place) || null), !isOpen && [summary(space), keyspacesPanel(keyspaces)])));
+  }
+
+  function withoutKeyspace(): Child {
+    const { isLoaded, failure, refresh } = polled;
+    if (!isLoaded) return failure === null ? bones(8) : unread('Could not list the keyspaces', failure, refresh);
+    return keyspaces.length > 0
+      ? blank('search', 'There is no such keyspace', null, go('All keyspaces', link('etcd')))
+      : blank('etcd', 'No etcd keyspaces yet',
+        `The first write of an etcd client creates one. Try \`etcdctl --endpoints ${location.host} put greeting hello\`.`);
+  }
+
+  moved();
+  return {
+    render,
+    moved,
+    leave: () => clearTimeout(typing),
+    escape: (isWriting) => {
+      if (isWriting || !(here().key || here().lease)) return false;
+      location.hash = placeLink(here(), CLOSED);
+      return true;
+    },
+  };
+}
+
+const summary = ({ name, revision, compacted, keys, leases, bytes: size }: KeyspaceBody): Child => [
+  h('h1.prefix', { tabindex: -1 }, `Keyspace ${name}`),
+  h('dl.facts', fact('Revision', num(revision)), fact('Oldest revision', num(Math.max(compacted, 1))), fact('Keys', num(keys)),
+    fact('Leases', num(leases)), fact('Size', bytes(size))),
+];
