@@ -41,6 +41,10 @@ public sealed class AuthTests : IDisposable
         GatewayClient root = await nodes[2].LogInAsync("root", "pw");
         Assert.Equal("""["root","tenant"]""", (await root.CallAsync("auth/user/list", "{}"))["users"]!.ToJsonString());
         Assert.Equal(HttpStatusCode.Unauthorized, await StatusOverHttpAsync(cluster, new("Bearer", root.Token)));
+        Assert.Equal(Denied, await root.FailAsync("maintenance/transfer-leadership", new { targetID = 1 }));
+        using var shopKey = new StringContent("""{"key":"L3Nob3AvYQ=="}""");
+        using HttpResponseMessage console = await _http.PostAsync($"http://127.0.0.1:{root.Port}/v1/etcd/default/v3/kv/range", shopKey);
+        Assert.Contains(NoLogin.Message, await console.Content.ReadAsStringAsync(), StringComparison.Ordinal);
         string basic = Convert.ToBase64String(Utf8("root:pw"));
         Assert.Equal(HttpStatusCode.Unauthorized, await StatusOverHttpAsync(cluster, new("Basic", basic)));
         Assert.Contains("etcd keyspace 'default' is private", (await cluster.HoldfastAsync(2, ["status"])).Out, StringComparison.Ordinal);
