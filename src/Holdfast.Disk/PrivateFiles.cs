@@ -1,8 +1,9 @@
+using Holdfast.Disk.Portable;
 using Microsoft.Win32.SafeHandles;
 
 namespace Holdfast.Disk;
 
-/// <summary>Creates files and folders that only their owner can open, whatever the umask is.</summary>
+/// <summary>Creates files and folders that only their owner can open, whatever the umask or the parent folder allows.</summary>
 public static class PrivateFiles
 {
     internal const UnixFileMode Mode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
@@ -11,9 +12,41 @@ public static class PrivateFiles
     private const int NoErrorCode = unchecked((int)0x80131620);
 
     /// <summary>Creates a folder. One that exists keeps its permissions.</summary>
-    public static void CreateFolder(string path) => _ = OperatingSystem.IsWindows()
-        ? Directory.CreateDirectory(path)
-        : Directory.CreateDirectory(path, Mode | UnixFileMode.UserExecute);
+    public static void CreateFolder(string path)
+    {
+        if (OperatingSystem.IsWindows())
+        {
+            WindowsPermissions.CreatePrivateFolder(path);
+        }
+        else
+        {
+            Directory.CreateDirectory(path, Mode | UnixFileMode.UserExecute);
+        }
+    }
+
+    /// <summary>Opens a file in a mode that may create it. One that exists keeps its permissions. The options may be changed.</summary>
+    public static FileStream Open(string path, FileStreamOptions options)
+    {
+        if (OperatingSystem.IsWindows())
+        {
+            return WindowsPermissions.OpenPrivate(path, options);
+        }
+
+        options.UnixCreateMode = Mode;
+        return new FileStream(path, options);
+    }
+
+    /// <summary>The same, but a new file gets the permissions of the file that it is going to replace.</summary>
+    public static FileStream OpenReplacement(string path, FileStreamOptions options, string replaced)
+    {
+        if (OperatingSystem.IsWindows())
+        {
+            return WindowsPermissions.OpenLike(path, options, replaced);
+        }
+
+        options.UnixCreateMode = File.GetUnixFileMode(replaced);
+        return new FileStream(path, options);
+    }
 
     /// <summary>Creates an empty file with space reserved for it, and fails if it exists.</summary>
     internal static SafeFileHandle CreateFile(string path, long reservedBytes)
@@ -41,14 +74,10 @@ public static class PrivateFiles
             BufferSize = 0,
             PreallocationSize = reservedBytes,
         };
-        if (!OperatingSystem.IsWindows())
-        {
-            options.UnixCreateMode = Mode;
-        }
 
         // File.OpenHandle takes no mode. An unbuffered stream owns nothing but the handle.
 #pragma warning disable CA2000
-        return new FileStream(path, options).SafeFileHandle;
+        return Open(path, options).SafeFileHandle;
 #pragma warning restore CA2000
     }
 }

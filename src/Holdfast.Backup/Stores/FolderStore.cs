@@ -9,7 +9,6 @@ internal sealed class FolderStore(string root, StoreTimeouts timeouts) : IBackup
     private const string Unfinished = ".tmp";
     private const int ClusterIdLength = 32;
     private const int PageLength = 1_000;
-    private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
     /// <inheritdoc/>
     public string Place => root;
@@ -80,15 +79,10 @@ internal sealed class FolderStore(string root, StoreTimeouts timeouts) : IBackup
     private static void WriteAndRename(string path, ReadOnlySpan<byte> content)
     {
         var options = new FileStreamOptions { Mode = FileMode.Create, Access = FileAccess.Write, Share = FileShare.None, BufferSize = 0 };
-        if (!OperatingSystem.IsWindows())
-        {
-            options.UnixCreateMode = OwnerOnly;
-        }
-
         string unfinished = path + Unfinished;
         try
         {
-            using (var file = new FileStream(unfinished, options))
+            using (FileStream file = PrivateFiles.Open(unfinished, options))
             {
                 file.Write(content);
                 Durability.Sync(file);
@@ -112,15 +106,7 @@ internal sealed class FolderStore(string root, StoreTimeouts timeouts) : IBackup
         }
 
         CreateFolder(parent);
-        if (OperatingSystem.IsWindows())
-        {
-            Directory.CreateDirectory(path);
-        }
-        else
-        {
-            Directory.CreateDirectory(path, OwnerOnly | UnixFileMode.UserExecute);
-        }
-
+        PrivateFiles.CreateFolder(path);
         Durability.SyncFolder(parent);
     }
 

@@ -8,7 +8,10 @@ namespace Holdfast.Cli.Output;
 /// </summary>
 internal sealed class AtomicFile : IAsyncDisposable
 {
-    private static readonly string[] Devices = ["/dev/", "/proc/"];
+    /// <summary>The full path of <c>NUL</c> or a named pipe on Windows starts with this.</summary>
+    private const string WindowsDevice = @"\\.\";
+
+    private static readonly string[] Devices = ["/dev/", "/proc/", WindowsDevice];
 
     private readonly string _path;
     private readonly string? _temporary;
@@ -78,7 +81,7 @@ internal sealed class AtomicFile : IAsyncDisposable
     /// <summary>What is there and must not be replaced; null for a plain file, which must be writable, or none.</summary>
     private static FileStream? OpenDevice(string path)
     {
-        if (!File.Exists(path))
+        if (!path.StartsWith(WindowsDevice, StringComparison.Ordinal) && !File.Exists(path))
         {
             return null;
         }
@@ -105,11 +108,7 @@ internal sealed class AtomicFile : IAsyncDisposable
             BufferSize = 64 * 1024,
             Options = FileOptions.Asynchronous,
         };
-        if (!OperatingSystem.IsWindows() && File.Exists(path))
-        {
-            options.UnixCreateMode = File.GetUnixFileMode(path);
-        }
-
-        return new AtomicFile(path, temporary, new FileStream(temporary, options));
+        FileStream stream = File.Exists(path) ? PrivateFiles.OpenReplacement(temporary, options, path) : new FileStream(temporary, options);
+        return new AtomicFile(path, temporary, stream);
     }
 }

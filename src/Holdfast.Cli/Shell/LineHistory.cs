@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Holdfast.Disk;
 
 namespace Holdfast.Cli.Shell;
 
@@ -43,7 +44,7 @@ internal sealed partial class LineHistory
             return Path.Combine(state, "holdfast", "history");
         }
 
-        return variable("HOME") is { Length: > 0 } home ? Path.Combine(home, ".holdfast_history") : null;
+        return (variable("HOME") ?? variable("USERPROFILE")) is { Length: > 0 } home ? Path.Combine(home, ".holdfast_history") : null;
     }
 
     /// <summary>Adds a line, unless it repeats the one before. A line with a password is kept only in memory.</summary>
@@ -105,12 +106,7 @@ internal sealed partial class LineHistory
         {
             Directory.CreateDirectory(Path.GetDirectoryName(_path)!);
             var options = new FileStreamOptions { Mode = FileMode.Append, Access = FileAccess.Write };
-            if (!OperatingSystem.IsWindows())
-            {
-                options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
-            }
-
-            using var writer = new StreamWriter(_path, options);
+            using var writer = new StreamWriter(PrivateFiles.Open(_path, options));
             writer.WriteLine(line);
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)

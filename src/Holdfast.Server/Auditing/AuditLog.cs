@@ -4,6 +4,7 @@ using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using Holdfast.Access;
+using Holdfast.Disk;
 using Holdfast.Primitives;
 using Holdfast.Runtime;
 using Holdfast.Server.Logging;
@@ -83,12 +84,7 @@ internal sealed class AuditLog : IAccessLog, IDisposable
     private Stream OpenFile()
     {
         var own = new FileStreamOptions { Mode = FileMode.Append, Access = FileAccess.Write, Share = FileShare.Read | FileShare.Delete };
-        if (!OperatingSystem.IsWindows())
-        {
-            own.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
-        }
-
-        return _path == StandardOutput ? Console.OpenStandardOutput() : new FileStream(_path, own);
+        return _path == StandardOutput ? Console.OpenStandardOutput() : PrivateFiles.Open(_path, own);
     }
 
     private void Run()

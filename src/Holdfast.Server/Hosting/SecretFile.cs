@@ -62,15 +62,10 @@ internal static class SecretFile
     {
         string draft = $"{path}.{Guid.NewGuid():N}";
         var owned = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write };
-        if (!OperatingSystem.IsWindows())
-        {
-            // The file may be the first one in a new data directory.
-            const UnixFileMode Private = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
-            Directory.CreateDirectory(Path.GetDirectoryName(Path.GetFullPath(path))!, Private);
-            owned.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
-        }
 
-        using (var file = new StreamWriter(draft, owned))
+        // The file may be the first one in a new data directory.
+        PrivateFiles.CreateFolder(Path.GetDirectoryName(Path.GetFullPath(path))!);
+        using (var file = new StreamWriter(PrivateFiles.Open(draft, owned)) { NewLine = "\n" })
         {
             file.WriteLine(Prefix + Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(SecretBytes)));
             file.Flush();

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Holdfast.Disk;
 
 namespace Holdfast.Server.Tls;
 
@@ -21,14 +22,21 @@ internal static class DevCertificates
     public static string AuthorityIn(string data) => Path.Combine(data, "tls", "ca.pem");
 
     /// <summary>The options with the certificate in a data directory, which is made where there is none that lasts.</summary>
-    /// <exception cref="IOException">The directory can't be written to.</exception>
+    /// <exception cref="IOException">The certificate can't be created or written.</exception>
     public static TlsOptions Use(string data, TlsOptions options)
     {
         string certificate = Path.Combine(data, "tls", "cert.pem");
         string key = Path.Combine(data, "tls", "key.pem");
         if (!Lasts(certificate) || !File.Exists(key))
         {
-            Make(AuthorityIn(data), certificate, key);
+            try
+            {
+                Make(AuthorityIn(data), certificate, key);
+            }
+            catch (CryptographicException failure)
+            {
+                throw new IOException($"this system can't create a certificate; pass one with --tls-cert: {failure.Message}", failure);
+            }
         }
 
         return options with { CertificateFile = certificate, KeyFile = key };
@@ -70,12 +78,7 @@ internal static class DevCertificates
         Directory.CreateDirectory(Path.GetDirectoryName(keyFile)!);
         File.Delete(keyFile);
         var owned = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write };
-        if (!OperatingSystem.IsWindows())
-        {
-            owned.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
-        }
-
-        using (var file = new StreamWriter(keyFile, owned))
+        using (var file = new StreamWriter(PrivateFiles.Open(keyFile, owned)) { NewLine = "\n" })
         {
             file.WriteLine(key.ExportPkcs8PrivateKeyPem());
         }
