@@ -21,6 +21,7 @@ usage: ./test.sh [--quick [COMMIT] | --extended | --all | --long] [--analyze | -
 
 The last line is "N passed, N failed, N skipped". Logs and timings stay in .build/test-results.
 With CI=true, a test that is skipped for a missing tool counts as failed.
+On macOS, only the tests in tests/Portable.slnf run, and only --seed and --soak are available.
 END
 }
 
@@ -51,6 +52,15 @@ case "${1:-}" in
   --seed) [ $# -gt 1 ] || usage_error "--seed needs a number"; simulate "$@" ;;
   --soak) optimize_hot_code; simulate --soak "${2:-60m}" "${@:3}" ;;
 esac
+
+# Up to here, the script must work with the bash 3.2 of macOS. test.cmd runs the same tests on Windows.
+if [ "$(uname -s)" != Linux ]; then
+  case "${1:-}" in
+    '') exec dotnet test tests/Portable.slnf -c Release -p:RunAnalyzers=false --settings tests/Portable.runsettings ;;
+    -h | --help) usage; exit ;;
+    *) echo "test.sh: $1 needs Linux; without options, the tests for all platforms run" >&2; exit 2 ;;
+  esac
+fi
 
 tier=default build=plain since='' without_long='&Tier!=Long'
 while [ $# -gt 0 ]; do
@@ -206,7 +216,7 @@ list_jobs() {
   done
   [ "$tier" != all ] || native='Tier!=Smoke'
   ! includes_extended || list_end_to_end_jobs "$end_to_end.Extended" packages "$native" \
-    Tools WebConsole Failures,Backups Libraries,RedisCluster Upgrades,Collections Durability Etcd Packages,Tls,Users
+    Tools WebConsole Failures,Backups Libraries,RedisCluster Upgrades,Collections Durability Etcd Packages,Platforms,Tls,Users
 }
 
 # print_result JOB START: shows the log of a job that failed.

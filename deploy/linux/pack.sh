@@ -11,6 +11,7 @@ fail() {
 }
 
 [ $# -ge 2 ] || fail "usage: deploy/linux/pack.sh FOLDER RUNTIME [-p:PROPERTY=VALUE...]"
+[ "$(uname -s)" = Linux ] || fail "the Linux packages can be built only on Linux; set RUNTIMES=osx-arm64 or RUNTIMES=\"\""
 folder=$(realpath -m -- "$1")
 runtime=$2
 compression=${COMPRESSION:-6}
