@@ -23,8 +23,12 @@ void OnSignal(PosixSignalContext context)
 using PosixSignalRegistration terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, OnSignal);
 using PosixSignalRegistration interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, OnSignal);
 
+using WindowsConsole? console = WindowsConsole.SetUp();
 await using Stream output = PipedOutput.OfProgram();
 await using var text = new StreamWriter(output, new UTF8Encoding(encoderShouldEmitUTF8Identifier: false), bufferSize: 16 * 1024);
+
+// Scripts get the same output on every system.
+text.NewLine = "\n";
 var host = new CliHost
 {
     Input = new InterruptibleStream(Console.OpenStandardInput(), stop.Token),

@@ -18,10 +18,17 @@ public static class BackupStores
                 : throw new BackupStoreException($"'{place}' has no bucket name: use s3://BUCKET/FOLDER");
         }
 
-        string folder = place.StartsWith(File, StringComparison.OrdinalIgnoreCase) ? Uri.UnescapeDataString(place[File.Length..]) : place;
+        string folder = place.StartsWith(File, StringComparison.OrdinalIgnoreCase) ? PathOf(place[File.Length..]) : place;
         return folder.Contains("://", StringComparison.Ordinal)
             ? throw new BackupStoreException($"'{place}' is not a supported backup location: use a folder or s3://BUCKET/FOLDER")
             : Path.IsPathFullyQualified(folder) ? new FolderStore(folder, StoreTimeouts.Default)
             : throw new BackupStoreException($"'{place}' is a relative path: use an absolute path");
     }
+
+    /// <summary>A URL has a slash before a drive letter, as in <c>file:///C:/backups</c>.</summary>
+    private static string PathOf(string urlPath) => Uri.UnescapeDataString(urlPath) switch
+    {
+        ['/', .. var rest] when rest is [_, ':', ..] && Path.IsPathFullyQualified(rest) => rest,
+        var path => path,
+    };
 }

@@ -25,7 +25,7 @@ internal sealed class GuardedProcess(string[] command, IHeldLock held, TimeSpan 
         using PosixSignalRegistration hangUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, Forward);
         using PosixSignalRegistration quit = PosixSignalRegistration.Create(PosixSignal.SIGQUIT, Forward);
         using PosixSignalRegistration interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, Forward);
-        using CancellationTokenRegistration lost = held.Lost.Register(() => Send(process, PosixSignal.SIGTERM));
+        using CancellationTokenRegistration lost = held.Lost.Register(() => ProcessSignals.Send(process.Id, PosixSignal.SIGTERM));
         using var overdue = new CancellationTokenSource();
         using CancellationTokenRegistration late = held.Lost.Register(() => overdue.CancelAfter(timeToLive / PatienceDivisor));
         using CancellationTokenRegistration kill = overdue.Token.Register(() => process.Kill());
@@ -42,20 +42,8 @@ internal sealed class GuardedProcess(string[] command, IHeldLock held, TimeSpan 
             // A terminal has sent it to both processes.
             if (context.Signal != PosixSignal.SIGINT || Console.IsInputRedirected)
             {
-                Send(process, context.Signal);
+                ProcessSignals.Send(process.Id, context.Signal);
             }
-        }
-    }
-
-    private static void Send(Process process, PosixSignal signal)
-    {
-        if (OperatingSystem.IsWindows())
-        {
-            process.Kill(entireProcessTree: true);
-        }
-        else
-        {
-            ProcessSignals.Send(process.Id, signal);
         }
     }
 

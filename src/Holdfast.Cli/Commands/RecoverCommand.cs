@@ -51,7 +51,6 @@ internal sealed class RecoverCommand : Command
         Validators.Add(Check);
         SetAction(flags =>
         {
-            host.RequireLinux("recover");
             var options = new RecoverOptions
             {
                 Data = flags.GetValue(Data) ?? [],

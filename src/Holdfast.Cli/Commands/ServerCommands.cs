@@ -29,7 +29,6 @@ internal sealed class ServerCommand : Command
         Arguments.Add(redisFile);
         SetAction(async (flags, cancellationToken) =>
         {
-            host.RequireLinux("server");
             SettingSources sources = await SettingSources.OfAsync(flags, host.Variable, cancellationToken);
             string[] packed = flags.GetValue(redisFlags) ?? [];
             ServerOptions options = await RedisConfiguration.ReadAsync(
@@ -52,7 +51,6 @@ internal sealed class ProxyCommand : Command
 
         SetAction(async (flags, cancellationToken) =>
         {
-            host.RequireLinux("proxy");
             SettingSources sources = await SettingSources.OfAsync(flags, host.Variable, cancellationToken);
             return await host.Servers.RunProxyAsync(ServerSettings.Proxy(sources), cancellationToken);
         });
@@ -72,7 +70,6 @@ internal sealed class DevCommand : Command
 
         SetAction(async (flags, cancellationToken) =>
         {
-            host.RequireLinux("dev");
             SettingSources sources = await SettingSources.OfAsync(flags, host.Variable, cancellationToken);
             return await host.Servers.RunDevAsync(ServerSettings.Dev(sources), cancellationToken);
         });

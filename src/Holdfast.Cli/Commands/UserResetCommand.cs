@@ -26,7 +26,6 @@ internal sealed class UserResetCommand : Command
         Options.Add(Data);
         SetAction(flags =>
         {
-            host.RequireLinux("user reset");
             return host.Servers.RunResetUser(flags.GetValue(Data)!, flags.GetValue(User)!, host.Out, host.Error);
         });
     }

@@ -98,7 +98,6 @@ internal sealed class VerifyCommand : Command
             return ExitStatus.Done;
         }
 
-        _host.RequireLinux("verify");
         var cluster = new LocalClusterOptions(nodes)
         {
             Folder = flags.GetValue(_data),

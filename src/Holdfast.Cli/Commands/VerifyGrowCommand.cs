@@ -21,7 +21,6 @@ internal sealed class VerifyGrowCommand : Command
         Options.Add(Rate);
         SetAction(async (flags, cancellationToken) =>
         {
-            host.RequireLinux("verify");
             int rate = flags.GetValue(Rate) ?? DefaultRate;
             if (rate is < 1 or > MaxRate)
             {

@@ -19,7 +19,6 @@ internal sealed class VerifyLocksCommand : Command
         Options.Add(_seed);
         SetAction(async (flags, cancellationToken) =>
         {
-            host.RequireLinux("verify");
             TimeSpan duration = flags.GetValue(_time) ?? VerifyCommand.UsualTime;
             ulong seed = flags.GetValue(_seed) ?? VerifyCommand.NewSeed();
             await Verification.CheckLocksAsync(host.ForVerify(), duration, seed, cancellationToken);

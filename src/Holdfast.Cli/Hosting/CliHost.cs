@@ -28,9 +28,6 @@ internal sealed record CliHost
     /// <summary>What runs for <c>server</c> and <c>dev</c>.</summary>
     public required IServerPrograms Servers { get; init; }
 
-    /// <summary>Whether nodes can run here: they call Linux itself, for the network and for the disk.</summary>
-    public bool RunsNodes { get; init; } = OperatingSystem.IsLinux();
-
     /// <summary>The terminal, when standard input and output both are one.</summary>
     public ITerminal? Terminal { get; init; }
 
@@ -45,18 +42,6 @@ internal sealed record CliHost
 
     /// <summary>Time, for progress and durations.</summary>
     public TimeProvider Clock { get; init; } = TimeProvider.System;
-
-    /// <summary>Ends a command that needs Linux on another system, before it does anything.</summary>
-    /// <exception cref="UsageException">This is another system.</exception>
-    public void RequireLinux(string command)
-    {
-        if (!RunsNodes)
-        {
-            throw new UsageException(
-                $"'{command}' needs Linux: run it in a container or, on Windows, in WSL 2. Client commands such as get, put, status and "
-                + $"shell work here; use --endpoint HOST:PORT to reach a node");
-        }
-    }
 }
 
 /// <summary>A client, and whether it ends with the command that uses it.</summary>

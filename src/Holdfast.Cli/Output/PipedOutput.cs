@@ -1,3 +1,4 @@
+using Holdfast.Cli.Hosting;
 using Microsoft.Win32.SafeHandles;
 
 namespace Holdfast.Cli.Output;
@@ -12,6 +13,9 @@ internal sealed class ReaderGoneException() : IOException("standard output was c
 internal sealed class PipedOutput(Stream pipe) : Stream
 {
     private const int BrokenPipe = 32;
+
+    // ERROR_BROKEN_PIPE, ERROR_NO_DATA and ERROR_PIPE_NOT_CONNECTED
+    private static readonly uint[] WindowsBrokenPipe = [0x8007006D, 0x800700E8, 0x800700E9];
 
     private bool _gone;
 
@@ -32,13 +36,14 @@ internal sealed class PipedOutput(Stream pipe) : Stream
     /// <summary>Standard output, by this stream when it is a pipe.</summary>
     public static Stream OfProgram()
     {
-        if (OperatingSystem.IsWindows() || !Console.IsOutputRedirected)
+        SafeFileHandle handle = WindowsConsole.OpenOutputHandle();
+        if (handle.IsInvalid || !Console.IsOutputRedirected)
         {
             return Console.OpenStandardOutput();
         }
 
         // A file keeps the console's stream, which appends where others write too.
-        var direct = new FileStream(new SafeFileHandle(1, ownsHandle: false), FileAccess.Write, bufferSize: 0);
+        var direct = new FileStream(handle, FileAccess.Write, bufferSize: 0);
         return direct.CanSeek ? Console.OpenStandardOutput() : new PipedOutput(direct);
     }
 
@@ -55,7 +60,7 @@ internal sealed class PipedOutput(Stream pipe) : Stream
         {
             pipe.Write(buffer);
         }
-        catch (IOException exception) when (exception.HResult == BrokenPipe)
+        catch (IOException exception) when (exception.HResult == BrokenPipe || WindowsBrokenPipe.Contains((uint)exception.HResult))
         {
             _gone = true;
             throw new ReaderGoneException();

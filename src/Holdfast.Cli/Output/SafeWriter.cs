@@ -26,7 +26,8 @@ internal sealed class SafeWriter : TextWriter
 
     public override void Write(char[] buffer, int index, int count) => Write(new string(buffer, index, count));
 
-    public override void Write(string? value) => _inner.Write(SafeText.Escape((value ?? "").Replace(_inner.NewLine, "\n"), keep: "\t\n"));
+    public override void Write(string? value) =>
+        _inner.Write(SafeText.Escape((value ?? "").Replace(Environment.NewLine, "\n"), keep: "\t\n"));
 
     public override void WriteLine() => _inner.WriteLine();
 

@@ -23,7 +23,7 @@ internal sealed class ServerPrograms : IServerPrograms
 
     /// <summary>
     /// A node that writes to a terminal stops cleanly when that is closed. Any other ignores SIGHUP as Redis does, since log rotation and
-    /// certificate hooks send it.
+    /// certificate hooks send it. SIGQUIT, which is Ctrl+Break on Windows, stops every node.
     /// </summary>
     private static async Task<int> UntilClosedAsync(Func<CancellationToken, Task<int>> run, CancellationToken cancellationToken)
     {
@@ -34,14 +34,32 @@ internal sealed class ServerPrograms : IServerPrograms
         Console.SetError(SafeWriter.Wrap(Console.Error));
         bool hasTerminal = !Console.IsOutputRedirected || !Console.IsErrorRedirected;
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        using var stopped = new ManualResetEventSlim();
+        using PosixSignalRegistration quit = PosixSignalRegistration.Create(PosixSignal.SIGQUIT, context =>
+        {
+            context.Cancel = true;
+            stop.Cancel();
+        });
         using PosixSignalRegistration closed = PosixSignalRegistration.Create(PosixSignal.SIGHUP, context =>
         {
             context.Cancel = true;
-            if (hasTerminal)
+            if (hasTerminal || WindowsConsole.KillsOnClose)
             {
                 stop.Cancel();
             }
+
+            if (WindowsConsole.KillsOnClose)
+            {
+                stopped.Wait(CancellationToken.None);
+            }
         });
-        return await run(stop.Token);
+        try
+        {
+            return await run(stop.Token);
+        }
+        finally
+        {
+            stopped.Set();
+        }
     }
 }

@@ -83,13 +83,27 @@ internal static class ClientTls
             var chain = new X509Certificate2Collection();
             chain.ImportFromPemFile(certificateFile);
             chain.RemoveAt(0);
-            chain.Insert(0, X509Certificate2.CreateFromPemFile(certificateFile, keyFile));
+            chain.Insert(0, WithUsableKey(X509Certificate2.CreateFromPemFile(certificateFile, keyFile)));
             return chain;
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or CryptographicException or ArgumentException)
         {
             throw new UsageException($"can't use the certificate in {certificateFile}{(keyFile is null ? string.Empty : $" with the key in {keyFile}")}: {failure.Message}");
         }
+    }
+
+    /// <summary>Windows can't use a key that exists only in memory. Importing stores it, until the certificate is disposed.</summary>
+    private static X509Certificate2 WithUsableKey(X509Certificate2 certificate)
+    {
+        if (!OperatingSystem.IsWindows())
+        {
+            return certificate;
+        }
+
+        using X509Certificate2 inMemory = certificate;
+        X509Certificate2 stored = X509CertificateLoader.LoadPkcs12(inMemory.Export(X509ContentType.Pkcs12), password: null);
+        AppDomain.CurrentDomain.ProcessExit += (_, _) => stored.Dispose();
+        return stored;
     }
 
     private static bool ParseSwitch(string text, out bool value) =>

@@ -11,7 +11,8 @@ internal static class ControlGroups
     /// <param name="controller">The controller, which in version 1 has a hierarchy of its own.</param>
     public static IEnumerable<(string Directory, bool IsVersion2)> Find(string root, string controller)
     {
-        foreach (string line in Read(root, "proc/self/cgroup").Split('\n', StringSplitOptions.RemoveEmptyEntries))
+        string groups = OperatingSystem.IsLinux() ? Read(root, "proc/self/cgroup") : string.Empty;
+        foreach (string line in groups.Split('\n', StringSplitOptions.RemoveEmptyEntries))
         {
             string[] parts = line.Split(':', 3);
             bool isVersion2 = parts is ["0", "", _];

@@ -44,6 +44,11 @@ internal sealed class ResidentMemory(IReadOnlyList<Engine> engines)
     /// <summary>The resident size, and how much of it is mapped from files. The JIT compiler's output counts as a file.</summary>
     internal static (long Resident, long Mapped) ReadProcess()
     {
+        if (!OperatingSystem.IsLinux())
+        {
+            return (Environment.WorkingSet, 0);
+        }
+
         try
         {
             string[] pages = File.ReadAllText("/proc/self/statm").Split(' ');

@@ -164,7 +164,7 @@ public static class DevProgram
     private static void SayWhatToTry(DevOptions options, string? authority)
     {
         bool usesTls = options.Tls.Mode != TlsMode.Off;
-        string file = authority ?? "CA-FILE";
+        string file = authority is null ? "CA-FILE" : authority.Contains(' ', StringComparison.Ordinal) ? $"\"{authority}\"" : authority;
         string curl = usesTls ? $"curl --cacert {file} -X PUT https://localhost" : "curl -X PUT localhost";
         if (options.AdminSecret is not null)
         {

@@ -39,7 +39,7 @@ public static partial class ProcessSignals
         }
         else if (signal is not (PosixSignal.SIGINT or PosixSignal.SIGQUIT))
         {
-            IfRunning(process, static running => running.Kill());
+            IfRunning(process, static running => running.Kill(entireProcessTree: true));
         }
     }
 

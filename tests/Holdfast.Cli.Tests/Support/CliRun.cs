@@ -28,8 +28,6 @@ internal sealed class CliRun : IServerPrograms
 
     public bool OutputIsTerminal { get; init; }
 
-    public bool RunsNodes { get; init; } = true;
-
     /// <summary>Whether it speaks to the nodes that its flags name, and not to <see cref="Client"/>.</summary>
     public bool HasNodes { get; init; }
 
@@ -81,7 +79,6 @@ internal sealed class CliRun : IServerPrograms
                 HasNodes ? new HoldfastClient(options with { AttemptTimeout = ServedNode.Patience }) : Client, Owned: true);
         },
         Servers = this,
-        RunsNodes = RunsNodes,
         Clock = Clock,
         Interrupts = Interrupts,
         Terminal = Terminal,

@@ -13,9 +13,14 @@ internal sealed class HookFaults(string? command, LeadershipTransfer leadership)
         ? leadership.HandOver(random)
         : new Fault($"{name} begins", $"{name} ends", () => RunAsync(name, "begin"), () => RunAsync(name, "end"));
 
+    // With /s, cmd.exe removes the outer quotes and keeps all others.
+    private ProcessStartInfo ShellCommand(string name, string moment) => OperatingSystem.IsWindows()
+        ? new("cmd.exe", $"/d /s /c \"{command} \"{name}\" {moment}\"")
+        : new("/bin/sh", ["-c", $"{command} \"$@\"", "sh", name, moment]);
+
     private async Task RunAsync(string name, string moment)
     {
-        using Process process = Process.Start(new ProcessStartInfo("/bin/sh", ["-c", $"{command} \"$@\"", "sh", name, moment]) { UseShellExecute = false })!;
+        using Process process = Process.Start(ShellCommand(name, moment))!;
         await process.WaitForExitAsync();
         if (process.ExitCode != 0)
         {

@@ -12,6 +12,9 @@ internal sealed class LocalNode(ProcessCluster processes, int id, ProcessCommand
     /// <summary>A node notices a change of its disk faults within this time.</summary>
     public static readonly TimeSpan DiskFaultDelay = TimeSpan.FromMilliseconds(100);
 
+    private const int MaxAttempts = 1_000;
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(10);
+
     private readonly SortedSet<string> _diskFaults = new(StringComparer.Ordinal);
 
     public int Id => id;
@@ -42,6 +45,18 @@ internal sealed class LocalNode(ProcessCluster processes, int id, ProcessCommand
     {
         _ = isOn ? _diskFaults.Add(fault) : _diskFaults.Remove(fault);
         File.WriteAllLines(diskFaultsFile + ".new", _diskFaults);
-        File.Move(diskFaultsFile + ".new", diskFaultsFile, overwrite: true);
+        for (int attempt = 1; ; attempt++)
+        {
+            try
+            {
+                File.Move(diskFaultsFile + ".new", diskFaultsFile, overwrite: true);
+                return;
+            }
+            catch (UnauthorizedAccessException) when (attempt < MaxAttempts)
+            {
+                // Windows can't replace the file while the node reads it.
+                Thread.Sleep(RetryInterval);
+            }
+        }
     }
 }
