@@ -3,7 +3,7 @@ using Holdfast.Api;
 namespace Holdfast.Keyspace;
 
 /// <summary>
-/// Tells when some keys last changed in the history that was compacted automatically, so that a watcher which missed nothing can skip it.
+/// Finds when some keys last changed in the history that was compacted automatically, so that a watcher which missed nothing can skip it.
 /// The stored versions show that for most keys. The keys whose last version was freed are kept as a bounded number of ranges, each with
 /// its latest revision. Merged ranges may report a change that was none, but never hide one. The constants never change.
 /// </summary>

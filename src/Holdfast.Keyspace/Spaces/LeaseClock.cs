@@ -6,7 +6,7 @@ using Holdfast.Primitives;
 namespace Holdfast.Keyspace;
 
 /// <summary>
-/// The time in which the leases of a space have their deadlines. It stands still while they can't be renewed, so a break extends all of
+/// The time in which the leases of a space have their deadlines. It is paused while they can't be renewed, so a break extends all of
 /// them at once. Grants, renewals and <see cref="SpaceAdvance"/> are its ticks, and the leader adds an empty renewal when a tick is due.
 /// A tick that comes late therefore shows a break, whatever caused it. The constants are part of what the log means, and never change.
 /// </summary>

@@ -7,7 +7,7 @@ namespace Holdfast.Net.Portable;
 
 /// <summary>
 /// A non-blocking <see cref="Socket"/> with the results of a Linux descriptor. Select can't tell new input from old, nor see a close
-/// behind unread input. So whoever needs to know that moves the input from the kernel to a buffer here. Thread-safe.
+/// behind unread input. A caller that needs to know therefore moves the input from the kernel to a buffer here. Thread-safe.
 /// </summary>
 internal sealed class PortableSocket(Socket socket)
 {

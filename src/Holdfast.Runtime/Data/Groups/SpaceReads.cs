@@ -12,12 +12,12 @@ namespace Holdfast.Runtime.Data.Groups;
 internal sealed class SpaceReads(PartitionReplica replica)
 {
     /// <summary>How long a read waits for entries that the replica has not received. It is long enough for an election.</summary>
-    private const long PatienceMicros = 2_000_000;
+    private const long MaxWaitMicros = 2_000_000;
 
     private readonly Queue<(PendingRequest Read, LogIndex Needed, long SinceMicros)> _waiting = new();
     private EntryId _shown;
 
-    /// <summary>Whether a read has run out of patience, and the replica has not caught up since.</summary>
+    /// <summary>Whether a read has stopped waiting, and the replica has not caught up since.</summary>
     private bool _isLagging;
 
     public int Count => _waiting.Count;
@@ -69,7 +69,7 @@ internal sealed class SpaceReads(PartitionReplica replica)
         while (_waiting.TryPeek(out (PendingRequest Read, LogIndex Needed, long SinceMicros) first))
         {
             bool lacksEntries = replica.Raft.Commit < first.Needed;
-            _isLagging = lacksEntries && (_isLagging || nowMicros - first.SinceMicros >= PatienceMicros);
+            _isLagging = lacksEntries && (_isLagging || nowMicros - first.SinceMicros >= MaxWaitMicros);
             if (replica.StateIndex < first.Needed && !_isLagging && nowMicros < first.Read.DeadlineMicros)
             {
                 break;
