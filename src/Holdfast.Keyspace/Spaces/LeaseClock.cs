@@ -85,14 +85,29 @@ public readonly record struct LeaseClock
             return last.PausedMs;
         }
 
-        long pausedMs = call.Bugs.SkipsLeaseGrace ? 0 : last.PausedMsAt(nowMs);
-        space.SetNote(SpaceNotes.Begin(SpaceNote.LeaseClock, stackalloc byte[Size]).Add(nowMs).Add(pausedMs).Written);
+        long pausedMs = call.Bugs.SkipsLeaseGrace ? 0
+            : last.TickMs == 0 && space.View.TryGetDue(rank: 0, out StoredLease first) ? LeaseGrace.FirstPauseMs(first, nowMs)
+            : last.PausedMsAt(nowMs);
+        Store(space, nowMs, pausedMs);
         return pausedMs;
+    }
+
+    /// <summary>Sets the clock to the group time, for a space whose leases all start again.</summary>
+    internal static void Reset(in CallContext call, SpaceEdit space)
+    {
+        space.RemoveNotes(space.View.AllOf(SpaceNote.LeaseClock));
+        if (call.HasSpaceNotes && space.View.HasLeases)
+        {
+            Store(space, (long)call.NowMs, pausedMs: 0);
+        }
     }
 
     /// <summary>What <see cref="PausedMs"/> would be after a tick. On average, a break starts halfway between two ticks.</summary>
     internal long PausedMsAt(long nowMs) =>
         TickMs > 0 && nowMs - TickMs > IntervalMs + SlackMs ? PausedMs + nowMs - TickMs - (IntervalMs / 2) : PausedMs;
+
+    private static void Store(SpaceEdit space, long tickMs, long pausedMs) =>
+        space.SetNote(SpaceNotes.Begin(SpaceNote.LeaseClock, stackalloc byte[Size]).Add(tickMs).Add(pausedMs).Written);
 
     private static byte[] EncodeTick(Record space, long nowMs)
     {

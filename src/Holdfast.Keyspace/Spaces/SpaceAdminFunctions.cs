@@ -118,7 +118,7 @@ internal static class SpaceAdminFunctions
         SpaceEdit space = call.Replace<SpaceEdit>(key, KeyType.Space);
         space.OmitSteps();
         space.Share(draft);
-        Restart(space, revision, Math.Max(before.Restores, built.Restores), (long)call.NowMs);
+        Restart(call, space, revision, Math.Max(before.Restores, built.Restores));
 
         // An empty replacement removes the key.
         call.Replace<SpaceEdit>(draftKey, KeyType.Space);
@@ -132,7 +132,7 @@ internal static class SpaceAdminFunctions
             return SpaceError.Malformed;
         }
 
-        Restart(space, space.View.Revision + SpaceAdminCalls.RevisionBump, space.View.Head.Restores, (long)call.NowMs);
+        Restart(call, space, space.View.Revision + SpaceAdminCalls.RevisionBump, space.View.Head.Restores);
         return SpaceError.None;
     }
 
@@ -151,22 +151,23 @@ internal static class SpaceAdminFunctions
 
         SpaceHeader before = former.View.Header;
         SpaceEdit space = call.Replace<SpaceEdit>(key, KeyType.Space);
-        Restart(space, before.Revision + SpaceAdminCalls.RevisionBump, before.Restores, nowMs: 0);
+        Restart(call, space, before.Revision + SpaceAdminCalls.RevisionBump, before.Restores);
         return SpaceFunction.Complete(call, space);
     }
 
-    private static void Restart(SpaceEdit space, long revision, long restores, long nowMs)
+    private static void Restart(in CallContext call, SpaceEdit space, long revision, long restores)
     {
         revision = Math.Min(revision, VersionId.MaxRevision);
         space.Compact(revision);
         CompactedChanges.Forget(space);
-        space.RemoveNotes(space.View.AllOf(SpaceNote.LeaseClock));
         space.SetHead(space.View.Head with { MinRevision = revision, Restores = restores + 1 });
         ItemRange leases = space.View.AllOf(SpacePart.Lease);
         for (long index = leases.Start; index < leases.End; index++)
         {
-            space.SetLease(StoredLease.Read(space.View[index]).RenewedAt(nowMs));
+            space.SetLease(StoredLease.Read(space.View[index]).RenewedAt((long)call.NowMs));
         }
+
+        LeaseClock.Reset(call, space);
     }
 
     // Null if it is to be continued and doesn't exist.

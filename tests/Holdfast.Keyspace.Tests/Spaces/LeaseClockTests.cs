@@ -45,6 +45,23 @@ public sealed class LeaseClockTests : IDisposable
         Assert.Equal(0, _space.Size.Leases);
     }
 
+    [Theory]
+    [InlineData(13_000)]
+    [InlineData(300_000)]
+    public void A_lease_of_an_older_level_survives_the_break_of_the_upgrade(int breakMs)
+    {
+        using var upgraded = new SpaceKeyspace(level: FeatureLevels.Spaces);
+        upgraded.Run(SpaceCalls.Grant(Name, 1, 15));
+        upgraded.NowMs += breakMs;
+        ApplyResult result = default;
+        upgraded.State.Apply(Command.Level(FeatureLevels.SpaceNotes), ref result);
+
+        upgraded.Serve(9_500);
+        Assert.Equal(1, upgraded.Size.Leases);
+        upgraded.Serve(3_000);
+        Assert.Equal(0, upgraded.Size.Leases);
+    }
+
     [Fact]
     public void The_clock_ticks_seldom_for_long_leases_and_never_without_leases()
     {
