@@ -55,7 +55,7 @@ internal sealed class AtomicFile : IAsyncDisposable
     public void Commit()
     {
         // A console or a pipe can't be synced.
-        if (_temporary is not null)
+        if (Stream.CanSeek)
         {
             Durability.Sync(Stream);
         }

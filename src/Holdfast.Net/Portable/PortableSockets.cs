@@ -106,6 +106,11 @@ internal static class PortableSockets
             accepted?.Dispose();
             return -Errno.From(failure.SocketErrorCode);
         }
+        catch (ArgumentException)
+        {
+            // On macOS, a connection that was reset in the queue has an empty address, which .NET can't parse.
+            return -Errno.ConnectionAborted;
+        }
 
         int fd = Add(accepted);
         remote = EndPointOf(fd, isRemote: true);
