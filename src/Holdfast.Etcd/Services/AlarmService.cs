@@ -62,7 +62,7 @@ internal static class AlarmService
 
     private static async ValueTask<ulong[]> ActivateAsync(EtcdCall call, ulong member)
     {
-        call.Rights.Require(SpaceKeys.All, KeyAccess.Write);
+        call.Rights.RequireManagement();
         if (member != 0 && !call.Node.Cluster.Current.Nodes.Any(node => ResponseHeaders.MemberIdOf(node.Id) == member))
         {
             throw EtcdErrors.Of(StatusCode.NotFound, "member not found");
@@ -79,7 +79,7 @@ internal static class AlarmService
             return [];
         }
 
-        call.Rights.Require(SpaceKeys.All, KeyAccess.Write);
+        call.Rights.RequireManagement();
         return (await call.SendAsync(SpaceCalls.SetAlarm(call.Space.Name, (long)member, isActive: false))).Result ? [member] : [];
     }
 }

@@ -12,6 +12,9 @@ namespace Holdfast.Etcd;
 /// <summary>Logs clients in, and manages the users and roles of the call's space.</summary>
 internal static class AuthService
 {
+    /// <summary>Far above any valid change. The engine checks the exact limits, but parses a change repeatedly while it waits.</summary>
+    private const int MaxChangeBytes = 32 << 10;
+
     public static async ValueTask<AuthenticateResponse> AuthenticateAsync(EtcdCall call, AuthenticateRequest request)
     {
         // Clients that are configured with a password continue without a token after this error.
@@ -169,6 +172,13 @@ internal static class AuthService
 
     private static async ValueTask<HeaderResponse> ChangeAsync(EtcdCall call, SpaceAccessChange change)
     {
+        if ((change.User?.Length ?? 0) + (change.Role?.Length ?? 0) + (change.Permission?.Key.Length ?? 0)
+            + (change.Permission?.End.Length ?? 0) > MaxChangeBytes)
+        {
+            throw EtcdErrors.RequestTooLarge;
+        }
+
+        using CallSlots.Slot slot = await call.Space.AccessChanges.TakeAsync(call.Cancellation);
         call.CheckLogin();
         call.Rights.RequireManagement();
         return await call.Node.Calls.ChangeAccessAsync(call.Login, call.Space.Name, change, EtcdSpace.DefaultTimeoutMs) switch

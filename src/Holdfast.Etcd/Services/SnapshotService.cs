@@ -1,4 +1,3 @@
-using System.Threading.Channels;
 using Google.Protobuf;
 using Grpc.Core;
 using Holdfast.Api;
@@ -10,27 +9,15 @@ namespace Holdfast.Etcd;
 /// <param name="directory">Where temporary files go.</param>
 internal sealed class SnapshotService(string directory)
 {
-    /// <summary>Each call holds a temporary file, some MiB of memory, and three copies of the largest value.</summary>
-    private const int MaxCalls = 2;
-
     private static readonly TimeSpan SendTimeout = TimeSpan.FromMinutes(1);
-
-    private readonly Channel<bool> _running = Channel.CreateBounded<bool>(MaxCalls);
 
     public async Task SaveAsync(StreamCall<EmptyRequest, SnapshotResponse> stream)
     {
         await stream.ReadOnlyRequestAsync();
         stream.Call.Rights.Require(SpaceKeys.All, KeyAccess.Read);
-        await _running.Writer.WriteAsync(true, stream.Call.Cancellation);
-        try
-        {
-            using SpaceSnapshot snapshot = await TakeAsync(stream.Call);
-            await SendAsync(stream, snapshot);
-        }
-        finally
-        {
-            _running.Reader.TryRead(out _);
-        }
+        using CallSlots.Slot slot = await stream.Call.Space.Snapshots.TakeAsync(stream.Call.Cancellation);
+        using SpaceSnapshot snapshot = await TakeAsync(stream.Call);
+        await SendAsync(stream, snapshot);
     }
 
     private static async Task SendAsync(StreamCall<EmptyRequest, SnapshotResponse> stream, SpaceSnapshot snapshot)

@@ -38,6 +38,12 @@ internal sealed class EtcdSpace
 
     public CallCounts Counts { get; } = new();
 
+    /// <summary>Each snapshot holds a temporary file, some MiB of memory, and three copies of the largest value.</summary>
+    public CallSlots Snapshots { get; } = new(2);
+
+    /// <summary>The engine commits these one at a time, and looks at all waiting ones after each.</summary>
+    public CallSlots AccessChanges { get; } = new(16);
+
     /// <summary>The space in the node's view of the cluster. All its numbers are zero while it is empty.</summary>
     public SpaceTally Tally => (Headers.Partition?.Spaces ?? []).FirstOrDefault(known => known.Name == Name.ToString());
 

@@ -55,7 +55,7 @@ public sealed class MonitoringTests(EtcdNode node)
     }
 
     [Fact]
-    public async Task An_activated_alarm_stops_the_puts_of_its_keyspace_until_a_writer_of_all_keys_disarms_it()
+    public async Task An_activated_alarm_stops_the_puts_of_its_keyspace_until_an_administrator_disarms_it()
     {
         const string Alarms = """[{"memberID":"1","alarm":"NOSPACE"}]""";
         static object Request(string action, int memberID = 1) => new { action, memberID, alarm = "NOSPACE" };

@@ -25,8 +25,12 @@ internal sealed class SystemRecords
     /// <summary>The ids of the latest changes of the access to spaces, oldest first. For the engine's thread only.</summary>
     public ulong[] RecentUserChanges { get; private set; } = [];
 
+    /// <summary>The users as group 0 stores them. For the engine's thread only.</summary>
+    public UserState? StoredUsers { get; private set; }
+
     public void SetUsers(UserState? state)
     {
+        StoredUsers = state;
         RecentUserChanges = state is null ? [] : [.. state.RecentIds];
         _users = UserRecords.Read(state);
     }

@@ -75,6 +75,11 @@ internal sealed class UserRequests(
             return (null, BadRequest($"{feature} can't be stored until all nodes are upgraded"));
         }
 
+        if (UserSizeLimits.FindProblem(records.StoredUsers, update) is { } excess)
+        {
+            return (null, BadRequest(excess));
+        }
+
         update.Version = records.Users.Version + 1;
         update.SessionKey = ByteString.CopyFrom(wanted.SessionKey.Span);
         return (new SystemCommand { User = update }, null);

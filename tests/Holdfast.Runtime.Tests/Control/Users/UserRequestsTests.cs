@@ -249,6 +249,29 @@ public sealed class UserRequestsTests : IDisposable
     }
 
     [Fact]
+    public void Keyspaces_cannot_grow_the_users_beyond_one_frame_and_leave_room_for_an_administrator()
+    {
+        using TestCluster one = TestCluster.Formed(1, 1, options => options with { ProvesPeers = true });
+        one.Until(() => one[0].Engine.BuildView().FeatureLevel?.Active == FeatureLevels.Newest);
+        KeptReply Send(UserChange change)
+        {
+            Submit(one[0].Engine.Open(_sink), change);
+            one.Until(() => _sink.Find(_id) is not null);
+            return _sink.Find(_id)!;
+        }
+
+        SpaceRole large = new("large", [new(new byte[2_000_000], default, KeyAccess.Read)]);
+        KeptReply Fill(string keyspace) =>
+            Send(new SpaceAccessChange(SpaceAccessAction.Restore, Restored: new(keyspace, IsPrivate: false, [large])).In(keyspace));
+
+        Assert.All(Enumerable.Range(0, 8), i => Assert.Equal(FaultCode.None, Fill($"tenant{i}").Fault));
+        Assert.Contains("would exceed 16 MiB", Fill("another").Payload, StringComparison.Ordinal);
+        Assert.Equal(FaultCode.None, Send(Change(UserChangeKind.Add, "ada", "on")).Fault);
+        Assert.Equal(FaultCode.None, Send(new SpaceAccessChange(SpaceAccessAction.DeleteRole, Role: "large").In("tenant0")).Fault);
+        Assert.Equal(FaultCode.None, Fill("another").Fault);
+    }
+
+    [Fact]
     public void A_keyspace_becomes_private_only_when_all_nodes_enforce_it()
     {
         using TestCluster old = TestCluster.Formed(1, 1, options => options with { ProvesPeers = true, MaxFeatureLevel = 17 });

@@ -1,0 +1,52 @@
+using Holdfast.Wire.Control;
+
+namespace Holdfast.Runtime.Control.Users;
+
+/// <summary>Bounds the stored users and roles, because a proxy gets them all in one frame, together with the function libraries.</summary>
+internal static class UserSizeLimits
+{
+    private const int MaxBytes = 24 << 20;
+
+    /// <summary>Spaces stop earlier, so that their tenants can't keep an administrator from adding users.</summary>
+    private const int MaxBytesForSpaces = 16 << 20;
+
+    private const int MaxBytesOfSpace = 4 << 20;
+
+    /// <summary>Explains which limit an update would exceed; null if none. An update that adds no bytes is always allowed.</summary>
+    public static string? FindProblem(UserState? state, UserUpdate update)
+    {
+        state ??= new UserState();
+        string keyspace = update.Space?.Keyspace ?? update.User?.Keyspace ?? "";
+        SpaceAccessRecord? space = state.Spaces.FirstOrDefault(known => known.Keyspace == keyspace);
+        long growth = GrowthOf(state, space, update);
+        if (growth <= 0)
+        {
+            return null;
+        }
+
+        int limit = keyspace.Length == 0 ? MaxBytes : MaxBytesForSpaces;
+        if (state.CalculateSize() + growth > limit)
+        {
+            return $"the users and roles of the cluster would exceed {limit >> 20} MiB; remove some first";
+        }
+
+        long spaceBytes = state.Users.Where(user => user.Keyspace == keyspace).Sum(static user => (long)user.CalculateSize());
+        return keyspace.Length > 0 && spaceBytes + (space?.CalculateSize() ?? 0) + growth > MaxBytesOfSpace
+            ? $"the users and roles of a keyspace can take at most {MaxBytesOfSpace >> 20} MiB; remove some first"
+            : null;
+    }
+
+    private static long GrowthOf(UserState state, SpaceAccessRecord? space, UserUpdate update)
+    {
+        long growth = update.User is { } user
+            ? user.CalculateSize() - (state.Users.FirstOrDefault(known => known.Name == user.Name)?.CalculateSize() ?? 0)
+            : 0;
+        Dictionary<string, RoleRecord> roles = (space?.Roles ?? []).ToDictionary(static role => role.Name, StringComparer.Ordinal);
+        foreach (RoleRecord role in update.Space?.Roles ?? [])
+        {
+            growth += role.CalculateSize() - (roles.GetValueOrDefault(role.Name)?.CalculateSize() ?? 0);
+        }
+
+        return growth;
+    }
+}
