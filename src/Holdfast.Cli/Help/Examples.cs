@@ -76,6 +76,7 @@ internal static class Examples
         ["migrate mirror"] = ["redis://old:6379"],
         ["etcd list"] = [""],
         ["etcd import"] = ["--from http://old:2379", "--from keys.json --keyspace events"],
+        ["etcd access"] = ["", "default --private"],
         ["etcd bump"] = ["default"],
         ["etcd remove"] = ["events"],
     };

@@ -157,6 +157,7 @@ public sealed class RoleTests : IAccessClock, IAccessLog
         sort store: writer admin
         sort: reader writer admin
         space advance: admin
+        space alarms: admin
         space bump: admin
         space changes: admin
         space compact: admin
@@ -171,8 +172,10 @@ public sealed class RoleTests : IAccessClock, IAccessLog
         space remove: admin
         space renew: admin
         space revoke: admin
+        space setalarm: admin
         space size: admin
         space txn: admin
+        space unchanged: admin
         spop: writer admin
         srandmember: reader writer admin
         srem: writer admin
