@@ -1,4 +1,4 @@
-// Keeps one part of the screen up to date, and reads it anew when its query changes.
+// Keeps one part of the screen up to date, and reloads it when its query changes.
 import { isCompacted } from '../../api/etcd.js';
 import { Problem } from '../../api/problem.js';
 import type { Page } from '../../frame/page.js';
