@@ -30,6 +30,7 @@ internal sealed partial class PartitionReplica
             ? "the partition moved off this node; the write may have been applied"
             : "this node's replica of the partition was found to differ from the other replicas; the write may have been applied");
         FailReadsBeforeWrites();
+        Retries.TakeReady(reads);
         Reads.TakeStranded(reads);
         HasLeaderRequests = false;
         ReplicaReads.Reset(reads);

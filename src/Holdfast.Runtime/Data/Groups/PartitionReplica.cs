@@ -32,6 +32,7 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
         _self = raft.Id.Node;
         Machine = new PartitionMachine(state, group.Partition, slots, _self, clock);
         WriteReplies = new WriteReplies(Machine);
+        Retries = new WriteRetries(Writes, Reads);
         Locks = new PartitionLocks(this);
         Cuts = new HeldCuts(Machine);
         LongWork = new LongWork(this);
@@ -52,6 +53,9 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
 
     /// <summary>Proposals that wait for their commit.</summary>
     public WriteQueue Writes { get; } = new();
+
+    /// <summary>The proposals of local clients that a later leader has dropped.</summary>
+    public WriteRetries Retries { get; }
 
     /// <summary>Keeps replies behind the messages of earlier entries; null until a write with messages is proposed here.</summary>
     public MessageBarrier? Messages { get; set; }
@@ -179,6 +183,7 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
         bool mine = Writes.Count > 0 && Writes.TryTake(entry.Id, _taken, out write);
         if (mine)
         {
+            write.Retry?.Release();
             write.Session.AnswerBeforeWrite(this);
         }
 
@@ -221,7 +226,7 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
         Messages?.OnApplied(entry.Id);
         if (_taken.Count > 0)
         {
-            RefuseLost();
+            RetryDropped();
         }
     }
 
@@ -314,10 +319,24 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
         }
     }
 
-    private void RefuseLost()
+    private void RetryDropped()
     {
+        if (!IsLeader)
+        {
+            // A confirmed read that waits for a dropped write would otherwise run before the retry.
+            Reads.Strand();
+        }
+
         foreach (PendingWrite lost in _taken)
         {
+            // A client that has disconnected may have sent its write to another node.
+            if (lost is { Retry: { } request, Session.IsClosed: false })
+            {
+                Retries.AddDropped(lost.Entry.Index, request);
+                continue;
+            }
+
+            lost.Retry?.Release();
             lost.Session.RefuseNotLeader(
                 _self, lost.Id, Raft.Leader?.Node, "the leader changed before the write was replicated, so the write was dropped");
         }
@@ -497,6 +516,10 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
         AbandonLoad();
         FailReadsBeforeWrites();
         RefuseThrough(meta.Id.Index, "the replica was replaced by a snapshot before the result was known; the write may have been applied");
+
+        // The snapshot's term may show that the writes after it were dropped, and an idle partition has no further entry that would.
+        Writes.TryTake(meta.Id, _taken, out _);
+        RetryDropped();
         LongWork.Abort();
         Machine.Replace(incoming.Take());
         Elements.StateReplaced();
@@ -516,6 +539,7 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
         Writes.TakeThrough(index, _taken);
         foreach (PendingWrite write in _taken)
         {
+            write.Retry?.Release();
             write.Session.AnswerBeforeWrite(this);
             write.Session.Refuse(_self, write.Id, FaultCode.Timeout, Outcome.Unknown, why);
         }

@@ -120,6 +120,15 @@ internal sealed class ReadQueue
     /// <summary>Takes the stranded reads, in order.</summary>
     public void TakeStranded(List<PendingRequest> taken) => Take(_stranded, _ => true, taken);
 
+    /// <summary>Takes the stranded reads that arrived before an entry was proposed, in order.</summary>
+    public void TakeStrandedBefore(LogIndex entry, List<PendingRequest> taken)
+    {
+        while (_stranded.TryPeek(out WaitingRead read) && read.Arrival.Index < entry)
+        {
+            taken.Add(_stranded.Dequeue().Request);
+        }
+    }
+
     /// <summary>Takes the stranded reads that a write of their session has followed.</summary>
     public void TakeFollowedByWrites(PartitionId partition, List<PendingRequest> taken) =>
         Take(_stranded, read => IsFollowedByWrite(read, partition), taken);

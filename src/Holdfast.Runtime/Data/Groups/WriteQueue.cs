@@ -14,6 +14,9 @@ internal readonly record struct PendingWrite(
     public byte[]? Messages { get; init; }
 
     public bool IsOnSpace { get; init; }
+
+    /// <summary>The request of a local client, for <see cref="WriteRetries"/>. All other senders keep their own copy.</summary>
+    public PendingRequest? Retry { get; init; }
 }
 
 /// <summary>
@@ -32,6 +35,10 @@ internal sealed class WriteQueue
         [MethodImpl(MethodImplOptions.AggressiveInlining)]
         get => _current.Count + _superseded.Count;
     }
+
+    /// <summary>The session of each proposal that has a <see cref="PendingWrite.Retry"/>.</summary>
+    public IEnumerable<EngineSession> Clients =>
+        _superseded.Concat(_current).Where(static write => write.Retry is not null).Select(static write => write.Session);
 
     /// <summary>Adds a proposal that was accepted.</summary>
     public void Add(in PendingWrite write)

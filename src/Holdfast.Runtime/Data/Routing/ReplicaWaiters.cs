@@ -20,14 +20,23 @@ internal sealed class ReplicaWaiters(
     /// <summary>Whether the next <see cref="Tick"/> matters.</summary>
     public bool NeedsTick => locks.HasTimedWaiters;
 
-    /// <summary>Routes the reads again that a former leader can't confirm, and the requests whose locks were released.</summary>
+    /// <summary>Routes the requests again that a former leader can't complete, and those whose locks were released.</summary>
     public void Resume(PartitionReplica replica)
     {
         if (replica.HasLeftovers)
         {
             RouteLeftovers(replica);
+            return;
         }
-        else if (replica.Locks.HasFreed)
+
+        if (replica.Retries.IsReady)
+        {
+            var retries = new List<PendingRequest>();
+            replica.Retries.TakeReady(retries);
+            RouteFirst(replica, retries);
+        }
+
+        if (replica.Locks.HasFreed)
         {
             ResumeUnlocked(replica);
         }
@@ -97,6 +106,7 @@ internal sealed class ReplicaWaiters(
         {
             replica.HasLeaderRequests = false;
             replica.Reads.Strand();
+            replica.Retries.HoldClients();
         }
 
         PartitionId partition = replica.Group.Partition;
@@ -106,6 +116,7 @@ internal sealed class ReplicaWaiters(
         }
 
         var left = new List<PendingRequest>();
+        replica.Retries.TakeReady(left);
         replica.Reads.TakeStranded(left);
         left.AddRange(replica.Locks.TakeFreed());
         RouteFirst(replica, left);

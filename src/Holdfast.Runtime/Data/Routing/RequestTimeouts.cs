@@ -31,11 +31,13 @@ internal sealed class RequestTimeouts(
             replica.Writes.TakeLate(cutoffMicros, _lateWrites);
             foreach (PendingWrite write in _lateWrites)
             {
+                write.Retry?.Release();
                 write.Session.RefuseLate(self, write.Id, write.Operation, mayBeApplied: true);
             }
 
             _lateReads.Clear();
             replica.Reads.TakeLate(cutoffMicros, _lateReads);
+            replica.Retries.TakeLate(cutoffMicros, _lateReads);
             replica.Locks.TakeLate(lockCutoffMicros, _lateReads);
             RefuseLateReads();
             replica.TellLate(nowMicros);

@@ -403,6 +403,10 @@ internal sealed class Router : IRequestRouter
             // Others wait already, perhaps of this session: they go first, even if a leader is known by now.
             _deferrals.Defer(session, encoded, request, partition, deadlineMicros);
         }
+        else if (replica is not null && replica.Retries.Holds(session))
+        {
+            replica.Retries.AddLater(call.Keep());
+        }
         else if (replica is { Serves: true })
         {
             if (session.OpenLineOf(partition) is { } line)

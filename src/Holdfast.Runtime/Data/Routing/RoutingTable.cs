@@ -215,7 +215,7 @@ internal sealed class RoutingTable(GroupSet groups)
     /// <summary>Counts what waits, once a tick: the bound on it need not be exact.</summary>
     public void CountPending() => PendingCount = groups.Partitions.Sum(replica =>
         replica.Writes.Count + replica.Reads.Count + replica.ReplicaReads.Count + replica.Locks.Waiting + replica.LongWork.ReadCount
-        + replica.SpaceReads.Count);
+        + replica.SpaceReads.Count + replica.Retries.Count);
 
     /// <summary>Where requests for a partition go.</summary>
     private sealed class Direction

@@ -191,6 +191,69 @@ public sealed class PipelineOrderTests : IDisposable
         Assert.Equal(("0", "1"), (_sink.Find(read)!.Payload, _sink.Find(later)!.Payload));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_deposed_leader_retries_the_dropped_writes_of_its_own_clients_in_order(bool readsBetween)
+    {
+        uint leader = Leader;
+        IRequestSession session = Open(_cluster[leader]);
+        List<(ulong Id, string Value)> reads = [];
+        Isolate(leader);
+        foreach (int value in (int[])[0, 1, 2])
+        {
+            reads.AddRange(readsBetween ? [(Get(session, Key), $"{value}")] : []);
+            Put(session, Key, $"{value + 1}");
+        }
+
+        reads.Add((Get(session, Key), "3"));
+        UntilDeposed(leader);
+        Put(session, Key, "4");
+        reads.Add((Get(session, Key), "4"));
+        Interrupt(leader, dies: false);
+
+        UntilAnswered();
+        Assert.Equal(reads, reads.Select(read => (read.Id, _sink.Find(read.Id)!.Payload)));
+    }
+
+    [Fact]
+    public void A_write_whose_outcome_a_deposed_leader_does_not_know_yet_delays_only_its_own_client()
+    {
+        (uint leader, TestNode former) = (Leader, _cluster[Leader]);
+        (IRequestSession session, IRequestSession other) = (Open(former), former.Engine.Open(_sink));
+        Isolate(leader);
+        Put(session, Key, "1");
+        UntilDeposed(leader);
+
+        // The former leader can forward requests, but receives no entries.
+        _cluster.Network.LosesBetween = (_, _) => false;
+        _cluster.Network.Loses = (from, lane, _) => from == former && lane == TransportLane.Entries;
+        (ulong behind, ulong unrelated) = (Get(session, Key), Get(other, Key));
+        _cluster.Until(() => _sink.Find(unrelated) is not null);
+        Assert.Null(_sink.Find(behind));
+        Interrupt(leader, dies: false);
+
+        UntilAnswered();
+        Assert.Equal(("1", "0"), (_sink.Find(behind)!.Payload, _sink.Find(unrelated)!.Payload));
+    }
+
+    [Fact]
+    public void A_dropped_write_is_not_retried_after_its_client_has_disconnected()
+    {
+        uint leader = Leader;
+        (IRequestSession gone, IRequestSession other) = (Open(_cluster[leader]), _cluster[leader].Engine.Open(_sink));
+        Isolate(leader);
+        Put(gone, Key, "1");
+        Put(other, OtherKey, "1");
+        ulong read = Get(other, Key);
+        gone.Dispose();
+        UntilDeposed(leader);
+        Interrupt(leader, dies: false);
+
+        _cluster.Until(() => _sink.Find(read) is not null);
+        Assert.Equal("0", _sink.Find(read)!.Payload);
+    }
+
     [Fact]
     public void A_forwarded_write_does_not_pass_a_read_that_waits_from_before_the_leader_was_elected_again()
     {
@@ -370,6 +433,12 @@ public sealed class PipelineOrderTests : IDisposable
         TestNode node = _cluster[leader];
         _cluster.Network.Loses = (from, lane, _) => from == node && lane == TransportLane.Requests;
     }
+
+    private void Isolate(uint node) =>
+        _cluster.Network.LosesBetween = (from, to) => from == TestCluster.AddressOf(node) || to == TestCluster.AddressOf(node);
+
+    private void UntilDeposed(uint leader) =>
+        _cluster.Until(() => !ReplicaOf(_cluster[leader]).IsLeader && _cluster.Nodes.Any(node => ReplicaOf(node).IsLeader));
 
     private void Interrupt(uint leader, bool dies)
     {

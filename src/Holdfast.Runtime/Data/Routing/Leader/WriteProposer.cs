@@ -147,6 +147,7 @@ internal sealed class WriteProposer(RequestPathSetup setup, ReplyRoom replyRoom,
             {
                 Messages = request.Messages.IsEmpty ? null : KeepMessages(replica, id, request.Messages),
                 IsOnSpace = isOnSpace,
+                Retry = session.IsOfCluster ? null : write.Keep(),
             });
             if (isOnSpace && session.IsForwarder)
             {
