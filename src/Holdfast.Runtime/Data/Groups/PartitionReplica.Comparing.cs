@@ -32,7 +32,7 @@ internal sealed partial class PartitionReplica
         FailReadsBeforeWrites();
         Retries.TakeReady(reads);
         Reads.TakeStranded(reads);
-        HasLeaderRequests = false;
+        HasLeaderRequests = HasDelayedLeftovers = false;
         ReplicaReads.Reset(reads);
         SpaceReads.TakeAll(reads);
         LongWork.Abort();

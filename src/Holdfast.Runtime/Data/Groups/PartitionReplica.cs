@@ -120,8 +120,11 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
     /// <summary>Whether requests were queued here while it led, and were not routed again since.</summary>
     public bool HasLeaderRequests { get; set; }
 
+    /// <summary>Whether stranded reads have delayed the routing of those requests. It stays set after the reads are answered.</summary>
+    public bool HasDelayedLeftovers { get; set; }
+
     /// <summary>Whether requests from a past leadership wait here. New ones must not pass them, even if it leads again.</summary>
-    public bool HasLeftovers => Reads.HasStranded || (HasLeaderRequests && !IsLeader);
+    public bool HasLeftovers => Reads.HasStranded || HasDelayedLeftovers || (HasLeaderRequests && !IsLeader);
 
     /// <summary>How many entries have changed its keys since it caught up after the start.</summary>
     public long AppliedWrites { get; private set; }
@@ -329,14 +332,12 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
 
         foreach (PendingWrite lost in _taken)
         {
-            // A client that has disconnected may have sent its write to another node.
-            if (lost is { Retry: { } request, Session.IsClosed: false })
+            if (lost.Retry is { } request)
             {
                 Retries.AddDropped(lost.Entry.Index, request);
                 continue;
             }
 
-            lost.Retry?.Release();
             lost.Session.RefuseNotLeader(
                 _self, lost.Id, Raft.Leader?.Node, "the leader changed before the write was replicated, so the write was dropped");
         }

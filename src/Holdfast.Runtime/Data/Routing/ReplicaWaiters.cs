@@ -33,7 +33,7 @@ internal sealed class ReplicaWaiters(
         {
             var retries = new List<PendingRequest>();
             replica.Retries.TakeReady(retries);
-            RouteFirst(replica, retries);
+            Retry(replica, retries);
         }
 
         if (replica.Locks.HasFreed)
@@ -110,7 +110,8 @@ internal sealed class ReplicaWaiters(
         }
 
         PartitionId partition = replica.Group.Partition;
-        if (replica.Reads.WaitsForWrites(partition, replica.AppliedTerm) && !options.Bugs.RetriesOvertakenReads)
+        replica.HasDelayedLeftovers = replica.Reads.WaitsForWrites(partition, replica.AppliedTerm) && !options.Bugs.RetriesOvertakenReads;
+        if (replica.HasDelayedLeftovers)
         {
             return;
         }
@@ -119,8 +120,15 @@ internal sealed class ReplicaWaiters(
         replica.Retries.TakeReady(left);
         replica.Reads.TakeStranded(left);
         left.AddRange(replica.Locks.TakeFreed());
-        RouteFirst(replica, left);
+        Retry(replica, left);
         release(partition);
+    }
+
+    private void Retry(PartitionReplica replica, List<PendingRequest> requests)
+    {
+        // They would otherwise count twice toward the node's limit.
+        table.CountPending();
+        RouteFirst(replica, requests);
     }
 
     private void ResumeUnlocked(PartitionReplica replica)

@@ -238,20 +238,25 @@ public sealed class PipelineOrderTests : IDisposable
     }
 
     [Fact]
-    public void A_dropped_write_is_not_retried_after_its_client_has_disconnected()
+    public void A_locked_write_keeps_its_place_after_a_deposed_leader_has_answered_the_reads_before_it()
     {
-        uint leader = Leader;
-        (IRequestSession gone, IRequestSession other) = (Open(_cluster[leader]), _cluster[leader].Engine.Open(_sink));
-        Isolate(leader);
-        Put(gone, Key, "1");
-        Put(other, OtherKey, "1");
-        ulong read = Get(other, Key);
-        gone.Dispose();
-        UntilDeposed(leader);
-        Interrupt(leader, dies: false);
+        (TestNode former, TestNode next, TestNode home) = (_cluster[Leader], _cluster[Follower], _cluster[_cluster.LeaderOf(1)!.Value]);
+        IRequestSession session = Open(former);
+        LockKey();
+        _cluster.Network.LosesBetween = (_, to) => to == former.Address;
+        Get(session, OtherKey);
+        Put(session, OtherKey, "replicated");
+        ulong locked = Put(session, Key, "1");
+        _cluster.Until(() => !ReplicaOf(former).IsLeader);
+        ulong later = Put(session, OtherKey, "later");
 
-        _cluster.Until(() => _sink.Find(read) is not null);
-        Assert.Equal("0", _sink.Find(read)!.Payload);
+        // The former leader can vote, but can't start an election.
+        _cluster.Network.LosesBetween = (from, _) => from == former.Address && ReplicaOf(next).Raft.Role == Consensus.RoleKind.Follower;
+        _cluster.Until(() => ReplicaOf(next).IsLeader && _sink.Find(later) is not null);
+        home.IsPaused = false;
+
+        UntilAnswered();
+        Assert.True(_sink.Find(locked)!.Revision < _sink.Find(later)!.Revision);
     }
 
     [Fact]
