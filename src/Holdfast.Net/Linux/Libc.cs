@@ -85,9 +85,6 @@ internal static unsafe partial class Libc
     [LibraryImport(Library, EntryPoint = "close", SetLastError = true)]
     internal static partial int Close(int fd);
 
-    [LibraryImport(Library, EntryPoint = "getrlimit", SetLastError = true)]
-    internal static partial int GetLimit(int resource, ResourceLimit* limit);
-
     /// <summary>The error of the last failed call of this thread.</summary>
     internal static int LastError => Marshal.GetLastPInvokeError();
 
@@ -104,14 +101,6 @@ internal static unsafe partial class Libc
         internal int Fd;
         internal short Events;
         internal short ReturnedEvents;
-    }
-
-    /// <summary><c>struct rlimit</c>.</summary>
-    [StructLayout(LayoutKind.Sequential)]
-    internal struct ResourceLimit
-    {
-        internal ulong Soft;
-        internal ulong Hard;
     }
 
     /// <summary><c>struct sock_filter</c>.</summary>

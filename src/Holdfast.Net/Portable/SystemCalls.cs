@@ -23,15 +23,21 @@ internal static unsafe partial class SystemCalls
         }
     }
 
-    /// <summary>The soft limit of open files. Windows has none.</summary>
-    internal static ulong OpenFileLimit
+    /// <summary>Raises the soft limit of open files, and returns it. Windows has none.</summary>
+    internal static ulong RaiseOpenFileLimit()
     {
-        get
+        // RLIMIT_NOFILE, with the soft limit before the hard one
+        int resource = OperatingSystem.IsMacOS() ? 8 : 7;
+        ulong* limits = stackalloc ulong[2];
+        if (OperatingSystem.IsWindows() || GetLimit(resource, limits) != 0)
         {
-            // RLIMIT_NOFILE
-            ulong* limits = stackalloc ulong[2];
-            return !OperatingSystem.IsWindows() && GetLimit(OperatingSystem.IsMacOS() ? 8 : 7, limits) == 0 ? limits[0] : ulong.MaxValue;
+            return ulong.MaxValue;
         }
+
+        // .NET raises it at startup, except in the native executable for Linux. On macOS, the hard limit is more than the kernel allows.
+        ulong soft = limits[0];
+        limits[0] = limits[1];
+        return OperatingSystem.IsLinux() && SetLimit(resource, limits) == 0 ? limits[0] : soft;
     }
 
     /// <summary>Windows otherwise rounds each timeout of this process up to about 16 ms.</summary>
@@ -50,4 +56,7 @@ internal static unsafe partial class SystemCalls
 
     [LibraryImport("libc", EntryPoint = "getrlimit")]
     private static partial int GetLimit(int resource, ulong* limits);
+
+    [LibraryImport("libc", EntryPoint = "setrlimit")]
+    private static partial int SetLimit(int resource, ulong* limits);
 }

@@ -35,7 +35,7 @@ internal static class DescriptorBudget
     /// <exception cref="NodeStoppedException">Nodes would find no descriptor left for their logs.</exception>
     public static ClientLimit ClientsOf(IReadOnlyCollection<FrontOptions> nodes)
     {
-        int limit = Descriptors.Limit;
+        int limit = Descriptors.RaiseLimit();
         int least = Runtime + (Files * nodes.Sum(EnginesOf));
         int others = nodes.Sum(node => (ConnectionsOfPeer * node.Peers.Count * EnginesOf(node)) + (PortsOf(node) * PortListener.MaxSurplus));
         int clients = Math.Max(limit - least - others, (limit - least) / LeastShare);

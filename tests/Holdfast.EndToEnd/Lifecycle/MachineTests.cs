@@ -50,6 +50,21 @@ public sealed class MachineTests
     }
 
     [FactNeeding("bash")]
+    public async Task A_low_soft_limit_of_open_files_is_raised_to_the_hard_limit()
+    {
+        using var folder = new TemporaryFolder();
+        int port = FreePorts.Take(1);
+        await using var node = NodeProcess.Start(
+            ["server", "--port", $"{port}", "--data", folder["data"], "--engines=1"],
+            ["bash", "-c", "ulimit -n 2048; ulimit -Sn 256; exec \"$@\"", "bash"]);
+        await ReadyAsync(node);
+
+        using RawConnection redis = await RawConnection.OpenAsync(port);
+        await redis.SendAsync("INFO clients\r\n");
+        Assert.Matches("maxclients:1[0-9]{3}\r\n", await redis.ReadUntilAsync("blocked_clients"));
+    }
+
+    [FactNeeding("bash")]
     public async Task A_node_without_descriptors_for_its_log_does_not_start_and_says_what_to_raise()
     {
         using var folder = new TemporaryFolder();
