@@ -19,6 +19,6 @@ public static class ExclusiveMove
         }
 
         // This reports the error, and also works on file systems without hard links.
-        File.Move(from, to, overwrite: false);
+        BusyFiles.Retry(() => File.Move(from, to, overwrite: false));
     }
 }

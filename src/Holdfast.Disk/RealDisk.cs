@@ -64,7 +64,8 @@ public sealed class RealDisk : IDisk, IDisposable
     public IDiskFile Open(string name)
     {
         string path = PathOf(name);
-        return Guard("open", path, () => new RealFile(File.OpenHandle(path, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete), path, _sync));
+        return Guard("open", path, () => BusyFiles.Retry(() =>
+            new RealFile(File.OpenHandle(path, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete), path, _sync)));
     }
 
     /// <inheritdoc/>

@@ -64,7 +64,7 @@ internal sealed class FolderStore(string root, StoreTimeouts timeouts) : IBackup
         string path = PathOf(name);
         if (File.Exists(path))
         {
-            File.Delete(path);
+            BusyFiles.Retry(() => File.Delete(path));
         }
 
         // The folder of a part's data files goes with its last file. Folders above it stay: other writers may be using them.
@@ -88,7 +88,7 @@ internal sealed class FolderStore(string root, StoreTimeouts timeouts) : IBackup
                 Durability.Sync(file);
             }
 
-            File.Move(unfinished, path);
+            BusyFiles.Retry(() => File.Move(unfinished, path));
         }
         catch (IOException) when (File.Exists(unfinished))
         {

@@ -63,7 +63,7 @@ internal sealed class AtomicFile : IAsyncDisposable
         Stream.Dispose();
         if (_temporary is not null)
         {
-            File.Move(_temporary, _path, overwrite: true);
+            BusyFiles.Retry(() => File.Move(_temporary, _path, overwrite: true));
         }
 
         _committed = true;
@@ -86,7 +86,7 @@ internal sealed class AtomicFile : IAsyncDisposable
             return null;
         }
 
-        var there = new FileStream(path, FileMode.Open, FileAccess.Write, FileShare.ReadWrite, bufferSize: 0);
+        FileStream there = BusyFiles.Retry(() => new FileStream(path, FileMode.Open, FileAccess.Write, FileShare.ReadWrite, bufferSize: 0));
         if (!there.CanSeek || Devices.Any(folder => path.StartsWith(folder, StringComparison.Ordinal)))
         {
             return there;

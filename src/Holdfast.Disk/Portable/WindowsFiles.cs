@@ -27,14 +27,16 @@ internal static unsafe partial class WindowsFiles
     private const int RenameInformation = 22;
     private const uint ReplaceAsPosix = 1 | 2;
 
-    private const int MaxAttempts = 100;
-    private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(20);
+    /// <summary>Whether an HRESULT may mean that another program holds the file. .NET on Unix uses the second for permissions.</summary>
+    public static bool IsBusy(int result) =>
+        result == SharingViolation || (result == (AsResult | AccessDenied) && OperatingSystem.IsWindows());
 
     /// <summary>Whether an HRESULT is ERROR_DISK_FULL, ERROR_HANDLE_DISK_FULL or ERROR_DISK_QUOTA_EXCEEDED.</summary>
     public static bool IsFull(int result) => result is (AsResult | 112) or (AsResult | 39) or (AsResult | 1295);
 
     /// <summary>Whether the file was deleted, and stays only until its last handle closes.</summary>
-    public static bool IsDeleted(string name) => name.EndsWith(DeletedSuffix, StringComparison.Ordinal);
+    public static bool IsDeleted(string name) => name.EndsWith(DeletedSuffix, StringComparison.Ordinal)
+        && name.Split('.') is [_, .., var id, _] && Guid.TryParseExact(id, "N", out _);
 
     /// <summary>The size of a folder's volume, and the space that this user may still fill. DriveInfo knows only drive letters.</summary>
     public static (long Total, long Free) SpaceOf(string folder)
@@ -58,7 +60,7 @@ internal static unsafe partial class WindowsFiles
     }
 
     /// <summary>File.Move can't replace a file that is open, so it serves only where the file system has no better way.</summary>
-    public static void Rename(string from, string to) => Retry(() =>
+    public static void Rename(string from, string to) => BusyFiles.Retry(() =>
     {
         if (!File.Exists(to) || !TryReplace(from, to))
         {
@@ -72,15 +74,16 @@ internal static unsafe partial class WindowsFiles
         if (File.Exists(path))
         {
             string deleted = $"{path}.{Guid.NewGuid():N}{DeletedSuffix}";
-            Retry(() => File.Move(path, deleted));
+            BusyFiles.Retry(() => File.Move(path, deleted));
             TryRemove(deleted);
         }
     }
 
-    /// <summary>Removes the files whose deletion was interrupted.</summary>
+    /// <summary>Removes the files whose deletion was interrupted. The folder may also hold a user's own files.</summary>
     public static void FinishDeletions(string root)
     {
-        foreach (string path in Directory.GetFiles(root, "*" + DeletedSuffix, new EnumerationOptions { RecurseSubdirectories = true }))
+        var recursive = new EnumerationOptions { RecurseSubdirectories = true };
+        foreach (string path in Directory.GetFiles(root, "*" + DeletedSuffix, recursive).Where(IsDeleted))
         {
             TryRemove(path);
         }
@@ -90,28 +93,11 @@ internal static unsafe partial class WindowsFiles
     {
         try
         {
-            Retry(() => File.Delete(path));
+            BusyFiles.Retry(() => File.Delete(path));
         }
         catch (Exception error) when (DiskFailure.IsDisk(error))
         {
             // Its name is gone, and the next start frees its space.
-        }
-    }
-
-    /// <summary>Virus scanners and indexers open new files for a moment, and don't share them.</summary>
-    private static void Retry(Action operation)
-    {
-        for (int attempt = 1; ; attempt++)
-        {
-            try
-            {
-                operation();
-                return;
-            }
-            catch (Exception error) when (attempt < MaxAttempts && error.HResult is SharingViolation or (AsResult | AccessDenied))
-            {
-                Thread.Sleep(RetryInterval);
-            }
         }
     }
 

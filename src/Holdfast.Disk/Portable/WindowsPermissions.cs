@@ -37,7 +37,7 @@ internal static class WindowsPermissions
         }
 
         options.Mode = mustBeNew ? FileMode.Create : options.Mode;
-        return new FileStream(path, options);
+        return BusyFiles.Retry(() => new FileStream(path, options));
     }
 
     private static T OwnerOnly<T>(T security, InheritanceFlags inheritance)

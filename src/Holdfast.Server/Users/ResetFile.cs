@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using System.Text.Json;
 using Holdfast.Access;
 using Holdfast.Api;
+using Holdfast.Disk;
 
 namespace Holdfast.Server.Users;
 
@@ -20,7 +21,7 @@ internal static class ResetFile
         byte[] change = JsonSerializer.SerializeToUtf8Bytes(AdministratorOf(user, secret), UserJson.Default.UserChange);
         string path = Path.Combine(directory, Name);
         File.WriteAllBytes(path + ".new", change);
-        File.Move(path + ".new", path, overwrite: true);
+        BusyFiles.Retry(() => File.Move(path + ".new", path, overwrite: true));
         return secret;
     }
 
@@ -32,7 +33,7 @@ internal static class ResetFile
     }
 
     /// <summary>It is done.</summary>
-    public static void Remove(string directory) => File.Delete(Path.Combine(directory, Name));
+    public static void Remove(string directory) => BusyFiles.Retry(() => File.Delete(Path.Combine(directory, Name)));
 
     /// <summary>The change that makes a user who may do everything, with a secret alone.</summary>
     public static UserChange AdministratorOf(string user, string secret) => new()
