@@ -34,7 +34,15 @@ internal sealed partial class WindowsConsole : IDisposable
         }
 
         nint screen = GetStdHandle(Console.IsOutputRedirected ? StandardError : StandardOutput);
-        return GetConsoleMode(screen, out uint mode) != 0 ? new WindowsConsole(screen, mode) : null;
+        if (GetConsoleMode(screen, out uint mode) != 0)
+        {
+            return new WindowsConsole(screen, mode);
+        }
+
+        // Files and pipes would get a legacy code page, which lacks most characters.
+        Console.SetOut(new StreamWriter(Console.OpenStandardOutput()) { AutoFlush = true });
+        Console.SetError(new StreamWriter(Console.OpenStandardError()) { AutoFlush = true });
+        return null;
     }
 
     /// <summary>The handle of standard output, on any system.</summary>
