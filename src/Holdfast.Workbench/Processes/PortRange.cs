@@ -38,8 +38,8 @@ public sealed record PortRange(int First, int Count)
         }
         catch (SocketException failure)
         {
-            // Any other error means that the machine lacks the address, as one without IPv6 does.
-            return failure.SocketErrorCode != SocketError.AddressAlreadyInUse;
+            // Windows denies access to the ports that Hyper-V reserves. Other errors mean that the machine lacks the address.
+            return failure.SocketErrorCode is not (SocketError.AddressAlreadyInUse or SocketError.AccessDenied);
         }
     }
 }

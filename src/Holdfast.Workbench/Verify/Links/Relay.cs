@@ -56,6 +56,11 @@ internal sealed class Relay : IAsyncDisposable
                 connections.Add(RelayAsync(await _listener.AcceptAsync(_stop.Token)));
                 connections.RemoveAll(connection => connection.IsCompleted);
             }
+            catch (SocketException failure) when (failure.SocketErrorCode is SocketError.ConnectionReset or SocketError.ConnectionAborted
+                && !_stop.IsCancellationRequested)
+            {
+                // Windows and macOS report a connection whose node was killed before it was accepted.
+            }
             catch (Exception over) when (over is OperationCanceledException or SocketException or ObjectDisposedException)
             {
                 await Task.WhenAll(connections);
