@@ -38,7 +38,7 @@ public sealed partial class TutorialTests
 
         Ended ended = await Tool.RunAsync("bash", ["tutorial.sh"], null, folder.Path, TimeSpan.FromMinutes(3));
 
-        string[] outputs = ended.Succeeded().Out.Split(EndOfStep, StringSplitOptions.TrimEntries);
+        string[] outputs = Durations().Replace(ended.Succeeded().Out, "").Split(EndOfStep, StringSplitOptions.TrimEntries);
         Assert.Equal(steps.Length + 1, outputs.Length);
         Assert.Equal(steps, steps.Zip(outputs, (step, output) => step.Output is null ? step : step with { Output = output }));
     }
@@ -68,6 +68,10 @@ public sealed partial class TutorialTests
 
     [GeneratedRegex(@"\b800[0-2]\b", RegexOptions.None, 1000)]
     private static partial Regex Ports();
+
+    /// <summary>redis-cli prints the duration of a command from standard input that took half a second or more.</summary>
+    [GeneratedRegex(@"^\(\d+\.\d+s\)\n", RegexOptions.Multiline, 1000)]
+    private static partial Regex Durations();
 
     private sealed record Step(string Command, string? Output);
 }
