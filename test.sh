@@ -216,7 +216,7 @@ list_jobs() {
   done
   [ "$tier" != all ] || native='Tier!=Smoke'
   ! includes_extended || list_end_to_end_jobs "$end_to_end.Extended" packages "$native" \
-    Tools WebConsole Failures,Backups Libraries,RedisCluster Upgrades,Collections Durability Etcd Packages,Tls,Users
+    Tools WebConsole Failures,Backups Libraries,RedisCluster Upgrades,Collections Durability Etcd Packages,Platforms,Tls,Users
 }
 
 # print_result JOB START: shows the log of a job that failed.

@@ -27,7 +27,7 @@ conda_program() {
   folder=$(conda_install "$2") && PATH=$PATH:$folder
 }
 
-# debian_install PACKAGE...: needs root.
+# debian_install [APT OPTION] PACKAGE...: needs root.
 debian_install() {
   local package
   [ $# -gt 0 ] || return 0
@@ -135,9 +135,14 @@ install_extended_tools() {
   command -v ip >/dev/null || missing+=(iproute2)
   command -v mmdebstrap >/dev/null || missing+=(mmdebstrap)
   command -v pgrep >/dev/null || missing+=(procps)
+  command -v zip >/dev/null || missing+=(zip)
   /usr/bin/python3 -c 'import redis' 2>/dev/null || missing+=(python3-redis)
   /usr/bin/python3 -c 'import rq' 2>/dev/null || missing+=(python3-rq)
   debian_install "${missing[@]}"
+
+  # Runs the Windows archive. Wine's recommended packages are for graphics and sound.
+  PATH=$PATH:/usr/lib/wine
+  command -v wine64 >/dev/null || debian_install --no-install-recommends wine64
 
   conda_program helm kubernetes-helm
   # Debian 12's docker-compose is too old, so this one goes first.

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Builds the packages that the tests install: FOLDER/packages, and FOLDER/jit-packages with the JIT compiler, as ARM64 has it.
+# Builds the packages that the tests install: FOLDER/packages, and FOLDER/jit-packages with the JIT compiler, as ARM64 and Windows have it.
 #   pack.sh FOLDER [native | others]     builds only the packages with the native executable, or only the others
 set -euo pipefail
 
@@ -13,7 +13,9 @@ if [ "$part" != others ]; then
   "$root/deploy/linux/pack.sh" "$folder/packages" linux-x64 "${quick[@]}"
 fi
 if [ "$part" != native ]; then
-  NATIVE=0 RUNTIMES=linux-x64 "$root/pack.sh" "$folder/jit-packages" "${quick[@]}"
+  runtimes=linux-x64
+  ! command -v zip >/dev/null || runtimes+=' win-x64'
+  NATIVE=0 RUNTIMES=$runtimes "$root/pack.sh" "$folder/jit-packages" "${quick[@]}"
   mkdir -p "$folder/packages"
   mv "$folder"/jit-packages/*.nupkg "$folder/packages"
 fi

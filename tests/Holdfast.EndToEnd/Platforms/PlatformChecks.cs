@@ -14,12 +14,12 @@ internal sealed class PlatformChecks(string program, Func<string, string> pathOf
     private const int Writers = 6;
     private const int WritesBeforeKill = 300;
 
-    public async Task KillAndBackUpAsync()
+    public async Task KillAndRestoreAsync(int nodes)
     {
         using var folder = new TemporaryFolder();
-        await using var cluster = new Cluster(output, nodes: 3, "--backups", pathOf(folder["my backups"]), "--partitions", "4")
+        await using var cluster = new Cluster(output, nodes, "--backups", pathOf(folder["my backups"]), "--partitions", "4")
         {
-            DataFolders = [.. Enumerable.Range(0, 3).Select(id => pathOf(folder[$"my node {id}"]))],
+            DataFolders = [.. Enumerable.Range(0, nodes).Select(id => pathOf(folder[$"my node {id}"]))],
         };
         await StartAsync(cluster);
         using (var http = new HttpClient())
@@ -29,7 +29,7 @@ internal sealed class PlatformChecks(string program, Func<string, string> pathOf
         }
 
         var acknowledged = new ConcurrentQueue<string>();
-        Task writing = Task.WhenAll(Enumerable.Range(0, Writers).Select(id => WriteAsync(cluster.Clients[id % 3], id, acknowledged)));
+        Task writing = Task.WhenAll(Enumerable.Range(0, Writers).Select(id => WriteAsync(cluster.Clients[id % nodes], id, acknowledged)));
         await cluster.UntilAsync("writes are acknowledged", () => Task.FromResult(acknowledged.Count >= WritesBeforeKill));
         await Task.WhenAll(cluster.Ids.Select(id => cluster[id].KillAsync()));
         await writing;
@@ -37,6 +37,8 @@ internal sealed class PlatformChecks(string program, Func<string, string> pathOf
         await AssertStoredAsync(cluster, acknowledged);
 
         await RunAsync(cluster, "backup", "now");
+        await RunAsync(cluster, "restore", "--into", "restored/");
+        await AssertStoredAsync(cluster, acknowledged, "restored/");
     }
 
     public async Task OpenOldDirectoryAsync()
@@ -73,11 +75,11 @@ internal sealed class PlatformChecks(string program, Func<string, string> pathOf
         }
     }
 
-    private static async Task AssertStoredAsync(Cluster cluster, IEnumerable<string> keys)
+    private static async Task AssertStoredAsync(Cluster cluster, IEnumerable<string> keys, string prefix = "")
     {
         foreach (string key in keys)
         {
-            Assert.Equal(key, await cluster.Clients[2].GetAsync(key));
+            Assert.Equal(key, await cluster.Clients[^1].GetAsync(prefix + key));
         }
     }
 
@@ -93,7 +95,7 @@ internal sealed class PlatformChecks(string program, Func<string, string> pathOf
 
     private async Task<Ended> RunAsync(Cluster cluster, params string[] arguments)
     {
-        using Process process = Tool.StartHoldfast([.. arguments, "--endpoint", cluster.AddressOf(0)], program);
+        using Process process = Tool.StartHoldfast([.. arguments, "--endpoint", cluster.AddressOf(0), "--timeout", "60s"], program);
         return (await Tool.EndOfAsync(process, process.StandardOutput.ReadToEndAsync(), process.StandardError.ReadToEndAsync()))
             .Succeeded();
     }

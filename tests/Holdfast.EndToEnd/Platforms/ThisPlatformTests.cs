@@ -10,7 +10,7 @@ public sealed class ThisPlatformTests(ITestOutputHelper output)
     private readonly PlatformChecks _checks = new(Repository.Program, static path => path, output);
 
     [Fact]
-    public Task Acknowledged_writes_survive_a_kill_of_all_nodes_and_a_backup_succeeds() => _checks.KillAndBackUpAsync();
+    public Task Acknowledged_writes_survive_a_kill_of_all_nodes_and_are_restored_from_a_backup() => _checks.KillAndRestoreAsync(nodes: 3);
 
     [Fact]
     public Task A_data_directory_from_Linux_opens() => _checks.OpenOldDirectoryAsync();
