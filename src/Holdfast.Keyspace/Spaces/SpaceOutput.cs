@@ -14,6 +14,9 @@ internal readonly struct SpaceOutput(ResultBuffer buffer, WorkMeter meter, int r
 
     public int Bytes => buffer.WrittenCount;
 
+    /// <summary>The largest reply that the node's budget allows.</summary>
+    public int LimitBytes => resultLimit > 0 ? resultLimit : Limits.MaxReplyBytes;
+
     public bool IsTooLarge => Bytes > MaxBytes || (resultLimit > 0 && Bytes > resultLimit);
 
     public void Reset() => buffer.ResetWrittenCount();

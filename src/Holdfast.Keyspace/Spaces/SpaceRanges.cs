@@ -10,6 +10,9 @@ internal static class SpaceRanges
     /// <summary>The fewest bytes that a key takes in a result.</summary>
     private const int MinResultBytes = 8;
 
+    /// <summary>The heap memory for sorting one key, including the arrays that the queue has outgrown.</summary>
+    private const int SortBytesPerKey = 192;
+
     /// <summary>Writes the result of a range whose revision is readable. It stops early if the output gets too large.</summary>
     public static void Read(SpaceView view, SpaceRange range, SpaceOutput output)
     {
@@ -36,10 +39,7 @@ internal static class SpaceRanges
             }
             else if (!range.CountOnly)
             {
-                Stack<SpaceEntry> sorted = Sort(view, range, walk, output.Meter);
-                while (sorted.TryPop(out SpaceEntry entry) && page.TryAdd(entry))
-                {
-                }
+                AddSorted(view, range, walk, output, ref page);
             }
         }
 
@@ -78,11 +78,27 @@ internal static class SpaceRanges
         return walk.CurrentKeys + count;
     }
 
-    // Keeps only the keys that can be in the result, and one more. The first is on top.
-    private static Stack<SpaceEntry> Sort(SpaceView view, SpaceRange range, SpaceWalk walk, WorkMeter meter)
+    // Sorts only the keys that can be in the result, and one more. If those don't fit into memory, it walks the range several times.
+    private static void AddSorted(SpaceView view, SpaceRange range, SpaceWalk walk, SpaceOutput output, ref Page page)
     {
         long fitting = ((range.PageBytes > 0 ? range.PageBytes : Limits.MaxSmallReplyBytes) / MinResultBytes) + 1;
-        long kept = Math.Clamp(range.Skip, 0, int.MaxValue) + (range.Limit > 0 ? Math.Min(range.Limit, fitting) : fitting) + 1;
+        long needed = Math.Clamp(range.Skip, 0, int.MaxValue) + (range.Limit > 0 ? Math.Min(range.Limit, fitting) : fitting) + 1;
+        long batch = Math.Min(needed, (output.LimitBytes / SortBytesPerKey) + 1);
+        SortKey? last = null;
+        for (bool hasMore = true; hasMore && !page.HasMore;)
+        {
+            Stack<SpaceEntry> sorted = SortNext(view, range, walk, batch, ref last, output.Meter);
+            hasMore = sorted.Count == batch;
+            while (sorted.TryPop(out SpaceEntry entry) && page.TryAdd(entry))
+            {
+            }
+        }
+    }
+
+    // Returns the keys that follow the last one, with the first on top.
+    private static Stack<SpaceEntry> SortNext(
+        SpaceView view, SpaceRange range, SpaceWalk walk, long count, ref SortKey? last, WorkMeter meter)
+    {
         var lastFirst = new PriorityQueue<SpaceEntry, SortKey>(
             Comparer<SortKey>.Create((left, right) => right.Compare(left, range.IsDescending)));
         for (long rank = 0; walk.TryNext(out SpaceEntry entry); rank++)
@@ -98,11 +114,24 @@ internal static class SpaceRanges
                     SpaceSortField.ModRevision => entry.ModRevision,
                     _ => 0,
                 };
-                lastFirst.Enqueue(entry, new SortKey(number, value, rank));
-                _ = lastFirst.Count > kept && lastFirst.TryDequeue(out _, out _);
+                var key = new SortKey(number, value, rank);
+                if (last?.Compare(key, range.IsDescending) >= 0)
+                {
+                    continue;
+                }
+
+                if (lastFirst.Count < count)
+                {
+                    lastFirst.Enqueue(entry, key);
+                }
+                else
+                {
+                    lastFirst.EnqueueDequeue(entry, key);
+                }
             }
         }
 
+        last = lastFirst.TryPeek(out _, out SortKey highest) ? highest : last;
         var sorted = new Stack<SpaceEntry>(lastFirst.Count);
         for (; lastFirst.Count > 0; meter.Add(WorkMeter.TreeSteps))
         {

@@ -1,4 +1,5 @@
 using Holdfast.Api;
+using Holdfast.Keyspace.Tests.Support;
 using Holdfast.Primitives;
 using static Holdfast.Keyspace.Tests.Spaces.SpaceKeyspace;
 
@@ -88,6 +89,26 @@ public sealed class SpaceBoundTests
         space.Advance(historyMs: historyMs, isMemoryShort: true, keptHistoryBytes: 65_000);
 
         Assert.Equal((compacted, versions), (space.Header.Compacted, space.Size.Versions));
+    }
+
+    [Theory]
+    [InlineData(SpaceSortField.Value, false, 0, 0)]
+    [InlineData(SpaceSortField.Value, true, 400, 0)]
+    [InlineData(SpaceSortField.Version, true, 0, 342)]
+    [InlineData(SpaceSortField.Value, false, 600, 84)]
+    public void A_range_that_is_too_large_to_sort_at_once_keeps_its_order(SpaceSortField field, bool isDescending, int skip, int limit)
+    {
+        using var space = new SpaceKeyspace(Collect.Options with { ReadResultLimit = 64 << 10 });
+        space.Run(Txn([.. Enumerable.Range(0, Keys).Select(static i => Put($"k{i:000}", $"{i % 7}"))]));
+
+        SpaceRangeResult range =
+            space.Range(new SpaceRange(SpaceKeys.All) { SortBy = field, IsDescending = isDescending, Skip = skip, Limit = limit });
+
+        IEnumerable<int> sorted = Enumerable.Range(0, Keys).OrderBy(i => field == SpaceSortField.Value ? (isDescending ? -i : i) % 7 : 0);
+        Assert.Equal(
+            sorted.Skip(skip).Take(limit > 0 ? limit : Keys).Select(static i => Bytes($"k{i:000}")),
+            range.Items.Select(static item => item.Key.ToArray()));
+        Assert.Equal(limit > 0, range.More);
     }
 
     private static IEnumerable<SpacePut> Puts() => Enumerable.Range(0, Keys).Select(static i => Put($"k{i}"));
