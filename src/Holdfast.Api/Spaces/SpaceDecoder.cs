@@ -1,3 +1,4 @@
+using System.Collections;
 using Holdfast.Primitives;
 
 namespace Holdfast.Api;
@@ -73,5 +74,36 @@ public sealed class SpaceDecoder(ReadOnlyMemory<byte> source)
         }
 
         return items ?? (IReadOnlyList<T>)[];
+    }
+
+    /// <summary>Like <see cref="List"/>, but decodes an item on each use. Decoded items can take ten times their encoded size.</summary>
+    internal IReadOnlyList<T> LazyList<T>(Func<SpaceDecoder, T> read)
+    {
+        ReadOnlyMemory<byte> bytes = _rest;
+        List<int>? offsets = null;
+        while (Flag())
+        {
+            (offsets ??= []).Add(bytes.Length - _rest.Length);
+            read(this);
+        }
+
+        return offsets is null ? [] : new EncodedList<T>(bytes, offsets, read);
+    }
+
+    private sealed class EncodedList<T>(ReadOnlyMemory<byte> bytes, List<int> offsets, Func<SpaceDecoder, T> read) : IReadOnlyList<T>
+    {
+        public int Count => offsets.Count;
+
+        public T this[int index] => read(new SpaceDecoder(bytes[offsets[index]..]));
+
+        public IEnumerator<T> GetEnumerator()
+        {
+            for (var input = new SpaceDecoder(bytes); input.Flag();)
+            {
+                yield return read(input);
+            }
+        }
+
+        IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
     }
 }

@@ -15,7 +15,7 @@ internal static class SpaceResultReader
     public static SpaceLease Lease(SpaceDecoder input) => new(input.Number(), input.Number());
 
     public static SpaceLeaseState LeaseState(SpaceDecoder input) =>
-        new(Lease(input), input.Number(), input.List(static key => key.Bytes()));
+        new(Lease(input), input.Number(), input.LazyList(static key => key.Bytes()));
 
     public static SpaceSize Size(SpaceDecoder input) => new(input.Flag(), input.Number(), input.Number(), input.Number(), input.Number());
 
@@ -25,9 +25,9 @@ internal static class SpaceResultReader
 
     private static SpaceResult Result(SpaceDecoder input) => (SpaceTxnCodec.Kind)input.NumberUpTo((int)SpaceTxnCodec.Kind.Txn) switch
     {
-        SpaceTxnCodec.Kind.Range => new SpaceRangeResult(input.Number(), input.List(KeyValue), input.Flag(), input.Number()),
+        SpaceTxnCodec.Kind.Range => new SpaceRangeResult(input.Number(), input.LazyList(KeyValue), input.Flag(), input.Number()),
         SpaceTxnCodec.Kind.Put => new SpacePutResult(input.Number(), OptionalKeyValue(input)),
-        SpaceTxnCodec.Kind.Delete => new SpaceDeleteResult(input.Number(), input.Number(), input.List(KeyValue)),
+        SpaceTxnCodec.Kind.Delete => new SpaceDeleteResult(input.Number(), input.Number(), input.LazyList(KeyValue)),
         _ => Txn(input),
     };
 
