@@ -1,3 +1,5 @@
+using Google.Protobuf;
+
 namespace Holdfast.Etcd;
 
 /// <summary>The methods of the etcd API, each with its gRPC name and its routes in the JSON gateway.</summary>
@@ -16,14 +18,14 @@ internal static class EtcdMethods
 
     public static IReadOnlyList<EtcdMethod> Create() =>
     [
-        new UnaryMethod<RangeRequest, RangeResponse>(Keys, "Range", KeyService.RangeAsync, "kv/range"),
-        new StreamMethod<RangeRequest, RangeStreamResponse>(Keys, "RangeStream", KeyService.StreamRangeAsync),
+        new UnaryMethod<RangeRequest, IMessage>(Keys, "Range", KeyService.RangeAsync, "kv/range"),
+        new StreamMethod<RangeRequest, IMessage>(Keys, "RangeStream", KeyService.StreamRangeAsync),
         new UnaryMethod<PutRequest, PutResponse>(Keys, "Put", KeyService.PutAsync, "kv/put"),
-        new UnaryMethod<DeleteRangeRequest, DeleteRangeResponse>(Keys, "DeleteRange", KeyService.DeleteAsync, "kv/deleterange"),
-        new UnaryMethod<TxnRequest, TxnResponse>(Keys, "Txn", KeyService.TxnAsync, "kv/txn"),
+        new UnaryMethod<DeleteRangeRequest, IMessage>(Keys, "DeleteRange", KeyService.DeleteAsync, "kv/deleterange"),
+        new UnaryMethod<TxnRequest, IMessage>(Keys, "Txn", KeyService.TxnAsync, "kv/txn"),
         new UnaryMethod<CompactionRequest, HeaderResponse>(Keys, "Compact", KeyService.CompactAsync, "kv/compaction"),
 
-        new StreamMethod<WatchRequest, WatchMessage>(Watch, "Watch", WatchService.WatchAsync, "watch") { IsBidirectional = true },
+        new StreamMethod<WatchRequest, IMessage>(Watch, "Watch", WatchService.WatchAsync, "watch") { IsBidirectional = true },
 
         new UnaryMethod<LeaseGrantRequest, LeaseResponse>(Lease, "LeaseGrant", LeaseService.GrantAsync, "lease/grant"),
         new UnaryMethod<LeaseId, HeaderResponse>(Lease, "LeaseRevoke", LeaseService.RevokeAsync, "lease/revoke", "kv/lease/revoke"),
@@ -31,7 +33,7 @@ internal static class EtcdMethods
         {
             IsBidirectional = true,
         },
-        new UnaryMethod<LeaseTimeToLiveRequest, LeaseTimeToLiveResponse>(
+        new UnaryMethod<LeaseTimeToLiveRequest, IMessage>(
             Lease, "LeaseTimeToLive", LeaseService.DescribeAsync, "lease/timetolive", "kv/lease/timetolive"),
         new UnaryMethod<EmptyRequest, LeaseLeasesResponse>(Lease, "LeaseLeases", LeaseService.ListAsync, "lease/leases", "kv/lease/leases"),
 

@@ -3,6 +3,7 @@ using Holdfast.Access;
 using Holdfast.Api;
 using Holdfast.Buffers;
 using Holdfast.Rest.Calls;
+using Holdfast.Rest.Gate;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
@@ -14,7 +15,10 @@ internal sealed class EtcdCall(HttpContext http, EtcdSpace space, Login login, b
 {
     private const uint MaxTimeoutMs = 60_000;
 
-    private int _responseCopies;
+    /// <summary>About as much as the server buffers for any stream. A chunk of a snapshot is smaller.</summary>
+    private const int UncountedResponseBytes = 65 * 1024;
+
+    private long _replyBytes;
     private uint _timeoutMs = EtcdSpace.DefaultTimeoutMs;
     private CancellationTokenSource? _ending;
     private RpcException? _endReason;
@@ -32,6 +36,9 @@ internal sealed class EtcdCall(HttpContext http, EtcdSpace space, Login login, b
     /// <summary>The call's part of the node's budget.</summary>
     public CallMemory Memory { get; } = space.Node.Budget.Begin(http);
 
+    /// <summary>Whether some of its replies are large enough to be counted in the budget.</summary>
+    public bool HoldsReplies => _replyBytes > 0;
+
     /// <summary>Whether the client prefers an error to waiting while the node has no leader.</summary>
     public bool RequiresLeader => requiresLeader;
 
@@ -47,12 +54,11 @@ internal sealed class EtcdCall(HttpContext http, EtcdSpace space, Login login, b
     /// <summary>The transport calls this before the handler.</summary>
     /// <param name="timeout">The client's deadline.</param>
     /// <param name="maxResponseBytes">The largest response that the transport can encode.</param>
-    /// <param name="responseCopies">How many times its size a response takes until it is sent; zero for a stream.</param>
+    /// <param name="responseCopies">How many times its size a response takes until it is sent.</param>
     /// <param name="aborted">Canceled when the client has left.</param>
     public void Begin(TimeSpan? timeout, long maxResponseBytes, int responseCopies, CancellationToken aborted)
     {
-        (Aborted, Cancellation, _responseCopies) = (aborted, aborted, responseCopies);
-        Memory.ReplyCopies = Math.Max(responseCopies, 1);
+        (Aborted, Cancellation, Memory.ReplyCopies) = (aborted, aborted, responseCopies);
         MaxResponseBytes = Math.Min(maxResponseBytes, Memory.Budget.Replies.LimitBytes * 7 / 4 / Memory.ReplyCopies);
 
         // A client's shorter deadline cancels the call anyway, and so gets the error that the client expects.
@@ -75,12 +81,41 @@ internal sealed class EtcdCall(HttpContext http, EtcdSpace space, Login login, b
         }
     }
 
+    /// <summary>Waits until a streamed response fits into the budget, unless it is made from a reply that is counted already.</summary>
+    public async ValueTask ReserveResponseAsync(int bytes)
+    {
+        if (bytes > UncountedResponseBytes && !HoldsReplies)
+        {
+            var granted = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            Claim claim = Memory.Replies.Claim(Memory.Replies.CostOf(bytes), granted.SetResult);
+            await (claim.IsGranted ? Task.CompletedTask : granted.Task.WaitAsync(Cancellation));
+            _replyBytes = claim.Bytes;
+        }
+    }
+
+    /// <summary>Keeps a reply of the engine counted until <see cref="ReleaseReplies"/>, or the end of the call.</summary>
+    public void KeepReply(GateCall gate) => _replyBytes += gate.KeepReplyCounted();
+
+    /// <summary>Returns the memory of all replies and responses so far to the budget.</summary>
+    public void ReleaseReplies()
+    {
+        if (HoldsReplies)
+        {
+            Memory.Replies.Add(-_replyBytes);
+            _replyBytes = 0;
+        }
+    }
+
     /// <inheritdoc/>
     public void Dispose() => Memory.Dispose();
 
     /// <summary>Sends a call to the space. The caller has checked the user's rights.</summary>
     public ValueTask<SpaceReply<T>> SendAsync<T>(SpaceCall<T> call, bool isStale = false) =>
-        space.SendAsync(call, isStale, _timeoutMs, Login.Meter, _responseCopies > 0 ? this : null, Cancellation);
+        space.SendAsync(call, isStale, _timeoutMs, Login.Meter, this, Cancellation);
+
+    /// <summary>Like <see cref="SendAsync"/>, but never waits for the budget. The caller limits how many replies exist.</summary>
+    public ValueTask<SpaceReply<T>> SendUncountedAsync<T>(SpaceCall<T> call) =>
+        space.SendAsync(call, isStale: false, _timeoutMs, Login.Meter, client: null, Cancellation);
 
     /// <summary>Like <see cref="SendAsync"/>, for a write whose result is needed even if the client leaves.</summary>
     public ValueTask<SpaceReply<T>> SendUncanceledAsync<T>(SpaceCall<T> call) =>

@@ -38,6 +38,7 @@ internal sealed class StreamCall<TRequest, TResponse>(EtcdCall call, IMessageStr
     /// <summary>Writes a response. If the call ends while the client doesn't read, it resets the stream to free the memory.</summary>
     public async ValueTask WriteAsync(TResponse response)
     {
+        await call.ReserveResponseAsync(response.CalculateSize());
         call.CheckLogin();
         call.Cancellation.ThrowIfCancellationRequested();
         Task writing = messages.WriteAsync(response);
@@ -53,6 +54,7 @@ internal sealed class StreamCall<TRequest, TResponse>(EtcdCall call, IMessageStr
         }
 
         await writing;
+        call.ReleaseReplies();
     }
 
     private async Task ReadAllAsync(Func<Func<ValueTask<TRequest?>>, Task> read)

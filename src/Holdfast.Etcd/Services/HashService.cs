@@ -20,14 +20,11 @@ internal static class HashService
     {
         call.Rights.Require(SpaceKeys.All, KeyAccess.Read);
         var range = new SpaceRange(SpaceKeys.All) { Revision = request.Revision, PageBytes = PageBytes };
-        (SpaceHeader header, SpaceRangeResult page) = await ReadAsync(call, range);
+        (SpaceHeader header, uint hash, byte[]? nextKey) = await AddPageAsync(call, range, hash: 0);
         range = range with { Revision = request.Revision > 0 ? request.Revision : header.Revision };
-        uint hash = page.Items.Aggregate(0u, Add);
-        while (page.More)
+        while (nextKey is not null)
         {
-            range = range with { Keys = range.Keys with { Key = (byte[])[.. page.Items[^1].Key.Span, 0] } };
-            (_, page) = await ReadAsync(call, range);
-            hash = page.Items.Aggregate(hash, Add);
+            (_, hash, nextKey) = await AddPageAsync(call, range with { Keys = range.Keys with { Key = nextKey } }, hash);
         }
 
         return new HashResponse
@@ -45,25 +42,24 @@ internal static class HashService
         return Crc32C.Compute(item.Value.Span, Crc32C.Compute(item.Key.Span, Crc32C.Compute(MemoryMarshal.AsBytes(fields), hash)));
     }
 
-    private static async ValueTask<(SpaceHeader Header, SpaceRangeResult Page)> ReadAsync(EtcdCall call, SpaceRange range)
+    private static async ValueTask<(SpaceHeader Header, uint Hash, byte[]? NextKey)> AddPageAsync(
+        EtcdCall call, SpaceRange range, uint hash)
     {
+        SpaceCall<SpaceTxnResult> read = SpaceCalls.Txn(call.Space.Name, SpaceTxn.Of(range));
+        SpaceReply<SpaceTxnResult> reply;
         try
         {
-            return await ReadAsync(call, range, isStale: true);
+            reply = await call.SendAsync(read, isStale: true);
         }
         catch (RpcException failure) when (failure.Is(SpaceError.FutureRevision) && call.Space.Replica is null)
         {
             // A node without a replica may read each page from another node.
-            return await ReadAsync(call, range, isStale: false);
+            reply = await call.SendAsync(read);
         }
-    }
 
-    // The pages are not kept, so they don't add up in the call's budget.
-    private static async ValueTask<(SpaceHeader Header, SpaceRangeResult Page)> ReadAsync(EtcdCall call, SpaceRange range, bool isStale)
-    {
-        (SpaceHeader header, SpaceTxnResult result) = await call.Space.SendAsync(
-            SpaceCalls.Txn(call.Space.Name, SpaceTxn.Of(range)), isStale, EtcdSpace.DefaultTimeoutMs, call.Login.Meter, client: null,
-            call.Cancellation);
-        return (header, (SpaceRangeResult)result.Results[0]);
+        var page = (SpaceRangeResult)reply.Result.Results[0];
+        hash = page.Items.Aggregate(hash, Add);
+        call.ReleaseReplies();
+        return (reply.Header, hash, page.More ? [.. page.Items[^1].Key.Span, 0] : null);
     }
 }

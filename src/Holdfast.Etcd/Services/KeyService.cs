@@ -1,3 +1,4 @@
+using Google.Protobuf;
 using Grpc.Core;
 using Holdfast.Api;
 
@@ -8,7 +9,7 @@ internal static class KeyService
 {
     private const int MaxRangeAttempts = 3;
 
-    public static async ValueTask<RangeResponse> RangeAsync(EtcdCall call, RangeRequest request)
+    public static async ValueTask<IMessage> RangeAsync(EtcdCall call, RangeRequest request)
     {
         SpaceRange range = Authorize(call, request);
         for (int attempt = 1; ; attempt++)
@@ -16,10 +17,11 @@ internal static class KeyService
             try
             {
                 var response = new RangeResponse();
+                List<SpaceRangeResult> read = [];
                 var pages = new RangePages(call, range, request.Serializable);
                 while (!pages.IsDone)
                 {
-                    await pages.ReadAsync(response);
+                    read.Add(await pages.ReadAsync(response));
                     if (pages.Bytes > call.MaxResponseBytes)
                     {
                         throw EtcdErrors.Of(
@@ -28,24 +30,23 @@ internal static class KeyService
                     }
                 }
 
-                return response;
+                return Responses.Of(response, read);
             }
             catch (RpcException failure) when (range.Revision <= 0 && failure.Is(SpaceError.Compacted) && attempt < MaxRangeAttempts)
             {
                 // A compaction passed the revision of the first page. The client requested the current revision, so start again.
+                call.ReleaseReplies();
             }
         }
     }
 
-    public static async Task StreamRangeAsync(StreamCall<RangeRequest, RangeStreamResponse> stream)
+    public static async Task StreamRangeAsync(StreamCall<RangeRequest, IMessage> stream)
     {
         RangeRequest request = await stream.ReadOnlyRequestAsync();
         var pages = new RangePages(stream.Call, Authorize(stream.Call, request), request.Serializable);
         while (!pages.IsDone)
         {
-            var page = new RangeResponse();
-            await pages.ReadAsync(page);
-            await stream.WriteAsync(new RangeStreamResponse { RangeResponse = page });
+            await SendPageAsync(stream, pages);
         }
     }
 
@@ -55,13 +56,13 @@ internal static class KeyService
         return Responses.Of((SpacePutResult)result.Results[0], call.Space.Headers.Of(header));
     }
 
-    public static async ValueTask<DeleteRangeResponse> DeleteAsync(EtcdCall call, DeleteRangeRequest request)
+    public static async ValueTask<IMessage> DeleteAsync(EtcdCall call, DeleteRangeRequest request)
     {
         (SpaceHeader header, SpaceTxnResult result) = await RunAsync(call, SpaceTxn.Of(Operations.Of(request)));
         return Responses.Of((SpaceDeleteResult)result.Results[0], call.Space.Headers.Of(header));
     }
 
-    public static async ValueTask<TxnResponse> TxnAsync(EtcdCall call, TxnRequest request)
+    public static async ValueTask<IMessage> TxnAsync(EtcdCall call, TxnRequest request)
     {
         bool isStale = request.Success.Count + request.Failure.Count > 0
             && AreSerializable(request.Success) && AreSerializable(request.Failure);
@@ -100,6 +101,14 @@ internal static class KeyService
             // Otherwise a user could attach a key to another user's lease, which that user could then no longer revoke.
             await LeaseService.RequireWriteAccessAsync(call, lease);
         }
+    }
+
+    // A method of its own, so that nothing refers to a page while the next one waits for memory.
+    private static async Task SendPageAsync(StreamCall<RangeRequest, IMessage> stream, RangePages pages)
+    {
+        var head = new RangeResponse();
+        IMessage page = Responses.Of(head, await pages.ReadAsync(head));
+        await stream.WriteAsync(LazyMessage.WithField(new RangeStreamResponse(), RangeStreamResponse.RangeResponseFieldNumber, page));
     }
 
     private static IEnumerable<long> LeasesOf(SpaceOperation operation) => operation switch

@@ -1,4 +1,5 @@
 using System.Threading.Channels;
+using Google.Protobuf;
 using Holdfast.Api;
 
 namespace Holdfast.Etcd;
@@ -24,19 +25,19 @@ internal static class LeaseService
         return new HeaderResponse { Header = call.Space.Headers.Of(reply.Header) };
     }
 
-    public static async ValueTask<LeaseTimeToLiveResponse> DescribeAsync(EtcdCall call, LeaseTimeToLiveRequest request)
+    public static async ValueTask<IMessage> DescribeAsync(EtcdCall call, LeaseTimeToLiveRequest request)
     {
         call.Rights.RequireAnyKey(KeyAccess.Read);
         KeyAccess keyUse = request.Keys ? KeyAccess.Read : KeyAccess.None;
         (SpaceHeader header, SpaceLeaseState state) = await ReadLeaseAsync(call, request.ID, keyUse);
-        return new LeaseTimeToLiveResponse
+        var head = new LeaseTimeToLiveResponse
         {
             Header = call.Space.Headers.Of(header),
             ID = request.ID,
             TTL = state.Lease.Seconds == 0 ? -1 : state.RemainingSeconds,
             GrantedTTL = state.Lease.Seconds,
-            Keys = { state.Keys.Select(Responses.Bytes) },
         };
+        return LazyMessage.WithList(head, state.Keys, state.Keys.Count, static (response, key) => response.Keys.Add(Responses.Bytes(key)));
     }
 
     public static async ValueTask<LeaseLeasesResponse> ListAsync(EtcdCall call, EmptyRequest _)

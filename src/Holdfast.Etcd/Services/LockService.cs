@@ -11,6 +11,9 @@ internal static class LockService
         return new LockResponse { Header = call.Space.Headers.Of(header), Key = Responses.Bytes(own.Key) };
     }
 
-    public static async ValueTask<HeaderResponse> UnlockAsync(EtcdCall call, UnlockRequest request) =>
-        new() { Header = (await KeyService.DeleteAsync(call, new DeleteRangeRequest { Key = request.Key })).Header };
+    public static async ValueTask<HeaderResponse> UnlockAsync(EtcdCall call, UnlockRequest request)
+    {
+        var delete = SpaceTxn.Of(Operations.Of(new DeleteRangeRequest { Key = request.Key }));
+        return new HeaderResponse { Header = call.Space.Headers.Of((await KeyService.RunAsync(call, delete)).Header) };
+    }
 }

@@ -26,8 +26,8 @@ internal sealed class RangePages(EtcdCall call, SpaceRange range, bool isStale)
     /// <summary>About how large the pages before the last one are on the wire.</summary>
     public long Bytes { get; private set; }
 
-    /// <summary>Adds the keys of the next page to a response. The last page also sets the response's other fields.</summary>
-    public async ValueTask ReadAsync(RangeResponse response)
+    /// <summary>Reads the next page. The last one also sets the response's fields, apart from its keys.</summary>
+    public async ValueTask<SpaceRangeResult> ReadAsync(RangeResponse response)
     {
         SpaceCall<SpaceTxnResult> read = SpaceCalls.Txn(call.Space.Name, SpaceTxn.Of(_next!));
         SpaceReply<SpaceTxnResult> reply;
@@ -47,7 +47,6 @@ internal sealed class RangePages(EtcdCall call, SpaceRange range, bool isStale)
             (_header, _count) = (call.Space.Headers.Of(reply.Header), page.Count);
         }
 
-        Responses.AddTo(response.Kvs, page.Items);
         _next = page.More && page.Items.Count != _next!.Limit ? After(_next, page) : null;
         if (IsDone)
         {
@@ -57,6 +56,8 @@ internal sealed class RangePages(EtcdCall call, SpaceRange range, bool isStale)
         {
             Bytes += page.Items.Sum(static item => item.Key.Length + item.Value.Length + ItemOverheadBytes);
         }
+
+        return page;
     }
 
     private static SpaceRange After(SpaceRange previous, SpaceRangeResult page)

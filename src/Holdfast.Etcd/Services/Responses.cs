@@ -18,46 +18,39 @@ internal static class Responses
         Lease = item.Lease,
     };
 
-    public static RangeResponse Of(SpaceRangeResult result, ResponseHeader header)
-    {
-        var response = new RangeResponse { Header = header, More = result.More, Count = result.Count };
-        AddTo(response.Kvs, result.Items);
-        return response;
-    }
+    /// <summary>A <see cref="RangeResponse"/> with the keys of all pages.</summary>
+    public static IMessage Of(RangeResponse head, params IReadOnlyList<SpaceRangeResult> pages) => LazyMessage.WithList(
+        head,
+        pages.SelectMany(static page => page.Items),
+        pages.Sum(static page => page.Items.Count),
+        static (response, item) => response.Kvs.Add(Of(item)));
 
     public static PutResponse Of(SpacePutResult result, ResponseHeader header) =>
         new() { Header = header, PrevKv = result.Previous is { } previous ? Of(previous) : null };
 
-    public static DeleteRangeResponse Of(SpaceDeleteResult result, ResponseHeader header)
-    {
-        var response = new DeleteRangeResponse { Header = header, Deleted = result.Deleted };
-        AddTo(response.PrevKvs, result.Previous);
-        return response;
-    }
+    public static IMessage Of(SpaceDeleteResult result, ResponseHeader header) => LazyMessage.WithList(
+        new DeleteRangeResponse { Header = header, Deleted = result.Deleted },
+        result.Previous,
+        result.Previous.Count,
+        static (response, item) => response.PrevKvs.Add(Of(item)));
 
-    public static TxnResponse Of(SpaceTxnResult result, ResponseHeader header)
+    public static IMessage Of(SpaceTxnResult result, ResponseHeader header) => LazyMessage.WithField(
+        new TxnResponse { Header = header, Succeeded = result.Succeeded },
+        TxnResponse.ResponsesFieldNumber,
+        result.Results.Select(OperationOf));
+
+    private static IMessage OperationOf(SpaceResult result)
     {
-        var response = new TxnResponse { Header = header, Succeeded = result.Succeeded };
-        foreach (SpaceResult inner in result.Results)
+        var header = new ResponseHeader { Revision = result.Revision };
+        (int field, IMessage response) = result switch
         {
-            var innerHeader = new ResponseHeader { Revision = inner.Revision };
-            response.Responses.Add(inner switch
-            {
-                SpaceRangeResult range => new ResponseOp { ResponseRange = Of(range, innerHeader) },
-                SpacePutResult put => new ResponseOp { ResponsePut = Of(put, innerHeader) },
-                SpaceDeleteResult delete => new ResponseOp { ResponseDeleteRange = Of(delete, innerHeader) },
-                _ => new ResponseOp { ResponseTxn = Of((SpaceTxnResult)inner, innerHeader) },
-            });
-        }
-
-        return response;
-    }
-
-    public static void AddTo(IList<KeyValue> list, IReadOnlyList<SpaceKeyValue> items)
-    {
-        for (int i = 0; i < items.Count; i++)
-        {
-            list.Add(Of(items[i]));
-        }
+            SpaceRangeResult range => (
+                ResponseOp.ResponseRangeFieldNumber,
+                Of(new RangeResponse { Header = header, More = range.More, Count = range.Count }, range)),
+            SpacePutResult put => (ResponseOp.ResponsePutFieldNumber, Of(put, header)),
+            SpaceDeleteResult delete => (ResponseOp.ResponseDeleteRangeFieldNumber, Of(delete, header)),
+            _ => (ResponseOp.ResponseTxnFieldNumber, Of((SpaceTxnResult)result, header)),
+        };
+        return LazyMessage.WithField(new ResponseOp(), field, response);
     }
 }

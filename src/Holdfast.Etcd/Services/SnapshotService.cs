@@ -52,6 +52,6 @@ internal sealed class SnapshotService(string directory)
     {
         public SpaceName Name => client.Space.Name;
 
-        public ValueTask<SpaceReply<T>> ReadAsync<T>(SpaceCall<T> call) => client.SendAsync(call);
+        public ValueTask<SpaceReply<T>> ReadAsync<T>(SpaceCall<T> call) => client.SendUncountedAsync(call);
     }
 }

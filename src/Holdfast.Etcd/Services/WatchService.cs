@@ -1,3 +1,4 @@
+using Google.Protobuf;
 using Grpc.Core;
 using Holdfast.Api;
 using Holdfast.EtcdWatch;
@@ -7,7 +8,7 @@ namespace Holdfast.Etcd;
 /// <summary>The Watch service. The logic is in <see cref="WatchHub"/>.</summary>
 internal static class WatchService
 {
-    public static async Task WatchAsync(StreamCall<WatchRequest, WatchMessage> stream)
+    public static async Task WatchAsync(StreamCall<WatchRequest, IMessage> stream)
     {
         EtcdCall call = stream.Call;
         call.Rights.RequireAnyKey(KeyAccess.Read);
@@ -72,9 +73,9 @@ internal static class WatchService
         return stream => stream.Create(spec);
     }
 
-    private static WatchMessage MessageOf(WatchResponse response, ResponseHeader header)
+    private static IMessage MessageOf(WatchResponse response, ResponseHeader header)
     {
-        var message = new WatchMessage
+        var head = new WatchMessage
         {
             Header = header,
             WatchId = response.WatchId,
@@ -84,16 +85,14 @@ internal static class WatchService
             CancelReason = response.CancelReason,
             Fragment = response.IsFragment,
         };
-        foreach (WatchEvent change in response.Events)
-        {
-            message.Events.Add(new KeyChange
-            {
-                Type = change.IsDeletion ? KeyChange.Types.ChangeType.Delete : KeyChange.Types.ChangeType.Put,
-                Kv = Responses.Of(change.Item),
-                PrevKv = change.Previous is { } previous ? Responses.Of(previous) : null,
-            });
-        }
-
-        return message;
+        return LazyMessage.WithList(
+            head, response.Events, response.Events.Count, static (message, change) => message.Events.Add(MessageOf(change)));
     }
+
+    private static KeyChange MessageOf(WatchEvent change) => new()
+    {
+        Type = change.IsDeletion ? KeyChange.Types.ChangeType.Delete : KeyChange.Types.ChangeType.Put,
+        Kv = Responses.Of(change.Item),
+        PrevKv = change.Previous is { } previous ? Responses.Of(previous) : null,
+    };
 }

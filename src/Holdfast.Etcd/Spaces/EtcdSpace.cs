@@ -113,7 +113,7 @@ internal sealed class EtcdSpace
         }
 
         SpaceReply<T> reply = gate.Reply.Fault == FaultCode.None ? call.Read(gate.Payload.ToArray()) : throw EtcdErrors.Of(gate.Reply);
-        gate.KeepReplyCounted();
+        client?.KeepReply(gate);
         Headers.Remember(reply.Header.Restores, gate.Reply.SpaceTerm());
         return reply;
     }

@@ -21,6 +21,9 @@ internal ref struct FieldReader(ReadOnlySpan<byte> message)
     /// <summary>Whether <see cref="MoveNext"/> has stopped before the end of the message.</summary>
     public bool IsMalformed { get; private set; }
 
+    /// <summary>The number of bytes after the current field.</summary>
+    public readonly int Remaining => _rest.Length;
+
     public bool MoveNext()
     {
         IsMalformed = !_rest.IsEmpty;

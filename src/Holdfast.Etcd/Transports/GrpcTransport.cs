@@ -82,6 +82,11 @@ internal sealed class GrpcTransport
             http.RequestServices = _services;
             await serve(http);
             code = http.Features.GetRequiredFeature<IServerCallContextFeature>().ServerCallContext.Status.StatusCode;
+            if (code == StatusCode.OK && call.HoldsReplies)
+            {
+                // The library leaves a single response in the server's buffer. It must stay in the budget until the client has read it.
+                await http.Response.BodyWriter.FlushAsync(CancellationToken.None);
+            }
         }
         catch (RpcException refusal)
         {
@@ -137,7 +142,7 @@ internal sealed class GrpcTransport
             where TResponse : class, IMessage => provider.AddUnaryMethod(
                 Describe<TRequest, TResponse>(method, MethodType.Unary),
                 [],
-                (_, request, grpc) => method.RunAsync(Begin(grpc, ResponseCopies), request));
+                (_, request, grpc) => method.RunAsync(Begin(grpc), request));
 
         // On the wire, a call with one request is a stream of one.
         public void Bind<TRequest, TResponse>(StreamMethod<TRequest, TResponse> method)
@@ -146,14 +151,14 @@ internal sealed class GrpcTransport
                 Describe<TRequest, TResponse>(method, MethodType.DuplexStreaming),
                 [],
                 (_, requests, responses, grpc) =>
-                    method.RunAsync(Begin(grpc, responseCopies: 0), new Messages<TRequest, TResponse>(requests, responses)));
+                    method.RunAsync(Begin(grpc), new Messages<TRequest, TResponse>(requests, responses)));
 
-        private static EtcdCall Begin(ServerCallContext grpc, int responseCopies)
+        private static EtcdCall Begin(ServerCallContext grpc)
         {
             EtcdCall call = grpc.GetHttpContext().Features.Get<EtcdCall>()!;
             TimeSpan? timeout = grpc.Deadline == DateTime.MaxValue ? null : grpc.Deadline - DateTime.UtcNow;
             call.Memory.EndBody();
-            call.Begin(timeout, MaxResponseBytes, responseCopies, grpc.CancellationToken);
+            call.Begin(timeout, MaxResponseBytes, ResponseCopies, grpc.CancellationToken);
             return call;
         }
 

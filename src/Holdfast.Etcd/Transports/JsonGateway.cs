@@ -15,7 +15,7 @@ internal sealed class JsonGateway : IMethodBinder
     /// <summary>A response is several times as large in memory while it is converted to JSON.</summary>
     private const long MaxResponseBytes = 256L * 1024 * 1024;
 
-    /// <summary>The results of the engine, the encoded message, and the JSON in a buffer that has doubled.</summary>
+    /// <summary>The results of the engine, the encoded message, and the JSON of a large value or a streamed response.</summary>
     private const int ResponseCopies = 4;
 
     private const int FirstBodyBytes = 4096;
@@ -86,7 +86,16 @@ internal sealed class JsonGateway : IMethodBinder
         where TResponse : class, IMessage
     {
         TRequest request = await ReadBodyAsync<TRequest>(call);
-        await ReplyAsync(call.Http, StatusCodes.Status200OK, JsonResponses.Of(await method.RunAsync(call, request)));
+        HttpResponse response = call.Http.Response;
+        foreach ((ReadOnlyMemory<byte> piece, bool isLast) in JsonResponses.Of(await method.RunAsync(call, request)))
+        {
+            if (!response.HasStarted)
+            {
+                (response.ContentType, response.ContentLength) = ("application/json", isLast ? piece.Length : null);
+            }
+
+            await response.Body.WriteAsync(piece, CancellationToken.None);
+        }
     }
 
     private static async Task<T> ReadBodyAsync<T>(EtcdCall call)
@@ -127,7 +136,7 @@ internal sealed class JsonGateway : IMethodBinder
         try
         {
             using EtcdCall call = await _admission.AdmitAsync(http, route.Method, named);
-            call.Begin(timeout: null, MaxResponseBytes, route.IsStream ? 0 : ResponseCopies, http.RequestAborted);
+            call.Begin(timeout: null, MaxResponseBytes, ResponseCopies, http.RequestAborted);
             await route.Serve(call);
             code = StatusCode.OK;
         }

@@ -1,9 +1,7 @@
 using System.Buffers;
-using System.Globalization;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using Google.Protobuf;
-using Google.Protobuf.Reflection;
 using Grpc.Core;
 
 namespace Holdfast.Etcd;
@@ -11,15 +9,40 @@ namespace Holdfast.Etcd;
 /// <summary>Writes the responses of the JSON gateway as etcd does: 64-bit numbers are strings, and zeros are omitted.</summary>
 internal static class JsonResponses
 {
+    private const int PieceBytes = 32 * 1024;
+
     private static readonly JsonWriterOptions Options = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
-    public static ReadOnlyMemory<byte> Of(IMessage response) =>
-        Write(json => WriteFields(json, response.Descriptor, response.ToByteArray()));
+    /// <summary>A line in pieces, because the JSON of small keys has five times their size. A piece is valid until the next one.</summary>
+    public static IEnumerable<(ReadOnlyMemory<byte> Bytes, bool IsLast)> Of(IMessage response)
+    {
+        var output = new ArrayBufferWriter<byte>();
+        using var json = new Utf8JsonWriter(output, Options);
+        json.WriteStartObject();
+        for (var fields = new JsonTranscoder(response); fields.TryWriteNext(json);)
+        {
+            if (output.WrittenCount + json.BytesPending >= PieceBytes)
+            {
+                json.Flush();
+                yield return (output.WrittenMemory, false);
+                output.ResetWrittenCount();
+            }
+        }
+
+        json.WriteEndObject();
+        json.Flush();
+        output.Write("\n"u8);
+        yield return (output.WrittenMemory, true);
+    }
 
     public static ReadOnlyMemory<byte> OfStream(IMessage response) => Write(json =>
     {
         json.WriteStartObject("result");
-        WriteFields(json, response.Descriptor, response.ToByteArray());
+        var fields = new JsonTranscoder(response);
+        while (fields.TryWriteNext(json))
+        {
+        }
+
         json.WriteEndObject();
     });
 
@@ -68,63 +91,5 @@ internal static class JsonResponses
 
         output.Write("\n"u8);
         return output.WrittenMemory;
-    }
-
-    // The encoding has already left out the zeros, and has the items of each list next to each other.
-    private static void WriteFields(Utf8JsonWriter json, MessageDescriptor type, ReadOnlySpan<byte> message)
-    {
-        var fields = new FieldReader(message);
-        for (bool hasNext = fields.MoveNext(); hasNext;)
-        {
-            FieldDescriptor field = type.FindFieldByNumber(fields.Number);
-            json.WritePropertyName(field.Name);
-            if (field.IsRepeated)
-            {
-                json.WriteStartArray();
-            }
-
-            for (; hasNext && fields.Number == field.FieldNumber; hasNext = fields.MoveNext())
-            {
-                WriteValue(json, field, fields.Value, fields.Content);
-            }
-
-            if (field.IsRepeated)
-            {
-                json.WriteEndArray();
-            }
-        }
-    }
-
-    private static void WriteValue(Utf8JsonWriter json, FieldDescriptor field, ulong number, ReadOnlySpan<byte> content)
-    {
-        switch (field.FieldType)
-        {
-            case FieldType.Message:
-                json.WriteStartObject();
-                WriteFields(json, field.MessageType, content);
-                json.WriteEndObject();
-                break;
-            case FieldType.Bytes:
-                json.WriteBase64StringValue(content);
-                break;
-            case FieldType.String:
-                json.WriteStringValue(content);
-                break;
-            case FieldType.Bool:
-                json.WriteBooleanValue(number != 0);
-                break;
-            case FieldType.Enum:
-                json.WriteStringValue(field.EnumType.FindValueByNumber((int)number).Name);
-                break;
-            case FieldType.UInt32:
-                json.WriteNumberValue(number);
-                break;
-            case FieldType.UInt64:
-                json.WriteStringValue(number.ToString(CultureInfo.InvariantCulture));
-                break;
-            default:
-                json.WriteStringValue(((long)number).ToString(CultureInfo.InvariantCulture));
-                break;
-        }
     }
 }

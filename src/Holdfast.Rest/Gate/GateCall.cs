@@ -193,11 +193,19 @@ public sealed class GateCall : IClientSink, IBudgetedSink, IValueTaskSource, IDi
         DropLargeReply();
         _request.Clear();
         (Loop, Memory) = (null, null);
+
+        // The last continuation is the caller's task, whose result can hold a copy of the reply.
+        _completion.Reset();
         _pool.Return(this);
     }
 
     /// <summary>Leaves the last reply counted until the HTTP request ends, because the response is made from a copy of it.</summary>
-    public void KeepReplyCounted() => _countedBytes = 0;
+    /// <returns>The bytes that stay reserved.</returns>
+    public long KeepReplyCounted()
+    {
+        (long kept, _countedBytes) = (_countedBytes, 0);
+        return kept;
+    }
 
     /// <summary>Ends the session of a call that the pool does not keep.</summary>
     public void Close()

@@ -24,6 +24,9 @@ internal sealed class GrpcCall : IDisposable
             VersionPolicy = HttpVersionPolicy.RequestVersionExact,
             Content = new Frames(requests, staysOpen) { Headers = { ContentType = new("application/grpc") } },
         };
+
+        // Without a deadline, the server gives up after seven seconds, which a busy machine can exceed.
+        message.Headers.Add("grpc-timeout", "1H");
         if (token is not null)
         {
             message.Headers.Add("token", token);

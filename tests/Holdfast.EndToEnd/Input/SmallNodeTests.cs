@@ -60,6 +60,57 @@ public sealed class SmallNodeTests
         Assert.Contains($"holdfast_buffer_limit_bytes{{share=\"requests\"}} {(21 << 20) / 8}\n", metrics, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task A_large_etcd_value_reaches_many_watchers_and_readers()
+    {
+        const int Readers = 120;
+        await using Cluster cluster = await StartAsync(nodes: 1);
+        using var http = new HttpClient();
+        byte[] key = Proto.Of((1, "k"));
+        string value = new('x', 1_000_000);
+        GrpcCall Call(string method, byte[] request) => new(http, cluster.PortOf(0), method, [request]);
+        Task ReadByAllAsync(Func<int, GrpcCall> open, Func<Proto, Proto> itemOf) => Task.WhenAll(Enumerable.Range(0, Readers).Select(
+            async reader =>
+            {
+                using GrpcCall call = open(reader);
+                Assert.Equal(value.Length, itemOf(await call.ReadAsync()).Bytes(5).Length);
+            }));
+
+        GrpcCall[] watches = [.. Enumerable.Range(0, Readers).Select(_ => Call("Watch/Watch", Proto.Of((1, key))))];
+        await Task.WhenAll(watches.Select(static watch => watch.ReadAsync()));
+        Task watching = ReadByAllAsync(reader => watches[reader], static response => response[11][2]);
+        await new GatewayClient(http, cluster.PortOf(0)).PutAsync("k", value);
+        await watching;
+        await ReadByAllAsync(_ => Call("KV/Range", key), static response => response[2]);
+        await ReadByAllAsync(_ => Call("KV/RangeStream", key), static response => response[1][2]);
+
+        Assert.DoesNotContain(nameof(OutOfMemoryException), cluster.Story(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Etcd_transactions_return_very_many_small_keys()
+    {
+        const int Keys = 200_000;
+        await using Cluster cluster = await StartAsync(nodes: 1);
+        using var http = new HttpClient();
+        async Task<Proto> RunAsync(params IEnumerable<byte[]> operations)
+        {
+            byte[] request = [.. operations.SelectMany(static operation => Proto.Of((2, operation)))];
+            using var call = new GrpcCall(http, cluster.PortOf(0), "KV/Txn", [request]);
+            return await call.ReadAsync();
+        }
+
+        foreach (int[] keys in Enumerable.Range(0, Keys).Chunk(2000))
+        {
+            await RunAsync(keys.Select(static key => Proto.Of((2, Proto.Of((1, $"k{key:000000}"))))));
+        }
+
+        Proto[] results = await Task.WhenAll(Enumerable.Range(0, 4).Select(_ => RunAsync(Proto.Of((1, Proto.Of((1, "k"), (2, "l")))))));
+
+        Assert.All(results, static result => Assert.Equal(
+            Enumerable.Range(0, Keys).Select(static key => $"k{key:000000}"), result[3][1].All(2).Select(static item => item.Text(1))));
+    }
+
     private static async Task<Cluster> StartAsync(int nodes)
     {
         var cluster = new Cluster(null, nodes);

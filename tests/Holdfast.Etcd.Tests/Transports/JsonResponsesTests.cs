@@ -50,6 +50,21 @@ public sealed class JsonResponsesTests
     public void A_code_has_the_HTTP_status_that_etcd_gives_it(StatusCode code, int status) =>
         Assert.Equal(status, JsonResponses.HttpStatusOf(new Status(code, "")));
 
+    [Fact]
+    public void A_long_list_comes_in_small_pieces_that_form_one_array()
+    {
+        IEnumerable<int> versions = Enumerable.Range(1, 10_000);
+        var pieces = JsonResponses.Of(LazyMessage.WithList(
+            new RangeResponse { More = true }, versions, 10_000, static (range, n) => range.Kvs.Add(new KeyValue { Version = n })));
+
+        AssertLine($$"""{"more":true,"kvs":[{{string.Join(',', versions.Select(static n => $$"""{"version":"{{n}}"}"""))}}]}""", pieces);
+        Assert.All(pieces, static piece => Assert.InRange(piece.Bytes.Length, 1, 64 * 1024));
+        Assert.Single(pieces, static piece => piece.IsLast);
+    }
+
+    private static void AssertLine(string expected, IEnumerable<(ReadOnlyMemory<byte> Bytes, bool IsLast)> pieces) =>
+        AssertLine(expected, pieces.SelectMany(static piece => piece.Bytes.ToArray()).ToArray());
+
     private static void AssertLine(string expected, ReadOnlyMemory<byte> json) =>
         Assert.Equal(expected + "\n", Encoding.UTF8.GetString(json.Span));
 }
