@@ -66,6 +66,9 @@ public static class FeatureLevels
     /// <summary>The first level at which clients can activate alarms in a space.</summary>
     public const uint ActivatedAlarms = 18;
 
+    /// <summary>The draft of a space can be removed before it expires.</summary>
+    public const uint DiscardedDrafts = 18;
+
     /// <summary>The first level at which a prepared transaction refuses writes to the keys of spaces also when it commits.</summary>
     public const uint GuardedCommits = 18;
 

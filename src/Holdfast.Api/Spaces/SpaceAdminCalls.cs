@@ -62,6 +62,9 @@ public static class SpaceAdminCalls
             output.Number(sourceRevision);
         });
 
+    /// <summary>Frees a draft, if it exists. Below feature level 18 this is refused, and the draft has to expire.</summary>
+    public static SpaceCall<bool> Discard(SpaceDraft draft) => Create([draft.Key], Function.SpaceRemove, static _ => { });
+
     /// <summary>Keeps the keys of a space, and otherwise treats it as restored. It is for a space that may have lost writes.</summary>
     public static SpaceCall<bool> Bump(SpaceName space) => Create([space.Key], Function.SpaceBump, static _ => { });
 

@@ -146,9 +146,23 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
 
     private async Task PublishSpacesAsync(bool replaces, CancellationToken cancellation)
     {
-        // No space is replaced until all drafts are complete.
-        await Task.WhenAll(_spaces.Values.Select(space => space.SendAsync(cancellation)));
-        await Task.WhenAll(_spaces.Values.Select(space => space.PublishAsync(replaces, cancellation)));
+        try
+        {
+            // No space is replaced until all drafts are complete.
+            await Task.WhenAll(_spaces.Values.Select(space => space.SendAsync(cancellation)));
+            await Task.WhenAll(_spaces.Values.Select(space => space.PublishAsync(replaces, cancellation)));
+        }
+        catch
+        {
+            await DiscardSpacesAsync();
+            throw;
+        }
+    }
+
+    private async Task DiscardSpacesAsync()
+    {
+        using var timeout = new CancellationTokenSource(CleanupTimeout, clock);
+        await Task.WhenAny(Task.WhenAll(_spaces.Values.Select(space => space.DiscardAsync(timeout.Token))));
     }
 
     private async Task<long> SumAsync(Func<PartitionId, Task<long>> work) =>
@@ -234,6 +248,7 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
             using var timeout = new CancellationTokenSource(CleanupTimeout, clock);
             await Task.WhenAny(Task.WhenAll(writers.Select(writer => writer.DeleteIncompleteAsync(hasFailed: true, timeout.Token))));
             await Task.WhenAny(_staged.DiscardAsync(timeout.Token));
+            await DiscardSpacesAsync();
             throw;
         }
 

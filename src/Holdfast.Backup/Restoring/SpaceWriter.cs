@@ -47,6 +47,10 @@ internal sealed class SpaceWriter(ClusterCalls calls, TimeProvider clock, SpaceN
         _log.ResetWrittenCount();
     }
 
+    /// <summary>Frees the draft after a failure, because it may fill the cluster's memory.</summary>
+    public Task DiscardAsync(CancellationToken cancellation) =>
+        calls.CallAsync(SpaceAdminCalls.Discard(_draft), session: default, cancellation);
+
     /// <summary>Replaces the space by the draft, to which everything was sent.</summary>
     public async Task PublishAsync(bool replaces, CancellationToken cancellation)
     {

@@ -1,4 +1,5 @@
 using Holdfast.Api;
+using Holdfast.Primitives;
 
 namespace Holdfast.Keyspace;
 
@@ -139,6 +140,11 @@ internal static class SpaceAdminFunctions
     private static ApplyStatus Remove(ref CallContext call)
     {
         CallKey key = call.NextKey();
+        if (SpaceDraft.IsKey(key.Key) && call.HasLevel(FeatureLevels.DiscardedDrafts))
+        {
+            return SpaceFunction.Complete(call, call.Replace<SpaceEdit>(key, KeyType.Space));
+        }
+
         if (!SpaceName.IsKey(key.Key))
         {
             return SpaceFunction.Refuse(call, SpaceError.Malformed);

@@ -80,6 +80,12 @@ internal sealed class KeyspaceCalls(IClusterViewSource cluster, GateCallPool cal
             (failure, reply) = await gate.SendAsync(SpaceAdminCalls.Publish(draft, part.Replace, revision));
         }
 
+        if (string.Equals(failure?.Code, FaultCode.MemoryFull.Name(), StringComparison.Ordinal))
+        {
+            // Otherwise the draft would keep the memory full, and block all writers until it expires.
+            await gate.SendAsync(SpaceAdminCalls.Discard(draft));
+        }
+
         if (failure is not null)
         {
             return string.Equals(failure.Code, FaultCode.ConditionFailed.Name(), StringComparison.Ordinal) ? NotEmpty() : failure;

@@ -1,4 +1,5 @@
 using Holdfast.Api;
+using Holdfast.Primitives;
 using static Holdfast.Keyspace.Tests.Spaces.SpaceKeyspace;
 
 namespace Holdfast.Keyspace.Tests.Spaces;
@@ -32,6 +33,23 @@ public sealed class SpaceAdminTests : IDisposable
         _space.Advance();
         Assert.Equal(["a 9 9 1 0"], Keys());
         Assert.Equal(22, _space.Header.Revision);
+    }
+
+    [Theory]
+    [InlineData(FeatureLevels.Spaces, SpaceError.Malformed, 2)]
+    [InlineData(FeatureLevels.DiscardedDrafts, SpaceError.None, 1)]
+    public void Discarding_frees_only_the_draft_and_can_be_repeated(uint level, SpaceError error, int records)
+    {
+        using var space = new SpaceKeyspace(level: level);
+        space.Run(Txn(Put("kept")));
+        space.Run(SpaceAdminCalls.Import(Draft, isFirst: true, [], [Item("a", 9, 9, 1)]));
+
+        Assert.Equal(error, space.ErrorOf(SpaceAdminCalls.Discard(Draft)));
+        Assert.Equal(error, space.ErrorOf(SpaceAdminCalls.Discard(Draft)));
+        space.Reload();
+
+        Assert.Equal(records, space.State.Table.Count);
+        Assert.Equal((1, 2), (space.Size.Keys, space.Header.Revision));
     }
 
     [Fact]
