@@ -15,6 +15,9 @@ internal sealed class EtcdCall(HttpContext http, EtcdSpace space, Login login, b
 {
     private const uint MaxTimeoutMs = 60_000;
 
+    /// <summary>How long a serializable read waits for the leader. It is long enough for an election.</summary>
+    private const uint LeaderReadTimeoutMs = 2000;
+
     /// <summary>About as much as the server buffers for any stream. A chunk of a snapshot is smaller.</summary>
     private const int UncountedResponseBytes = 65 * 1024;
 
@@ -112,6 +115,14 @@ internal sealed class EtcdCall(HttpContext http, EtcdSpace space, Login login, b
     /// <summary>Sends a call to the space. The caller has checked the user's rights.</summary>
     public ValueTask<SpaceReply<T>> SendAsync<T>(SpaceCall<T> call, bool isStale = false) =>
         space.SendAsync(call, isStale, _timeoutMs, Login.Meter, this, Cancellation);
+
+    /// <summary>Reads from any replica, and includes the writes that this node has acknowledged, unless there is no leader.</summary>
+    public ValueTask<SpaceReply<T>> ReadSerializableAsync<T>(SpaceCall<T> read) =>
+        space.Replica is not null || space.Headers.Partition?.Leader is null
+            ? SendAsync(read, isStale: true)
+            : space.Seen.ReadAsync(
+                () => SendAsync(read, isStale: true),
+                () => space.SendAsync(read, isStale: false, LeaderReadTimeoutMs, Login.Meter, this, Cancellation));
 
     /// <summary>Like <see cref="SendAsync"/>, but never waits for the budget. The caller limits how many replies exist.</summary>
     public ValueTask<SpaceReply<T>> SendUncountedAsync<T>(SpaceCall<T> call) =>

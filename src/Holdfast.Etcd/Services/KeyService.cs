@@ -82,8 +82,11 @@ internal static class KeyService
     {
         return call.Rights.AllowsAll ? SendAsync(call, txn, isStale) : AuthorizeAndSendAsync(call, txn, isStale);
 
-        static ValueTask<SpaceReply<SpaceTxnResult>> SendAsync(EtcdCall call, SpaceTxn txn, bool isStale) =>
-            call.SendAsync(SpaceCalls.Txn(call.Space.Name, txn), isStale);
+        static ValueTask<SpaceReply<SpaceTxnResult>> SendAsync(EtcdCall call, SpaceTxn txn, bool isStale)
+        {
+            SpaceCall<SpaceTxnResult> request = SpaceCalls.Txn(call.Space.Name, txn);
+            return isStale ? call.ReadSerializableAsync(request) : call.SendAsync(request);
+        }
 
         static async ValueTask<SpaceReply<SpaceTxnResult>> AuthorizeAndSendAsync(EtcdCall call, SpaceTxn txn, bool isStale)
         {

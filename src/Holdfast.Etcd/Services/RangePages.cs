@@ -33,7 +33,7 @@ internal sealed class RangePages(EtcdCall call, SpaceRange range, bool isStale)
         SpaceReply<SpaceTxnResult> reply;
         try
         {
-            reply = await call.SendAsync(read, isStale);
+            reply = await (isStale && _header is null ? call.ReadSerializableAsync(read) : call.SendAsync(read, isStale));
         }
         catch (RpcException failure) when (isStale && _header is not null && failure.Is(SpaceError.FutureRevision))
         {

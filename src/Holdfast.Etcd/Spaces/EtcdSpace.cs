@@ -36,6 +36,8 @@ internal sealed class EtcdSpace
 
     public LeaseRenewals Renewals { get; }
 
+    public SeenRevision Seen { get; } = new();
+
     public CallCounts Counts { get; } = new();
 
     /// <summary>Each snapshot holds a temporary file, some MiB of memory, and three copies of the largest value.</summary>
@@ -114,6 +116,7 @@ internal sealed class EtcdSpace
 
         SpaceReply<T> reply = gate.Reply.Fault == FaultCode.None ? call.Read(gate.Payload.ToArray()) : throw EtcdErrors.Of(gate.Reply);
         client?.KeepReply(gate);
+        Seen.Raise(reply.Header.Revision);
         Headers.Remember(reply.Header.Restores, gate.Reply.SpaceTerm());
         return reply;
     }

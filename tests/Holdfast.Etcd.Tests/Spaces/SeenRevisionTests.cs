@@ -1,0 +1,25 @@
+using Holdfast.Api;
+
+namespace Holdfast.Etcd.Tests.Spaces;
+
+public sealed class SeenRevisionTests
+{
+    [Theory]
+    [InlineData(7, true, "replica")]
+    [InlineData(6, true, "leader")]
+    [InlineData(6, false, "replica")]
+    public async Task A_reachable_leader_reads_for_a_replica_that_is_behind(long replicaRevision, bool hasLeader, string expected)
+    {
+        var seen = new SeenRevision();
+        seen.Raise(7);
+        seen.Raise(5);
+
+        SpaceReply<string> reply = await seen.ReadAsync(
+            () => ReplyAsync(replicaRevision, "replica"), () => hasLeader ? ReplyAsync(8, "leader") : throw EtcdErrors.NoLeader);
+
+        Assert.Equal(expected, reply.Result);
+    }
+
+    private static ValueTask<SpaceReply<string>> ReplyAsync(long revision, string source) =>
+        ValueTask.FromResult(new SpaceReply<string>(new SpaceHeader(revision, 0, 0), source));
+}
