@@ -102,7 +102,7 @@ internal static class ServerInfo
 
         Line(text, "os", RuntimeInformation.OSDescription);
         Line(text, "arch_bits", IntPtr.Size * 8);
-        Line(text, "multiplexing_api", "epoll");
+        Line(text, "multiplexing_api", Backend.IsPortable ? "select" : "epoll");
         Line(text, "process_id", Environment.ProcessId);
         Line(text, "run_id", server.Identity.RunId);
         Line(text, "tcp_port", server.PortOf(cluster));
