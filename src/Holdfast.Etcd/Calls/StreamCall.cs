@@ -42,6 +42,7 @@ internal sealed class StreamCall<TRequest, TResponse>(EtcdCall call, IMessageStr
         call.CheckLogin();
         call.Cancellation.ThrowIfCancellationRequested();
         Task writing = messages.WriteAsync(response);
+        call.Memory.BeginResponse();
         await writing.WaitAsync(call.Cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (!writing.IsCompleted)
         {
@@ -54,6 +55,7 @@ internal sealed class StreamCall<TRequest, TResponse>(EtcdCall call, IMessageStr
         }
 
         await writing;
+        call.Memory.EndResponse();
         call.ReleaseReplies();
     }
 

@@ -14,6 +14,7 @@ public sealed class CallMemory(HttpBudget budget, HttpContext http) : IBudgetCli
     private ITransferCounter? _connection;
     private Lock? _lock;
     private volatile bool _isReadingBody;
+    private volatile bool _isBetweenResponses;
     private bool _isDisposed;
     private volatile bool _isEvicted;
 
@@ -34,7 +35,7 @@ public sealed class CallMemory(HttpBudget budget, HttpContext http) : IBudgetCli
         WhileOpen(() => (_connection ??= http.Features.Get<ITransferCounter>())?.TransferredBytes ?? 0);
 
     /// <inheritdoc/>
-    bool IBudgetClient.HoldsUpMemory => _isReadingBody || WhileOpen(() => http.Response.HasStarted);
+    bool IBudgetClient.HoldsUpMemory => _isReadingBody || (!_isBetweenResponses && WhileOpen(() => http.Response.HasStarted));
 
     private Lock Lock => LazyInitializer.EnsureInitialized(ref _lock, static () => new Lock());
 
@@ -68,6 +69,12 @@ public sealed class CallMemory(HttpBudget budget, HttpContext http) : IBudgetCli
 
     /// <summary>The body has arrived, so the client is no longer expected to send.</summary>
     public void EndBody() => _isReadingBody = false;
+
+    /// <summary>A response of a stream is ready, so the client is expected to read.</summary>
+    public void BeginResponse() => _isBetweenResponses = false;
+
+    /// <summary>The client has nothing to read until the stream's next response, so it can't stall.</summary>
+    public void EndResponse() => _isBetweenResponses = true;
 
     /// <summary>Counts a part of the response that is in memory already, until the request ends.</summary>
     public void Hold(long bytes)
