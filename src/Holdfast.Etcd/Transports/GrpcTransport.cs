@@ -80,7 +80,11 @@ internal sealed class GrpcTransport
 
             http.Features.Set(call);
             http.RequestServices = _services;
+
+            // The library starts a response before it encodes it, which can take seconds.
+            call.Memory.EndResponse();
             await serve(http);
+            call.Memory.BeginResponse();
             code = http.Features.GetRequiredFeature<IServerCallContextFeature>().ServerCallContext.Status.StatusCode;
             if (code == StatusCode.OK && call.HoldsReplies)
             {

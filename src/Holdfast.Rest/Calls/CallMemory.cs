@@ -70,10 +70,10 @@ public sealed class CallMemory(HttpBudget budget, HttpContext http) : IBudgetCli
     /// <summary>The body has arrived, so the client is no longer expected to send.</summary>
     public void EndBody() => _isReadingBody = false;
 
-    /// <summary>A response of a stream is ready, so the client is expected to read.</summary>
+    /// <summary>A response is ready, so the client is expected to read.</summary>
     public void BeginResponse() => _isBetweenResponses = false;
 
-    /// <summary>The client has nothing to read until the stream's next response, so it can't stall.</summary>
+    /// <summary>The client has nothing to read until <see cref="BeginResponse"/>, so it can't stall.</summary>
     public void EndResponse() => _isBetweenResponses = true;
 
     /// <summary>Counts a part of the response that is in memory already, until the request ends.</summary>
