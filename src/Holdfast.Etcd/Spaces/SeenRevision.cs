@@ -24,15 +24,34 @@ internal sealed class SeenRevision
         Func<ValueTask<SpaceReply<T>>> fromReplica, Func<ValueTask<SpaceReply<T>>> fromLeader)
     {
         long needed = Volatile.Read(ref _revision);
-        SpaceReply<T> reply = await fromReplica();
+        SpaceReply<T> reply;
         try
         {
-            return reply.Header.Revision >= needed ? reply : await fromLeader();
+            reply = await fromReplica();
+        }
+        catch (RpcException failure) when (failure.Is(SpaceError.FutureRevision))
+        {
+            if (await TryReadAsync(fromLeader) is { } current)
+            {
+                return current;
+            }
+
+            throw;
+        }
+
+        return reply.Header.Revision >= needed ? reply : await TryReadAsync(fromLeader) ?? reply;
+    }
+
+    private static async ValueTask<SpaceReply<T>?> TryReadAsync<T>(Func<ValueTask<SpaceReply<T>>> fromLeader)
+    {
+        try
+        {
+            return await fromLeader();
         }
         catch (RpcException failure) when (failure.StatusCode == StatusCode.Unavailable)
         {
             // Serializable reads must work without a quorum.
-            return reply;
+            return null;
         }
     }
 }

@@ -1,3 +1,4 @@
+using Grpc.Core;
 using Holdfast.Api;
 
 namespace Holdfast.Etcd.Tests.Spaces;
@@ -18,6 +19,17 @@ public sealed class SeenRevisionTests
             () => ReplyAsync(replicaRevision, "replica"), () => hasLeader ? ReplyAsync(8, "leader") : throw EtcdErrors.NoLeader);
 
         Assert.Equal(expected, reply.Result);
+    }
+
+    [Fact]
+    public async Task A_reachable_leader_reads_a_revision_that_the_replica_does_not_have_yet()
+    {
+        var seen = new SeenRevision();
+        RpcException future = EtcdErrors.Of(SpaceError.FutureRevision);
+
+        Assert.Equal("leader", (await seen.ReadAsync(() => throw future, () => ReplyAsync(8, "leader"))).Result);
+        Assert.Same(future, await Assert.ThrowsAsync<RpcException>(
+            async () => await seen.ReadAsync<string>(() => throw future, () => throw EtcdErrors.NoLeader)));
     }
 
     private static ValueTask<SpaceReply<string>> ReplyAsync(long revision, string source) =>
