@@ -123,6 +123,8 @@ internal sealed class WaitingLine(EtcdCall call, ByteString name)
         {
             if (waiter.Awaited.Count > 0)
             {
+                // The wait has no limit, so it must not hold memory that other clients need.
+                call.ReleaseReplies();
                 await WatchAsync(waiter.Awaited, header.Revision).AnyAsync(static change => change.IsDeletion, call.Cancellation);
             }
 

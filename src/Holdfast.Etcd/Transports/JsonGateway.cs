@@ -95,6 +95,11 @@ internal sealed class JsonGateway : IMethodBinder
             }
 
             await response.Body.WriteAsync(piece, CancellationToken.None);
+            if (call.Memory.IsAborted)
+            {
+                // Kestrel would silently discard the rest.
+                return;
+            }
         }
     }
 
