@@ -183,9 +183,15 @@ public sealed class GateCall : IClientSink, IBudgetedSink, IValueTaskSource, IDi
     {
         _cancellation.Dispose();
         _cancellation = default;
-        if (Interlocked.CompareExchange(ref _state, State.Abandoned, State.Waiting) is State.Waiting or State.Abandoned)
+
+        // Until a reply has been awaited, another thread may still be completing the call, and would complete its next user's request.
+        if (Volatile.Read(ref _state) != State.Idle)
         {
-            Note(Outcome.Unknown.Name());
+            if (Interlocked.Exchange(ref _state, State.Abandoned) is State.Waiting or State.Abandoned)
+            {
+                Note(Outcome.Unknown.Name());
+            }
+
             _session.Dispose();
             return;
         }
@@ -216,7 +222,11 @@ public sealed class GateCall : IClientSink, IBudgetedSink, IValueTaskSource, IDi
     }
 
     /// <inheritdoc/>
-    void IValueTaskSource.GetResult(short token) => _completion.GetResult(token);
+    void IValueTaskSource.GetResult(short token)
+    {
+        _completion.GetResult(token);
+        Interlocked.CompareExchange(ref _state, State.Idle, State.Replied);
+    }
 
     /// <inheritdoc/>
     ValueTaskSourceStatus IValueTaskSource.GetStatus(short token) => _completion.GetStatus(token);

@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using Holdfast.Api;
+using Holdfast.Rest.Gate;
 using Holdfast.Rest.Tests.Hosting;
 
 namespace Holdfast.Rest.Tests.Gate;
@@ -28,6 +29,21 @@ public sealed class GateCallTests : HostedTest
         Answer[] answers = await Task.WhenAll(Enumerable.Range(0, 200).Select(i => Host.SendAsync("GET", $"/v1/kv/{i}")));
 
         Assert.Equal(Enumerable.Range(0, 200).Select(i => $"value of {i}"), answers.Select(answer => answer.Text));
+    }
+
+    [Fact]
+    public async Task A_call_that_is_disposed_before_its_reply_was_awaited_is_not_reused()
+    {
+        using var pool = new GateCallPool(Gate, Gate, Host.Users.Access, new TrafficTap());
+        GateCall first = pool.RentForFrontEnd();
+        ValueTask sent = first.SendAsync(new Request { Operation = Operation.Get, Key = "a"u8 }, CancellationToken.None);
+        await Eventually.HoldsAsync(() => sent.IsCompleted);
+
+        first.Dispose();
+        using GateCall second = pool.RentForFrontEnd();
+
+        Assert.NotSame(first, second);
+        await sent;
     }
 
     [Fact]
