@@ -29,9 +29,14 @@ internal sealed class PlatformChecks(string program, Func<string, string> pathOf
         }
 
         var acknowledged = new ConcurrentQueue<string>();
-        Task writing = Task.WhenAll(Enumerable.Range(0, Writers).Select(id => WriteAsync(cluster.Clients[id % nodes], id, acknowledged)));
+        using var killed = new CancellationTokenSource();
+        Task writing = Task.WhenAll(
+            Enumerable.Range(0, Writers).Select(id => WriteAsync(cluster.PortOf(id % nodes), id, acknowledged, killed.Token)));
         await cluster.UntilAsync("writes are acknowledged", () => Task.FromResult(acknowledged.Count >= WritesBeforeKill));
         await Task.WhenAll(cluster.Ids.Select(id => cluster[id].KillAsync()));
+
+        // Wine's server owns the sockets, and a connection can stay open after its process is gone.
+        await killed.CancelAsync();
         await writing;
         await StartAsync(cluster);
         await AssertStoredAsync(cluster, acknowledged);
@@ -55,21 +60,22 @@ internal sealed class PlatformChecks(string program, Func<string, string> pathOf
     }
 
     /// <summary>Writes until the node is gone. Each key is its own value.</summary>
-    private static async Task WriteAsync(NodeClient node, int writer, ConcurrentQueue<string> acknowledged)
+    private static async Task WriteAsync(int port, int writer, ConcurrentQueue<string> acknowledged, CancellationToken killed)
     {
+        using var node = new NodeClient(port);
         try
         {
             for (int number = 0; ; number++)
             {
                 string key = $"key-{writer}-{number}";
-                using HttpResponseMessage reply = await node.PutAsync(key, key);
+                using HttpResponseMessage reply = await node.PutAsync(key, key).WaitAsync(killed);
                 if (reply.IsSuccessStatusCode)
                 {
                     acknowledged.Enqueue(key);
                 }
             }
         }
-        catch (HttpRequestException)
+        catch (Exception failure) when (failure is HttpRequestException || killed.IsCancellationRequested)
         {
             // It was killed.
         }
