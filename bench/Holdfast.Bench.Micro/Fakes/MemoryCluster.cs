@@ -13,12 +13,16 @@ internal sealed class MemoryCluster : IDisposable
     private readonly MemoryNode[] _nodes;
     private long _nowMicros = StartMicros;
 
-    public MemoryCluster(int nodes, int partitions, long stepMicros)
+    public MemoryCluster(int nodes, int partitions, long stepMicros, int maxTrailingBytes = 0)
     {
+        MaxTrailingBytes = maxTrailingBytes;
         _stepMicros = stepMicros;
         _partitions = partitions;
         _nodes = [.. Enumerable.Range(0, nodes).Select(id => new MemoryNode(this, (uint)id, nodes, partitions, _nowMicros))];
     }
+
+    /// <inheritdoc cref="RaftOptions.MaxTrailingBytes"/>
+    public int MaxTrailingBytes { get; }
 
     public MemoryNode this[int node] => _nodes[node];
 
@@ -62,7 +66,10 @@ internal sealed class MemoryCluster : IDisposable
         _nowMicros += micros;
         foreach (MemoryNode node in _nodes)
         {
-            node.Step(_nowMicros);
+            if (!node.IsFrozen)
+            {
+                node.Step(_nowMicros);
+            }
         }
     }
 }

@@ -42,7 +42,7 @@ internal sealed class MemoryNode : IRequestGate, ITransport, IDiskLanes, IRespCl
             Peers = [.. Enumerable.Range(0, nodes).Where(other => other != id).Select(other => AddressOf((uint)other))],
             Partitions = partitions,
             Replicas = nodes,
-            Raft = new RaftOptions { MaxLogBytes = 1 << 20 },
+            Raft = new RaftOptions { MaxLogBytes = 1 << 20, MaxTrailingBytes = cluster.MaxTrailingBytes },
         };
         var random = new SeededRandom(id + 1);
         RecoveredNode recovered = NodeRecovery.Open(_disk, options, _arena, 64 << 20, synced: true, random);
@@ -53,6 +53,11 @@ internal sealed class MemoryNode : IRequestGate, ITransport, IDiskLanes, IRespCl
     public Engine Engine { get; }
 
     public string Address { get; }
+
+    /// <summary>Whether the cluster's steps skip this node.</summary>
+    public bool IsFrozen { get; set; }
+
+    public long LogWrites { get; private set; }
 
     /// <summary>How many partitions it leads, by its own word. Not by its view: a node makes views for as long as somebody looks.</summary>
     public int Led => Enumerable.Range(0, PartitionCount).Count(Leads);
@@ -116,7 +121,11 @@ internal sealed class MemoryNode : IRequestGate, ITransport, IDiskLanes, IRespCl
 
     public long Unsent(PeerHandle peer, TransportLane lane) => 0;
 
-    public void Submit(DiskLane lane, DiskWork work) => _work.Enqueue(work);
+    public void Submit(DiskLane lane, DiskWork work)
+    {
+        LogWrites += lane == DiskLane.Log ? 1 : 0;
+        _work.Enqueue(work);
+    }
 
     public void Dispose()
     {

@@ -25,10 +25,17 @@ public sealed class RaftNode
     /// Where the memory of entries comes from and goes to. With one, the bytes of an entry given out are whole until the next call on
     /// this node and no longer; without, as long as someone holds them.
     /// </param>
+    /// <param name="followerRanks">Shared between replicas that should prefer the same followers.</param>
     public RaftNode(
-        RaftOptions options, ReplicaId self, RestoredState state, SeededRandom random, RaftClock clock, EntryBlockPool? pool = null)
+        RaftOptions options,
+        ReplicaId self,
+        RestoredState state,
+        SeededRandom random,
+        RaftClock clock,
+        EntryBlockPool? pool = null,
+        FollowerRanks? followerRanks = null)
     {
-        _replica = new RaftReplica(options, self, state, random, clock, pool);
+        _replica = new RaftReplica(options, self, state, random, clock, pool, followerRanks ?? new FollowerRanks());
         _shown = Standing;
     }
 

@@ -12,13 +12,20 @@ internal sealed class RaftReplica
     private long _bytesBeforeDiscard;
 
     public RaftReplica(
-        RaftOptions options, ReplicaId id, RestoredState state, SeededRandom random, RaftClock clock, EntryBlockPool? pool)
+        RaftOptions options,
+        ReplicaId id,
+        RestoredState state,
+        SeededRandom random,
+        RaftClock clock,
+        EntryBlockPool? pool,
+        FollowerRanks followerRanks)
     {
         options.Validate(clock.Timing);
         Options = options;
         Id = id;
         Random = random;
         Clock = clock;
+        FollowerRanks = followerRanks;
 
         // A snapshot may become durable before the term in which it came. Nothing was promised in that term then: it goes on there,
         // without a vote.
@@ -48,6 +55,8 @@ internal sealed class RaftReplica
     public SeededRandom Random { get; }
 
     public RaftClock Clock { get; }
+
+    public FollowerRanks FollowerRanks { get; }
 
     public RaftLog Log { get; }
 

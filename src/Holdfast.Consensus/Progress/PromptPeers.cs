@@ -3,24 +3,28 @@ using Holdfast.Primitives;
 namespace Holdfast.Consensus;
 
 /// <summary>
-/// Which followers a leader sends to at once: as many as make a quorum with itself, those that answer first. What the others get can wait
-/// for the next tick, in one message: no commit and no read waits for them. When one of the first falls behind by a tick, or its
-/// connection breaks, another takes its place; so a slow disk or a dead node costs no more than that.
+/// Chooses the followers that a leader sends to immediately: as many as it needs for a quorum (docs/adr/0008). The others get one message
+/// per tick. A chosen follower is replaced when another overtakes it, or its connection breaks.
 /// </summary>
 internal sealed class PromptPeers
 {
     private readonly ReplicaId _self;
+    private readonly FollowerRanks _ranks;
+    private readonly RaftClock _clock;
     private readonly List<PeerProgress> _voters = [];
     private readonly Comparison<PeerProgress> _compare;
 
     /// <summary>The choice of <paramref name="self"/>, which leads.</summary>
-    public PromptPeers(ReplicaId self)
-    {
-        _self = self;
-        _compare = Compare;
-    }
+    public PromptPeers(ReplicaId self, FollowerRanks ranks, RaftClock clock) =>
+        (_self, _ranks, _clock, _compare) = (self, ranks, clock, Compare);
 
-    /// <summary>Marks them. In a joint configuration, where two quorums are needed, all are.</summary>
+    /// <summary>The last entry that was not held back for the next tick.</summary>
+    public LogIndex SentToAll { get; set; }
+
+    /// <summary>The last round of reads that all voters were sent.</summary>
+    public ulong RoundSentToAll { get; set; }
+
+    /// <summary>Marks the followers. A joint configuration needs two quorums, so all its voters are chosen.</summary>
     public void Choose(ProgressTable peers, Configuration configuration)
     {
         _voters.Clear();
@@ -29,6 +33,7 @@ internal sealed class PromptPeers
             if (peer.Id != _self && configuration.IsVoter(peer.Id))
             {
                 _voters.Add(peer);
+                SentToAll = peer.IsPrompt ? SentToAll : LogIndex.Max(SentToAll, new LogIndex(peer.Next.Value - 1));
             }
             else
             {
@@ -40,19 +45,30 @@ internal sealed class PromptPeers
         _voters.Sort(_compare);
         for (int i = 0; i < _voters.Count; i++)
         {
-            _voters[i].IsPrompt = configuration.IsJoint || i < needed;
+            PeerProgress voter = _voters[i];
+            bool isChosen = configuration.IsJoint || i < needed;
+            if (voter.IsPrompt && !isChosen && ProgressOf(voter) != ProgressOf(_voters[needed - 1]))
+            {
+                _ranks.Demote(voter.Id.Node);
+            }
+
+            voter.IsPrompt = isChosen;
         }
     }
 
-    /// <summary>
-    /// Those that take part as they should come first, then who confirmed more of the log, then of the rounds of reads. Of equals those that
-    /// are first already; at the start those that follow by id, so that the leaders of a cluster lean on different nodes.
-    /// </summary>
+    /// <summary>Only what all followers were sent counts. Otherwise the chosen ones would always be ahead.</summary>
+    private (bool IsReplicating, ulong Index, ulong Round) ProgressOf(PeerProgress peer) => (
+        peer.State == ProgressState.Replicate, Math.Min(peer.Match.Value, SentToAll.Value), Math.Min(peer.AnsweredRound, RoundSentToAll));
+
+    /// <summary>At the start, the next higher IDs come first, so that different nodes prefer different followers.</summary>
     private int Compare(PeerProgress left, PeerProgress right)
     {
-        (bool, ulong, ulong, bool, bool) Merit(PeerProgress peer) => (
-            peer.State == ProgressState.Replicate, peer.Match.Value, peer.AnsweredRound, peer.IsPrompt, peer.Id > _self);
-        int order = Merit(right).CompareTo(Merit(left));
+        int order = ProgressOf(right).CompareTo(ProgressOf(left));
+
+        // On a slow network, a replaced follower's replies are still in flight, and would make its successor seem to fall behind.
+        order = order != 0 || !_clock.Timing.IsSlow ? order : right.IsPrompt.CompareTo(left.IsPrompt);
+        order = order != 0 ? order : _ranks.Of(right.Id.Node).CompareTo(_ranks.Of(left.Id.Node));
+        order = order != 0 ? order : (right.Id > _self).CompareTo(left.Id > _self);
         return order != 0 ? order : left.Id.CompareTo(right.Id);
     }
 }

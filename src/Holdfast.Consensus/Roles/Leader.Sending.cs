@@ -5,7 +5,7 @@ namespace Holdfast.Consensus;
 /// <summary>What a leader sends when: to a quorum at once, to the others with the next tick (<see cref="PromptPeers"/>).</summary>
 internal sealed partial class Leader
 {
-    private readonly PromptPeers _prompt = new(replica.Id);
+    private readonly PromptPeers _prompt = new(replica.Id, replica.FollowerRanks, replica.Clock);
     private long _heldBackBytes;
     private bool _holdsBackEntries;
     private bool _holdsBackRound;
@@ -47,6 +47,7 @@ internal sealed partial class Leader
     /// <summary>Sends to all, once, whatever is there for them: a hand-over, or a follower that no one can count on, has to be seen to.</summary>
     public void SendToAll()
     {
+        _prompt.SentToAll = Replica.Log.Last.Index;
         _sendsToAll = true;
         _hasWork = true;
     }
@@ -62,6 +63,7 @@ internal sealed partial class Leader
 
         if (_holdsBackRound && _reads.IsUnderway)
         {
+            _prompt.RoundSentToAll = _reads.Round;
             foreach (ReplicaId voter in Replica.OtherVoters)
             {
                 SendHeartbeat(voter);

@@ -241,6 +241,7 @@ internal sealed partial class Leader(RaftReplica replica) : Role(replica, RoleKi
             ConfirmReads(Replica.Effects);
         }
 
+        _prompt.RoundSentToAll = _reads.Round;
         foreach (PeerProgress peer in Peers.All)
         {
             if (peer.Id != Replica.Id)

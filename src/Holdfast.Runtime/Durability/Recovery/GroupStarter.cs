@@ -23,6 +23,8 @@ internal sealed class GroupStarter(
     ClusterClock wallClock,
     SeededRandom random)
 {
+    private readonly FollowerRanks _followerRanks = new();
+
     /// <summary>The memory for the log entries of all replicas that it starts.</summary>
     public required EntryBlockPool EntryBlocks { get; init; }
 
@@ -78,7 +80,7 @@ internal sealed class GroupStarter(
             : new RestoredState(group.HardState, group.Base, group.Entries, group.Applied);
         RaftOptions raft = options.RaftOptionsOfOne(groups: manifest.Current.Formation.Settings.Partitions + 1);
         ReplicaId self = HostedReplicas.Find(manifest.Current, id) ?? throw Invariant.Unreachable("a replica begins where it is on record");
-        return new RaftNode(raft, self, state, random.Fork(), clock, EntryBlocks);
+        return new RaftNode(raft, self, state, random.Fork(), clock, EntryBlocks, _followerRanks);
     }
 
     private void GoOn(Replica replica, RecoveredGroup? group)
