@@ -19,6 +19,9 @@ internal sealed unsafe class ChangeBlocks(KeyspaceArena arena)
     private long _first;
     private long _next;
 
+    // Most readers continue where the last one stopped. Without this, each would skip half a page of changes.
+    private (Revision Last, long Position) _readEnd;
+
     /// <summary>The bytes of memory held.</summary>
     public long Bytes => ((_next - _first) * Page.Size) + (_ringSize * sizeof(Block));
 
@@ -72,12 +75,16 @@ internal sealed unsafe class ChangeBlocks(KeyspaceArena arena)
             }
         }
 
-        return PositionOf(low, 0);
+        return Math.Max(PositionOf(low, 0), after >= _readEnd.Last ? Settle(_readEnd.Position) : 0);
     }
+
+    /// <summary>Lets <see cref="Seek"/> skip all current changes, of which the newest has this revision.</summary>
+    public void NoteRead(Revision last) => _readEnd = (last, End);
 
     /// <summary>Takes away all from a position on.</summary>
     public void CutBack(long end)
     {
+        _readEnd = _readEnd.Position > end ? default : _readEnd;
         while (_next > _first && PositionOf(_next - 1, 0) >= end)
         {
             Free(BlockOf(--_next));

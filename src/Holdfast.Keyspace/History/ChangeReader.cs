@@ -15,6 +15,7 @@ internal sealed unsafe class ChangeReader(ChangeBlocks blocks)
     public ChangesResult Read<TVisitor>(long start, Revision last, in ChangeQuery query, ref TVisitor visitor)
         where TVisitor : IChangeVisitor, allows ref struct
     {
+        blocks.NoteRead(last);
         FindLastOfChains(start, query);
         Revision through = query.After;
         long given = 0;
