@@ -1,13 +1,14 @@
 """Records the profile with which the compiler optimizes the native executable."""
 
 import argparse
+import contextlib
 import subprocess
 from collections.abc import Callable
 from pathlib import Path
 
 from harness import redis_benchmark
 from harness.options import ROOT, Build, add_location, positive, require, seconds
-from harness.protocol import expect
+from harness.protocol import Connection, encode, expect, multi
 from harness.servers import Holdfast, Testbed
 from workloads import WORKLOADS, bullmq
 
@@ -25,6 +26,15 @@ INSTRUMENTATION = {
     "DOTNET_TC_CallCountingDelayMs": "1000000",
     "DOTNET_TC_OnStackReplacement_InitialCounter": "7fffffff",
 }
+
+# Common commands that the other loads leave out. The compiler doesn't optimize a branch that the profile has never seen taken.
+COMMON_COMMANDS = [
+    "SET @text one NX PX 60000", "SETEX @text 60 two", "EXISTS @text", "PTTL @text", "TYPE @text", "INCRBY @count 2",
+    "HMSET @hash state new tries 0", "HINCRBY @hash tries 1", "HGET @hash state", "HMGET @hash state other", "HEXISTS @hash other",
+    "HGETALL @hash", "HDEL @hash tries", "RPUSH @list a b", "LLEN @list", "LINDEX @list -1", "RPOPLPUSH @list @taken", "LREM @taken -1 b",
+    "LTRIM @list 0 9", "SADD @set a b", "SISMEMBER @set a", "SMEMBERS @set", "SREM @set a", "ZADD @ranks 1 a 2 b", "ZSCORE @ranks a",
+    "ZRANGEBYSCORE @ranks 0 5 LIMIT 0 10", "ZREM @ranks a", "XADD @events MAXLEN ~ 100 * event done", "DEL @text @hash",
+]
 
 
 def send_etcd_requests(cluster: Holdfast, options: argparse.Namespace) -> None:
@@ -46,6 +56,22 @@ def send_commands(cluster: Holdfast, options: argparse.Namespace) -> None:
         redis_benchmark.run(port, tests, round(500 * options.seconds), clients=50)
         for clients, depth, rate in (1, 1, 250), (64, 16, 30_000), (64, 1, 10_000):
             redis_benchmark.run(port, "set,get", round(rate * options.seconds), clients, depth)
+        with contextlib.closing(Connection(port)) as connection:
+            send_common_commands(connection, max(1, round(20 * options.seconds)))
+
+
+def send_common_commands(connection: Connection, rounds: int) -> None:
+    """Sends them one at a time, in a transaction and in a script, with and without a hash tag."""
+    calls = ["redis.call('" + "', '".join(command.split()) + "')" for command in COMMON_COMMANDS]
+    sha = connection.call("SCRIPT", "LOAD", " ".join(calls).replace("'@", "KEYS[1] .. '"))
+    prefixes = [f"{{common}}:{i}:" for i in range(5)] + [f"common:{i}:" for i in range(5)]
+    for number in range(rounds):
+        commands = [encode(*command.replace("@", prefixes[number % len(prefixes)]).split()) for command in COMMON_COMMANDS]
+        connection.pipeline(commands, depth=1)
+        connection.socket.sendall(multi(*commands))
+        for _ in range(len(commands) + 2):
+            connection.read()
+        connection.pipeline(encode("EVALSHA", sha, 1, prefix) for prefix in prefixes)
 
 
 def run_applications(cluster: Holdfast, options: argparse.Namespace) -> None:
