@@ -42,6 +42,8 @@ export DOTNET_TieredPGO=0 DOTNET_TC_CallCountThreshold=0x400
 export DOTNET_TC_CallCountingDelayMs=0
 # Mapping each compiled method twice, for writing and for running, slows down every start.
 export DOTNET_EnableWriteXorExecute=0
+# Idle threads that spin would take the cores from the other jobs.
+export DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0
 
 # The simulator runs the same code for minutes, and with the runtime's defaults a seed takes a quarter less time.
 optimize_hot_code() { unset DOTNET_TieredPGO DOTNET_TC_CallCountThreshold; }
@@ -279,7 +281,7 @@ run_builds() {
   run_build release &
   run_build packages
   # All end-to-end jobs wait for the native executable, but only a late one needs the other packages.
-  renice -n 19 "$BASHPID" >/dev/null
+  renice -n 10 "$BASHPID" >/dev/null
   run_build other_packages
   wait
 }

@@ -13,7 +13,6 @@ using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Hosting.Server.Features;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Logging;
 
 namespace Holdfast.Rest.Tests.Hosting;
 
@@ -68,9 +67,8 @@ public sealed class RestHost : IAsyncDisposable
         var cluster = new FakeCluster();
         var users = new FakeUsers();
         gate.ChangesUser = users.Change;
-        WebApplicationBuilder builder = WebApplication.CreateSlimBuilder();
-        builder.Logging.ClearProviders();
-        builder.WebHost.ConfigureKestrel(kestrel =>
+        WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
+        builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel =>
         {
             kestrel.Listen(IPAddress.Loopback, 0);
             kestrel.Limits.MaxRequestLineSize = 256 * 1024;
@@ -91,7 +89,7 @@ public sealed class RestHost : IAsyncDisposable
             return host.Loop is { } loop ? loop.RunAsync(http, next) : next(http);
         });
         RestEndpoints.Map(app);
-        app.MapGet("/console", () => Results.Text("console"));
+        app.Use(next => http => http.Request.Path == "/console" ? http.Response.WriteAsync("console") : next(http));
         await app.StartAsync();
         return host = new RestHost(app, gate, cluster, users);
     }

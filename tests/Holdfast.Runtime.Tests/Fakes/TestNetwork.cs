@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Holdfast.Primitives;
 
 namespace Holdfast.Runtime.Tests.Fakes;
@@ -8,6 +9,7 @@ internal sealed class TestNetwork
     private const int SlowBytes = 60_000;
 
     private readonly Queue<Transit> _frames = new();
+    private readonly Dictionary<(TestMachine From, string To), long> _queuedBytes = [];
     private readonly HashSet<string> _cutOff = [];
     private readonly PriorityQueue<Transit, (long DueMicros, int Order)> _delayed = new();
     private readonly Dictionary<(string From, string To), long> _partlySent = [];
@@ -72,7 +74,7 @@ internal sealed class TestNetwork
         }
         else
         {
-            _frames.Enqueue(new Transit(from, to, lane, copy, isInPieces));
+            Enqueue(new Transit(from, to, lane, copy, isInPieces));
         }
 
         return true;
@@ -80,8 +82,7 @@ internal sealed class TestNetwork
 
     /// <summary>The bytes that wait on the way from one node to another.</summary>
     public long Unsent(TestMachine from, string to) => IsConnected(from.Address, to)
-        ? _frames.Where(frame => frame.From == from && frame.To == to).Sum(frame => (long)frame.Frame.Length)
-            - _partlySent.GetValueOrDefault((from.Address, to))
+        ? _queuedBytes.GetValueOrDefault((from, to)) - _partlySent.GetValueOrDefault((from.Address, to))
         : long.MaxValue;
 
     /// <summary>Short frames pass the long ones that wait for <see cref="Bandwidth"/>, as they pass pieces.</summary>
@@ -114,7 +115,7 @@ internal sealed class TestNetwork
         _nowMicros = nowMicros;
         while (_delayed.TryPeek(out _, out (long DueMicros, int Order) next) && next.DueMicros < nowMicros)
         {
-            _frames.Enqueue(_delayed.Dequeue());
+            Enqueue(_delayed.Dequeue());
         }
 
         _arrivedInStep.Clear();
@@ -124,13 +125,14 @@ internal sealed class TestNetwork
         {
             Transit transit = _frames.Dequeue();
             (TestMachine from, string to, TransportLane lane, byte[] frame, bool isInPieces) = transit;
+            _queuedBytes[(from, to)] -= frame.Length;
             long before = _arrivedInStep.GetValueOrDefault((from.Address, to));
             bool isBehind = (lane == TransportLane.Bulk || isInPieces) && _waitsInStep.Contains((from.Address, to, lane));
             if (IsConnected(from.Address, to)
                 && (isBehind || (frame.Length > SlowBytes && before >= Bandwidth(from.Address, to)) || !TrySendRest(transit)))
             {
                 _waitsInStep.Add((from.Address, to, lane));
-                _frames.Enqueue(transit);
+                Enqueue(transit);
             }
             else if (IsConnected(from.Address, to))
             {
@@ -138,6 +140,12 @@ internal sealed class TestNetwork
                 Find(to)!.Receive(frame, nowMicros);
             }
         }
+    }
+
+    private void Enqueue(Transit transit)
+    {
+        _frames.Enqueue(transit);
+        CollectionsMarshal.GetValueRefOrAddDefault(_queuedBytes, (transit.From, transit.To), out _) += transit.Frame.Length;
     }
 
     private bool TrySendRest(Transit transit)

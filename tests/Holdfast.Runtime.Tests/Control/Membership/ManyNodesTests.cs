@@ -25,7 +25,9 @@ public sealed class ManyNodesTests
             cluster.Start(id, cluster.Options(id, 0, partitions) with { Peers = [TestCluster.AddressOf(id % First)], Joins = true });
         }
 
-        cluster.Until(() => IsSpread(cluster[0].Engine.BuildView(), nodes, partitions));
+        // A view takes longer to build than a step.
+        int step = 0;
+        cluster.Until(() => step++ % 20 == 0 && IsSpread(cluster[0].Engine.BuildView(), nodes, partitions));
         Assert.Equal((int)First, cluster[0].Engine.BuildView().System.Voters.Count);
     }
 
