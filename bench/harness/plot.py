@@ -1,4 +1,4 @@
-"""Draws series with one value per second as an SVG image."""
+"""Draws charts as SVG images."""
 
 from collections.abc import Mapping, Sequence
 
@@ -11,14 +11,39 @@ GRID_LINES = 4
 
 def timelines(panels: Mapping[str, Series]) -> str:
     """One panel below the other, each with its title."""
-    parts = [
-        f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 {WIDTH + 2 * MARGIN} {len(panels) * (HEIGHT + MARGIN) + MARGIN // 2}" '
-        'font-family="sans-serif" font-size="12">',
-        '<rect width="100%" height="100%" fill="white"/>',
-    ]
+    parts = _begin(len(panels) * (HEIGHT + MARGIN) + MARGIN // 2)
     for number, (title, series) in enumerate(panels.items()):
         parts += [f'<g transform="translate({MARGIN} {50 + number * (HEIGHT + MARGIN)})">', *_panel(title, series), "</g>"]
     return "\n".join([*parts, "</svg>", ""])
+
+
+def ratios(title: str, names: Sequence[str], rows: Series) -> str:
+    """A group of horizontal bars for each row, with one bar for each name, and a line at 1."""
+    bar, left, top = 10, 3 * MARGIN, MARGIN
+    step, scale = bar * (len(names) + 1), (WIDTH - 2 * MARGIN) / max(1, *map(max, rows.values()))
+    bottom = top + step * len(rows)
+    parts = [*_begin(bottom + 3 * bar), f'<text x="{left}" y="24" font-weight="bold">{title}</text>']
+    parts += [f'<text x="{left * (i + 1)}" y="48" fill="{COLORS[i]}">■ {name}</text>' for i, name in enumerate(names)]
+    parts += [
+        f'<line x1="{left + scale:.1f}" x2="{left + scale:.1f}" y1="{top - bar}" y2="{bottom}" stroke="#8c959f"/>',
+        f'<text x="{left + scale:.1f}" y="{bottom + 16}" text-anchor="middle">equal</text>',
+    ]
+    for number, (row, values) in enumerate(rows.items()):
+        y = top + step * number
+        parts.append(f'<text x="{left - 8}" y="{y + step / 2}" text-anchor="end">{row}</text>')
+        for i, value in enumerate(values):
+            parts += [
+                f'<rect x="{left}" y="{y + bar * i}" width="{value * scale:.1f}" height="{bar - 1}" fill="{COLORS[i]}"/>',
+                f'<text x="{left + value * scale + 4:.1f}" y="{y + bar * i + 8}" font-size="10">{value:.2f}</text>',
+            ]
+    return "\n".join([*parts, "</svg>", ""])
+
+
+def _begin(height: int) -> list[str]:
+    return [
+        f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 {WIDTH + 2 * MARGIN} {height}" font-family="sans-serif" font-size="12">',
+        '<rect width="100%" height="100%" fill="white"/>',
+    ]
 
 
 def _panel(title: str, series: Series) -> list[str]:

@@ -2,8 +2,9 @@
 
 import argparse
 import statistics
+from pathlib import Path
 
-from harness import tables
+from harness import plot, tables
 from harness.compare import RATE, Result, describe, measure_rounds, warm_up
 from harness.options import add_cluster, add_peer, add_rounds, only_build, require
 from harness.protocol import BenchmarkError
@@ -17,6 +18,7 @@ def add_options(parser: argparse.ArgumentParser) -> None:
     add_rounds(parser, rounds=2, run_seconds=0.75, warm=3)
     add_peer(parser)
     add_cluster(parser)
+    parser.add_argument("--svg", type=Path, metavar="PATH", help="also draws the ratios into this file")
 
 
 def measure(servers: list[Server], kind: type[Workload], options: argparse.Namespace) -> tuple[float, list[float]]:
@@ -61,6 +63,10 @@ def run(options: argparse.Namespace) -> None:
         del rows[commands.Set.name]
     means = [statistics.geometric_mean(column) for column in zip(*rows.values(), strict=True)]
     tables.row(f"**{title}**", "", *[f"**{tables.number(mean)}**" for mean in means])
+    if options.svg:
+        bars = {name: ratios[1:] for name, ratios in [("Geometric mean", means), *sorted(rows.items(), key=lambda row: -row[1][1])]}
+        names = ["Redis with two replicas", "The same, with WAITAOF after each write"]
+        options.svg.write_text(plot.ratios("Holdfast's throughput, divided by Redis's", names, bars), encoding="utf-8")
     print()
     tables.paragraph(
         "† Without `WAITAOF`: the ratio repeats the previous column, also in the mean. These workloads store nothing, except for BullMQ. "

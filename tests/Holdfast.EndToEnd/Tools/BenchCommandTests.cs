@@ -55,6 +55,7 @@ public sealed partial class BenchCommandTests : IDisposable
         Assert.Matches(
             @"(?s)^before\n[^\n]+\n\n    bench/run idle [^\n]+\n\n\| Threads .*\| All .*\n<!-- END -->\n" + OtherSection + "$", page);
         Assert.Equal(4, XDocument.Parse(await ReadAsync("steady.svg")).Descendants().Count(part => part.Name.LocalName == "polyline"));
+        Assert.Equal(9, XDocument.Parse(await ReadAsync("ratios.svg")).Descendants().Count(part => part.Name.LocalName == "rect"));
         Assert.NotEqual(0, new FileInfo(PathOf("profile.mibc")).Length);
         Assert.Empty(Directory.GetFileSystemEntries(Data));
     }
@@ -116,7 +117,7 @@ public sealed partial class BenchCommandTests : IDisposable
             @"profile\.mibc has \d+ methods"),
         new(OnCluster($"latency --keys 1000 --rate 200 --seconds 0.1 {NoElections}"), Row("Snapshots") + Row("Backup") + Row("Failover")),
         new(
-            OnCluster($"replicated --only limiter-hot,streams,multi-read {ShortRounds} {NewerPeer}"),
+            OnCluster($"replicated --only limiter-hot,streams,multi-read --svg ratios.svg {ShortRounds} {NewerPeer}"),
             Row("limiter-hot") + Row("streams") + Row("multi-read") + "†.*Geometric mean"),
         new(OnCluster($"scale --keys 50 --clients 2 {ShortRounds}"), Row("50") + Row("500")),
         new(
