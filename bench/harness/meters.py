@@ -17,8 +17,12 @@ class ThreadUse:
 
 def cpu_seconds(server: Server) -> float:
     """The CPU time of all processes since they started, in steps of 10 ms. It includes threads that have ended."""
+    return sum(user_and_kernel_seconds(server))
+
+
+def user_and_kernel_seconds(server: Server) -> list[float]:
     stats = [Path(f"/proc/{process.pid}/stat").read_text().rpartition(")")[2].split() for process in server.processes]
-    return sum(int(fields[11]) + int(fields[12]) for fields in stats) / os.sysconf("SC_CLK_TCK")
+    return [sum(int(fields[column]) for fields in stats) / os.sysconf("SC_CLK_TCK") for column in (11, 12)]
 
 
 def resident_bytes(server: Server) -> list[int]:
