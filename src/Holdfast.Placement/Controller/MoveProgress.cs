@@ -65,8 +65,9 @@ internal sealed class MoveProgress(PlacementRecord record, ClusterFacts facts, P
             return (Done, null);
         }
 
-        // A lost replica is rebuilt first, and while a node is silent for long, others can use the move's place in the limits.
-        bool isBlocked = silent.Any(replica => !facts.Exists(replica) || facts.SilentMillis(replica.Node) >= limits.StillMillis);
+        // A lost or leaving replica is replaced first, and while a node is silent for long, others can use the move's place in the limits.
+        bool isBlocked = silent.Any(replica => !facts.Exists(replica) || facts.Find(replica.Node) is { Leaving: true }
+            || facts.SilentMillis(replica.Node) >= limits.StillMillis);
         return ($"waiting for node {silent[0].Node}", isBlocked ? new GiveUpMove(move.Partition, Failed: false) : null);
     }
 

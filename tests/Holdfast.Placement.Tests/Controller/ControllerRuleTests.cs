@@ -70,6 +70,22 @@ public class ControllerRuleTests
     }
 
     [Fact]
+    public void Moves_that_wait_for_an_unreachable_node_do_not_delay_its_removal()
+    {
+        ModelCluster cluster = Cluster(nodes: 3, partitions: 16);
+        cluster.Limits = cluster.Limits with { StillMillis = long.MaxValue, DeadMillis = long.MaxValue };
+        cluster.Join(zone: null);
+        cluster.RunUntil(() => cluster.Record.Moves.Count > 0);
+        cluster.Stop(Node(2));
+        cluster.RunUntil(() => cluster.Last.Moves.Take(cluster.Limits.CopiesIn).All(move => move.State == "waiting for node 2"));
+
+        Leave(cluster, 2);
+
+        cluster.RunUntil(() => cluster.IsQuiet);
+        Assert.All(cluster.Groups, group => Assert.Equal<uint>([0, 1, 3], group.Voters.Select(voter => voter.Node.Value).Order()));
+    }
+
+    [Fact]
     public void Of_a_dead_and_a_leaving_replica_the_dead_one_is_replaced_first()
     {
         ModelCluster cluster = Cluster(nodes: 6, partitions: 1);
