@@ -42,8 +42,6 @@ export DOTNET_TieredPGO=0 DOTNET_TC_CallCountThreshold=0x400
 export DOTNET_TC_CallCountingDelayMs=0
 # Mapping each compiled method twice, for writing and for running, slows down every start.
 export DOTNET_EnableWriteXorExecute=0
-# Idle threads that spin would take the cores from the other jobs.
-export DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0
 
 # The simulator runs the same code for minutes, and with the runtime's defaults a seed takes a quarter less time.
 optimize_hot_code() { unset DOTNET_TieredPGO DOTNET_TC_CallCountThreshold; }

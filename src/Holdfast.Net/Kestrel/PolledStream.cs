@@ -124,9 +124,12 @@ internal sealed class PolledStream : Stream, IPollSource, ILoopWork, ITransferCo
         while (true)
         {
             await _readable.WaitAsync(cancellationToken);
-            if (_loop.IsLoopThread && _loopBytes >= LoopBytes)
+            bool leavesLoop = _loop.IsLoopThread && _loopBytes >= LoopBytes;
+            if (leavesLoop)
             {
-                await Task.Yield();
+                // The pool may continue only after the callers have awaited this read. If it finished first, they would stay on the loop.
+                _readable.Clear();
+                _loop.Post(_readable);
             }
 
             cancellationToken.ThrowIfCancellationRequested();
@@ -135,7 +138,7 @@ internal sealed class PolledStream : Stream, IPollSource, ILoopWork, ITransferCo
                 throw failure;
             }
 
-            int received = buffer.IsEmpty ? 0 : Receive(buffer.Span);
+            int received = leavesLoop ? -Errno.Again : buffer.IsEmpty ? 0 : Receive(buffer.Span);
             if (received >= 0)
             {
                 return received;

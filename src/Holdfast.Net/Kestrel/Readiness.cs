@@ -1,4 +1,5 @@
 using System.Threading.Tasks.Sources;
+using Holdfast.Net.Loop;
 
 namespace Holdfast.Net.Kestrel;
 
@@ -6,7 +7,7 @@ namespace Holdfast.Net.Kestrel;
 /// Whether one direction of a socket is worth a system call, and the one caller that waits for that. It has no lock, so the loop never waits for another thread.
 /// A wait may end without a reason: the caller looks again.
 /// </summary>
-internal sealed class Readiness : IValueTaskSource
+internal sealed class Readiness : IValueTaskSource, ILoopWork
 {
     private const int NotReady = 0;
     private const int Ready = 1;
@@ -41,6 +42,8 @@ internal sealed class Readiness : IValueTaskSource
         _cancellation = cancellation.UnsafeRegister(static readiness => ((Readiness)readiness!).Set(), this);
         return new ValueTask(this, _wait.Version);
     }
+
+    void ILoopWork.Execute() => Set();
 
     void IValueTaskSource.GetResult(short token)
     {
