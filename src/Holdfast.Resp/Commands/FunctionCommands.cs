@@ -73,13 +73,20 @@ internal static class FunctionCommands
             return;
         }
 
-        byte[] rented = BufferPool.Rent(size);
         KeyArguments keys = spec.Keys.In(command);
-        int written = Write(rented.AsSpan(0, size), function, spec, keys, command, extra);
-        session.AskTogether(
-            shape,
-            new Request { Operation = function.Operation(), Key = command[keys.First], Value = rented.AsSpan(0, written) });
-        BufferPool.Return(rented);
+        ArraySegment<byte>? shared = session.HugeCopy?.TakeForValue(command[keys.First], size);
+        ArraySegment<byte> body = shared ?? new ArraySegment<byte>(BufferPool.Rent(size), 0, size);
+        body = body[..Write(body, function, spec, keys, command, extra)];
+        if (shared is not null)
+        {
+            SharedArrays.Add(body);
+        }
+
+        session.AskTogether(shape, new Request { Operation = function.Operation(), Key = command[keys.First], Value = body });
+        if (shared is null)
+        {
+            BufferPool.Return(body.Array!);
+        }
     }
 
     private static int Write(

@@ -31,11 +31,11 @@ internal static class PairOperations
         return fits;
     }
 
-    /// <summary>The memory that <see cref="TryEncode"/> fills at once for a command as the client gave it; 0 for other commands.</summary>
+    /// <summary>The memory that <see cref="TryEncode"/> fills at once for a command as the client gave it.</summary>
     public static int MemoryFor(CommandSpec spec, in RespCommand given)
     {
         int count = CountOperations(given, ifAbsent: spec.Name == "msetnx");
-        if (spec is not { Name: "mset" or "msetnx" } || given.Count % 2 == 0 || count is 0 or > Limits.MaxSmallBatchOperations)
+        if (given.Count % 2 == 0 || count is 0 or > Limits.MaxSmallBatchOperations)
         {
             return 0;
         }

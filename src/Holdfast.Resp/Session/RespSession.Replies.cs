@@ -147,6 +147,7 @@ public sealed partial class RespSession
         }
         else if (request.Operation != Operation.Publish || Options.Bugs.PublishesEarly || !_requests.TryDefer(request, Replies.First))
         {
+            HugeCopy?.Share(ref request);
             _requests.Send(request);
         }
     }

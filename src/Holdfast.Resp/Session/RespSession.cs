@@ -310,13 +310,25 @@ public sealed partial class RespSession : IClientSink, IBudgetedSink, IDisposabl
             // A command that will be refused or paused must not take the memory.
             RespCommand command = _parser.Command(input);
             int bytes = !Server.Pause.IsOn && Server.Commands.Find(command) is { } spec && Access.MayRun(spec)
-                ? PairOperations.MemoryFor(spec, command)
+                ? CopyMemory.BytesFor(spec, command, isQueued: InTransaction)
                 : 0;
+            if (bytes > 0 && Replies.Count > 0)
+            {
+                // The budget doesn't count that memory, so it must not be held while earlier commands wait.
+                _waitsForPending = true;
+                return false;
+            }
+
             HugeCopy = new CopyMemory(Context, bytes);
         }
 
         bool isDispatched = HugeCopy?.TryPrepare() != false && TryDispatch(status, input);
-        HugeCopy = isDispatched ? null : HugeCopy;
+        if (isDispatched)
+        {
+            HugeCopy?.Release();
+            HugeCopy = null;
+        }
+
         return isDispatched;
     }
 

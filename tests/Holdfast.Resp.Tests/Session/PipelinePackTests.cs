@@ -51,6 +51,30 @@ public sealed class PipelinePackTests : IDisposable
     }
 
     [Theory]
+    [InlineData("SET k", "GET k")]
+    [InlineData("RPUSH k", "LPOP k")]
+    [InlineData("HSET k f", "HGET k f")]
+    public void A_huge_value_is_copied_only_to_memory_that_was_touched_in_slices(string write, string read)
+    {
+        string value = $"<{new string('v', SharedArrays.MinBytes)}>";
+        byte[] command = Encoding.Latin1.GetBytes(FakeConnection.Encode([.. write.Split(' '), value]));
+        Queue<Action> posted = _client.Posted = new();
+        for (int touched = 0; touched < command.Length; touched += CopyMemory.SliceBytes)
+        {
+            Assert.Equal(0, _client.Session.Consume(command));
+            posted.Dequeue()();
+        }
+
+        long before = GC.GetAllocatedBytesForCurrentThread();
+        long? allocated = null;
+        _node.Gate.OnSubmit = () => allocated ??= GC.GetAllocatedBytesForCurrentThread() - before;
+        Assert.Equal(command.Length, _client.Session.Consume(command));
+
+        Assert.InRange(allocated!.Value, 0, command.Length / 2);
+        Assert.EndsWith($"\r\n${value.Length}\r\n{value}\r\n", _client.Send($"{read}\r\n"), StringComparison.Ordinal);
+    }
+
+    [Theory]
     [InlineData("MSET", "+OK\r\n")]
     [InlineData("MSETNX", ":1\r\n")]
     public void A_huge_mset_waits_while_its_memory_is_touched_in_slices(string name, string reply)
