@@ -20,6 +20,9 @@ public sealed partial class EventLoop : IDisposable
     // Bounds how long output waits for input that keeps coming.
     private const int MaxRounds = 4;
 
+    // Further rounds of large reads would only delay the log write and the replies.
+    private const long MaxRepeatedRoundMicros = 2_000;
+
     private readonly PostedWork _posted;
     private readonly TimerQueue _timers = new();
     private readonly IdlePolling _polling;
@@ -192,13 +195,15 @@ public sealed partial class EventLoop : IDisposable
             NowMicros = ReadClock();
             _task?.Begin(NowMicros);
             CheckForStall(NowMicros);
+            (long startMicros, long endMicros) = (NowMicros, NowMicros);
             for (int i = 0; i < ready; i++)
             {
                 Poller.Dispatch(i);
-                CheckForStall(ReadClock());
+                endMicros = ReadClock();
+                CheckForStall(endMicros);
             }
 
-            ready = ready > 1 && ++round < MaxRounds ? Poller.Wait(0) : 0;
+            ready = ready > 1 && ++round < MaxRounds && endMicros - startMicros < MaxRepeatedRoundMicros ? Poller.Wait(0) : 0;
         }
         while (ready > 0);
     }

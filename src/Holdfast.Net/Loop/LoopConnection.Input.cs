@@ -24,8 +24,8 @@ public sealed partial class LoopConnection
     private bool _isRedeliveryQueued;
 
     /// <summary>
-    /// Set while the handler only collects the pieces of something large. Each iteration then reads several. Otherwise they would fill the
-    /// kernel's buffers while iterations are long, and the small frames between them would wait.
+    /// Set while the handler receives long frames. Each iteration then reads several. Otherwise they would fill the kernel's buffers
+    /// while iterations are long, and the small frames between them would wait.
     /// </summary>
     internal bool IsReceivingBulk { get; set; }
 

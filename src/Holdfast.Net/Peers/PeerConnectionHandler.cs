@@ -106,6 +106,7 @@ public sealed class PeerConnectionHandler(IFrameReceiver receiver, ClusterSecret
                 return Refuse(connection, data, RefusalReason.MalformedFrame);
             }
 
+            connection.IsReceivingBulk = length >= connection.Loop.Options.ReadBytes || _pieces is { IsIncomplete: true };
             int end = PeerFraming.LengthBytes + (int)length;
             if (data.Length - consumed < end)
             {
@@ -143,7 +144,6 @@ public sealed class PeerConnectionHandler(IFrameReceiver receiver, ClusterSecret
         }
 
         ReadOnlySpan<byte> frame = _pieces.TakeCompleted();
-        connection.IsReceivingBulk = frame.IsEmpty;
         if (!frame.IsEmpty)
         {
             _peer = _receiver.OnFrame(frame);

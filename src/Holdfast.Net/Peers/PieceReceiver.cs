@@ -14,6 +14,8 @@ internal sealed class PieceReceiver(long maxFrameBytes)
     private int _frameBytes;
     private int _missingBytes;
 
+    public bool IsIncomplete => _missingBytes > 0;
+
     /// <summary>The frame that the last piece has completed, valid until <see cref="Release"/>; otherwise empty.</summary>
     public ReadOnlySpan<byte> TakeCompleted() => _missingBytes == 0 ? _buffer.HandOver() : default;
 
