@@ -8,6 +8,9 @@ namespace Holdfast.Keyspace;
 /// </summary>
 internal sealed unsafe class StagedRecords(KeyspaceArena arena, RecordStore store)
 {
+    // Copying bytes to new memory and hashing them costs about this many times as much as comparing them. Most of it is page faults.
+    private const int FillCost = 8;
+
     private readonly List<Item> _items = [];
 
     // By the offset of their bytes in the source.
@@ -55,13 +58,13 @@ internal sealed unsafe class StagedRecords(KeyspaceArena arena, RecordStore stor
     /// <summary>Runs one slice; true once all records are ready.</summary>
     public bool Step()
     {
-        // Each byte is copied and hashed.
-        long budget = (long)store.Options.SliceSteps * WorkMeter.BytesPerStep / 2;
+        long budget = (long)store.Options.SliceSteps * WorkMeter.BytesPerStep;
         while (budget > 0 && !IsReady)
         {
             Item item = _items[_readyCount];
-            int end = (int)Math.Min(item.ValueLength, (item.Filled + budget + StateSum.PieceSize - 1) & -StateSum.PieceSize);
-            budget -= end - item.Filled;
+            long cost = item.IsTakenOver ? 1 : FillCost;
+            int end = (int)Math.Min(item.ValueLength, (item.Filled + (budget / cost) + StateSum.PieceSize) & -StateSum.PieceSize);
+            budget -= (end - item.Filled) * cost;
             Fill(item, end);
             _readyCount += item.Filled == item.ValueLength ? 1 : 0;
         }

@@ -18,6 +18,10 @@ internal sealed class LargeWrites(PartitionReplica replica)
 {
     private const int MaxUncommittedPieces = 3;
     private const int PrefaultedPiecesPerSlice = 4;
+    private const int MaxPieceDivisor = 8;
+
+    // Shorter pieces would consist mostly of headers.
+    private const int MinPieceBytes = 64;
 
     // The pieces are kept so long for a request that waits for a lock or for room.
     private const long KeepMicros = 10_000_000;
@@ -113,7 +117,7 @@ internal sealed class LargeWrites(PartitionReplica replica)
             return !write.NeedsSlices;
         }
 
-        int length = write.IsAbandoned ? 0 : Math.Min(write.PieceBytes, write.Command.Length - write.SentBytes);
+        int length = write.IsAbandoned ? 0 : Math.Min(NextPieceBytes(write, groups), write.Command.Length - write.SentBytes);
         PieceKind kind = write.IsAbandoned ? PieceKind.Drop : PieceKind.Data;
         _isRefused = Propose(write, kind, length, out EntryId entry) != ProposeResult.Accepted;
         if (_isRefused)
@@ -184,6 +188,16 @@ internal sealed class LargeWrites(PartitionReplica replica)
             _recentPieces.Clear();
             replica.Locks.Wake();
         }
+    }
+
+    /// <summary>
+    /// A small write waits for the pieces in flight of all partitions, since they share disks and connections. So pieces shrink while other
+    /// partitions store some, wherever their leaders are. Taking turns instead would let a stuck partition stop the others.
+    /// </summary>
+    private int NextPieceBytes(Write write, GroupSet groups)
+    {
+        int others = groups.Partitions.Count(other => other != replica && other is { IsSound: true, Machine.State.Pieces.Bytes: > 0 });
+        return Math.Max(Math.Min(write.PieceBytes, MinPieceBytes), write.PieceBytes / Math.Min(others + 1, MaxPieceDivisor));
     }
 
     private ProposeResult Propose(Write write, PieceKind kind, int length, out EntryId entry)

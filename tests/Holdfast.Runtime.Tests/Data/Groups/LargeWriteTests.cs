@@ -221,6 +221,23 @@ public sealed class LargeWriteTests : IDisposable
         Assert.InRange(forwarded, Large.Length, (BudgetBytes / 8) + Large.Length + 100);
     }
 
+    [Theory]
+    [InlineData(1, 40, 50)]
+    [InlineData(4, 120, 170)]
+    public void Pieces_shrink_while_other_partitions_store_some(int writers, ulong minEntries, ulong maxEntries)
+    {
+        Form(static options => options with { PieceBytes = 1_000 });
+        LogIndex before = ReplicaAt(Leader).Raft.LastIndex;
+        string value = new('v', 40_000);
+        BatchSink[] writes =
+            [.. Enumerable.Range(0, writers).Select(i => _client.Begin(0, Fakes.Requests.Put(1, SpreadScene.KeyIn(i), value)))];
+
+        Assert.All(writes, write => Assert.Equal(FaultCode.None, _client.Wait(write).Fault));
+        Assert.InRange(ReplicaAt(Leader).Raft.LastIndex - before, minEntries, maxEntries);
+        Assert.Equal(value, _client.Get(0, SpreadScene.KeyIn(0)));
+        AssertSettled();
+    }
+
     [Fact]
     public void A_stream_of_large_writes_at_the_leader_does_not_starve_a_forwarded_one()
     {
