@@ -154,6 +154,10 @@ internal sealed class ClusterDescriber(
         };
     }
 
+    /// <summary>A node that failed before this process started has sent no report, but must not look as if it had no data.</summary>
+    private int CountPlacedReplicas(Member member) => ClusterMaps.NewestOf(manifest())?.Partitions
+        .Count(partition => partition.Replicas.Any(replica => new ReplicaId(replica).Node.Value == member.Id)) ?? 0;
+
     private NodeView DescribeNode(Member member)
     {
         if (member.Id == options.Self.Value && describeSelf is not null)
@@ -171,7 +175,7 @@ internal sealed class ClusterDescriber(
             Weight = 1,
             Version = report?.Version,
             Leaders = peers.IsUp(peer) ? report?.Led.Count(led => led.Group != 0) ?? 0 : 0,
-            Replicas = (int)(report?.Replicas ?? 0),
+            Replicas = (int?)report?.Replicas ?? CountPlacedReplicas(member),
             Loading = peers.IsUp(peer) ? report?.States.Count(static state => state.IsLoading) ?? 0 : 0,
             Engines = report?.Engines is > 1 and <= int.MaxValue ? (int)report.Engines : null,
             MemoryBytes = report?.MemoryBytes ?? 0,

@@ -49,6 +49,17 @@ public sealed class MissingReplicasTests : IDisposable
         });
     }
 
+    [Fact]
+    public void A_node_that_failed_before_a_restart_is_shown_with_its_replicas()
+    {
+        _cluster.Crash(2);
+        _cluster.Crash(0);
+        _cluster.Restart(0);
+        _cluster.Until(() => _cluster[0].Engine.BuildView().Nodes is [_, { State: NodeState.Up }, { State: NodeState.Down }]);
+
+        Assert.Equal(4, _cluster[0].Engine.BuildView().Nodes[2].Replicas);
+    }
+
     private void Place(PlacementChangeKind kind)
     {
         byte[] change = JsonSerializer.SerializeToUtf8Bytes(new PlacementChange { Kind = kind }, PlacementJson.Default.PlacementChange);
