@@ -10,6 +10,9 @@ internal sealed class Strangers(bool hasSecret)
     /// <summary>Each attempt to connect finds it anew, at least each few seconds.</summary>
     private static readonly TimeSpan Lasting = TimeSpan.FromSeconds(10);
 
+    /// <summary>A starting or stopping node ends handshakes without a reply, like one without TLS, but only briefly.</summary>
+    private static readonly TimeSpan MinTlsFailureTime = TimeSpan.FromSeconds(3);
+
     private readonly Dictionary<string, (DateTimeOffset First, DateTimeOffset Last, RefusalReason Reason)> _met = [];
 
     /// <summary>One was met.</summary>
@@ -28,6 +31,11 @@ internal sealed class Strangers(bool hasSecret)
             if (DateTimeOffset.UtcNow - last > Lasting)
             {
                 _met.Remove(address);
+                continue;
+            }
+
+            if (reason == RefusalReason.TlsRequired && last - first < MinTlsFailureTime)
+            {
                 continue;
             }
 
