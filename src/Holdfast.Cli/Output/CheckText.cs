@@ -58,6 +58,8 @@ internal static class CheckText
         Table table = Tables.TableOf("keys", "share", "type", "average", "largest", "most elements", "expire");
         foreach (KeyPattern pattern in report.Patterns.Take(MostPatterns))
         {
+            string expiring = pattern.Expiring == pattern.Keys ? "all" : Share(pattern.Expiring, pattern.Keys);
+            string longest = Units.Duration(TimeSpan.FromMilliseconds(pattern.LongestMs), roundsUp: true);
             table.AddRow(
                 Tables.Cell(pattern.Pattern, null),
                 Tables.Cell(Share(pattern.Keys, report.SampledKeys), null),
@@ -65,7 +67,7 @@ internal static class CheckText
                 Tables.Cell(Units.Size(pattern.Bytes / pattern.Keys), null),
                 Tables.Cell(Units.Size(pattern.LargestBytes), null),
                 Tables.Cell(pattern.MostElements == 0 ? "-" : Tables.Number(pattern.MostElements), null),
-                Tables.Cell(pattern.Expiring == 0 ? "never" : $"{(pattern.Expiring == pattern.Keys ? "all" : Share(pattern.Expiring, pattern.Keys))} within {Units.Duration(TimeSpan.FromMilliseconds(pattern.LongestMs))}", null));
+                Tables.Cell(pattern.Expiring == 0 ? "never" : $"{expiring} within {longest}", null));
         }
 
         if (report.Patterns.Skip(MostPatterns).Sum(pattern => pattern.Keys) is > 0 and var others)

@@ -24,7 +24,7 @@ internal static partial class Units
     }
 
     /// <summary>Formats a duration, rounded to its largest unit.</summary>
-    public static string Duration(TimeSpan time)
+    public static string Duration(TimeSpan time, bool roundsUp = false)
     {
         (double count, string unit) = time switch
         {
@@ -33,7 +33,7 @@ internal static partial class Units
             { TotalMinutes: >= 2 } => (time.TotalMinutes, "minutes"),
             _ => (time.TotalSeconds, "s"),
         };
-        return string.Create(CultureInfo.InvariantCulture, $"{count:0} {unit}");
+        return string.Create(CultureInfo.InvariantCulture, $"{(roundsUp ? Math.Ceiling(count) : count):0} {unit}");
     }
 
     /// <summary>Parses a duration of up to 100 years.</summary>

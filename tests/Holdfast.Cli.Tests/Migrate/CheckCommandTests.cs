@@ -34,7 +34,7 @@ public sealed class CheckCommandTests : IDisposable
         Give("SCRIPT DEBUG NO");
         Give("SCRIPT DEBUG NO");
         Give(
-            "XADD events:1 * a 1", "XADD events:2 * a 1", "SET user:17:name Ada EX 10000", "RPUSH queue a b c",
+            "XADD events:1 * a 1", "XADD events:2 * a 1", "SET user:17:name Ada EX 8500", "RPUSH queue a b c",
             "SWAPDB 3 4", "REPLICAOF NO ONE", "SLAVEOF NO ONE", "ACL SETUSER shop on",
             "SELECT 17", "SET far 1", "SELECT 5", "HSET near f v", "FUNCTION LOAD \"#!lua name=shop\\nredis.register_function('buy', function() return 1 end)\"");
 
