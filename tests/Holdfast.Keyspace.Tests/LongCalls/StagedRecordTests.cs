@@ -11,7 +11,7 @@ namespace Holdfast.Keyspace.Tests.LongCalls;
 public sealed class StagedRecordTests : IDisposable
 {
     private const int SliceSteps = 1000;
-    private const int SliceBytes = SliceSteps * WorkMeter.BytesPerStep / 2;
+    private const int SliceBytes = SliceSteps * WorkMeter.BytesPerStep / 8;
     private const int Strings = 10;
     private const int ValueBytes = 70_001;
     private const int Slices = Strings * ValueBytes / (SliceBytes + StateSum.PieceSize);
