@@ -51,9 +51,6 @@ internal sealed class SimClient : IClient
     /// <summary>It has nothing under way and asks nothing more.</summary>
     public bool IsIdle { get; private set; }
 
-    /// <summary>The time after the last fault from which every new request must succeed.</summary>
-    public long MustSucceedFrom { get; set; } = long.MaxValue;
-
     // On slow links each transaction keeps a hot key locked for about 300 ms, and all clients may be waiting for that key.
     private int Slowness => _world.Options.HasMixedTiming ? 3 : 1;
 
@@ -137,23 +134,7 @@ internal sealed class SimClient : IClient
             ? usable
             : _sessions[host.Index] = new ClientSession(_world, host, this);
         session.Send(id, operation, timeoutMs, Latency(), identity);
-        _world.After(patience, () => OnTimeout(id, host));
-    }
-
-    /// <summary>
-    /// On slow links, a write in pieces of 64 bytes takes many seconds, and others queue behind it. A request that must succeed then gets
-    /// the time that its node gives it (docs/adr/0076).
-    /// </summary>
-    private void OnTimeout(ulong id, SimHost host)
-    {
-        if (_requests == id && _persistence is null && _attempt?.InvokedAt >= MustSucceedFrom
-            && _world.Options.HasMixedTiming && host.PostponesTimeouts)
-        {
-            _world.After(VirtualTime.Second, () => OnTimeout(id, host));
-            return;
-        }
-
-        GiveUp(id, host, FaultCode.Timeout, 0);
+        _world.After(patience, () => GiveUp(id, host, FaultCode.Timeout, 0));
     }
 
     private void WentDown(SimHost host)

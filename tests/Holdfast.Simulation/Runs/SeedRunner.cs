@@ -158,7 +158,6 @@ public sealed class SeedRunner : IDisposable
     private void CheckCalm()
     {
         long settled = _world.Now;
-        _clients.ForEach(client => client.MustSucceedFrom = settled);
         Expect(
             "clients make progress in calm",
             _world.RunUntil(() => HasDoneEnough && _world.Now > settled + VirtualTime.Second, settled + (20 * VirtualTime.Second)),
@@ -176,9 +175,7 @@ public sealed class SeedRunner : IDisposable
         Expect(
             "large work ends in calm",
             _world.RunUntil(
-                () => !_world.Hosts.Any(static host => host.PostponesTimeouts),
-                _world.Now + _options.MendMicros,
-                every: 100 * VirtualTime.Millisecond),
+                () => !_world.Hosts.Any(PostponesTimeouts), _world.Now + _options.MendMicros, every: 100 * VirtualTime.Millisecond),
             ExplainNodes);
         CheckWaiting();
         string[] keys = _history.Operations.SelectMany(KeysToRead).Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal).ToArray();
@@ -202,6 +199,9 @@ public sealed class SeedRunner : IDisposable
             _world.RunUntil(() => Convergence.Missing(_world) is null, _world.Now + _options.ConvergeMicros),
             () => Convergence.Missing(_world)!);
     }
+
+    private static bool PostponesTimeouts(SimHost host) =>
+        host.Node?.Engines.OfType<Engine>().Any(static engine => engine.PostponesTimeouts) == true;
 
     private string ExplainNodes() => string.Join('\n', _world.Hosts.Where(host => host.Node is not null).Select(host => $"n{host.Index}: {host.Node!.Explanation}"));
 

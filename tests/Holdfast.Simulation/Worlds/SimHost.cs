@@ -63,9 +63,6 @@ public sealed class SimHost
     /// <summary>The running process; null while it is down.</summary>
     public ISimNode? Node { get; private set; }
 
-    /// <summary>Whether large work has advanced so recently that the node's requests don't time out.</summary>
-    internal bool PostponesTimeouts => Node?.Engines.OfType<Runtime.Engine>().Any(static engine => engine.PostponesTimeouts) == true;
-
     /// <summary>How many processes there have been: what was meant for an earlier one never reaches a later one.</summary>
     public int Boot { get; private set; }
 
