@@ -69,6 +69,9 @@ public sealed class RaftNode
     /// <summary>How many bytes of the log wait for their commit.</summary>
     public long UncommittedBytes => _replica.Log.UncommittedBytes;
 
+    /// <inheritdoc cref="Timing.WindowScale"/>
+    public int WindowScale => _replica.Clock.Timing.WindowScale;
+
     /// <summary>Up to where the log is durable here.</summary>
     public LogIndex Durable => _replica.Writes.Durable;
 

@@ -27,17 +27,23 @@ internal sealed class LargeWrites(PartitionReplica replica)
     private const long KeepMicros = 10_000_000;
 
     private readonly List<Write> _writes = [];
-    private readonly Queue<LogIndex> _recentPieces = new();
+    private readonly EntryBytes _proposedPieces = new();
+    private readonly EntryBytes _completed = new();
     private readonly PooledBuffer _entry = new(leastBytes: 64, keptBytes: 64);
     private Term _term;
     private uint _lastNumber;
-    private long _maxUncommittedPieces;
+    private long _logRoomBytes;
+    private long _maxBytesBeforePiece;
     private bool _isRefused;
     private bool _isTurnOfShortest;
 
     /// <summary>Whether <see cref="RunSlice"/> has something to do.</summary>
     public bool NeedsSlices => _writes.Count > 0 && !_isRefused && !replica.Pace.StopsWrites && IsLeading && Next is not null
-        && (_recentPieces.Count < _maxUncommittedPieces || _recentPieces.Peek() <= replica.Raft.Commit);
+        && _proposedPieces.BytesAfter(replica.Raft.Commit) <= _maxBytesBeforePiece;
+
+    /// <summary>How much the admitted writes may still add to the memory of the keys.</summary>
+    public long PendingBytes => !IsLeading ? 0
+        : _completed.BytesAfter(replica.Raft.Applied) + (_writes.Count == 0 ? 0 : _writes.Sum(PendingBytesOf));
 
     /// <summary>The size of the commands that it holds for the sessions of other nodes.</summary>
     public long ForwardedBytes => _writes.Sum(static write => write.IsInOrder ? write.ExpectedBytes : 0L);
@@ -66,10 +72,16 @@ internal sealed class LargeWrites(PartitionReplica replica)
     public void Add(WriteKey key, int commandBytes, EngineOptions options, bool isInOrder)
     {
         Update();
-        _term = replica.Raft.Term;
+        if (_term != replica.Raft.Term)
+        {
+            // Another leader may have replaced those entries.
+            _proposedPieces.Clear();
+            _completed.Clear();
+            _term = replica.Raft.Term;
+        }
 
         // The leader's own clients may use only half of the room in the log, so pieces must not keep that half full.
-        _maxUncommittedPieces = Math.Clamp(((options.Raft.MaxUncommittedBytes / 2) - 1) / options.PieceBytes, 1, MaxUncommittedPieces);
+        _logRoomBytes = (options.Raft.MaxUncommittedBytes / 2) - 1;
         _writes.Add(new Write(key, ++_lastNumber, commandBytes, options.PieceBytes) { IsInOrder = isInOrder });
         replica.LongWork.Scheduler.Add(replica.LongWork);
     }
@@ -94,6 +106,8 @@ internal sealed class LargeWrites(PartitionReplica replica)
         if (result == ProposeResult.Accepted)
         {
             _writes.Remove(write!);
+            _ = _completed.BytesAfter(replica.Raft.Applied);
+            _completed.Add(entry.Index, PendingBytesOf(write!));
             replica.Locks.Proposed(write!.Command.Span);
         }
 
@@ -117,7 +131,8 @@ internal sealed class LargeWrites(PartitionReplica replica)
             return !write.NeedsSlices;
         }
 
-        int length = write.IsAbandoned ? 0 : Math.Min(NextPieceBytes(write, groups), write.Command.Length - write.SentBytes);
+        int pieceBytes = NextPieceBytes(write, groups);
+        int length = write.IsAbandoned ? 0 : Math.Min(pieceBytes, write.Command.Length - write.SentBytes);
         PieceKind kind = write.IsAbandoned ? PieceKind.Drop : PieceKind.Data;
         _isRefused = Propose(write, kind, length, out EntryId entry) != ProposeResult.Accepted;
         if (_isRefused)
@@ -127,12 +142,9 @@ internal sealed class LargeWrites(PartitionReplica replica)
 
         groups.MarkDirty(replica);
         _isTurnOfShortest = !_isTurnOfShortest;
-        _recentPieces.Enqueue(entry.Index);
-        if (_recentPieces.Count > _maxUncommittedPieces)
-        {
-            _recentPieces.Dequeue();
-        }
-
+        _proposedPieces.Add(entry.Index, length);
+        long windowBytes = Math.Min((long)MaxUncommittedPieces * replica.Raft.WindowScale * pieceBytes, _logRoomBytes);
+        _maxBytesBeforePiece = Math.Max(0, windowBytes - pieceBytes);
         if (write.IsAbandoned)
         {
             _writes.Remove(write);
@@ -140,6 +152,7 @@ internal sealed class LargeWrites(PartitionReplica replica)
         }
 
         write.SentBytes += length;
+        write.UsedBytesAtLastPiece = replica.Machine.State.UsedBytes;
         return write.IsSent;
     }
 
@@ -185,7 +198,6 @@ internal sealed class LargeWrites(PartitionReplica replica)
         if (_writes.Count > 0)
         {
             _writes.Clear();
-            _recentPieces.Clear();
             replica.Locks.Wake();
         }
     }
@@ -199,6 +211,11 @@ internal sealed class LargeWrites(PartitionReplica replica)
         int others = groups.Partitions.Count(other => other != replica && other is { IsSound: true, Machine.State.Pieces.Bytes: > 0 });
         return Math.Max(Math.Min(write.PieceBytes, MinPieceBytes), write.PieceBytes / Math.Min(others + 1, MaxPieceDivisor));
     }
+
+    // After the last piece, the write's records are built in the memory of the keys, and must not count twice.
+    private long PendingBytesOf(Write write) => write.IsAbandoned ? 0
+        : !write.IsSent ? write.ExpectedBytes
+        : write.ExpectedBytes - Math.Clamp(replica.Machine.State.UsedBytes - write.UsedBytesAtLastPiece, 0, write.ExpectedBytes);
 
     private ProposeResult Propose(Write write, PieceKind kind, int length, out EntryId entry)
     {
@@ -249,6 +266,8 @@ internal sealed class LargeWrites(PartitionReplica replica)
         public int PieceBytes => pieceBytes;
 
         public int SentBytes { get; set; }
+
+        public long UsedBytesAtLastPiece { get; set; }
 
         public long LastSliceMicros { get; set; }
 

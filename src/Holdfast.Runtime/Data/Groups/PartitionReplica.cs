@@ -75,8 +75,8 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
     /// <summary>The commands that take too long for one turn of the engine.</summary>
     public LongWork LongWork { get; }
 
-    /// <summary>Proposals that copy long values.</summary>
-    public CopyingWrites Copying { get; } = new();
+    /// <summary>What short entries such as a BITOP will copy when they are applied. Below 64 KiB, they take as long as any other.</summary>
+    public EntryBytes Copying { get; } = new(minBytes: 64 << 10);
 
     /// <summary>The expected replies of the proposals.</summary>
     public WriteReplies WriteReplies { get; }

@@ -280,7 +280,7 @@ internal sealed class MemoryBudget(NodeId self, IReadOnlyList<PartitionReplica> 
         share.Proposed = share.Term == replica.Raft.Term && replica.IsLeader ? Math.Min(share.Proposed, replica.Raft.UncommittedBytes) : 0;
         share.Term = replica.Raft.Term;
         replica.Evictions.Settle(replica.Raft, replica.StateIndex);
-        long bytes = replica.Machine.State.UsedBytes + share.Proposed - replica.Evictions.Bytes;
+        long bytes = replica.Machine.State.UsedBytes + share.Proposed + replica.LongWork.Large.PendingBytes - replica.Evictions.Bytes;
         _bytes += bytes - share.Counted;
         share.Counted = bytes;
         return ref share;

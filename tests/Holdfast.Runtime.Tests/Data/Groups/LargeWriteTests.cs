@@ -239,6 +239,59 @@ public sealed class LargeWriteTests : IDisposable
     }
 
     [Fact]
+    public void More_pieces_are_in_flight_on_a_slow_network()
+    {
+        Form(partitions: 1);
+        _cluster.Network.DelayMs = static (_, _) => 20;
+        _cluster.Until(() => ReplicaAt(Leader).Raft.WindowScale == 4);
+        BatchSink write = _client.Begin(Leader, Fakes.Requests.Put(1, Key, Large));
+        ulong inFlight = 0;
+
+        _cluster.Until(() =>
+        {
+            inFlight = Math.Max(inFlight, ReplicaAt(Leader).Raft.LastIndex - ReplicaAt(Leader).Raft.Commit);
+            return write.Reply is not null;
+        });
+
+        Assert.Equal(FaultCode.None, write.Reply!.Fault);
+        Assert.InRange(inFlight, 12ul, 14ul);
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(5)]
+    [InlineData(30)]
+    public void Concurrent_large_writes_stop_at_the_memory_limit(int stepsBetween)
+    {
+        Form(static options => options with { PieceBytes = 10_000, MaxMemoryBytes = 1_000_000 }, partitions: 1);
+        List<BatchSink> writes = [];
+        for (int i = 0; i < 8; i++)
+        {
+            writes.Add(_client.Begin(Leader, Fakes.Requests.Put(1, $"key{i}", new string('v', 290_000))));
+            _cluster.Steps(stepsBetween);
+        }
+
+        FaultCode[] expected = [.. Enumerable.Repeat(FaultCode.None, 4), .. Enumerable.Repeat(FaultCode.MemoryFull, 4)];
+        Assert.Equal(expected, writes.Select(write => _client.Wait(write).Fault));
+    }
+
+    [Fact]
+    public void A_large_write_that_fits_makes_no_small_write_fail()
+    {
+        Form(static options => options with { PieceBytes = 10_000, MaxMemoryBytes = 1_000_000, SliceSteps = 200 }, partitions: 1);
+        BatchSink large = _client.Begin(Leader, Fakes.Requests.Put(1, Key, new string('v', 800_000)));
+        List<BatchSink> writes = [large];
+
+        _cluster.Until(() =>
+        {
+            writes.Add(_client.Begin(Leader, Fakes.Requests.Put(1, Neighbor, "small")));
+            return large.Reply is not null;
+        });
+
+        Assert.All(writes, write => Assert.Equal(FaultCode.None, _client.Wait(write).Fault));
+    }
+
+    [Fact]
     public void A_stream_of_large_writes_at_the_leader_does_not_starve_a_forwarded_one()
     {
         Form(static options => options with { Budget = new BufferBudget(32 << 10) }, partitions: 1);
