@@ -12,7 +12,7 @@ public sealed class RoomReferencesTests
         ["Primitives"] = [],
         ["Buffers"] = ["Primitives"],
         ["Consensus"] = ["Primitives"],
-        ["Keyspace"] = ["Primitives", "Api", "Redis"],
+        ["Keyspace"] = ["Primitives", "Api", "Json", "Redis"],
         ["Placement"] = ["Primitives"],
         ["Wire"] = ["Primitives", "Consensus", "Keyspace", "Placement"],
         ["Storage"] = ["Buffers", "Primitives"],
@@ -20,28 +20,30 @@ public sealed class RoomReferencesTests
         ["Access"] = ["Api", "Primitives"],
         ["Backup"] = ["Api", "Disk", "Placement", "Primitives", "Redis"],
         ["Verify"] = ["Api", "Primitives"],
-        ["Redis"] = ["Api", "Primitives"],
+        ["Json"] = ["Api", "Primitives"],
+        ["Redis"] = ["Api", "Json", "Primitives"],
         ["EtcdWatch"] = ["Api", "Primitives"],
         ["EtcdSnapshot"] = ["Api", "Primitives"],
         ["Runtime"] = [.. BelowRuntime, "Buffers", "Redis"],
         ["Lua"] = ["Redis"],
         ["Net"] = ["Buffers", "Primitives"],
         ["Disk"] = ["Primitives"],
-        ["Resp"] = ["Access", "Api", "Buffers", "Lua", "Primitives", "Redis"],
+        ["Resp"] = ["Access", "Api", "Buffers", "Json", "Lua", "Primitives", "Redis"],
         ["Rest"] = ["Access", "Api", "Backup", "Buffers", "Primitives", "Redis"],
         ["Etcd"] = ["Access", "Api", "Buffers", "EtcdSnapshot", "EtcdWatch", "Primitives", "Rest"],
         ["Console"] = ["Api"],
         ["Client"] = ["Api", "Primitives"],
         ["RedisClient"] = ["Client", "Primitives", "Redis"],
-        ["Transfer"] = ["Api", "Client", "EtcdSnapshot", "Placement", "Primitives", "Redis", "RedisClient"],
+        ["Transfer"] = ["Api", "Client", "EtcdSnapshot", "Json", "Placement", "Primitives", "Redis", "RedisClient"],
         ["Workbench"] = ["Api", "Client", "Primitives", "Redis", "RedisClient", "Verify"],
         ["Extensions"] = ["Client", "Primitives"],
         ["Aspire"] = [],
         ["Server"] = [.. BelowRuntime, "Runtime", "Backup", "Buffers", "Net", "Disk", "Resp", "Rest", "Etcd", "Console"],
-        ["Cli"] = ["Client", "Api", "Backup", "Disk", "Primitives", "Redis", "RedisClient", "Rest", "Server", "Transfer", "Workbench"],
+        ["Cli"] =
+            ["Client", "Api", "Backup", "Disk", "Json", "Primitives", "Redis", "RedisClient", "Rest", "Server", "Transfer", "Workbench"],
     };
 
-    private static readonly string[] PureRooms = [.. BelowRuntime, "Lua", "Redis", "Verify", "EtcdWatch", "Runtime"];
+    private static readonly string[] PureRooms = [.. BelowRuntime, "Json", "Lua", "Redis", "Verify", "EtcdWatch", "Runtime"];
 
     public static TheoryData<string> Rooms() => [.. Repository.Projects("src").Select(RoomOf).Order()];
 

@@ -69,6 +69,9 @@ public enum CommandCategories
 
     /// <summary>Scripts.</summary>
     Scripting = 1 << 20,
+
+    /// <summary>On JSON documents.</summary>
+    Json = 1 << 21,
 }
 
 /// <summary>The names of categories.</summary>

@@ -24,6 +24,7 @@ public static class CommandNames
         hexpireat hexpiretime hget hgetall hgetdel hgetex hincrby hincrbyfloat hkeys hlen hmget hmset hotkeys|get hotkeys|help
         hotkeys|reset hotkeys|start hotkeys|stop hpersist hpexpire hpexpireat hpexpiretime hpttl hrandfield hscan hset hsetex hsetnx
         hstrlen httl hvals incr incrby incrbyfloat increx info keys lastsave latency|doctor latency|graph latency|help latency|histogram
+        json.debug|help json.forget
         latency|history latency|latest latency|reset lcs lindex linsert llen lmove lmpop lolwut lpop lpos lpush lpushx lrange lrem lset
         ltrim memory|doctor memory|help memory|malloc-stats memory|purge memory|stats memory|usage mget migrate module|help module|list
         module|load module|loadex module|unload monitor move mset msetex msetnx multi object|encoding object|freq object|help

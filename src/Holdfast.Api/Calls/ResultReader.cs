@@ -45,7 +45,7 @@ public ref struct ResultReader(ReadOnlySpan<byte> source)
             ResultKind.Integer or ResultKind.Double => sizeof(long),
             _ => sizeof(uint),
         });
-        if (kind > ResultKind.Number || _rest.Length < size)
+        if (kind > ResultKind.Status || _rest.Length < size)
         {
             return false;
         }
@@ -56,7 +56,7 @@ public ref struct ResultReader(ReadOnlySpan<byte> source)
             ResultKind.Integer or ResultKind.Double => BinaryPrimitives.ReadInt64LittleEndian(_rest[1..]),
             _ => BinaryPrimitives.ReadUInt32LittleEndian(_rest[1..]),
         };
-        bool hasBytes = kind is ResultKind.Bytes or ResultKind.Number;
+        bool hasBytes = kind is ResultKind.Bytes or ResultKind.Number or ResultKind.Status;
         if (hasBytes && number > _rest.Length - size)
         {
             return false;

@@ -38,6 +38,9 @@ public enum ResultKind : byte
 
     /// <summary>A number with a fraction in text: a u32 length and so many bytes.</summary>
     Number = 10,
+
+    /// <summary>A word that Redis sends as a simple string: a u32 length and so many bytes.</summary>
+    Status = 11,
 }
 
 /// <summary>Writes the result of a call: a tree, in the order in which front ends write it. Each node is its <see cref="ResultKind"/> and what that says.</summary>
@@ -110,6 +113,13 @@ public readonly ref struct ResultWriter(IBufferWriter<byte> output)
     {
         Head(ResultKind.Number, text.Length);
         output.Write(text);
+    }
+
+    /// <summary>A word without line breaks.</summary>
+    public void Status(ReadOnlySpan<byte> word)
+    {
+        Head(ResultKind.Status, word.Length);
+        output.Write(word);
     }
 
     private void Plain(ResultKind kind)

@@ -403,4 +403,34 @@ public enum Function : ushort
     // The alarms that clients have activated in a space.
     [SpaceRead("space alarms", ActivatedAlarms)] SpaceAlarms = 330,
     [SpaceWrite("space setalarm", ActivatedAlarms, Needs = WriteNeed.Nothing)] SpaceSetAlarm = 331,
+
+    // JSON documents.
+    [Read("json.get", Documents, keys: 1, arguments: 0, Variadic = true, ShowsValues = true)] JsonGet = 400,
+    [Read("json.mget", Documents, keys: 1, arguments: 1, Variadic = true, ShowsValues = true)] JsonMGet = 401,
+    [Read("json.type", Documents, keys: 1, arguments: 0, Variadic = true)] JsonType = 402,
+    [Read("json.strlen", Documents, keys: 1, arguments: 0, Variadic = true)] JsonStrLen = 403,
+    [Read("json.arrlen", Documents, keys: 1, arguments: 0, Variadic = true)] JsonArrLen = 404,
+    [Read("json.arrindex", Documents, keys: 1, arguments: 2, Variadic = true)] JsonArrIndex = 405,
+    [Read("json.objlen", Documents, keys: 1, arguments: 0, Variadic = true)] JsonObjLen = 406,
+    [Read("json.objkeys", Documents, keys: 1, arguments: 0, Variadic = true, ShowsValues = true)] JsonObjKeys = 407,
+    [Read("json.resp", Documents, keys: 1, arguments: 0, Variadic = true, ShowsValues = true)] JsonResp = 408,
+    [Read("json.debug memory", Documents, keys: 1, arguments: 0, Variadic = true)] JsonMemory = 409,
+    [Write("json.set", Documents, keys: 1, arguments: 2, Variadic = true, Event = KeyEvent.Varies)] JsonSet = 420,
+    [Write("json.mset", Documents, keys: 1, arguments: 2, Variadic = true, OtherAccess = KeyAccess.Both, Event = KeyEvent.Varies)]
+    JsonMSet = 421,
+    [Write("json.merge", Documents, keys: 1, arguments: 2, Variadic = true, Event = KeyEvent.Varies)] JsonMerge = 422,
+    [Write("json.del", Documents, keys: 1, arguments: 0, Variadic = true, Needs = WriteNeed.Nothing, Event = KeyEvent.Varies)]
+    JsonDel = 423,
+    [Write("json.clear", Documents, keys: 1, arguments: 0, Variadic = true, Needs = WriteNeed.Nothing, Event = KeyEvent.Varies)]
+    JsonClear = 424,
+    [Write("json.numincrby", Documents, keys: 1, arguments: 2, Needs = WriteNeed.NoValue, Event = KeyEvent.Varies)] JsonNumIncrBy = 425,
+    [Write("json.nummultby", Documents, keys: 1, arguments: 2, Needs = WriteNeed.NoValue, Event = KeyEvent.Varies)] JsonNumMultBy = 426,
+    [Write("json.numpowby", Documents, keys: 1, arguments: 2, Needs = WriteNeed.NoValue, Event = KeyEvent.Varies)] JsonNumPowBy = 427,
+    [Write("json.toggle", Documents, keys: 1, arguments: 1, Event = KeyEvent.Varies)] JsonToggle = 428,
+    [Write("json.strappend", Documents, keys: 1, arguments: 1, Variadic = true, Event = KeyEvent.Varies)] JsonStrAppend = 429,
+    [Write("json.arrappend", Documents, keys: 1, arguments: 2, Variadic = true, Event = KeyEvent.Varies)] JsonArrAppend = 430,
+    [Write("json.arrinsert", Documents, keys: 1, arguments: 3, Variadic = true, Event = KeyEvent.Varies)] JsonArrInsert = 431,
+    [Write("json.arrpop", Documents, keys: 1, arguments: 0, Variadic = true, Needs = WriteNeed.Nothing, Event = KeyEvent.Varies)]
+    JsonArrPop = 432,
+    [Write("json.arrtrim", Documents, keys: 1, arguments: 3, Needs = WriteNeed.Nothing, Event = KeyEvent.Varies)] JsonArrTrim = 433,
 }

@@ -25,6 +25,9 @@ public enum KeyType : byte
 
     /// <summary>An etcd keyspace: keys with their history, and leases.</summary>
     Space = 6,
+
+    /// <summary>A JSON document.</summary>
+    Json = 7,
 }
 
 /// <summary>The names of types.</summary>
@@ -40,6 +43,7 @@ public static class KeyTypeNames
         KeyType.Hash => "hash",
         KeyType.Stream => "stream",
         KeyType.Space => "etcd",
+        KeyType.Json => "ReJSON-RL",
         _ => throw Invariant.Unreachable("every type has a name"),
     };
 

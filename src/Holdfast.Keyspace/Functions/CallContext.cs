@@ -49,6 +49,9 @@ internal ref struct CallContext
     /// <summary>How many arguments are left, keys included.</summary>
     public readonly int ArgumentsLeft => _arguments.Left;
 
+    /// <summary>The arguments that are left.</summary>
+    public readonly ArgumentReader Arguments => _arguments;
+
     /// <summary>Mistakes for the simulator to find.</summary>
     public readonly PlantedBugs Bugs => _scope.Store.Options.Bugs;
 

@@ -15,6 +15,7 @@ internal static class StoredTypes
         new StoredHash(),
         new StoredStream(),
         new StoredSpace(),
+        new StoredDocument(),
     ];
 
     private static readonly StoredType?[] ByNumber =

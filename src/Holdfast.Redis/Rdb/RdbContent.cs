@@ -3,6 +3,7 @@ using System.Buffers.Binary;
 using System.Buffers.Text;
 using System.Text;
 using Holdfast.Api;
+using Holdfast.Json;
 using Holdfast.Primitives;
 
 namespace Holdfast.Redis;
@@ -68,6 +69,23 @@ internal sealed class RdbContent(KeyType type, int maxBytes)
         Span<byte> bytes = stackalloc byte[sizeof(double)];
         BinaryPrimitives.WriteDoubleLittleEndian(bytes, score);
         return !double.IsNaN(score) && Put(member, bytes);
+    }
+
+    /// <summary>Adds a whole JSON document; false if it is invalid.</summary>
+    public bool AddDocument(ReadOnlySpan<byte> json)
+    {
+        try
+        {
+            DocumentLog.Write(json, _log);
+        }
+        catch (DocumentException)
+        {
+            return false;
+        }
+
+        _count++;
+        IsTooLarge |= Length > maxBytes;
+        return true;
     }
 
     /// <summary>Adds an item of a stream.</summary>

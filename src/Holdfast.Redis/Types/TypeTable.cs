@@ -19,6 +19,7 @@ public static class TypeTable
         new HashType(),
         new StreamType(),
         new(KeyType.Space, FeatureLevels.Spaces, backupFormat: 5) { IsHidden = true },
+        new DocumentType(),
     ];
 
     private static readonly TypeDescriptor?[] ByNumber =

@@ -22,6 +22,10 @@ internal static class FunctionCommands
     /// <summary>As <see cref="Of"/>, of a function that takes elements from the first of several keys, and names it.</summary>
     public static CommandHandler OfTaking(Function function) => (RespSession session, in RespCommand command) => Ask(session, ReplyShape.Taken, function, command, default);
 
+    /// <summary>As <see cref="Of"/>, with a marker behind the keys if the client uses RESP3.</summary>
+    public static CommandHandler OfProtocol(Function function, byte[] resp3Marker) => (RespSession session, in RespCommand command) =>
+        Ask(session, ReplyShape.Result, function, command, session.Client.Resp3 ? resp3Marker : default);
+
     /// <summary>As <see cref="Of"/>, with a seed behind the keys, since all replicas must draw the same.</summary>
     private static CommandHandler OfSeeded(Function function) => (RespSession session, in RespCommand command) =>
     {

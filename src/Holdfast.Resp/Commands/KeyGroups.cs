@@ -12,12 +12,13 @@ namespace Holdfast.Resp.Commands;
 internal readonly struct KeyGroups
 {
     private readonly int _step;
+    private readonly bool _sharesLast;
     private readonly ushort[] _groupOfKey;
 
-    /// <summary>Groups every <paramref name="step"/>th argument, from argument 1.</summary>
-    public KeyGroups(in RespCommand command, RespServer server, int step = 1)
+    /// <summary>Groups every <paramref name="step"/>th argument, from argument 1. All calls may share a last one.</summary>
+    public KeyGroups(in RespCommand command, RespServer server, int step = 1, bool sharesLast = false)
     {
-        (_step, _groupOfKey) = (step, new ushort[(command.Count - 1) / step]);
+        (_step, _sharesLast, _groupOfKey) = (step, sharesLast, new ushort[(command.Count - (sharesLast ? 2 : 1)) / step]);
         Span<ushort> groupsAfter = stackalloc ushort[server.Gate.PartitionCount];
         IRouteMap? routes = groupsAfter.Length > 1 ? server.Routes : null;
         for (int key = 0; key < _groupOfKey.Length; key++)
@@ -46,6 +47,7 @@ internal readonly struct KeyGroups
             ref Group group = ref groups[_groupOfKey[key]];
             int argument = ArgumentOf(key);
             int size = CallBodyWriter.SizeOf(command[argument]) + (withValues ? CallBodyWriter.SizeOf(command[argument + 1]) : 0);
+            size += _sharesLast && group.Keys == 0 ? CallBodyWriter.SizeOf(command[command.Count - 1]) : 0;
             next[key] = group.First;
             group = new Group(key, group.Keys + 1, group.Bytes + size);
         }
@@ -76,13 +78,19 @@ internal readonly struct KeyGroups
         var call = new Request { Operation = function.Operation(), Key = command[ArgumentOf(group.First)] };
         Range header = operations.SkipHeader(call.EncodedBytes);
         int size = CallBody.HeaderBytes + (int)group.Bytes;
-        var writer = new CallBodyWriter(operations.GetSpan(size)[..size], function, group.Keys, group.Keys * argumentsPerKey);
+        int arguments = (group.Keys * argumentsPerKey) + (_sharesLast ? 1 : 0);
+        var writer = new CallBodyWriter(operations.GetSpan(size)[..size], function, group.Keys, arguments);
         for (int offset = 0; offset < argumentsPerKey; offset++)
         {
             for (int i = 0, key = group.First; i < group.Keys; i++, key = next[key])
             {
                 writer.Add(command[ArgumentOf(key) + offset]);
             }
+        }
+
+        if (_sharesLast)
+        {
+            writer.Add(command[command.Count - 1]);
         }
 
         operations.Advance(size);

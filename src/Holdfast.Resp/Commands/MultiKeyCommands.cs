@@ -9,6 +9,21 @@ namespace Holdfast.Resp.Commands;
 /// <summary>MGET, EXISTS, TOUCH, DEL and UNLINK. Each is one atomic request, however many keys it has (docs/adr/0074).</summary>
 internal static class MultiKeyCommands
 {
+    private static readonly CommandHandler CallJsonMGet = FunctionCommands.Of(Function.JsonMGet);
+
+    /// <summary>JSON.MGET key [key ...] path.</summary>
+    public static void JsonMGet(RespSession session, in RespCommand command)
+    {
+        if (session.QueuingInto is not null || !session.HasKeysOverPartitions)
+        {
+            CallJsonMGet(session, command);
+        }
+        else
+        {
+            Send(session, command, Function.JsonMGet);
+        }
+    }
+
     /// <summary>MGET key [key ...].</summary>
     public static void MGet(RespSession session, in RespCommand command) => Run(session, command, Function.MGet, Operation.Get);
 
@@ -54,14 +69,19 @@ internal static class MultiKeyCommands
         }
         else
         {
-            var operations = new PooledBuffer(leastBytes: 256, keptBytes: 0);
-            if (!TrySend(session, command, function, operations))
-            {
-                session.RefuseOverLimit(Transaction.TooLarge);
-            }
-
-            operations.Clear();
+            Send(session, command, function);
         }
+    }
+
+    private static void Send(RespSession session, in RespCommand command, Function function)
+    {
+        var operations = new PooledBuffer(leastBytes: 256, keptBytes: 0);
+        if (!TrySend(session, command, function, operations))
+        {
+            session.RefuseOverLimit(Transaction.TooLarge);
+        }
+
+        operations.Clear();
     }
 
     private static bool TrySend(RespSession session, in RespCommand command, Function function, PooledBuffer operations)
@@ -70,7 +90,7 @@ internal static class MultiKeyCommands
 
         // Only with an operation for each key does the reply say which keys were removed. Client-side caching uses that.
         bool isPerKey = function == Function.Del && keys <= Limits.MaxSmallBatchOperations;
-        KeyGroups groups = isPerKey ? default : new KeyGroups(command, session.Server);
+        KeyGroups groups = isPerKey ? default : new KeyGroups(command, session.Server, sharesLast: function == Function.JsonMGet);
         if (!(isPerKey ? TryAddDeletes(command, operations) : groups.TryAddCalls(command, function, operations)))
         {
             return false;
@@ -85,7 +105,7 @@ internal static class MultiKeyCommands
             _ = Request.TryRead(request.Value, out request, out _);
         }
 
-        MultiKeyReply reply = function == Function.MGet
+        MultiKeyReply reply = function is Function.MGet or Function.JsonMGet
             ? new MultiKeyValues(groups, session.Options.MaxGatheredBytes) { Number = session.NextNumber, IsBatch = isBatch }
             : new MultiKeyCount(keys) { Number = session.NextNumber, IsBatch = isBatch, IsWrite = function == Function.Del };
         session.Ask(reply, request);

@@ -102,7 +102,22 @@ internal static class OperatorCommands
             : "ERR unknown subcommand or wrong number of arguments. Holdfast supports only DEBUG ERROR <message>."u8);
 
     /// <summary>MODULE LIST.</summary>
-    public static void ListModules(RespSession session, in RespCommand command) => session.Writer.Array(0);
+    public static void ListModules(RespSession session, in RespCommand command) => WriteModules(session.Writer);
+
+    /// <summary>The modules, for MODULE LIST and HELLO.</summary>
+    public static void WriteModules(RespWriter writer)
+    {
+        writer.Array(1);
+        writer.Map(4);
+        writer.Bulk("name"u8);
+        writer.Bulk(JsonRows.ModuleName);
+        writer.Bulk("ver"u8);
+        writer.Integer(JsonRows.ModuleVersion);
+        writer.Bulk("path"u8);
+        writer.Bulk(""u8);
+        writer.Bulk("args"u8);
+        writer.Array(0);
+    }
 
     /// <summary>LOLWUT [VERSION version].</summary>
     public static void Lolwut(RespSession session, in RespCommand command)

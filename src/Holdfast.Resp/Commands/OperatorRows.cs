@@ -69,7 +69,7 @@ internal static class OperatorRows
                 {
                     Group = "server",
                     Since = "4.0.0",
-                    Summary = "List the loaded modules, of which there are none",
+                    Summary = "List the modules of Redis whose commands are built in",
                     Tips = ["nondeterministic_output_order"],
                 },
             ],

@@ -19,7 +19,6 @@ internal static class UnsupportedFamilies
         string name = command.Length > MaxNameBytes ? "" : Encoding.Latin1.GetString(command).ToUpperInvariant();
         return name.Split('.') switch
         {
-            ["JSON", _] => "JSON",
             ["FT", _] => "search",
             ["TS", _] => "time series",
             ["BF" or "CF" or "CMS" or "TOPK" or "TDIGEST", _] => "probabilistic",

@@ -184,6 +184,9 @@ internal static class ResultText
             case ResultKind.Number:
                 writer.Number(node.Bytes);
                 break;
+            case ResultKind.Status:
+                writer.Simple(node.Bytes);
+                break;
             case ResultKind.Ok:
                 writer.Ok();
                 break;

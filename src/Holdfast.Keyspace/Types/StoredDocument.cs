@@ -1,0 +1,108 @@
+using System.Text;
+using Holdfast.Api;
+using Holdfast.Json;
+
+namespace Holdfast.Keyspace;
+
+/// <summary>Stores JSON documents, and runs their commands, which are in a project of their own.</summary>
+internal sealed class StoredDocument() : StoredType<DocumentEdit>(KeyType.Json)
+{
+    private const int BytesPerElement = 32;
+    private const int ResultChunkBytes = 1 << 20;
+
+    public override FunctionImplementation[] Functions =>
+    [
+        .. JsonCommand.All.Select(static command => new FunctionImplementation(command.Function, (ref call) => Run(command, ref call))
+        {
+            Effort = new WriteEffort(call => Estimate(command, call)),
+        }),
+    ];
+
+    public override ReadOnlySpan<byte> Split(ReadOnlySpan<byte> item, out ReadOnlySpan<byte> value)
+    {
+        value = item[ItemLayout.KeyLengthOf(item)..];
+        return item[..^value.Length];
+    }
+
+    public override bool IsValid(in EditItem step, long count, bool isAtLevel15) =>
+        step.Step == EditStep.Take || (step.Step == EditStep.Put && ItemLayout.IsValid(step.Name, step.Value));
+
+    protected override void Replay(in EditItem step, DocumentEdit edit)
+    {
+        if (step.Step == EditStep.Put)
+        {
+            edit.Put(step.Name, step.Value);
+        }
+        else if (step.Step == EditStep.Take)
+        {
+            edit.Remove(step.Name);
+        }
+
+        edit.Commit();
+    }
+
+    private static ApplyStatus Run(JsonCommand command, ref CallContext call)
+    {
+        DocumentEdit?[] documents = Open(ref call);
+        if (!command.SkipsOtherTypes && Array.IndexOf(documents, null) >= 0)
+        {
+            return ApplyStatus.WrongType;
+        }
+
+        try
+        {
+            CopyResult(Begin(command, documents, call).Run(), call);
+        }
+        catch (DocumentException failure)
+        {
+            return call.Refuse(Encoding.UTF8.GetBytes(failure.Message));
+        }
+
+        foreach (DocumentEdit? document in documents)
+        {
+            if (document?.Commit() == true)
+            {
+                document.Notify(command.Event);
+            }
+        }
+
+        return ApplyStatus.Applied;
+    }
+
+    private static long Estimate(JsonCommand command, CallContext call)
+    {
+        long storedBytes = 0;
+        for (CallContext keys = call; keys.KeysLeft > 0;)
+        {
+            storedBytes += keys.MemoryOf(keys.NextKey());
+        }
+
+        DocumentEdit?[] documents = Open(ref call);
+        return Begin(command, documents, call).EstimateBytes(storedBytes) / BytesPerElement;
+    }
+
+    private static DocumentEdit?[] Open(ref CallContext call)
+    {
+        var documents = new DocumentEdit?[call.KeysLeft];
+        for (int i = 0; i < documents.Length; i++, call.Meter.Add(WorkMeter.TreeSteps))
+        {
+            documents[i] = call.TryOpen(call.NextKey(), KeyType.Json, out DocumentEdit document) ? document : null;
+        }
+
+        return documents;
+    }
+
+    private static JsonCall Begin(JsonCommand command, DocumentEdit?[] documents, CallContext call) =>
+        new(command, documents, call.Arguments, new Budget(call.MaxValueBytes, call.MaxWorkMemoryBytes, call.Meter.Add), call.MaxReplyBytes);
+
+    private static void CopyResult(ReadOnlySpan<byte> result, in CallContext call)
+    {
+        call.Output.MakeRoom(result.Length, call.Meter);
+        for (int length; !result.IsEmpty; result = result[length..])
+        {
+            length = Math.Min(result.Length, ResultChunkBytes);
+            call.Meter.AddCopy(length);
+            call.WriteResult(result[..length]);
+        }
+    }
+}
