@@ -28,6 +28,9 @@ public static class StoredErrors
     /// <summary>SORT or LCS would need too much temporary memory.</summary>
     public static ReadOnlySpan<byte> WorkMemoryExceeded => "the command needs too much working memory"u8;
 
+    /// <summary>The start of the errors for the limits of JSON commands.</summary>
+    public static ReadOnlySpan<byte> JsonLimitPrefix => "JSON limit exceeded: "u8;
+
     /// <summary>A key is too large to serialize.</summary>
     public static ReadOnlySpan<byte> KeyTooLarge => "the key holds more than 24 MiB, which one change can't take elsewhere"u8;
 
@@ -63,7 +66,7 @@ public static class StoredErrors
         detail.SequenceEqual(ResultTooLong) || detail.SequenceEqual(ValuesTooLarge) || detail.SequenceEqual(BudgetUsed)
         || detail.SequenceEqual(LcsTooLong) || detail.SequenceEqual(SortTooLarge) || detail.SequenceEqual(KeyTooLarge)
         || detail.SequenceEqual(NameTooLong) || Ascii.Equals(detail, SortedElements.TooMany) || IsOverBudget(detail)
-        || detail.SequenceEqual(WorkMemoryExceeded);
+        || detail.SequenceEqual(WorkMemoryExceeded) || detail.StartsWith(JsonLimitPrefix);
 
     /// <summary>Returns the text to show for the detail of an error: the explanation of a stored text, or else the detail itself.</summary>
     public static ReadOnlySpan<byte> Explain(ReadOnlySpan<byte> detail) =>

@@ -80,7 +80,7 @@ internal static class GetCommands
             else if (!Ascii.EqualsIgnoreCase(word, "noescape"u8))
             {
                 paths.Add(Ascii.EqualsIgnoreCase(word, "format"u8) ? throw JsonCall.FormatOption()
-                    : (bytes += word.Length) > MaxPathsBytes ? throw DocumentException.TooLarge("list of JSON paths", MaxPathsBytes)
+                    : (bytes += word.Length) > MaxPathsBytes ? throw DocumentException.TooLarge("list of paths", MaxPathsBytes)
                     : call.PathOf(word));
             }
         }

@@ -87,7 +87,7 @@ internal static class InspectCommands
             Inspect(path, call, new Rules(RequiredPath: path.Text), (document, value, result) =>
             {
                 int bytes = path.IsRoot ? 0 : document.TextOf(value).Length;
-                document.Visit(bytes);
+                document.Budget.Visit(bytes);
                 result.Writer.Integer(path.IsRoot ? document.TextBytes : bytes);
             });
         }
@@ -129,7 +129,9 @@ internal static class InspectCommands
             }
             else if (path.IsLegacy)
             {
-                throw rules.Mismatch is null ? WrongKind(kind, value) : JsonCall.NoSuchPath(rules.RequiredPath ?? path.Text, rules.Mismatch);
+                throw rules.Mismatch is null
+                    ? WrongKind(kind, value)
+                    : JsonCall.NoSuchPath(rules.RequiredPath ?? path.Text, rules.Mismatch);
             }
             else
             {

@@ -24,11 +24,11 @@ public ref struct JsonCall
     /// <summary>Precedes the arguments of a command that <see cref="JsonCommand.DependsOnProtocol"/>. It is no valid path.</summary>
     public static ReadOnlySpan<byte> Resp3Marker => [0xFF];
 
+    public Budget Budget { get; }
+
     internal JsonCommand Command { get; }
 
     internal IDocumentItems?[] Keys { get; }
-
-    internal Budget Budget { get; }
 
     internal JsonResult Result { get; }
 
@@ -113,7 +113,8 @@ public ref struct JsonCall
 /// <summary>Writes a result whose counts and lengths are known only afterwards.</summary>
 internal sealed class JsonResult(Budget budget, int maxBytes)
 {
-    public TextBuffer Buffer { get; } = new(budget, maxBytes, "reply", expectedBytes: 32);
+    public TextBuffer Buffer { get; } =
+        new(budget, maxBytes, static _ => new("the result is too long") { IsResultTooLong = true }, expectedBytes: 32);
 
     public ResultWriter Writer => new(Buffer);
 

@@ -11,6 +11,9 @@ internal static class SetCommands
         IfAbsent,
         IfPresent,
         Merge,
+
+        /// <summary>As <see cref="Always"/>, but a path that an earlier part of the command may have removed is no error.</summary>
+        IfPossible,
     }
 
     public static void Set(ref JsonCall call) => SetOne(ref call, Mode.Always);
@@ -24,9 +27,10 @@ internal static class SetCommands
             throw call.WrongArity();
         }
 
+        HashSet<IDocumentItems?> seen = [];
         foreach (IDocumentItems? items in call.Keys)
         {
-            _ = TrySet(items!, call.NextPath(), call.NextJson(), Mode.Always, call.Budget);
+            _ = TrySet(items!, call.NextPath(), call.NextJson(), seen.Add(items) ? Mode.Always : Mode.IfPossible, call.Budget);
         }
 
         call.Result.Writer.Ok();
@@ -100,9 +104,10 @@ internal static class SetCommands
         {
             var update = new DocumentUpdate(items, budget);
             update.Select(path.Steps, static _ => true);
+            bool mayAdd = mode == Mode.IfPossible ? path is { IsDefinite: true, Steps: [.., NamesStep] } : mode != Mode.IfPresent;
             return mode != Mode.IfAbsent && update.Matches > 0
                 ? ReplaceMatches(update, json, mode)
-                : mode != Mode.IfPresent && TryAddMember(update, path, json);
+                : mayAdd && TryAddMember(update, path, json);
         }
 
         if (mode == (count > 0 ? Mode.IfAbsent : Mode.IfPresent))
@@ -127,7 +132,7 @@ internal static class SetCommands
 
         byte[] Change(ValueEditor editor, byte[] value, Target target)
         {
-            editor.Document.Visit(json.Text.Length);
+            editor.Document.Budget.Visit(json.Text.Length);
             return mode == Mode.Merge ? editor.Merge(value, json.At(target.Depth)) : editor.Replace(value, json.At(target.Depth));
         }
     }

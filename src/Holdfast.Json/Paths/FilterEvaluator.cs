@@ -10,7 +10,7 @@ internal sealed class FilterEvaluator(Document document)
 
     public bool Holds(Condition condition, ReadOnlySpan<byte> value)
     {
-        document.Visit(0);
+        document.Budget.Visit(0);
         if (condition is not Junction junction)
         {
             return condition is Comparison test
@@ -63,7 +63,7 @@ internal sealed class FilterEvaluator(Document document)
             return name == "!=";
         }
 
-        document.Visit(left.Length + right.Length);
+        document.Budget.Visit(left.Length + right.Length);
         if (JsonText.HasChildren(left))
         {
             return name is "==" or "!=" && document.AreEqual(left, right) == (name == "==");
@@ -71,7 +71,8 @@ internal sealed class FilterEvaluator(Document document)
 
         if (name == "=~")
         {
-            return JsonText.KindOf(left) == JsonKind.String && (_patterns ??= new(document)).IsMatch(Unquote(left), Unquote(right));
+            _patterns ??= new PatternMatcher(document.Budget);
+            return JsonText.KindOf(left) == JsonKind.String && _patterns.IsMatch(Unquote(left), Unquote(right));
         }
 
         int order = JsonText.KindOf(left) switch

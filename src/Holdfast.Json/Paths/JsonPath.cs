@@ -33,7 +33,7 @@ internal sealed record JsonPath(string Original, string Text, PathStep[] Steps)
             return path[0] == '$' ? Root : LegacyRoot;
         }
 
-        string original = path.Length > MaxBytes ? throw DocumentException.TooLarge("JSON path", MaxBytes)
+        string original = path.Length > MaxBytes ? throw DocumentException.TooLarge("path", MaxBytes)
             : Utf8.IsValid(path) ? Encoding.UTF8.GetString(path)
             : throw new DocumentException("the JSON path is not UTF-8");
         string text = original is ['$', '.' or '[', ..] ? original : original is ['.', ..] ? $"${original}" : $"$.{original}";

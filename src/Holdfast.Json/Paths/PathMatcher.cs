@@ -7,6 +7,7 @@ internal delegate bool MatchHandler(ReadOnlySpan<byte> value, List<int> location
 internal sealed class PathMatcher(Document document, FilterEvaluator? filters = null)
 {
     private readonly List<int> _location = [];
+    private FilterEvaluator? _filters = filters;
     private MatchHandler _handler = null!;
 
     /// <summary>An index that counts from the end if it is negative, limited to the range from zero to the count.</summary>
@@ -23,7 +24,7 @@ internal sealed class PathMatcher(Document document, FilterEvaluator? filters = 
 
     private bool Walk(ReadOnlySpan<byte> value, ReadOnlySpan<PathStep> steps)
     {
-        document.Visit(steps.IsEmpty || JsonText.HasChildren(value) ? value.Length : 0);
+        document.Budget.Visit(steps.IsEmpty || JsonText.HasChildren(value) ? value.Length : 0);
         bool isArray = JsonText.KindOf(value) == JsonKind.Array;
         return steps.IsEmpty ? _handler(value, _location) : !JsonText.HasChildren(value) || steps[0] switch
         {
@@ -40,7 +41,7 @@ internal sealed class PathMatcher(Document document, FilterEvaluator? filters = 
     {
         foreach (byte[] name in step.QuotedNames)
         {
-            document.Visit(owner.Length + name.Length);
+            document.Budget.Visit(owner.Length + name.Length);
             if (document.TryFindMember(owner, name, out Children member) && !Enter(member, rest))
             {
                 return false;
@@ -54,7 +55,7 @@ internal sealed class PathMatcher(Document document, FilterEvaluator? filters = 
     {
         foreach (long index in step.Indexes)
         {
-            document.Visit(array.Length);
+            document.Budget.Visit(array.Length);
             Children element = document.ChildrenOf(array);
             if (element.MoveTo(Clamp(index, index < 0 ? element.Count() : int.MaxValue)) && !Enter(element, rest))
             {
@@ -82,7 +83,7 @@ internal sealed class PathMatcher(Document document, FilterEvaluator? filters = 
     {
         for (Children child = document.ChildrenOf(value); child.MoveNext();)
         {
-            if ((filter is null || (filters ??= new FilterEvaluator(document)).Holds(filter, child.Value)) && !Enter(child, rest))
+            if ((filter is null || (_filters ??= new FilterEvaluator(document)).Holds(filter, child.Value)) && !Enter(child, rest))
             {
                 return false;
             }

@@ -4,7 +4,7 @@ using System.Text.RegularExpressions;
 namespace Holdfast.Json;
 
 /// <summary>The operator <c>=~</c>. A match can't be suspended, so its worst case is limited beforehand.</summary>
-internal sealed class PatternMatcher(Document document)
+internal sealed class PatternMatcher(Budget budget)
 {
     private const int MaxPatternBytes = 256;
     private const int MaxStates = 10_000;
@@ -20,10 +20,10 @@ internal sealed class PatternMatcher(Document document)
     {
         string source = pattern.Length <= MaxPatternBytes
             ? Encoding.UTF8.GetString(pattern)
-            : throw DocumentException.TooLarge("pattern in the JSON path", MaxPatternBytes);
+            : throw DocumentException.TooLarge("pattern", MaxPatternBytes);
         if (!_built.TryGetValue(source, out (Regex? Regex, long States) built))
         {
-            document.Visit(BuildBytes);
+            budget.Visit(BuildBytes);
             built = (Build(source), EstimateStates(source));
             _ = _built.Count < MaxCached && _built.TryAdd(source, built);
         }
@@ -33,7 +33,7 @@ internal sealed class PatternMatcher(Document document)
             throw DocumentException.TooLarge("string to match with this pattern", MaxMatchSteps / built.States);
         }
 
-        document.Budget.CountCopy((int)(text.Length * built.States));
+        budget.CountCopy((int)(text.Length * built.States));
         return built.Regex?.IsMatch(Encoding.UTF8.GetString(text)) == true;
     }
 

@@ -1,19 +1,17 @@
 namespace Holdfast.Json;
 
 /// <summary>Reads the values of a stored document, whether they are text or containers.</summary>
-internal sealed class Document(IItemReader items, Budget budget)
+internal sealed class Document
 {
-    // A short path such as $..*..*..* can visit each value countless times. These limits decide the results of writes: never change them.
-    private const long BaseVisits = 20_000_000;
-    private const int VisitsPerByte = 32;
-    private const int TextBytesPerVisit = 16;
+    private readonly IItemReader _items;
 
-    private long _visits;
-    private long _maxVisits = BaseVisits;
+    public Document(IItemReader items, Budget budget)
+    {
+        (_items, Budget) = (items, budget);
+        budget.AllowVisits(TextBytes);
+    }
 
-    public Budget Budget => budget;
-
-    public bool Exists => items.Count > 0;
+    public Budget Budget { get; }
 
     public ReadOnlySpan<byte> Root => ReadHead(out _, out _);
 
@@ -24,11 +22,12 @@ internal sealed class Document(IItemReader items, Budget budget)
     public static int Below(int depth) => depth < JsonText.MaxDepth ? depth + 1 : throw DocumentException.Damaged();
 
     /// <inheritdoc cref="ItemLayout.ReadHead"/>
-    public ReadOnlySpan<byte> ReadHead(out long nextId, out long containerBytes) => Exists && items[0] is [ItemLayout.Head, .. var head]
-        ? ItemLayout.ReadHead(head, out nextId, out containerBytes)
-        : throw DocumentException.Damaged();
+    public ReadOnlySpan<byte> ReadHead(out long nextId, out long containerBytes) =>
+        _items.Count > 0 && _items[0] is [ItemLayout.Head, .. var head]
+            ? ItemLayout.ReadHead(head, out nextId, out containerBytes)
+            : throw DocumentException.Damaged();
 
-    public Children ChildrenOf(ReadOnlySpan<byte> value) => ItemLayout.IsContainer(value) ? new(items, value, budget) : new(value, budget);
+    public Children ChildrenOf(ReadOnlySpan<byte> value) => ItemLayout.IsContainer(value) ? new(_items, value, Budget) : new(value, Budget);
 
     public int CountOf(ReadOnlySpan<byte> value) => ChildrenOf(value).Count();
 
@@ -38,23 +37,11 @@ internal sealed class Document(IItemReader items, Budget budget)
         return JsonText.KindOf(value) == JsonKind.Object && member.MoveToMember(value, quotedName);
     }
 
-    /// <summary>Counts a visit that may read so many bytes, and fails a command that makes too many.</summary>
-    public void Visit(long textBytes)
-    {
-        long visits = 1 + (textBytes / TextBytesPerVisit);
-        budget.Meter(1 + visits);
-        _visits += visits;
-        if (_visits > _maxVisits && _visits > (_maxVisits = BaseVisits + (VisitsPerByte * TextBytes)))
-        {
-            throw new DocumentException("the JSON path visits the same values too often; simplify it");
-        }
-    }
-
     public void WriteText(ReadOnlySpan<byte> value, TextBuffer output, int depth = 0)
     {
         if (!ItemLayout.IsContainer(value))
         {
-            budget.CountCopy(value.Length);
+            Budget.CountCopy(value.Length);
             output.Add(value);
             return;
         }
@@ -71,7 +58,7 @@ internal sealed class Document(IItemReader items, Budget budget)
 
     public byte[] TextOf(ReadOnlySpan<byte> value)
     {
-        TextBuffer text = budget.NewText(value.Length);
+        TextBuffer text = Budget.NewText(value.Length);
         WriteText(value, text);
         return text.Finish();
     }
@@ -79,7 +66,7 @@ internal sealed class Document(IItemReader items, Budget budget)
     /// <summary>Whether a stored value equals another, with members in any order. An integer differs from a double.</summary>
     public bool AreEqual(ReadOnlySpan<byte> stored, ReadOnlySpan<byte> other, int depth = 0)
     {
-        Visit(Math.Min(stored.Length, other.Length));
+        Budget.Visit(Math.Min(stored.Length, other.Length));
         if (!JsonText.HasChildren(stored) || JsonText.KindOf(stored) != JsonText.KindOf(other))
         {
             return stored.SequenceEqual(other);
@@ -91,7 +78,7 @@ internal sealed class Document(IItemReader items, Budget budget)
             return false;
         }
 
-        Visit(other.Length);
+        Budget.Visit(other.Length);
         Children mine = ChildrenOf(stored);
         bool areEqual = mine.Count() == CountOf(other);
         for (Children child = ChildrenOf(other); areEqual && child.MoveNext();)

@@ -15,7 +15,7 @@ public static class DocumentLog
     /// <exception cref="DocumentException">The items don't form a document.</exception>
     public static byte[] ReadText(ReadOnlySpan<byte> log)
     {
-        var document = new Document(new LoggedItems(log), Budget.Unlimited with { MaxDocumentBytes = 2 * log.Length });
+        var document = new Document(new LoggedItems(log), new Budget(maxDocumentBytes: log.Length, long.MaxValue, meter: null));
         return document.TextOf(document.Root);
     }
 

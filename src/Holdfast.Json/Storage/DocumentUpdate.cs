@@ -24,7 +24,7 @@ internal sealed class DocumentUpdate
     private readonly ValueEditor _editor;
     private ValueChange _change = null!;
     private bool _isOutermostOnly;
-    private long _targetBytes;
+    private long _addedBytes;
 
     public DocumentUpdate(IDocumentItems items, Budget budget)
     {
@@ -46,12 +46,7 @@ internal sealed class DocumentUpdate
     public void Select(ReadOnlyMemory<PathStep> steps, Predicate<ReadOnlySpan<byte>> isTarget) =>
         new PathMatcher(Document).Match(steps, (value, location) =>
         {
-            _targetBytes += BytesPerTarget + (location.Count * sizeof(int));
-            if (_targetBytes > Document.Budget.MaxMemoryBytes)
-            {
-                throw DocumentException.TooLarge("memory for the matches of the JSON path", Document.Budget.MaxMemoryBytes);
-            }
-
+            Document.Budget.Keep(BytesPerTarget + (location.Count * sizeof(int)));
             if (isTarget(value))
             {
                 _targets.Enqueue(true, new Target(LastTarget = Matches, [.. location]));
@@ -95,8 +90,14 @@ internal sealed class DocumentUpdate
             : RewriteText(value, location);
         foreach (Target target in own)
         {
-            Document.Visit(changed!.Length);
+            int before = changed!.Length;
+            Document.Budget.Visit(before);
             changed = _change(_editor, changed, target);
+
+            // Each enclosing text has its own buffer, so their limits alone would add up.
+            _addedBytes += Math.Max(0, (changed?.Length ?? 0) - before);
+            Document.Budget.RequireDocument(_addedBytes);
+            Document.Budget.RequireMemory(_addedBytes);
         }
 
         return changed;

@@ -14,22 +14,30 @@ internal sealed class DocumentWriter(IItemWriter items, Budget budget, long next
     private const int MaxTextBytes = 2 << 10;
     private const int MaxNumbersBytes = 128 << 10;
 
+    private const int ItemOverheadBytes = 20;
+
     private static readonly SearchValues<byte> NumberListBytes = SearchValues.Create("0123456789.e-,"u8);
+
+    private long _nextId = nextId;
+    private long _containerBytes = containerBytes;
 
     public bool HasWritten { get; private set; }
 
     /// <summary>What a value adds to its document's text. A container's children count with a comma or the closing bracket.</summary>
     public static int TextBytesOf(ReadOnlySpan<byte> value) => ItemLayout.IsContainer(value) ? 1 : value.Length;
 
+    /// <summary>Whether a text is stored as it is.</summary>
+    public static bool StaysText(ReadOnlySpan<byte> text) => text.Length <= MaxTextBytes || LengthIfShort(text) >= 0;
+
     /// <summary>Writes the head, after all other changes.</summary>
     public void PutRoot(ReadOnlySpan<byte> value)
     {
         value = Store(value);
-        RequireRoom(TextBytesOf(value));
-        ulong bytes = containerBytes >= 0 ? (ulong)containerBytes : throw DocumentException.Damaged();
+        budget.RequireDocument(_containerBytes + TextBytesOf(value));
+        ulong bytes = _containerBytes >= 0 ? (ulong)_containerBytes : throw DocumentException.Damaged();
         Span<byte> numbers = stackalloc byte[2 * ByteWriter.MaxVarintSize];
         var writer = new ByteWriter(numbers);
-        writer.Varint((ulong)nextId);
+        writer.Varint((ulong)_nextId);
         writer.Varint(bytes);
         Put([ItemLayout.Head], numbers[..writer.Written], value);
     }
@@ -99,7 +107,7 @@ internal sealed class DocumentWriter(IItemWriter items, Budget budget, long next
         }
 
         bool isObject = rest[0] == '{';
-        byte[] container = ItemLayout.Reference(isObject ? ItemLayout.Members : ItemLayout.Elements, nextId++);
+        byte[] container = ItemLayout.Reference(isObject ? ItemLayout.Members : ItemLayout.Elements, _nextId++);
         budget.CountCopy(MaxTextBytes);
         for (long position = ItemLayout.FirstPosition; rest[0] is not ((byte)']' or (byte)'}'); position += ItemLayout.PositionGap)
         {
@@ -124,14 +132,15 @@ internal sealed class DocumentWriter(IItemWriter items, Budget budget, long next
 
     private void PutChild(byte[] key, ReadOnlySpan<byte> quotedName, ReadOnlySpan<byte> value)
     {
-        containerBytes += TextBytesOf(quotedName, value);
-        RequireRoom(0);
+        _containerBytes += TextBytesOf(quotedName, value);
+        budget.RequireDocument(_containerBytes);
         Put(key, quotedName, value);
     }
 
     private void Put(ReadOnlySpan<byte> key, ReadOnlySpan<byte> prefix, ReadOnlySpan<byte> value)
     {
         HasWritten = true;
+        budget.Keep(ItemOverheadBytes + prefix.Length + value.Length);
         budget.CountCopy(prefix.Length + value.Length);
         items.Put(key, prefix.IsEmpty ? value : [.. prefix, .. value]);
     }
@@ -139,15 +148,7 @@ internal sealed class DocumentWriter(IItemWriter items, Budget budget, long next
     private void Uncount(ReadOnlySpan<byte> quotedName, ReadOnlySpan<byte> value)
     {
         HasWritten = true;
-        containerBytes -= TextBytesOf(quotedName, value);
-    }
-
-    private void RequireRoom(int rootBytes)
-    {
-        if (containerBytes + rootBytes > budget.MaxDocumentBytes)
-        {
-            throw DocumentException.TooLarge("JSON document", budget.MaxDocumentBytes);
-        }
+        _containerBytes -= TextBytesOf(quotedName, value);
     }
 }
 

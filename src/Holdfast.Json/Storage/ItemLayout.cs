@@ -4,7 +4,7 @@ using Holdfast.Primitives;
 namespace Holdfast.Json;
 
 /// <summary>
-/// How a document is stored as items (docs/internals/formats.md). A value is canonical text, or a reference to a container. A reference is
+/// How a document is stored as items (docs/adr/0083). A value is canonical text, or a reference to a container. A reference is
 /// also the prefix of that container's keys. No key is a prefix of another.
 /// </summary>
 public static class ItemLayout
@@ -74,12 +74,14 @@ public static class ItemLayout
         id < 1L << IdBits ? BigEndian(((long)section << IdBits) | id)[1..] : throw DocumentException.Damaged();
 
     /// <summary>The prefix that follows all keys of a container.</summary>
-    internal static byte[] EndOf(ReadOnlySpan<byte> container) => BigEndian(BinaryPrimitives.ReadInt64BigEndian([0, .. container]) + 1)[1..];
+    internal static byte[] EndOf(ReadOnlySpan<byte> container) =>
+        BigEndian(BinaryPrimitives.ReadInt64BigEndian([0, .. container]) + 1)[1..];
 
     internal static byte[] ChildKey(ReadOnlySpan<byte> container, long position) =>
         position >= 0 ? [.. container, .. BigEndian(position)] : throw DocumentException.Damaged();
 
-    internal static byte[] NameKey(ReadOnlySpan<byte> container, ReadOnlySpan<byte> quotedName) => [Names, .. container[1..], .. quotedName];
+    internal static byte[] NameKey(ReadOnlySpan<byte> container, ReadOnlySpan<byte> quotedName) =>
+        [Names, .. container[1..], .. quotedName];
 
     private static byte[] BigEndian(long number)
     {
@@ -89,7 +91,7 @@ public static class ItemLayout
     }
 
     private static bool IsValue(ReadOnlySpan<byte> value) =>
-        !value.IsEmpty && (IsContainer(value) ? value.Length == ReferenceBytes : IsCanonical(value));
+        !value.IsEmpty && (IsContainer(value) ? value.Length == ReferenceBytes : DocumentWriter.StaysText(value) && IsCanonical(value));
 
     private static bool IsCanonical(ReadOnlySpan<byte> text)
     {

@@ -2,7 +2,7 @@ using Holdfast.Primitives;
 
 namespace Holdfast.Json;
 
-/// <summary>Changes one value. A container changes in place and keeps its reference; for a text, each method returns the new text.</summary>
+/// <summary>Changes one value. A container changes in place and keeps its reference; a text is replaced by the returned one.</summary>
 internal sealed class ValueEditor(Document document, DocumentWriter writer)
 {
     public Document Document => document;

@@ -46,11 +46,8 @@ internal ref struct JsonParser
 
     public static ParsedJson Parse(ReadOnlySpan<byte> input, Budget budget)
     {
-        if (input.Length > budget.MaxDocumentBytes)
-        {
-            throw DocumentException.TooLarge("JSON document", budget.MaxDocumentBytes);
-        }
-
+        budget.RequireDocument(input.Length);
+        budget.AllowVisits(input.Length);
         JsonParser parser = Utf8.IsValid(input) ? new(input, budget) : throw new DocumentException("invalid JSON: it is not UTF-8");
         parser.ReadValue(depth: 0);
         parser.Require(parser.Next < 0, "trailing characters");

@@ -25,7 +25,7 @@ internal sealed class MemberNames(Budget budget)
         }
 
         _hashes.Add(hash);
-        RequireMemory((long)Count * BytesPerHash);
+        budget.RequireMemory((long)Count * BytesPerHash);
     }
 
     /// <summary>Forgets the names from an index on. True if two of them may be equal.</summary>
@@ -56,7 +56,7 @@ internal sealed class MemberNames(Budget budget)
         for (var member = new Children(text.Written[start..], budget); member.MoveNext(); budget.Meter(LookupSteps))
         {
             members[member.Name.ToArray()] = member.Value.ToArray();
-            RequireMemory((long)members.Count * BytesPerCopiedMember);
+            budget.RequireMemory((long)members.Count * BytesPerCopiedMember);
         }
 
         text.Length = start + 1;
@@ -67,13 +67,5 @@ internal sealed class MemberNames(Budget budget)
         }
 
         text.Add((byte)'}');
-    }
-
-    private void RequireMemory(long bytes)
-    {
-        if (bytes > budget.MaxMemoryBytes)
-        {
-            throw DocumentException.TooLarge("memory for the members of a JSON object", budget.MaxMemoryBytes);
-        }
     }
 }

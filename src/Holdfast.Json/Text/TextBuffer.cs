@@ -3,7 +3,7 @@ using System.Buffers;
 namespace Holdfast.Json;
 
 /// <summary>A buffer that fails the command when it exceeds a limit, and copies long texts in slices.</summary>
-internal sealed class TextBuffer(Budget budget, int maxBytes, string contents, int expectedBytes) : IBufferWriter<byte>
+internal sealed class TextBuffer(Budget budget, int maxBytes, Func<int, DocumentException> tooLong, int expectedBytes) : IBufferWriter<byte>
 {
     private const int ChunkBytes = 256 << 10;
     private const int SpareBytes = 16;
@@ -80,7 +80,7 @@ internal sealed class TextBuffer(Budget budget, int maxBytes, string contents, i
 
     private void Grow(long needed) => Resize(needed <= maxBytes
         ? (int)Math.Min(Math.Max(needed + SpareBytes, 2L * Length), maxBytes)
-        : throw DocumentException.TooLarge(contents, maxBytes));
+        : throw tooLong(maxBytes));
 
     private void Resize(int capacity)
     {

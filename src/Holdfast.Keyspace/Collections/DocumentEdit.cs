@@ -59,6 +59,7 @@ internal sealed class DocumentEdit : CollectionEdit, IDocumentItems
         }
 
         Touch();
+        Items.Own();
         if (_rootBeforeDraft is { } replaced)
         {
             _rootBeforeDraft = null;
@@ -126,6 +127,7 @@ internal sealed class DocumentEdit : CollectionEdit, IDocumentItems
             // The block of a small document is a part of its record, and is always copied.
             _rootBeforeDraft = IsLarge ? Items.Root : Block.None;
             BlockHeap.Share(_rootBeforeDraft.Value);
+            Items.Own();
         }
 
         ApplyQueued();

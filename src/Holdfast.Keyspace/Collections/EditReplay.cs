@@ -6,7 +6,7 @@ namespace Holdfast.Keyspace;
 internal static class EditReplay
 {
     /// <summary>Whether a log of a known type can be applied to a collection of so many elements.</summary>
-    public static bool IsSound(ReadOnlySpan<byte> log, long count, bool isAtLevel15)
+    public static bool IsSound(ReadOnlySpan<byte> log, long count, in CallContext call)
     {
         var reader = new EditReader(log);
         StoredType type = StoredTypes.Of(reader.Type);
@@ -15,7 +15,8 @@ internal static class EditReplay
         {
             // The index at which a part resumes matters only to a type whose steps have indexes.
             isSound = item.Step is EditStep.Clear or EditStep.Enlarge || (item.Step == EditStep.Resume && type.BuildStep != EditStep.Insert)
-                || type.IsValid(item, count, isAtLevel15);
+                || type.IsValid(item, count, call.HasFieldExpiry);
+            call.Meter.Add(type.StepsToCheck(item));
             count = item.Step switch
             {
                 EditStep.Clear => 0,

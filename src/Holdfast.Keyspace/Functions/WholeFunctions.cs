@@ -59,7 +59,7 @@ internal static class WholeFunctions
             return ApplyStatus.WrongType;
         }
 
-        if (deadline.Length is not (0 or sizeof(ulong)) || !EditReplay.IsSound(log, edit.Count, call.HasFieldExpiry))
+        if (deadline.Length is not (0 or sizeof(ulong)) || !EditReplay.IsSound(log, edit.Count, call))
         {
             return call.Refuse(StoredErrors.EditMismatch);
         }
@@ -145,7 +145,7 @@ internal static class WholeFunctions
     {
         var reader = new EditReader(log);
         if (!MayHold(call, reader.Type) || !reader.TryRead(out EditItem first) || first.Step != EditStep.Clear
-            || !EditReplay.IsSound(log, count: 0, call.HasFieldExpiry))
+            || !EditReplay.IsSound(log, count: 0, call))
         {
             return call.Refuse("Bad data format"u8);
         }

@@ -86,8 +86,11 @@ internal sealed record WriteEffort(WriteEffort.Estimate Elements, bool GrowsWith
     private static long Replayed(CallContext call)
     {
         const int BytesOfElement = 8;
-        call.NextKey();
+        CallKey key = call.NextKey();
         ReadOnlySpan<byte> log = call.Next();
-        return log is [(byte)KeyType.String, ..] ? 0 : log.Length / BytesOfElement;
+
+        // One step can remove most of a document.
+        long removable = log is [(byte)KeyType.Json, ..] ? call.ItemsOf(key) : 0;
+        return log is [(byte)KeyType.String, ..] ? 0 : removable + (log.Length / BytesOfElement);
     }
 }

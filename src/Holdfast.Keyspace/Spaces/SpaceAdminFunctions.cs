@@ -29,7 +29,7 @@ internal static class SpaceAdminFunctions
         ReadOnlySpan<byte> log = input.Bytes().Span;
         var reader = new EditReader(log);
         if (!input.IsComplete || !SpaceDraft.IsKey(key.Key) || reader.Type != KeyType.Space
-            || !EditReplay.IsSound(log, count: 0, call.HasFieldExpiry))
+            || !EditReplay.IsSound(log, count: 0, call))
         {
             return SpaceFunction.Refuse(call, SpaceError.Malformed);
         }

@@ -8,6 +8,7 @@ namespace Holdfast.Keyspace;
 internal sealed class StoredDocument() : StoredType<DocumentEdit>(KeyType.Json)
 {
     private const int BytesPerElement = 32;
+    private const int ParsedBytesPerStep = 4;
     private const int ResultChunkBytes = 1 << 20;
 
     public override FunctionImplementation[] Functions =>
@@ -26,6 +27,8 @@ internal sealed class StoredDocument() : StoredType<DocumentEdit>(KeyType.Json)
 
     public override bool IsValid(in EditItem step, long count, bool isAtLevel15) =>
         step.Step == EditStep.Take || (step.Step == EditStep.Put && ItemLayout.IsValid(step.Name, step.Value));
+
+    public override int StepsToCheck(in EditItem step) => WorkMeter.TreeSteps + (step.Value.Length / ParsedBytesPerStep);
 
     protected override void Replay(in EditItem step, DocumentEdit edit)
     {
@@ -49,13 +52,15 @@ internal sealed class StoredDocument() : StoredType<DocumentEdit>(KeyType.Json)
             return ApplyStatus.WrongType;
         }
 
+        JsonCall run = Begin(command, documents, call);
         try
         {
-            CopyResult(Begin(command, documents, call).Run(), call);
+            CopyResult(run.Run(), call);
+            call.CountWork(run.Budget.Visits);
         }
         catch (DocumentException failure)
         {
-            return call.Refuse(Encoding.UTF8.GetBytes(failure.Message));
+            return failure.IsResultTooLong ? call.RefuseLength() : call.Refuse(Encoding.UTF8.GetBytes(failure.Message));
         }
 
         foreach (DocumentEdit? document in documents)
@@ -92,8 +97,11 @@ internal sealed class StoredDocument() : StoredType<DocumentEdit>(KeyType.Json)
         return documents;
     }
 
-    private static JsonCall Begin(JsonCommand command, DocumentEdit?[] documents, CallContext call) =>
-        new(command, documents, call.Arguments, new Budget(call.MaxValueBytes, call.MaxWorkMemoryBytes, call.Meter.Add), call.MaxReplyBytes);
+    private static JsonCall Begin(JsonCommand command, DocumentEdit?[] documents, CallContext call)
+    {
+        var budget = new Budget(call.MaxValueBytes, call.MaxWorkMemoryBytes, call.Meter.Add);
+        return new JsonCall(command, documents, call.Arguments, budget, call.MaxReplyBytes);
+    }
 
     private static void CopyResult(ReadOnlySpan<byte> result, in CallContext call)
     {

@@ -39,6 +39,9 @@ internal abstract class StoredType(KeyType number)
     /// <summary>Whether a step from a client's log can be applied to a value of <paramref name="count"/> elements.</summary>
     public abstract bool IsValid(in EditItem step, long count, bool isAtLevel15);
 
+    /// <summary>The work of <see cref="IsValid"/>, if it reads a step's value.</summary>
+    public virtual int StepsToCheck(in EditItem step) => 0;
+
     /// <summary>Applies a valid step, and ignores <see cref="EditStep.Clear"/>.</summary>
     public abstract void Apply(in EditItem step, CollectionEdit edit);
 
