@@ -120,6 +120,7 @@ public sealed partial class BenchCommandTests : IDisposable
             OnCluster($"replicated --only limiter-hot,streams,multi-read --svg ratios.svg {ShortRounds} {NewerPeer}"),
             Row("limiter-hot") + Row("streams") + Row("multi-read") + "†.*Geometric mean"),
         new(OnCluster($"floor --only limiter-hot {ShortRounds}"), "Servers in the kernel.*" + Row("limiter-hot")),
+        new(OnCluster($"documents --large-kib 8 {ShortRounds}"), Row("json-set") + Row("json-get") + Row("json-update-large")),
         new(OnCluster($"scale --keys 50 --clients 2 {ShortRounds}"), Row("50") + Row("500")),
         new(
             OnCluster($"applications --only limiter-hot,streams,pubsub,bullmq-tag-3 {ShortRounds}"),
