@@ -135,8 +135,16 @@ lower_build_priority() {
   export SharedCompilationId=holdfast-background-$UID MSBUILDDISABLENODEREUSE=1
 }
 
+# For processes that only compute. Page faults are slow in a virtual machine, so malloc keeps its memory, and uses huge pages.
+keep_freed_memory() {
+  export GLIBC_TUNABLES=glibc.malloc.hugetlb=1:glibc.malloc.trim_threshold=268435456:glibc.malloc.mmap_threshold=33554432
+}
+
 # The compilers allocate much and need no short pauses.
-tune_compilers() { export DOTNET_gcServer=0 DOTNET_gcConcurrent=0 DOTNET_GCgen0size=0x10000000; }
+tune_compilers() {
+  keep_freed_memory
+  export DOTNET_gcServer=0 DOTNET_gcConcurrent=0 DOTNET_GCgen0size=0x20000000 DOTNET_GCRetainVM=1 DOTNET_GCWriteBarrier=3
+}
 
 build_projects() {
   local solution=Holdfast.slnx analyze=false list
@@ -288,6 +296,7 @@ run_builds() {
 run_background() {
   local project
   renice -n 19 "$BASHPID" >/dev/null
+  keep_freed_memory
   # Until the workers wait for the packages, they would get no CPU time, and would seem to hang.
   while includes_extended && [ ! -d "$results/claimed/$end_to_end.Extended.Tools" ]; do sleep 1; done
   for project in "${background[@]}"; do
