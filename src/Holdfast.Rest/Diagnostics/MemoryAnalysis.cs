@@ -91,6 +91,6 @@ internal sealed class MemoryAnalysis(long? totalBytes)
 
     private static LargeKeyBody DescribeKey(SampledKey key, long bytes) => new(
         KeyNameBody.Of(key.Key), key.Type.Name(), bytes,
-        key.Type == KeyType.String ? null : key.Elements,
+        key.Type is KeyType.String or KeyType.Json ? null : key.Elements,
         key.TimeToLiveMs == 0 ? null : (long)key.TimeToLiveMs);
 }

@@ -20,7 +20,12 @@ internal static class PairJson
         if (item.Type != KeyType.String)
         {
             json.WriteString("type"u8, item.Type.Name());
-            json.WriteNumber("elements"u8, item.Elements);
+
+            // The items of a document are a detail of its storage.
+            if (item.Type != KeyType.Json)
+            {
+                json.WriteNumber("elements"u8, item.Elements);
+            }
         }
         else if (shown == ShownValue.Beginning)
         {

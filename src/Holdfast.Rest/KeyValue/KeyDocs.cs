@@ -21,7 +21,7 @@ internal static class KeyDocs
           "value":{"type":"string","description":"The value, as text or base64; absent with `keys_only` or if `type` is present"},
           "encoding":{"enum":["utf8","base64"]},
           "type":{"enum":[{{{{CollectionTypes}}}}],"description":"Present in listings if the value is not a string"},
-          "elements":{"type":"integer","description":"The number of elements in the collection, or of entries in the stream"},
+          "elements":{"type":"integer","description":"The number of elements or stream entries; absent for a JSON document"},
           "revision":{"type":"integer"},
           "ttl":{"type":["integer","null"],"description":"Milliseconds until the key expires; null if it never expires"}}}
         """;

@@ -75,6 +75,61 @@ public sealed class CollectionsTests(SteadyCluster steady, Browser browser) : IA
     }
 
     [FactNeeding(Browser.Program)]
+    public async Task A_JSON_document_is_edited_without_losing_digits_its_TTL_or_another_change()
+    {
+        const string Key = "edited/document";
+        const string Mine = """{"id":9007199254740993,"price":1.0,"tags":["<b>é</b>"]}""";
+        await RunAsync("SET", "edited/a-string", "1");
+        await OpenAsync("keys?prefix=edited/");
+        await ClickAsync("New key");
+        await FillAsync("Key", Key);
+        await Dialog.GetByLabel("Type").SelectOptionAsync("JSON");
+        await Dialog.GetByLabel("Expires").SelectOptionAsync("In 1 hour");
+        await FillAsync("Value", """{"id":1}""");
+        await SubmitAsync("Create");
+        await Page.GetByLabel("Filter by type").SelectOptionAsync("JSON");
+        await Expect(Page.Locator(".rows .badge")).ToHaveTextAsync(["JSON"]);
+
+        await ClickAsync("Edit…");
+        await FillAsync("Value", "{");
+        await ClickAsync("Save");
+        await Expect(Dialog.GetByRole(AriaRole.Alert)).ToContainTextAsync("line 1");
+        await FillAsync("Value", Mine);
+        await ClickAsync("Cancel");
+        await RunAsync("JSON.SET", Key, "$.id", "777");
+        await ClickAsync("Continue editing");
+        await ClickAsync("Save");
+        await Expect(Dialog.GetByRole(AriaRole.Region)).ToContainTextAsync(["777", "price"]);
+        await SubmitAsync("Overwrite with yours");
+        ILocator value = Page.GetByRole(AriaRole.Region, new() { Name = "Value" });
+        await Expect(value).ToHaveTextAsync("""{ "id": 9007199254740993, "price": 1.0, "tags": [ "<b>é</b>" ] }""");
+        await ExpectAccessibleAsync("A document");
+        Assert.Equal(Mine, await RunAsync("JSON.GET", Key));
+
+        await RunAsync("JSON.SET", Key, "$.long", $"\"{new string('x', 1 << 20)}\"");
+        await SearchAsync("Path", "$");
+        await Expect(Page.GetByText("Too large to show", new() { Exact = true })).ToBeVisibleAsync();
+        await SearchAsync("Path", "$[");
+        await Expect(Page.GetByLabel("Path")).ToHaveAttributeAsync("aria-invalid", "true");
+        await SearchAsync("Path", "$.tags");
+        await ClickAsync("Edit…");
+        await FillAsync("Value", "[2.0]");
+        await RunAsync("JSON.SET", Key, "$.id", "8");
+        await SubmitAsync("Save");
+        await Expect(value).ToHaveTextAsync("[ 2.0 ]");
+        Assert.Equal("8", await RunAsync("JSON.GET", Key, ".id"));
+        Assert.InRange(await NumberAsync("TTL", Key), 3000, 3600);
+
+        await ClickAsync("Rename…");
+        await FillAsync("New name", "edited/moved");
+        await SubmitAsync("Rename");
+        await Expect(Page.Locator(".keyname h1")).ToHaveTextAsync("edited/moved");
+        await ClickAsync("Delete…");
+        await SubmitAsync("Delete");
+        Assert.Equal("0", await RunAsync("EXISTS", Key, "edited/moved"));
+    }
+
+    [FactNeeding(Browser.Program)]
     public async Task An_element_is_followed_when_its_list_shifts_and_never_mistaken_for_another()
     {
         await RunAsync("RPUSH", "edited/queue", "a", "b", "c", "x", "x", "d");

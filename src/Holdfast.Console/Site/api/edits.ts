@@ -39,7 +39,7 @@ export const commandsToCreate = (type: KeyType): readonly string[] => ['eval', '
 const script = (of: Named, source: string, parameters: Command): Promise<Result> =>
   write(of, ['EVAL', source, '1', of.name, ...parameters]);
 
-const ttlOf = (expires: NewElement['expires']): string =>
+export const ttlOf = (expires: NewElement['expires']): string =>
   (typeof expires === 'number' ? String(Math.max(1, expires - Date.now())) : expires ?? 'none');
 
 /** Returns false if the key exists. */

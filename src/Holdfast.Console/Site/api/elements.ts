@@ -4,7 +4,7 @@ import { ask } from './http.js';
 import { keyParameters, NO_KEY, type Key } from './key.js';
 import { Problem } from './problem.js';
 
-/** The types that the console has a view for. It shows any other type by its name. */
+/** The types whose elements the console shows. */
 export type KeyType = 'list' | 'set' | 'zset' | 'hash' | 'stream';
 export type CollectionType = Exclude<KeyType, 'stream'>;
 

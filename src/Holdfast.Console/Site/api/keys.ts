@@ -61,6 +61,8 @@ async function askLeaders(question: Question): Promise<Answer> {
 interface PageOptions {
   readonly after: string | null;
   readonly limit: number;
+  /** Lists only keys of this type. */
+  readonly type?: string | null;
   readonly signal: AbortSignal;
 }
 
@@ -69,22 +71,22 @@ export async function listKeys(prefix: Key, options: PageOptions): Promise<Listi
   const page = await listStored(prefix, options);
   if (!spansDatabases(prefix)) return page;
   const own = page.items.filter(({ key }) => databaseOf(key) === 0);
-  const items = await Promise.all(own.map((item) => showEmptyKey(item, options.signal)));
+  const items = await Promise.all(own.map((item) => showEmptyKey(item, options)));
   if (page.next === null || items.length === page.items.length) return { ...page, items };
   const rest = await listKeys(prefix, { ...options, after: page.next, limit: options.limit - items.length });
   return { items: [...items, ...rest.items], next: rest.next, isOld: page.isOld || rest.isOld };
 }
 
 /** The stored name of the empty key has a colon, so listings put it in a folder. */
-async function showEmptyKey(item: Listed, signal: AbortSignal): Promise<Listed> {
+async function showEmptyKey(item: Listed, options: PageOptions): Promise<Listed> {
   if (!item.folder || !STORED_EMPTY_KEY.startsWith(item.key)) return item;
-  const { items: [only], next } = await listStored(item.key, { after: null, limit: 1, signal });
+  const { items: [only], next } = await listStored(item.key, { ...options, after: null, limit: 1 });
   return only?.key === STORED_EMPTY_KEY && next === null ? only : item;
 }
 
-async function listStored(prefix: Key, { after, limit, signal }: PageOptions): Promise<ListingPage> {
+async function listStored(prefix: Key, { after, limit, type = null, signal }: PageOptions): Promise<ListingPage> {
   const { response, isOld } = await askLeaders({
-    query: { ...keyParameters({ prefix }), after, limit, delimiter: ['/', ':'], preview: PREVIEW_BYTES },
+    query: { ...keyParameters({ prefix }), after, limit, type, delimiter: ['/', ':'], preview: PREVIEW_BYTES },
     signal,
   });
   const { items, next } = await response.json() as Schemas['Listing'];

@@ -1,6 +1,6 @@
 // Generated from the OpenAPI document. To update it, run:
 // HOLDFAST_REWRITE=1 dotnet test tests/Holdfast.Rest.Tests --filter ConsoleTypes
-// Checksum: a896299c797215aa45f5830619a1d8651545166eae06e7141eb06a4c39e17765
+// Checksum: 82de339444cf0b0af18ec3fe1949fe909021427540cfbc2ddabe79bfa8d846db
 
 export type paths = Record<string, never>;
 export type webhooks = Record<string, never>;
@@ -71,8 +71,8 @@ export interface components {
              * @description Present in listings if the value is not a string
              * @enum {unknown}
              */
-            readonly type?: "list" | "set" | "zset" | "hash" | "stream";
-            /** @description The number of elements in the collection, or of entries in the stream */
+            readonly type?: "list" | "set" | "zset" | "hash" | "stream" | "ReJSON-RL";
+            /** @description The number of elements or stream entries; absent for a JSON document */
             readonly elements?: number;
             readonly revision: number;
             /** @description Milliseconds until the key expires; null if it never expires */
@@ -576,8 +576,8 @@ export interface components {
                  * @description Present in listings if the value is not a string
                  * @enum {unknown}
                  */
-                readonly type?: "list" | "set" | "zset" | "hash" | "stream";
-                /** @description The number of elements in the collection, or of entries in the stream */
+                readonly type?: "list" | "set" | "zset" | "hash" | "stream" | "ReJSON-RL";
+                /** @description The number of elements or stream entries; absent for a JSON document */
                 readonly elements?: number;
                 readonly revision: number;
                 /** @description Milliseconds until the key expires; null if it never expires */
@@ -962,7 +962,7 @@ export interface components {
         /** @description The data of an `edit` event */
         readonly WatchEdit: {
             /** @enum {unknown} */
-            readonly type: "list" | "set" | "zset" | "hash" | "stream";
+            readonly type: "list" | "set" | "zset" | "hash" | "stream" | "ReJSON-RL";
             /**
              * @description Present if `done` lists only some of the command's changes
              * @constant

@@ -98,6 +98,16 @@ return 1`;
 /** ARGV: the key's TTL, then the command that adds the first element, and its arguments after the key. */
 export const CREATE = `
 if redis.call('EXISTS', KEYS[1]) == 1 then return 0 end
-redis.call(ARGV[2], KEYS[1], unpack(ARGV, 3))
+local reply = redis.pcall(ARGV[2], KEYS[1], unpack(ARGV, 3))
+if type(reply) == 'table' and reply.err then return reply end
 if tonumber(ARGV[1]) then redis.call('PEXPIRE', KEYS[1], ARGV[1]) end
 return 1`;
+
+/** ARGV: the reply of JSON.GET that was seen, the new value, the path, and the formatting options of that reply. */
+export const CHANGE_DOCUMENT = `
+local current = redis.pcall('JSON.GET', KEYS[1], unpack(ARGV, 3))
+if type(current) == 'table' then return current end
+if (current or '') ~= ARGV[1] then return 'stale' end
+local reply = redis.pcall('JSON.SET', KEYS[1], ARGV[3], ARGV[2])
+if not reply then return redis.error_reply('ERR the parent of this path no longer exists') end
+return reply.err and reply or 'done'`;

@@ -2,6 +2,7 @@
 import { inDatabase, nameOf } from '../../api/databases.js';
 import type { Key } from '../../api/key.js';
 import { listKeys } from '../../api/keys.js';
+import { typeName } from '../keys/types.js';
 import { commandOf, nextOf, type Commands } from './syntax.js';
 import { keyword, split, written } from './words.js';
 
@@ -48,7 +49,7 @@ export async function suggestKeys(database: number, typed: Key, signal: AbortSig
   const { items } = await listKeys(inDatabase(database, typed), { after: null, limit: MAX_KEYS, signal });
   return items.map((item) => ({
     text: written(nameOf(item.key)),
-    about: item.folder ? 'prefix' : 'type' in item ? item.type : 'string',
+    about: item.folder ? 'prefix' : 'type' in item ? typeName(item.type) : 'string',
     isPartial: item.folder,
   }));
 }

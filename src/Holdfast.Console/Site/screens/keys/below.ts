@@ -15,6 +15,7 @@ import { clear, clearingOf, forgetClearing, MOST_COUNTED, type Clearing } from '
 import { elementDrafts } from './collections/drafts.js';
 import { valueDrafts } from './editing/drafts.js';
 import type { Databases } from './list/databases.js';
+import { formatName } from './formats/format.js';
 import { openedLately } from './opened.js';
 import { fact } from './parts.js';
 import { mayDeleteAll, mayReadBelow, readable } from './rights.js';
@@ -124,7 +125,7 @@ function lately(page: Page): Child {
   // Another user of this browser may have opened them.
   const opened = openedLately(page.cluster).filter(({ key }) => mayReadBelow(page.session, key));
   return opened.length > 0 && panel('Recently opened', {}, h('div.plainrows', opened.map(({ key, format }) =>
-    line(key, badge(format)))));
+    line(key, badge(formatName(format))))));
 }
 
 const line = (key: Key, about: Child): HTMLElement => h('a.key.plain', { href: keysLink({ key }), 'data-row': true },

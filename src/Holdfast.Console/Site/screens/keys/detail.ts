@@ -15,6 +15,8 @@ import { clock } from '../../view/text.js';
 import { unsavedElements } from './collections/editor.js';
 import { collectionPanel } from './collections/panel.js';
 import { renameCollectionKey, renameKey } from './dialogs/rename.js';
+import { unsavedDocuments } from './documents/editor.js';
+import { documentPanel, editAction } from './documents/panel.js';
 import { valueDrafts } from './editing/drafts.js';
 import { Editor } from './editing/editor.js';
 import { focusField } from './editing/form.js';
@@ -63,6 +65,7 @@ export class Detail {
 
   edit(): void {
     const { opened, page } = this;
+    if (opened?.json && !this.editing) return void editAction(page, opened.json, this.actionsFor(opened).changed)?.();
     if (!opened || this.editing || !mayChange(page.session, 'write', opened.key)) return;
     const { content } = opened;
     if (content && !isEditable(content)) return;
@@ -77,7 +80,10 @@ export class Detail {
 
   render(): Child {
     const { opened, page } = this;
-    return opened && [this.name(opened), unsavedElements(page, opened.key, this.actionsFor(opened).changed), this.content(opened)];
+    if (!opened) return null;
+    const { changed } = this.actionsFor(opened);
+    const drafts = [unsavedElements(page, opened.key, changed), unsavedDocuments(page, opened.key, changed)];
+    return [this.name(opened), drafts, this.content(opened)];
   }
 
   private async editOnceRead(here: OpenKey): Promise<void> {
@@ -108,11 +114,11 @@ export class Detail {
     if (wasTyping) document.querySelector<HTMLElement>('.detail h1')?.focus();
   }
 
-  private name({ key, content, collection, stream }: OpenKey): Child {
+  private name({ key, content, collection, stream, json }: OpenKey): Child {
     const { session, cluster } = this.page;
     const mayRename = this.editing === null && (content
       ? mayChange(session, 'write', key) && mayChange(session, 'delete', key)
-      : (collection ?? stream) !== null && mayRunOn(session, ['renamenx'], key));
+      : (collection ?? stream ?? json) !== null && mayRunOn(session, ['renamenx'], key));
     const renamed = (next: Key): void => {
       forgetOpened(cluster, key);
       location.hash = keysLink({ key: next });
@@ -128,6 +134,7 @@ export class Detail {
     if (this.editing) return this.editing.render();
     if (here.collection) return collectionPanel(this.page, here, here.collection, this.actionsFor(here));
     if (here.stream) return streamPanel(this.page.session, here, here.stream, this.actionsFor(here));
+    if (here.json) return documentPanel(this.page, here, here.json, this.actionsFor(here));
     if (here.content) return this.value(here);
     if (here.otherType) return blank('search', `This key has the type ${here.otherType}`, 'Read it with `holdfast get` or a Redis client.');
     if (here.isAbsent) return this.absent(here.key);
@@ -139,7 +146,8 @@ export class Detail {
   private actionsFor(here: OpenKey): KeyActions {
     return {
       changed: () => {
-        void here.readAgain();
+        if (here.json) here.json.show();
+        else void here.readAgain();
         this.actions.changed();
       },
       deleted: (key) => this.deleted(key),

@@ -14,6 +14,8 @@ export const CATEGORIES: ReadonlyMap<string, readonly string[]> = new Map(Object
   'sortedset write fast': 'zadd zrem',
   'stream write fast': 'xadd xack xdel',
   'stream write slow': 'xtrim',
+  'json read slow': 'json.get',
+  'json write slow': 'json.set',
   'keyspace read fast': 'exists',
   'keyspace write fast': 'pexpire persist renamenx',
   'scripting slow': 'eval',

@@ -6,6 +6,7 @@ import { isFolder, keysLink, spell } from '../../parts/keynames.js';
 import { panel, table } from '../../parts/panels.js';
 import { h, type Child } from '../../view/elements.js';
 import { icon } from '../../view/icons.js';
+import { typeName } from '../keys/types.js';
 import { count, share, size, sizeWithMargin, sum } from './figures.js';
 
 type Prefix = MemoryReport['prefixes'][number];
@@ -40,7 +41,7 @@ export function prefixTable(redraw: () => void): (report: MemoryReport) => Child
         h('td.long', { style: { '--depth': String(row.depth) } }, name(row, (prefixes[at + 1]?.depth ?? 0) > row.depth)),
         h('td.r', sizeWithMargin(usage, exact)), h('td.desk', share(usage.bytes, total)), h('td.r.desk', count(usage.keys, exact)),
         h('td.r.desk', usage.keys_without_ttl > 0 ? size(usage.bytes_without_ttl, exact) : '–'),
-        h('td.dim.roomy', row.types.join(', ')), h('td.r.desk', browse(row))));
+        h('td.dim.roomy', row.types.map(typeName).join(', ')), h('td.r.desk', browse(row))));
     });
     return panel('By prefix', { text: ['A ', h('code', '*'), ' stands for IDs and other segments that are too small to list.'] }, table(
       ['Prefix', ['Size', 'r'], ['Share', 'desk'], ['Keys', 'r desk'], ['Without TTL', 'r desk'], ['Types', 'roomy'],

@@ -6,6 +6,7 @@ import { keyLink } from '../../parts/keylinks.js';
 import { badge, panel, table } from '../../parts/panels.js';
 import { h, type Child } from '../../view/elements.js';
 import { bytes, num, percent, plural, span } from '../../view/text.js';
+import { typeName } from '../keys/types.js';
 import { count, share, size, sizeWithMargin, sum } from './figures.js';
 
 const SHOWN_KEYS = 10;
@@ -49,7 +50,7 @@ function method(report: MemoryReport, when: string): string {
 export function typeTable({ types, exact }: MemoryReport): Child {
   const total = sum(types.map(({ usage }) => usage), 'bytes');
   return panel('By type', {}, table(['Type', ['Size', 'r'], ['Share', 'desk'], ['Keys', 'r']], types.map(({ type, usage }) =>
-    h('tr', { key: type }, h('td', type), h('td.r', sizeWithMargin(usage, exact)), h('td.desk', share(usage.bytes, total)),
+    h('tr', { key: type }, h('td', typeName(type)), h('td.r', sizeWithMargin(usage, exact)), h('td.desk', share(usage.bytes, total)),
       h('td.r', count(usage.keys, exact))))));
 }
 
@@ -62,7 +63,7 @@ export function largestKeys(redraw: () => void): (report: MemoryReport) => Child
       shown.length === 0 ? h('p.in.dim', 'All measured keys have a TTL.')
         : table(['Key', ['Size', 'r'], ['Type', 'desk'], ['TTL', 'r']], shown.map((one) => h('tr',
           h('td.long', keyLink(one.key)), h('td.r', bytes(one.bytes)),
-          h('td.desk.num', one.type, one.elements !== null && h('span.dim', ` of ${num(one.elements)}`)),
+          h('td.desk.num', typeName(one.type), one.elements !== null && h('span.dim', ` of ${num(one.elements)}`)),
           h('td.r', one.ttl_ms === null ? h('span.dim', 'none') : span(one.ttl_ms))))));
   };
 }

@@ -1,5 +1,6 @@
 import { named } from '../../../api/commands.js';
 import { databaseOf } from '../../../api/databases.js';
+import { COMMANDS_TO_CREATE_DOCUMENT, createDocument, DOCUMENT_TYPE } from '../../../api/documents.js';
 import { commandsToCreate, createCollection } from '../../../api/edits.js';
 import type { KeyType } from '../../../api/elements.js';
 import type { Key } from '../../../api/key.js';
@@ -14,17 +15,18 @@ import { toast } from '../../../parts/toasts.js';
 import { h, type Child } from '../../../view/elements.js';
 import { bytesField, elementFields } from '../collections/fields.js';
 import { EMPTY_INPUT, parseInput, type ElementInput } from '../collections/input.js';
+import { documentField } from '../documents/field.js';
 import { expiryFields, expiryOf, NEVER, type ExpiryChoice } from '../editing/expiry.js';
-import { areSame, bytesOfEdited } from '../editing/shape.js';
+import { areSame, bytesOfEdited, PLAIN } from '../editing/shape.js';
 import { unwritten } from '../parts.js';
 import { mayRun } from '../rights.js';
-import { nounOf, TYPE_NAMES } from '../types.js';
+import { nounOf, TYPE_NAMES, typeName } from '../types.js';
 
 /** What was typed for a key that isn't there yet. It is kept until that is created. */
 interface Unfinished {
   readonly name: string;
-  readonly type: KeyType | 'string';
-  /** The first element. A string uses only its value. */
+  readonly type: KeyType | 'string' | typeof DOCUMENT_TYPE;
+  /** The first element. A string or a document uses only its value. */
   readonly input: ElementInput;
   readonly expiry: ExpiryChoice;
 }
@@ -59,6 +61,7 @@ export function createKey(session: Session, beside: Key, created: (key: Key) => 
   async function write(key: Key): Promise<boolean | string> {
     const expires = expiryOf(expiry, null);
     if (typeof expires === 'string') return expires;
+    if (type === DOCUMENT_TYPE) return await createDocument(named(key), input.value.text, expires);
     if (type === 'string') {
       const bytes = bytesOfEdited(input.value.text, input.value.shape);
       return typeof bytes === 'string' ? bytes : await createString(key, bytes, expires);
@@ -83,15 +86,18 @@ export function createKey(session: Session, beside: Key, created: (key: Key) => 
     type = (event.target as HTMLSelectElement).value as Unfinished['type'];
     live.draw();
   };
-  const types = (Object.keys(TYPE_NAMES) as KeyType[]).filter((one) => mayRun(session, commandsToCreate(one)));
+  const types: string[] = (Object.keys(TYPE_NAMES) as KeyType[]).filter((one) => mayRun(session, commandsToCreate(one)));
+  if (mayRun(session, COMMANDS_TO_CREATE_DOCUMENT)) types.push(DOCUMENT_TYPE);
   const content = ({ draw, close }: Live): Child => [
     h('div.drawn', fault),
     field('Key', plainInput('new-key', name, (text) => { name = text; }, { autofocus: true }), { fault: nameFault }),
     types.length > 0 && field('Type', h('select', { id: 'new-type', value: type, onchange: chooseType },
-      h('option', { value: 'string' }, 'string'), types.map((one) => h('option', { value: one }, TYPE_NAMES[one]))),
-      { hint: type !== 'string' && `Enter the first ${type === 'stream' ? 'entry' : nounOf(type)}. You can add more afterwards.` }),
+      h('option', { value: 'string' }, 'string'), types.map((one) => h('option', { value: one }, typeName(one)))),
+      { hint: type !== 'string' && type !== DOCUMENT_TYPE
+        && `Enter the first ${type === 'stream' ? 'entry' : nounOf(type)}. You can add more afterwards.` }),
     h('div.drawn', { key: type }, type === 'string'
       ? bytesField('Value', input.value, (value) => change({ ...input, value }), { rows: 6 })
+      : type === DOCUMENT_TYPE ? documentField(input.value.text, (text) => change({ ...input, value: { text, shape: PLAIN } }), { rows: 6 })
       : elementFields(type, input, change)),
     h('div.field', h('label', { for: 'new-expiry' }, 'Expires'), h('div.row', expiryFields('new-expiry', expiry, null, (next) => { expiry = next; draw(); }))),
     acts(button('Cancel', { onclick: close }),

@@ -7,6 +7,9 @@ import { readText } from './text.js';
 
 export type Format = 'JSON' | 'text' | 'integer' | 'image' | 'MessagePack' | 'gzip' | 'deflate' | 'bytes' | 'empty';
 
+/** Tells a string that holds JSON from a JSON document. */
+export const formatName = (format: Format): string => (format === 'JSON' ? 'JSON string' : format);
+
 /** Integers of 64 bits are what counters are. */
 const INTEGER = /^-?(?:0|[1-9]\d{0,18})$/;
 

@@ -1,17 +1,19 @@
 // The left side: seeks a prefix as one types, and lists what begins with it.
 import { databaseOf, nameOf } from '../../../api/databases.js';
+import { DOCUMENT_TYPE } from '../../../api/documents.js';
 import { NO_KEY, type Key } from '../../../api/key.js';
 import { replaceAddress } from '../../../frame/address.js';
 import { link, type Page } from '../../../frame/page.js';
 import { button, go } from '../../../parts/buttons.js';
 import { unread } from '../../../parts/failures.js';
 import { brief, folderOf, keysLink, prefixParameters } from '../../../parts/keynames.js';
-import { bones } from '../../../parts/panels.js';
+import { blank, bones } from '../../../parts/panels.js';
 import { h, type Child } from '../../../view/elements.js';
 import { icon } from '../../../view/icons.js';
 import { render } from '../../../view/render.js';
 import { num } from '../../../view/text.js';
 import { mayWriteBelow } from '../rights.js';
+import { TYPE_NAMES, typeName } from '../types.js';
 import type { Databases } from './databases.js';
 import { Listing } from './listing.js';
 import { nothing } from './nothing.js';
@@ -21,6 +23,7 @@ import { Search } from './search.js';
 
 const TICK_MS = 1000;
 const REFRESH_MS = 10_000;
+const TYPES = ['string', ...Object.keys(TYPE_NAMES), DOCUMENT_TYPE];
 
 const place = (): HTMLElement | null => document.querySelector<HTMLElement>('.keys .rows');
 const focusFirst = (): void => place()?.querySelector<HTMLElement>('.key')?.focus();
@@ -63,20 +66,29 @@ export class KeyList {
     return h('section.list', { 'aria-label': 'Keys', 'aria-busy': listing.isBeginning && 'true' },
       h('div.tools', this.databases.render(databaseOf(prefix)),
         mayWriteBelow(this.page.session, prefix) && button('New key', { mark: 'plus', onclick: () => create(prefix) }),
-        this.search.render()),
+        h('div.filters', { key: 'filters' }, this.search.render(), this.typeFilter())),
       // Where there is room, the right side has the heading.
       h('h1.hush.narrow-only', 'Keys'),
       listing.length > 0 && h('div.names', { 'aria-hidden': 'true' }, h('span'), h('span', 'Key'), h('span', 'Type'), h('span', 'Expires in')),
       nameOf(prefix) !== NO_KEY && h('a.key.above', { href: keysLink({ prefix: folderOf(prefix) }), 'data-row': true },
         icon('up'), h('span.name.dim.clip', h('span.hush', 'Up to '), brief(folderOf(prefix)) || 'all keys')),
-      h('div.rows', { key: `rows-${prefix}`, onscroll: () => this.scrolled(), onkeydown: walk }, this.content()),
+      h('div.rows', { key: `${listing.type}-${prefix}`, onscroll: () => this.scrolled(), onkeydown: walk }, this.content()),
       h('div.foot', summary(listing), go('Summary…',
         link('keys', { ...prefixParameters(prefix), about: 1 }), { kind: 'quiet small push narrow-only' })));
   }
 
-  private list(prefix: Key): void {
+  private typeFilter(): HTMLElement {
+    const onchange = (event: Event): void => {
+      this.list(this.prefix, (event.target as HTMLSelectElement).value || null);
+      this.page.redraw();
+    };
+    return h('select', { 'aria-label': 'Filter by type', value: this.listing.type ?? '', onchange },
+      h('option', { value: '' }, 'All types'), TYPES.map((type) => h('option', { value: type }, typeName(type))));
+  }
+
+  private list(prefix: Key, type = this.listing.type): void {
     this.listing.close();
-    this.listing = new Listing(prefix, () => this.changed());
+    this.listing = new Listing(prefix, () => this.changed(), type);
     this.scroll = new Scroll();
     this.waiting = null;
   }
@@ -110,6 +122,10 @@ export class KeyList {
 
   private content(): Child {
     const { listing } = this;
+    if (!listing.isBeginning && listing.length === 0 && listing.type !== null) {
+      return blank('search', `No ${typeName(listing.type)} keys here`, 'Choose another type or prefix.');
+    }
+
     if (!listing.isBeginning) return listing.length === 0 ? nothing(this.page, this.prefix, this.create) : this.rows();
     listing.show(0, 0);
     return listing.failure === null ? bones(8) : unread('The keys could not be listed', listing.failure, () => this.refresh());

@@ -24,7 +24,7 @@ export class Listing {
   private seen: readonly [first: number, last: number] = [0, 0];
   private readonly end = new AbortController();
 
-  constructor(readonly prefix: Key, private readonly changed: () => void) { }
+  constructor(readonly prefix: Key, private readonly changed: () => void, readonly type: string | null = null) { }
 
   /** Whether the first page is still to come. */
   get isBeginning(): boolean {
@@ -69,7 +69,8 @@ export class Listing {
       const at = this.wanted();
       if (at === null) break;
       try {
-        const page = await listKeys(this.prefix, { after: this.pages[at]!.after, limit: PAGE_ROWS, signal: this.end.signal });
+        const { prefix, type } = this;
+        const page = await listKeys(prefix, { after: this.pages[at]!.after, limit: PAGE_ROWS, type, signal: this.end.signal });
         this.take(at, page.items, page.next);
         this.failure = null;
         this.isOld = page.isOld;

@@ -6,7 +6,7 @@ import { badge } from '../../../parts/panels.js';
 import { h, type Child } from '../../../view/elements.js';
 import { icon } from '../../../view/icons.js';
 import { countdown, shorten } from '../../../view/text.js';
-import { formatOf } from '../formats/format.js';
+import { formatName, formatOf } from '../formats/format.js';
 import { typeName } from '../types.js';
 
 const LONGEST_FOLDER = 24;
@@ -17,7 +17,7 @@ export function row(item: Listed, prefix: Key, open: Key | null): HTMLElement {
   const name = h('span.name.clip', h('bdi', nameOf(key) ? nameIn(nameOf(prefix), nameOf(key)) : keyLabel(key)));
   if (item.folder) return h('a.key', { key: `folder ${key}`, href: keysLink({ prefix: key }), 'data-row': true }, icon('folder'), name, h('span.hush', ' folder'));
   const { expires } = item;
-  const what = 'type' in item ? typeName(item.type) : formatOf(item.beginning, item.beginning.length < item.size);
+  const what = 'type' in item ? typeName(item.type) : formatName(formatOf(item.beginning, item.beginning.length < item.size));
   return h('a.key', { key: `key ${key}`, href: keysLink({ prefix, key }), 'data-row': true, title: keyLabel(key), 'aria-current': key === open && 'true' },
     h('span'), name, badge(what), h('span.ttl.num', expires !== null && [h('span.hush', 'expires in '), remaining(expires)]));
 }

@@ -1,5 +1,5 @@
 import type { Stored } from '../../../api/keys.js';
-import { formatOf, type Format } from '../formats/format.js';
+import { formatName, formatOf, type Format } from '../formats/format.js';
 import { imageType } from '../formats/images.js';
 import { packingOf, unpack, type Packing } from '../formats/packed.js';
 
@@ -51,6 +51,6 @@ function viewsOf(format: Format, bytes: Uint8Array): readonly View[] {
 }
 
 export const describe = ({ format, packing, bytes }: Content): string => {
-  const name = format === 'image' ? `${imageType(bytes)?.name ?? ''} image` : format;
+  const name = format === 'image' ? `${imageType(bytes)?.name ?? ''} image` : formatName(format);
   return packing ? `${name} in ${packing}` : name;
 };

@@ -1,9 +1,11 @@
 import { named } from '../../../api/commands.js';
+import { DOCUMENT_TYPE } from '../../../api/documents.js';
 import { isCollection, readKind, type Collection } from '../../../api/elements.js';
 import type { Key } from '../../../api/key.js';
 import { readNewer, readValue, type Stored } from '../../../api/keys.js';
 import { Problem } from '../../../api/problem.js';
 import { OpenCollection } from '../collections/open.js';
+import { OpenDocument } from '../documents/open.js';
 import { OpenStream } from '../streams/open.js';
 import { contentOf, type Content } from './content.js';
 
@@ -20,6 +22,7 @@ export class OpenKey {
   /** What it holds where that is no string. */
   collection: OpenCollection | null = null;
   stream: OpenStream | null = null;
+  json: OpenDocument | null = null;
   /** The name of the key's type, if the console has no view for it. */
   otherType: string | null = null;
   /** When either of these expires; null: never. */
@@ -83,7 +86,7 @@ export class OpenKey {
     this.content = isKnown ? { ...shown, stored: { ...shown.stored, isOld: now.isOld } } : now && await contentOf(now);
     this.isAbsent = now === null;
     this.collection?.stop();
-    [this.collection, this.stream, this.otherType] = [null, null, null];
+    [this.collection, this.stream, this.json, this.otherType] = [null, null, null, null];
   }
 
   close(): void {
@@ -108,11 +111,13 @@ export class OpenKey {
       const kind = await readKind(of, signal);
       const stream = kind?.type === 'stream' ? this.stream ?? new OpenStream(of, () => this.chosen()) : null;
       await stream?.read(signal);
+      const json = kind?.type === DOCUMENT_TYPE ? this.json ?? new OpenDocument(of, () => this.chosen()) : null;
+      await json?.read(signal);
       const collection = kind && isCollection(kind.type) ? this.collectionOf({ ...of, type: kind.type }) : null;
       await collection?.refresh(signal);
       if (collection !== this.collection) this.collection?.stop();
-      [this.collection, this.stream, this.expires] = [collection, stream, kind?.expires ?? null];
-      [this.content, this.isAbsent, this.otherType] = [null, kind === null, collection ?? stream ? null : kind?.type ?? null];
+      [this.collection, this.stream, this.json, this.expires] = [collection, stream, json, kind?.expires ?? null];
+      [this.content, this.isAbsent, this.otherType] = [null, kind === null, collection ?? stream ?? json ? null : kind?.type ?? null];
       this.said();
     } catch (failure) {
       this.failure = failure;
