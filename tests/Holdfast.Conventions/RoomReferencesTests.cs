@@ -34,13 +34,13 @@ public sealed class RoomReferencesTests
         ["Console"] = ["Api"],
         ["Client"] = ["Api", "Primitives"],
         ["RedisClient"] = ["Client", "Primitives", "Redis"],
-        ["Transfer"] = ["Api", "Client", "EtcdSnapshot", "Json", "Placement", "Primitives", "Redis", "RedisClient"],
+        ["Transfer"] = ["Api", "Client", "EtcdSnapshot", "Placement", "Primitives", "Redis", "RedisClient"],
         ["Workbench"] = ["Api", "Client", "Primitives", "Redis", "RedisClient", "Verify"],
         ["Extensions"] = ["Client", "Primitives"],
         ["Aspire"] = [],
         ["Server"] = [.. BelowRuntime, "Runtime", "Backup", "Buffers", "Net", "Disk", "Resp", "Rest", "Etcd", "Console"],
         ["Cli"] =
-            ["Client", "Api", "Backup", "Disk", "Json", "Primitives", "Redis", "RedisClient", "Rest", "Server", "Transfer", "Workbench"],
+            ["Client", "Api", "Backup", "Disk", "Primitives", "Redis", "RedisClient", "Rest", "Server", "Transfer", "Workbench"],
     };
 
     private static readonly string[] PureRooms = [.. BelowRuntime, "Json", "Lua", "Redis", "Verify", "EtcdWatch", "Runtime"];

@@ -6,6 +6,7 @@ using Holdfast.Cli.Hosting;
 using Holdfast.Cli.Output;
 using Holdfast.Client;
 using Holdfast.Client.Calls;
+using Holdfast.Transfer.Files;
 using Holdfast.Transfer.Formatting;
 
 namespace Holdfast.Cli.Commands;
@@ -34,8 +35,8 @@ internal sealed class GetCommand : ClientCommand
             MaxStaleness = call.Flags.GetValue(Switches.MaxStaleness),
             FromReplica = call.Flags.GetValue(Switches.FromReplica),
         };
-        await using IAsyncEnumerator<ListItem> parts =
-            ReadAsync(call.Client, key, options, cancellationToken).GetAsyncEnumerator(cancellationToken);
+        await using IAsyncEnumerator<ListItem> parts = ReadAsync(call.Client, key, options, cancellationToken)
+            .JoinDocumentsAsync(cancellationToken).GetAsyncEnumerator(cancellationToken);
         if (!await parts.MoveNextAsync())
         {
             throw new CommandFailedException($"the key '{PlainText.Of(key)}' does not exist");
@@ -54,7 +55,8 @@ internal sealed class GetCommand : ClientCommand
         do
         {
             ListItem part = parts.Current;
-            byte[] bytes = part.Type != KeyType.String ? CollectionText.Of(part) : newline ? [.. part.Value, (byte)'\n'] : part.Value;
+            byte[]? whole = part.Type switch { KeyType.String => part.Value, KeyType.Json => ListedDocuments.TextOf(part), _ => null };
+            byte[] bytes = whole is null ? CollectionText.Of(part) : newline ? [.. whole, (byte)'\n'] : whole;
             await output.WriteAsync(bytes, cancellationToken);
         }
         while (await parts.MoveNextAsync());

@@ -42,6 +42,7 @@ internal sealed class ListCommand : ClientCommand
         {
             call.Say(call.Json ? JsonText.Item(item, keysOnly)
                 : keysOnly ? PlainText.Of(item.Key)
+                : item.Type == KeyType.Json ? $"{PlainText.Of(item.Key)}\t({item.Type.Name()})"
                 : $"{PlainText.Of(item.Key)}\t{(item.Type == KeyType.String ? PlainText.Of(item.Value) : PlainText.Of(item.Type, item.Elements))}");
         }
 

@@ -5,18 +5,21 @@ using System.Text.Unicode;
 using Holdfast.Api;
 using Holdfast.Client;
 using Holdfast.Redis;
+using Holdfast.Transfer.Files;
 using Holdfast.Transfer.Formatting;
 
 namespace Holdfast.Cli.Output;
 
-/// <summary>A collection as one JSON object, which is produced page by page.</summary>
+/// <summary>A collection or a joined document as one JSON object, which is produced page by page.</summary>
 internal sealed class CollectionJson : IDisposable
 {
     private readonly ArrayBufferWriter<byte> _buffer = new();
     private readonly Utf8JsonWriter _json;
+    private readonly bool _isDocument;
 
     public CollectionJson(ListItem firstPage)
     {
+        _isDocument = firstPage.Type == KeyType.Json;
         _json = new Utf8JsonWriter(_buffer, JsonOutput.Readable);
         _json.WriteStartObject();
         if (!JsonOutput.WriteBytes(_json, "key", firstPage.Key))
@@ -25,15 +28,29 @@ internal sealed class CollectionJson : IDisposable
         }
 
         _json.WriteString("type", firstPage.Type.Name());
-        _json.WriteNumber("elements", firstPage.Elements);
+        if (!_isDocument)
+        {
+            _json.WriteNumber("elements", firstPage.Elements);
+        }
+
         _json.WriteNumber("revision", firstPage.Revision.Value);
         JsonText.WriteTimeToLive(_json, firstPage.TimeToLive);
-        _json.WriteStartArray("value");
+        _json.WritePropertyName("value");
+        if (!_isDocument)
+        {
+            _json.WriteStartArray();
+        }
     }
 
     /// <summary>The text up to the end of a page.</summary>
     public string Continue(ListItem page)
     {
+        if (_isDocument)
+        {
+            _json.WriteRawValue(ListedDocuments.TextOf(page), skipInputValidation: true);
+            return Take();
+        }
+
         CollectionType type = page.Type.Collection();
         if (type is not (ElementType or { Number: KeyType.Stream }))
         {
@@ -67,7 +84,11 @@ internal sealed class CollectionJson : IDisposable
     /// <summary>The rest of the text.</summary>
     public string End()
     {
-        _json.WriteEndArray();
+        if (!_isDocument)
+        {
+            _json.WriteEndArray();
+        }
+
         _json.WriteEndObject();
         return Take();
     }

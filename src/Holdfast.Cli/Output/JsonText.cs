@@ -49,7 +49,10 @@ internal static class JsonText
             if (item.Type != KeyType.String)
             {
                 writer.WriteString("type", item.Type.Name());
-                writer.WriteNumber("elements", item.Elements);
+                if (item.Type != KeyType.Json)
+                {
+                    writer.WriteNumber("elements", item.Elements);
+                }
             }
             else if (!keysOnly)
             {

@@ -146,6 +146,21 @@ public sealed class Batch
         return timeToLive is null ? batch : batch.Expire(key, timeToLive);
     }
 
+    /// <summary>Replaces whatever a key holds with a JSON document.</summary>
+    internal static Batch OfDocument(ReadOnlySpan<byte> key, ReadOnlySpan<byte> json, TimeSpan? timeToLive)
+    {
+        ReadOnlySpan<byte> root = "$"u8;
+        byte[] call =
+            new byte[CallBody.HeaderBytes + CallBodyWriter.SizeOf(key) + CallBodyWriter.SizeOf(root) + CallBodyWriter.SizeOf(json)];
+        var writer = new CallBodyWriter(call, Function.JsonSet, keys: 1, arguments: 3);
+        writer.Add(key);
+        writer.Add(root);
+        writer.Add(json);
+        Batch batch = new Batch { _isRepeatable = true }.Delete(key);
+        batch.Add(new Request { Operation = Operation.Call, Key = key, Value = call });
+        return timeToLive is null ? batch : batch.Expire(key, timeToLive);
+    }
+
     /// <summary>The operations of now, on <paramref name="call"/>.</summary>
     internal Call On(Call call) =>
         call with { Key = _key, Value = _operations.ToRequest(_key.Span).Value.ToArray(), Repeatable = call.Repeatable || _isRepeatable };

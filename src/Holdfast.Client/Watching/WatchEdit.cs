@@ -43,6 +43,13 @@ public sealed class WatchEdit
         var reader = new EditReader(log);
         while (reader.TryRead(out EditItem item))
         {
+            // The items of a document, and of any later type, are its internal layout.
+            if (reader.Type > KeyType.Space && item.Step is not (EditStep.Clear or EditStep.Enlarge))
+            {
+                edits.Add(new WatchEdit(reader.Type, new EditItem { Step = EditStep.Untold }));
+                break;
+            }
+
             if (item.Step != EditStep.Enlarge)
             {
                 edits.Add(new WatchEdit(reader.Type, item));

@@ -27,6 +27,9 @@ internal sealed class RdbContent(KeyType type, int maxBytes)
     /// <summary>Whether it became longer than allowed.</summary>
     public bool IsTooLarge { get; private set; }
 
+    /// <summary>Why a module's value is invalid; null if it is valid.</summary>
+    public string? Problem { get; set; }
+
     /// <summary>How many elements there are, with those of earlier parts.</summary>
     public long Count => _count;
 
@@ -71,21 +74,19 @@ internal sealed class RdbContent(KeyType type, int maxBytes)
         return !double.IsNaN(score) && Put(member, bytes);
     }
 
-    /// <summary>Adds a whole JSON document; false if it is invalid.</summary>
-    public bool AddDocument(ReadOnlySpan<byte> json)
+    /// <summary>Adds a whole JSON document, or sets <see cref="Problem"/>.</summary>
+    public void AddDocument(ReadOnlySpan<byte> json)
     {
         try
         {
             DocumentLog.Write(json, _log);
+            _count++;
+            IsTooLarge |= Length > maxBytes;
         }
-        catch (DocumentException)
+        catch (DocumentException invalid)
         {
-            return false;
+            Problem = invalid.Message;
         }
-
-        _count++;
-        IsTooLarge |= Length > maxBytes;
-        return true;
     }
 
     /// <summary>Adds an item of a stream.</summary>

@@ -41,8 +41,9 @@ internal static class RdbValueReader
             isSound = new RdbCollectionReader(new RdbFileItem(RdbItemKind.Key), type).TryReadAll(ref reader, collection);
         }
 
+        isSound &= collection is { Count: > 0, Problem: null };
         content = collection?.ToArray() ?? [];
-        return collection is null ? RdbStatus.Unknown : StatusOf(reader, isSound && collection.Count > 0, collection.IsTooLarge);
+        return collection is null ? RdbStatus.Unknown : StatusOf(reader, isSound, collection.IsTooLarge);
     }
 
     /// <summary>Reads the ID of a module's value, and the value if a type has that ID; otherwise null.</summary>

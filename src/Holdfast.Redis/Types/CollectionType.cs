@@ -59,7 +59,10 @@ public abstract class CollectionType(KeyType number, uint level, int backupForma
         BeginRdb(type, whole, output)(whole, output);
     }
 
-    /// <summary>Reads a module's value after its ID; null if the ID is another type's. Damage fails the reader.</summary>
+    /// <summary>
+    /// Reads a module's value after its ID; null if the ID is another type's. Damage sets <see cref="RdbContent.Problem"/>, because a
+    /// failed reader means that bytes are missing.
+    /// </summary>
     internal virtual RdbContent? ReadModule(ulong id, ref RdbReader reader, int maxBytes) => null;
 
     /// <summary>Writes a log as a JSON object or array. False if the strings in it are in base64.</summary>

@@ -8,7 +8,7 @@ using Holdfast.Primitives;
 namespace Holdfast.Redis;
 
 /// <summary>JSON documents. Every encoding holds a document's text, and not its items.</summary>
-internal sealed class DocumentType() : CollectionType(KeyType.Json, FeatureLevels.Documents, backupFormat: 6)
+public sealed class DocumentType() : CollectionType(KeyType.Json, FeatureLevels.Documents, backupFormat: 6)
 {
     // The name ReJSON-RL, and version 3 of its encoding.
     private const ulong ModuleId = 0x45E25238DF912C03;
@@ -19,6 +19,14 @@ internal sealed class DocumentType() : CollectionType(KeyType.Json, FeatureLevel
 
     public override IEnumerable<(KeyEvent Number, string Name)> Events => JsonCommand.All
         .Where(static command => command.Event != KeyEvent.None).Select(static command => (command.Event, command.Function.Row().Name));
+
+    /// <summary>Adds the next part of a long document to the log of its earlier parts.</summary>
+    public static void AppendPart(ReadOnlySpan<byte> part, ArrayBufferWriter<byte> log) =>
+        log.Write(part[(log.WrittenCount == 0 ? 0 : sizeof(KeyType))..]);
+
+    /// <summary>The text of a document, from the log of all its parts.</summary>
+    /// <exception cref="FormatException">The items don't form a document.</exception>
+    public static byte[] TextOf(ReadOnlySpan<byte> log) => DocumentLog.ReadText(log);
 
     public override void ReadJson(ref Utf8JsonReader reader, long from, bool isBase64, IBufferWriter<byte> log)
     {
@@ -31,9 +39,13 @@ internal sealed class DocumentType() : CollectionType(KeyType.Json, FeatureLevel
         DocumentLog.Write(JsonMarshal.GetRawUtf8Value(form.RootElement[0]), log);
     }
 
-    public override bool TryAddCommands(in EditItem edit, CommandSequence commands) =>
-        edit.Step == EditStep.Put && ItemLayout.WholeTextOf(edit.Name, edit.Value) is [_, ..] text
-        && commands.Add("JSON.SET", "$", text.ToArray());
+    // A step within a split document has no path, so the caller must copy the whole text.
+    public override bool TryAddCommands(in EditItem edit, CommandSequence commands) => edit.Step switch
+    {
+        EditStep.Take => edit.Name.IsEmpty && commands.Delete(),
+        EditStep.Put => ItemLayout.WholeTextOf(edit.Name, edit.Value) is [_, ..] text && commands.Add("JSON.SET", "$", text.ToArray()),
+        _ => false,
+    };
 
     internal override RdbType RdbTypeOf(bool hasFieldDeadlines) => RdbType.Module;
 
@@ -43,7 +55,7 @@ internal sealed class DocumentType() : CollectionType(KeyType.Json, FeatureLevel
         var log = new ArrayBufferWriter<byte>();
         return (in part, target) =>
         {
-            log.Write(part.Value[(log.WrittenCount == 0 ? 0 : sizeof(KeyType))..]);
+            AppendPart(part.Value, log);
             if (part.Next == 0)
             {
                 RdbValueWriter.WriteLength(StringCode, target);
@@ -61,10 +73,15 @@ internal sealed class DocumentType() : CollectionType(KeyType.Json, FeatureLevel
         }
 
         RdbContent content = new RdbContent(Number, maxBytes).Begin();
-        ReadOnlySpan<byte> text = reader.Length() == StringCode ? reader.String() : default;
-        if (reader.Length() != EndCode || reader.Failed || !content.AddDocument(text))
+        bool hasText = reader.Length() == StringCode;
+        ReadOnlySpan<byte> text = hasText ? reader.String() : default;
+        if (!hasText || reader.Length() != EndCode)
         {
-            reader.Fail();
+            content.Problem = "it is not stored as one string";
+        }
+        else if (!reader.Failed)
+        {
+            content.AddDocument(text);
         }
 
         return content;

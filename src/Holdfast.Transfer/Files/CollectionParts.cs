@@ -48,7 +48,7 @@ internal sealed class CollectionParts(KeyRecord first)
         for (bool hasRecord = await reader.MoveNextAsync(); hasRecord;)
         {
             KeyRecord record = reader.Current;
-            if (record.Type == KeyType.String)
+            if (record.Type is KeyType.String or KeyType.Json)
             {
                 yield return record;
                 hasRecord = await reader.MoveNextAsync();

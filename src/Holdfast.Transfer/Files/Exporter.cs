@@ -1,4 +1,5 @@
 using System.Buffers;
+using Holdfast.Api;
 using Holdfast.Client;
 
 namespace Holdfast.Transfer.Files;
@@ -18,9 +19,17 @@ internal sealed class Exporter
         var buffer = new ArrayBufferWriter<byte>(WriteBytes);
         writer.Begin(buffer);
         long count = 0;
-        await foreach (ListItem item in items.WithCancellation(cancellationToken))
+        await foreach (ListItem item in items.JoinDocumentsAsync(cancellationToken))
         {
-            writer.Write(buffer, item);
+            try
+            {
+                writer.Write(buffer, item);
+            }
+            catch (FormatException failure) when (item.Type == KeyType.Json)
+            {
+                throw ListedDocuments.Unreadable(item, failure);
+            }
+
             count += item.Next == 0 ? 1 : 0;
             progress(count);
             if (buffer.WrittenCount >= WriteBytes)

@@ -1,7 +1,9 @@
 using System.Runtime.ExceptionServices;
+using System.Text;
 using Holdfast.Api;
 using Holdfast.Client;
 using Holdfast.Primitives;
+using Holdfast.Redis;
 using Holdfast.Transfer.Eviction;
 using Holdfast.Transfer.Input;
 using Holdfast.Transfer.Replay;
@@ -120,6 +122,10 @@ internal sealed class Importer(
 
     private static SourceKey SourceKeyOf(byte[] key) => new(KeyDatabase.Of(key), KeyDatabase.NameOf(key).ToArray());
 
+    // JSON.SET reports a limit as an invalid argument.
+    private static bool IsTooLarge(KeyRecord record, HoldfastException refusal) => refusal.Code == FaultCode.ValueTooLarge
+        || (record.Type == KeyType.Json && StoredErrors.IsLimit(Encoding.UTF8.GetBytes(refusal.Fault.Detail)));
+
     private bool IsOversized(byte[] key)
     {
         lock (_lock)
@@ -191,7 +197,10 @@ internal sealed class Importer(
         long nowMs = clock.GetUtcNow().ToUnixTimeMilliseconds();
         async Task BuildAsync(byte[] log)
         {
-            var batch = Batch.Build(parts.Target, log, record.TimeToLive, ifPresent: record.IsLaterPart && parts.MustExist(nowMs));
+            // A document's log can be ten times as long as its text, and only JSON.SET enforces the size limit.
+            Batch batch = record.Type == KeyType.Json
+                ? Batch.OfDocument(parts.Target, DocumentType.TextOf(log), record.TimeToLive)
+                : Batch.Build(parts.Target, log, record.TimeToLive, ifPresent: record.IsLaterPart && parts.MustExist(nowMs));
             batch = record.DeadlineMs > 0 ? batch.ExpireAt(parts.Target, record.DeadlineMs) : batch;
 
             // The old value goes first, so that memory needn't hold both.
@@ -234,7 +243,7 @@ internal sealed class Importer(
     private async Task LeaveOutAsync(KeyRecord record, CollectionParts? parts, CancellationToken cancellationToken)
     {
         skipReport.AddKey(SourceKeyOf(record.Key),
-            $"{(record.Type == KeyType.String ? "its value" : "one of its elements")} is larger than the cluster allows");
+            $"{(record.Type is KeyType.String or KeyType.Json ? "its value" : "one of its elements")} is larger than the cluster allows");
         lock (_lock)
         {
             _oversized.Add(record.Key);
@@ -255,7 +264,7 @@ internal sealed class Importer(
                 bool isSkipped = IsOversized(record.Key) || parts is { IsLost: true };
                 await (isSkipped ? Task.CompletedTask : WriteAsync(record, parts, cancellationToken));
             }
-            catch (HoldfastException refusal) when (refusal.Code == FaultCode.ValueTooLarge && record.Line == 0)
+            catch (HoldfastException refusal) when (IsTooLarge(record, refusal) && record.Line == 0)
             {
                 await LeaveOutAsync(record, parts, cancellationToken);
                 parts?.IsLost = true;

@@ -66,6 +66,12 @@ internal sealed class RespRecordWriter(TimeProvider clock) : IRecordWriter
             return [["SET", key, item.Value]];
         }
 
+        if (item.Type == KeyType.Json)
+        {
+            // JSON.SET alone would keep an old TTL, and fail on another type.
+            return [["DEL", key], ["JSON.SET", key, "$", ListedDocuments.TextOf(item)]];
+        }
+
         List<RedisWord[]> commands = [];
         var target = new TargetFeatures(IsBeforeRedis7: false, HasFieldExpiry: true);
         var sequence = new CommandSequence(key, target, KeyCommands.UniqueWord, commands.Add) { MaxWords = MaxWords, Elements = item.From };

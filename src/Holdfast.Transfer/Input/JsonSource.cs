@@ -7,11 +7,15 @@ namespace Holdfast.Transfer.Input;
 /// <summary>JSON values one after another, out of a text of any length: one value at a time is in memory. Not thread-safe.</summary>
 internal sealed class JsonSource(PipeReader reader, int maxValueBytes)
 {
+    // Above the 128 levels of a document and the record around it, so that a document that is too deep gets its own error.
+    private const int MaxDepth = 256;
+
     private readonly TextWindow _text = new(reader);
     private LineCounter _lines = new();
 
     /// <summary>What people write and JSON itself has not: commas after the last item, and comments.</summary>
-    public static JsonReaderOptions Options { get; } = new() { AllowTrailingCommas = true, CommentHandling = JsonCommentHandling.Skip };
+    public static JsonReaderOptions Options { get; } =
+        new() { AllowTrailingCommas = true, CommentHandling = JsonCommentHandling.Skip, MaxDepth = MaxDepth };
 
     /// <summary>The line that the next value, or what else comes next, stands on.</summary>
     public long Line => _lines.Line;

@@ -40,7 +40,7 @@ internal readonly record struct SourceKey(int Database, string Name)
 internal readonly record struct CommandKeys(SourceKey[] Inputs, SourceKey[] Outputs, SourceKey[] Removed)
 {
     private static readonly FrozenSet<string> ModifyFirstKey = """
-        SETNX GETEX APPEND INCR DECR INCRBY DECRBY EXPIRE PEXPIRE EXPIREAT PEXPIREAT PERSIST
+        SETNX GETEX APPEND INCR DECR INCRBY DECRBY EXPIRE PEXPIRE EXPIREAT PEXPIREAT PERSIST JSON.FORGET
         """.Split([' ', '\n'], StringSplitOptions.RemoveEmptyEntries).ToFrozenSet(StringComparer.Ordinal);
 
     /// <summary>The keys of a command; none if it is unknown.</summary>
@@ -62,6 +62,7 @@ internal readonly record struct CommandKeys(SourceKey[] Inputs, SourceKey[] Outp
             "DEL" or "UNLINK" or "GETDEL" => new([], [], Keys(1)),
             "MSET" or "MSETNX" => new([], [.. words.Where((_, i) => i % 2 == 1).Select(word => new SourceKey(command.Database, word))], []),
             "MSETEX" => Modify([.. Keys(2, 2 * Math.Min(Number(words[1]) ?? 0, words.Length)).Where((_, i) => i % 2 == 0)]),
+            "JSON.MSET" => Modify([.. words.Where((_, i) => i % 3 == 1).Select(word => new SourceKey(command.Database, word))]),
             "XGROUP" => Modify(Keys(2, 1)),
             "LMOVE" or "RPOPLPUSH" or "SMOVE" => Modify(Keys(1, 2)),
             "PFMERGE" => new(Keys(1), Keys(1, 1), []),

@@ -21,6 +21,8 @@ internal static class LargeCommands
                 words.Skip(1).Where(key => new SourceKey(command.Database, key).Problem is null).Select(key => (byte[][])[words[0], key]),
             "MSET" when isLarge || words.Length > MaxWords || CommandKeys.Of(command).Problem is not null =>
                 words.Skip(1).Chunk(2).Select(pair => (byte[][])[Word("SET"), .. pair]),
+            "JSON.MSET" when isLarge || words.Length > MaxWords || CommandKeys.Of(command).Problem is not null =>
+                words.Skip(1).Chunk(3).Select(triplet => (byte[][])[Word("JSON.SET"), .. triplet]),
             _ when !isLarge => null,
             "RPUSH" or "LPUSH" or "RPUSHX" or "LPUSHX" or "SADD" or "SREM" or "HDEL" or "ZREM" or "XDEL" or "PFADD" => Parts(words, 2, 1),
             "XACK" => Parts(words, 3, 1),

@@ -14,15 +14,15 @@ public sealed class CheckCommandTests : IDisposable
     public void Dispose() => _redis?.Dispose();
 
     [Fact]
-    public void A_type_of_a_module_is_unknown_and_a_stream_is_not()
+    public void A_type_of_a_module_is_unknown_but_streams_and_documents_are_not()
     {
         var sample = new KeySample();
-        foreach (string type in (string[])["stream", "ReJSON-RL", "ReJSON-RL"])
+        foreach (string type in (string[])["stream", "ReJSON-RL", "MBbloom--", "MBbloom--"])
         {
             sample.Add(new SampledKey(0, [(byte)'k'], type, Length: 1, Bytes: 1, LeftMs: -1));
         }
 
-        Assert.Equal([("ReJSON-RL", 2L)], sample.UnknownTypes.Select(unknown => (unknown.Type, unknown.Count)));
+        Assert.Equal([("MBbloom--", 2L)], sample.UnknownTypes.Select(unknown => (unknown.Type, unknown.Count)));
     }
 
     [RedisFact]

@@ -24,6 +24,8 @@ internal sealed class SampleNode(HostedNode node, RedisLink link, KeyType type) 
 
     private TypeSample Sample => TypeSample.All[type];
 
+    private Encoding WordEncoding => Sample.IsUtf8 ? Encoding.UTF8 : Encoding.Latin1;
+
     /// <summary>Starts a node, and waits until it has reached its highest feature level.</summary>
     public static async Task<SampleNode> StartAsync(KeyType type, Func<ServerOptions, ServerOptions>? change = null, int port = 0)
     {
@@ -55,7 +57,7 @@ internal sealed class SampleNode(HostedNode node, RedisLink link, KeyType type) 
         }
     }
 
-    /// <summary>The words of a command that adds an element. The text has bytes that are not UTF-8 if the number is 2.</summary>
+    /// <summary>The words of a command that adds an element. For the number 2, the text is not ASCII, and if possible not UTF-8.</summary>
     public RedisWord[] Add(string key, int number, int textBytes = 1) =>
         WordsOf(Sample.Add, key, number, new string(number == 2 ? '\u00ff' : 'x', textBytes));
 
@@ -137,8 +139,8 @@ internal sealed class SampleNode(HostedNode node, RedisLink link, KeyType type) 
         await node.DisposeAsync();
     }
 
-    private static RedisWord[] WordsOf(string command, params object[] values) =>
-        [.. string.Format(CultureInfo.InvariantCulture, command, values).Split(' ').Select(Encoding.Latin1.GetBytes)];
+    private RedisWord[] WordsOf(string command, params object[] values) =>
+        [.. string.Format(CultureInfo.InvariantCulture, command, values).Split(' ').Select(WordEncoding.GetBytes)];
 
     private static string Flatten(RedisReply reply) =>
         reply.Items.Count > 0 ? string.Join(' ', reply.Items.Select(Flatten)) : Encoding.Latin1.GetString(reply.Bytes ?? []);

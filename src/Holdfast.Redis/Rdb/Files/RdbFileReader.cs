@@ -153,6 +153,11 @@ public sealed class RdbFileReader(int maxValueBytes, long nowMs = 0)
         }
         else if (type == RdbType.Module && RdbValueReader.ReadModule(ref reader, int.MaxValue) is { } module)
         {
+            if (!reader.Failed && module.Problem is { } problem)
+            {
+                throw Refuse($"the {module.Type.Name()} value at the key '{Encoding.UTF8.GetString(key.Key)}' is invalid: {problem}");
+            }
+
             key = key with { Type = module.Type, Value = module.ToArray() };
         }
         else if (type == RdbType.Module)

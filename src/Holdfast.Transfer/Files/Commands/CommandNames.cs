@@ -14,7 +14,7 @@ internal static class CommandNames
     /// <summary>The other commands that change the key that follows their name.</summary>
     private static readonly FrozenSet<string> OtherKeyWrites = Set("""
         SET SETNX SETEX PSETEX GETSET GETEX GETDEL APPEND MSET INCR DECR INCRBY DECRBY RPOPLPUSH
-        EXPIRE PEXPIRE EXPIREAT PEXPIREAT PERSIST DEL UNLINK RENAME RENAMENX COPY MOVE
+        EXPIRE PEXPIRE EXPIREAT PEXPIREAT PERSIST DEL UNLINK RENAME RENAMENX COPY MOVE JSON.FORGET JSON.MSET
         """);
 
     /// <summary>Others that such a file may begin with.</summary>

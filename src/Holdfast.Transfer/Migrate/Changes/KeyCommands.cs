@@ -34,6 +34,9 @@ internal sealed class KeyCommands
     /// <summary>Gives the key a string.</summary>
     public void Put(ReadOnlyMemory<byte> value) => _sequence.Add("SET", value);
 
+    /// <summary>Gives an absent key a JSON document.</summary>
+    public void SetDocument(byte[] json) => _sequence.Add("JSON.SET", "$", json);
+
     /// <summary>Sets when the key expires; zero is never.</summary>
     public void ExpireAt(ulong deadlineMs) => _ = deadlineMs == 0 ? _sequence.Add("PERSIST") : _sequence.Add("PEXPIREAT", (long)deadlineMs);
 

@@ -4,6 +4,7 @@ using Holdfast.Client;
 using Holdfast.Primitives;
 using Holdfast.Redis;
 using Holdfast.RedisClient;
+using Holdfast.Transfer.Files;
 
 namespace Holdfast.Transfer.Migrate.Changes;
 
@@ -39,7 +40,9 @@ internal sealed class KeyReader(IHoldfastClient client, RedisLink link) : IAsync
                 }
 
                 // Its parts have to be of one moment.
-                await foreach (ListItem part in client.ListPartitionAsync(new PartitionId(partition), Only(key) with { Snapshot = true }, cancellationToken))
+                IAsyncEnumerable<ListItem> parts =
+                    client.ListPartitionAsync(new PartitionId(partition), Only(key) with { Snapshot = true }, cancellationToken);
+                await foreach (ListItem part in parts.JoinDocumentsAsync(cancellationToken))
                 {
                     yield return new KeySnapshot(partition, key, part, deadlineMs);
                 }

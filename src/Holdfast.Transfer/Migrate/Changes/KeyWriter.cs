@@ -2,6 +2,7 @@ using Holdfast.Api;
 using Holdfast.Client;
 using Holdfast.Placement;
 using Holdfast.Redis;
+using Holdfast.Transfer.Files;
 
 namespace Holdfast.Transfer.Migrate.Changes;
 
@@ -135,6 +136,11 @@ internal sealed class KeyWriter(KeysAhead ahead, TargetFeatures target, ulong[] 
         if (item.Type == KeyType.String)
         {
             commands.Put(item.Value);
+        }
+        else if (item.Type == KeyType.Json)
+        {
+            commands.Delete();
+            commands.SetDocument(ListedDocuments.TextOf(item));
         }
         else
         {

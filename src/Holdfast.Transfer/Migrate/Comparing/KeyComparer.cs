@@ -58,7 +58,7 @@ internal sealed class KeyComparer(ServerPair pair, bool tellsMoments, TimeSpan l
             {
                 Differs(key, DifferenceKind.Deadline, how);
             }
-            else if (TypeTable.Find(key.Type)?.LengthCommand is null)
+            else if (!key.IsDocument && TypeTable.Find(key.Type)?.LengthCommand is null)
             {
                 Differs(key, DifferenceKind.Unseen, $"values of the type {key.Type} can't be compared");
             }
@@ -72,7 +72,8 @@ internal sealed class KeyComparer(ServerPair pair, bool tellsMoments, TimeSpan l
         foreach (List<KeyMetadata> some in Batches(alike))
         {
             await CompareStringsAsync([.. some.Where(key => key.Type == "string")], Differs, cancellationToken);
-            await CompareElementsAsync([.. some.Where(key => key.Type != "string")], Differs, cancellationToken);
+            await CompareElementsAsync([.. some.Where(key => key.Type != "string" && !key.IsDocument)], Differs, cancellationToken);
+            await new DocumentComparer(pair, Differs).CompareAsync([.. some.Where(key => key.IsDocument)], cancellationToken);
         }
 
         return found;
@@ -95,7 +96,7 @@ internal sealed class KeyComparer(ServerPair pair, bool tellsMoments, TimeSpan l
         long bytes = 0;
         foreach (KeyMetadata key in keys)
         {
-            long more = key.Type == "string" ? key.Length : Math.Min(key.Length, ElementPages.Elements) * ElementBytes;
+            long more = key.Type == "string" || key.IsDocument ? key.Length : Math.Min(key.Length, ElementPages.Elements) * ElementBytes;
             if (some.Count > 0 && bytes + more > BatchBytes)
             {
                 yield return some;
@@ -151,7 +152,7 @@ internal sealed class KeyComparer(ServerPair pair, bool tellsMoments, TimeSpan l
     {
         foreach (KeyMetadata key in keys)
         {
-            pair.There.Add(TypeTable.Find(key.Type)!.LengthCommand!, key.Key);
+            pair.There.Add(key.IsDocument ? ["JSON.DEBUG", "MEMORY", key.Key] : [TypeTable.Find(key.Type)!.LengthCommand!, key.Key]);
         }
 
         await pair.There.SendAsync(cancellationToken);

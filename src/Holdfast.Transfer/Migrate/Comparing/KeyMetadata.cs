@@ -1,3 +1,5 @@
+using Holdfast.Api;
+
 namespace Holdfast.Transfer.Migrate.Comparing;
 
 /// <summary>What the two servers report about a key before its value is read.</summary>
@@ -9,6 +11,8 @@ internal sealed record KeyMetadata(byte[] Key, string Type, long There, long Her
 {
     /// <summary>What stands in the place of a moment where there is no key.</summary>
     public const long Absent = -2;
+
+    public bool IsDocument => Type == KeyType.Json.Name();
 
     /// <summary>How many bytes or elements the old server has.</summary>
     public long Length { get; set; }
