@@ -335,7 +335,8 @@ public class NativeFormatTests
             "None=0 Stale=1 IfAbsent=2 IfPresent=4 IfRevision=8 ReturnOld=16 KeysOnly=32 AfterStart=64 "
             + "IfExpiring=128 IfLasting=256 IfLater=512 IfEarlier=1024 IfDestinationAbsent=2048 Sequential=4096 AnySlot=8192 FromNow=16384 WithoutRevisions=32768", Numbers<RequestFlags>());
         Assert.Equal("None=0 Found=1 Created=2 More=4 Gap=8 NotKept=16 AsWhole=32 HasStaleness=64 Repeated=128", Numbers<ReplyFlags>());
-        Assert.Equal("Null=0 Integer=1 Bytes=2 Array=3 Map=4 Double=5 Set=6 Pairs=7 NullArray=8 Ok=9 Number=10", Numbers<ResultKind>());
+        Assert.Equal(
+            "Null=0 Integer=1 Bytes=2 Array=3 Map=4 Double=5 Set=6 Pairs=7 NullArray=8 Ok=9 Number=10 Status=11", Numbers<ResultKind>());
         Assert.Equal("Done=0 NotApplied=1 Unknown=2", Numbers<Outcome>());
         Assert.Equal(
             "None=0 BadRequest=1 InvalidKey=2 KeyTooLarge=3 ValueTooLarge=4 NotAnInteger=5 Overflow=6 ConditionFailed=7 CrossSlot=8 "

@@ -23,18 +23,18 @@ public static class CommandNames
         georadiusbymember georadiusbymember_ro geosearch geosearchstore get getbit getdel getex getrange getset hdel hello hexists hexpire
         hexpireat hexpiretime hget hgetall hgetdel hgetex hincrby hincrbyfloat hkeys hlen hmget hmset hotkeys|get hotkeys|help
         hotkeys|reset hotkeys|start hotkeys|stop hpersist hpexpire hpexpireat hpexpiretime hpttl hrandfield hscan hset hsetex hsetnx
-        hstrlen httl hvals incr incrby incrbyfloat increx info keys lastsave latency|doctor latency|graph latency|help latency|histogram
-        json.debug|help json.forget
-        latency|history latency|latest latency|reset lcs lindex linsert llen lmove lmpop lolwut lpop lpos lpush lpushx lrange lrem lset
-        ltrim memory|doctor memory|help memory|malloc-stats memory|purge memory|stats memory|usage mget migrate module|help module|list
-        module|load module|loadex module|unload monitor move mset msetex msetnx multi object|encoding object|freq object|help
-        object|idletime object|refcount persist pexpire pexpireat pexpiretime pfadd pfcount pfdebug pfmerge pfselftest ping psetex
-        psubscribe psync pttl publish pubsub|channels pubsub|help pubsub|numpat pubsub|numsub pubsub|shardchannels pubsub|shardnumsub
-        punsubscribe quit randomkey readonly readwrite rename renamenx replconf replicaof reset restore restore-asking role rpop rpoplpush
-        rpush rpushx sadd save scan scard script|debug script|exists script|flush script|help script|kill script|load sdiff sdiffstore
-        select sentinel|ckquorum sentinel|config sentinel|debug sentinel|failover sentinel|flushconfig sentinel|get-master-addr-by-name
-        sentinel|help sentinel|info-cache sentinel|is-master-down-by-addr sentinel|master sentinel|masters sentinel|monitor sentinel|myid
-        sentinel|get-primary-addr-by-name sentinel|is-primary-down-by-addr sentinel|primaries sentinel|primary
+        hstrlen httl hvals incr incrby incrbyfloat increx info json.debug|help json.forget keys lastsave latency|doctor latency|graph
+        latency|help latency|histogram latency|history latency|latest latency|reset lcs lindex linsert llen lmove lmpop lolwut lpop lpos
+        lpush lpushx lrange lrem lset ltrim memory|doctor memory|help memory|malloc-stats memory|purge memory|stats memory|usage mget
+        migrate module|help module|list module|load module|loadex module|unload monitor move mset msetex msetnx multi object|encoding
+        object|freq object|help object|idletime object|refcount persist pexpire pexpireat pexpiretime pfadd pfcount pfdebug pfmerge
+        pfselftest ping psetex psubscribe psync pttl publish pubsub|channels pubsub|help pubsub|numpat pubsub|numsub pubsub|shardchannels
+        pubsub|shardnumsub punsubscribe quit randomkey readonly readwrite rename renamenx replconf replicaof reset restore restore-asking
+        role rpop rpoplpush rpush rpushx sadd save scan scard script|debug script|exists script|flush script|help script|kill script|load
+        sdiff sdiffstore select sentinel|ckquorum sentinel|config sentinel|debug sentinel|failover sentinel|flushconfig
+        sentinel|get-master-addr-by-name sentinel|help sentinel|info-cache sentinel|is-master-down-by-addr sentinel|master sentinel|masters
+        sentinel|monitor sentinel|myid sentinel|get-primary-addr-by-name sentinel|is-primary-down-by-addr sentinel|primaries
+        sentinel|primary
         sentinel|pending-scripts sentinel|remove sentinel|replicas sentinel|reset sentinel|sentinels sentinel|set
         sentinel|simulate-failure sentinel|slaves set setbit setex setnx setrange shutdown sinter sintercard sinterstore sismember slaveof
         slowlog|get slowlog|help slowlog|len slowlog|reset smembers smismember smove sort sort_ro spop spublish srandmember srem sscan

@@ -81,7 +81,8 @@ internal static class CommandCommands
             }
             else if (Ascii.EqualsIgnoreCase(command[3], "module"u8))
             {
-                chosen = [];
+                bool isJson = Ascii.EqualsIgnoreCase(command[4], JsonRows.ModuleName);
+                chosen = chosen.Where(spec => isJson && spec.Group == JsonRows.Group);
             }
             else
             {

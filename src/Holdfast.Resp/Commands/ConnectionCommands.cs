@@ -227,7 +227,7 @@ internal static class ConnectionCommands
         writer.Bulk("role"u8);
         writer.Bulk(session.Options.Replica ? "replica"u8 : "master"u8);
         writer.Bulk("modules"u8);
-        OperatorCommands.WriteModules(writer);
+        OperatorCommands.WriteModules(writer, session.Server);
     }
 
     /// <summary>Logs in with a secret, or writes the error reply and returns false.</summary>

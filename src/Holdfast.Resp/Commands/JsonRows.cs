@@ -11,7 +11,8 @@ internal static class JsonRows
     public const string ModuleName = "ReJSON";
     public const int ModuleVersion = 80001;
 
-    private const string Group = "json";
+    public const string Group = "json";
+
     private const string Since = "8.0.0";
 
     public static IReadOnlyList<CommandSpec> All { get; } =
@@ -21,6 +22,9 @@ internal static class JsonRows
         {
             Keys = KeyPositions.AllButLast("RO access"),
             Handler = MultiKeyCommands.JsonMGet,
+
+            // Its work is unbounded, so it must stay out of packs.
+            SendsOneRequest = false,
         },
         Row(Function.JsonSet, "key path value [condition(NX|XX)]", "Set the JSON values at a path"),
         Row(Function.JsonMSet, "triplet{key path value}...", "Set JSON values in several keys atomically") with
@@ -80,8 +84,17 @@ internal static class JsonRows
             Group = Group,
             Since = Since,
             Summary = summary,
+            Limits = LimitsOf(function),
             Complexity = "O(N) where N is the size of the values that the path visits",
         };
+
+    private static string LimitsOf(Function function) => function switch
+    {
+        Function.JsonGet => "has no FORMAT option",
+        Function.JsonSet or Function.JsonMerge or Function.JsonArrPop => "has no FORMAT option, and its path can't use =~",
+        Function.JsonNumIncrBy or Function.JsonNumMultBy or Function.JsonNumPowBy => "fails on integer overflow, and its path can't use =~",
+        _ => function.Row().IsWrite ? "its path can't use =~" : "",
+    };
 
     private static CommandHandler HandlerOf(Function function) =>
         JsonCommand.All.Single(command => command.Function == function).DependsOnProtocol

@@ -98,6 +98,9 @@ internal static class MultiKeyCommands
 
         Request request = new() { Operation = Operation.Batch, Key = command[1], Value = operations.Written };
         request.Flags |= RequestFlags.WithoutRevisions;
+
+        // Only a sequential batch keeps the text of an operation's error, such as the mistake in a path.
+        request.Flags |= function == Function.JsonMGet ? RequestFlags.Sequential : RequestFlags.None;
         bool isBatch = (isPerKey ? keys : groups.Count) > 1 || session.HasKeysOverPartitions;
         if (!isBatch)
         {

@@ -102,11 +102,17 @@ internal static class OperatorCommands
             : "ERR unknown subcommand or wrong number of arguments. Holdfast supports only DEBUG ERROR <message>."u8);
 
     /// <summary>MODULE LIST.</summary>
-    public static void ListModules(RespSession session, in RespCommand command) => WriteModules(session.Writer);
+    public static void ListModules(RespSession session, in RespCommand command) => WriteModules(session.Writer, session.Server);
 
     /// <summary>The modules, for MODULE LIST and HELLO.</summary>
-    public static void WriteModules(RespWriter writer)
+    public static void WriteModules(RespWriter writer, RespServer server)
     {
+        if (!ServerInfo.ListsJsonModule(server))
+        {
+            writer.Array(0);
+            return;
+        }
+
         writer.Array(1);
         writer.Map(4);
         writer.Bulk("name"u8);

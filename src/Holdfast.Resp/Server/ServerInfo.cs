@@ -19,6 +19,10 @@ internal static class ServerInfo
     public static string VersionOf(RespServer server) =>
         server.Cluster.Current.FeatureLevel is { Active: > 0 and < FeatureLevels.NewerRedis } ? "7.0.15" : RedisVersion;
 
+    /// <summary>Clients also turn features on by the modules, so JSON is listed only if the cluster accepts its commands.</summary>
+    public static bool ListsJsonModule(RespServer server) =>
+        server.Cluster.Current.FeatureLevel is not { Active: > 0 and < FeatureLevels.Documents };
+
     private static readonly string[] OnRequest = ["Commandstats", "Latencystats"];
 
     private static readonly (string Name, Action<StringBuilder, RespServer, bool> Append)[] Sections =
@@ -30,7 +34,7 @@ internal static class ServerInfo
         ("Stats", AppendStats),
         ("Replication", AppendReplication),
         ("CPU", AppendProcessor),
-        ("Modules", static (_, _, _) => { }),
+        ("Modules", AppendModules),
         ("Commandstats", AppendCommands),
         ("Errorstats", AppendErrors),
         ("Latencystats", AppendLatencies),
@@ -88,6 +92,14 @@ internal static class ServerInfo
 
     private static void Line(StringBuilder text, string name, object value) =>
         text.Append(name).Append(':').Append(Convert.ToString(value, CultureInfo.InvariantCulture)).Append("\r\n");
+
+    private static void AppendModules(StringBuilder text, RespServer server, bool cluster)
+    {
+        if (ListsJsonModule(server))
+        {
+            Line(text, "module", $"name={JsonRows.ModuleName},ver={JsonRows.ModuleVersion},api=1,filters=0,usedby=[],using=[],options=[]");
+        }
+    }
 
     private static void AppendServer(StringBuilder text, RespServer server, bool cluster)
     {

@@ -86,6 +86,30 @@ public sealed class RoleTests : IAccessClock, IAccessLog
         incrbyfloat: writer admin
         increment: writer admin
         increx: writer admin
+        json.arrappend: writer admin
+        json.arrindex: reader writer admin
+        json.arrinsert: writer admin
+        json.arrlen: reader writer admin
+        json.arrpop: writer admin
+        json.arrtrim: writer admin
+        json.clear: writer admin
+        json.debug memory: reader writer admin
+        json.del: writer admin
+        json.get: reader writer admin
+        json.merge: writer admin
+        json.mget: reader writer admin
+        json.mset: writer admin
+        json.numincrby: writer admin
+        json.nummultby: writer admin
+        json.numpowby: writer admin
+        json.objkeys: reader writer admin
+        json.objlen: reader writer admin
+        json.resp: reader writer admin
+        json.set: writer admin
+        json.strappend: writer admin
+        json.strlen: reader writer admin
+        json.toggle: writer admin
+        json.type: reader writer admin
         lcs: reader writer admin
         lindex: reader writer admin
         linsert: writer admin

@@ -166,7 +166,7 @@ public sealed class ConnectionCommandTests : IDisposable
 
     [Theory]
     [InlineData("-ERR unknown command 'FOO', with args beginning with: 'a' 'b c' \r\n", "FOO", "a", "b c")]
-    [InlineData("-ERR unknown command 'JSON.SET': Holdfast does not support JSON commands\r\n", "JSON.SET", "k", "1")]
+    [InlineData("-ERR unknown command 'TS.ADD': Holdfast does not support time series commands\r\n", "TS.ADD", "k", "1")]
     [InlineData("-ERR wrong number of arguments for 'get' command\r\n", "GET")]
     [InlineData("-ERR wrong number of arguments for 'get' command\r\n", "gEt", "a", "b")]
     [InlineData("-ERR wrong number of arguments for 'client|setname' command\r\n", "CLIENT", "SETNAME")]

@@ -26,7 +26,7 @@ public sealed class NewerCommandTests : IDisposable
     [InlineData("ZADD z 0.5 a 2 b", "ZRANK z a WITHSCORE;ZUNION 2 z z AGGREGATE COUNT WITHSCORES", ":0 0.5 a 2 b 2")]
     [InlineData("HSET h a 1;ZADD z 1 b", "HSCAN h 0 NOVALUES;ZSCAN z 0 NOSCORES", "0 a 0 b")]
     [InlineData("GEOADD p 1 1 in 3 3 out", "GEOSEARCH p BYPOLYGON 3 0 0 4 0 0 4", "in")]
-    [InlineData("PING", "WAITAOF 1 0 0;JSON.GET k", ":1 :0 -ERR unknown command 'JSON.GET': Holdfast does not support JSON commands")]
+    [InlineData("PING", "WAITAOF 1 0 0;TS.GET k", ":1 :0 -ERR unknown command 'TS.GET': Holdfast does not support time series commands")]
     [InlineData(Group, "XREAD STREAMS s +;XDELEX s ACKED IDS 3 1 2 0;XACKDEL s g ACKED IDS 1 1;XLEN s", "s 2-0 c d :2 :2 :-1 :1 :1")]
     [InlineData(Group, "XTRIM s MAXLEN 0 ACKED;XTRIM s MAXLEN 0 DELREF;XPENDING s g - + 9", ":0 :2")]
     [InlineData(Group, "XNACK s g FATAL IDS 1 1;XPENDING s g - + 9;XCLAIM s g d 999999 1 JUSTID", ":1 1-0 :-1 :9223372036854775807 1-0")]

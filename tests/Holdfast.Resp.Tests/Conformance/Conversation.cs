@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using System.Text;
+using Holdfast.Resp.Tests.Commands;
 using Holdfast.Resp.Tests.Fakes;
 
 namespace Holdfast.Resp.Tests.Conformance;
@@ -43,7 +44,7 @@ internal static class Conversation
             node.Gate.DeliverAll();
             foreach ((string who, (Socket socket, FakeConnection ours)) in clients)
             {
-                string actual = ours.Send("");
+                string actual = WithoutJsonModule(ours.Send(""));
                 string expected = Read(socket, actual.Length);
                 if (WithoutId(expected) != WithoutId(actual))
                 {
@@ -75,6 +76,10 @@ internal static class Conversation
 
         return text.ToString();
     }
+
+    /// <summary>HELLO lists one module that Redis 7 lacks.</summary>
+    private static string WithoutJsonModule(string text) =>
+        text.Replace("modules\r\n*1\r\n*8\r\n" + JsonCommandTests.Module, "modules\r\n*0\r\n", StringComparison.Ordinal);
 
     /// <summary>HELLO tells the client's number.</summary>
     private static string WithoutId(string text)

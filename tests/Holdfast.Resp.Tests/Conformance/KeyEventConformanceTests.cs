@@ -56,7 +56,7 @@ public sealed partial class KeyEventConformanceTests
         using FakeConnection listener = node.Connect(), writer = node.Connect();
         writer.Send("SET start 1\r\n");
         listener.Send(Subscribe);
-        Compare(sending, input => (writer.Send(input), listener.Send("")));
+        Compare(Sections, sending, input => (writer.Send(input), listener.Send("")));
     }
 
     [NewerRedisTheory]
@@ -69,7 +69,9 @@ public sealed partial class KeyEventConformanceTests
         using RedisServer redis = RedisServer.StartRedis8();
         using Socket listener = redis.Connect(), writer = redis.Connect();
         RedisServer.Exchange(listener, Subscribe, ":1\r\n");
-        Compare(sending, input => (
+
+        // This build of Redis lacks the JSON module.
+        Compare(Sections.Where(section => !section[0].Command.StartsWith("JSON.", StringComparison.Ordinal)), sending, input => (
             RedisServer.Exchange(writer, input + Comparison.Marker, Comparison.MarkerReply),
             RedisServer.Exchange(listener, "PING the-end\r\n", Comparison.MarkerReply)));
     }
@@ -86,10 +88,10 @@ public sealed partial class KeyEventConformanceTests
         });
     }
 
-    private static void Compare(Sending sending, Func<string, (string Replies, string Messages)> send)
+    private static void Compare(IEnumerable<Step[]> sections, Sending sending, Func<string, (string Replies, string Messages)> send)
     {
         List<string> differences = [];
-        foreach (Step[] section in Sections)
+        foreach (Step[] section in sections)
         {
             // Holdfast refuses SORT's patterns in transactions, and MOVE, BLPOP and its relatives in scripts.
             string refused = sending is Sending.InScript or Sending.AllInScript ? "^(BLPOP|MOVE) " : " BY w";

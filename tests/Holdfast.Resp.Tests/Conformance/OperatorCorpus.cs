@@ -5,7 +5,7 @@ internal static class OperatorCorpus
 {
     public static IEnumerable<string> Lines =>
     [
-        "ROLE", "ROLE x", "MODULE LIST", "MODULE", "MODULE FOO", "BGSAVE x", "BGSAVE SCHEDULE x", "SAVE", "SAVE x", "MEMORY PURGE",
+        "ROLE", "ROLE x", "MODULE LIST x", "MODULE", "MODULE FOO", "BGSAVE x", "BGSAVE SCHEDULE x", "SAVE", "SAVE x", "MEMORY PURGE",
         "LOLWUT VERSION x", "MONITOR x", "CLIENT PAUSE x", "CLIENT PAUSE -1", "CLIENT PAUSE 1 FOO", "CLIENT PAUSE 1 ALL x",
         "CLIENT PAUSE 0", "CLIENT PAUSE 0 WRITE", "CLIENT LIST ID 0", "CLIENT KILL USER default ID 999", "COMMAND GETKEYS EVAL x 0",
         .. ((string[])
@@ -16,7 +16,7 @@ internal static class OperatorCorpus
         ]).Select(command => "COMMAND GETKEYSANDFLAGS " + command),
         .. ((string[])
         [
-            "SAVE", "MONITOR", "ROLE;MODULE LIST;COMMAND GETKEYS GET a", "CLIENT GETNAME;SET k v;CLIENT SETNAME n;GET k;CLIENT GETNAME",
+            "SAVE", "MONITOR", "ROLE;COMMAND GETKEYS GET a", "CLIENT GETNAME;SET k v;CLIENT SETNAME n;GET k;CLIENT GETNAME",
             "CLIENT KILL ID 999;CLIENT UNBLOCK 999;CLIENT LIST ID 999;CLIENT UNPAUSE", "SLOWLOG RESET;ACL WHOAMI;SCRIPT FLUSH",
             "SCRIPT LOAD \"return 1\";EVALSHA e0e1f9fabfc9d4800c877a703b823ac0578ff8db 0", "OBJECT IDLETIME absent;OBJECT FREQ absent",
             "FUNCTION LOAD \"#!lua name=l\\nredis.register_function('f', function() return 1 end)\";SET k w;FUNCTION DELETE l",

@@ -190,6 +190,20 @@ public sealed class UserRequestsTests : IDisposable
     }
 
     [Fact]
+    public void A_rule_names_the_json_category_only_when_all_nodes_know_it()
+    {
+        UserChange change = Change(UserChangeKind.Add, "ada", "+@all", "-@JSON");
+        Assert.Equal(FaultCode.None, Answer(0, change).Fault);
+        _cluster.Until(() => _cluster.Nodes.All(node => node.Engine.Users.Find("ada")?.Words[^1] == "-@json"));
+
+        using TestCluster old = TestCluster.Formed(1, 1, options => options with { ProvesPeers = true, MaxFeatureLevel = 17 });
+        old.Until(() => old[0].Engine.BuildView().FeatureLevel?.Active == 17);
+        Submit(old[0].Engine.Open(_sink), change);
+        old.Until(() => _sink.Find(_id) is not null);
+        Assert.Contains("@json can't be stored until all nodes are upgraded", _sink.Find(_id)!.Payload, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_named_user_gets_nopass_only_when_all_nodes_accept_it()
     {
         UserChange change = Change(UserChangeKind.Add, "ada", "on", "nopass");
