@@ -49,6 +49,9 @@ internal sealed record Migration(string From, MigrationState State, string Place
     /// <summary>The keys that the cluster couldn't take, as <see cref="Redis.Replay.MissingKeys"/> writes them.</summary>
     public string? Missing { get; init; }
 
+    /// <summary>Whether the copy from Redis includes JSON documents, which versions before 0.4.0 skipped.</summary>
+    public bool HasDocuments { get; init; }
+
     /// <summary>The cluster's count of evicted keys when the copy began; -1 once that count has changed.</summary>
     public long Evictions { get; init; }
 

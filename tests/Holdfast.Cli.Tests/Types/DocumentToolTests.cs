@@ -6,6 +6,7 @@ using Holdfast.Cli.Output;
 using Holdfast.Cli.Tests.Support;
 using Holdfast.Client;
 using Holdfast.Redis;
+using Holdfast.Transfer.Migrate;
 using Holdfast.Transfer.Migrate.Changes;
 using Holdfast.Transfer.Replay;
 
@@ -158,6 +159,19 @@ public sealed class DocumentToolTests : IDisposable
 
         await interrupt.CancelAsync();
         await follower;
+    }
+
+    [Fact]
+    public async Task A_mirror_can_spare_the_documents_that_an_older_migration_skipped()
+    {
+        await using SampleNode old = await SampleNode.StartAsync(KeyType.Json);
+        await old.CallAsync("JSON.SET", "document", "$", "1");
+        await old.CallAsync("SET", "string", "1");
+        await using CopyTarget target = await CopyTarget.OpenAsync(await SampleNode.ConnectAsync(old.Node), Migration.MirrorKey, default);
+        byte[][] keys = [[.. "document"u8], [.. "string"u8]];
+
+        Assert.Equal(keys, await target.KnownAsync(keys, withDocuments: true, default));
+        Assert.Equal(keys[1..], await target.KnownAsync(keys, withDocuments: false, default));
     }
 
     [Fact]

@@ -37,6 +37,9 @@ internal sealed class ClusterCopy : IAsyncDisposable
         _reader = new KeyReader(client, link);
     }
 
+    /// <summary>Whether a JSON document that only the other server has may never have reached the cluster, and must stay.</summary>
+    public bool KeepsOrphanDocuments { get; init; }
+
     /// <summary>How far the copy is.</summary>
     public CopyPosition Place { get; private set; }
 
@@ -258,7 +261,7 @@ internal sealed class ClusterCopy : IAsyncDisposable
     /// <summary>Removes some of the keys that the cluster has not.</summary>
     private async Task SweepAsync(CancellationToken cancellationToken)
     {
-        _sweep ??= new OrphanKeyScanner(_target, _reader);
+        _sweep ??= new OrphanKeyScanner(_target, _reader, KeepsOrphanDocuments);
         List<KeyCommand> commands = await _sweep.NextAsync(cancellationToken);
         Place = Place with { HasMore = !_sweep.IsOver };
         if (commands.Count > 0 || _sweep.IsOver)

@@ -176,11 +176,12 @@ internal sealed class CopyTarget : IAsyncDisposable
     }
 
     /// <summary>Those of some keys that hold what a cluster can hold, too.</summary>
-    public async Task<IReadOnlyList<byte[]>> KnownAsync(IReadOnlyList<byte[]> keys, CancellationToken cancellationToken)
+    public async Task<IReadOnlyList<byte[]>> KnownAsync(IReadOnlyList<byte[]> keys, bool withDocuments, CancellationToken cancellationToken)
     {
         RedisReply[] types = await AskAsync(_link, "TYPE", keys, cancellationToken);
         _database = 0;
-        return [.. keys.Zip(types).Where(key => KeyTypeNames.Find(key.Second.Text!) is not null).Select(key => key.First)];
+        bool IsKnown(string name) => KeyTypeNames.Find(name) is { } type && (withDocuments || type != KeyType.Json);
+        return [.. keys.Zip(types).Where(key => IsKnown(key.Second.Text!)).Select(key => key.First)];
     }
 
     /// <summary>Asks a server the same of several keys.</summary>

@@ -69,7 +69,10 @@ internal sealed class Mirror(
                 progress.Log($"mirroring all changes since the switch to {server}");
             }
 
-            return new ClusterCopy(client, await RedisLink.OpenAsync(options, cancellationToken), target, record, clock);
+            return new ClusterCopy(client, await RedisLink.OpenAsync(options, cancellationToken), target, record, clock)
+            {
+                KeepsOrphanDocuments = !migration.HasDocuments || !string.IsNullOrEmpty(migration.Missing),
+            };
         }
         catch
         {

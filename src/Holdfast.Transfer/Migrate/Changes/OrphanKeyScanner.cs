@@ -5,7 +5,7 @@ namespace Holdfast.Transfer.Migrate.Changes;
 /// <summary>
 /// Finds the keys of a copy that its source cluster doesn't have. Types and databases that a cluster can't hold are ignored.
 /// </summary>
-internal sealed class OrphanKeyScanner(CopyTarget target, KeyReader reader)
+internal sealed class OrphanKeyScanner(CopyTarget target, KeyReader reader, bool keepsDocuments)
 {
     private const string Start = "0";
 
@@ -21,7 +21,7 @@ internal sealed class OrphanKeyScanner(CopyTarget target, KeyReader reader)
         (string next, IReadOnlyList<byte[]> keys) = await target.ScanAsync(_database, _cursor, cancellationToken) ?? (Start, []);
         (_database, _cursor) = next == Start ? (_database + 1, Start) : (_database, next);
         IReadOnlyList<byte[]> gone = await reader.AbsentAsync([.. keys.Where(key => !Migration.IsOwn(key))], cancellationToken);
-        return [.. (await target.KnownAsync(gone, cancellationToken)).SelectMany(Remove)];
+        return [.. (await target.KnownAsync(gone, withDocuments: !keepsDocuments, cancellationToken)).SelectMany(Remove)];
     }
 
     private static List<KeyCommand> Remove(byte[] key)

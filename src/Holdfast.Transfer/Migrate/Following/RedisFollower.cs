@@ -127,7 +127,12 @@ internal sealed class RedisFollower(TimeProvider clock, IHoldfastClient client, 
             await _server.FindAsync(cancellationToken);
         }
 
-        return isOurs ? known! : new Migration(server.ToString(), MigrationState.Copying, "") { Step = known?.Step ?? 0, LaterMs = (long)Later.TotalMilliseconds };
+        return isOurs ? known! : new Migration(server.ToString(), MigrationState.Copying, "")
+        {
+            Step = known?.Step ?? 0,
+            LaterMs = (long)Later.TotalMilliseconds,
+            HasDocuments = true,
+        };
     }
 
     private async Task FollowAsync(ReplicationLink link, ChangeApplier applier, CancellationToken cancellationToken)
