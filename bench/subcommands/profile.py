@@ -76,7 +76,7 @@ def send_common_commands(connection: Connection, rounds: int) -> None:
 
 def run_applications(cluster: Holdfast, options: argparse.Namespace) -> None:
     # BullMQ is left out, so that it shows how the profile works for an application that it has not seen.
-    for kind in *WORKLOADS, documents.JsonSet, documents.JsonGet, documents.SmallUpdate:
+    for kind in WORKLOADS + documents.PROFILED:
         if not issubclass(kind, bullmq.Tagged):
             workload = kind(cluster)
             workload.run(options.seconds)

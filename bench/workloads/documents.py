@@ -64,3 +64,6 @@ class SmallUpdate(Workload):
 class LargeUpdate(SmallUpdate):
     name = "json-update-large"
     kib = 10_240
+
+
+PROFILED: list[type[Workload]] = [JsonSet, JsonGet, SmallUpdate]
