@@ -46,22 +46,23 @@ public ref struct JsonCall
         return ArgumentsLeft == 0 ? Result.Buffer.Written : throw WrongArity();
     }
 
-    /// <summary>About how many bytes a write processes, given the memory of its documents. It consumes the call.</summary>
+    /// <summary>About how many bytes it processes, given the memory of its documents. It consumes the call.</summary>
     public long EstimateBytes(long storedBytes)
     {
         const int ShortBytes = 64 << 10;
         long argumentBytes = 0;
+        bool hasManyPaths = Command.Function == Function.JsonGet && ArgumentsLeft > 1;
         ArgumentReader rest = _arguments;
         for (int i = 0; rest.Left > 0; i++)
         {
             ReadOnlySpan<byte> argument = rest.Next();
-            bool isPath = i == 0 || (Keys.Length > 1 && i % 2 == 0);
+            bool isPath = i == 0 || hasManyPaths || (Keys.Length > 1 && i % 2 == 0);
             argumentBytes += isPath && JsonPath.MayBranch(argument) ? int.MaxValue : argument.Length;
         }
 
-        if (storedBytes < ShortBytes || argumentBytes > ShortBytes || Keys is not [not null])
+        if (storedBytes < ShortBytes || argumentBytes > ShortBytes || Keys is not [not null] || hasManyPaths)
         {
-            return storedBytes + argumentBytes;
+            return (storedBytes * (hasManyPaths ? ArgumentsLeft : 1)) + argumentBytes;
         }
 
         // A definite path costs as much as its target, however large the document is.

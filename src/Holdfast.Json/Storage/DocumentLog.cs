@@ -19,6 +19,21 @@ public static class DocumentLog
         return document.TextOf(document.Root);
     }
 
+    /// <summary>The length of the text that a log of valid steps builds.</summary>
+    public static long TextBytesOf(ReadOnlySpan<byte> log)
+    {
+        long bytes = 0;
+        for (var reader = new EditReader(log); reader.TryRead(out EditItem step);)
+        {
+            if (step is { Step: EditStep.Put, Name: [ItemLayout.Head] })
+            {
+                bytes = DocumentWriter.TextBytesOf(ItemLayout.ReadHead(step.Value, out _, out long containerBytes)) + containerBytes;
+            }
+        }
+
+        return bytes;
+    }
+
     private sealed class LogWriter(IBufferWriter<byte> log) : IItemWriter
     {
         public void Put(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value) =>

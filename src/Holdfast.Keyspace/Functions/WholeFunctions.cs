@@ -150,6 +150,11 @@ internal static class WholeFunctions
             return call.Refuse("Bad data format"u8);
         }
 
+        if (StoredTypes.Of(reader.Type).ValueBytesOf(log) > call.MaxValueBytes)
+        {
+            return ApplyStatus.ValueTooLarge;
+        }
+
         CollectionEdit edit = StoredTypes.Of(reader.Type).Open(call, key, isNew: true)!;
         EditReplay.Apply(log, edit);
         if (lifetime != Lifetime.None)

@@ -30,6 +30,8 @@ internal sealed class StoredDocument() : StoredType<DocumentEdit>(KeyType.Json)
 
     public override int StepsToCheck(in EditItem step) => WorkMeter.TreeSteps + (step.Value.Length / ParsedBytesPerStep);
 
+    public override long? ValueBytesOf(ReadOnlySpan<byte> log) => DocumentLog.TextBytesOf(log);
+
     protected override void Replay(in EditItem step, DocumentEdit edit)
     {
         if (step.Step == EditStep.Put)

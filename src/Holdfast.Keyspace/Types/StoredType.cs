@@ -42,6 +42,9 @@ internal abstract class StoredType(KeyType number)
     /// <summary>The work of <see cref="IsValid"/>, if it reads a step's value.</summary>
     public virtual int StepsToCheck(in EditItem step) => 0;
 
+    /// <summary>The size of what a sound log builds, if the limit for values applies to the type.</summary>
+    public virtual long? ValueBytesOf(ReadOnlySpan<byte> log) => null;
+
     /// <summary>Applies a valid step, and ignores <see cref="EditStep.Clear"/>.</summary>
     public abstract void Apply(in EditItem step, CollectionEdit edit);
 

@@ -114,13 +114,19 @@ internal static class ReplyText
     private static void WriteDump(RespWriter writer, ReadOnlySpan<byte> result)
     {
         _ = new ResultReader(result).TryRead(out ResultNode content);
-        if (content.Kind == ResultKind.Bytes)
+        if (content.Kind != ResultKind.Bytes)
+        {
+            ResultText.Write(writer, result);
+            return;
+        }
+
+        try
         {
             writer.Bulk(DumpPayload.Write(content.Bytes));
         }
-        else
+        catch (FormatException malformed)
         {
-            ResultText.Write(writer, result);
+            writer.Error($"ERR {malformed.Message}");
         }
     }
 

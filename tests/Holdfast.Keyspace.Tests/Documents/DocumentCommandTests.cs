@@ -1,5 +1,7 @@
+using System.Buffers;
 using System.Globalization;
 using Holdfast.Api;
+using Holdfast.Keyspace.Tests.LongCalls;
 
 namespace Holdfast.Keyspace.Tests.Documents;
 
@@ -76,6 +78,35 @@ public sealed class DocumentCommandTests : IDisposable
         Assert.StartsWith("- JSON limit exceeded: the path visits", _keyspace.Run("get $..*..*..*..*..*..x"));
         Assert.Equal(deep, _keyspace.Text);
         _keyspace.AssertSound();
+    }
+
+    [Theory]
+    [InlineData(1 << 20, "string")]
+    [InlineData((1 << 20) + 1, "Null")]
+    public void Restore_stores_no_document_above_the_limit(int bytes, string type)
+    {
+        var log = new ArrayBufferWriter<byte>();
+        byte[] head = [0, 0, .. BulkScript.Text($"\"{new string('x', bytes - 2)}\"")];
+        EditLog.Begin(KeyType.Json, log);
+        EditLog.Add(new EditItem { Step = EditStep.Clear }, log);
+        EditLog.Add(new EditItem { Step = EditStep.Put, Name = [0], Value = head }, log);
+
+        _keyspace.Run(Function.Restore, log.WrittenSpan.ToArray(), new byte[sizeof(long)], new byte[1]);
+
+        Assert.Equal(type, _keyspace.Run("type"));
+    }
+
+    [Theory]
+    [InlineData("$[0]", false)]
+    [InlineData("$..n", true)]
+    [InlineData("$[0] $", true)]
+    [InlineData("indent _ $", true)]
+    public void A_read_of_most_of_a_large_document_is_expected_to_take_long(string arguments, bool isLong)
+    {
+        _keyspace.Run($"set $ [{string.Join(',', Enumerable.Repeat(Sample, 10_000))}]");
+        Command get = BulkScript.Call(Function.JsonGet, 1, ["k", .. arguments.Split(' ')]);
+
+        Assert.Equal(isLong, _keyspace.State.Lookahead.MayTakeLong(get.Value, get.Slots));
     }
 
     [Fact]
