@@ -18,6 +18,12 @@ public readonly record struct Timing(int ExtraElectionTicks, long RoundTripMicro
     /// <summary>The factor for limits on the data in flight, since a slower link needs more of it for the same throughput.</summary>
     public int WindowScale => IsSlow ? (int)Math.Min(1 + (RoundTripMicros / SlowMicros), MaxWindowScale) : 1;
 
+    /// <summary>The shortest recent round trip. Unlike <see cref="RoundTripMicros"/>, it doesn't grow with the load.</summary>
+    public long IdleRoundTripMicros { get; init; }
+
+    /// <summary>As <see cref="WindowScale"/>, for bulk data, of which more in flight would only lengthen a busy node's queues.</summary>
+    public int BulkWindowScale => (this with { RoundTripMicros = IdleRoundTripMicros }).WindowScale;
+
     /// <summary><see cref="ExtraElectionTicks"/> in µs.</summary>
     public long ExtraElectionMicros => ExtraElectionTicks * RaftOptions.TickMicros;
 

@@ -69,8 +69,8 @@ public sealed class RaftNode
     /// <summary>How many bytes of the log wait for their commit.</summary>
     public long UncommittedBytes => _replica.Log.UncommittedBytes;
 
-    /// <inheritdoc cref="Timing.WindowScale"/>
-    public int WindowScale => _replica.Clock.Timing.WindowScale;
+    /// <inheritdoc cref="Timing.BulkWindowScale"/>
+    public int BulkWindowScale => _replica.Clock.Timing.BulkWindowScale;
 
     /// <summary>Up to where the log is durable here.</summary>
     public LogIndex Durable => _replica.Writes.Durable;

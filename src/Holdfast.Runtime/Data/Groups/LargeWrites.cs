@@ -143,7 +143,7 @@ internal sealed class LargeWrites(PartitionReplica replica)
         groups.MarkDirty(replica);
         _isTurnOfShortest = !_isTurnOfShortest;
         _proposedPieces.Add(entry.Index, length);
-        long windowBytes = Math.Min((long)MaxUncommittedPieces * replica.Raft.WindowScale * pieceBytes, _logRoomBytes);
+        long windowBytes = Math.Min((long)MaxUncommittedPieces * replica.Raft.BulkWindowScale * pieceBytes, _logRoomBytes);
         _maxBytesBeforePiece = Math.Max(0, windowBytes - pieceBytes);
         if (write.IsAbandoned)
         {

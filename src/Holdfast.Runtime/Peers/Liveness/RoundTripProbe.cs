@@ -11,12 +11,19 @@ namespace Holdfast.Runtime.Peers.Liveness;
 /// </summary>
 internal sealed class RoundTripProbe(ITransport transport, PeerHandle peer, PeerFrame header)
 {
+    private const int SamplesPerPeriod = 300;
+
     private readonly ArrayBufferWriter<byte> _frame = new(64);
     private readonly RecentMedian _samples = new();
     private long _lastReplyMicros;
+    private long _count;
+    private (long Previous, long Current) _shortest = (long.MaxValue, long.MaxValue);
 
     /// <summary>The recent round-trip time; zero until three probes have returned.</summary>
     public long Micros => _samples.Value;
+
+    /// <summary>The shortest round trip of the last five to ten minutes; zero until a probe has returned.</summary>
+    public long ShortestMicros => _count == 0 ? 0 : Math.Min(_shortest.Previous, _shortest.Current);
 
     /// <summary>All round-trip times since the start.</summary>
     public LatencyCounts Times { get; } = new();
@@ -42,6 +49,8 @@ internal sealed class RoundTripProbe(ITransport transport, PeerHandle peer, Peer
         {
             _samples.Add(nowMicros - sentMicros);
             Times.Add(nowMicros - sentMicros);
+            _shortest = ++_count % SamplesPerPeriod == 0 ? (_shortest.Current, long.MaxValue) : _shortest;
+            _shortest.Current = Math.Min(_shortest.Current, nowMicros - sentMicros);
             _lastReplyMicros = nowMicros;
         }
     }

@@ -95,7 +95,10 @@ internal sealed class TimingMonitor
     }
 
     private void Publish(long roundTripMicros) =>
-        _clock.Timing = new Timing((_policy.Current.Milliseconds / TickMs) - _options.Raft.ElectionTicksMin, roundTripMicros);
+        _clock.Timing = new Timing((_policy.Current.Milliseconds / TickMs) - _options.Raft.ElectionTicksMin, roundTripMicros)
+        {
+            IdleRoundTripMicros = roundTripMicros == 0 ? 0 : UpperMedian(static peer => peer.RoundTrip.ShortestMicros),
+        };
 
     /// <summary>Takes the collected values and those of the peers that are up. A majority is at least as fast as the result.</summary>
     private long UpperMedian(Func<Peer, long> valueOf)

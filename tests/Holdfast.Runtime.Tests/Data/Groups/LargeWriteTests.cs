@@ -238,12 +238,21 @@ public sealed class LargeWriteTests : IDisposable
         AssertSettled();
     }
 
-    [Fact]
-    public void More_pieces_are_in_flight_on_a_slow_network()
+    [Theory]
+    [InlineData(true, 12)]
+    [InlineData(false, 3)]
+    public void More_pieces_are_in_flight_only_if_no_recent_round_trip_was_short(bool startsSlow, ulong pieces)
     {
         Form(partitions: 1);
+        _cluster.Steps(3_000);
         _cluster.Network.DelayMs = static (_, _) => 20;
-        _cluster.Until(() => ReplicaAt(Leader).Raft.WindowScale == 4);
+        for (uint node = 0; startsSlow && node < 3; node++)
+        {
+            _cluster.Crash(node);
+            _cluster.Restart(node);
+        }
+
+        _cluster.Steps(8_000);
         BatchSink write = _client.Begin(Leader, Fakes.Requests.Put(1, Key, Large));
         ulong inFlight = 0;
 
@@ -254,7 +263,7 @@ public sealed class LargeWriteTests : IDisposable
         });
 
         Assert.Equal(FaultCode.None, write.Reply!.Fault);
-        Assert.InRange(inFlight, 12ul, 14ul);
+        Assert.InRange(inFlight, pieces, pieces + 2);
     }
 
     [Theory]
