@@ -21,7 +21,8 @@ internal sealed class PathParser(string text, bool allowsPatterns)
         return Peek() < 0 ? steps : throw Expected("'.' or '['");
     }
 
-    private static bool IsOfName(char next) => char.IsAsciiLetterOrDigit(next) || !char.IsAscii(next) || "-_`~+#%$^/:".Contains(next);
+    private static bool IsNameCharacter(char next) =>
+        char.IsAsciiLetterOrDigit(next) || !char.IsAscii(next) || "-_`~+#%$^/:".Contains(next);
 
     private static byte[] Quote(string name) => JsonString.Quote(Encoding.UTF8.GetBytes(name));
 
@@ -41,7 +42,7 @@ internal sealed class PathParser(string text, bool allowsPatterns)
 
             steps.Add(TryTake("[") ? Close(ReadSelector(nesting), "]")
                 : TryTake("*") ? new ChildrenStep(null)
-                : TakeWhile(IsOfName) is [_, ..] name ? new NamesStep([Quote(name)])
+                : TakeWhile(IsNameCharacter) is [_, ..] name ? new NamesStep([Quote(name)])
                 : throw Expected("a name, '*' or '['"));
         }
 

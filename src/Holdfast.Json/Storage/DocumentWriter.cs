@@ -23,7 +23,7 @@ internal sealed class DocumentWriter(IItemWriter items, Budget budget, long next
 
     public bool HasWritten { get; private set; }
 
-    /// <summary>What a value adds to its document's text. A container's children count with a comma or the closing bracket.</summary>
+    /// <summary>A value's share of its document's text. A container's children count with a comma or the closing bracket.</summary>
     public static int TextBytesOf(ReadOnlySpan<byte> value) => ItemLayout.IsContainer(value) ? 1 : value.Length;
 
     /// <summary>Whether a text is stored as it is.</summary>

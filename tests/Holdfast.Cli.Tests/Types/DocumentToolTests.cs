@@ -12,7 +12,7 @@ using Holdfast.Transfer.Replay;
 
 namespace Holdfast.Cli.Tests.Types;
 
-/// <summary>What the tools do with JSON documents, beyond <see cref="TypeContractTests"/>.</summary>
+/// <summary>The handling of JSON documents by the tools, beyond <see cref="TypeContractTests"/>.</summary>
 public sealed class DocumentToolTests : IDisposable
 {
     private const long DeadlineMs = 4_102_444_800_000;

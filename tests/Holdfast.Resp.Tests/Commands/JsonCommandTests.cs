@@ -23,7 +23,7 @@ public sealed class JsonCommandTests : IDisposable
         _client = _node.Connect();
     }
 
-    /// <summary>What precedes and follows a command, and what precedes its reply.</summary>
+    /// <summary>The prefix and suffix of a command, and the prefix of its reply.</summary>
     public static TheoryData<string, string, string> Ways => new()
     {
         { "", "", "" },

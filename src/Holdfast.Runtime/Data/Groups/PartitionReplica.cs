@@ -75,7 +75,7 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
     /// <summary>The commands that take too long for one turn of the engine.</summary>
     public LongWork LongWork { get; }
 
-    /// <summary>What short entries such as a BITOP will copy when they are applied. Below 64 KiB, they take as long as any other.</summary>
+    /// <summary>The bytes that applying short entries such as a BITOP will copy. Below 64 KiB, they take as long as any other.</summary>
     public EntryBytes Copying { get; } = new(minBytes: 64 << 10);
 
     /// <summary>The expected replies of the proposals.</summary>
