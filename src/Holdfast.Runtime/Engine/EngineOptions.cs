@@ -68,8 +68,8 @@ public sealed record EngineOptions
     /// <summary>A longer write is proposed in pieces (docs/adr/0076). Only tests lower it.</summary>
     public int MaxEntryBytes { get; init; } = Limits.MaxSmallBatchBytes;
 
-    /// <summary>The size of those pieces.</summary>
-    public int PieceBytes { get; init; } = 1 << 20;
+    /// <summary>The size of those pieces. Other writes wait behind the few that are in flight.</summary>
+    public int PieceBytes { get; init; } = 512 << 10;
 
     /// <summary>The most memory that keyspaces may take before keys are evicted or writes are refused, in bytes; zero is no bound.</summary>
     public long MaxMemoryBytes { get; init; }
