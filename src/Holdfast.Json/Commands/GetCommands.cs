@@ -108,6 +108,7 @@ internal static class GetCommands
     private static bool TryWrite(Document document, JsonPath path, bool isFirstOnly, TextBuffer text)
     {
         text.Add(isFirstOnly ? default : "["u8);
+        text.Expect(path.IsRoot ? Math.Min(document.TextBytes, document.Budget.MaxDocumentBytes) : 0);
         int start = text.Length;
         new PathMatcher(document).Match(path.Steps, (value, _) =>
         {

@@ -18,13 +18,21 @@ public ref struct JsonCall
         (Command, Keys, Budget, Result) = (command, keys, budget, new JsonResult(budget, maxResultBytes));
         _arguments = arguments;
         IsResp3 = command.DependsOnProtocol && arguments.Left > 0 && arguments.Next().SequenceEqual(Resp3Marker);
-        _arguments = IsResp3 ? arguments : _arguments;
+        IsTrial = command.Function == Function.JsonMSet && arguments.Left == (2 * keys.Length) + 1
+            && arguments.Next().SequenceEqual(TrialMarker);
+        _arguments = IsResp3 || IsTrial ? arguments : _arguments;
     }
 
     /// <summary>Precedes the arguments of a command that <see cref="JsonCommand.DependsOnProtocol"/>. It is no valid path.</summary>
     public static ReadOnlySpan<byte> Resp3Marker => [0xFF];
 
+    /// <summary>Precedes the paths of a JSON.MSET that <see cref="IsTrial"/>. No Redis command has that number of arguments.</summary>
+    public static ReadOnlySpan<byte> TrialMarker => [0xFE];
+
     public Budget Budget { get; }
+
+    /// <summary>Whether the caller only wants to know if the command fails, so that its changes must be discarded.</summary>
+    public bool IsTrial { get; }
 
     internal JsonCommand Command { get; }
 

@@ -30,7 +30,7 @@ internal static class SetCommands
         HashSet<IDocumentItems?> seen = [];
         foreach (IDocumentItems? items in call.Keys)
         {
-            _ = TrySet(items!, call.NextPath(), call.NextJson(), seen.Add(items) ? Mode.Always : Mode.IfPossible, call.Budget);
+            _ = TrySet(items!, ReadAssignment(ref call), seen.Add(items) ? Mode.Always : Mode.IfPossible, call.Budget);
         }
 
         call.Result.Writer.Ok();
@@ -76,7 +76,7 @@ internal static class SetCommands
 
     private static void SetOne(ref JsonCall call, Mode mode)
     {
-        (JsonPath path, ParsedJson json) = (call.NextPath(), call.NextJson());
+        Assignment assignment = ReadAssignment(ref call, mode);
         while (call.ArgumentsLeft > 0)
         {
             ReadOnlySpan<byte> word = call.Next();
@@ -87,7 +87,7 @@ internal static class SetCommands
                 : throw new DocumentException("syntax error");
         }
 
-        if (TrySet(call.Items, path, json, mode, call.Budget))
+        if (TrySet(call.Items, assignment, mode, call.Budget))
         {
             call.Result.Writer.Ok();
         }
@@ -97,10 +97,17 @@ internal static class SetCommands
         }
     }
 
-    private static bool TrySet(IDocumentItems items, JsonPath path, ParsedJson json, Mode mode, Budget budget)
+    private static Assignment ReadAssignment(scoped ref JsonCall call, Mode mode = Mode.Always)
     {
-        long count = items.Count;
-        if (count > 0 && (!path.IsRoot || mode == Mode.Merge))
+        JsonPath path = call.NextPath();
+        ParsedJson? update = path.IsRoot && mode != Mode.Merge ? null : call.NextJson();
+        return new Assignment(path, update is { } json ? json.Text : JsonParser.Normalize(call.Next(), call.Budget), update);
+    }
+
+    private static bool TrySet(IDocumentItems items, in Assignment assignment, Mode mode, Budget budget)
+    {
+        (long count, JsonPath path) = (items.Count, assignment.Path);
+        if (count > 0 && assignment.Update is { } json)
         {
             var update = new DocumentUpdate(items, budget);
             update.Select(path.Steps, static _ => true);
@@ -120,7 +127,7 @@ internal static class SetCommands
             items.Remove(prefix: default);
         }
 
-        byte[] text = path.IsRoot ? json.Text : throw new DocumentException("new objects must be created at the root");
+        ReadOnlySpan<byte> text = path.IsRoot ? assignment.Text : throw new DocumentException("new objects must be created at the root");
         new DocumentWriter(items, budget).PutRoot(text);
         return true;
     }
@@ -153,5 +160,16 @@ internal static class SetCommands
         update.Select(path.Steps.AsMemory(..^1), static value => JsonText.KindOf(value) == JsonKind.Object);
         update.Apply((editor, owner, target) => editor.AddMember(owner, name, json.At(target.Depth + 1)), isOutermostOnly: true);
         return update.LastTarget >= 0;
+    }
+
+    /// <summary>A path and its new value.</summary>
+    private readonly ref struct Assignment(JsonPath path, ReadOnlySpan<byte> text, ParsedJson? update)
+    {
+        public JsonPath Path => path;
+
+        public ReadOnlySpan<byte> Text { get; } = text;
+
+        /// <summary>Null if the text replaces the document, which needs no copy of it.</summary>
+        public ParsedJson? Update => update;
     }
 }

@@ -9,7 +9,7 @@ public static class DocumentLog
     /// <summary>Adds the steps that build a document in an empty key.</summary>
     /// <exception cref="DocumentException">The JSON is invalid.</exception>
     public static void Write(ReadOnlySpan<byte> json, IBufferWriter<byte> log) =>
-        new DocumentWriter(new LogWriter(log), Budget.Unlimited).PutRoot(JsonParser.Parse(json, Budget.Unlimited).Text);
+        new DocumentWriter(new LogWriter(log), Budget.Unlimited).PutRoot(JsonParser.Normalize(json, Budget.Unlimited));
 
     /// <summary>The text of the document that a log builds. The log must have the steps of all parts.</summary>
     /// <exception cref="DocumentException">The items don't form a document.</exception>
@@ -36,8 +36,15 @@ public static class DocumentLog
 
     private sealed class LogWriter(IBufferWriter<byte> log) : IItemWriter
     {
-        public void Put(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value) =>
-            EditLog.Add(new EditItem { Step = EditStep.Put, Name = key, Value = value }, log);
+        private readonly ArrayBufferWriter<byte> _value = new();
+
+        public void Put(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, ReadOnlySpan<byte> rest)
+        {
+            _value.ResetWrittenCount();
+            _value.Write(value);
+            _value.Write(rest);
+            EditLog.Add(new EditItem { Step = EditStep.Put, Name = key, Value = _value.WrittenSpan }, log);
+        }
 
         public void Remove(ReadOnlySpan<byte> prefix) => EditLog.Add(new EditItem { Step = EditStep.Take, Name = prefix }, log);
     }

@@ -142,7 +142,7 @@ internal sealed class DocumentWriter(IItemWriter items, Budget budget, long next
         HasWritten = true;
         budget.Keep(ItemOverheadBytes + prefix.Length + value.Length);
         budget.CountCopy(prefix.Length + value.Length);
-        items.Put(key, prefix.IsEmpty ? value : [.. prefix, .. value]);
+        items.Put(key, prefix, value);
     }
 
     private void Uncount(ReadOnlySpan<byte> quotedName, ReadOnlySpan<byte> value)

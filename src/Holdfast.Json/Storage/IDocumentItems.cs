@@ -15,7 +15,8 @@ public interface IItemReader
 /// <summary>Changes the items of a document. Its owner discards the changes if the command fails.</summary>
 public interface IItemWriter
 {
-    void Put(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value);
+    /// <summary>Adds or replaces an item. Its value comes in two parts, which saves the caller a copy.</summary>
+    void Put(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, ReadOnlySpan<byte> rest = default);
 
     /// <summary>Removes all items that start with a prefix.</summary>
     void Remove(ReadOnlySpan<byte> prefix);

@@ -39,8 +39,8 @@ public static class ItemLayout
         [Head] => IsValue(ReadHead(value, out _, out _)),
         [Elements, ..] => key.Length == ChildKeyBytes && IsValue(value),
         [Members, ..] => key.Length == ChildKeyBytes && value is [(byte)'"', ..] && JsonText.LengthOf(value) is > 0 and var length
-            && IsCanonical(value[..length]) && IsValue(value[length..]),
-        [Names, ..] => key.Length > ReferenceBytes && key[ReferenceBytes] == '"' && IsCanonical(key[ReferenceBytes..])
+            && JsonParser.IsReadable(value[..length]) && IsValue(value[length..]),
+        [Names, ..] => key.Length > ReferenceBytes && key[ReferenceBytes] == '"' && JsonParser.IsReadable(key[ReferenceBytes..])
             && value.Length == sizeof(long),
         _ => false,
     };
@@ -90,18 +90,6 @@ public static class ItemLayout
         return bytes;
     }
 
-    private static bool IsValue(ReadOnlySpan<byte> value) =>
-        !value.IsEmpty && (IsContainer(value) ? value.Length == ReferenceBytes : DocumentWriter.StaysText(value) && IsCanonical(value));
-
-    private static bool IsCanonical(ReadOnlySpan<byte> text)
-    {
-        try
-        {
-            return text.SequenceEqual(JsonParser.Parse(text, Budget.Unlimited).Text);
-        }
-        catch (DocumentException)
-        {
-            return false;
-        }
-    }
+    private static bool IsValue(ReadOnlySpan<byte> value) => !value.IsEmpty
+        && (IsContainer(value) ? value.Length == ReferenceBytes : DocumentWriter.StaysText(value) && JsonParser.IsReadable(value));
 }

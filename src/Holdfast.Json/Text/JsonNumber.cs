@@ -24,11 +24,11 @@ internal static class JsonNumber
     public static int Compare(ReadOnlySpan<byte> left, ReadOnlySpan<byte> right) =>
         TryGetInteger(left, out long x) && TryGetInteger(right, out long y) ? x.CompareTo(y) : ToDouble(left).CompareTo(ToDouble(right));
 
-    /// <summary>Whether a valid number can be stored as it is. Most can, which saves converting them.</summary>
-    public static bool IsSurelyCanonical(ReadOnlySpan<byte> number) => IsInteger(number)
+    /// <summary>Whether a valid number without an exponent can be stored as it is. Most can, which saves converting them.</summary>
+    public static bool IsSurelyCanonical(ReadOnlySpan<byte> number, bool isInteger) => isInteger
         ? !number.SequenceEqual("-0"u8) && (number.Length <= MaxExactBytes || TryGetInteger(number, out _) || ulong.TryParse(number, out _))
-        : number.Length <= MaxExactBytes && !number.ContainsAny("eE"u8) && (number[^1] != '0' || number[^2] == '.')
-            && !number.TrimStart((byte)'-').StartsWith("0.00000"u8);
+        : number.Length <= MaxExactBytes && (number[^1] != '0' || number[^2] == '.')
+            && !number[(number[0] == '-' ? 1 : 0)..].StartsWith("0.00000"u8);
 
     public static void Write(double number, TextBuffer output)
     {

@@ -1,5 +1,5 @@
-using System.Buffers;
 using System.Globalization;
+using System.Runtime.CompilerServices;
 using System.Text;
 using System.Text.Unicode;
 
@@ -15,226 +15,256 @@ internal readonly record struct ParsedJson(byte[] Text, int Depth)
 /// <summary>
 /// Validates JSON and makes it canonical. Replicas store its errors, and those of <c>Utf8JsonReader</c> change with the version of .NET.
 /// </summary>
+/// <remarks>Each method takes a position in the input and returns the next one, which keeps it in a register.</remarks>
 internal ref struct JsonParser
 {
     private const int MaxNumberBytes = 4096;
-    private const int ValueSteps = 3;
+    private const int MeteredBytes = 2048;
+    private const int BytesPerStep = 4;
+    private const int EscapeSteps = 3;
     private const int DoubleSteps = 20;
-
-    private static readonly SearchValues<byte> StringStops =
-        SearchValues.Create([.. "\"\\"u8, .. Enumerable.Range(0, ' ').Select(static control => (byte)control)]);
+    private const int HexDigits = 4;
 
     private readonly ReadOnlySpan<byte> _input;
     private readonly Budget _budget;
-    private readonly TextBuffer _output;
-    private MemberNames? _names;
-    private int _at;
+    private readonly bool _keepsNumbers;
+    private MemberNames _names;
     private int _maxDepth;
+    private int _metered;
+
+    // Null while the input is canonical.
+    private TextBuffer? _output;
 
     // The input from here on is canonical so far, and is copied in one piece.
     private int _uncopied;
 
-    private JsonParser(ReadOnlySpan<byte> input, Budget budget)
+    private JsonParser(ReadOnlySpan<byte> input, Budget budget, Span<ulong> hashes, bool keepsNumbers)
     {
         _input = input;
-        (_budget, _output) = (budget, budget.NewText(input.Length));
+        _names = new MemberNames(budget, hashes);
+        (_budget, _keepsNumbers) = (budget, keepsNumbers);
     }
-
-    private readonly int Next => _at < _input.Length ? _input[_at] : -1;
-
-    private readonly int OutputLength => _output.Length + _at - _uncopied;
 
     public static ParsedJson Parse(ReadOnlySpan<byte> input, Budget budget)
     {
+        if (Rewrite(input, budget, keepsNumbers: false, out int depth) is not { } text)
+        {
+            text = budget.NewText(input.Length);
+            text.Add(input);
+        }
+
+        return new ParsedJson(text.Finish(), depth);
+    }
+
+    /// <summary>As <see cref="Parse"/>, but canonical input is not copied.</summary>
+    public static ReadOnlySpan<byte> Normalize(ReadOnlySpan<byte> input, Budget budget) =>
+        Rewrite(input, budget, keepsNumbers: false, out _) is { } text ? text.Written : input;
+
+    /// <summary>Whether a text is canonical apart from the digits of its numbers, on which no reader relies.</summary>
+    public static bool IsReadable(ReadOnlySpan<byte> input)
+    {
+        try
+        {
+            return Rewrite(input, Budget.Unlimited, keepsNumbers: true, out _) is not { } text || input.SequenceEqual(text.Written);
+        }
+        catch (DocumentException)
+        {
+            return false;
+        }
+    }
+
+    // Null if the input can stay as it is.
+    private static TextBuffer? Rewrite(ReadOnlySpan<byte> input, Budget budget, bool keepsNumbers, out int depth)
+    {
         budget.RequireDocument(input.Length);
         budget.AllowVisits(input.Length);
-        JsonParser parser = Utf8.IsValid(input) ? new(input, budget) : throw new DocumentException("invalid JSON: it is not UTF-8");
-        parser.ReadValue(depth: 0);
-        parser.Require(parser.Next < 0, "trailing characters");
-        parser.CopyUpTo(input.Length);
-        return new ParsedJson(parser._output.Finish(), parser._maxDepth);
+        var parser = new JsonParser(input, budget, stackalloc ulong[MemberNames.UsualCount], keepsNumbers);
+        int end = Utf8.IsValid(input) ? parser.ReadValue(at: 0, depth: 0) : throw new DocumentException("invalid JSON: it is not UTF-8");
+        parser.Require(end == input.Length, end, "trailing characters");
+        parser.MeterUpTo(end);
+        depth = parser._maxDepth;
+        return parser._output is null ? null : parser.Omit(end, end);
     }
 
-    private void ReadValue(int depth)
+    private int ReadValue(int at, int depth)
     {
-        _budget.Meter(ValueSteps);
-        SkipSpace();
-        switch (Next)
+        if (at - _metered > MeteredBytes)
         {
-            case '"':
-                ReadString();
-                break;
-            case '[' or '{':
-                _maxDepth = depth < JsonText.MaxDepth ? Math.Max(_maxDepth, depth + 1) : throw DocumentException.TooDeep();
-                ReadChildren(depth + 1, isObject: Next == '{');
-                break;
-            case '-' or (>= '0' and <= '9'):
-                ReadNumber();
-                break;
-            default:
-                Require(TryTake("null"u8) || TryTake("true"u8) || TryTake("false"u8), "expected value");
-                break;
+            MeterUpTo(at);
         }
 
-        SkipSpace();
+        at = SkipSpace(at);
+        return SkipSpace(ByteAt(at) switch
+        {
+            '"' => ReadString(at),
+            '-' or (>= '0' and <= '9') => ReadNumber(at),
+            '[' or '{' => ReadChildren(at, depth + 1),
+            _ when _input[at..].StartsWith("false"u8) => at + "false"u8.Length,
+            _ when _input[at..].StartsWith("true"u8) || _input[at..].StartsWith("null"u8) => at + "true"u8.Length,
+            _ => throw Invalid(_input[..at], "expected value"),
+        });
     }
 
-    private void ReadChildren(int depth, bool isObject)
+    private int ReadChildren(int at, int depth)
     {
-        MemberNames? names = isObject ? _names ??= new MemberNames(_budget) : null;
-        (int start, int firstName, char end) = (OutputLength, names?.Count ?? 0, isObject ? '}' : ']');
-        _at++;
-        SkipSpace();
-        for (bool hasNext = Next != end; hasNext; hasNext = TryTake(','))
+        _maxDepth = depth <= JsonText.MaxDepth ? Math.Max(_maxDepth, depth) : throw DocumentException.TooDeep();
+        bool isObject = _input[at] == '{';
+        (int start, int firstName, char end) = (OutputLengthAt(at), _names.Count, isObject ? '}' : ']');
+        at = SkipSpace(at + 1);
+        for (bool hasNext = ByteAt(at) != end; hasNext; at += hasNext ? 1 : 0)
         {
-            if (names is not null)
-            {
-                ReadName(names);
-            }
-
-            ReadValue(depth);
+            at = ReadValue(isObject ? ReadName(at) : at, depth);
+            hasNext = ByteAt(at) == ',';
         }
 
-        Require(TryTake(end), isObject ? "expected `,` or `}`" : "expected `,` or `]`");
-        if (names?.EndObject(firstName) == true)
+        Require(ByteAt(at) == end, at, isObject ? "expected `,` or `}`" : "expected `,` or `]`");
+        at++;
+        if (isObject && _names.EndObject(firstName))
         {
-            CopyUpTo(_at);
-            names.RemoveDuplicates(_output, start);
-        }
-    }
-
-    private void ReadName(MemberNames names)
-    {
-        SkipSpace();
-        Require(Next == '"', "key must be a string");
-        (int inputStart, int outputStart) = (_at, OutputLength);
-        ReadString();
-        bool hasEscapes = _uncopied > inputStart;
-        if (hasEscapes)
-        {
-            CopyUpTo(_at);
+            _names.RemoveDuplicates(Omit(at, at), start);
         }
 
-        names.Add(hasEscapes ? _output.Written[outputStart..] : _input[inputStart.._at]);
-        SkipSpace();
-        Require(TryTake(':'), "expected `:`");
+        return at;
     }
 
-    private void ReadString()
+    private int ReadName(int at)
     {
-        for (_at++; ;)
-        {
-            int plain = _input[_at..].IndexOfAny(StringStops);
-            int start = _at = plain < 0 ? _input.Length : _at + plain;
-            if (TryTake('"'))
-            {
-                return;
-            }
-
-            Require(TryTake('\\'), plain < 0 ? "the string has no end" : "control character in a string");
-            Rune character = ReadEscape();
-            CopyUpTo(start);
-            JsonString.Escape(character, _output);
-            _budget.Meter(ValueSteps);
-        }
+        int start = SkipSpace(at);
+        Require(ByteAt(start) == '"', start, "key must be a string");
+        int outputStart = OutputLengthAt(start);
+        at = ReadString(start);
+        _names.Add(_uncopied > start ? Omit(at, at).Written[outputStart..] : _input[start..at]);
+        at = SkipSpace(at);
+        Require(ByteAt(at) == ':', at, "expected `:`");
+        return at + 1;
     }
 
-    private Rune ReadEscape()
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private int ReadString(int at)
     {
-        if (!TryTake('u'))
+        at = JsonString.SkipPlain(_input, at + 1);
+        while (ByteAt(at) != '"')
         {
-            int letter = JsonString.EscapeLetters.IndexOf((byte)Next);
-            Require(letter >= 0 || Next == '/', "invalid escape");
-            _at++;
-            return new Rune(letter >= 0 ? (char)JsonString.EscapedBytes[letter] : '/');
+            at = JsonString.SkipPlain(_input, ReadEscape(at));
         }
 
-        char first = ReadHex();
-        bool isValid = Rune.TryCreate(first, out Rune character) || (TryTake("\\u"u8) && Rune.TryCreate(first, ReadHex(), out character));
-        Require(isValid, "lone surrogate in a hex escape");
-        return character;
+        return at + 1;
     }
 
-    private char ReadHex()
+    private int ReadEscape(int start)
     {
-        const int Digits = 4;
-        for (int i = 0; i < Digits; i++, _at++)
+        Require(ByteAt(start) == '\\', start, start == _input.Length ? "the string has no end" : "control character in a string");
+        _budget.Meter(EscapeSteps);
+        (int letter, int at) = (ByteAt(start + 1), start + 2);
+        if (JsonString.EscapeLetters.Contains((byte)letter))
         {
-            Require(char.IsAsciiHexDigit((char)Next), "invalid escape");
+            return at;
         }
 
-        return (char)ushort.Parse(_input.Slice(_at - Digits, Digits), NumberStyles.AllowHexSpecifier);
-    }
-
-    private void ReadNumber()
-    {
-        int start = _at;
-        _ = TryTake('-');
-        Require((TryTake('0') || TakeDigits()) && (!TryTake('.') || TakeDigits()), "invalid number");
-        if (TryTake('e') || TryTake('E'))
+        Require(letter is '/' or 'u', start + 1, "invalid escape");
+        char first = letter == '/' ? '/' : ReadHex(ref at);
+        bool isValid = Rune.TryCreate(first, out Rune character);
+        if (!isValid && _input[at..].StartsWith("\\u"u8))
         {
-            _ = TryTake('+') || TryTake('-');
-            Require(TakeDigits(), "invalid number");
+            at += 2;
+            isValid = Rune.TryCreate(first, ReadHex(ref at), out character);
         }
 
-        Require(_at - start <= MaxNumberBytes, "the number has too many digits");
-        if (!JsonNumber.IsSurelyCanonical(_input[start.._at]))
-        {
-            double number = JsonNumber.ToDouble(_input[start.._at]);
-            Require(double.IsFinite(number), "number out of range");
-            CopyUpTo(start);
-            JsonNumber.Write(number, _output);
-            _budget.Meter(DoubleSteps + _at - start);
-        }
+        Require(isValid, at, "lone surrogate in a hex escape");
+        JsonString.Escape(character, Omit(start, at));
+        return at;
     }
 
-    private bool TakeDigits()
+    private readonly char ReadHex(ref int at)
     {
-        int start = _at;
-        while (Next is >= '0' and <= '9')
+        for (int i = 0; i < HexDigits; i++, at++)
         {
-            _at++;
+            Require(char.IsAsciiHexDigit((char)ByteAt(at)), at, "invalid escape");
         }
 
-        return _at > start;
+        return (char)ushort.Parse(_input.Slice(at - HexDigits, HexDigits), NumberStyles.AllowHexSpecifier);
     }
 
-    private void SkipSpace()
+    private int ReadNumber(int start)
     {
-        if (Next is ' ' or '\n' or '\r' or '\t')
+        int at = _input[start] == '-' ? start + 1 : start;
+        int point = ByteAt(at) == '0' ? at + 1 : ReadDigits(at);
+        int exponent = at = ByteAt(point) == '.' ? ReadDigits(point + 1) : point;
+        if (ByteAt(at) is 'e' or 'E')
         {
-            int start = _at;
-            _at = _input[_at..].IndexOfAnyExcept(" \n\r\t"u8) is >= 0 and var length ? _at + length : _input.Length;
-            CopyUpTo(start);
+            at = ReadDigits(ByteAt(at + 1) is '+' or '-' ? at + 2 : at + 1);
         }
+
+        // A short number without a positive exponent is finite.
+        bool isKept = _keepsNumbers ? at - start <= JsonNumber.MaxBytes && (at == exponent || _input[exponent + 1] == '-')
+            : at == exponent && JsonNumber.IsSurelyCanonical(_input[start..at], isInteger: at == point);
+        if (!isKept)
+        {
+            Require(at - start <= MaxNumberBytes, at, "the number has too many digits");
+            double number = JsonNumber.ToDouble(_input[start..at]);
+            Require(double.IsFinite(number), at, "number out of range");
+            JsonNumber.Write(number, Omit(start, at));
+            _budget.Meter(DoubleSteps + at - start);
+        }
+
+        return at;
     }
 
-    // Omits the input between the end and the current position.
-    private void CopyUpTo(int end)
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private readonly int ReadDigits(int start)
     {
-        _output.Add(_input[_uncopied..end]);
-        _uncopied = _at;
+        int at = start;
+        while (ByteAt(at) is >= '0' and <= '9')
+        {
+            at++;
+        }
+
+        Require(at > start, at, "invalid number");
+        return at;
     }
 
-    private bool TryTake(char expected)
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private int SkipSpace(int at) => (uint)ByteAt(at) > ' ' ? at : OmitSpace(at);
+
+    private int OmitSpace(int start)
     {
-        bool isNext = Next == expected;
-        _at += isNext ? 1 : 0;
-        return isNext;
+        int at = start;
+        while (ByteAt(at) is ' ' or '\n' or '\r' or '\t')
+        {
+            at++;
+        }
+
+        _ = Omit(start, at);
+        return at;
     }
 
-    private bool TryTake(scoped ReadOnlySpan<byte> expected)
+    // Copies the input before a range to the output, and leaves the range out.
+    private TextBuffer Omit(int start, int end)
     {
-        bool isNext = _input[_at..].StartsWith(expected);
-        _at += isNext ? expected.Length : 0;
-        return isNext;
+        _output ??= _budget.NewText(_input.Length);
+        _output.Add(_input[_uncopied..start]);
+        _uncopied = end;
+        return _output;
     }
 
-    private readonly void Require(bool condition, string problem)
+    private void MeterUpTo(int at)
+    {
+        _budget.Meter(1 + ((at - _metered) / BytesPerStep));
+        _metered = at;
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private readonly int OutputLengthAt(int at) => (_output?.Length ?? 0) + at - _uncopied;
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private readonly int ByteAt(int at) => (uint)at < (uint)_input.Length ? _input[at] : -1;
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private readonly void Require(bool condition, int at, string problem)
     {
         if (!condition)
         {
-            throw Invalid(_input[.._at], problem);
+            throw Invalid(_input[..at], problem);
         }
     }
 

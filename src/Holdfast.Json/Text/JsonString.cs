@@ -1,4 +1,7 @@
 using System.Globalization;
+using System.Numerics;
+using System.Runtime.CompilerServices;
+using System.Runtime.Intrinsics;
 using System.Text;
 
 namespace Holdfast.Json;
@@ -9,6 +12,30 @@ internal static class JsonString
     public static ReadOnlySpan<byte> EscapeLetters => "\"\\bfnrt"u8;
 
     public static ReadOnlySpan<byte> EscapedBytes => "\"\\\b\f\n\r\t"u8;
+
+    /// <summary>The position of the next quote, backslash or control character, or else the end.</summary>
+    /// <remarks>Most strings are so short that calling <c>IndexOfAny</c> costs more than the search.</remarks>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public static int SkipPlain(ReadOnlySpan<byte> text, int at)
+    {
+        for (; at <= text.Length - Vector128<byte>.Count; at += Vector128<byte>.Count)
+        {
+            var bytes = Vector128.Create(text.Slice(at, Vector128<byte>.Count));
+            uint stops = (Vector128.Equals(bytes, Vector128.Create((byte)'"')) | Vector128.Equals(bytes, Vector128.Create((byte)'\\'))
+                | Vector128.LessThan(bytes, Vector128.Create((byte)' '))).ExtractMostSignificantBits();
+            if (stops != 0)
+            {
+                return at + BitOperations.TrailingZeroCount(stops);
+            }
+        }
+
+        while (at < text.Length && text[at] is >= (byte)' ' and not ((byte)'"' or (byte)'\\'))
+        {
+            at++;
+        }
+
+        return at;
+    }
 
     public static byte[] Quote(ReadOnlySpan<byte> utf8)
     {

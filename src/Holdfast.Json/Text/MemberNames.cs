@@ -1,37 +1,40 @@
-using System.Runtime.InteropServices;
+using System.Buffers.Binary;
+using System.Numerics;
 using Holdfast.Primitives;
 
 namespace Holdfast.Json;
 
 /// <summary>Finds duplicate members in the objects that a parser has open. It keeps only hashes, since duplicates are rare.</summary>
-internal sealed class MemberNames(Budget budget)
+internal ref struct MemberNames(Budget budget, Span<ulong> buffer)
 {
+    public const int UsualCount = 32;
+
     private const int MaxComparedInPairs = 128;
     private const int LookupSteps = 8;
     private const int BytesPerHash = 32;
     private const int BytesPerCopiedMember = 96;
 
-    private readonly List<ulong> _hashes = new(capacity: 32);
+    private Span<ulong> _hashes = buffer;
 
-    public int Count => _hashes.Count;
+    public int Count { get; private set; }
 
-    public void Add(ReadOnlySpan<byte> name)
+    public void Add(scoped ReadOnlySpan<byte> quotedName)
     {
-        // FNV-1a
-        ulong hash = 0xCBF29CE484222325;
-        foreach (byte next in name)
+        if (Count == _hashes.Length)
         {
-            hash = (hash ^ next) * 0x100000001B3;
+            budget.RequireMemory((long)Count * BytesPerHash);
+            ulong[] larger = new ulong[2 * Count];
+            _hashes.CopyTo(larger);
+            _hashes = larger;
         }
 
-        _hashes.Add(hash);
-        budget.RequireMemory((long)Count * BytesPerHash);
+        _hashes[Count++] = HashOf(quotedName);
     }
 
     /// <summary>Forgets the names from an index on. True if two of them may be equal.</summary>
     public bool EndObject(int first)
     {
-        ReadOnlySpan<ulong> hashes = CollectionsMarshal.AsSpan(_hashes)[first..];
+        ReadOnlySpan<ulong> hashes = _hashes[first..Count];
 
         // The hash code of a tuple is randomized, so chosen names can't fill one bucket.
         HashSet<(uint, uint)>? seen = hashes.Length > MaxComparedInPairs ? new(hashes.Length) : null;
@@ -45,12 +48,12 @@ internal sealed class MemberNames(Budget budget)
             }
         }
 
-        CollectionsMarshal.SetCount(_hashes, first);
+        Count = first;
         return isRepeated;
     }
 
     /// <summary>Rewrites the object at the end of a text. A repeated member keeps its first place and its last value.</summary>
-    public void RemoveDuplicates(TextBuffer text, int start)
+    public readonly void RemoveDuplicates(TextBuffer text, int start)
     {
         OrderedDictionary<byte[], byte[]> members = new(BytesComparer.Instance);
         for (var member = new Children(text.Written[start..], budget); member.MoveNext(); budget.Meter(LookupSteps))
@@ -67,5 +70,18 @@ internal sealed class MemberNames(Budget budget)
         }
 
         text.Add((byte)'}');
+    }
+
+    // Reads whole words, of which the last two may overlap.
+    private static ulong HashOf(ReadOnlySpan<byte> name)
+    {
+        const ulong Factor = 0x9E3779B97F4A7C15;
+        ulong hash = (ulong)name.Length * Factor;
+        for (int at = 0; at < name.Length - sizeof(uint); at += sizeof(uint))
+        {
+            hash = BitOperations.RotateLeft((hash ^ BinaryPrimitives.ReadUInt32LittleEndian(name[at..])) * Factor, 29);
+        }
+
+        return hash ^ (name.Length < sizeof(uint) ? name[1] : BinaryPrimitives.ReadUInt32LittleEndian(name[^sizeof(uint)..]));
     }
 }

@@ -28,6 +28,9 @@ internal sealed class TextBuffer(Budget budget, int maxBytes, Func<int, Document
         Length += bytes.Length;
     }
 
+    /// <summary>Grows once for so many more bytes, as far as the limit allows.</summary>
+    public void Expect(long bytes) => MakeRoom((int)Math.Min(bytes, maxBytes - Length));
+
     /// <summary>Starts the next element or member of the open array or object. An element has an empty name.</summary>
     public void BeginChild(ReadOnlySpan<byte> quotedName)
     {

@@ -10,12 +10,14 @@ namespace Holdfast.Keyspace;
 internal sealed class DocumentEdit : CollectionEdit, IDocumentItems
 {
     private const int MaxQueued = 64;
+    private const int KeptQueueBytes = 16 << 10;
 
     // Enough to free the few branches that a short draft has copied. A stream of commands could otherwise outpace the background work.
     private const long ReclaimBudget = 1 << 20;
 
     // A removal has a prefix in place of an item, and no key length.
-    private readonly List<(byte[] Item, int? KeyLength)> _queued = [];
+    private readonly List<(Range Item, int? KeyLength)> _queued = [];
+    private readonly ResultBuffer _queuedBytes = new();
     private Block? _rootBeforeDraft;
 
     long IItemReader.Count => Current.Count;
@@ -46,9 +48,10 @@ internal sealed class DocumentEdit : CollectionEdit, IDocumentItems
         return index;
     }
 
-    public void Put(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value) => Queue([.. key, .. value], key.Length);
+    public void Put(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, ReadOnlySpan<byte> rest = default) =>
+        Queue(key, value, rest, key.Length);
 
-    public void Remove(ReadOnlySpan<byte> prefix) => Queue(prefix.ToArray(), keyLength: null);
+    public void Remove(ReadOnlySpan<byte> prefix) => Queue(prefix, value: default, rest: default, keyLength: null);
 
     /// <summary>Makes the changes final; false if there are none.</summary>
     public bool Commit()
@@ -94,6 +97,8 @@ internal sealed class DocumentEdit : CollectionEdit, IDocumentItems
 
         _rootBeforeDraft = null;
         _queued.Clear();
+        _queuedBytes.ResetWrittenCount();
+        _queuedBytes.ReleaseIfLarger(KeptQueueBytes);
         base.End(isStored);
     }
 
@@ -106,9 +111,16 @@ internal sealed class DocumentEdit : CollectionEdit, IDocumentItems
         }
     }
 
-    private void Queue(byte[] item, int? keyLength)
+    private void Queue(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, ReadOnlySpan<byte> rest, int? keyLength)
     {
-        _queued.Add((item, keyLength));
+        (int start, int length) = (_queuedBytes.WrittenCount, key.Length + value.Length + rest.Length);
+        _queuedBytes.MakeRoom(length, Meter);
+        Span<byte> item = _queuedBytes.GetSpan(length);
+        key.CopyTo(item);
+        value.CopyTo(item[key.Length..]);
+        rest.CopyTo(item[(key.Length + value.Length)..]);
+        _queuedBytes.Advance(length);
+        _queued.Add((start..(start + length), keyLength));
         if (_queued.Count > MaxQueued)
         {
             ApplyToDraft();
@@ -135,8 +147,9 @@ internal sealed class DocumentEdit : CollectionEdit, IDocumentItems
 
     private void ApplyQueued()
     {
-        foreach ((byte[] item, int? keyLength) in _queued)
+        foreach ((Range place, int? keyLength) in _queued)
         {
+            ReadOnlySpan<byte> item = _queuedBytes.WrittenSpan[place];
             Meter.Add(2 * WorkMeter.TreeSteps);
             if (keyLength is { } length)
             {
@@ -149,6 +162,7 @@ internal sealed class DocumentEdit : CollectionEdit, IDocumentItems
         }
 
         _queued.Clear();
+        _queuedBytes.ResetWrittenCount();
     }
 
     private void Store(ReadOnlySpan<byte> item, int keyLength)

@@ -21,24 +21,67 @@ internal static class WholeFunctions
     private static ApplyStatus Describe(ref CallContext call)
     {
         CallKey key = call.NextKey();
-        var description = new ArrayBufferWriter<byte>();
         int maxBytes = call.HasLevel(FeatureLevels.Pieces) ? Limits.MaxBatchBytes - (1 << 20) : Limits.MaxSmallBatchBytes;
         bool hasLowerLimit = call.ResultLimit > 0 && call.ResultLimit < maxBytes;
-        bool? isWhole = call.Describe(key, hasLowerLimit ? call.ResultLimit : maxBytes, description);
+        maxBytes = hasLowerLimit ? call.ResultLimit : maxBytes;
+
+        // Field deadlines must follow all fields, so the parts of such a hash can't be joined.
+        Record record = call.Find(key, index: 0);
+        bool hasParts = record is { IsNone: false, IsTree: true, HasFieldDeadlines: false, LogicalBytes: > ResultBuffer.MaxCopiedBytes }
+            && call.HasLevel(FeatureLevels.Documents);
+        bool fits = hasParts ? TryDescribeInParts(call, record, maxBytes) : TryDescribe(call, key, maxBytes);
+        return fits ? ApplyStatus.Applied : hasLowerLimit ? call.RefuseLength() : call.Refuse(StoredErrors.KeyTooLarge);
+    }
+
+    private static bool TryDescribe(in CallContext call, in CallKey key, int maxBytes)
+    {
+        var description = new ArrayBufferWriter<byte>();
+        bool? isWhole = call.Describe(key, maxBytes, description);
         if (isWhole is null)
         {
             call.Result.Null();
-            return ApplyStatus.Applied;
+        }
+        else if (isWhole == true)
+        {
+            call.CountWork(description.WrittenCount);
+            call.Result.Bytes(description.WrittenSpan);
         }
 
-        if (isWhole == false)
+        return isWhole != false;
+    }
+
+    // The call can be suspended after each part, and the whole log is never copied.
+    private static bool TryDescribeInParts(in CallContext call, Record record, int maxBytes)
+    {
+        const int PartBytes = 32 << 10;
+        const int PartBytesPerStep = 8;
+        var description = new ResultBuffer();
+        var part = new ArrayBufferWriter<byte>();
+        long next = 0;
+        do
         {
-            return hasLowerLimit ? call.RefuseLength() : call.Refuse(StoredErrors.KeyTooLarge);
+            // A later part starts with its type and a step that resumes at its index.
+            int headBytes = next == 0 ? 0 : sizeof(KeyType) + sizeof(EditStep) + ByteWriter.SizeOfVarint((ulong)next);
+            part.ResetWrittenCount();
+            next = CollectionItems.DescribePart(record, timeMs: 0, next, PartBytes, part);
+            ReadOnlySpan<byte> steps = part.WrittenSpan[headBytes..];
+            if (description.WrittenCount + steps.Length > maxBytes)
+            {
+                return false;
+            }
+
+            call.Meter.Add(steps.Length / PartBytesPerStep);
+            description.MakeRoom(steps.Length, call.Meter);
+            description.Write(steps);
         }
+        while (next > 0);
 
         call.CountWork(description.WrittenCount);
-        call.Result.Bytes(description.WrittenSpan);
-        return ApplyStatus.Applied;
+        Span<byte> head = [(byte)ResultKind.Bytes, 0, 0, 0, 0];
+        BinaryPrimitives.WriteInt32LittleEndian(head[1..], description.WrittenCount);
+        call.Output.Write(head);
+        description.MoveTo(call.Output);
+        return true;
     }
 
     /// <summary>See <see cref="Function.Edit"/>: the number of elements.</summary>

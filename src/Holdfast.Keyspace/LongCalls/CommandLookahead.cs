@@ -61,11 +61,11 @@ public sealed class CommandLookahead
     /// <summary>Whether a function's work grows with the size of its keys or of a payload, not only with its arguments.</summary>
     /// <remarks>XADD doesn't count. It is frequent, and trims much only once after its threshold was lowered.</remarks>
     public static bool IsUnbounded(Function function) =>
-        function != Function.XAdd && WriteEffort.Of(function, bodyBytes: 0, int.MaxValue) is not null;
+        function != Function.XAdd && FunctionBodies.Find(function)?.Effort is { GrowsWithRequest: false };
 
     /// <summary>Whether a call may take long, because of the size of its keys or its number of arguments.</summary>
     public static bool MayBeLong(ReadOnlySpan<byte> body) =>
-        WriteEffort.Of(CallBody.FunctionOf(body), body.Length, CallBody.IsLarge(body) ? 0 : int.MaxValue) is not null;
+        WriteEffort.Of(body, CallBody.IsLarge(body) ? 0 : int.MaxValue) is not null;
 
     /// <summary>Starts on a stored command that is to be applied next. True if <see cref="Step"/> has work to do.</summary>
     /// <param name="stored">The command.</param>
@@ -96,8 +96,8 @@ public sealed class CommandLookahead
     }
 
     /// <summary>Whether a call is a write that its function and size show to be short, whatever its keys hold.</summary>
-    public bool IsShortWrite(ReadOnlySpan<byte> body) => CallBody.FunctionOf(body) is var function
-        && WriteEffort.Of(function, body.Length, _store.Options.SliceSteps) is null && function.Row().IsWrite;
+    public bool IsShortWrite(ReadOnlySpan<byte> body) =>
+        WriteEffort.Of(body, _store.Options.SliceSteps) is null && CallBody.FunctionOf(body).Row().IsWrite;
 
     /// <summary>
     /// Whether a call may take long on the current keys. <see cref="Plan"/> finds no long call in a command unless this holds for one of
@@ -439,8 +439,7 @@ public sealed class CommandLookahead
     private ReadOnlyMemory<byte> Keep(ReadOnlySpan<byte> body) =>
         _lasting.Span.Overlaps(body, out int offset) ? _lasting.Slice(offset, body.Length) : body.ToArray();
 
-    private WriteEffort.Estimate? EstimateOf(in Command call) =>
-        WriteEffort.Of(CallBody.FunctionOf(call.Value), call.Value.Length, _store.Options.SliceSteps);
+    private WriteEffort.Estimate? EstimateOf(in Command call) => WriteEffort.Of(call.Value, _store.Options.SliceSteps);
 
     private bool MayTakeLong(in Command call) => EstimateOf(call) is { } estimate ? MayTakeLong(call, estimate) : MayReadMuch(call);
 

@@ -32,9 +32,13 @@ internal sealed record WriteEffort(WriteEffort.Estimate Elements, bool GrowsWith
     /// <summary>The write applies the <see cref="EditLog"/> that follows its key.</summary>
     public static WriteEffort Replay { get; } = new(Replayed);
 
+    /// <summary>Recognizes the calls that are short whatever their keys hold. It gets a body that may not be validated.</summary>
+    public Predicate<ReadOnlySpan<byte>>? IsShort { get; init; }
+
     /// <summary>The estimate for a call; null if it can't take long.</summary>
-    public static Estimate? Of(Function function, int bodyBytes, int sliceSteps) =>
-        FunctionBodies.Find(function)?.Effort is { } effort && (!effort.GrowsWithRequest || bodyBytes > sliceSteps / WorkMeter.TreeSteps)
+    public static Estimate? Of(ReadOnlySpan<byte> body, int sliceSteps) =>
+        FunctionBodies.Find(CallBody.FunctionOf(body))?.Effort is { } effort
+        && (!effort.GrowsWithRequest || body.Length > sliceSteps / WorkMeter.TreeSteps) && effort.IsShort?.Invoke(body) != true
             ? effort.Elements
             : null;
 

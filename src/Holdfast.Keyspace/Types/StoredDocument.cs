@@ -1,6 +1,7 @@
 using System.Text;
 using Holdfast.Api;
 using Holdfast.Json;
+using Holdfast.Primitives;
 
 namespace Holdfast.Keyspace;
 
@@ -9,13 +10,17 @@ internal sealed class StoredDocument() : StoredType<DocumentEdit>(KeyType.Json)
 {
     private const int BytesPerElement = 32;
     private const int ParsedBytesPerStep = 4;
+    private const int MaxShortBodyBytes = 32 << 10;
     private const int ResultChunkBytes = 1 << 20;
 
     public override FunctionImplementation[] Functions =>
     [
         .. JsonCommand.All.Select(static command => new FunctionImplementation(command.Function, (ref call) => Run(command, ref call))
         {
-            Effort = new WriteEffort(call => Estimate(command, call)),
+            Effort = new WriteEffort(call => Estimate(command, call))
+            {
+                IsShort = command.Function == Function.JsonSet ? SetsShortRoot : null,
+            },
         }),
     ];
 
@@ -67,13 +72,26 @@ internal sealed class StoredDocument() : StoredType<DocumentEdit>(KeyType.Json)
 
         foreach (DocumentEdit? document in documents)
         {
-            if (document?.Commit() == true)
+            if (!run.IsTrial && document?.Commit() == true)
             {
                 document.Notify(command.Event);
             }
         }
 
         return ApplyStatus.Applied;
+    }
+
+    // The old document is freed in the background, so its size doesn't matter.
+    private static bool SetsShortRoot(ReadOnlySpan<byte> body)
+    {
+        if (body.Length > MaxShortBodyBytes || !CallBody.HasHeader(body) || CallBody.KeyCountOf(body) != 1)
+        {
+            return false;
+        }
+
+        var arguments = new ByteReader(body[CallBody.HeaderBytes..]);
+        _ = arguments.Bytes(arguments.Varint());
+        return arguments.Bytes(arguments.Varint()) is [(byte)'$' or (byte)'.'];
     }
 
     private static long Estimate(JsonCommand command, CallContext call)

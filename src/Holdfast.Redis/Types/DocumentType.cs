@@ -15,6 +15,9 @@ public sealed class DocumentType() : CollectionType(KeyType.Json, FeatureLevels.
     private const ulong StringCode = 5;
     private const ulong EndCode = 0;
 
+    /// <inheritdoc cref="JsonCall.TrialMarker"/>
+    public static ReadOnlySpan<byte> TrialMarker => JsonCall.TrialMarker;
+
     public override ReadOnlySpan<byte> WrongTypeText => "the key holds a JSON document; read it with JSON.GET"u8;
 
     public override IEnumerable<(KeyEvent Number, string Name)> Events => JsonCommand.All

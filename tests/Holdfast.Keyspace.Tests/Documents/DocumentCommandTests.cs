@@ -141,6 +141,27 @@ public sealed class DocumentCommandTests : IDisposable
         _keyspace.AssertSound();
     }
 
+    [Theory]
+    [InlineData("[0.12345678901234567,1.50,1e-7,1e300]", true)]
+    [InlineData("""{"a\n":"\u0001"}""", true)]
+    [InlineData("1e999", false)]
+    [InlineData("[1, 2]", false)]
+    [InlineData("[1.]", false)]
+    [InlineData("""["\/"]""", false)]
+    [InlineData("""{"a":1,"a":2}""", false)]
+    public void An_item_is_valid_only_if_readers_can_rely_on_its_text(string text, bool isValid)
+    {
+        var put = new EditItem { Step = EditStep.Put, Name = [0], Value = [0, 0, .. text.Select(static letter => (byte)letter)] };
+        Assert.Equal(isValid, StoredTypes.Of(KeyType.Json).IsValid(put, count: 0, isAtLevel15: true));
+    }
+
+    [Theory]
+    [InlineData("$", 1_000, false)]
+    [InlineData("$", 100_000, true)]
+    [InlineData("$..a", 1, true)]
+    public void Only_a_short_replacement_of_the_root_needs_no_estimate(string path, int bytes, bool mayBeLong) =>
+        Assert.Equal(mayBeLong, CommandLookahead.MayBeLong(BulkScript.Call(Function.JsonSet, 1, "k", path, new byte[bytes]).Value));
+
     [Fact]
     public void The_stored_items_never_change()
     {

@@ -97,7 +97,7 @@ internal static class MergeRules
         if (call.Function is not (Function.LPop or Function.RPop or Function.LMPop or Function.SPop or Function.ZPopMin or Function.ZPopMax
             or Function.ZMPop))
         {
-            return CommandLookahead.IsUnbounded(call.Function);
+            return CommandLookahead.IsUnbounded(call.Function) && CommandLookahead.MayBeLong(body);
         }
 
         // The count is the last argument, where there is one.
