@@ -10,15 +10,16 @@ internal sealed class LongScriptLane
     private ulong _owner;
     private bool _isReleased;
     private bool _hasRunSlice;
+    private bool _hasStored;
 
     /// <summary>Whether the owner's script is paused.</summary>
     public bool IsPaused { get; set; }
 
     /// <summary>Whether the next turn has something to do.</summary>
-    public bool HasWork => IsPaused || _isReleased;
+    public bool HasWork => IsPaused || _isReleased || _hasStored;
 
     /// <summary>The lane becomes free only here, so that the oldest waiting round gets it, and not the one after its last owner.</summary>
-    public void BeginTurn() => (_owner, _isReleased, _hasRunSlice) = (_isReleased ? Free : _owner, false, false);
+    public void BeginTurn() => (_owner, _isReleased, _hasRunSlice, _hasStored) = (_isReleased ? Free : _owner, false, false, false);
 
     /// <summary>Whether the round with this number owns the lane now.</summary>
     public bool TryClaim(ulong round)
@@ -35,6 +36,14 @@ internal sealed class LongScriptLane
     {
         bool isAllowed = !_hasRunSlice;
         _hasRunSlice = true;
+        return isAllowed;
+    }
+
+    /// <summary>Whether a part of a fetched document may still be stored in this turn. Another turn follows in any case.</summary>
+    public bool TryTakeStoreSlice()
+    {
+        bool isAllowed = !_hasStored;
+        _hasStored = true;
         return isAllowed;
     }
 }

@@ -109,14 +109,16 @@ internal sealed class RoundKeys(ScriptServices services, ulong round, Transactio
     /// <summary>Whether the scripts can run now.</summary>
     public bool IsReady()
     {
+        _sources!.StoreNextPart();
+
         // Checking all local keys again in each turn of a long fetch would take quadratic time.
-        if (!TryPrepare() || (_wereReplicasReady && _sources!.IsFetching))
+        if (!TryPrepare() || (_wereReplicasReady && _sources.IsFetching))
         {
             return false;
         }
 
         _wereReplicasReady = _readiness!.IsReady();
-        return _wereReplicasReady && !_sources!.IsFetching;
+        return _wereReplicasReady && !_sources.IsFetching;
     }
 
     /// <summary>

@@ -287,6 +287,48 @@ public sealed class RemoteKeyTests : IDisposable
         }
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Commands_on_several_documents_are_atomic_and_copy_none(bool asBatch)
+    {
+        Start();
+        string document = $"[0,0,\"{new string('x', 300_000)}\"]";
+        _client.Run($"JsonSet {{a}}x $ {document}", $"JsonSet {{b}}x $ {document}", "Put {c}text 1");
+        _cluster.Steps(1_000);
+        _cluster.Network.Sent.Clear();
+        string[] script =
+        [
+            "JsonMSet {a}x {b}x {a}x {c}new $[0] [1] $[0] 2 $[0][0] 3 $ [4]",
+            "JsonMSet {c}new {a}x {b}x $ 9 $[0] 9 $[7] 9",
+            "JsonMSet {a}x {c}none $[0] 9 $[0] 9",
+            "JsonMSet {a}x {b}x {c}text $[0] 9 $ [ $ 9",
+            "JsonMSet {a}x {b}x $[0] 9 $",
+            "JsonMGet {a}x {b}x $[",
+            "JsonMGet {b}x {c}text {a}x {c}new $[0]",
+        ];
+
+        string[] results = RunAll(_proxy.Engine, [script], "", asBatch);
+
+        const string Error = "InvalidArgument";
+        Assert.Equal(["Ok", Error, Error, "WrongType", Error, Error, "*4 [2] Null [[3]] [4]"], results);
+        Assert.Equal([results[^1], "Ok", "*2 5 6"], _client.Run(script[^1], "JsonMSet {a}x {b}x [1] 5 [1] 6", "JsonMGet {a}x {b}x [1]"));
+        Assert.InRange(_cluster.Network.Sent.Sum(frame => frame.Length), 1, 100_000);
+    }
+
+    [Fact]
+    public void A_document_that_is_fetched_in_parts_arrives_whole()
+    {
+        Start();
+        string elements = string.Join(',', Enumerable.Range(0, 1_000).Select(static i => $"\"{i:D900}\""));
+        _client.Run("JsonSet {a}x $ []");
+        _client.Run([.. Enumerable.Repeat($"JsonArrAppend {{a}}x $ [{elements}]", 5)]);
+
+        RunAll(_proxy.Engine, [["Rename {a}x {b}x"]], "", asBatch: true);
+
+        Assert.Equal([$"[{string.Join(',', Enumerable.Repeat($"[{elements}]", 5))}]"], _client.Run("JsonGet {b}x"));
+    }
+
     [Fact]
     public void Requests_whose_results_are_ignored_and_loops_of_pops_take_few_runs()
     {

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Buffers.Binary;
 using Holdfast.Api;
+using Holdfast.Buffers;
 using Holdfast.Keyspace;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Groups;
@@ -84,6 +85,7 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
     private readonly FetchAllowance _allowance = new(services.Limits.FetchedBytes, services.Options.MaxFetchCost);
     private readonly Queue<(FetchedKey Key, ArrayBufferWriter<byte>? Draft)> _unsent = new();
     private readonly List<PartitionId> _inFlight = [];
+    private Queue<FetchedDocument>? _unstored;
     private List<PartitionId>? _listing;
     private ScratchSpace? _contents;
     private int _openQueries;
@@ -91,11 +93,11 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
     private bool _hasSentDraft;
     private bool _isDisposed;
 
-    /// <summary>Whether replies are outstanding.</summary>
-    public bool IsFetching => _inFlight.Count + _unsent.Count + _openQueries > 0;
+    /// <summary>Whether replies are outstanding, or not yet stored.</summary>
+    public bool IsFetching => _inFlight.Count + _unsent.Count + _openQueries > 0 || _unstored?.Count > 0;
 
-    /// <summary>Whether a leader is executing the requests for a remote key.</summary>
-    public bool AwaitsDraft => _openDrafts > 0 && !_isDisposed;
+    /// <summary>Whether a leader is executing the requests for a remote key, or a large document is being stored.</summary>
+    public bool AwaitsDraft => (_openDrafts > 0 || _unstored?.Count > 0) && !_isDisposed;
 
     /// <summary>Whether the attempt is over: a read has failed or found no memory, or a key changed between two reads.</summary>
     public bool HasFailed { get; private set; }
@@ -201,6 +203,22 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
         }
     }
 
+    /// <summary>Stores the next part of a large document, if this turn has time.</summary>
+    public void StoreNextPart()
+    {
+        if (_unstored is not { Count: > 0 } || !services.Lane.TryTakeStoreSlice())
+        {
+            return;
+        }
+
+        FetchedDocument document = _unstored.Peek();
+        Store(document.Key, new Request { Operation = Operation.Call, Key = document.Key.Name, Value = document.TakeEdit() });
+        if (document.IsAtEnd)
+        {
+            _unstored.Dequeue();
+        }
+    }
+
     /// <summary>Whether these keys alone exceed the limit. Unknown after a draft, which is for all scripts of the round.</summary>
     public bool AreOverLimit(List<ScriptKey> keys) =>
         !_hasSentDraft && keys.Sum(static key => key.NeedsContent ? key.Fetched?.Bytes ?? 0 : 0) > services.Limits.FetchedBytes;
@@ -246,6 +264,7 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
         _isDisposed = true;
         _contents?.Dispose();
         _contents = null;
+        _unstored = null;
         if (_hasSentDraft)
         {
             // A round that waits for its commit still refers to the keys.
@@ -430,11 +449,22 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
         var write = new Request { Operation = Operation.Put, Key = key.Name, Value = payload };
         if (operation == Operation.Query && new ResultReader(payload).TryRead(out ResultNode content))
         {
+            if (!IsSupplied && content.Bytes is [(byte)KeyType.Json, ..] and { Length: > FetchedDocument.PartBytes })
+            {
+                (_unstored ??= new()).Enqueue(new FetchedDocument(key, SharedArrays.Keep(content.Bytes)));
+                return;
+            }
+
             bool isString = (KeyType)content.Bytes[0] == KeyType.String;
             write.Operation = isString ? Operation.Put : Operation.Call;
             write.Value = isString ? content.Bytes[1..] : KeyContent.Edit(key.Name, content.Bytes, deadlineMs: 0);
         }
 
+        Store(key, write);
+    }
+
+    private void Store(FetchedKey key, in Request write)
+    {
         _contents ??= new ScratchSpace(services);
         _contents.State.KeepHistory(0);
         _contents.State.TakesReservedKeys = true;

@@ -71,9 +71,9 @@ internal sealed class RemoteCalls(ScriptServices services, Workspace workspace)
 
         // The steps of a move must not count as writes that only add data.
         MemoryDemand demand = workspace.Demand;
-        if (SplitCalls.TryExecute(workspace, operation, out Reply split))
+        if (SplitCalls.TryExecute(workspace, operation, services.Options.ResultLimit, out Reply split))
         {
-            demand.Add(operation, addedBytes: 0);
+            demand.Add(operation, addedBytes: KeyRoles.FunctionOf(operation) == Function.JsonMSet ? operation.Value.Length : 0);
             workspace.Demand = demand;
             return request.Operation == Operation.Batch
                 ? AsBatchReply(split, request.Flags.HasFlag(RequestFlags.Sequential), operation.Operation.IsWrite())

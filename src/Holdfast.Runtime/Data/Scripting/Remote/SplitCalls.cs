@@ -7,17 +7,18 @@ using Holdfast.Runtime.Data.Transactions;
 namespace Holdfast.Runtime.Data.Scripting.Remote;
 
 /// <summary>
-/// Executes moves, pops and reads of streams as requests on single keys. Nothing can be undone, so the keys are checked first.
+/// Executes moves, pops, reads of streams and <see cref="DocumentCalls"/> as requests on single keys. Nothing can be undone, so the keys
+/// are checked first.
 /// </summary>
 internal static class SplitCalls
 {
     /// <summary>False if the operation is none of those.</summary>
-    public static bool TryExecute(Workspace workspace, scoped in Request operation, out Reply reply)
+    public static bool TryExecute(Workspace workspace, scoped in Request operation, int resultLimit, out Reply reply)
     {
         reply = default;
         Function function = KeyRoles.FunctionOf(operation);
         if (function is not (Function.LMove or Function.SMove or Function.LMPop or Function.ZMPop
-            or Function.XRead or Function.XReadGroup))
+            or Function.XRead or Function.XReadGroup or Function.JsonMGet or Function.JsonMSet))
         {
             return false;
         }
@@ -37,10 +38,22 @@ internal static class SplitCalls
             case (Function.XRead or Function.XReadGroup, _, _) when others.Length == keys.Length + (function == Function.XRead ? 2 : 4):
                 reply = ReadStreams(workspace, function, keys, options: others[..^keys.Length], ids: others[^keys.Length..]);
                 return true;
+            case (Function.JsonMGet, _, [var path]):
+                reply = DocumentCalls.Get(workspace, keys, path, resultLimit);
+                return true;
+            case (Function.JsonMSet, _, _):
+                reply = DocumentCalls.Set(workspace, keys, others);
+                return true;
             default:
                 return false;
         }
     }
+
+    /// <summary>Stops the script if a later step has failed, because half an operation must never be committed.</summary>
+    public static void Complete(Workspace workspace, in Reply addition) =>
+        workspace.Problem ??= addition.Fault == FaultCode.None || workspace.HasMisses
+            ? null
+            : Encoding.UTF8.GetString(addition.Payload);
 
     private static Reply MoveElement(Workspace workspace, byte[] source, byte[] destination, byte[] from, byte[] to)
     {
@@ -140,12 +153,6 @@ internal static class SplitCalls
             }
         }
     }
-
-    // Half an operation must never be committed.
-    private static void Complete(Workspace workspace, in Reply addition) =>
-        workspace.Problem ??= addition.Fault == FaultCode.None || workspace.HasMisses
-            ? null
-            : Encoding.UTF8.GetString(addition.Payload);
 
     private static ResultNode ResultOf(Reply reply) =>
         reply.Fault == FaultCode.None && new ResultReader(reply.Payload).TryRead(out ResultNode node) ? node : default;
