@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Text;
 using Holdfast.Api;
+using Holdfast.Buffers;
 using Holdfast.Redis;
 using Holdfast.Resp.Pending;
 using Holdfast.Resp.Protocol;
@@ -38,13 +39,11 @@ internal static class ValueCommands
             return;
         }
 
-        // The key and the head of the request need room, too.
-        int limitBytes = (int)Math.Clamp(session.Server.Budget.MaxRequestBytes, Limits.MaxSmallBatchBytes, Limits.MaxBatchBytes);
-        int maxBytes = limitBytes - (2 * Math.Max(command[1].Length, Limits.MaxShortKeyBytes));
-        RdbStatus status = DumpPayload.Read(command[3], maxBytes, out byte[] content);
+        (RdbStatus status, byte[] content) = session.LargeRestore?.Result
+            ?? (DumpPayload.Read(PayloadOf(command), MaxContentBytes(session.Server, command), out byte[] decoded), decoded);
         if (status == RdbStatus.TooLarge)
         {
-            session.RefuseOverLimit($"ERR the value exceeds the limit of {limitBytes >> 20} MiB for one write");
+            session.RefuseOverLimit($"ERR the value exceeds the limit of {MaxWriteBytes(session.Server) >> 20} MiB for one write");
             return;
         }
 
@@ -57,7 +56,32 @@ internal static class ValueCommands
 
         byte[] time = new byte[sizeof(ulong)];
         BinaryPrimitives.WriteUInt64LittleEndian(time, (ulong)milliseconds);
-        session.Ask(ReplyShape.Result, new CallArguments(Function.Restore, [command[1].ToArray()], use is null ? [content, time, [flags]] : [content, time, [flags], use]).ToRequest());
+        byte[][] arguments = [command[1].ToArray(), content, time, [flags]];
+        SendRestore(session, use is null ? arguments : [.. arguments, use]);
+    }
+
+    /// <summary>The serialized value of a RESTORE.</summary>
+    public static ReadOnlySpan<byte> PayloadOf(in RespCommand restore) => restore[3];
+
+    /// <summary>The limit for that value once it is decoded. The key and the head of the request need room, too.</summary>
+    public static int MaxContentBytes(RespServer server, in RespCommand restore) =>
+        MaxWriteBytes(server) - (2 * Math.Max(restore[1].Length, Limits.MaxShortKeyBytes));
+
+    private static int MaxWriteBytes(RespServer server) =>
+        (int)Math.Clamp(server.Budget.MaxRequestBytes, Limits.MaxSmallBatchBytes, Limits.MaxBatchBytes);
+
+    private static void SendRestore(RespSession session, byte[][] arguments)
+    {
+        int size = CallBody.HeaderBytes + arguments.Sum(static argument => CallBodyWriter.SizeOf(argument));
+        ArraySegment<byte> body = session.HugeCopy?.TakeForValue(arguments[0], size) ?? new byte[size];
+        var writer = new CallBodyWriter(body, Function.Restore, keys: 1, arguments.Length);
+        foreach (byte[] argument in arguments)
+        {
+            writer.Add(argument);
+        }
+
+        SharedArrays.Add(body);
+        session.Ask(ReplyShape.Result, new Request { Operation = Operation.Call, Key = arguments[0], Value = body });
     }
 
     private static string? FindError(in RespCommand command, out byte flags, out byte[]? use)

@@ -126,21 +126,17 @@ internal sealed class RdbTransfer(bool withKeys) : GatheredReply
         PageItem last = default;
         for (bool isPart = _place.From > 0; PageItem.TryRead(ref page, out PageItem item); isPart = false)
         {
-            if (isPart)
-            {
-                _file!.AddPart(item);
-            }
-            else if (item is { Type: KeyType.Hash, Next: > 0 } && _hasFieldDeadlines is null)
+            if (!isPart && item is { Type: KeyType.Hash, Next: > 0 } && _hasFieldDeadlines is null)
             {
                 // A hash's type in the file depends on all of its parts.
                 _place = new Place(_place.Partition, item.Key.ToArray());
                 RequestList(session, DeadlinesRequest, RequestFlags.KeysOnly, maxKeys: 1);
                 return;
             }
-            else
+
+            if (!TryAdd(session, item, isPart, nowMs))
             {
-                _file!.Add(item, item.TimeToLiveMs == 0 ? 0 : nowMs + item.TimeToLiveMs, _hasFieldDeadlines == true);
-                _hasFieldDeadlines = null;
+                return;
             }
 
             last = item;
@@ -159,6 +155,34 @@ internal sealed class RdbTransfer(bool withKeys) : GatheredReply
         }
 
         NextPartition(session);
+    }
+
+    private bool TryAdd(RespSession session, in PageItem item, bool isPart, ulong nowMs)
+    {
+        try
+        {
+            if (isPart)
+            {
+                _file!.AddPart(item);
+            }
+            else
+            {
+                _file!.Add(item, item.TimeToLiveMs == 0 ? 0 : nowMs + item.TimeToLiveMs, _hasFieldDeadlines == true);
+                _hasFieldDeadlines = null;
+            }
+
+            return true;
+        }
+        catch (FormatException malformed)
+        {
+            // redis-cli takes the error for a part of the file, so the log must show it too.
+            string key = SafeText.Escape(Encoding.UTF8.GetString(KeyDatabase.NameOf(item.Key)));
+            string error = $"the RDB transfer failed at the key '{key}' of database {KeyDatabase.Of(item.Key)}: {malformed.Message}";
+            session.Server.Incidents.Disconnect(DisconnectReason.InternalError, session.Client.RemoteAddress, error);
+            Fail($"ERR {error}");
+            Finish(session);
+            return false;
+        }
     }
 
     private void NextPartition(RespSession session)

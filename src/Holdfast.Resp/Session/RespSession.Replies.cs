@@ -302,10 +302,26 @@ public sealed partial class RespSession
         }
         else if (!command.Is(PendingFlags.Silent))
         {
+            if (command.Shape == ReplyShape.Dump && (_dumps ??= new(Context, OnDumpEncoded)).TryStart(reply))
+            {
+                return;
+            }
+
             Replies.WriteOrHold(ref command, number, reply);
         }
 
         Complete(number, errors, reply.Id);
+    }
+
+    private void OnDumpEncoded(Reply reply)
+    {
+        Context.ReadClock();
+        (ulong number, long written, int errors) = (RequestId.Command(reply.Id), _output.WrittenBytes, Replies.Errors);
+        Replies[number].Shape = ReplyShape.Value;
+        Replies.WriteOrHold(ref Replies[number], number, reply);
+        Complete(number, errors, reply.Id);
+        _transactions?.ResumeReply();
+        Flush(written);
     }
 
     /// <summary>Completes a command and writes the replies that are ready, each with the invalidations that waited for it.</summary>

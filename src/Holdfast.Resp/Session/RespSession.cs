@@ -25,6 +25,7 @@ public sealed partial class RespSession : IClientSink, IBudgetedSink, IDisposabl
     private readonly UnreadReplies _unread;
     private NamedKeys? _qualifiedKeys;
     private FlushWait? _flushWait;
+    private DumpEncoder? _dumps;
     private bool _waitsForPending;
 
     /// <summary>Opens a session and adds it to CLIENT LIST. A <paramref name="login"/> makes it a call from HTTP or a script.</summary>
@@ -74,7 +75,7 @@ public sealed partial class RespSession : IClientSink, IBudgetedSink, IDisposabl
 
     /// <inheritdoc/>
     /// <remarks>A call reads nothing before it has all its replies, so its reads must not wait for that.</remarks>
-    public bool HasRoom => Context.IsCall || _output.UnsentBytes < MaxUnsentBytes;
+    public bool HasRoom => Context.IsCall || _output.UnsentBytes + (_dumps?.PendingBytes ?? 0) < MaxUnsentBytes;
 
     /// <inheritdoc/>
     public Reservation? ReplyMemory => _output.ReplyMemory;
@@ -86,7 +87,7 @@ public sealed partial class RespSession : IClientSink, IBudgetedSink, IDisposabl
     public long QueuedRequestBytes => Transaction?.Bytes ?? 0;
 
     /// <summary>Whether a command waits for the node, so that the session continues without further input.</summary>
-    public bool AwaitsServer => Replies.Count > 0 || Client.IsPaused || WaitsToDispatch || HugeCopy is not null;
+    public bool AwaitsServer => Replies.Count > 0 || Client.IsPaused || WaitsToDispatch || HugeCopy is not null || LargeRestore is not null;
 
     /// <summary>The state that all parts of the session share.</summary>
     internal SessionContext Context { get; }
@@ -121,6 +122,9 @@ public sealed partial class RespSession : IClientSink, IBudgetedSink, IDisposabl
     /// <summary>The memory for a copy of the current command, if that is huge.</summary>
     internal CopyMemory? HugeCopy { get; private set; }
 
+    /// <summary>The decoder of the current command, if that is a large RESTORE.</summary>
+    internal RestoreDecoder? LargeRestore { get; private set; }
+
     /// <summary>The current command's database.</summary>
     internal int Database => InTransaction ? Transactions.QueuedDatabase : Client.Database;
 
@@ -138,7 +142,8 @@ public sealed partial class RespSession : IClientSink, IBudgetedSink, IDisposabl
     }
 
     // The next command is dispatched again when its wait has ended.
-    private bool WaitsToDispatch => Access.IsLoginWaiting || _flushWait is { IsWaiting: true } || HugeCopy is { IsWaiting: true };
+    private bool WaitsToDispatch => Access.IsLoginWaiting || _flushWait is { IsWaiting: true } || HugeCopy is { IsWaiting: true }
+        || LargeRestore is { IsWaiting: true };
 
     // A call buffers all its replies until the last one is ready.
     private long MaxUnsentBytes => Context.IsCall ? Options.MaxUnsentBytes : _unread.Allowance;
@@ -164,7 +169,7 @@ public sealed partial class RespSession : IClientSink, IBudgetedSink, IDisposabl
                 break;
             }
 
-            if (!(used < SharedArrays.MinBytes ? TryDispatch(status, rest) : TryDispatchHuge(status, rest)))
+            if (!(used < RestoreDecoder.MinBytes ? TryDispatch(status, rest) : TryDispatchLarge(status, rest, used)))
             {
                 break;
             }
@@ -266,7 +271,7 @@ public sealed partial class RespSession : IClientSink, IBudgetedSink, IDisposabl
             _unread.Count(Replies.ExpectedBytes);
         }
 
-        if (!_unread.TryHold(Replies.HeldBytes) && Context.IsOpen)
+        if (!_unread.TryHold(Replies.HeldBytes + (_dumps?.PendingBytes ?? 0)) && Context.IsOpen)
         {
             Abort(DisconnectReason.UnreadReplies);
         }
@@ -303,6 +308,41 @@ public sealed partial class RespSession : IClientSink, IBudgetedSink, IDisposabl
         }
     }
 
+    private bool TryDispatchLarge(ParseStatus status, ReadOnlySpan<byte> input, int bytes) =>
+        (status != ParseStatus.Command || TryDecodeRestore(_parser.Command(input)))
+        && (bytes < SharedArrays.MinBytes && HugeCopy is null ? TryDispatch(status, input) : TryDispatchHuge(status, input));
+
+    // False while the command is a RESTORE whose payload is not decoded yet.
+    private bool TryDecodeRestore(in RespCommand command)
+    {
+        if (HugeCopy is not null)
+        {
+            return true;
+        }
+
+        if (LargeRestore is null)
+        {
+            if (Server.ComputeWorker is not { } worker || Context.IsCall || Server.Commands.Find(command) is not { } spec
+                || spec.Handler != ValueCommands.Restore || !spec.TakesCount(command.Count) || Server.Pause.IsOn || !Access.MayRun(spec))
+            {
+                return true;
+            }
+
+            // The budget doesn't count the decoded value, so it must not be held while earlier commands wait.
+            _waitsForPending = Replies.Count > 0;
+            LargeRestore = _waitsForPending ? null : new RestoreDecoder(Context, worker, ValueCommands.MaxContentBytes(Server, command));
+        }
+
+        if (LargeRestore?.TryDecode(ValueCommands.PayloadOf(command)) != true)
+        {
+            return false;
+        }
+
+        int contentBytes = InTransaction ? 0 : LargeRestore.Result?.Content.Length ?? 0;
+        HugeCopy = new CopyMemory(Context, CopyMemory.BytesForBody(contentBytes + command[1].Length));
+        return true;
+    }
+
     private bool TryDispatchHuge(ParseStatus status, ReadOnlySpan<byte> input)
     {
         if (HugeCopy is null && status == ParseStatus.Command && !Context.IsCall)
@@ -326,7 +366,7 @@ public sealed partial class RespSession : IClientSink, IBudgetedSink, IDisposabl
         if (isDispatched)
         {
             HugeCopy?.Release();
-            HugeCopy = null;
+            (HugeCopy, LargeRestore) = (null, null);
         }
 
         return isDispatched;

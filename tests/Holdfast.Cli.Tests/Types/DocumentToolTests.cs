@@ -1,4 +1,6 @@
+using System.Buffers;
 using System.Buffers.Binary;
+using System.Net.Sockets;
 using System.Text;
 using System.Text.Json.Nodes;
 using Holdfast.Api;
@@ -23,6 +25,39 @@ public sealed class DocumentToolTests : IDisposable
     private readonly TemporaryDirectory _directory = new();
 
     public void Dispose() => _directory.Dispose();
+
+    [Fact]
+    public async Task An_rdb_transfer_ends_with_an_error_that_names_a_malformed_document()
+    {
+        await using SampleNode node = await SampleNode.StartAsync(KeyType.Json);
+        await node.CallAsync("SET", "sound", 1);
+        using var native = new TcpClient(node.Node.Endpoint.Host, node.Node.Endpoint.Port);
+        await native.GetStream().WriteAsync(StoreWithoutHead("broken"u8));
+        await SampleNode.UntilAsync(async () => (await node.CallAsync("EXISTS", "broken")).Number == 1);
+
+        using var client = new TcpClient(node.Node.Endpoint.Host, node.Node.Endpoint.Port);
+        await client.GetStream().WriteAsync("REPLCONF capa eof\r\nREPLCONF rdb-only 1\r\nSYNC\r\n"u8.ToArray());
+        using var output = new StreamReader(client.GetStream(), Encoding.Latin1);
+
+        Assert.Matches("-ERR the RDB transfer failed at the key 'broken' of database 0: .*malformed.*\r\n$", await output.ReadToEndAsync());
+        await node.CallAsync("DEL", "broken");
+        Assert.NotEmpty(await node.FetchRdbAsync());
+
+        static byte[] StoreWithoutHead(ReadOnlySpan<byte> key)
+        {
+            var log = new ArrayBufferWriter<byte>();
+            EditLog.Begin(KeyType.Json, log);
+            EditLog.Add(new EditItem { Step = EditStep.Put, Name = [1, .. new byte[14]], Value = "7"u8 }, log);
+            byte[] body = new byte[100];
+            var call = new CallBodyWriter(body, Function.Edit, keys: 1, arguments: 3);
+            call.Add(key);
+            call.Add(log.WrittenSpan);
+            call.Add([]);
+            var request = new ArrayBufferWriter<byte>();
+            new Request { Id = 1, Operation = Operation.Call, Key = key, Value = body.AsSpan(0, call.Written) }.Write(request);
+            return [.. NativeProtocol.Magic, NativeProtocol.ClientRole, .. request.WrittenSpan];
+        }
+    }
 
     [Fact]
     public async Task An_export_has_one_record_per_document_and_its_import_replaces_any_value()

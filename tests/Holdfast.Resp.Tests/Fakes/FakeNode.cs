@@ -59,7 +59,8 @@ public sealed class FakeNode
     public FakeNode(
         int partitions = 4, IClusterViewSource? cluster = null, IRouteMap? routes = null, AccessControl? access = null,
         IMemoryControl? memory = null, long clientIdBase = 0, bool syncsWrites = true, long budgetBytes = BufferBudget.AmpleBytes,
-        ScriptLimits? scriptLimits = null, FlushGate? flushGate = null, (string Name, string NewName)[]? renames = null)
+        ScriptLimits? scriptLimits = null, FlushGate? flushGate = null, (string Name, string NewName)[]? renames = null,
+        ISlowWorker? computeWorker = null)
     {
         Gate = new FakeGate(partitions) { NowMs = () => Clock.UnixTimeMicroseconds / 1_000 };
         var identity = new RespIdentity { RunId = new string('a', 40), Port = 8000, Memory = memory, ClientIdBase = clientIdBase };
@@ -76,6 +77,7 @@ public sealed class FakeNode
             SharedSettings = () => Gate.Settings,
             FoundingLevel = () => FoundingLevel,
             Worker = Worker,
+            ComputeWorker = computeWorker,
         };
     }
 
