@@ -37,7 +37,8 @@ public sealed class KeyspaceState : IDisposable
         options.Validate();
         (_arena, Sessions) = (arena, sessions);
         table ??= new RecordTable(arena, options.Hasher, history.Chains);
-        Store = new RecordStore(arena, options, table, history, new AbsenceMarks(sessions, options), timeMs);
+        Store = new RecordStore(arena, options, table, history, new AbsenceMarks(sessions, options), timeMs) { Catalog = new(sessions) };
+        Indexes = new IndexSet(arena, Store);
         Store.MaxValueBytes = Math.Max(options.MaxValueBytes, sessions.ValueLimit);
         Pieces = new PieceStore(sessions);
         _reader = new KeyReader(Store.Tables, Store.Clock);
@@ -74,6 +75,9 @@ public sealed class KeyspaceState : IDisposable
 
     /// <summary>Holds the pieces of commands that are too large for one log entry.</summary>
     public PieceStore Pieces { get; }
+
+    /// <summary>The indexes of hashes and documents.</summary>
+    public IndexSet Indexes { get; }
 
     /// <summary>Chooses keys to evict.</summary>
     public KeyEvictor Eviction { get; }
@@ -139,13 +143,14 @@ public sealed class KeyspaceState : IDisposable
     public long LogicalBytes => Table.LogicalBytes;
 
     /// <summary>The memory of the keys with their values and indexes, without removed ones that are not freed yet.</summary>
-    public long UsedBytes => Store.UsedBytes;
+    public long UsedBytes => Store.UsedBytes + Indexes.UsedBytes;
 
     /// <summary>Whether items that were removed from a large collection may still count in <see cref="UsedBytes"/>.</summary>
     public bool HoldsRemovedItems => Store.HoldsRemovedItems;
 
     /// <summary>All native memory that is held, including what waits for <see cref="Reclaim(long)"/> or a snapshot.</summary>
-    public long MemoryBytes => Store.Tables.MemoryBytes + Cuts.MemoryBytes + Store.History.MemoryBytes + Sessions.State.Heap.Bytes;
+    public long MemoryBytes =>
+        Store.Tables.MemoryBytes + Cuts.MemoryBytes + Indexes.MemoryBytes + Store.History.MemoryBytes + Sessions.State.Heap.Bytes;
 
     /// <summary>The parts of <see cref="MemoryBytes"/> that hold the history, and the results that are stored for retries.</summary>
     public (long History, long Results) OverheadBytes => (Store.History.MemoryBytes, Sessions.State.Heap.Bytes);
@@ -169,7 +174,7 @@ public sealed class KeyspaceState : IDisposable
     public long Steps
     {
         [MethodImpl(MethodImplOptions.AggressiveInlining)]
-        get => Scope.Meter.Steps + Batches.Steps + (Store.StoredBytes / WorkMeter.BytesPerStep);
+        get => Scope.Meter.Steps + Batches.Steps + Indexes.Steps + (Store.StoredBytes / WorkMeter.BytesPerStep);
     }
 
     /// <summary>A lower bound of the nanoseconds that commands have taken. It limits scripts, and is not replicated.</summary>
@@ -228,6 +233,7 @@ public sealed class KeyspaceState : IDisposable
         }
 
         Effects.KeepReceipts();
+        store.Catalog.Commit();
         store.Marks.RemoveEnded();
         Lookahead.Clear();
         if (!Observers.IsEmpty)
@@ -329,7 +335,7 @@ public sealed class KeyspaceState : IDisposable
     public bool Reclaim(ref long budget)
     {
         Sessions.State.FreeAbandoned(ref budget);
-        return Store.Reclaim(ref budget) || Sessions.State.HasGarbage;
+        return (Indexes.Reclaim(ref budget) | Store.Reclaim(ref budget)) || Sessions.State.HasGarbage;
     }
 
     /// <summary>Drops the reusable buffers that are larger than this. The last result stays valid.</summary>
@@ -351,6 +357,7 @@ public sealed class KeyspaceState : IDisposable
         Lookahead.Clear();
         Array.ForEach([.. Scope.CopyHolders], static holder => holder.Dispose());
         _lastSnapshot?.Dispose();
+        Indexes.Close();
         Store.Close();
         Locks.Clear();
         Store.Tables.Discard(Sessions.State.Heap);

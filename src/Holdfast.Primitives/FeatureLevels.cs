@@ -189,6 +189,9 @@ public static class FeatureLevels
     /// <summary>The first level at which keys may hold JSON documents.</summary>
     public const uint Documents = 18;
 
+    /// <summary>The first level at which partitions store index definitions.</summary>
+    public const uint Indexes = 18;
+
     /// <summary>The first level at which keys may hold streams.</summary>
     public const uint Streams = 10;
 

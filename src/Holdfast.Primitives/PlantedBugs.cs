@@ -181,4 +181,13 @@ public sealed record PlantedBugs
 
     /// <summary>A leader's lease grows with its own election timeout, although its followers may have shorter ones.</summary>
     public bool StretchesLeases { get => Enabled && field; init; }
+
+    /// <summary>A query doesn't first index the keys that have changed.</summary>
+    public bool SkipsIndexDrain { get => Enabled && field; init; }
+
+    /// <summary>A query doesn't wait for the transactions that have locked its keys.</summary>
+    public bool SearchesPastLocks { get => Enabled && field; init; }
+
+    /// <summary>After an undo, no key is marked as changed, although an index has not read its earlier change yet.</summary>
+    public bool LosesIndexMarksOnUndo { get => Enabled && field; init; }
 }

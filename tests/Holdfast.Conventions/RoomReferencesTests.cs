@@ -12,29 +12,30 @@ public sealed class RoomReferencesTests
         ["Primitives"] = [],
         ["Buffers"] = ["Primitives"],
         ["Consensus"] = ["Primitives"],
-        ["Keyspace"] = ["Primitives", "Api", "Json", "Redis"],
+        ["Keyspace"] = ["Primitives", "Api", "Json", "Redis", "Search"],
         ["Placement"] = ["Primitives"],
         ["Wire"] = ["Primitives", "Consensus", "Keyspace", "Placement"],
         ["Storage"] = ["Buffers", "Primitives"],
         ["Api"] = ["Primitives"],
         ["Access"] = ["Api", "Primitives"],
-        ["Backup"] = ["Api", "Disk", "Placement", "Primitives", "Redis"],
+        ["Backup"] = ["Api", "Disk", "Placement", "Primitives", "Redis", "Search"],
         ["Verify"] = ["Api", "Primitives"],
         ["Json"] = ["Api", "Primitives"],
         ["Redis"] = ["Api", "Json", "Primitives"],
+        ["Search"] = ["Api", "Json", "Primitives"],
         ["EtcdWatch"] = ["Api", "Primitives"],
         ["EtcdSnapshot"] = ["Api", "Primitives"],
-        ["Runtime"] = [.. BelowRuntime, "Buffers", "Redis"],
+        ["Runtime"] = [.. BelowRuntime, "Buffers", "Redis", "Search"],
         ["Lua"] = ["Redis"],
         ["Net"] = ["Buffers", "Primitives"],
         ["Disk"] = ["Primitives"],
-        ["Resp"] = ["Access", "Api", "Buffers", "Json", "Lua", "Primitives", "Redis"],
+        ["Resp"] = ["Access", "Api", "Buffers", "Json", "Lua", "Primitives", "Redis", "Search"],
         ["Rest"] = ["Access", "Api", "Backup", "Buffers", "Primitives", "Redis"],
         ["Etcd"] = ["Access", "Api", "Buffers", "EtcdSnapshot", "EtcdWatch", "Primitives", "Rest"],
         ["Console"] = ["Api"],
         ["Client"] = ["Api", "Primitives"],
         ["RedisClient"] = ["Client", "Primitives", "Redis"],
-        ["Transfer"] = ["Api", "Client", "EtcdSnapshot", "Placement", "Primitives", "Redis", "RedisClient"],
+        ["Transfer"] = ["Api", "Client", "EtcdSnapshot", "Placement", "Primitives", "Redis", "RedisClient", "Search"],
         ["Workbench"] = ["Api", "Client", "Primitives", "Redis", "RedisClient", "Verify"],
         ["Extensions"] = ["Client", "Primitives"],
         ["Aspire"] = [],
@@ -43,7 +44,7 @@ public sealed class RoomReferencesTests
             ["Client", "Api", "Backup", "Disk", "Primitives", "Redis", "RedisClient", "Rest", "Server", "Transfer", "Workbench"],
     };
 
-    private static readonly string[] PureRooms = [.. BelowRuntime, "Json", "Lua", "Redis", "Verify", "EtcdWatch", "Runtime"];
+    private static readonly string[] PureRooms = [.. BelowRuntime, "Json", "Lua", "Redis", "Search", "Verify", "EtcdWatch", "Runtime"];
 
     public static TheoryData<string> Rooms() => [.. Repository.Projects("src").Select(RoomOf).Order()];
 

@@ -72,6 +72,9 @@ public enum CommandCategories
 
     /// <summary>On JSON documents.</summary>
     Json = 1 << 21,
+
+    /// <summary>On indexes.</summary>
+    Search = 1 << 22,
 }
 
 /// <summary>The names of categories.</summary>

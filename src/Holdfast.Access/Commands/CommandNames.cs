@@ -18,7 +18,8 @@ public static class CommandNames
         cluster|setslot cluster|shards cluster|slaves cluster|slot-stats cluster|slots command command|count command|docs command|getkeys
         command|getkeysandflags command|help command|info command|list config|get config|help config|resetstat config|rewrite config|set
         copy dbsize debug decr decrby del delex delifeq digest discard dump echo eval eval_ro evalsha evalsha_ro exec exists expire
-        expireat expiretime failover fcall fcall_ro flushall flushdb function|delete function|dump function|flush function|help
+        expireat expiretime failover fcall fcall_ro flushall flushdb ft._list ft.aggregate ft.aliasadd ft.aliasdel ft.aliasupdate ft.alter
+        ft.create ft.cursor ft.drop ft.dropindex ft.info ft.search function|delete function|dump function|flush function|help
         function|kill function|list function|load function|restore function|stats geoadd geodist geohash geopos georadius georadius_ro
         georadiusbymember georadiusbymember_ro geosearch geosearchstore get getbit getdel getex getrange getset hdel hello hexists hexpire
         hexpireat hexpiretime hget hgetall hgetdel hgetex hincrby hincrbyfloat hkeys hlen hmget hmset hotkeys|get hotkeys|help

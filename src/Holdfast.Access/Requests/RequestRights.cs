@@ -85,7 +85,7 @@ public static class RequestRights
         Operation.Clear => user.At(keys, request.Key).AllowsRange(request.Key, request.Value, row.Access),
         Operation.CountRange => CountedKeys.TryRead(request.Value, out CountedKeys counted)
             && user.ListedAt(Operation.CountRange, request.Key).AllowsCount(request.Key, counted),
-        Operation.Flush or Operation.Listing => keys.AllowsRange(default, default, row.Access),
+        Operation.Flush or Operation.Listing or Operation.Search => keys.AllowsRange(default, default, row.Access),
         _ => !row.HasKey || (MayUseKey(user, keys, request.Key, AccessOf(request, row))
             && (row.Keys != KeyUse.Two || MayUseKey(user, keys, request.Value, row.OtherAccess))),
     };

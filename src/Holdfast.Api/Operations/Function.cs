@@ -433,4 +433,11 @@ public enum Function : ushort
     [Write("json.arrpop", Documents, keys: 1, arguments: 0, Variadic = true, Needs = WriteNeed.Nothing, Event = KeyEvent.Varies)]
     JsonArrPop = 432,
     [Write("json.arrtrim", Documents, keys: 1, arguments: 3, Needs = WriteNeed.Nothing, Event = KeyEvent.Varies)] JsonArrTrim = 433,
+
+    /// <summary>
+    /// Replaces the partition's index definitions. The arguments are the ID (u64) of those that it must have, or nothing, and the new ones.
+    /// The key is only locked.
+    /// </summary>
+    [Write("set-indexes", Indexes, keys: 1, arguments: 2, IsAdmin = true, Needs = WriteNeed.Nothing, Event = KeyEvent.None)]
+    SetIndexes = 440,
 }

@@ -67,6 +67,7 @@ internal class WriteAttribute(string name, uint level, int keys, int arguments) 
     public WriteNeed Needs = WriteNeed.Value;
 
     public bool NeedsTime;
+    public bool IsAdmin;
 
     /// <summary>The event that Redis publishes for a key that the function changes.</summary>
     public KeyEvent Event;
@@ -74,6 +75,7 @@ internal class WriteAttribute(string name, uint level, int keys, int arguments) 
     public override OperationRow ToRow() => base.ToRow() with
     {
         IsWrite = true,
+        IsAdmin = IsAdmin,
         Access = Access,
         OtherAccess = OtherAccess,
         Needs = Needs,

@@ -250,6 +250,12 @@ public enum Operation : byte
     /// lists those that the receiver doesn't have, because they never arrived or were answered.
     /// </summary>
     Probe = 54,
+
+    /// <summary>
+    /// Runs the request in <see cref="Request.Value"/> on a partition's index, whose keys all start with <see cref="Request.Key"/>. The
+    /// reply says <c>Found</c> unless the index definitions have changed. Without a value, it returns those definitions.
+    /// </summary>
+    Search = 55,
 }
 
 /// <summary>How an operation is to be done. The numbers are on the wire: never change or reuse one.</summary>

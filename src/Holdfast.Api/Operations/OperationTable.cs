@@ -87,6 +87,10 @@ public static class OperationTable
             Command = "list", Access = KeyAccess.Read, IsWrite = true, Refuses = ~RequestFlags.None, Level = FeatureLevels.Listings,
         },
         new("probe", OperationPlace.Request, KeyUse.None) { IsAdmin = true, Refuses = ~RequestFlags.None, Level = FeatureLevels.Probes },
+        new("search", OperationPlace.Request, KeyUse.None)
+        {
+            Command = "ft.search", Access = KeyAccess.Read, IsAdmin = true, Refuses = ~RequestFlags.None, Level = FeatureLevels.Indexes,
+        },
     }];
 
     private static OperationRow OfScripts(string name, OperationPlace place, KeyUse keys) =>

@@ -106,6 +106,9 @@ internal sealed unsafe class BlockHeap(SlabHeap heap)
         }
     }
 
+    /// <summary>Drops the blocks that wait to be freed, because their whole heap is about to be.</summary>
+    public void Forget() => _ended = null;
+
     private Block CopyOf(Block block, int size)
     {
         Block copy = New(size, block.Level);

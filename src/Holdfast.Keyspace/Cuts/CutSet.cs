@@ -17,6 +17,7 @@ public sealed class CutSet
 
     // Ended cuts that share collections with the current table, so that their records must be freed one by one.
     private readonly Queue<KeyspaceCut> _ended = new();
+    private ulong _lastLocalId;
 
     internal CutSet(KeyspaceArena arena, TableSet tables, KeyspaceClock clock) => (_arena, _tables, _clock) = (arena, tables, clock);
 
@@ -117,6 +118,17 @@ public sealed class CutSet
 
         _tables.Release(cut.Table);
     }
+
+    /// <summary>Begins a cut for a long read of this replica. No transaction has an ID like the returned one.</summary>
+    internal TransactionId BeginLocal()
+    {
+        var id = new TransactionId(0, ++_lastLocalId);
+        Begin(id);
+        return id;
+    }
+
+    /// <summary>Null if the cut has ended or is lost.</summary>
+    internal KeyspaceCut? Find(TransactionId id) => _cuts.GetValueOrDefault(id);
 
     internal void EndAll()
     {

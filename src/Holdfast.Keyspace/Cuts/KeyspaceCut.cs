@@ -93,6 +93,12 @@ internal sealed class KeyspaceCut
         }
     }
 
+    /// <summary>The record that a key had at that moment; none if it had none.</summary>
+    public Record Find(Slot slot, ReadOnlySpan<byte> key) =>
+        _kept.Seek(key, exclusive: false).Current is { IsNone: false } kept && kept.Key.SequenceEqual(key) ? kept
+        : Table.Find(slot, key) is { IsNone: false } record && record.Revision <= Revision ? record
+        : Record.None;
+
     /// <summary>The first record at a key, or after it when exclusive. Those that are newer than the cut are to be passed over.</summary>
     public CutCursor Seek(ReadOnlySpan<byte> key, bool exclusive) => new(Table.Seek(key, exclusive), _kept.Seek(key, exclusive));
 }

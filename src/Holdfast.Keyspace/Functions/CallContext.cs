@@ -335,6 +335,9 @@ internal ref struct CallContext
     /// <summary>Whether a key that lives so long has expired by now.</summary>
     public readonly bool IsPast(Lifetime lifetime) => _scope.DeadlineOf(lifetime, out bool isPast) > 0 && isPast;
 
+    /// <inheritdoc cref="CallScope.OpenCatalog"/>
+    public readonly StoredCatalog? OpenCatalog() => _scope.OpenCatalog();
+
     /// <summary>Removes a key, if it is there.</summary>
     public readonly void Remove(in CallKey key) => _scope.Delete(key);
 

@@ -228,6 +228,9 @@ internal sealed class CallScope(RecordStore store, RecordEditor editor, Collecti
     /// <summary>Whether a value alone exceeds the result limit, so that it must not be copied into a result.</summary>
     public bool ExceedsResultLimit(ReadOnlySpan<byte> value) => Frame.ResultLimit > 0 && value.Length > Frame.ResultLimit;
 
+    /// <summary>The index definitions, to change them; null for a call that runs on copies.</summary>
+    public StoredCatalog? OpenCatalog() => MayChangeKeys() && !store.Options.IsScratch ? store.Catalog : null;
+
     private Record FindAny(in CallKey key) => Frame.Owner is { } call ? call.Find(key.Key) : store.Locate(key.Slot, key.Key).Record;
 
     private bool MayChangeKeys()

@@ -92,6 +92,11 @@ internal sealed class BulkDeleter(RecordStore store, WorkMeter meter, PendingFlu
     {
         (Revision before, long keys) = (_clock.Revision, store.Table.VisibleCount);
 
+        if (databases.Contains(0))
+        {
+            store.Catalog.Clear();
+        }
+
         // The table can be replaced in one step if no record has to stay.
         if (KeysIn(databases) == store.Table.Count)
         {

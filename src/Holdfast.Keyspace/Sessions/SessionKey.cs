@@ -16,6 +16,7 @@ namespace Holdfast.Keyspace;
 /// piece    5 u8, number of the command u32 big-endian, offset u32 big-endian
 /// value limit  6 u8
 /// pending flush  7 u8
+/// index definitions  8 u8
 /// </code>
 /// </summary>
 internal static class SessionKey
@@ -32,6 +33,7 @@ internal static class SessionKey
     private const byte PieceMark = 5;
     private const byte ValueLimitMark = 6;
     private const byte FlushMark = 7;
+    private const byte IndexesMark = 8;
 
     public const int AbsenceSize = 1 + sizeof(ulong);
     public const int TransactionSize = 1 + TransactionId.Size;
@@ -45,6 +47,9 @@ internal static class SessionKey
 
     /// <summary>The key of the <see cref="FlushPosition"/>, while a flush is pending.</summary>
     public static ReadOnlySpan<byte> Flush => [FlushMark];
+
+    /// <summary>The key of the <see cref="StoredCatalog"/>, unless that is empty.</summary>
+    public static ReadOnlySpan<byte> Indexes => [IndexesMark];
 
     /// <summary>Writes the key of a result of its own, which begins with its block's and that with its session's.</summary>
     public static void WriteResult(Span<byte> key, ulong id, ulong sequence)

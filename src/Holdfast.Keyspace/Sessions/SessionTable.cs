@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using Holdfast.Primitives;
+using Holdfast.Search;
 
 namespace Holdfast.Keyspace;
 
@@ -149,6 +150,7 @@ internal sealed partial class SessionTable(RecordTable state, Revision changes)
                 : SessionKey.IsPiece(key) ? !record.HasDeadline && record.ValueLength > 0
                 : key.SequenceEqual(SessionKey.ValueLimit) ? !record.HasDeadline && record.ValueLength == sizeof(int)
                 : key.SequenceEqual(SessionKey.Flush) ? !record.HasDeadline && FlushPosition.IsWellFormed(record.Value)
+                : key.SequenceEqual(SessionKey.Indexes) ? !record.HasDeadline && IndexCatalog.Read(record.Value) is not null
                 : SessionKey.IsToken(key) && record.HasDeadline && record.Value.Length >= FingerprintSize
                     && KeptResult.TryRead(record.Value[FingerprintSize..], ref result, out _));
     }

@@ -41,6 +41,8 @@ internal sealed class RecordStore
 
     public AbsenceMarks Marks { get; }
 
+    public required StoredCatalog Catalog { get; init; }
+
     public BatchUndo Undo { get; } = new();
 
     public LastUses LastUses { get; } = new();
@@ -307,6 +309,13 @@ internal sealed class RecordStore
         Marks.KeepAll();
         History.CutBack(Undo.Mark);
         Undo.Revert(Table, History.Chains);
+        Catalog.RollBack();
+#if !SHIPPING
+        if (Options.Bugs.LosesIndexMarksOnUndo)
+        {
+            Table.Indexes?.LoseMarks();
+        }
+#endif
         Clock.Revision = Undo.Before;
         Expired.Tally = Undo.Expired;
         Undo.End();

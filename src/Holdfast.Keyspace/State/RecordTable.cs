@@ -55,6 +55,9 @@ internal sealed class RecordTable
     /// <summary>Must be recalled before the heap is given up.</summary>
     public KeyspaceLoan? Loan { get; set; }
 
+    /// <summary>Is notified of every change of a collection, including an undo. Null while there are no search indexes.</summary>
+    public IndexSet? Indexes { get; set; }
+
     public long Count { get; private set; }
 
     public DatabaseCounts Databases { get; } = new();
@@ -238,6 +241,7 @@ internal sealed class RecordTable
         }
 
         record.DeadlineMs = deadlineMs;
+        Indexes?.Mark(record);
         if (record.HasDeadline)
         {
             AddDeadline(record);
@@ -274,7 +278,7 @@ internal sealed class RecordTable
     public void Include(KeyPlace place, Record record, bool hasSum = false)
     {
         LogicalBytes += record.LogicalBytes;
-        CountType(record.Type, 1);
+        CountType(record, 1);
         record.Sum = hasSum ? record.Sum : SumOf(place, record);
         Checksum += record.Sum;
     }
@@ -283,7 +287,7 @@ internal sealed class RecordTable
     public void Exclude(Record record)
     {
         LogicalBytes -= record.LogicalBytes;
-        CountType(record.Type, -1);
+        CountType(record, -1);
         Checksum -= record.Sum;
     }
 
@@ -430,12 +434,13 @@ internal sealed class RecordTable
         return sum;
     }
 
-    private void CountType(KeyType type, int change)
+    private void CountType(Record record, int change)
     {
-        if (type != KeyType.String)
+        if (record.Type != KeyType.String)
         {
             Collections += change;
-            Hidden += type.IsHidden() ? change : 0;
+            Hidden += record.IsHidden ? change : 0;
+            Indexes?.Mark(record);
         }
     }
 

@@ -258,9 +258,9 @@ internal sealed class TransactionParticipant(
 
     private void RunPrepared(scoped TransactionNote intent, ref ApplyResult result, IBufferWriter<byte>? output)
     {
-        batches.IsPrepared = true;
+        batches.IsPrepared = store.Catalog.IsPrepared = true;
         Run(intent.Body, intent.TimeMs, BatchUse.Prepared, ref result, output);
-        batches.IsPrepared = false;
+        batches.IsPrepared = store.Catalog.IsPrepared = false;
         Invariant.Require(result.Status == ApplyStatus.Applied, "what was prepared can be done");
     }
 

@@ -81,8 +81,9 @@ internal static class CommandCommands
             }
             else if (Ascii.EqualsIgnoreCase(command[3], "module"u8))
             {
-                bool isJson = Ascii.EqualsIgnoreCase(command[4], JsonRows.ModuleName);
-                chosen = chosen.Where(spec => isJson && spec.Group == JsonRows.Group);
+                byte[] module = command[4].ToArray();
+                string? group = BuiltInModules.All.FirstOrDefault(known => Ascii.EqualsIgnoreCase(module, known.Name)).Group;
+                chosen = chosen.Where(spec => spec.Group == group);
             }
             else
             {

@@ -14,7 +14,7 @@ internal static class CommandTable
             .. FieldExpiryRows.All, .. HotKeyRows.All,
             .. SyncCommands.Rows,
             .. ClusterRows.All, .. LatencyRows.All, .. PubSubRows.All, .. ScriptRows.All, .. LibraryRows.All, .. SentinelRows.All,
-            .. OperatorRows.All, .. JsonRows.All,
+            .. OperatorRows.All, .. JsonRows.All, .. SearchRows.All,
             .. HyperLogLogRows.All, .. GeoRows.All, .. ValueRows.All, .. StreamRows.All, .. StreamGroupRows.All,
         ];
         Rows = [.. All.SelectMany(spec => spec.Subcommands.Prepend(spec))];

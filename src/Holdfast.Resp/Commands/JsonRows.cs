@@ -7,10 +7,6 @@ namespace Holdfast.Resp.Commands;
 /// <summary>The rows of commands on JSON documents.</summary>
 internal static class JsonRows
 {
-    /// <summary>The module by which clients detect these commands, and the version whose behavior they follow.</summary>
-    public const string ModuleName = "ReJSON";
-    public const int ModuleVersion = 80001;
-
     public const string Group = "json";
 
     private const string Since = "8.0.0";

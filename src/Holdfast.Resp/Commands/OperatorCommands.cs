@@ -107,22 +107,20 @@ internal static class OperatorCommands
     /// <summary>The modules, for MODULE LIST and HELLO.</summary>
     public static void WriteModules(RespWriter writer, RespServer server)
     {
-        if (!ServerInfo.ListsJsonModule(server))
+        IReadOnlyList<(string Name, int Version, string Group)> modules = BuiltInModules.ListedBy(server);
+        writer.Array(modules.Count);
+        foreach ((string name, int version, _) in modules)
         {
+            writer.Map(4);
+            writer.Bulk("name"u8);
+            writer.Bulk(name);
+            writer.Bulk("ver"u8);
+            writer.Integer(version);
+            writer.Bulk("path"u8);
+            writer.Bulk(""u8);
+            writer.Bulk("args"u8);
             writer.Array(0);
-            return;
         }
-
-        writer.Array(1);
-        writer.Map(4);
-        writer.Bulk("name"u8);
-        writer.Bulk(JsonRows.ModuleName);
-        writer.Bulk("ver"u8);
-        writer.Integer(JsonRows.ModuleVersion);
-        writer.Bulk("path"u8);
-        writer.Bulk(""u8);
-        writer.Bulk("args"u8);
-        writer.Array(0);
     }
 
     /// <summary>LOLWUT [VERSION version].</summary>

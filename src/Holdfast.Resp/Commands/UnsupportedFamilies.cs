@@ -19,7 +19,12 @@ internal static class UnsupportedFamilies
         string name = command.Length > MaxNameBytes ? "" : Encoding.Latin1.GetString(command).ToUpperInvariant();
         return name.Split('.') switch
         {
-            ["FT", _] => "search",
+            ["FT", ['S', 'U', 'G', ..]] => "suggestion",
+            ["FT", ['S', 'Y', 'N', ..]] => "synonym",
+            ["FT", "SPELLCHECK" or ['D', 'I', 'C', 'T', ..]] => "spelling",
+            ["FT", "EXPLAIN" or "EXPLAINCLI" or "PROFILE"] => "query plan",
+            ["FT", "HYBRID"] => "hybrid search",
+            ["FT", "CONFIG" or "TAGVALS" or "ADD" or "DEL" or "GET" or "MGET"] => "deprecated search",
             ["TS", _] => "time series",
             ["BF" or "CF" or "CMS" or "TOPK" or "TDIGEST", _] => "probabilistic",
             ["GRAPH", _] => "graph",

@@ -12,6 +12,7 @@ using Holdfast.Resp.Scripts.Functions;
 using Holdfast.Resp.Sentinel;
 using Holdfast.Resp.Server;
 using Holdfast.Resp.Tracking;
+using Holdfast.Search;
 
 namespace Holdfast.Resp;
 
@@ -114,6 +115,9 @@ public sealed class RespServer(IRequestGate gate, IClusterViewSource cluster, IR
     /// <summary>What INFO counts.</summary>
     internal CommandStatistics Statistics { get; private init; } = new();
 
+    /// <summary>The index definitions as this engine last read them. Partitions refuse requests that were made for others.</summary>
+    internal IndexCatalog Indexes { get; set; } = IndexCatalog.Empty;
+
     /// <summary>The scripts that are known here.</summary>
     internal ScriptStore Scripts { get; private init; } = new();
 
@@ -137,6 +141,9 @@ public sealed class RespServer(IRequestGate gate, IClusterViewSource cluster, IR
 
     /// <summary>Runs work that is too slow for the event loop; null refuses such work.</summary>
     public ISlowWorker? Worker { get; init; }
+
+    /// <summary>Converts large requests and replies, so that they delay neither the event loop nor logins. Null: do it inline.</summary>
+    public ISlowWorker? ComputeWorker { get; init; }
 
     /// <summary>What Sentinel clients are told.</summary>
     public SentinelService Sentinel { get => field ??= new(this); private init; }
@@ -224,6 +231,7 @@ public sealed class RespServer(IRequestGate gate, IClusterViewSource cluster, IR
             SharedSettings = SharedSettings,
             FoundingLevel = FoundingLevel,
             Worker = Worker,
+            ComputeWorker = ComputeWorker,
             Sentinel = Sentinel,
             Clients = Clients,
             Pause = Pause,

@@ -19,10 +19,6 @@ internal static class ServerInfo
     public static string VersionOf(RespServer server) =>
         server.Cluster.Current.FeatureLevel is { Active: > 0 and < FeatureLevels.NewerRedis } ? "7.0.15" : RedisVersion;
 
-    /// <summary>Clients also turn features on by the modules, so JSON is listed only if the cluster accepts its commands.</summary>
-    public static bool ListsJsonModule(RespServer server) =>
-        server.Cluster.Current.FeatureLevel is not { Active: > 0 and < FeatureLevels.Documents };
-
     private static readonly string[] OnRequest = ["Commandstats", "Latencystats"];
 
     private static readonly (string Name, Action<StringBuilder, RespServer, bool> Append)[] Sections =
@@ -95,9 +91,9 @@ internal static class ServerInfo
 
     private static void AppendModules(StringBuilder text, RespServer server, bool cluster)
     {
-        if (ListsJsonModule(server))
+        foreach ((string name, int version, _) in BuiltInModules.ListedBy(server))
         {
-            Line(text, "module", $"name={JsonRows.ModuleName},ver={JsonRows.ModuleVersion},api=1,filters=0,usedby=[],using=[],options=[]");
+            Line(text, "module", $"name={name},ver={version},api=1,filters=0,usedby=[],using=[],options=[]");
         }
     }
 

@@ -187,6 +187,7 @@ internal sealed class PeriodicTasks(
         ReportIf(parts.Memory.DetectFirstWatch());
         controller?.SaveWatchInterest();
         parts.Memory.Reclaim();
+        _upkeep.UpdateIndexes(parts.Memory.Budget.IndexRoomBytes);
         ReportIf(parts.Memory.Evict(mayPropose: !parts.Capacity.IsLogHeld));
         _router.ReleaseAll();
     }

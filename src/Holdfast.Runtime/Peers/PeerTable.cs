@@ -98,6 +98,9 @@ internal sealed class PeerTable(ITransport transport, NodeId self, RaftClock clo
     public bool CanServe(GroupId group, ReplicaId replica) =>
         Find(replica.Node) is { Report: not null } peer && IsUp(peer) && FindState(group, replica) is null or { IsQuarantined: false, IsLoading: false };
 
+    /// <summary>Whether a node reports that its replica is building an index.</summary>
+    public bool IsIndexing(GroupId group, ReplicaId replica) => FindState(group, replica) is { IsIndexing: true };
+
     /// <summary>Whether a node says that its disk is far slower than most.</summary>
     public bool IsDiskBehind(NodeId node) => Find(node)?.Report is { IsDiskBehind: true };
 

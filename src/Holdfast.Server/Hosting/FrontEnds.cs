@@ -136,6 +136,7 @@ internal sealed class FrontEnds : IAsyncDisposable
             SharedSettings = () => engine.Settings,
             FoundingLevel = () => engine.FoundingLevel,
             Worker = worker,
+            ComputeWorker = new SlowWorker(engine.Requests.Incidents),
             Incidents = engine.Requests.Incidents,
             FlushGate = (databases, partition) => deletions.WaitAsync(PlannedDeletion.OfDatabases(databases, partition)),
             RefusedConnections = () => clients.Refused,

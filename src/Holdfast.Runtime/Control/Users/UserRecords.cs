@@ -31,14 +31,15 @@ internal static class UserRecords
     /// <summary>Whether a change is about the users, roles or privacy of a space.</summary>
     public static bool ConcernsSpace(UserUpdate update) => update.Id != 0 || update.User?.Keyspace.Length > 0;
 
-    /// <summary>Whether a change has a rule for the category of JSON commands, which an older version would drop.</summary>
-    public static bool NamesJsonCategory(UserUpdate update) => update.User?.Rules.Any(static rule => rule is "+@json" or "-@json") == true;
+    /// <summary>Whether a change has a rule for the JSON or search category, which an older version would drop.</summary>
+    public static bool NamesModuleCategory(UserUpdate update) =>
+        update.User?.Rules.Any(static rule => rule is "+@json" or "-@json" or "+@search" or "-@search") == true;
 
     /// <summary>The feature level that a change needs.</summary>
     public static uint LevelOf(UserUpdate update) =>
         ConcernsSpace(update) ? FeatureLevels.SpaceAccess
         : update.User?.Rules.Any(static rule => rule.StartsWith('(')) == true ? FeatureLevels.Selectors
-        : NamesJsonCategory(update) ? FeatureLevels.Documents
+        : NamesModuleCategory(update) ? FeatureLevels.Documents
         : SharesSecret(update) ? FeatureLevels.SharedSecrets
         : OpensNamedUser(update) ? FeatureLevels.NamedUsersWithoutSecrets
         : update.User?.Secrets.Any(secret => PasswordHash.Read(secret.Hash) is not null) == true ? FeatureLevels.SharedSettings

@@ -68,7 +68,7 @@ internal sealed class UserRequests(
         if (UserRecords.LevelOf(update) is var level && FeatureLevel < level)
         {
             string feature = UserRecords.ConcernsSpace(update) ? "the users, roles and privacy of etcd keyspaces"
-                : UserRecords.NamesJsonCategory(update) ? "rules for the category @json"
+                : UserRecords.NamesModuleCategory(update) ? "rules for the category @json or @search"
                 : UserRecords.OpensNamedUser(update) ? "'nopass' for a user other than 'default'"
                 : UserRecords.SharesSecret(update) ? "a password that another user has too"
                 : level == FeatureLevels.Selectors ? "selectors"

@@ -41,7 +41,8 @@ internal sealed class ExpiryOnAccess(PartitionReplica replica, ClusterClock cloc
     /// If a read would see something overdue, proposes an advance of group time, at most one per ms. Returns the entry that the read
     /// must wait for; zero if there is none, or if the log takes no entry now.
     /// </summary>
-    public LogIndex AdvanceFor(in Request read) => MayBeOverdue && SeesOverdue(read) ? Advance() : LogIndex.Zero;
+    public LogIndex AdvanceFor(in Request read) =>
+        MayBeOverdue && (read.Operation == Operation.Search || SeesOverdue(read)) ? Advance() : LogIndex.Zero;
 
     private LogIndex Advance()
     {

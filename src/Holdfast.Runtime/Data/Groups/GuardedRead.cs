@@ -20,6 +20,7 @@ internal static class GuardedRead
             {
                 Operation.Query => machine.BeginQuery(request, slot, out rest, notesUses),
                 Operation.ReadBatch => machine.BeginBatch(request, out rest),
+                Operation.Search => machine.BeginSearch(request, out rest),
                 _ => machine.Read(request, slot),
             };
         }

@@ -54,6 +54,7 @@ internal sealed class Leadership(GroupSet groups, PeerTable peers, RaftClock clo
                 .Where(progress => accepts(progress.Replica.Node))
                 .OrderBy(progress => peers.IsQuarantined(replica.Group, progress.Replica))
                 .ThenBy(progress => peers.IsDiskBehind(progress.Replica.Node))
+                .ThenBy(progress => peers.IsIndexing(replica.Group, progress.Replica))
                 .ThenByDescending(progress => progress.Match)
                 .Select(progress => (ReplicaId?)progress.Replica)
                 .FirstOrDefault();
@@ -85,7 +86,7 @@ internal sealed class Leadership(GroupSet groups, PeerTable peers, RaftClock clo
     }
 
     private bool CanTakeOver(Replica replica, ReplicaId other) =>
-        other != replica.Raft.Id && KeepsUp(replica, other) && IsFit(replica.Group, other);
+        other != replica.Raft.Id && KeepsUp(replica, other) && IsFit(replica.Group, other) && !peers.IsIndexing(replica.Group, other);
 
     private IEnumerable<ReplicaProgress> SuccessorsOf(Replica replica) => replica.Raft.Progress
         .Where(progress => progress.Replica != replica.Raft.Id && progress is { IsVoter: true, RecentlyActive: true } && !peers.IsLoading(replica.Group, progress.Replica));

@@ -16,6 +16,7 @@ internal sealed class LongWork(PartitionReplica replica)
     private readonly List<LongRead> _reads = [];
     private LogIndex _lookedAhead;
     private bool _isWriting;
+    private bool _isIndexing;
     private bool _wantsPause;
     private bool _isPaused;
     private int _slices;
@@ -32,7 +33,10 @@ internal sealed class LongWork(PartitionReplica replica)
     public int ReadCount => _reads.Count;
 
     /// <summary>Whether <see cref="RunSlice"/> has something to do.</summary>
-    public bool NeedsSlices => !replica.IsGone && (_isWriting || _reads.Count > 0 || Early.NeedsSlices || Large.NeedsSlices);
+    public bool NeedsSlices => !replica.IsGone && (HasRequests || (_isIndexing && replica.IsSound));
+
+    /// <summary>Whether a client waits for the next slice.</summary>
+    public bool HasRequests => _isWriting || _reads.Count > 0 || Early.NeedsSlices || Large.NeedsSlices;
 
     /// <summary>
     /// Whether the next entry may be applied now. If not, it waits for a later turn or for its long calls, and consensus delivers it again.
@@ -120,6 +124,16 @@ internal sealed class LongWork(PartitionReplica replica)
         }
     }
 
+    /// <summary>Schedules the builds and updates of indexes, which get the slices that no request needs.</summary>
+    public void ScheduleIndexes()
+    {
+        _isIndexing = replica.IsSound && replica.Machine.State.Indexes.HasWork;
+        if (_isIndexing)
+        {
+            Scheduler.Add(this);
+        }
+    }
+
     /// <summary>Takes over a read that has turned out to be long.</summary>
     public void Add(LongRead read)
     {
@@ -152,6 +166,11 @@ internal sealed class LongWork(PartitionReplica replica)
                 replica.Locks.Wake();
                 return replica;
             }
+        }
+        else if (_reads.Count == 0)
+        {
+            replica.Machine.State.Indexes.RunSlice();
+            _isIndexing = replica.Machine.State.Indexes.HasWork;
         }
         else if (_slices / 2 % _reads.Count is var index && _reads[index].Step(replica.Messages))
         {

@@ -82,7 +82,11 @@ internal sealed class LongWorkScheduler
         {
             _busy.Remove(next);
             _busy.Add(next);
-            Progress.Note();
+            if (next.HasRequests)
+            {
+                Progress.Note();
+            }
+
             finished = next.RunSlice(groups, nowMicros);
         }
 

@@ -10,7 +10,7 @@ internal sealed partial class PartitionMachine
     /// <summary>Whether a read can be answered now. One that takes what a replica has always can.</summary>
     public bool IsReadable(in Request read)
     {
-        if (State.Locks.IsEmpty || (read.Flags & RequestFlags.Stale) != RequestFlags.None || read.IsOnSpace() || Bugs.ReadsPastLocks)
+        if (State.Locks.IsEmpty || (read.Flags & RequestFlags.Stale) != RequestFlags.None || read.IsOnSpace() || IgnoresLocks(read))
         {
             return true;
         }
@@ -19,6 +19,9 @@ internal sealed partial class PartitionMachine
         RequestNames.Visit(read, ref search);
         return search.IsReadable;
     }
+
+    /// <summary>True only with a planted bug.</summary>
+    public bool IgnoresLocks(in Request read) => Bugs.ReadsPastLocks || (Bugs.SearchesPastLocks && read.Operation == Operation.Search);
 
     private struct LockedSearch(KeyspaceState state) : INameVisitor
     {

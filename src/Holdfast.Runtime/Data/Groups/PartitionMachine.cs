@@ -335,6 +335,14 @@ internal sealed partial class PartitionMachine(
     public Reply BeginBatch(scoped in Request request, out ISlicedRead? rest) =>
         (_batchReader ??= new PartitionBatchReader(this)).Read(request, clock.UnixMs, _batchResults, out rest);
 
+    /// <summary>As <see cref="BeginQuery"/>, for an <see cref="Operation.Search"/>.</summary>
+    public Reply BeginSearch(scoped in Request request, out ISlicedRead? rest)
+    {
+        var reply = new Reply { Id = request.Id, ServedBy = self, Partition = partition };
+        SearchRead.Begin(this, request.Value, ref reply, out rest);
+        return reply;
+    }
+
     /// <summary>Starts a query in slices, on the state as it is now.</summary>
     public LongCall BeginLongQuery(scoped in Request query) =>
         State.Calls.BeginQuery(query.Value, _slots.Of(query.Value, PartitionBy), clock.UnixMs);

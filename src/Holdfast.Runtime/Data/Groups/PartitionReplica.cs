@@ -171,6 +171,7 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
 
                 base.Apply(new ReadOnlySpan<Entry>(in entry));
                 Locks.Reached(entry.Id.Index);
+                Machine.State.Indexes.KeepUp();
                 AppliedWrites += IsCurrent && Machine.State.Revision != revision ? 1 : 0;
                 LongWork.Scheduler.Count(Machine.State.Steps - steps);
             }
@@ -462,6 +463,7 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
         {
             Operation.Query or Operation.CountRange or Operation.ReadBatch => Machine.State.Calls.Work,
             Operation.List or Operation.Scan => Machine.PageWork,
+            Operation.Search => Machine.State.Indexes.LastReadWork,
             _ => 0,
         });
     }

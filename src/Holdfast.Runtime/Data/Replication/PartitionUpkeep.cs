@@ -102,6 +102,16 @@ internal sealed class PartitionUpkeep(LocalNode node, GroupSet groups, SnapshotT
         return hasChanged;
     }
 
+    /// <summary>Lets the indexes catch up with their keys, within the memory that is left.</summary>
+    public void UpdateIndexes(long? roomBytes)
+    {
+        foreach (PartitionReplica replica in groups.Partitions)
+        {
+            replica.Machine.State.Indexes.LimitGrowth(roomBytes);
+            replica.LongWork.ScheduleIndexes();
+        }
+    }
+
     /// <summary>Releases the consistent snapshots that no client has read lately.</summary>
     public void EndIdleCuts()
     {

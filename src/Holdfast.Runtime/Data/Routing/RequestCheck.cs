@@ -143,8 +143,9 @@ internal static class RequestCheck
             return Fault(FaultCode.InvalidKey, "a key must not be empty");
         }
 
-        // Libraries and users have size limits of their own. Any other request without a key is as short as one.
-        bool valueIsKey = hasTwoKeys || (!row.HasKey && request.Operation is not (Operation.SetLibraries or Operation.SetUser));
+        // Libraries, users and queries have size limits of their own. Any other request without a key is as short as one.
+        bool valueIsKey = hasTwoKeys
+            || (!row.HasKey && request.Operation is not (Operation.SetLibraries or Operation.SetUser or Operation.Search));
         return request.Key.Length > Limits.MaxKeyBytes || (valueIsKey && request.Value.Length > Limits.MaxKeyBytes)
             ? Fault(FaultCode.KeyTooLarge, LimitErrors.KeyTooLong)
             : null;

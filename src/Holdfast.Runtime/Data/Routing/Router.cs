@@ -81,7 +81,7 @@ internal sealed class Router : IRequestRouter
         _batches = new BatchDispatcher(
             _options, _table, Counts, _spreadReads, Scripts, partition => _otherEngines?.Owns(partition) ?? true, Again);
         _proposer = new WriteProposer(setup, _replyRoom, _publisher, Postponed);
-        _reads = new ReadPath(_options, _table, locks);
+        _reads = new ReadPath(_table, locks);
         _memoryWaits = new MemoryWaits(setup, _deferrals, _proposer, Transactions, Scripts);
         _writes = new WritePath(setup, _deferrals, locks, _memoryWaits, _proposer, Transactions, Scripts);
     }

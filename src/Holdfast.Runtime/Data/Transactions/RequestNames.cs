@@ -2,6 +2,7 @@ using System.Buffers;
 using Holdfast.Api;
 using Holdfast.Keyspace;
 using Holdfast.Primitives;
+using Holdfast.Search;
 
 namespace Holdfast.Runtime.Data.Transactions;
 
@@ -25,6 +26,10 @@ internal static class RequestNames
                 break;
             case Operation.List or Operation.Clear:
                 visitor.VisitRange(request.Key, request.Value, request.Operation == Operation.Clear);
+                break;
+            case Operation.Search:
+                visitor.VisitRange(request.Key, KeyRange.EndOfPrefix(request.Key), isWritten: false);
+                visitor.VisitRange(CatalogRequests.KeyPrefix, CatalogRequests.EndOfKeys, isWritten: false);
                 break;
             case Operation.CountRange:
                 visitor.VisitRange(request.Key, default, isWritten: false);

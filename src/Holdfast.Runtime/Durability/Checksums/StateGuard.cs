@@ -99,7 +99,8 @@ internal sealed class StateGuard(
             bool isNews = comparison.ToldOf > LogIndex.Zero
                 ? all || _nowMicros - comparison.ToldSinceMicros < ToldMicros
                 : replica.IsCurrent && IsCompared(replica);
-            if (!replica.IsSound || isNews)
+            bool isIndexing = replica.Machine.State.Indexes.IsBuilding;
+            if (!replica.IsSound || isNews || isIndexing)
             {
                 yield return new StateReport
                 {
@@ -110,6 +111,7 @@ internal sealed class StateGuard(
                     IsQuarantined = comparison.Quarantine is not null,
                     AwaitsFrom = replica is { IsLoading: false, Raft.AwaitsState: true } ? replica.Raft.Applied.Next.Value : 0,
                     IsLoading = replica.IsLoading,
+                    IsIndexing = isIndexing,
                 };
             }
         }

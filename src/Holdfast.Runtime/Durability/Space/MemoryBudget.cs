@@ -25,6 +25,8 @@ internal readonly record struct FullestNode(NodeId Id, long ExcessBytes, long Ma
 /// <param name="replicas">The replicas of partitions that this engine has.</param>
 internal sealed class MemoryBudget(NodeId self, IReadOnlyList<PartitionReplica> replicas)
 {
+    private const long MinIndexMarginBytes = 8 << 20;
+
     // What this node may have before another one is full, that one's limit, and how much more spare history it has than this one.
     private readonly Dictionary<NodeId, (long Room, long Most, long ExtraSpare)> _others = [];
 
@@ -81,6 +83,12 @@ internal sealed class MemoryBudget(NodeId self, IReadOnlyList<PartitionReplica> 
 
     /// <summary>What this node may have before it or another one is full; null when none has a limit.</summary>
     public long? Limit => _least == long.MaxValue ? null : _least;
+
+    /// <summary>
+    /// How much indexes may grow, as of the last tick; null without a limit. Writes stop at the limit, and an index must still be able to
+    /// follow those in flight.
+    /// </summary>
+    public long? IndexRoomBytes => MaxBytes > 0 ? MaxBytes + Math.Max(MaxBytes / 8, MinIndexMarginBytes) - _bytes : null;
 
     /// <summary>The use at which room under a limit is short. It is below the use at which the status warns.</summary>
     public static long ShortAt(long limitBytes) => limitBytes - (limitBytes / 8);

@@ -7,13 +7,13 @@ using Holdfast.Runtime.Data.Requests;
 namespace Holdfast.Runtime.Data.Routing.Leader;
 
 /// <summary>Queues a linearizable read at its leader, behind its client's earlier writes and any locks on its keys.</summary>
-internal sealed class ReadPath(EngineOptions options, RoutingTable table, LockWaits locks)
+internal sealed class ReadPath(RoutingTable table, LockWaits locks)
 {
     public void Execute(in LeaderRequest read, long nowMicros)
     {
         (EngineSession session, PartitionReplica replica) = (read.Session, read.Replica);
         if (locks.TryQueueBehindClient(read)
-            || (!replica.Locks.IsIdle && !options.Bugs.ReadsPastLocks && locks.TryQueueForLocks(read, nowMicros)))
+            || (!replica.Locks.IsIdle && !replica.Machine.IgnoresLocks(read.Request) && locks.TryQueueForLocks(read, nowMicros)))
         {
             return;
         }

@@ -1,0 +1,138 @@
+using Holdfast.Api;
+using Holdfast.Primitives;
+using Holdfast.Search;
+
+namespace Holdfast.Keyspace;
+
+/// <summary>
+/// Runs an update or a query of an index. The work is first tried on the stored records. If it takes long, it starts again in slices, and
+/// then reads copies of the records, which share their blocks with the keys (docs/adr/0052).
+/// </summary>
+internal sealed class IndexHost(RecordStore store, KeyType type) : IIndexHost, IDisposable
+{
+    private readonly WorkMeter _meter = new();
+    private readonly RecordValue _value = new(store.Elements);
+    private (Coroutine Work, RecordTable Table, TransactionId Cut)? _sliced;
+    private Record _copy;
+    private bool _isAborted;
+
+    public long Steps => _meter.Steps;
+
+    /// <summary>Whether work waits for <see cref="Resume"/>.</summary>
+    public bool IsSuspended => _sliced is not null;
+
+    public void Meter(long steps) => _meter.Add(steps);
+
+    public IStoredValue? Open(ushort slot, ReadOnlySpan<byte> key)
+    {
+        (Record record, ulong timeMs) = _sliced is not { Cut.IsNone: false } ? (store.Table.Find(new Slot(slot), key), store.Clock.TimeMs)
+            : store.Cuts.Find(_sliced.Value.Cut) is { } cut ? (cut.Find(new Slot(slot), key), cut.TimeMs)
+            : default;
+        if (record.IsNone || record.Type != type || record.IsPast(timeMs))
+        {
+            return null;
+        }
+
+        if (_sliced is { Table: var table })
+        {
+            FreeCopy(table);
+            record = _copy = table.Records.Clone(record);
+        }
+
+        return _value.Open(record, timeMs);
+    }
+
+    /// <summary>Runs work that changes nothing; false if it was aborted after one slice.</summary>
+    public bool TryRun<TState, TResult>(Func<TState, TResult> work, TState state, out TResult result)
+        where TResult : struct
+    {
+        try
+        {
+            _meter.Allow(store.Options.SliceSteps);
+            result = work(state);
+            return true;
+        }
+        catch (CallAbortedException)
+        {
+            result = default;
+            return false;
+        }
+        finally
+        {
+            _meter.RemoveLimit();
+        }
+    }
+
+    /// <summary>Prepares work for <see cref="Resume"/>.</summary>
+    /// <param name="work">The work.</param>
+    /// <param name="freezesKeys">Whether it sees all keys as they are now. Otherwise it sees each as it is when opened.</param>
+    public void Begin(Action work, bool freezesKeys)
+    {
+        _sliced = (new Coroutine(() => RunUntilAborted(work)), store.Tables.Acquire(), freezesKeys ? store.Cuts.BeginLocal() : default);
+        (_meter.AtLimit, _isAborted) = (Suspend, false);
+    }
+
+    /// <summary>Runs a slice; true once the work is done. After an exception, the host must be disposed.</summary>
+    public bool Resume()
+    {
+        _meter.Allow(store.Options.SliceSteps);
+        if (_sliced!.Value.Work.Resume())
+        {
+            Dispose();
+        }
+
+        return !IsSuspended;
+    }
+
+    /// <summary>Aborts the work in slices, if there is any.</summary>
+    public void Dispose()
+    {
+        if (_sliced is not var (work, table, cut))
+        {
+            return;
+        }
+
+        _isAborted = true;
+        if (work.IsSuspended)
+        {
+            work.Resume();
+        }
+
+        work.Dispose();
+        FreeCopy(table);
+        store.Cuts.End(cut);
+        store.Tables.Release(table);
+        _meter.RemoveLimit();
+        (_sliced, _meter.AtLimit) = (null, null);
+    }
+
+    private static void RunUntilAborted(Action work)
+    {
+        try
+        {
+            work();
+        }
+        catch (CallAbortedException)
+        {
+            // Its owner has discarded it.
+        }
+    }
+
+    private void Suspend()
+    {
+        _sliced!.Value.Work.Yield();
+        if (_isAborted)
+        {
+            throw new CallAbortedException();
+        }
+    }
+
+    private void FreeCopy(RecordTable table)
+    {
+        if (!_copy.IsNone)
+        {
+            table.Records.Free(_copy);
+            _copy = Record.None;
+        }
+    }
+}

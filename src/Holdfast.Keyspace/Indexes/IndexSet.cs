@@ -1,0 +1,205 @@
+using Holdfast.Primitives;
+using Holdfast.Search;
+
+namespace Holdfast.Keyspace;
+
+/// <summary>
+/// The indexes of a keyspace. They follow the catalog only when they are updated, so replaying a log at a node's start builds none.
+/// </summary>
+public sealed class IndexSet
+{
+    private readonly RecordStore _store;
+    private readonly SlabHeap _heap;
+    private readonly BlockHeap _blocks;
+    private IndexCatalog _catalog = IndexCatalog.Empty;
+    private RecordTable? _table;
+    private Member[] _members = [];
+    private long _maxBytes = long.MaxValue;
+    private bool _isBehind;
+    private int _turn;
+
+    internal IndexSet(KeyspaceArena arena, RecordStore store)
+    {
+        (_store, _heap) = (store, new SlabHeap(arena));
+        _blocks = new BlockHeap(_heap);
+    }
+
+    /// <summary>The replicated definitions.</summary>
+    public IndexCatalog Catalog => _store.Catalog.Current;
+
+    public long UsedBytes => _heap.UsedBytes;
+
+    /// <summary>Whether <see cref="RunSlice"/> has something to do.</summary>
+    public bool HasWork => IsOutdated || Array.Exists(_members, static member => member.Index is { HasWork: true });
+
+    /// <summary>Whether a query may have to wait for a build.</summary>
+    public bool IsBuilding => IsOutdated || Array.Exists(_members, static member => member.Index is { IsBuilding: true });
+
+    /// <summary>The steps of all updates and queries so far.</summary>
+    public long Steps { get; internal set; }
+
+    /// <summary>The work of the last <see cref="IndexRead"/>, in the unit of <see cref="CallRunner.Work"/>.</summary>
+    public long LastReadWork => (Steps - StepsBeforeRead) * WorkMeter.BytesPerStep;
+
+    internal long StepsBeforeRead { get; set; }
+
+    internal long MemoryBytes => _heap.Bytes;
+
+    private bool IsOutdated => _catalog != Catalog || (_members.Length > 0 && _table != _store.Table);
+
+    /// <summary>An index that grows by more than this is discarded, and fails its queries. Null is no limit.</summary>
+    public void LimitGrowth(long? roomBytes) => _maxBytes = UsedBytes + roomBytes ?? long.MaxValue;
+
+    /// <summary>Called after each entry. One that has added to a backlog pays for a slice, so writers can't outrun an index.</summary>
+    public void KeepUp()
+    {
+        if (_isBehind)
+        {
+            ReduceBacklogs();
+        }
+    }
+
+    /// <summary>Builds and updates the indexes in turn, for about one slice.</summary>
+    public void RunSlice()
+    {
+        FollowCatalog();
+        for (long end = Steps + _store.Options.SliceSteps, left = _members.Length; left > 0 && Steps < end; left--)
+        {
+            _turn = (_turn + 1) % _members.Length;
+            _ = Update(_members[_turn], isThorough: true);
+        }
+    }
+
+    /// <summary>Called before and after a collection changes.</summary>
+    internal void Mark(Record record)
+    {
+        foreach (Member member in _members)
+        {
+            _isBehind |= member.Index is { } index && index.Mark(record) && index.IsBehind;
+        }
+    }
+
+    /// <summary>The index at a position of the catalog. One that has failed is built again if it may fit now.</summary>
+    internal Member Open(int position, bool mayRebuild)
+    {
+        FollowCatalog();
+        Member member = _members[position];
+        if (mayRebuild && member.Index is null && _maxBytes - UsedBytes > member.NeededBytes)
+        {
+            Start(member);
+        }
+
+        return member;
+    }
+
+    /// <summary>As <see cref="PartitionIndex.Update"/>. False if the index has failed.</summary>
+    internal bool Update(Member member, bool isThorough)
+    {
+        if (member.Index is not { } index)
+        {
+            return false;
+        }
+
+        (long steps, long bytes, bool isDone) = (index.Steps, index.Tree.Bytes, false);
+        try
+        {
+            isDone = index.Update(isThorough);
+            if (UsedBytes > _maxBytes && index.Tree.Bytes > bytes)
+            {
+                member.Fail("it doesn't fit into the memory limit; free memory or raise --max-memory", 2 * index.Tree.Bytes);
+            }
+        }
+        catch (Exception failure) when (failure is not InvariantViolationException)
+        {
+            member.Fail(failure.Message, neededBytes: 0);
+        }
+
+        Steps += index.Steps - steps;
+        return isDone && member.Index is not null;
+    }
+
+    /// <summary>Frees dropped indexes until the budget is used up. Returns whether there is more.</summary>
+    internal bool Reclaim(ref long budget)
+    {
+        _blocks.Reclaim(ref budget);
+        return _blocks.HasEnded;
+    }
+
+    /// <summary>Frees everything. No query may be running.</summary>
+    internal void Close()
+    {
+        Array.ForEach(_members, static member => member.Index?.Dispose());
+        (_members, _catalog) = ([], Catalog);
+        long budget = long.MaxValue;
+        _blocks.Forget();
+        _heap.Release(ref budget);
+    }
+
+#if !SHIPPING
+    internal void LoseMarks() => Array.ForEach(_members, static member => member.Index?.LoseMarks());
+#endif
+
+    private void ReduceBacklogs()
+    {
+        _isBehind = false;
+        FollowCatalog();
+        foreach (Member member in _members)
+        {
+            _ = member.Index is { IsBehind: true } && Update(member, isThorough: false);
+        }
+    }
+
+    private void FollowCatalog()
+    {
+        if (IsOutdated)
+        {
+            ReplaceMembers();
+        }
+    }
+
+    private void ReplaceMembers()
+    {
+        Member[] reusable = _table == _store.Table ? _members : [];
+        Member[] next = [.. Catalog.Entries.Select(entry => Array.Find(reusable, old => old.Entry.IsSameIndex(entry)) ?? Start(new(entry)))];
+        foreach (Member dropped in _members.Except(next))
+        {
+            dropped.Index?.Dispose();
+        }
+
+        (_members, _catalog, _table) = (next, Catalog, _store.Table);
+        _table.Indexes = next.Length > 0 ? this : null;
+    }
+
+    private Member Start(Member member)
+    {
+        try
+        {
+            member.Index = new PartitionIndex(member.Entry.Definition, _store, _blocks);
+        }
+        catch (SearchException invalid)
+        {
+            member.Fail(invalid.Message, long.MaxValue);
+        }
+
+        return member;
+    }
+
+    /// <summary>An entry of the catalog, with its index or the reason why it has none.</summary>
+    internal sealed class Member(CatalogEntry entry)
+    {
+        public CatalogEntry Entry => entry;
+
+        public PartitionIndex? Index { get; set; }
+
+        public string Failure { get; private set; } = "";
+
+        /// <summary>The free memory without which another attempt is pointless.</summary>
+        public long NeededBytes { get; private set; }
+
+        public void Fail(string reason, long neededBytes)
+        {
+            Index?.Dispose();
+            (Index, Failure, NeededBytes) = (null, reason, neededBytes);
+        }
+    }
+}

@@ -1,0 +1,79 @@
+using Holdfast.Search;
+
+namespace Holdfast.Keyspace;
+
+/// <summary>The items of an index, or a snapshot of them that shares their blocks.</summary>
+internal sealed class IndexTree : IItemTree, IDisposable
+{
+    private readonly BlockHeap _blocks;
+    private readonly BlockTree _items = new();
+    private Block _leaf;
+    private long _leafStart;
+
+    public IndexTree(BlockHeap blocks)
+    {
+        _blocks = blocks;
+        _items.Open(blocks, Block.None, 0);
+    }
+
+    public long Count => _items.Count;
+
+    public ReadOnlySpan<byte> this[long position]
+    {
+        get
+        {
+            if (_leaf.IsNone || (ulong)(position - _leafStart) >= (ulong)_leaf.Count)
+            {
+                _leaf = BlockTree.LeafOf(_items.Root, position, out int at);
+                _leafStart = position - at;
+            }
+
+            return _leaf[(int)(position - _leafStart)];
+        }
+    }
+
+    /// <summary>The bytes of the items, without the tree's own.</summary>
+    public long Bytes { get; private set; }
+
+    public long PositionOf(scoped ReadOnlySpan<byte> start) => _items.Find(start, isBeginning: false, out _);
+
+    public ReadOnlySpan<byte> Find(scoped ReadOnlySpan<byte> name) => BlockTree.ItemNamed(_items.Root, name);
+
+    public void Put(ReadOnlySpan<byte> item, int nameBytes)
+    {
+        long position = _items.Find(item[..nameBytes], isBeginning: true, out bool found);
+        (Bytes, _leaf) = (Bytes + item.Length - (found ? _items[position].Length : 0), Block.None);
+        if (!found)
+        {
+            _items.Insert(position, item);
+        }
+        else if (!item.SequenceEqual(_items[position]))
+        {
+            _items.Replace(position, item);
+        }
+    }
+
+    public void Remove(ReadOnlySpan<byte> name)
+    {
+        long position = _items.Find(name, isBeginning: true, out bool found);
+        if (found)
+        {
+            (Bytes, _leaf) = (Bytes - _items[position].Length, Block.None);
+            _items.RemoveRange(position, 1);
+        }
+    }
+
+    public IndexTree Snapshot()
+    {
+        var snapshot = new IndexTree(_blocks);
+        BlockHeap.Share(_items.Root);
+        snapshot._items.Open(_blocks, _items.Root, Count);
+        return snapshot;
+    }
+
+    public void Dispose()
+    {
+        _items.Clear();
+        _leaf = Block.None;
+    }
+}

@@ -1,0 +1,131 @@
+using Holdfast.Primitives;
+using Holdfast.Search;
+
+namespace Holdfast.Keyspace;
+
+/// <summary>One index over the keys of one replica. It is derived from them, and decides no write's result (docs/adr/0084).</summary>
+internal sealed class PartitionIndex : IDisposable
+{
+    // So many changed keys can wait. Batches are faster to index, and a key that changes again costs nothing more.
+    private const int MaxBacklog = 32;
+    private const double MaxUnfinishedProgress = 0.99;
+
+    private readonly RecordStore _store;
+    private readonly IndexHost _host;
+    private readonly IndexWriter _writer;
+    private readonly PrefixWalk _walk;
+    private readonly DirtyKeys _dirty = new();
+
+    public PartitionIndex(IndexDefinition definition, RecordStore store, BlockHeap blocks)
+    {
+        (Definition, Tree, _store) = (definition, new IndexTree(blocks), store);
+        (_host, _walk) = (new IndexHost(store, definition.KeyType), new PrefixWalk(definition.Prefixes));
+        _writer = new IndexWriter(definition, Tree, _host);
+    }
+
+    public IndexDefinition Definition { get; }
+
+    public IndexTree Tree { get; }
+
+    public IndexTotals Totals => _writer.Totals;
+
+    public long Steps => _host.Steps;
+
+    public bool IsBuilding => !_walk.IsDone;
+
+    public bool HasWork => IsBuilding || _dirty.Count > 0 || _host.IsSuspended;
+
+    /// <summary>Whether a query waits for it. Writes then leave no backlog.</summary>
+    public bool IsAwaited { get; set; }
+
+    public bool IsBehind => _dirty.Count > (IsAwaited ? 0 : MaxBacklog);
+
+    public IndexStatus Status => _writer.Status with
+    {
+        Bytes = Tree.Bytes,
+        Progress = IsBuilding ? Math.Min(MaxUnfinishedProgress, _walk.Visited / (1.0 + _store.Table.Count)) : 1,
+    };
+
+    /// <summary>Notes that a record is about to change or has changed; false if it doesn't belong to the index.</summary>
+    public bool Mark(Record record)
+    {
+        bool belongs = record.Type == Definition.KeyType && Definition.Covers(record.Key);
+        if (belongs)
+        {
+            _dirty.Add(record);
+        }
+
+        return belongs;
+    }
+
+    /// <summary>Works for about one slice; true if nothing is left.</summary>
+    /// <param name="isThorough">Whether to continue the build and to remove expired keys, after the changed ones.</param>
+    public bool Update(bool isThorough)
+    {
+        for (long end = Steps + _store.Options.SliceSteps; Steps < end;)
+        {
+            if (_host.IsSuspended)
+            {
+                _host.Resume();
+            }
+            else if (_dirty.Take() is { } changed)
+            {
+                UpdateKey(changed.Slot, changed.Key);
+            }
+            else if (isThorough && IsBuilding)
+            {
+                _walk.Step(_store.Table, record => Mark(record));
+                _host.Meter(PrefixWalk.RecordsPerStep * WorkMeter.TreeSteps / 2);
+            }
+            else if (isThorough && _writer.FindExpired(_store.Clock.TimeMs) is { } expired)
+            {
+                UpdateKey(new Slot(expired.Slot), expired.Key);
+            }
+            else
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+#if !SHIPPING
+    /// <summary>See <see cref="PlantedBugs.LosesIndexMarksOnUndo"/>.</summary>
+    public void LoseMarks()
+    {
+        while (_dirty.Take() is not null)
+        {
+        }
+    }
+#endif
+
+    public void Dispose()
+    {
+        _host.Dispose();
+        Tree.Dispose();
+    }
+
+    private void UpdateKey(Slot slot, byte[] key)
+    {
+        if (_host.TryRun(static call => call.Index.Read(call.slot, call.key), (Index: this, slot, key), out long storeSteps)
+            && storeSteps <= _store.Options.SliceSteps)
+        {
+            _writer.Store();
+        }
+        else
+        {
+            UpdateInSlices(slot, key);
+        }
+    }
+
+    private void UpdateInSlices(Slot slot, byte[] key) => _host.Begin(
+        () =>
+        {
+            _ = Read(slot, key);
+            _writer.Store();
+        },
+        freezesKeys: false);
+
+    private long Read(Slot slot, byte[] key) => _writer.Read(slot.Value, key, _store.Elements.OrderOf(key));
+}

@@ -1,0 +1,66 @@
+using System.Buffers.Binary;
+using Holdfast.Api;
+using Holdfast.Search;
+
+namespace Holdfast.Keyspace;
+
+/// <summary>A partition's copy of the index definitions. It is a record of the session table, so snapshots and checksums cover it.</summary>
+internal sealed class StoredCatalog(SessionTable sessions)
+{
+    // The session table has no undo, so a change waits here until its command has succeeded.
+    private IndexCatalog? _pending;
+
+    public static FunctionImplementation[] Functions { get; } = [new(Function.SetIndexes, SetIndexes)];
+
+    public IndexCatalog Current { get; private set; } =
+        sessions.Find(SessionKey.Indexes) is { IsNone: false } record ? IndexCatalog.Read(record.Value)! : IndexCatalog.Empty;
+
+    /// <summary>Whether a prepared transaction is committing, which must not fail.</summary>
+    public bool IsPrepared { get; set; }
+
+    public void RollBack() => _pending = null;
+
+    /// <summary>Called at the end of each command.</summary>
+    public void Commit()
+    {
+        if (_pending is { } next)
+        {
+            Store(next);
+        }
+    }
+
+    public void Clear() => Store(IndexCatalog.Empty);
+
+    private static ApplyStatus SetIndexes(ref CallContext call)
+    {
+        _ = call.NextKey();
+        bool hasCondition = BinaryPrimitives.TryReadUInt64LittleEndian(call.Next(), out ulong expectedId);
+        if (IndexCatalog.Read(call.Next()) is not { } next || call.OpenCatalog() is not { } catalog)
+        {
+            return call.RefuseSyntax();
+        }
+
+        if (hasCondition && !catalog.IsPrepared && expectedId != (catalog._pending ?? catalog.Current).Id)
+        {
+            return ApplyStatus.ConditionFailed;
+        }
+
+        catalog._pending = next;
+        call.Result.Ok();
+        return ApplyStatus.Applied;
+    }
+
+    private void Store(IndexCatalog next)
+    {
+        if (next.Entries.Count > 0)
+        {
+            sessions.Put(SessionKey.Indexes, next.Encoded);
+        }
+        else if (Current.Entries.Count > 0)
+        {
+            sessions.Remove(sessions.Find(SessionKey.Indexes));
+        }
+
+        (Current, _pending) = (next, null);
+    }
+}

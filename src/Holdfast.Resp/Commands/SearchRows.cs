@@ -1,0 +1,74 @@
+using Holdfast.Access;
+using Holdfast.Resp.Protocol;
+using Holdfast.Resp.Search;
+using Holdfast.Search;
+
+namespace Holdfast.Resp.Commands;
+
+/// <summary>The rows of commands on indexes.</summary>
+internal static class SearchRows
+{
+    public const string Group = "search";
+
+    private const string CommonLimits = "only in database 0, and not in MULTI or scripts";
+
+    public static IReadOnlyList<CommandSpec> All { get; } =
+    [
+        Change(CatalogChange.Create, -5, "index [option...] SCHEMA field...", "Create an index on hashes or documents") with
+        {
+            Limits = $"{CommonLimits}; no FILTER, TEMPORARY, SKIPINITIALSCAN, GEOSHAPE, phonetics or other languages; HNSW is searched exactly",
+        },
+        Change(CatalogChange.Alter, -6, "index SCHEMA ADD field...", "Add fields to an index"),
+        Change(CatalogChange.DropIndex, -2, "index [DD]", "Delete an index, and with DD its keys") with { Topics = Destructive },
+        Change(CatalogChange.Drop, -2, "index [KEEPDOCS]", "Delete an index, and without KEEPDOCS its keys") with { Topics = Destructive },
+        Change(CatalogChange.AliasAdd, 3, "alias index", "Give an index another name"),
+        Change(CatalogChange.AliasUpdate, 3, "alias index", "Add an alias, or move it to another index"),
+        Change(CatalogChange.AliasDel, 2, "alias", "Remove an alias"),
+        Read("ft._list", 1, "", "List the indexes", static (session, _) => new ListCommand(session)),
+        Read("ft.info", 2, "index", "Describe an index", static (session, arguments) => new InfoCommand(session, arguments)),
+        Read("ft.search", -3, "index query [option...]", "Find the keys that match a query", static (session, arguments) => new SearchCommand(session, arguments)) with
+        {
+            Limits = $"{CommonLimits}; no HIGHLIGHT, SUMMARIZE, payloads or scorers other than BM25STD",
+        },
+    ];
+
+    private static CommandCategories Destructive => CommandCategories.Search | CommandCategories.Dangerous;
+
+    private static CommandSpec Change(CatalogChange change, int arity, string syntax, string summary) =>
+        Read($"ft.{change}".ToLowerInvariant(), arity, syntax, summary, (session, arguments) => new CatalogCommand(session, arguments, change)) with
+        {
+            Traits = CommandTraits.Write | CommandTraits.NoScript | CommandTraits.NoMulti,
+        };
+
+    private static CommandSpec Read(string name, int arity, string syntax, string summary, Func<RespSession, byte[][], IndexCommand> create) =>
+        new(name, arity, CommandTraits.ReadOnly | CommandTraits.NoScript | CommandTraits.NoMulti, (session, in command) => Start(session, command, create))
+        {
+            Arguments = syntax,
+            OverPartitions = true,
+            Topics = CommandCategories.Search,
+            Group = Group,
+            Since = "8.0.0",
+            Summary = summary,
+            Limits = CommonLimits,
+            Complexity = "O(N) where N is the number of keys that it examines",
+        };
+
+    private static void Start(RespSession session, in RespCommand command, Func<RespSession, byte[][], IndexCommand> create)
+    {
+        if (session.Database != 0 || command.Bytes > SearchQuery.MaxBytes)
+        {
+            session.Writer.Error(session.Database != 0
+                ? SearchException.Unsupported("indexes in databases other than 0").Message
+                : SearchException.OverLimit("the search command", SearchQuery.MaxBytes, "bytes").Message);
+            return;
+        }
+
+        byte[][] arguments = new byte[command.Count - 1][];
+        for (int i = 0; i < arguments.Length; i++)
+        {
+            arguments[i] = command[i + 1].ToArray();
+        }
+
+        create(session, arguments).Start();
+    }
+}

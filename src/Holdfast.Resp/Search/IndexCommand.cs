@@ -1,0 +1,290 @@
+using System.Buffers;
+using Holdfast.Api;
+using Holdfast.Buffers;
+using Holdfast.Resp.Pending;
+using Holdfast.Resp.Protocol;
+using Holdfast.Search;
+
+namespace Holdfast.Resp.Search;
+
+/// <summary>A point at which a command waits: for its requests and its work, or for the steps of a subroutine.</summary>
+internal readonly record struct Wait(IEnumerable<Wait>? Steps)
+{
+    public static Wait ForReplies => default;
+}
+
+/// <summary>
+/// A search command, written as a sequence of steps. It starts with the catalog that its engine has cached. If that may be the cause of a
+/// failure, it reads the catalog and starts again. Later commands of the connection wait for it.
+/// </summary>
+internal abstract class IndexCommand : GatheredReply
+{
+    // Of the clients that change the catalog at the same time, one succeeds in each attempt.
+    private const int MaxAttempts = 512;
+    private const int MaxInlineBytes = 512 << 10;
+
+    private readonly Stack<IEnumerator<Wait>> _steps = new();
+    private readonly List<Action<byte[]>?> _handlers = [];
+    private readonly ChunkedBuffer _reply = new();
+    private Reservation? _memory;
+    private Exception? _workFailure;
+    private bool _isFresh;
+    private bool _isOutdated;
+    private int _attempts;
+
+    protected IndexCommand(RespSession session, byte[][] arguments)
+    {
+        (Session, Arguments, Number, IsWrite) = (session, arguments, session.NextNumber, session.Replies.Spec!.IsWrite);
+        (Rights, Catalog, IsResp3) = (new IndexRights(session), session.Server.Indexes, session.Client.Resp3);
+    }
+
+    protected RespSession Session { get; }
+
+    /// <summary>The arguments after the command's name.</summary>
+    protected byte[][] Arguments { get; }
+
+    protected IndexRights Rights { get; }
+
+    protected IndexCatalog Catalog { get; private set; }
+
+    protected int Partitions => Session.Server.Gate.PartitionCount;
+
+    protected bool IsResp3 { get; }
+
+    /// <summary>Writes the reply, also within <see cref="Compute"/>.</summary>
+    protected RespWriter Writer => new(_reply, IsResp3);
+
+    /// <summary>The size of the replies that it has received.</summary>
+    protected long GatheredBytes { get; private set; }
+
+    /// <summary>Whether it must not start with a cached catalog.</summary>
+    protected virtual bool ReadsCatalog => IsWrite;
+
+    public void Start()
+    {
+        _steps.Push((ReadsCatalog ? Refresh(mayRepair: false) : Run()).GetEnumerator());
+        Continue(Session);
+        if (Outstanding > 0)
+        {
+            Session.Gather(this, exclusive: true);
+            return;
+        }
+
+        Write(Session.Writer);
+        _memory?.Dispose();
+    }
+
+    /// <inheritdoc/>
+    public override void Release(HeldReplies held) => _memory?.Dispose();
+
+    /// <summary>The command. It fails by throwing a <see cref="SearchException"/>, and may be run again from its start.</summary>
+    protected abstract IEnumerable<Wait> Run();
+
+    /// <summary>Finds an index by its name or alias, and checks that the user may use all its keys.</summary>
+    protected int Find(byte[] name, string errorIfMissing)
+    {
+        int index = Catalog.IndexOf(name);
+        Rights.Require(index >= 0 ? Catalog.Entries[index] : throw new SearchException(errorIfMissing));
+        return index;
+    }
+
+    /// <summary>Sends a request, with a handler for its payload if it is a search.</summary>
+    protected void Send(Request request, Action<byte[]>? onResult = null)
+    {
+        request.Id = Expect(onResult);
+        Session.Send(request, mayBeStale: false);
+    }
+
+    protected void Send(int partition, IndexRequest request, Action<byte[]> onResult) => Send(partition, request, request.Encode(), onResult);
+
+    protected Wait SendToAll(IndexRequest request, Action<byte[]> onResult)
+    {
+        ArraySegment<byte> encoded = request.Encode();
+        for (int partition = 0; partition < Partitions; partition++)
+        {
+            Send(partition, request, encoded, onResult);
+        }
+
+        return Wait.ForReplies;
+    }
+
+    /// <summary>Replaces the catalog in all partitions.</summary>
+    protected Wait Store(IndexCatalog next)
+    {
+        IRouteMap? routes = Session.Server.Routes;
+        Send(CatalogRequests.Replace(Catalog, next, routes is null ? 1 : Partitions, key => routes?.PartitionOf(routes.SlotOf(key)).Value ?? 0));
+        return Wait.ForReplies;
+    }
+
+    /// <summary>Runs work on about so many bytes. Much work runs on another thread, so it must not use the session.</summary>
+    protected Wait Compute(long bytes, Action work)
+    {
+        if (bytes <= MaxInlineBytes || Session.Server.ComputeWorker is not { } worker)
+        {
+            work();
+            return Wait.ForReplies;
+        }
+
+        _memory ??= new Reservation(Session.Server.Budget.Replies);
+        var done = new ArrayBufferWriter<byte>();
+        new Reply { Id = Expect(onResult: null) }.Write(done);
+        IRespOutput output = Session.Context.Output;
+        if (!worker.TryRun(done, () => RunGuarded(work), () => output.Post(() => Session.OnReplies(done.WrittenSpan))))
+        {
+            Outstanding--;
+            Fail("TRYAGAIN not-applied: too many large queries are waiting");
+        }
+
+        return Wait.ForReplies;
+    }
+
+    /// <summary>Counts memory against the node's budget until the command ends. Also allowed within <see cref="Compute"/>.</summary>
+    protected void Reserve(long bytes)
+    {
+        BudgetShare share = Session.Server.Budget.Replies;
+        _memory ??= new Reservation(share);
+        if (!_memory.TryAdd(bytes))
+        {
+            throw new SearchException(_memory.Bytes + bytes > share.LimitBytes
+                ? $"ERR {BufferBudget.DescribeTooLarge("the result of the query", share.LimitBytes)}"
+                : "TRYAGAIN not-applied: the node's memory for replies is full");
+        }
+    }
+
+    /// <inheritdoc/>
+    protected override bool IsResult(FaultCode fault) => fault == FaultCode.ConditionFailed;
+
+    /// <inheritdoc/>
+    protected override bool Take(RespSession session, int part, in Reply reply)
+    {
+        Action<byte[]>? onResult = _handlers[part];
+        _isOutdated |= reply.Fault != FaultCode.None || (onResult is not null && (reply.Flags & ReplyFlags.Found) == ReplyFlags.None);
+        if (onResult is not null && !_isOutdated && !Failed)
+        {
+            TakeResult(reply.Payload, onResult);
+        }
+
+        return onResult is null && reply is { Fault: FaultCode.None, Number: > 0 };
+    }
+
+    /// <inheritdoc/>
+    protected override void Continue(RespSession session)
+    {
+        while (Outstanding == 0 && !Failed && _steps.Count > 0)
+        {
+            _handlers.Clear();
+            try
+            {
+                Advance();
+            }
+            catch (SearchException) when (!_isFresh)
+            {
+                Restart();
+            }
+            catch (SearchException refusal)
+            {
+                Fail(refusal.Message);
+            }
+        }
+    }
+
+    /// <inheritdoc/>
+    protected override void WriteResult(RespWriter writer) => writer.Encoded(_reply);
+
+    private void Send(int partition, IndexRequest request, ArraySegment<byte> encoded, Action<byte[]> onResult)
+    {
+        byte[] prefix = Catalog.Entries[request.Index].Definition.CommonPrefix;
+        Send(new Request { Operation = Operation.Search, Partition = new((uint)partition), Key = prefix, Value = encoded }, onResult);
+    }
+
+    private ulong Expect(Action<byte[]>? onResult)
+    {
+        Outstanding++;
+        _handlers.Add(onResult);
+        return RequestId.Of(Number, _handlers.Count - 1);
+    }
+
+    private void TakeResult(ReadOnlySpan<byte> payload, Action<byte[]> onResult)
+    {
+        try
+        {
+            GatheredBytes += payload.Length;
+            if (GatheredBytes > Session.Server.Budget.Replies.UncountedBytes && !IsWrite)
+            {
+                Reserve(payload.Length);
+            }
+
+            onResult(payload.ToArray());
+        }
+        catch (SearchException refusal)
+        {
+            Fail(refusal.Message);
+        }
+    }
+
+    private void Advance()
+    {
+        // A partition that returns a result has the same catalog.
+        _isFresh |= GatheredBytes > 0 && !_isOutdated;
+        if (_isOutdated)
+        {
+            Restart();
+        }
+        else if (_workFailure is not null)
+        {
+            Fail(_workFailure.Message);
+        }
+        else if (!_steps.Peek().MoveNext())
+        {
+            _steps.Pop();
+        }
+        else if (_steps.Peek().Current.Steps is { } subroutine)
+        {
+            _steps.Push(subroutine.GetEnumerator());
+        }
+    }
+
+    private void Restart()
+    {
+        _steps.Clear();
+        _steps.Push(Refresh(mayRepair: _isOutdated && _isFresh).GetEnumerator());
+        _reply.Clear();
+        _memory?.Add(-_memory.Bytes);
+        (_isOutdated, GatheredBytes) = (false, 0);
+        if (++_attempts == MaxAttempts)
+        {
+            Fail("TRYAGAIN not-applied: the index definitions keep changing");
+        }
+    }
+
+    private IEnumerable<Wait> Refresh(bool mayRepair)
+    {
+        IndexCatalog previous = Catalog;
+        _isFresh = true;
+        Send(CatalogRequests.Read, encoded => Catalog = encoded.AsSpan().SequenceEqual(previous.Encoded) ? previous : IndexCatalog.Read(encoded)!);
+        yield return Wait.ForReplies;
+        Session.Server.Indexes = Catalog;
+
+        // On the cluster port, FLUSHALL reaches only one node's partitions, and removes only their copies.
+        if (mayRepair && Catalog == previous)
+        {
+            yield return Store(Catalog);
+        }
+
+        yield return new Wait(Run());
+    }
+
+    private void RunGuarded(Action work)
+    {
+        try
+        {
+            _workFailure = new SearchException("ERR internal error; see the server's log");
+            work();
+            _workFailure = null;
+        }
+        catch (SearchException refusal)
+        {
+            _workFailure = refusal;
+        }
+    }
+}

@@ -1,0 +1,44 @@
+using Holdfast.Search;
+
+namespace Holdfast.Resp.Search;
+
+/// <summary>A command that runs a query on all partitions. Its first argument names the index.</summary>
+internal abstract class QueryCommand(RespSession session, byte[][] arguments) : IndexCommand(session, arguments)
+{
+    /// <summary>The request that the partitions get. <see cref="Prepare"/> completes it.</summary>
+    protected IndexRequest Request { get; set; } = null!;
+
+    protected IndexDefinition OpenIndex()
+    {
+        int index = Find(Arguments[0], $"{SearchException.Quote(Arguments[0])}: no such index");
+        Request = new IndexRequest(IndexResult.BestHits, Catalog.Id, index);
+        return Catalog.Entries[index].Definition;
+    }
+
+    /// <summary>Adds a query to the <see cref="Request"/>, and gathers its statistics if it is scored.</summary>
+    protected Wait Prepare(SearchQuery query, bool isScored)
+    {
+        Request = Request with { Arguments = query.Arguments };
+        return !isScored ? Wait.ForReplies : SendToAll(
+            Request with { Result = IndexResult.Statistics },
+            counts => Request = Request with { Statistics = Request.Statistics.Add(TermStatistics.Read(counts)) });
+    }
+
+    /// <summary>Requests pages until the merge has its hits.</summary>
+    protected IEnumerable<Wait> Complete(HitMerge merge)
+    {
+        while (merge.Hits is null)
+        {
+            foreach (int partition in Enumerable.Range(0, Partitions))
+            {
+                if (merge.MissingFrom(partition) is (int skip, int take))
+                {
+                    Send(partition, Request with { Skip = skip, Take = take }, page => merge.Add(partition, new HitPage(page)));
+                }
+            }
+
+            yield return Wait.ForReplies;
+            yield return Compute(GatheredBytes, merge.Merge);
+        }
+    }
+}

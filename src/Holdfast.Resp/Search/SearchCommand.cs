@@ -1,0 +1,73 @@
+using Holdfast.Resp.Protocol;
+using Holdfast.Search;
+
+namespace Holdfast.Resp.Search;
+
+/// <summary><c>FT.SEARCH</c>.</summary>
+internal sealed class SearchCommand(RespSession session, byte[][] arguments) : QueryCommand(session, arguments)
+{
+    private readonly List<(ArraySegment<byte> Name, ArraySegment<byte> Value)> _fields = [];
+
+    /// <inheritdoc/>
+    protected override IEnumerable<Wait> Run()
+    {
+        var query = new SearchQuery(OpenIndex(), Arguments[1..]);
+        var merge = new HitMerge(query, Partitions);
+        yield return Prepare(query, query.NeedsStatistics);
+        yield return new Wait(Complete(merge));
+        yield return Compute(GatheredBytes, () => WriteHits(query, merge.Total, merge.Hits!));
+    }
+
+    private void WriteHits(SearchQuery query, long total, List<Hit> hits)
+    {
+        int parts = 1 + (query.ShowsScores ? 1 : 0) + (query.ShowsSortKeys ? 1 : 0) + (query.HasContent ? 1 : 0);
+        var results = new ResultList(Writer, IsResp3, parts);
+        results.Begin(total, hits.Count);
+        foreach (Hit hit in hits)
+        {
+            results.BeginRow();
+            results.Part("id"u8).Bulk(hit.Key);
+            if (query.ShowsScores)
+            {
+                results.Part("score"u8).Double(hit.Score);
+            }
+
+            if (query.ShowsSortKeys)
+            {
+                WriteSortKey(results.Part("sortkey"u8), hit.SortText);
+            }
+
+            if (query.HasContent)
+            {
+                WriteFields(results.Part("extra_attributes"u8), hit);
+            }
+
+            results.EndRow();
+        }
+
+        results.End(total);
+    }
+
+    private static void WriteSortKey(RespWriter writer, byte[]? text)
+    {
+        if (text is null)
+        {
+            writer.Null();
+        }
+        else
+        {
+            writer.Bulk(text);
+        }
+    }
+
+    private void WriteFields(RespWriter writer, Hit hit)
+    {
+        hit.ReadFields(_fields);
+        writer.Map(_fields.Count);
+        foreach ((ArraySegment<byte> name, ArraySegment<byte> value) in _fields)
+        {
+            writer.Bulk(name);
+            writer.Bulk(value);
+        }
+    }
+}

@@ -1,0 +1,76 @@
+namespace Holdfast.Search;
+
+/// <summary>All parts must match. A phrase also limits the positions of their words.</summary>
+internal sealed class AndClause(List<Clause> parts) : Clause
+{
+    /// <summary>The most other words between those of the parts; null for any number.</summary>
+    public int? Slop { get; set; }
+
+    public bool IsInOrder { get; set; }
+
+    public override List<PostingRange>? Plan(QueryContext query) =>
+        parts.Select(part => part.Plan(query)).OfType<List<PostingRange>>().MinBy(PostingRange.CountOf);
+
+    public override bool Matches(QueryContext query)
+    {
+        foreach (Clause part in parts)
+        {
+            query.Host.Meter(1);
+            if (!part.Matches(query))
+            {
+                return false;
+            }
+        }
+
+        return (Slop is null && !IsInOrder) || AreClose(query);
+    }
+
+    public override double Score(QueryContext query)
+    {
+        double score = 0;
+        foreach (Clause part in parts)
+        {
+            score += part.Score(query);
+        }
+
+        return Weight * score;
+    }
+
+    public override void AddPositions(QueryContext query, List<int> positions) => parts.ForEach(part => part.AddPositions(query, positions));
+
+    private bool AreClose(QueryContext query)
+    {
+        List<List<int>> words = [];
+        foreach (Clause part in parts)
+        {
+            List<int> positions = [];
+            part.AddPositions(query, positions);
+            positions.Sort();
+            if (positions.Count > 0)
+            {
+                words.Add(positions);
+            }
+        }
+
+        return words.Count < 2 || words.Take(IsInOrder ? 1 : words.Count).Any(first => first.Exists(start => Fit(query, words, start)));
+    }
+
+    // Takes the earliest occurrence of each word from a start on.
+    private bool Fit(QueryContext query, List<List<int>> words, int start)
+    {
+        int last = start - 1;
+        foreach (List<int> positions in words)
+        {
+            query.Host.Meter(2);
+            int at = positions.BinarySearch(IsInOrder ? last + 1 : start);
+            if (~at == positions.Count)
+            {
+                return false;
+            }
+
+            last = Math.Max(last, positions[at < 0 ? ~at : at]);
+        }
+
+        return !(last - start + 1 - words.Count > Slop);
+    }
+}

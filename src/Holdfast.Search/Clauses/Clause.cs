@@ -1,0 +1,69 @@
+namespace Holdfast.Search;
+
+/// <summary>The state of one query in one partition. Clauses are tested against its current row.</summary>
+internal sealed record QueryContext(IndexDefinition Definition, IItemTree Tree, IIndexHost Host, TermStatistics Statistics)
+{
+    public IndexRow Row { get; } = new();
+
+    public void Load(ReadOnlySpan<byte> row)
+    {
+        Host.Meter(4 + (row.Length / 16));
+        Row.Load(row);
+    }
+
+    public void Load(long id)
+    {
+        Host.Meter(IndexLayout.LookupSteps);
+        Load(Tree.Find(Section.Row, 0, id));
+    }
+
+    public long PositionOf(ReadOnlySpan<byte> start)
+    {
+        Host.Meter(IndexLayout.LookupSteps);
+        return Tree.PositionOf(start);
+    }
+}
+
+/// <summary>A part of a query. It doesn't change after parsing.</summary>
+internal abstract class Clause
+{
+    /// <summary>The factor for its score.</summary>
+    public double Weight { get; set; } = 1;
+
+    /// <summary>Postings that include all matching keys; null if any key may match.</summary>
+    public virtual List<PostingRange>? Plan(QueryContext query) => null;
+
+    public abstract bool Matches(QueryContext query);
+
+    /// <summary>The score of a row that matches.</summary>
+    public virtual double Score(QueryContext query) => 0;
+
+    /// <summary>Adds the positions of the words that match.</summary>
+    public virtual void AddPositions(QueryContext query, List<int> positions)
+    {
+    }
+}
+
+internal sealed class AllClause : Clause
+{
+    public override bool Matches(QueryContext query) => true;
+}
+
+internal sealed class NotClause(Clause inner) : Clause
+{
+    public override bool Matches(QueryContext query) => !inner.Matches(query);
+}
+
+/// <summary>Matches every key, and only adds to the score.</summary>
+internal sealed class OptionalClause(Clause inner) : Clause
+{
+    public override bool Matches(QueryContext query) => true;
+
+    public override double Score(QueryContext query) => inner.Matches(query) ? Weight * inner.Score(query) : 0;
+}
+
+/// <summary><c>INKEYS</c>.</summary>
+internal sealed class KeysClause(HashSet<byte[]> keys) : Clause
+{
+    public override bool Matches(QueryContext query) => keys.GetAlternateLookup<ReadOnlySpan<byte>>().Contains(query.Row.Key);
+}

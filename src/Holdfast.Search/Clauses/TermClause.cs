@@ -1,0 +1,70 @@
+using Holdfast.Primitives;
+
+namespace Holdfast.Search;
+
+/// <summary>The key must have a term in a range.</summary>
+internal class TermClause(TermRange terms) : Clause
+{
+    public TermRange Terms => terms;
+
+    public PostingRange Postings(QueryContext query) => new(terms, query.PositionOf(terms.Start), query.PositionOf(terms.End));
+
+    public override List<PostingRange> Plan(QueryContext query) => [Postings(query)];
+
+    public override bool Matches(QueryContext query) => First(query) >= 0;
+
+    /// <summary>The position of the row's first term in the range; -1 if there is none.</summary>
+    protected int First(QueryContext query)
+    {
+        query.Host.Meter(3);
+        return Next(query, query.Row.Seek(terms.Start));
+    }
+
+    protected int Next(QueryContext query, int from)
+    {
+        IndexRow row = query.Row;
+        for (int at = from, count = row.TermCount; at < count && row.TermAt(at).SequenceCompareTo(terms.End) < 0; at++)
+        {
+            if (terms.Accepts(query, row.TermAt(at)))
+            {
+                return at;
+            }
+        }
+
+        return -1;
+    }
+}
+
+/// <summary>A word or stem in one of some text fields.</summary>
+/// <param name="terms">The words. Those of a pattern are scored as if they were one.</param>
+/// <param name="fields">Null for all text fields.</param>
+/// <param name="number">Its position in the <see cref="TermStatistics"/>.</param>
+internal sealed class WordClause(TermRange terms, IndexField[]? fields, int number) : TermClause(terms)
+{
+    public override bool Matches(QueryContext query) => fields is null ? base.Matches(query) : Frequency(query, positions: null) is not null;
+
+    public override double Score(QueryContext query) =>
+        Weight * query.Statistics.Score(number, Frequency(query, positions: null) ?? 0, query.Row.TextLength);
+
+    public override void AddPositions(QueryContext query, List<int> positions) => _ = Frequency(query, positions);
+
+    // The occurrences, weighted by their fields; null if there are none.
+    private double? Frequency(QueryContext query, List<int>? positions)
+    {
+        double? frequency = null;
+        for (int at = First(query); at >= 0; at = Next(query, at + 1))
+        {
+            for (ByteReader reader = query.Row.OccurrencesAt(at); !reader.IsAtEnd; query.Host.Meter(1))
+            {
+                (IndexField field, int position) = (query.Definition.Fields[reader.Byte()], (int)reader.Varint());
+                if (fields is null || Array.IndexOf(fields, field) >= 0)
+                {
+                    frequency = (frequency ?? 0) + field.Weight;
+                    positions?.Add(position);
+                }
+            }
+        }
+
+        return frequency;
+    }
+}

@@ -1,0 +1,175 @@
+using System.Buffers.Binary;
+using Holdfast.Api;
+
+namespace Holdfast.Search;
+
+/// <summary>Reads the values of the query's current row, and writes rows as a <see cref="HitPage"/>.</summary>
+internal sealed class HitWriter
+{
+    private static readonly FieldSource Root = FieldSource.Parse([(byte)'$'], KeyType.Json);
+
+    private readonly QueryContext _query;
+    private readonly SearchQuery _search;
+    private readonly bool _hasAllFields;
+    private readonly long _maxBytes;
+    private readonly ByteBuffer _page = new();
+    private readonly ByteBuffer _rank = new();
+
+    public HitWriter(QueryContext query, SearchQuery search, bool addsAllFields, long maxBytes)
+    {
+        (_query, _search, _hasAllFields, _maxBytes) = (query, search, addsAllFields || search.ReturnsAllFields, maxBytes);
+        _page.Extend(HitPage.HeaderBytes);
+    }
+
+    public int Count { get; private set; }
+
+    /// <summary>Only words count. Without any, it is the key's own score.</summary>
+    public double Score => _query.Row.Score * (_search.Words.Count == 0 ? 1 : _search.Filter.Score(_query));
+
+    public static SearchException TooLarge(long maxBytes) =>
+        SearchException.OverLimit("the result of one partition", maxBytes, "bytes; request fewer keys or fields");
+
+    /// <summary>Valid until the next rank is requested.</summary>
+    public ReadOnlySpan<byte> RankOf(double? number)
+    {
+        _rank.Clear();
+        if (number is not null)
+        {
+            Ranks.AddNumber(number.Value, _rank);
+        }
+
+        return _rank.Written;
+    }
+
+    /// <inheritdoc cref="RankOf(double?)"/>
+    public ReadOnlySpan<byte> RankOf(Column column)
+    {
+        if (column.Field is not { } field)
+        {
+            return RankOf(column.Distance!.Distance(_query));
+        }
+
+        IndexRow row = _query.Row;
+        ReadOnlySpan<byte> head = [(byte)Section.Value, field.Number];
+        if (field.Type == FieldType.Numeric && row.Seek(head) is var at && at < row.TermCount && row.TermAt(at).StartsWith(head)
+            && (at + 1 == row.TermCount || !row.TermAt(at + 1).StartsWith(head)))
+        {
+            return RankOf(Numbers.FromSortable(row.TermAt(at)[head.Length..]));
+        }
+
+        if (!Open().TryReadFirst(field.Source, out ReadOnlySpan<byte> value))
+        {
+            return default;
+        }
+
+        if (field.Type == FieldType.Numeric)
+        {
+            // An array is sorted by its first number.
+            value = value is [(byte)'[', .. var rest] ? rest[..Math.Max(0, rest.IndexOfAny(",]"u8))] : value;
+            return RankOf(Numbers.TryParse(value, out double number) ? number : null);
+        }
+
+        _query.Host.Meter(value.Length / 4);
+        _rank.Clear();
+        Ranks.AddText(value, keepsCase: !field.SortsInLowerCase, _rank);
+        return _rank.Written;
+    }
+
+    public void Add(byte[] rank, bool hasContent)
+    {
+        _page.Extend(sizeof(int));
+        int start = _page.Length;
+        AddPart(_query.Row.Key);
+        AddPart(rank);
+        AddPart(_search.SortBy is { } column && (_search.ShowsSortKeys || _search.Neighbors is not null) ? RankOf(column) : default);
+        _page.AddDouble(_search.ShowsScores ? Score : 0);
+        if (hasContent && (_hasAllFields || _search.Columns.Count > 0))
+        {
+            AddContent(Open());
+        }
+
+        BinaryPrimitives.WriteInt32LittleEndian(_page.Written[(start - sizeof(int))..], _page.Length - start);
+        Count++;
+    }
+
+    public ArraySegment<byte> Finish(long total)
+    {
+        BinaryPrimitives.WriteInt32LittleEndian(_page.Written, checked((int)total));
+        BinaryPrimitives.WriteInt32LittleEndian(_page.Written[sizeof(int)..], Count);
+        return _page.Segment;
+    }
+
+    private FieldReader Open()
+    {
+        _query.Host.Meter(IndexLayout.LookupSteps);
+        return _query.Host.Open(_query.Row.Slot, _query.Row.Key) is { } stored
+            ? new FieldReader(stored, _query.Host)
+            : throw new SearchException("ERR too many keys changed during the query; retry");
+    }
+
+    private void AddContent(FieldReader reader)
+    {
+        foreach (Column column in _search.Columns)
+        {
+            _query.Host.Meter(1);
+            if (column.Source is { } source)
+            {
+                AddField(column.Name, source, ref reader);
+            }
+            else if (column.Distance?.Distance(_query) is { } distance)
+            {
+                AddPart(column.Name);
+                AddPart(Numbers.Format(distance));
+            }
+        }
+
+        if (_hasAllFields && _search.Definition.KeyType == KeyType.Hash)
+        {
+            AddHash(reader.Stored);
+        }
+        else if (_hasAllFields && !IsColumn(Root.Identifier))
+        {
+            AddField(Root.Identifier, Root, ref reader);
+        }
+    }
+
+    private void AddField(byte[] name, FieldSource source, ref FieldReader reader)
+    {
+        if (_search.ReturnsAllMatches ? reader.TryReadAll(source, out ReadOnlySpan<byte> value) : reader.TryReadFirst(source, out value))
+        {
+            AddPart(name);
+            AddPart(value);
+        }
+    }
+
+    private void AddHash(IStoredValue hash)
+    {
+        for (long at = 0; at < hash.Count; at++, _query.Host.Meter(2 + _search.Columns.Count))
+        {
+            if (hash.TryGetFieldAt(at, out ReadOnlySpan<byte> name, out ReadOnlySpan<byte> value) && !IsColumn(name))
+            {
+                AddPart(name);
+                AddPart(value);
+            }
+        }
+    }
+
+    private bool IsColumn(ReadOnlySpan<byte> name)
+    {
+        foreach (Column column in _search.Columns)
+        {
+            if (name.SequenceEqual(column.Name))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    private void AddPart(ReadOnlySpan<byte> bytes)
+    {
+        _query.Host.Meter(1 + (bytes.Length / 16));
+        _page.AddCounted(_page.Length + (long)bytes.Length <= _maxBytes ? bytes : throw TooLarge(_maxBytes));
+    }
+}

@@ -1,0 +1,120 @@
+namespace Holdfast.Search;
+
+/// <summary>Runs a query on one partition's part of an index. It changes nothing, so its host can abort it at any step.</summary>
+public sealed class PartitionSearch
+{
+    private readonly IndexRequest _request;
+    private readonly SearchQuery _search;
+    private readonly IndexTotals _totals;
+    private readonly QueryContext _query;
+    private readonly HitWriter _writer;
+    private readonly BestHits _best;
+
+    public PartitionSearch(IndexRequest request, SearchQuery search, IItemTree tree, IndexTotals totals, IIndexHost host, long maxBytes)
+    {
+        (_request, _search, _totals) = (request, search, totals);
+        _query = new QueryContext(search.Definition, tree, host, request.Statistics);
+        _writer = new HitWriter(_query, search, request.AddsAllFields, maxBytes);
+        _best = new BestHits(_query, request.Take, search.RanksDescending, maxBytes);
+    }
+
+    /// <summary>Returns the encoded result.</summary>
+    /// <exception cref="FormatException">The result exceeds a limit.</exception>
+    public ArraySegment<byte> Run()
+    {
+        if (_request.Result == IndexResult.Statistics)
+        {
+            return CountWords();
+        }
+
+        if (_request.Result == IndexResult.AnyHits)
+        {
+            MatchFinder.Visit(_query, _search.Filter, _totals, WriteAny);
+            return _writer.Finish(_writer.Count);
+        }
+
+        long total = _search.Neighbors is { } neighbors ? FindNearest(neighbors.Vector) : FindBest();
+        while (_best.Count > 0)
+        {
+            BestHits.Candidate candidate = _best.TakeWorst();
+            _query.Load(candidate.Id);
+            _writer.Add(candidate.Rank, hasContent: _best.Count >= _request.Skip);
+        }
+
+        return _writer.Finish(total);
+    }
+
+    private ArraySegment<byte> CountWords()
+    {
+        IEnumerable<long> counts = _search.Words.Select(word => word.Postings(_query).Runs(_query).Sum(static run => run.End - run.Start));
+        var output = new ByteBuffer();
+        new TermStatistics([_totals.Keys, _totals.TextLength, .. counts]).Write(output);
+        return output.Segment;
+    }
+
+    private bool WriteAny()
+    {
+        _writer.Add(rank: [], hasContent: true);
+        return _writer.Count < _request.Take;
+    }
+
+    private long FindBest()
+    {
+        if (_request.Take == 0 && MatchFinder.TryCount(_query, _search.Filter, _totals) is { } known)
+        {
+            return known;
+        }
+
+        long total = 0;
+        MatchFinder.Visit(_query, _search.Filter, _totals, () =>
+        {
+            total++;
+            if (_request.Take > 0)
+            {
+                _best.Offer(_search.SortBy is { } column ? _writer.RankOf(column) : _writer.RankOf(_writer.Score));
+            }
+
+            return true;
+        });
+        return total;
+    }
+
+    // The total only says whether there may be further neighbors.
+    private long FindNearest(VectorClause vector)
+    {
+        if (_request.Take > 0 && _search.Filter is AllClause)
+        {
+            ScanVectors(vector);
+        }
+        else if (_request.Take > 0)
+        {
+            MatchFinder.Visit(_query, _search.Filter, _totals, () =>
+            {
+                if (vector.Distance(_query, _best.Bound) is { } distance)
+                {
+                    _best.Offer(_writer.RankOf(distance));
+                }
+
+                return true;
+            });
+        }
+
+        return _best.Count == _request.Take ? _best.Count + 1 : _best.Count;
+    }
+
+    private void ScanVectors(VectorClause vector)
+    {
+        byte[] section = IndexLayout.Term(Section.Vector, vector.Field.Number, default);
+        double bound = _best.Bound;
+        for (long at = _query.PositionOf(section), end = _query.PositionOf(IndexLayout.After(section)); at < end; at++)
+        {
+            ReadOnlySpan<byte> item = _query.Tree[at];
+            if (vector.Distance(_query, item, bound) is { } distance)
+            {
+                _query.Load(IndexLayout.IdOf(item[..IndexLayout.NameBytes]));
+                _best.Offer(_writer.RankOf(distance));
+                bound = _best.Bound;
+            }
+        }
+    }
+}

@@ -1,0 +1,70 @@
+using Holdfast.Primitives;
+
+namespace Holdfast.Search;
+
+/// <summary>The result that a partition returns. The numbers are on the wire: never change or reuse one.</summary>
+public enum IndexResult : byte
+{
+    /// <summary>An <see cref="IndexStatus"/>. It doesn't wait for a build.</summary>
+    Status = 1,
+
+    /// <summary>The <see cref="TermStatistics"/> of the query.</summary>
+    Statistics = 2,
+
+    /// <summary>A <see cref="HitPage"/> with the best matches, and the exact total.</summary>
+    BestHits = 3,
+
+    /// <summary>A <see cref="HitPage"/> with any matches. Its total counts only those.</summary>
+    AnyHits = 4,
+}
+
+/// <summary>The value of a search request to one partition.</summary>
+/// <param name="Result">What it returns.</param>
+/// <param name="CatalogId">The catalog that the sender has used. A partition with another one returns nothing.</param>
+/// <param name="Index">The position of the index in that catalog.</param>
+public sealed record IndexRequest(IndexResult Result, ulong CatalogId, int Index)
+{
+    /// <summary>The arguments of <c>FT.SEARCH</c> after the name of the index.</summary>
+    public byte[][] Arguments { get; init; } = [];
+
+    /// <summary>How many of the best hits need no content.</summary>
+    public int Skip { get; init; }
+
+    /// <summary>The most hits, including the skipped ones.</summary>
+    public int Take { get; init; }
+
+    /// <summary>Whether the hits have their whole key, besides the fields of <c>RETURN</c>.</summary>
+    public bool AddsAllFields { get; init; }
+
+    /// <summary>The statistics of all partitions, if the query needs them.</summary>
+    public TermStatistics Statistics { get; init; } = TermStatistics.None;
+
+    public static IndexRequest Read(ReadOnlySpan<byte> encoded)
+    {
+        var reader = new ByteReader(encoded);
+        var request = new IndexRequest((IndexResult)reader.Byte(), reader.Varint(), (int)reader.Varint())
+        {
+            Skip = (int)reader.Varint(),
+            Take = (int)reader.Varint(),
+            AddsAllFields = reader.Byte() != 0,
+            Arguments = ByteBuffer.ReadList(ref reader),
+            Statistics = TermStatistics.Read(reader.Bytes((ulong)reader.Remaining)),
+        };
+        return reader.Failed || request is not { Result: >= IndexResult.Status and <= IndexResult.AnyHits, Index: >= 0, Take: >= 0 }
+            ? throw new SearchException("ERR the search request is malformed")
+            : request;
+    }
+
+    public ArraySegment<byte> Encode()
+    {
+        var output = new ByteBuffer();
+        foreach (long number in (ReadOnlySpan<long>)[(long)Result, (long)CatalogId, Index, Skip, Take, AddsAllFields ? 1 : 0])
+        {
+            output.AddVarint(number);
+        }
+
+        output.AddList(Arguments);
+        Statistics.Write(output);
+        return output.Segment;
+    }
+}

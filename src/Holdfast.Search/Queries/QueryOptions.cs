@@ -1,0 +1,92 @@
+using System.Text;
+
+namespace Holdfast.Search;
+
+/// <summary>The options of a command that change how its query is read.</summary>
+internal sealed class QueryOptions
+{
+    private const int MaxDialect = 4;
+
+    private Dictionary<string, byte[]>? _parameters;
+    private long _substitutedBytes;
+
+    public int Dialect { get; private set; } = 1;
+
+    /// <summary>Whether words match without stemming.</summary>
+    public bool IsVerbatim { get; private set; }
+
+    public bool KeepsStopWords { get; private set; }
+
+    public int? Slop { get; private set; }
+
+    public bool IsInOrder { get; private set; }
+
+    /// <summary>The fields of words without a field name; null for all.</summary>
+    public IndexField[]? Fields { get; private set; }
+
+    public byte[] UseParameter(string name)
+    {
+        byte[] value = _parameters?.GetValueOrDefault(name) ?? throw new SearchException($"No such parameter `{name}`");
+        return (_substitutedBytes += value.Length) <= SearchQuery.MaxBytes
+            ? value
+            : throw SearchException.OverLimit("the query with its parameters", SearchQuery.MaxBytes, "bytes");
+    }
+
+    /// <summary>Reads the arguments of an option; false if it is none of these.</summary>
+    public bool TryRead(string option, ArgumentCursor arguments, IndexDefinition definition)
+    {
+        switch (option)
+        {
+            case "DIALECT":
+                Dialect = arguments.TakeInteger(option, 1, MaxDialect);
+                break;
+            case "VERBATIM":
+                IsVerbatim = true;
+                break;
+            case "NOSTOPWORDS":
+                KeepsStopWords = true;
+                break;
+            case "SLOP":
+                Slop = arguments.TakeInteger(option, min: -1) is >= 0 and var slop ? slop : null;
+                break;
+            case "INORDER":
+                IsInOrder = true;
+                break;
+            case "INFIELDS":
+                Fields = arguments.TakeList(option) is { Count: > 0 } names
+                    ? [.. names.Select(name => definition.Find(Encoding.UTF8.GetString(name))).OfType<IndexField>().Distinct()]
+                    : null;
+                break;
+            case "PARAMS":
+                ReadParameters(new ArgumentCursor(arguments.TakeList(option)));
+                break;
+            case "LANGUAGE":
+                IndexDefinition.ReadLanguage(arguments);
+                break;
+            case "SCORER" or "FORMAT":
+                return arguments.TakeKeyword(option) is var value && (option, value) is ("SCORER", "BM25STD") or ("FORMAT", "STRING")
+                    ? true
+                    : throw SearchException.Unsupported($"{option} {value}");
+            case "TIMEOUT":
+                // In Redis it only allows a partial result, and a complete one is always valid.
+                _ = arguments.TakeInteger(option);
+                break;
+            default:
+                return false;
+        }
+
+        return true;
+    }
+
+    private void ReadParameters(ArgumentCursor pairs)
+    {
+        while (pairs.HasMore)
+        {
+            string name = pairs.TakeText("PARAMS");
+            if (!(_parameters ??= []).TryAdd(name, pairs.Take("PARAMS")))
+            {
+                throw new SearchException($"Duplicate parameter `{name}`");
+            }
+        }
+    }
+}

@@ -1,0 +1,171 @@
+using System.Text;
+using Holdfast.Primitives;
+
+namespace Holdfast.Search;
+
+/// <summary>A value of a hit: a distance, or else a part of the key, which may be a field of the schema.</summary>
+internal sealed record Column(byte[] Name, VectorClause? Distance, FieldSource? Source, IndexField? Field);
+
+/// <summary>The parsed arguments of <c>FT.SEARCH</c>. Immutable.</summary>
+public sealed class SearchQuery
+{
+    /// <summary>The most bytes of all arguments of a search command.</summary>
+    public const int MaxBytes = 1 << 20;
+
+    private const int MaxResults = 1_000_000;
+    private const int MaxColumns = 1024;
+
+    private readonly QueryOptions _options = new();
+    private readonly List<Clause> _filters = [];
+    private readonly List<VectorClause> _vectors;
+    private ArgumentCursor? _returned;
+    private byte[]? _sortName;
+
+    /// <param name="definition">The index.</param>
+    /// <param name="command">The query and its options.</param>
+    /// <exception cref="SearchException">They are invalid.</exception>
+    public SearchQuery(IndexDefinition definition, byte[][] command)
+    {
+        (Definition, Arguments) = (definition, command);
+        var arguments = new ArgumentCursor(command);
+        byte[] text = arguments.Take("the query");
+        while (arguments.HasMore)
+        {
+            Read(arguments.TakeKeyword(), arguments);
+        }
+
+        var parser = new QueryParser(text, definition, _options);
+        (Clause filter, Neighbors) = parser.Parse();
+        (Filter, Words, _vectors) = (_filters.Count == 0 ? filter : new AndClause([filter, .. _filters]), parser.Words, parser.Vectors);
+        SortBy = _sortName is null ? null : ResolveSort(_sortName is [(byte)'@', .. var name] ? name : _sortName);
+        Columns = HasContent ? ReadColumns() : [];
+        if (Columns.Count > MaxColumns)
+        {
+            throw SearchException.OverLimit("a row", MaxColumns, "named fields");
+        }
+    }
+
+    public IndexDefinition Definition { get; }
+
+    public byte[][] Arguments { get; }
+
+    public int Offset { get; private set; }
+
+    public int Limit { get; private set; } = 10;
+
+    public bool HasContent { get; private set; } = true;
+
+    public bool ShowsScores { get; private set; }
+
+    public bool ShowsSortKeys { get; private set; }
+
+    /// <summary>The k of a KNN query; null for others.</summary>
+    public int? NeighborCount => Neighbors?.Count;
+
+    /// <summary>Whether the reply depends on the <see cref="TermStatistics"/>.</summary>
+    public bool NeedsStatistics => Words.Count > 0 && Limit > 0 && (ShowsScores || (SortBy is null && Neighbors is null));
+
+    /// <summary>The names under which hits have their distances.</summary>
+    public IEnumerable<string> DistanceNames => _vectors.Select(static vector => vector.DistanceName).OfType<string>();
+
+    internal Clause Filter { get; }
+
+    internal Neighbors? Neighbors { get; }
+
+    internal List<WordClause> Words { get; }
+
+    internal Column? SortBy { get; }
+
+    internal bool SortsDescending { get; private set; }
+
+    /// <summary>Hits are ranked by their KNN distance, or else by <see cref="SortBy"/>, or else by their score.</summary>
+    internal bool RanksDescending => Neighbors is null && (SortBy is null || SortsDescending);
+
+    internal List<Column> Columns { get; }
+
+    internal bool ReturnsAllFields => HasContent && _returned is null;
+
+    /// <summary>Whether a path returns an array of all its matches.</summary>
+    internal bool ReturnsAllMatches => _options.Dialect > 2;
+
+    private void Read(string option, ArgumentCursor arguments)
+    {
+        switch (option)
+        {
+            case "NOCONTENT":
+                HasContent = false;
+                break;
+            case "WITHSCORES":
+                ShowsScores = true;
+                break;
+            case "WITHSORTKEYS":
+                ShowsSortKeys = true;
+                break;
+            case "WITHCOUNT" or "WITHOUTCOUNT":
+                // The total is always exact.
+                break;
+            case "LIMIT":
+                (Offset, Limit) = (arguments.TakeInteger(option, 0, MaxResults), arguments.TakeInteger(option, 0, MaxResults));
+                break;
+            case "RETURN":
+                _returned = new ArgumentCursor(arguments.TakeList(option));
+                HasContent &= _returned.HasMore;
+                break;
+            case "SORTBY":
+                _sortName = _sortName is null ? arguments.Take(option) : throw new SearchException("Multiple SORTBY steps are not allowed");
+                SortsDescending = !arguments.TryTake("ASC") && arguments.TryTake("DESC");
+                break;
+            case "FILTER":
+                _filters.Add(new TermClause(TermRange.Between(TakeField(FieldType.Numeric), TakeBound(), TakeBound())));
+                break;
+            case "GEOFILTER":
+                _filters.Add(new TermClause(TermRange.Around(TakeField(FieldType.Geo), arguments)));
+                break;
+            case "INKEYS":
+                _filters.Add(new KeysClause(new(arguments.TakeList(option), BytesComparer.Instance)));
+                break;
+            case "HIGHLIGHT" or "SUMMARIZE" or "EXPLAINSCORE" or "EXPANDER" or "PAYLOAD" or "WITHPAYLOADS":
+                throw SearchException.Unsupported($"{option} in FT.SEARCH");
+            case var other when !_options.TryRead(other, arguments, Definition):
+                throw ArgumentCursor.Unknown(other);
+            default:
+                break;
+        }
+
+        IndexField TakeField(FieldType type) => Definition.Find(arguments.TakeText(option)) is { } found && found.Type == type
+            ? found
+            : throw ArgumentCursor.Invalid(option, $"Expected a {type.ToString().ToUpperInvariant()} field");
+
+        Bound TakeBound() => Bound.Parse(arguments.Take(option)) ?? throw ArgumentCursor.Invalid(option, "Expected a number");
+    }
+
+    private List<Column> ReadColumns()
+    {
+        List<Column> columns = _returned is null ? [.. DistanceNames.Select(name => Resolve(Encoding.UTF8.GetBytes(name)))] : [];
+        if (_returned is null && SortBy is not null)
+        {
+            columns.Add(SortBy);
+        }
+
+        while (_returned is { HasMore: true } && columns.Count <= MaxColumns)
+        {
+            Column column = Resolve(_returned.Take("RETURN"));
+            columns.Add(_returned.TryTake("AS") ? column with { Name = _returned.Take("AS") } : column);
+        }
+
+        return columns.Count is < 2 or > MaxColumns ? columns : [.. columns.DistinctBy(static column => column.Name, BytesComparer.Instance)];
+    }
+
+    private Column ResolveSort(byte[] name) => Resolve(name) is not { Distance: null, Field: null } and var column
+        ? column
+        : throw new SearchException($"Property `{SearchException.Quote(name)}` not loaded nor in schema");
+
+    // In a document, a name that is neither in the schema nor a path has no value.
+    private Column Resolve(byte[] name)
+    {
+        string text = Encoding.UTF8.GetString(name);
+        return _vectors.Find(vector => vector.DistanceName == text) is { } distance ? new(name, distance, null, null)
+            : Definition.Find(text) is { } known ? new(name, null, known.Source, known)
+            : new(name, null, Definition.KeyType == Api.KeyType.Hash || text is ['$', ..] ? FieldSource.Parse(name, Definition.KeyType) : null, null);
+    }
+}

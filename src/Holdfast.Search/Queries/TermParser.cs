@@ -1,0 +1,203 @@
+using Holdfast.Primitives;
+
+namespace Holdfast.Search;
+
+/// <summary>Parses words, phrases, tags and their patterns. A stop word gives null.</summary>
+internal sealed class TermParser(QueryScanner scanner, IndexDefinition definition, QueryOptions options)
+{
+    private const int MaxTerms = 32_768;
+    private const int MaxEdits = 3;
+    private const int MaxPatternBytes = 1024;
+    private const int MinAffixBytes = 2;
+
+    private int _terms;
+
+    /// <summary>The clauses that count for scores.</summary>
+    public List<WordClause> Words { get; } = [];
+
+    /// <summary>Whether a word without a pattern is next.</summary>
+    public bool IsAtPlainWord => scanner.PeekToken() != QueryScanner.End && Tokenizer.WordLength(scanner.Rest) is > 0 and var length
+        && scanner.Rest[length..] is not [(byte)'*', ..];
+
+    private static byte[] AnyWord { get; } = IndexLayout.Term(Section.Word, 0, default);
+
+    public void CountTerm() => _terms = _terms < MaxTerms ? _terms + 1 : throw SearchException.OverLimit("the query", MaxTerms, "terms");
+
+    public Clause? ParseText(IndexField[]? fields)
+    {
+        if (scanner.Current is '"' or '\'')
+        {
+            return Phrase(scanner.TakeQuoted(), fields);
+        }
+
+        if ((scanner.Current == '%' ? ParseFuzzy() : ParseWildcard(AnyWord, keepsCase: false)) is { } pattern)
+        {
+            return Word(pattern, fields);
+        }
+
+        bool hasAnyStart = scanner.TryTakeAdjacent("*"u8);
+        byte[] word = Tokenizer.Normalize(scanner.TakeWord());
+        TermRange terms = Affixed(AnyWord, word, hasAnyStart, hasAnyEnd: scanner.TryTakeAdjacent("*"u8));
+        return !terms.IsExact ? Word(terms, fields) : word is [] ? Empty(fields) : IsStopWord(word) ? null : Stemmed(word, fields);
+    }
+
+    /// <summary>Parses the tags up to a closing brace. An unknown field has none of them.</summary>
+    public Clause ParseTags(IndexField? field)
+    {
+        List<Clause> tags = [];
+        do
+        {
+            CountTerm();
+            TermRange terms = ParseTag(IndexLayout.Term(Section.Value, field?.Number ?? 0, default), field?.Has(FieldOptions.CaseSensitive) == true);
+            tags.Add(field is null ? new OrClause([])
+                : terms is { IsExact: true, Start.Length: IndexLayout.TermHeadBytes } ? Empty([field])
+                : new TermClause(terms));
+        }
+        while (scanner.TryTake("|"u8));
+        scanner.Expect("}"u8);
+        return tags is [var only] ? only : new OrClause(tags);
+    }
+
+    // As in Redis, a pattern with a single letter matches nothing.
+    private static TermRange Affixed(byte[] head, byte[] part, bool hasAnyStart, bool hasAnyEnd) =>
+        !hasAnyStart && !hasAnyEnd ? TermRange.Exact([.. head, .. part])
+        : part.Length < MinAffixBytes ? new TermRange(head, head)
+        : !hasAnyStart ? TermRange.Prefix([.. head, .. part])
+        : hasAnyEnd ? TermRange.Prefix(head, term => term.IndexOf(part) >= 0)
+        : TermRange.Prefix(head, term => term.EndsWith(part));
+
+    private TermRange ParseTag(byte[] head, bool keepsCase)
+    {
+        _ = scanner.Peek();
+        if (ParseWildcard(head, keepsCase) is { } pattern)
+        {
+            return pattern;
+        }
+
+        bool hasAnyStart = scanner.TryTakeAdjacent("*"u8);
+        ReadOnlySpan<byte> tag = scanner.IsAtParameter ? scanner.TakeWord()
+            : Tokenizer.Unescape(scanner.Current is '"' or '\'' ? scanner.TakeQuoted() : TakeBareTag());
+        return Affixed(head, Tokenizer.Normalize(tag, keepsCase), hasAnyStart, hasAnyEnd: scanner.TryTakeAdjacent("*"u8));
+    }
+
+    private ReadOnlySpan<byte> TakeBareTag()
+    {
+        ReadOnlySpan<byte> text = scanner.TakeUntil("|{}*"u8);
+        scanner.Require(!text.IsEmpty);
+        ReadOnlySpan<byte> trimmed = text.TrimEnd(Tokenizer.WhiteSpace);
+        int escapedSpaces = (trimmed.Length - trimmed.TrimEnd((byte)'\\').Length) % 2;
+        return text[..Math.Min(text.Length, trimmed.Length + escapedSpaces)];
+    }
+
+    private TermRange? ParseWildcard(byte[] head, bool keepsCase)
+    {
+        if (options.Dialect == 1 || !scanner.TryTakeAdjacent("w'"u8))
+        {
+            return null;
+        }
+
+        byte[] text = Tokenizer.Normalize(scanner.IsAtParameter ? scanner.TakeWord() : scanner.TakeUntil("'"u8), keepsCase);
+        scanner.Expect("'"u8);
+        if (text.Length > MaxPatternBytes)
+        {
+            throw SearchException.OverLimit("a wildcard pattern", MaxPatternBytes, "bytes");
+        }
+
+        // Unlike a glob, it has no character classes.
+        var glob = new ByteBuffer();
+        for (int i = 0; i < text.Length; i++)
+        {
+            bool isEscape = text[i] == '\\' && i + 1 < text.Length;
+            glob.Add(isEscape || text[i] == '[' ? "\\"u8 : default);
+            glob.Add(text[isEscape ? ++i : i]);
+        }
+
+        return TermRange.Prefix([.. head, .. GlobPattern.LiteralPrefix(glob.Written)], term => GlobPattern.Matches(glob.Written, term)) with
+        {
+            TestSteps = 2 + (text.Length / 4),
+        };
+    }
+
+    private TermRange ParseFuzzy()
+    {
+        int edits = 0;
+        while (edits < MaxEdits && scanner.TryTakeAdjacent("%"u8))
+        {
+            edits++;
+        }
+
+        byte[] word = Tokenizer.Normalize(scanner.TakeWord());
+        scanner.Expect("%%%"u8[..edits]);
+        return TermRange.Prefix(AnyWord, term => EditDistance.IsWithin(term, word, edits)) with { TestSteps = 3 * edits * edits };
+    }
+
+    private Clause? Phrase(ReadOnlySpan<byte> text, IndexField[]? fields)
+    {
+        if (text.IsEmpty)
+        {
+            return Empty(fields);
+        }
+
+        List<Clause> words = [];
+        for (var word = new ByteBuffer(); Tokenizer.TryTakeWord(ref text, word); word.Clear())
+        {
+            if (!IsStopWord(word.Written))
+            {
+                words.Add(Word(Section.Word, word.Written, fields));
+            }
+        }
+
+        return words.Count < 2 ? words.FirstOrDefault() : new AndClause(words) { Slop = 0, IsInOrder = true };
+    }
+
+    // The index has a stem only for words that differ from it.
+    private Clause Stemmed(byte[] word, IndexField[]? fields)
+    {
+        List<Clause> forms = [Word(Section.Word, word, fields)];
+        IndexField[] stemmed = Array.FindAll(
+            fields ?? definition.Fields, static field => field.Type == FieldType.Text && !field.Has(FieldOptions.NoStem));
+        if (options.IsVerbatim || stemmed is [])
+        {
+            return forms[0];
+        }
+
+        Span<byte> stem = [.. word];
+        stem = stem[..EnglishStemmer.Stem(stem)];
+        forms.Add(Word(Section.Stem, stem, fields));
+        if (!stem.SequenceEqual(word))
+        {
+            forms.Add(Word(Section.Word, stem, stemmed));
+        }
+
+        return new OrClause(forms);
+    }
+
+    private OrClause Empty(IndexField[]? fields)
+    {
+        List<Clause> parts = [];
+        foreach (IndexField field in fields ?? definition.Fields)
+        {
+            if (field.Has(FieldOptions.IndexEmpty) && (fields is not null || field.Type == FieldType.Text))
+            {
+                CountTerm();
+                parts.Add(new TermClause(TermRange.Exact(IndexLayout.Term(Section.Value, field.Number, default))));
+            }
+        }
+
+        return parts.Count > 0 || fields is null
+            ? new OrClause(parts)
+            : throw new SearchException("Use `INDEXEMPTY` in field creation in order to index and query for empty strings");
+    }
+
+    private bool IsStopWord(ReadOnlySpan<byte> word) => !options.KeepsStopWords && definition.IsStopWord(word);
+
+    private WordClause Word(Section section, ReadOnlySpan<byte> word, IndexField[]? fields) =>
+        Word(TermRange.Exact(IndexLayout.Term(section, 0, word)), fields);
+
+    private WordClause Word(TermRange terms, IndexField[]? fields)
+    {
+        CountTerm();
+        Words.Add(new WordClause(terms, fields, Words.Count));
+        return Words[^1];
+    }
+}

@@ -1,0 +1,134 @@
+using System.Text;
+using Holdfast.Api;
+using Holdfast.Primitives;
+
+namespace Holdfast.Search;
+
+/// <summary>
+/// The parsed arguments of <c>FT.CREATE</c>. Immutable. Catalogs store the arguments, so those that a release accepts must stay valid.
+/// </summary>
+public sealed class IndexDefinition
+{
+    private const int MaxFields = 256;
+    private const int MaxPrefixes = 256;
+
+    private static readonly HashSet<byte[]> DefaultStopWords = ToSet(
+        "a an and are as at be but by for if in into is it no not of on or such that the their then there these they this to was will with"
+            .Split(' ').Select(Encoding.ASCII.GetBytes));
+
+    private readonly Dictionary<string, IndexField> _byName = [];
+    private readonly List<string> _storageHints = [];
+    private readonly HashSet<byte[]>.AlternateLookup<ReadOnlySpan<byte>> _stopWords;
+    private byte[]? _scoreField;
+
+    /// <param name="definition">The arguments after the name of the index.</param>
+    /// <exception cref="SearchException">They are invalid.</exception>
+    public IndexDefinition(byte[][] definition)
+    {
+        var arguments = new ArgumentCursor(definition);
+        while (!arguments.TryTake("SCHEMA"))
+        {
+            Read(arguments.HasMore ? arguments.TakeKeyword() : throw new SearchException("No schema found"), arguments);
+        }
+
+        List<IndexField> fields = [];
+        while (arguments.HasMore)
+        {
+            byte number = fields.Count < MaxFields ? (byte)fields.Count : throw SearchException.OverLimit("the schema", MaxFields, "fields");
+            var added = new IndexField(arguments, number, KeyType);
+            fields.Add(_byName.TryAdd(added.Name, added) ? added : throw new SearchException($"Duplicate field in schema - {added.Name}"));
+        }
+
+        Fields = fields.Count > 0 ? [.. fields] : throw new SearchException("Fields arguments are missing");
+        ScoreField = _scoreField is null ? null : FieldSource.Parse(_scoreField, KeyType);
+        CommonPrefix = Prefixes.Aggregate(static (common, next) => common[..common.AsSpan().CommonPrefixLength(next)]);
+        _stopWords = (StopWords is null ? DefaultStopWords : ToSet(StopWords)).GetAlternateLookup<ReadOnlySpan<byte>>();
+    }
+
+    public KeyType KeyType { get; private set; } = KeyType.Hash;
+
+    public byte[][] Prefixes { get; private set; } = [[]];
+
+    /// <summary>The longest prefix of all indexed keys.</summary>
+    public byte[] CommonPrefix { get; }
+
+    public IndexField[] Fields { get; }
+
+    /// <summary>The factor for a key's scores, unless it has a <see cref="ScoreField"/>.</summary>
+    public double Score { get; private set; } = 1;
+
+    public FieldSource? ScoreField { get; }
+
+    /// <summary>Null for the default ones.</summary>
+    public byte[][]? StopWords { get; private set; }
+
+    /// <summary>The options with which Redis trades features for memory. The features stay available here.</summary>
+    public IReadOnlyList<string> StorageHints => _storageHints;
+
+    public IndexField? Find(string name) => _byName.GetValueOrDefault(name);
+
+    /// <summary>Whether a stored key is in database 0, and has one of the prefixes.</summary>
+    public bool Covers(ReadOnlySpan<byte> key)
+    {
+        foreach (byte[] prefix in Prefixes)
+        {
+            if (key.StartsWith(prefix))
+            {
+                return !key.StartsWith(KeyDatabase.Others);
+            }
+        }
+
+        return false;
+    }
+
+    internal static void ReadLanguage(ArgumentCursor arguments)
+    {
+        if (arguments.TakeKeyword("LANGUAGE") is not "ENGLISH" and var language)
+        {
+            throw SearchException.Unsupported($"LANGUAGE {language}");
+        }
+    }
+
+    internal bool IsStopWord(ReadOnlySpan<byte> word) => _stopWords.Contains(word);
+
+    private static HashSet<byte[]> ToSet(IEnumerable<byte[]> words) => new(words, BytesComparer.Instance);
+
+    private void Read(string option, ArgumentCursor arguments)
+    {
+        switch (option)
+        {
+            case "ON":
+                KeyType = arguments.TryTake("JSON") ? KeyType.Json
+                    : arguments.TryTake("HASH") ? KeyType.Hash
+                    : throw ArgumentCursor.Invalid(option, "Expected HASH or JSON");
+                break;
+            case "PREFIX":
+                ArraySegment<byte[]> prefixes = arguments.TakeList(option);
+                Prefixes = prefixes.Count > MaxPrefixes ? throw SearchException.OverLimit(option, MaxPrefixes, "prefixes")
+                    : prefixes.Any(static prefix => prefix.Length > Limits.MaxKeyBytes)
+                        ? throw SearchException.OverLimit("a prefix", Limits.MaxKeyBytes, "bytes")
+                    : prefixes.Count > 0 ? [.. prefixes]
+                    : Prefixes;
+                break;
+            case "SCORE":
+                Score = arguments.TakeNumber(option) is >= 0 and <= 1 and var score ? score : throw new SearchException("Invalid score");
+                break;
+            case "SCORE_FIELD":
+                _scoreField = arguments.Take(option);
+                break;
+            case "STOPWORDS":
+                StopWords = [.. arguments.TakeList(option).Select(static word => Tokenizer.Normalize(word))];
+                break;
+            case "LANGUAGE":
+                ReadLanguage(arguments);
+                break;
+            case "NOOFFSETS" or "NOHL" or "NOFIELDS" or "NOFREQS" or "MAXTEXTFIELDS":
+                _storageHints.Add(option);
+                break;
+            case "FILTER" or "LANGUAGE_FIELD" or "PAYLOAD_FIELD" or "TEMPORARY" or "SKIPINITIALSCAN" or "INDEXALL":
+                throw SearchException.Unsupported($"{option} in FT.CREATE");
+            default:
+                throw ArgumentCursor.Unknown(option);
+        }
+    }
+}

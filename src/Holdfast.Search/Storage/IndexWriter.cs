@@ -1,0 +1,139 @@
+namespace Holdfast.Search;
+
+/// <summary>The sums over the rows of an index.</summary>
+public readonly record struct IndexTotals(long Keys, long InvalidKeys, long TextLength);
+
+/// <summary>Keeps one partition's part of an index equal to its keys, one key at a time.</summary>
+public sealed class IndexWriter(IndexDefinition definition, IItemTree tree, IIndexHost host)
+{
+    private readonly KeyAnalyzer _analyzer = new(definition, host);
+    private readonly IndexRow _old = new();
+    private readonly IndexRow _new = new();
+    private readonly ByteBuffer _item = new();
+    private (string Message, byte[] Key) _lastError = ("", []);
+    private long _id;
+
+    public IndexTotals Totals { get; private set; }
+
+    public IndexStatus Status => new()
+    {
+        Keys = Totals.Keys,
+        InvalidKeys = Totals.InvalidKeys,
+        Records = tree.Count - Totals.Keys - Totals.InvalidKeys,
+        LastError = _lastError.Message,
+        LastErrorKey = _lastError.Key,
+    };
+
+    /// <summary>A key that has expired, or lost a field, since it was indexed; null if there is none.</summary>
+    public (ushort Slot, byte[] Key)? FindExpired(ulong timeMs)
+    {
+        // Deadlines are the last section.
+        if (tree.Count == 0 || tree[tree.Count - 1][0] != (byte)Section.Deadline
+            || (tree[tree.PositionOf([(byte)Section.Deadline])] is var first && Numbers.FromSortable(first[IndexLayout.TermHeadBytes..]) > timeMs))
+        {
+            return null;
+        }
+
+        var row = new IndexRow();
+        row.Load(tree.Find(Section.Row, 0, IndexLayout.IdOf(first)));
+        return (row.Slot, row.Key.ToArray());
+    }
+
+    /// <summary>Reads a key, and returns the most steps that <see cref="Store"/> takes. It changes nothing, so it can be aborted.</summary>
+    /// <param name="slot">The key's slot.</param>
+    /// <param name="key">The key.</param>
+    /// <param name="hash">A hash of the key that clients can't predict.</param>
+    public long Read(ushort slot, byte[] key, uint hash)
+    {
+        _old.Load(FindRow(key, hash));
+        _lastError = _analyzer.Analyze(_id, slot, key) is { } error ? (error, key) : _lastError;
+        _new.Load(_analyzer.Row);
+        return (long)(_old.TermCount + _new.TermCount) * IndexLayout.ChangeSteps;
+    }
+
+    /// <summary>Stores the differences that <see cref="Read"/> has found.</summary>
+    public void Store()
+    {
+        if (!_old.Item.SequenceEqual(_new.Item))
+        {
+            StoreTerms();
+            StoreNamed(Section.Row, 0, _new.Item.IsEmpty ? default : _new.Item[IndexLayout.NameBytes..]);
+            Count(_old, -1);
+            Count(_new, 1);
+        }
+
+        foreach ((IndexField field, ByteBuffer vectors) in _analyzer.Vectors)
+        {
+            StoreNamed(Section.Vector, field.Number, vectors.Written);
+        }
+
+        // Frees the buffers of a large key.
+        _analyzer.Clear();
+        _old.Load(default);
+        _new.Load(default);
+    }
+
+    // Also sets the ID: the row's, or else the first free one for the hash.
+    private ReadOnlySpan<byte> FindRow(ReadOnlySpan<byte> key, uint hash)
+    {
+        host.Meter(IndexLayout.LookupSteps);
+        _id = (long)hash << 8;
+        ReadOnlySpan<byte> sameHash = IndexLayout.Name(Section.Row, 0, _id, stackalloc byte[IndexLayout.NameBytes])[..^1];
+        for (long at = tree.PositionOf(sameHash); at < tree.Count && tree[at] is var row && row.StartsWith(sameHash); at++)
+        {
+            long id = IndexLayout.IdOf(row[..IndexLayout.NameBytes]);
+            if (IndexRow.KeyOf(row).SequenceEqual(key))
+            {
+                _id = id;
+                return row;
+            }
+
+            _id += id == _id ? 1 : 0;
+        }
+
+        return _id >> 8 == hash ? default : throw new SearchException("too many keys have the same hash");
+    }
+
+    private void StoreTerms()
+    {
+        (int oldCount, int newCount) = (_old.TermCount, _new.TermCount);
+        ReadOnlySpan<byte> tail = (_new.Item.IsEmpty ? _old : _new).Item[IndexLayout.TermHeadBytes..IndexLayout.NameBytes];
+        for (int o = 0, n = 0, order; o < oldCount || n < newCount; o += order <= 0 ? 1 : 0, n += order >= 0 ? 1 : 0)
+        {
+            order = o == oldCount ? 1 : n == newCount ? -1 : _old.TermAt(o).SequenceCompareTo(_new.TermAt(n));
+            host.Meter(1);
+            if (order != 0)
+            {
+                _item.Add(order < 0 ? _old.TermAt(o) : _new.TermAt(n));
+                _item.Add(tail);
+                StoreItem(_item.Length, exists: order > 0);
+            }
+        }
+    }
+
+    private void StoreNamed(Section section, byte field, ReadOnlySpan<byte> value)
+    {
+        IndexLayout.Name(section, field, _id, _item.Extend(IndexLayout.NameBytes));
+        _item.Add(value);
+        StoreItem(IndexLayout.NameBytes, exists: !value.IsEmpty);
+    }
+
+    private void StoreItem(int nameBytes, bool exists)
+    {
+        host.Meter(IndexLayout.ChangeSteps + (_item.Length / IndexLayout.BytesPerStep));
+        if (exists)
+        {
+            tree.Put(_item.Written, nameBytes);
+        }
+        else
+        {
+            tree.Remove(_item.Written);
+        }
+
+        _item.Clear();
+    }
+
+    private void Count(IndexRow row, int sign) => Totals = row.IsValid
+        ? Totals with { Keys = Totals.Keys + sign, TextLength = Totals.TextLength + (sign * row.TextLength) }
+        : Totals with { InvalidKeys = Totals.InvalidKeys + (row.Item.IsEmpty ? 0 : sign) };
+}

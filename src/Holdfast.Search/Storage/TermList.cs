@@ -1,0 +1,66 @@
+namespace Holdfast.Search;
+
+/// <summary>Collects the terms of one key, and writes them in the order of an <see cref="IndexRow"/>.</summary>
+internal sealed class TermList : IComparer<TermList.Occurrence>
+{
+    private const int MaxTerms = 2_000_000;
+    private const int KeptTerms = 1024;
+    private const int TermSteps = 10;
+
+    private readonly ByteBuffer _bytes = new();
+    private readonly ByteBuffer _occurrences = new();
+    private readonly IIndexHost _host;
+
+    // Unlike a sort, a heap can be suspended between its steps.
+    private readonly PriorityQueue<byte, Occurrence> _queue;
+
+    public TermList(IIndexHost host) => (_host, _queue) = (host, new(this));
+
+    /// <summary>Adds a term. Only words and stems have a position, which starts at 1.</summary>
+    public void Add(Section section, byte field, ReadOnlySpan<byte> bytes, int position = 0)
+    {
+        _host.Meter(TermSteps + (bytes.Length / 8));
+        int start = _queue.Count < MaxTerms ? _bytes.Length : throw new SearchException($"The key has more than {MaxTerms} terms");
+        _bytes.Add([(byte)section, position == 0 ? field : (byte)0]);
+        _bytes.Add(bytes);
+        _queue.Enqueue(field, new Occurrence(start, _bytes.Length - start, position));
+    }
+
+    public void MoveTo(ByteBuffer row)
+    {
+        while (_queue.TryDequeue(out byte field, out Occurrence occurrence))
+        {
+            _host.Meter(TermSteps);
+            if (occurrence.Position > 0)
+            {
+                _occurrences.Add(field);
+                _occurrences.AddVarint(occurrence.Position);
+            }
+
+            if (!_queue.TryPeek(out _, out Occurrence next) || !TermOf(next).SequenceEqual(TermOf(occurrence)))
+            {
+                row.AddCounted(TermOf(occurrence));
+                row.AddCounted(_occurrences.Written);
+                _occurrences.Clear();
+            }
+        }
+    }
+
+    public void Clear()
+    {
+        _bytes.Clear();
+        _occurrences.Clear();
+        _queue.Clear();
+        if (_queue.Capacity > KeptTerms)
+        {
+            _queue.TrimExcess();
+        }
+    }
+
+    public int Compare(Occurrence x, Occurrence y) =>
+        TermOf(x).SequenceCompareTo(TermOf(y)) is not 0 and var order ? order : x.Position.CompareTo(y.Position);
+
+    private ReadOnlySpan<byte> TermOf(Occurrence occurrence) => _bytes.Written.Slice(occurrence.Start, occurrence.Length);
+
+    internal readonly record struct Occurrence(int Start, int Length, int Position);
+}

@@ -1,0 +1,91 @@
+using System.Buffers;
+using System.Text;
+
+namespace Holdfast.Search;
+
+/// <summary>Splits text into words, and normalizes words and tags. Indexes and queries must both use it.</summary>
+internal static class Tokenizer
+{
+    public static ReadOnlySpan<byte> WhiteSpace => " \t\r\n\v\f"u8;
+
+    // A zero byte ends a term in the index, so it gets the overlong encoding that valid UTF-8 never uses.
+    private static ReadOnlySpan<byte> EncodedZero => [0xC0, 0x80];
+
+    public static bool IsWordByte(int value) => value is >= 0x80 or '_' || (value > 0 && char.IsAsciiLetterOrDigit((char)value));
+
+    /// <summary>The length of the word at the start of a text. A backslash makes the next character part of it.</summary>
+    public static int WordLength(ReadOnlySpan<byte> text)
+    {
+        int length = 0;
+        while (length < text.Length && (IsWordByte(text[length]) || (text[length] == '\\' && length + 1 < text.Length)))
+        {
+            length += text[length] == '\\' ? 2 : 1;
+        }
+
+        return length;
+    }
+
+    /// <summary>Takes the next word from a text, and appends it in its normal form. False at the end.</summary>
+    public static bool TryTakeWord(ref ReadOnlySpan<byte> text, ByteBuffer output)
+    {
+        for (; !text.IsEmpty; text = text[1..])
+        {
+            if (WordLength(text) is > 0 and var length)
+            {
+                Normalize(Unescape(text[..length]), keepsCase: false, output);
+                text = text[length..];
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    /// <summary>Removes the backslashes before punctuation and spaces.</summary>
+    public static ReadOnlySpan<byte> Unescape(ReadOnlySpan<byte> text)
+    {
+        if (!text.Contains((byte)'\\'))
+        {
+            return text;
+        }
+
+        var plain = new ByteBuffer();
+        for (int i = 0; i < text.Length; i++)
+        {
+            bool isEscape = text[i] == '\\' && i + 1 < text.Length && !char.IsAsciiLetterOrDigit((char)text[i + 1]);
+            plain.Add(text[isEscape ? ++i : i]);
+        }
+
+        return plain.Written;
+    }
+
+    public static byte[] Normalize(ReadOnlySpan<byte> text, bool keepsCase = false)
+    {
+        var output = new ByteBuffer();
+        Normalize(text, keepsCase, output);
+        return output.Written.ToArray();
+    }
+
+    /// <summary>Appends a term. Bytes that are not UTF-8 stay as they are.</summary>
+    public static void Normalize(ReadOnlySpan<byte> text, bool keepsCase, ByteBuffer output)
+    {
+        if (!keepsCase && !text.ContainsAnyExceptInRange((byte)1, (byte)0x7F))
+        {
+            _ = Ascii.ToLower(text, output.Extend(text.Length), out _);
+            return;
+        }
+
+        for (int length; !text.IsEmpty; text = text[length..])
+        {
+            if (Rune.DecodeFromUtf8(text, out Rune character, out length) != OperationStatus.Done || keepsCase || text[0] == 0)
+            {
+                output.Add(text[0] == 0 ? EncodedZero : text[..length]);
+            }
+            else
+            {
+                character = Rune.ToLowerInvariant(character);
+                character.EncodeToUtf8(output.Extend(character.Utf8SequenceLength));
+            }
+        }
+    }
+}
