@@ -316,8 +316,9 @@ internal sealed class ForwardLane(PartitionId partition, SeededRandom random, Ra
     public static bool IsResult(in Reply reply) =>
         reply.Outcome == Outcome.Done || (reply.Fault.Row().IsResult && !GuardedPop.IsDeclined(reply));
 
-    // The reply to a request in pieces takes long, and the partition serves others meanwhile.
-    private static int WindowBytesOf(Forwarded forwarded) => forwarded.NeedsPieces ? 0 : forwarded.Request.Length;
+    // The reply to a large request can take seconds, and the partition serves others meanwhile. So it must not fill the window alone.
+    private static int WindowBytesOf(Forwarded forwarded) =>
+        forwarded.NeedsPieces ? 0 : Math.Min(forwarded.Request.Length, LocalInFlightBytes / 2);
 
     private ForwardVerdict JudgeWrite(Forwarded forwarded, in Reply reply, long nowMicros)
     {

@@ -53,6 +53,20 @@ public sealed class LargeWriteTests : IDisposable
         AssertSettled();
     }
 
+    [Fact]
+    public void A_forwarded_write_of_a_few_megabytes_does_not_block_its_nodes_other_clients()
+    {
+        Form(static options => options with { PieceBytes = 20_000 }, partitions: 1);
+        _client.Put(Key, "old", Follower);
+        BatchSink large = _client.Begin(Follower, Fakes.Requests.Put(1, Key, new string('x', 2 << 20)));
+        _cluster.Until(() => StateAt(Leader).Pieces.Bytes > 0);
+
+        _client.Put(Neighbor, "small", Follower);
+
+        Assert.Null(large.Reply);
+        Assert.Equal(FaultCode.None, _client.Wait(large).Fault);
+    }
+
     [Theory]
     [InlineData(true, "")]
     [InlineData(false, "")]
