@@ -31,6 +31,7 @@ internal sealed class NodeService(RespServer server) : INodeService
         server.Pause.Expire(server.Clock);
         server.HotKeys.Expire(server.Clock);
         server.Clients.CloseIdle(server.Clock);
+        server.Cursors.Expire();
         server.Monitors.Tick();
         if (!isIdle)
         {

@@ -30,6 +30,16 @@ internal static class SearchRows
         {
             Limits = $"{CommonLimits}; no HIGHLIGHT, SUMMARIZE, payloads or scorers other than BM25STD",
         },
+        Read("ft.aggregate", -3, "index query [option...]", "Group, transform and sort the matches of a query",
+            static (session, arguments) => new AggregateCommand(session, arguments)) with
+        {
+            Limits = $"{CommonLimits}; no matched_terms or scorers other than BM25STD",
+        },
+        Read("ft.cursor", -4, "action index cursor [option...]", "Read or delete a cursor of FT.AGGREGATE",
+            static (session, arguments) => new CursorCommand(session, arguments)) with
+        {
+            Limits = $"{CommonLimits}; only on the node that created the cursor",
+        },
     ];
 
     private static CommandCategories Destructive => CommandCategories.Search | CommandCategories.Dangerous;

@@ -9,6 +9,7 @@ using Holdfast.Resp.Commands;
 using Holdfast.Resp.PubSub;
 using Holdfast.Resp.Scripts;
 using Holdfast.Resp.Scripts.Functions;
+using Holdfast.Resp.Search;
 using Holdfast.Resp.Sentinel;
 using Holdfast.Resp.Server;
 using Holdfast.Resp.Tracking;
@@ -117,6 +118,13 @@ public sealed class RespServer(IRequestGate gate, IClusterViewSource cluster, IR
 
     /// <summary>The index definitions as this engine last read them. Partitions refuse requests that were made for others.</summary>
     internal IndexCatalog Indexes { get; set; } = IndexCatalog.Empty;
+
+    /// <summary>The open cursors of FT.AGGREGATE.</summary>
+    internal CursorStore Cursors
+    {
+        get => field ??= new(Budget.Replies, Clock, ((ulong)RunTag << 32) ^ (ulong)StartedUnixMicros);
+        private init;
+    }
 
     /// <summary>The scripts that are known here.</summary>
     internal ScriptStore Scripts { get; private init; } = new();
@@ -241,6 +249,7 @@ public sealed class RespServer(IRequestGate gate, IClusterViewSource cluster, IR
             Monitors = Monitors,
             MemoryPeak = MemoryPeak,
             StartedUnixMicros = StartedUnixMicros,
+            Cursors = Cursors,
             Scripts = Scripts,
             Changes = Changes,
             KeyEvents = KeyEvents,

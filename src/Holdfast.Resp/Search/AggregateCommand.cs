@@ -1,0 +1,59 @@
+using Holdfast.Search;
+using Holdfast.Search.Aggregation;
+
+namespace Holdfast.Resp.Search;
+
+/// <c>FT.AGGREGATE</c>.
+internal sealed class AggregateCommand(RespSession session, byte[][] arguments) : RowCommand(session, arguments)
+{
+    private const long MaxWork = 500_000_000;
+    private const long MaxInlineWork = 100_000;
+    private const long MaxInlineInputBytes = 128 << 10;
+
+    private readonly ulong _seed = (ulong)session.Server.Clock.UnixTimeMicroseconds;
+
+    /// <inheritdoc/>
+    protected override IEnumerable<Wait> Run()
+    {
+        var query = new AggregateQuery(OpenIndex(), Arguments[1..]);
+        yield return Prepare(query.Search, query.NeedsStatistics);
+        Request = Request with { AddsAllFields = query.NeedsAllFields };
+        HitMerge? merge = query.IsMerged ? new HitMerge(query.Search, Partitions) : null;
+        List<HitPage> pages = [];
+        yield return merge is null
+            ? SendToAll(Request with { Result = IndexResult.AnyHits, Take = int.MaxValue }, page => pages.Add(new HitPage(page)))
+            : new Wait(Complete(merge));
+
+        AggregateResult? result = TryRunInline(RunPipeline);
+        if (result is null)
+        {
+            yield return Compute(long.MaxValue, () => result = RunPipeline(new AggregateRun(MaxWork, Reserve, _seed)));
+        }
+
+        yield return query.CursorRows is { } rows ? new Wait(OpenCursor(result!, rows, query.IdleMs)) : WriteRows(result!, 0, result!.Count);
+
+        AggregateResult RunPipeline(AggregateRun run) => merge is null ? query.Run(pages, run) : query.Run(merge, run);
+    }
+
+    // Strings and groups can multiply, so the input's size doesn't bound the work. Null if it is too much for the event loop.
+    private AggregateResult? TryRunInline(Func<AggregateRun, AggregateResult> pipeline)
+    {
+        var run = new AggregateRun(MaxInlineWork, Reserve, _seed);
+        try
+        {
+            return GatheredBytes <= MaxInlineInputBytes ? pipeline(run) : null;
+        }
+        catch (SearchException) when (run.IsOutOfWork)
+        {
+            return null;
+        }
+    }
+
+    private IEnumerable<Wait> OpenCursor(AggregateResult result, int rows, int idleMs)
+    {
+        Writer.Array(2);
+        yield return WriteRows(result, 0, Math.Min(rows, result.Count));
+        var cursor = new ResultCursor(UserName, Catalog.Entries[Request.Index], result, Position: rows, PageRows: rows, idleMs);
+        Writer.Integer(rows < result.Count ? Session.Server.Cursors.Open(cursor) : 0);
+    }
+}

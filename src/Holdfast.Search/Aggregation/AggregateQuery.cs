@@ -1,0 +1,200 @@
+namespace Holdfast.Search.Aggregation;
+
+/// <summary>The parsed arguments of <c>FT.AGGREGATE</c>: a search for the partitions, and a pipeline for its hits. Immutable.</summary>
+public sealed class AggregateQuery
+{
+    public const int MaxIdleMs = 300_000;
+
+    private const int DefaultCursorRows = 1000;
+    private const int MaxSteps = 256;
+    private const int MaxExpressionBytes = 64 << 10;
+    private const int MaxMergedRows = 1_000_000;
+    private const int SortedHitBytes = 32;
+
+    private readonly RowSource _source;
+    private readonly QueryOptions _options = new();
+    private readonly List<byte[]> _search = [];
+    private readonly List<IStep> _steps = [];
+    private RowLayout _layout;
+    private GroupStep? _count;
+    private int _expressionBytes;
+
+    /// <exception cref="SearchException">The query or its options are invalid.</exception>
+    public AggregateQuery(IndexDefinition definition, byte[][] command)
+    {
+        _source = new RowSource(definition);
+        _layout = _source.Layout;
+        var arguments = new ArgumentCursor(command);
+        _search.Add(arguments.Take("the query"));
+        while (arguments.HasMore)
+        {
+            if (!TryReadStep(arguments))
+            {
+                ReadOption(arguments, definition);
+            }
+
+            if (_steps.Count > MaxSteps)
+            {
+                throw SearchException.OverLimit("the aggregation", MaxSteps, "steps");
+            }
+        }
+
+        // Later dialects would wrap each value of a document in an array.
+        _search.AddRange([.. "DIALECT"u8], Numbers.Format(Math.Min(_options.Dialect, 2)));
+        var plain = new SearchQuery(definition, [.. _search]);
+        List<byte[]> returned = _source.Bind(plain);
+        _search.AddRange([[.. "RETURN"u8], Numbers.Format(returned.Count), .. returned]);
+        if (plain.NeighborCount is null)
+        {
+            PushDownFirstStep();
+        }
+        else
+        {
+            MergeHits(0, MaxMergedRows);
+        }
+
+        Search = new SearchQuery(definition, [.. _search]);
+    }
+
+    public SearchQuery Search { get; }
+
+    /// <summary>Whether the hits come from a <see cref="HitMerge"/>. Otherwise all matches are needed.</summary>
+    public bool IsMerged { get; private set; }
+
+    public bool NeedsStatistics => Search.NeedsStatistics && (IsMerged || Search.ShowsScores);
+
+    public bool NeedsAllFields => _source.LoadsAll && _layout == _source.Layout;
+
+    /// <summary>The rows of each page; null without a cursor.</summary>
+    public int? CursorRows { get; private set; }
+
+    public int IdleMs { get; private set; } = MaxIdleMs;
+
+    public AggregateResult Run(HitMerge merge, AggregateRun run) => Run(merge.Hits!, merge.Total, run);
+
+    /// <summary>Runs on all matches in the order of their keys, so that the result doesn't depend on partitions.</summary>
+    public AggregateResult Run(IReadOnlyList<HitPage> pages, AggregateRun run)
+    {
+        int count = pages.Sum(static page => page.Count);
+        run.Keep((long)count * SortedHitBytes);
+        run.Work((long)count * SortedHitBytes);
+        Hit[] hits = [.. pages.SelectMany(static page => page.ReadHits())];
+        Array.ConvertAll(hits, static hit => hit.Key).AsSpan().Sort(hits.AsSpan(), static (x, y) => x.AsSpan().SequenceCompareTo(y.AsSpan()));
+        return Run(hits, count, run);
+    }
+
+    private AggregateResult Run(IEnumerable<Hit> hits, long total, AggregateRun run)
+    {
+        run.Total = total;
+        IEnumerable<Cell[]> input = _count?.FromCount(total, run) ?? _source.Read(hits, run);
+        return new AggregateResult(_steps.Aggregate(input, (rows, step) => step.Run(rows, run)), _layout, run);
+    }
+
+    private bool TryReadStep(ArgumentCursor arguments)
+    {
+        if (arguments.TryTake("GROUPBY"))
+        {
+            var group = new GroupStep(arguments, _layout);
+            _steps.Add(group);
+            _layout = group.Layout;
+        }
+        else if (arguments.TryTake("APPLY"))
+        {
+            byte[] text = arguments.Take("APPLY");
+            (Expression expression, byte[] name) = (Compile(text), arguments.TryTake("AS") ? arguments.Take("AS") : text);
+            int slot = _layout.Find(name) ?? _layout.Add(name);
+            _layout.Caseless.Remove(slot);
+            _steps.Add(new ApplyStep(expression, slot));
+        }
+        else if (arguments.TryTake("FILTER"))
+        {
+            _steps.Add(new FilterStep(Compile(arguments.Take("FILTER"))));
+        }
+        else if (arguments.TryTake("SORTBY"))
+        {
+            (_steps is [.., PageStep { Keys: [] } last] ? last : AddPage()).ReadSort(arguments, _layout);
+        }
+        else if (arguments.TryTake("LIMIT"))
+        {
+            (_steps is [.., PageStep { HasLimit: false } last] ? last : AddPage()).ReadLimit(arguments);
+        }
+        else
+        {
+            return false;
+        }
+
+        return true;
+    }
+
+    private void ReadOption(ArgumentCursor arguments, IndexDefinition definition)
+    {
+        ArraySegment<byte[]> start = arguments.Rest;
+        string option = arguments.TakeKeyword();
+        switch (option)
+        {
+            case "LOAD":
+                _source.ReadLoad(_layout == _source.Layout ? arguments : throw new SearchException("LOAD cannot be applied after GROUPBY"));
+                break;
+            case "ADDSCORES":
+                _search.Add([.. "WITHSCORES"u8]);
+                break;
+            case "WITHCURSOR":
+                CursorRows ??= DefaultCursorRows;
+                break;
+            case "COUNT" when CursorRows is not null:
+                CursorRows = arguments.TakeInteger(option) is > 0 and int rows ? rows : DefaultCursorRows;
+                break;
+            case "MAXIDLE" when CursorRows is not null:
+                IdleMs = arguments.TakeNumber(option) is >= 1 and < MaxIdleMs and double idle ? (int)idle : MaxIdleMs;
+                break;
+            case "WITHCOUNT" or "WITHOUTCOUNT":
+                // The total is always exact.
+                break;
+            case var _ when _options.TryRead(option, arguments, definition):
+                _search.AddRange(start[..^arguments.Rest.Count]);
+                break;
+            default:
+                throw SearchException.Unsupported($"{option} at this place in FT.AGGREGATE");
+        }
+    }
+
+    private Expression Compile(byte[] text) => (_expressionBytes += text.Length) <= MaxExpressionBytes
+        ? new ExpressionParser(text, _layout).Parse()
+        : throw SearchException.OverLimit("the text of all expressions", MaxExpressionBytes, "bytes");
+
+    private PageStep AddPage()
+    {
+        var page = new PageStep();
+        _steps.Add(page);
+        return page;
+    }
+
+    private void PushDownFirstStep()
+    {
+        switch (_steps.FirstOrDefault())
+        {
+            case GroupStep { OnlyCounts: true } count:
+                _count = count;
+                MergeHits(0, 0);
+                break;
+            case PageStep { Offset: <= MaxMergedRows, Count: <= MaxMergedRows, Keys: [] } page:
+                MergeHits(page.Offset, page.Count);
+                break;
+            case PageStep { Offset: <= MaxMergedRows, Count: <= MaxMergedRows, Keys: [var key] } page
+                when _source.NumericFieldAt(key.Slot) is { } name:
+                _search.AddRange([.. "SORTBY"u8], name, [.. key.IsDescending ? "DESC"u8 : "ASC"u8]);
+                MergeHits(page.Offset, page.Count);
+                break;
+            default:
+                return;
+        }
+
+        _steps.RemoveAt(0);
+    }
+
+    private void MergeHits(int offset, int count)
+    {
+        IsMerged = true;
+        _search.AddRange([.. "LIMIT"u8], Numbers.Format(offset), Numbers.Format(count));
+    }
+}

@@ -1,0 +1,61 @@
+using Holdfast.Primitives;
+
+namespace Holdfast.Search.Aggregation;
+
+/// <summary>The state of one run of a pipeline, which limits its work and memory.</summary>
+/// <param name="maxWork">The most operations. One handles a cell or a few bytes.</param>
+/// <param name="reserve">Reserves further bytes, or throws.</param>
+/// <param name="seed">Chooses the samples.</param>
+public sealed class AggregateRun(long maxWork, Action<long> reserve, ulong seed)
+{
+    private const int BytesPerOperation = 16;
+    private const int MinStepBytes = 16 << 10;
+
+    private long _work;
+    private long _keptBytes;
+    private long _rowBytes;
+    private long _reservedBytes = MinStepBytes;
+
+    public bool IsOutOfWork => _work > maxWork;
+
+    /// <summary>The number of rows after the last FILTER or GROUPBY that has finished, or else of matches.</summary>
+    internal long Total { get; set; }
+
+    internal SeededRandom Random => field ??= new(seed);
+
+    /// <summary>Counts an operation on so many bytes.</summary>
+    internal void Work(long bytes)
+    {
+        _work += 1 + (bytes / BytesPerOperation);
+        if (IsOutOfWork)
+        {
+            throw SearchException.OverLimit("the aggregation", maxWork, "operations; match fewer keys or simplify it");
+        }
+    }
+
+    /// <summary>Counts memory that outlives the current row. A negative number frees it.</summary>
+    internal void Keep(long bytes)
+    {
+        _keptBytes += bytes;
+        if (_keptBytes + _rowBytes - _reservedBytes is > 0 and long lacking)
+        {
+            long step = lacking + MinStepBytes + (_reservedBytes / 16);
+            reserve(step);
+            _reservedBytes += step;
+        }
+    }
+
+    /// <summary>Counts memory that is needed until the next row.</summary>
+    internal void Allocate(long bytes)
+    {
+        Work(bytes);
+        _rowBytes += bytes;
+        Keep(0);
+    }
+
+    internal void BeginRow(int cells)
+    {
+        _rowBytes = 0;
+        Work(cells * BytesPerOperation);
+    }
+}
