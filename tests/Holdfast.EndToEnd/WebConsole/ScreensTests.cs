@@ -22,6 +22,7 @@ public sealed class ScreensTests(SteadyCluster steady, Browser browser)
     [
         ("o", "Overview", "16 of 16 partitions have 3 replicas"),
         ("k", "Keys", "settled/"),
+        ("i", "Search", "The indexes of hashes and JSON documents"),
         ("c", "Changes", "Live, showing the last 500"),
         ("t", "Command line", "Run any Redis command"),
         ("h", "Channels", "Subscriptions end when you leave this screen"),

@@ -19,6 +19,7 @@ export interface ScreenRow {
 export const SCREENS: readonly ScreenRow[] = [
   { id: 'overview', title: 'Overview', letter: 'o', load: () => Promise.resolve(overview) },
   { id: 'keys', title: 'Keys', letter: 'k', load: async () => (await import('../screens/keys/keys.js')).keys, needs: ['read', '+@read'] },
+  { id: 'search', title: 'Search', letter: 'i', load: async () => (await import('../screens/search/search.js')).search },
   {
     id: 'etcd', title: 'etcd', letter: 'd', needs: ['see', '+info'],
     load: async () => (await import('../screens/etcd/etcd.js')).etcd,

@@ -30,6 +30,8 @@ const TOTAL: Readonly<Record<string, string>> = {
 /** Commands without keys, for which the table doesn't say what they change. */
 const SERVER_EFFECTS: readonly (readonly [RegExp, string])[] = [
   [/^(FUNCTION (FLUSH|DELETE|RESTORE)|SCRIPT FLUSH)$/, 'Removes or replaces code that applications may call.'],
+  [/^FT\.DROPINDEX /, 'Deletes the index, and with DD also its keys.'],
+  [/^FT\.DROP /, 'Deletes the index, and without KEEPDOCS also its keys.'],
   [/^ACL (DELUSER|SETUSER)$/, 'Changes who can log in and what they may do.'],
   [/^CLIENT KILL$/, 'Disconnects clients.'],
   [/^CLIENT PAUSE$/, 'Pauses the clients of the whole cluster.'],

@@ -4,11 +4,11 @@ import { type Key, NO_KEY } from '../../api/key.js';
 import type { Page } from '../../frame/page.js';
 import { attempt } from '../../parts/failures.js';
 import { spell } from '../../parts/keynames.js';
+import { pager } from '../../parts/paging.js';
 import { blank } from '../../parts/panels.js';
 import { type Child, h } from '../../view/elements.js';
 import { num } from '../../view/text.js';
 import { following } from './following.js';
-import { pager } from './paging.js';
 import { CLOSED, type Place, placeLink } from './place.js';
 
 const PAGE_KEYS = 100;

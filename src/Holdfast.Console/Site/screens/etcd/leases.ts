@@ -2,12 +2,12 @@
 import { type EtcdLease, readLease, readLeaseIds } from '../../api/etcd.js';
 import type { Page } from '../../frame/page.js';
 import { spell } from '../../parts/keynames.js';
+import { pager } from '../../parts/paging.js';
 import { blank, panel } from '../../parts/panels.js';
 import { type Child, h } from '../../view/elements.js';
 import { span } from '../../view/text.js';
 import { fact } from '../keys/parts.js';
 import { following } from './following.js';
-import { pager } from './paging.js';
 import { CLOSED, type Place, placeLink } from './place.js';
 
 /** Each lease on a page takes a request. */

@@ -1,6 +1,6 @@
-import { button } from '../../parts/buttons.js';
-import { type Child, h } from '../../view/elements.js';
-import { num, plural } from '../../view/text.js';
+import { button } from './buttons.js';
+import { type Child, h } from '../view/elements.js';
+import { num, plural } from '../view/text.js';
 
 export interface Paging {
   /** How many items come before the page, are on it, and are there in all. */
