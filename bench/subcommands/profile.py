@@ -10,7 +10,7 @@ from harness import redis_benchmark
 from harness.options import ROOT, Build, add_location, positive, require, seconds
 from harness.protocol import Connection, encode, expect, multi
 from harness.servers import Holdfast, Testbed
-from workloads import WORKLOADS, bullmq, documents
+from workloads import WORKLOADS, bullmq, documents, search
 
 from subcommands import etcd
 
@@ -76,7 +76,7 @@ def send_common_commands(connection: Connection, rounds: int) -> None:
 
 def run_applications(cluster: Holdfast, options: argparse.Namespace) -> None:
     # BullMQ is left out, so that it shows how the profile works for an application that it has not seen.
-    for kind in WORKLOADS + documents.PROFILED:
+    for kind in WORKLOADS + documents.PROFILED + search.PROFILED:
         if not issubclass(kind, bullmq.Tagged):
             workload = kind(cluster)
             workload.run(options.seconds)
