@@ -119,11 +119,12 @@ public sealed class CutSet
         _tables.Release(cut.Table);
     }
 
-    /// <summary>Begins a cut for a long read of this replica. No transaction has an ID like the returned one.</summary>
-    internal TransactionId BeginLocal()
+    /// <summary>Begins a cut of some records for a search. No transaction has an ID like the returned one.</summary>
+    internal TransactionId BeginLocal(Predicate<Record> filter)
     {
         var id = new TransactionId(0, ++_lastLocalId);
-        Begin(id);
+        long[] noCounts = new long[KeyDatabase.Count];
+        _cuts.Add(id, new KeyspaceCut(_arena, _clock.Revision, _clock.TimeMs, noCounts, _tables.Acquire()) { Filter = filter });
         return id;
     }
 
@@ -190,7 +191,8 @@ public sealed class CutSet
 
     private void CopyToCuts(Record record)
     {
-        long usedBytes = -1;
+        // Searches have their own allowance, so that they can't fail a backup.
+        Span<long> used = [-1, -1];
         foreach ((TransactionId id, KeyspaceCut cut) in _cuts)
         {
             if (!cut.Needs(record))
@@ -198,7 +200,8 @@ public sealed class CutSet
                 continue;
             }
 
-            usedBytes = usedBytes < 0 ? _cuts.Values.Sum(other => other.Heap.UsedBytes) : usedBytes;
+            ref long usedBytes = ref used[cut.Filter is null ? 0 : 1];
+            usedBytes = usedBytes < 0 ? UsedBytes(isFiltered: cut.Filter is not null) : usedBytes;
             if (usedBytes + record.Size > MaxBytes)
             {
                 usedBytes -= cut.Heap.UsedBytes;
@@ -211,6 +214,8 @@ public sealed class CutSet
             }
         }
     }
+
+    private long UsedBytes(bool isFiltered) => _cuts.Values.Sum(cut => cut.Filter is not null == isFiltered ? cut.Heap.UsedBytes : 0);
 
     // Safe during an enumeration of the cuts: a dictionary allows removals.
     private void Lose(TransactionId id, KeyspaceCut cut)

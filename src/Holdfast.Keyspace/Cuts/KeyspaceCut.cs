@@ -40,6 +40,9 @@ internal sealed class KeyspaceCut
     /// <summary>The table that has the unchanged records, and the blocks of large collections. It may have been flushed since.</summary>
     public RecordTable Table { get; }
 
+    /// <summary>Selects the records that it covers; null for all.</summary>
+    public Predicate<Record>? Filter { get; init; }
+
     public KeyView View => new(Revision, TimeMs);
 
     /// <summary>The records that were kept, in the order of their keys.</summary>
@@ -49,7 +52,8 @@ internal sealed class KeyspaceCut
     public bool HasCollections { get; private set; }
 
     /// <summary>Whether a record that is about to change or go still has to be read here.</summary>
-    public bool Needs(Record record) => record.Revision <= Revision && record.Key.SequenceCompareTo(_reached) >= 0;
+    public bool Needs(Record record) =>
+        record.Revision <= Revision && record.Key.SequenceCompareTo(_reached) >= 0 && Filter?.Invoke(record) != false;
 
     /// <summary>Keeps a copy of a record that <see cref="Needs"/> says it needs.</summary>
     public void Keep(Record record)

@@ -8,7 +8,7 @@ namespace Holdfast.Keyspace;
 /// Runs an update or a query of an index. The work is first tried on the stored records. If it takes long, it starts again in slices, and
 /// then reads copies of the records, which share their blocks with the keys (docs/adr/0052).
 /// </summary>
-internal sealed class IndexHost(RecordStore store, KeyType type) : IIndexHost, IDisposable
+internal sealed class IndexHost(RecordStore store, IndexDefinition definition) : IIndexHost, IDisposable
 {
     private readonly WorkMeter _meter = new();
     private readonly RecordValue _value = new(store.Elements);
@@ -21,6 +21,8 @@ internal sealed class IndexHost(RecordStore store, KeyType type) : IIndexHost, I
     /// <summary>Whether work waits for <see cref="Resume"/>.</summary>
     public bool IsSuspended => _sliced is not null;
 
+    public bool Covers(Record record) => record.Type == definition.KeyType && definition.Covers(record.Key);
+
     public void Meter(long steps) => _meter.Add(steps);
 
     public IStoredValue? Open(ushort slot, ReadOnlySpan<byte> key)
@@ -28,7 +30,7 @@ internal sealed class IndexHost(RecordStore store, KeyType type) : IIndexHost, I
         (Record record, ulong timeMs) = _sliced is not { Cut.IsNone: false } ? (store.Table.Find(new Slot(slot), key), store.Clock.TimeMs)
             : store.Cuts.Find(_sliced.Value.Cut) is { } cut ? (cut.Find(new Slot(slot), key), cut.TimeMs)
             : default;
-        if (record.IsNone || record.Type != type || record.IsPast(timeMs))
+        if (record.IsNone || record.Type != definition.KeyType || record.IsPast(timeMs))
         {
             return null;
         }
@@ -68,7 +70,8 @@ internal sealed class IndexHost(RecordStore store, KeyType type) : IIndexHost, I
     /// <param name="freezesKeys">Whether it sees all keys as they are now. Otherwise it sees each as it is when opened.</param>
     public void Begin(Action work, bool freezesKeys)
     {
-        _sliced = (new Coroutine(() => RunUntilAborted(work)), store.Tables.Acquire(), freezesKeys ? store.Cuts.BeginLocal() : default);
+        TransactionId cut = freezesKeys ? store.Cuts.BeginLocal(Covers) : default;
+        _sliced = (new Coroutine(() => RunUntilAborted(work)), store.Tables.Acquire(), cut);
         (_meter.AtLimit, _isAborted) = (Suspend, false);
     }
 

@@ -4,28 +4,43 @@ namespace Holdfast.Keyspace;
 
 /// <summary>
 /// A search request at one replica. It first brings the index up to date. Its hits and their content are then of one state of the keys,
-/// even if it needs further slices.
+/// even if it needs further slices. It holds no memory after its first step, so any number of reads can wait there.
 /// </summary>
 /// <param name="keyspace">The replica's keyspace.</param>
 /// <param name="request">The request.</param>
 /// <param name="maxBytes">The longest result.</param>
 public sealed class IndexRead(KeyspaceState keyspace, IndexRequest request, long maxBytes) : IDisposable
 {
+    private const int MaxSlicesBehindWrites = 32;
+
+    // An engine's running queries may hold as much as so many results of the longest size.
+    private const int MaxConcurrentResults = 4;
+
     private readonly IndexSet _indexes = keyspace.Indexes;
-    private IndexHost? _host;
-    private IndexTree? _snapshot;
+    private readonly IndexResources _resources = keyspace.Indexes.Resources;
+    private (IndexHost Host, IndexTree Snapshot, PartitionSearch Search)? _sliced;
+    private long _countedBytes;
+    private int _slicesBehindWrites;
     private bool _hasStarted;
+    private bool _isLong;
 
     /// <summary>Null if the request was made for another catalog.</summary>
     public ArraySegment<byte>? Result { get; private set; }
+
+    /// <summary>Whether keys change faster than they are indexed. No entry should be applied then.</summary>
+    public bool IsStarved => _slicesBehindWrites > MaxSlicesBehindWrites;
 
     /// <summary>Works for about one slice; true once it is done.</summary>
     /// <exception cref="FormatException">The request is invalid or exceeds a limit, or the index has failed.</exception>
     public bool Step()
     {
-        if (_host is not null)
+        if (_sliced is var (host, _, search))
         {
-            return _host.Resume();
+            bool isDone = host.Resume();
+            Count(search.Bytes);
+            return isDone || _resources.QueryBytes / MaxConcurrentResults <= maxBytes
+                ? isDone
+                : throw new SearchException("the running queries exceed the node's memory for results; request fewer keys or fields");
         }
 
         _indexes.StepsBeforeRead = _indexes.Steps;
@@ -45,37 +60,40 @@ public sealed class IndexRead(KeyspaceState keyspace, IndexRequest request, long
         }
 
         PartitionIndex index = member.Index ?? throw new SearchException($"the index could not be built: {member.Failure}");
-        index.IsAwaited = !isCurrent;
-        return isCurrent && TryRun(index);
+        _slicesBehindWrites = isCurrent || index.IsBuilding ? 0 : _slicesBehindWrites + (index.HasDirtyKeys ? 1 : 0);
+        return isCurrent && Start(index);
     }
 
     /// <inheritdoc/>
     public void Dispose()
     {
-        _host?.Dispose();
-        if (_snapshot is not null)
+        if (_sliced is var (host, snapshot, _))
         {
-            _snapshot.Dispose();
+            host.Dispose();
+            snapshot.Dispose();
             keyspace.Scope.CopyHolders.Remove(this);
+            Count(0);
         }
     }
 
-    private bool TryRun(PartitionIndex index)
+    private bool Start(PartitionIndex index)
     {
-        var query = new SearchQuery(index.Definition, request.Arguments);
-        _host = new IndexHost(keyspace.Store, index.Definition.KeyType);
-        var search = new PartitionSearch(request, query, index.Tree, index.Totals, _host, maxBytes);
-        bool isDone = _host.TryRun(static search => search.Run(), search, out ArraySegment<byte> result);
-        _indexes.Steps += _host.Steps;
-        Result = result;
-        if (!isDone)
+        SearchQuery query = _resources.Requests.Parse(request, index.Definition);
+        (IndexHost host, IndexTree tree) = (new(keyspace.Store, index.Definition), _isLong ? index.Tree.Snapshot() : index.Tree);
+        var search = new PartitionSearch(request, query, tree, index.Totals, host, maxBytes);
+        if (_isLong)
         {
-            _snapshot = index.Tree.Snapshot();
+            _sliced = (host, tree, search);
             keyspace.Scope.CopyHolders.Add(this);
-            search = new PartitionSearch(request, query, _snapshot, index.Totals, _host, maxBytes);
-            _host.Begin(() => Result = search.Run(), freezesKeys: true);
+            host.Begin(() => Result = search.Run(), freezesKeys: true);
+            return false;
         }
 
-        return isDone;
+        _isLong = !host.TryRun(static search => search.Run(), search, out ArraySegment<byte> result);
+        _indexes.Steps += host.Steps;
+        Result = _isLong ? default(ArraySegment<byte>?) : result;
+        return !_isLong;
     }
+
+    private void Count(long bytes) => (_resources.QueryBytes, _countedBytes) = (_resources.QueryBytes + bytes - _countedBytes, bytes);
 }

@@ -27,6 +27,8 @@ public sealed class IndexSet
     /// <summary>The replicated definitions.</summary>
     public IndexCatalog Catalog => _store.Catalog.Current;
 
+    public IndexResources Resources { get => field ??= new(); set; }
+
     public long UsedBytes => _heap.UsedBytes;
 
     /// <summary>Whether <see cref="RunSlice"/> has something to do.</summary>
@@ -68,6 +70,13 @@ public sealed class IndexSet
             _turn = (_turn + 1) % _members.Length;
             _ = Update(_members[_turn], isThorough: true);
         }
+    }
+
+    /// <summary>Drops all indexes. The next update starts to build them again.</summary>
+    public void Discard()
+    {
+        Array.ForEach(_members, static member => member.Index?.Dispose());
+        (_members, _catalog) = ([], IndexCatalog.Empty);
     }
 
     /// <summary>Called before and after a collection changes.</summary>
@@ -128,8 +137,7 @@ public sealed class IndexSet
     /// <summary>Frees everything. No query may be running.</summary>
     internal void Close()
     {
-        Array.ForEach(_members, static member => member.Index?.Dispose());
-        (_members, _catalog) = ([], Catalog);
+        Discard();
         long budget = long.MaxValue;
         _blocks.Forget();
         _heap.Release(ref budget);
@@ -160,7 +168,8 @@ public sealed class IndexSet
     private void ReplaceMembers()
     {
         Member[] reusable = _table == _store.Table ? _members : [];
-        Member[] next = [.. Catalog.Entries.Select(entry => Array.Find(reusable, old => old.Entry.IsSameIndex(entry)) ?? Start(new(entry)))];
+        Member[] next =
+            [.. Catalog.Entries.Select(entry => Array.Find(reusable, old => old.Entry.IsSameIndex(entry)) ?? Start(new(entry)))];
         foreach (Member dropped in _members.Except(next))
         {
             dropped.Index?.Dispose();
@@ -174,7 +183,7 @@ public sealed class IndexSet
     {
         try
         {
-            member.Index = new PartitionIndex(member.Entry.Definition, _store, _blocks);
+            member.Index = new PartitionIndex(member.Entry.Definition, _store, _blocks, Resources);
         }
         catch (SearchException invalid)
         {

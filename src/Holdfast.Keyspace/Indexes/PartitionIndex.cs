@@ -11,15 +11,16 @@ internal sealed class PartitionIndex : IDisposable
     private const double MaxUnfinishedProgress = 0.99;
 
     private readonly RecordStore _store;
+    private readonly IndexResources _resources;
     private readonly IndexHost _host;
     private readonly IndexWriter _writer;
     private readonly PrefixWalk _walk;
     private readonly DirtyKeys _dirty = new();
 
-    public PartitionIndex(IndexDefinition definition, RecordStore store, BlockHeap blocks)
+    public PartitionIndex(IndexDefinition definition, RecordStore store, BlockHeap blocks, IndexResources resources)
     {
-        (Definition, Tree, _store) = (definition, new IndexTree(blocks), store);
-        (_host, _walk) = (new IndexHost(store, definition.KeyType), new PrefixWalk(definition.Prefixes));
+        (Definition, Tree, _store, _resources) = (definition, new IndexTree(blocks), store, resources);
+        (_host, _walk) = (new IndexHost(store, definition), new PrefixWalk(definition.Prefixes));
         _writer = new IndexWriter(definition, Tree, _host);
     }
 
@@ -33,12 +34,11 @@ internal sealed class PartitionIndex : IDisposable
 
     public bool IsBuilding => !_walk.IsDone;
 
-    public bool HasWork => IsBuilding || _dirty.Count > 0 || _host.IsSuspended;
+    public bool HasWork => IsBuilding || HasDirtyKeys || _host.IsSuspended;
 
-    /// <summary>Whether a query waits for it. Writes then leave no backlog.</summary>
-    public bool IsAwaited { get; set; }
+    public bool HasDirtyKeys => _dirty.Count > 0;
 
-    public bool IsBehind => _dirty.Count > (IsAwaited ? 0 : MaxBacklog);
+    public bool IsBehind => _dirty.Count > MaxBacklog;
 
     public IndexStatus Status => _writer.Status with
     {
@@ -49,7 +49,7 @@ internal sealed class PartitionIndex : IDisposable
     /// <summary>Notes that a record is about to change or has changed; false if it doesn't belong to the index.</summary>
     public bool Mark(Record record)
     {
-        bool belongs = record.Type == Definition.KeyType && Definition.Covers(record.Key);
+        bool belongs = _host.Covers(record);
         if (belongs)
         {
             _dirty.Add(record);
@@ -66,7 +66,13 @@ internal sealed class PartitionIndex : IDisposable
         {
             if (_host.IsSuspended)
             {
-                _host.Resume();
+                _resources.SlicedUpdate = _resources.SlicedUpdate is { IsSuspended: true } running ? running : _host;
+                if (_resources.SlicedUpdate != _host || !_host.Resume())
+                {
+                    return false;
+                }
+
+                _resources.SlicedUpdate = null;
             }
             else if (_dirty.Take() is { } changed)
             {

@@ -4,7 +4,7 @@ using Holdfast.Search;
 
 namespace Holdfast.Keyspace;
 
-/// <summary>A partition's copy of the index definitions. It is a record of the session table, so snapshots and checksums cover it.</summary>
+/// <summary>A partition's index definitions. They are a record of the session table, so snapshots and checksums cover them.</summary>
 internal sealed class StoredCatalog(SessionTable sessions)
 {
     // The session table has no undo, so a change waits here until its command has succeeded.

@@ -41,6 +41,9 @@ public readonly ref struct ListQuery
     /// <summary>Whether keys that hold no string are passed over.</summary>
     public bool StringsOnly { get; init; }
 
+    /// <summary>Whether JSON documents are passed over.</summary>
+    public bool SkipsDocuments { get; init; }
+
     /// <summary>Whether spaces are included. Their drafts never are.</summary>
     public bool WithSpaces { get; init; }
 

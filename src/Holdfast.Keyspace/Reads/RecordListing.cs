@@ -21,7 +21,8 @@ internal static class RecordListing
                 return new ListResult(count, bytes, More: true);
             }
 
-            bool passes = !cursor.TryGet(out Record record) || (query.StringsOnly && record.Type != KeyType.String);
+            bool passes = !cursor.TryGet(out Record record) || (query.StringsOnly && record.Type != KeyType.String)
+                || (query.SkipsDocuments && record.Type == KeyType.Json);
             if (passes && skipped++ >= Math.Max(query.MaxSkipped, 1))
             {
                 return new ListResult(count, bytes, More: true) { NextKey = cursor.Position.ToArray() };

@@ -21,6 +21,7 @@ internal abstract class IndexCommand : GatheredReply
 {
     // Of the clients that change the catalog at the same time, one succeeds in each attempt.
     private const int MaxAttempts = 512;
+    private const int MaxUnchangedReads = 16;
     private const int MaxInlineBytes = 512 << 10;
 
     private readonly Stack<IEnumerator<Wait>> _steps = new();
@@ -31,6 +32,7 @@ internal abstract class IndexCommand : GatheredReply
     private bool _isFresh;
     private bool _isOutdated;
     private int _attempts;
+    private int _unchangedReads;
 
     protected IndexCommand(RespSession session, byte[][] arguments)
     {
@@ -62,7 +64,7 @@ internal abstract class IndexCommand : GatheredReply
 
     public void Start()
     {
-        _steps.Push((ReadsCatalog ? Refresh(mayRepair: false) : Run()).GetEnumerator());
+        _steps.Push((ReadsCatalog ? Refresh(expectsChange: false) : Run()).GetEnumerator());
         Continue(Session);
         if (Outstanding > 0)
         {
@@ -95,7 +97,8 @@ internal abstract class IndexCommand : GatheredReply
         Session.Send(request, mayBeStale: false);
     }
 
-    protected void Send(int partition, IndexRequest request, Action<byte[]> onResult) => Send(partition, request, request.Encode(), onResult);
+    protected void Send(int partition, IndexRequest request, Action<byte[]> onResult) =>
+        Send(partition, request, request.Encode(), onResult);
 
     protected Wait SendToAll(IndexRequest request, Action<byte[]> onResult)
     {
@@ -111,8 +114,9 @@ internal abstract class IndexCommand : GatheredReply
     /// <summary>Replaces the catalog in all partitions.</summary>
     protected Wait Store(IndexCatalog next)
     {
-        IRouteMap? routes = Session.Server.Routes;
-        Send(CatalogRequests.Replace(Catalog, next, routes is null ? 1 : Partitions, key => routes?.PartitionOf(routes.SlotOf(key)).Value ?? 0));
+        Send(Session.Server.Routes is { } routes
+            ? CatalogRequests.Replace(Catalog, next, Partitions, key => routes.PartitionOf(routes.SlotOf(key)).Value)
+            : CatalogRequests.Replace(Catalog, next, partitions: 1, static _ => 0));
         return Wait.ForReplies;
     }
 
@@ -247,7 +251,7 @@ internal abstract class IndexCommand : GatheredReply
     private void Restart()
     {
         _steps.Clear();
-        _steps.Push(Refresh(mayRepair: _isOutdated && _isFresh).GetEnumerator());
+        _steps.Push(Refresh(expectsChange: _isOutdated && _isFresh).GetEnumerator());
         _reply.Clear();
         _memory?.Add(-_memory.Bytes);
         (_isOutdated, GatheredBytes) = (false, 0);
@@ -257,18 +261,20 @@ internal abstract class IndexCommand : GatheredReply
         }
     }
 
-    private IEnumerable<Wait> Refresh(bool mayRepair)
+    private IEnumerable<Wait> Refresh(bool expectsChange)
     {
         IndexCatalog previous = Catalog;
         _isFresh = true;
-        Send(CatalogRequests.Read, encoded => Catalog = encoded.AsSpan().SequenceEqual(previous.Encoded) ? previous : IndexCatalog.Read(encoded)!);
+        Send(CatalogRequests.Read, encoded =>
+            Catalog = encoded.AsSpan().SequenceEqual(previous.Encoded) ? previous : IndexCatalog.Read(encoded)!);
         yield return Wait.ForReplies;
         Session.Server.Indexes = Catalog;
 
-        // On the cluster port, FLUSHALL reaches only one node's partitions, and removes only their copies.
-        if (mayRepair && Catalog == previous)
+        // On the cluster port, FLUSHALL removes only the copies in one node's partitions.
+        _unchangedReads = expectsChange && Catalog == previous ? _unchangedReads + 1 : 0;
+        if (_unchangedReads == MaxUnchangedReads)
         {
-            yield return Store(Catalog);
+            throw new SearchException("ERR a flush has reached only some nodes; flush the others, or drop the index and create it again");
         }
 
         yield return new Wait(Run());

@@ -19,7 +19,8 @@ internal readonly struct IndexRights(RespSession session)
         (CommandWord command, KeyAccess access) = (_command, _access);
         return _login.IsUnchecked || _login.User.Permissions.All.Any(selector => selector.Commands.Allows(command)
             && (selector.Keys.AllowsAll
-                || Array.TrueForAll(index.Definition.Prefixes, prefix => selector.Keys.AllowsRange(prefix, KeyRange.EndOfPrefix(prefix), access))));
+                || Array.TrueForAll(index.Definition.Prefixes, prefix =>
+                    selector.Keys.AllowsRange(prefix, KeyRange.EndOfPrefix(prefix), access))));
     }
 
     public void Require(CatalogEntry index)

@@ -22,7 +22,8 @@ internal sealed class AndClause(List<Clause> parts) : Clause
             }
         }
 
-        return (Slop is null && !IsInOrder) || AreClose(query);
+        return (Slop is null && !IsInOrder)
+            || ((query.Phrases ??= []).TryGetValue(this, out bool areClose) ? areClose : query.Phrases[this] = AreClose(query));
     }
 
     public override double Score(QueryContext query)
@@ -36,15 +37,17 @@ internal sealed class AndClause(List<Clause> parts) : Clause
         return Weight * score;
     }
 
-    public override void AddPositions(QueryContext query, List<int> positions) => parts.ForEach(part => part.AddPositions(query, positions));
+    public override void AddPositions(QueryContext query, List<int> positions) =>
+        parts.ForEach(part => part.AddPositions(query, positions));
 
     private bool AreClose(QueryContext query)
     {
-        List<List<int>> words = [];
+        (List<List<int>> words, long count) = ([], 0);
         foreach (Clause part in parts)
         {
             List<int> positions = [];
             part.AddPositions(query, positions);
+            query.RequirePositions(count += positions.Count);
             positions.Sort();
             if (positions.Count > 0)
             {

@@ -1,20 +1,33 @@
 namespace Holdfast.Search;
 
 /// <summary>The state of one query in one partition. Clauses are tested against its current row.</summary>
-internal sealed record QueryContext(IndexDefinition Definition, IItemTree Tree, IIndexHost Host, TermStatistics Statistics)
+internal sealed record QueryContext(IndexDefinition Definition, IItemTree Tree, IIndexHost Host, TermStatistics Statistics, long MaxBytes)
 {
     public IndexRow Row { get; } = new();
+
+    /// <summary>The phrases that were tested on this row. Nested ones would otherwise take exponential time.</summary>
+    public Dictionary<Clause, bool>? Phrases { get; set; }
 
     public void Load(ReadOnlySpan<byte> row)
     {
         Host.Meter(4 + (row.Length / 16));
         Row.Load(row);
+        Phrases?.Clear();
     }
 
     public void Load(long id)
     {
         Host.Meter(IndexLayout.LookupSteps);
         Load(Tree.Find(Section.Row, 0, id));
+    }
+
+    public void RequirePositions(long count)
+    {
+        const int MaxPositions = 1_000_000;
+        if (count > MaxPositions)
+        {
+            throw SearchException.OverLimit("a phrase", MaxPositions, "occurrences of its words in one key");
+        }
     }
 
     public long PositionOf(ReadOnlySpan<byte> start)

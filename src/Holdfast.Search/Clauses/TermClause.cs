@@ -41,12 +41,17 @@ internal class TermClause(TermRange terms) : Clause
 /// <param name="number">Its position in the <see cref="TermStatistics"/>.</param>
 internal sealed class WordClause(TermRange terms, IndexField[]? fields, int number) : TermClause(terms)
 {
-    public override bool Matches(QueryContext query) => fields is null ? base.Matches(query) : Frequency(query, positions: null) is not null;
+    public override bool Matches(QueryContext query) =>
+        fields is null ? base.Matches(query) : Frequency(query, positions: null) is not null;
 
     public override double Score(QueryContext query) =>
         Weight * query.Statistics.Score(number, Frequency(query, positions: null) ?? 0, query.Row.TextLength);
 
-    public override void AddPositions(QueryContext query, List<int> positions) => _ = Frequency(query, positions);
+    public override void AddPositions(QueryContext query, List<int> positions)
+    {
+        _ = Frequency(query, positions);
+        query.RequirePositions(positions.Count);
+    }
 
     // The occurrences, weighted by their fields; null if there are none.
     private double? Frequency(QueryContext query, List<int>? positions)

@@ -1,12 +1,13 @@
 namespace Holdfast.Search;
 
 /// <summary>Keeps the best of the rows that it is offered.</summary>
-internal sealed class BestHits(QueryContext query, int capacity, bool isDescending, long maxBytes) : IComparer<BestHits.Candidate>
+internal sealed class BestHits(QueryContext query, int capacity, bool isDescending) : IComparer<BestHits.Candidate>
 {
     private const int BytesPerCandidate = 112;
 
     private PriorityQueue<Candidate, Candidate>? _worstFirst;
-    private long _bytes;
+
+    public long Bytes { get; private set; }
 
     public int Count => _worstFirst?.Count ?? 0;
 
@@ -39,8 +40,8 @@ internal sealed class BestHits(QueryContext query, int capacity, bool isDescendi
     private Candidate Account(Candidate candidate, int sign)
     {
         query.Host.Meter(IndexLayout.LookupSteps);
-        _bytes += sign * (BytesPerCandidate + (long)candidate.Rank.Length + candidate.Key.Length);
-        return _bytes <= maxBytes ? candidate : throw HitWriter.TooLarge(maxBytes);
+        Bytes += sign * (BytesPerCandidate + (long)candidate.Rank.Length + candidate.Key.Length);
+        return Bytes <= query.MaxBytes ? candidate : throw HitWriter.TooLarge(query.MaxBytes);
     }
 
     internal sealed record Candidate(long Id, byte[] Rank, byte[] Key);

@@ -15,7 +15,9 @@ public sealed class HitMerge
     public HitMerge(SearchQuery search, int partitions)
     {
         _search = search;
-        _wanted = search.NeighborCount is { } count ? (0, count) : search.Limit == 0 ? (0, 0) : (search.Offset, search.Offset + search.Limit);
+        _wanted = search.NeighborCount is { } count ? (0, count)
+            : search.Limit == 0 ? (0, 0)
+            : (search.Offset, search.Offset + search.Limit);
         (double before, double through) = ((double)_wanted.Start / partitions, (double)_wanted.End / partitions);
         int skip = (int)Math.Max(0, before - (StandardDeviations * Math.Sqrt(before)));
         int take = (int)Math.Min(_wanted.End, through + (StandardDeviations * Math.Sqrt(through)) + 2);
@@ -59,7 +61,8 @@ public sealed class HitMerge
 
     private List<Hit> TakeWanted()
     {
-        var heads = new PriorityQueue<Part, Hit>(Comparer<Hit>.Create((x, y) => Ranks.Compare(_search.RanksDescending, x.Rank, x.Key, y.Rank, y.Key)));
+        var heads = new PriorityQueue<Part, Hit>(
+            Comparer<Hit>.Create((x, y) => Ranks.Compare(_search.RanksDescending, x.Rank, x.Key, y.Rank, y.Key)));
         foreach (Part part in _parts.Where(static part => part.Page!.Count > 0))
         {
             (part.Hits, part.Next) = (part.Page!.ReadHits(), 0);

@@ -11,17 +11,18 @@ internal sealed class HitWriter
     private readonly QueryContext _query;
     private readonly SearchQuery _search;
     private readonly bool _hasAllFields;
-    private readonly long _maxBytes;
     private readonly ByteBuffer _page = new();
     private readonly ByteBuffer _rank = new();
 
-    public HitWriter(QueryContext query, SearchQuery search, bool addsAllFields, long maxBytes)
+    public HitWriter(QueryContext query, SearchQuery search, bool addsAllFields)
     {
-        (_query, _search, _hasAllFields, _maxBytes) = (query, search, addsAllFields || search.ReturnsAllFields, maxBytes);
+        (_query, _search, _hasAllFields) = (query, search, addsAllFields || search.ReturnsAllFields);
         _page.Extend(HitPage.HeaderBytes);
     }
 
     public int Count { get; private set; }
+
+    public int Bytes => _page.Length;
 
     /// <summary>Only words count. Without any, it is the key's own score.</summary>
     public double Score => _query.Row.Score * (_search.Words.Count == 0 ? 1 : _search.Filter.Score(_query));
@@ -103,7 +104,7 @@ internal sealed class HitWriter
     {
         _query.Host.Meter(IndexLayout.LookupSteps);
         return _query.Host.Open(_query.Row.Slot, _query.Row.Key) is { } stored
-            ? new FieldReader(stored, _query.Host)
+            ? new FieldReader(stored, _query.Host, _query.MaxBytes)
             : throw new SearchException("ERR too many keys changed during the query; retry");
     }
 
@@ -170,6 +171,6 @@ internal sealed class HitWriter
     private void AddPart(ReadOnlySpan<byte> bytes)
     {
         _query.Host.Meter(1 + (bytes.Length / 16));
-        _page.AddCounted(_page.Length + (long)bytes.Length <= _maxBytes ? bytes : throw TooLarge(_maxBytes));
+        _page.AddCounted(_page.Length + (long)bytes.Length <= _query.MaxBytes ? bytes : throw TooLarge(_query.MaxBytes));
     }
 }

@@ -1,6 +1,6 @@
 namespace Holdfast.Search;
 
-/// <summary>Finds the keys that match a clause. It walks the part with the fewest postings, and tests the whole clause on each row.</summary>
+/// <summary>Finds a clause's keys. It walks the part with the fewest postings, and tests the whole clause on each row.</summary>
 internal static class MatchFinder
 {
     // Reading rows in order is so many times faster than looking them up.

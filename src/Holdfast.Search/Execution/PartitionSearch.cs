@@ -13,10 +13,13 @@ public sealed class PartitionSearch
     public PartitionSearch(IndexRequest request, SearchQuery search, IItemTree tree, IndexTotals totals, IIndexHost host, long maxBytes)
     {
         (_request, _search, _totals) = (request, search, totals);
-        _query = new QueryContext(search.Definition, tree, host, request.Statistics);
-        _writer = new HitWriter(_query, search, request.AddsAllFields, maxBytes);
-        _best = new BestHits(_query, request.Take, search.RanksDescending, maxBytes);
+        _query = new QueryContext(search.Definition, tree, host, request.Statistics, maxBytes);
+        _writer = new HitWriter(_query, search, request.AddsAllFields);
+        _best = new BestHits(_query, request.Take, search.RanksDescending);
     }
+
+    /// <summary>The memory of its result so far.</summary>
+    public long Bytes => _best.Bytes + _writer.Bytes;
 
     /// <summary>Returns the encoded result.</summary>
     /// <exception cref="FormatException">The result exceeds a limit.</exception>

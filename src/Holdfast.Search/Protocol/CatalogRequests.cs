@@ -15,7 +15,7 @@ public static class CatalogRequests
     /// <summary>A linearizable read, whose reply holds <see cref="IndexCatalog.Encoded"/>.</summary>
     public static Request Read => new() { Operation = Operation.Search, Key = KeyPrefix };
 
-    /// <summary>A transaction over all partitions. It fails with <see cref="FaultCode.ConditionFailed"/> if the catalog has changed.</summary>
+    /// <summary>A transaction over all partitions. It fails with <see cref="FaultCode.ConditionFailed"/> after another change.</summary>
     public static Request Replace(IndexCatalog expected, IndexCatalog next, int partitions, Func<byte[], uint> partitionOf)
     {
         byte[][] keys = FindKeys(partitions, partitionOf);

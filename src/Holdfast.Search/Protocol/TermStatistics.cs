@@ -36,7 +36,8 @@ public sealed class TermStatistics
         double keys = CountAt(0), matching = Math.Min(keys, CountAt(FirstTerm + term));
         double rarity = Math.Log(1 + ((keys - matching + 0.5) / (matching + 0.5)));
         double relativeLength = length * keys / Math.Max(1, CountAt(1));
-        return rarity * frequency * (Saturation + 1) / (frequency + (Saturation * (1 - LengthInfluence + (LengthInfluence * relativeLength))));
+        double lengthPenalty = 1 - LengthInfluence + (LengthInfluence * relativeLength);
+        return rarity * frequency * (Saturation + 1) / (frequency + (Saturation * lengthPenalty));
     }
 
     private long CountAt(int at) => at < _counts.Length ? _counts[at] : 0;

@@ -31,13 +31,15 @@ internal sealed class FieldParser(QueryScanner scanner, IndexDefinition definiti
     {
         int start = scanner.Position - 1;
         string name = scanner.TakeName();
-        return definition.Find(name) ?? (options.Dialect == 1 ? null : throw new SearchException($"Unknown field at offset {start} near {name}"));
+        return definition.Find(name)
+            ?? (options.Dialect == 1 ? null : throw new SearchException($"Unknown field at offset {start} near {name}"));
     }
 
     /// <summary>In dialect 1, a field of another type is like an unknown one.</summary>
     public IndexField? As(IndexField? field, FieldType type) => field?.Type == type ? field
         : options.Dialect == 1 ? null
-        : throw new SearchException($"Expected a {type.ToString().ToUpperInvariant()} field at offset {scanner.Position} near {field?.Name}");
+        : throw new SearchException(
+            $"Expected a {type.ToString().ToUpperInvariant()} field at offset {scanner.Position} near {field?.Name}");
 
     /// <summary>Parses a condition up to its closing bracket.</summary>
     public Clause ParseRange(IndexField? field)

@@ -1,4 +1,5 @@
 using System.Text;
+using Holdfast.Api;
 using Holdfast.Primitives;
 
 namespace Holdfast.Search;
@@ -153,7 +154,9 @@ public sealed class SearchQuery
             columns.Add(_returned.TryTake("AS") ? column with { Name = _returned.Take("AS") } : column);
         }
 
-        return columns.Count is < 2 or > MaxColumns ? columns : [.. columns.DistinctBy(static column => column.Name, BytesComparer.Instance)];
+        return columns.Count is < 2 or > MaxColumns
+            ? columns
+            : [.. columns.DistinctBy(static column => column.Name, BytesComparer.Instance)];
     }
 
     private Column ResolveSort(byte[] name) => Resolve(name) is not { Distance: null, Field: null } and var column
@@ -166,6 +169,7 @@ public sealed class SearchQuery
         string text = Encoding.UTF8.GetString(name);
         return _vectors.Find(vector => vector.DistanceName == text) is { } distance ? new(name, distance, null, null)
             : Definition.Find(text) is { } known ? new(name, null, known.Source, known)
-            : new(name, null, Definition.KeyType == Api.KeyType.Hash || text is ['$', ..] ? FieldSource.Parse(name, Definition.KeyType) : null, null);
+            : Definition.KeyType == KeyType.Hash || text is ['$', ..] ? new(name, null, FieldSource.Parse(name, Definition.KeyType), null)
+            : new(name, null, null, null);
     }
 }

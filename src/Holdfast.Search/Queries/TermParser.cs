@@ -48,7 +48,8 @@ internal sealed class TermParser(QueryScanner scanner, IndexDefinition definitio
         do
         {
             CountTerm();
-            TermRange terms = ParseTag(IndexLayout.Term(Section.Value, field?.Number ?? 0, default), field?.Has(FieldOptions.CaseSensitive) == true);
+            TermRange terms = ParseTag(
+                IndexLayout.Term(Section.Value, field?.Number ?? 0, default), field?.Has(FieldOptions.CaseSensitive) == true);
             tags.Add(field is null ? new OrClause([])
                 : terms is { IsExact: true, Start.Length: IndexLayout.TermHeadBytes } ? Empty([field])
                 : new TermClause(terms));

@@ -58,7 +58,8 @@ public sealed class IndexCatalog
         var reader = new ByteReader(encoded);
         while (!reader.IsAtEnd && !reader.Failed && encoded.Length <= MaxBytes && entries.Count < MaxIndexes)
         {
-            entries.Add(new(ByteBuffer.ReadCounted(ref reader).ToArray(), ByteBuffer.ReadList(ref reader), ByteBuffer.ReadList(ref reader)));
+            entries.Add(
+                new(ByteBuffer.ReadCounted(ref reader).ToArray(), ByteBuffer.ReadList(ref reader), ByteBuffer.ReadList(ref reader)));
         }
 
         return reader.Failed || !reader.IsAtEnd ? null : encoded.IsEmpty ? Empty : new(entries, encoded.ToArray());

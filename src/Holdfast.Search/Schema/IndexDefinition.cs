@@ -34,7 +34,9 @@ public sealed class IndexDefinition
         List<IndexField> fields = [];
         while (arguments.HasMore)
         {
-            byte number = fields.Count < MaxFields ? (byte)fields.Count : throw SearchException.OverLimit("the schema", MaxFields, "fields");
+            byte number = fields.Count < MaxFields
+                ? (byte)fields.Count
+                : throw SearchException.OverLimit("the schema", MaxFields, "fields");
             var added = new IndexField(arguments, number, KeyType);
             fields.Add(_byName.TryAdd(added.Name, added) ? added : throw new SearchException($"Duplicate field in schema - {added.Name}"));
         }

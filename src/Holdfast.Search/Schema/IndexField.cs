@@ -88,7 +88,9 @@ public sealed class IndexField
 
         if (Type == FieldType.Tag && arguments.TryTake("SEPARATOR"))
         {
-            Separator = arguments.Take("SEPARATOR") is [var one] ? one : throw new SearchException("Tag separator must be a single character");
+            Separator = arguments.Take("SEPARATOR") is [var one]
+                ? one
+                : throw new SearchException("Tag separator must be a single character");
             return true;
         }
 

@@ -29,7 +29,8 @@ public sealed class IndexWriter(IndexDefinition definition, IItemTree tree, IInd
     {
         // Deadlines are the last section.
         if (tree.Count == 0 || tree[tree.Count - 1][0] != (byte)Section.Deadline
-            || (tree[tree.PositionOf([(byte)Section.Deadline])] is var first && Numbers.FromSortable(first[IndexLayout.TermHeadBytes..]) > timeMs))
+            || (tree[tree.PositionOf([(byte)Section.Deadline])] is var first
+                && Numbers.FromSortable(first[IndexLayout.TermHeadBytes..]) > timeMs))
         {
             return null;
         }

@@ -5,7 +5,7 @@ namespace Holdfast.Search;
 /// <summary>The Levenshtein distance, for fuzzy terms.</summary>
 internal static class EditDistance
 {
-    /// <summary>Whether so many changed characters can make two texts equal. It branches three ways for each, so they must be few.</summary>
+    /// <summary>Whether so many edits can make two texts equal. It branches three ways for each, so they must be few.</summary>
     public static bool IsWithin(ReadOnlySpan<byte> left, ReadOnlySpan<byte> right, int edits)
     {
         while (!left.IsEmpty && FirstLength(left) is var length && right.StartsWith(left[..length]))

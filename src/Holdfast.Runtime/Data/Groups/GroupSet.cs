@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using Holdfast.Keyspace;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Control.SystemGroup;
 
@@ -12,6 +13,7 @@ internal sealed class GroupSet
     private PartitionReplica?[] _byPartition = [];
     private readonly Queue<Replica> _dirty = new();
     private readonly TickSchedule _schedule = new();
+    private readonly IndexResources _indexResources = new();
 
     /// <summary>All replicas, in the order in which they began.</summary>
     public IReadOnlyList<Replica> All => _all;
@@ -40,6 +42,7 @@ internal sealed class GroupSet
             _byPartition[id] = partition;
             _partitions.Add(partition);
             partition.LongWork.Scheduler = LongWork;
+            partition.Machine.State.Indexes.Resources = _indexResources;
         }
 
         System ??= replica as SystemReplica;

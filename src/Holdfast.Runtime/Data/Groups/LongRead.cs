@@ -24,9 +24,12 @@ internal sealed class LongRead
         (reply with { Payload = default }).Write(encoded);
         _reply = encoded.WrittenSpan.ToArray();
         _payload = SharedArrays.TryFind(reply.Payload, out ArraySegment<byte> shared) ? shared : reply.Payload.ToArray();
-        session.LongReads++;
+        session.LongReads += Search is null ? 1 : 0;
         session.CountWork(WorkOfAttempt);
     }
+
+    /// <summary>A search isn't counted for its session, where it would hold up all other reads that a node forwards.</summary>
+    public SearchRead? Search => _rest as SearchRead;
 
     /// <summary>Runs a slice; true once the read has ended. It ends early if its client has left.</summary>
     /// <param name="messages">The partition's barrier, if it has one.</param>
@@ -49,17 +52,18 @@ internal sealed class LongRead
     }
 
     /// <summary>Ends the read with an error that lets its client retry.</summary>
-    public void Refuse()
+    public void Refuse() => Refuse(FaultCode.Overloaded, "this node's replica of the partition was replaced during the read; retry");
+
+    public void Refuse(FaultCode fault, string reason)
     {
         _ = Reply.TryRead(_reply, out Reply reply, out _);
-        const string Why = "this node's replica of the partition was replaced during the read; retry";
-        _session.Refuse(reply.ServedBy, reply.Id, FaultCode.Overloaded, Outcome.NotApplied, Why, 100);
+        _session.Refuse(reply.ServedBy, reply.Id, fault, Outcome.NotApplied, reason, 100);
         End();
     }
 
     private void End()
     {
-        _session.LongReads--;
+        _session.LongReads -= Search is null ? 1 : 0;
         _rest.Dispose();
     }
 }

@@ -16,7 +16,7 @@ internal sealed class LongWork(PartitionReplica replica)
     private readonly List<LongRead> _reads = [];
     private LogIndex _lookedAhead;
     private bool _isWriting;
-    private bool _isIndexing;
+    private bool _isTurnOfIndexes;
     private bool _wantsPause;
     private bool _isPaused;
     private int _slices;
@@ -30,13 +30,17 @@ internal sealed class LongWork(PartitionReplica replica)
     /// <summary>The writes that are being proposed in pieces.</summary>
     public LargeWrites Large { get; } = new(replica);
 
-    public int ReadCount => _reads.Count;
+    public IndexWork Indexes { get; } = new(replica);
+
+    public int ReadCount => _reads.Count + Indexes.SearchCount;
 
     /// <summary>Whether <see cref="RunSlice"/> has something to do.</summary>
-    public bool NeedsSlices => !replica.IsGone && (HasRequests || (_isIndexing && replica.IsSound));
+    public bool NeedsSlices => !replica.IsGone && (HasRequests || Indexes.NeedsSlices);
 
     /// <summary>Whether a client waits for the next slice.</summary>
-    public bool HasRequests => _isWriting || _reads.Count > 0 || Early.NeedsSlices || Large.NeedsSlices;
+    public bool HasRequests => HasCommands || Indexes.SearchCount > 0;
+
+    private bool HasCommands => _isWriting || _reads.Count > 0 || Early.NeedsSlices || Large.NeedsSlices;
 
     /// <summary>
     /// Whether the next entry may be applied now. If not, it waits for a later turn or for its long calls, and consensus delivers it again.
@@ -45,7 +49,7 @@ internal sealed class LongWork(PartitionReplica replica)
     /// <param name="isAssembled">Whether its command came in pieces, and so has an array of its own.</param>
     public bool MayApply(in Entry entry, bool isAssembled)
     {
-        if (Scheduler.IsTurnUsedUp)
+        if (Scheduler.IsTurnUsedUp || Indexes.PausesEntries)
         {
             _wantsPause = true;
             return false;
@@ -101,9 +105,9 @@ internal sealed class LongWork(PartitionReplica replica)
             return;
         }
 
-        (_wantsPause, _isPaused) = (false, _isWriting);
+        (_wantsPause, _isPaused) = (false, _isWriting || Indexes.PausesEntries);
         replica.Raft.PauseApply();
-        if (_isWriting)
+        if (_isPaused)
         {
             Scheduler.Add(this);
         }
@@ -116,7 +120,7 @@ internal sealed class LongWork(PartitionReplica replica)
     /// <summary>Lets consensus deliver entries again, unless a long write is still running.</summary>
     public void ResumeIfReady(GroupSet groups)
     {
-        if (_isPaused && !_isWriting)
+        if (_isPaused && !_isWriting && !Indexes.PausesEntries)
         {
             _isPaused = false;
             replica.Raft.ResumeApply();
@@ -124,20 +128,18 @@ internal sealed class LongWork(PartitionReplica replica)
         }
     }
 
-    /// <summary>Schedules the builds and updates of indexes, which get the slices that no request needs.</summary>
-    public void ScheduleIndexes()
-    {
-        _isIndexing = replica.IsSound && replica.Machine.State.Indexes.HasWork;
-        if (_isIndexing)
-        {
-            Scheduler.Add(this);
-        }
-    }
-
     /// <summary>Takes over a read that has turned out to be long.</summary>
     public void Add(LongRead read)
     {
-        _reads.Add(read);
+        if (read.Search is { } search)
+        {
+            Indexes.Add(read, search);
+        }
+        else
+        {
+            _reads.Add(read);
+        }
+
         Scheduler.Add(this);
     }
 
@@ -145,6 +147,13 @@ internal sealed class LongWork(PartitionReplica replica)
     /// <returns>The replica, if a request that waits there can now be proposed.</returns>
     public PartitionReplica? RunSlice(GroupSet groups, long nowMicros)
     {
+        _isTurnOfIndexes = Indexes.NeedsSlices && !(_isTurnOfIndexes && HasCommands);
+        if (_isTurnOfIndexes)
+        {
+            Indexes.RunSlice(nowMicros);
+            return null;
+        }
+
         _slices = (_slices + 1) % (2 * MaxRunningReads);
         bool isTurnOfWrites = _reads.Count == 0 || _slices % 2 == 0;
         if (isTurnOfWrites && _isWriting)
@@ -167,11 +176,6 @@ internal sealed class LongWork(PartitionReplica replica)
                 return replica;
             }
         }
-        else if (_reads.Count == 0)
-        {
-            replica.Machine.State.Indexes.RunSlice();
-            _isIndexing = replica.Machine.State.Indexes.HasWork;
-        }
         else if (_slices / 2 % _reads.Count is var index && _reads[index].Step(replica.Messages))
         {
             _reads.RemoveAt(index);
@@ -187,5 +191,6 @@ internal sealed class LongWork(PartitionReplica replica)
         Early.DropAll();
         _reads.ForEach(static read => read.Refuse());
         _reads.Clear();
+        Indexes.Abort();
     }
 }

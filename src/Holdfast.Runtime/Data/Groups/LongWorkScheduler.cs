@@ -20,6 +20,9 @@ internal sealed class LongWorkScheduler
     /// <summary>Keeps requests from timing out while long work advances.</summary>
     public WorkProgress Progress { get; } = new();
 
+    /// <summary>The engine's time at the start of this turn.</summary>
+    public long NowMicros { get; private set; }
+
     /// <summary>Whether the next turn has something to do.</summary>
     public bool HasWork => _busy.Count + _deferred.Count > 0;
 
@@ -71,7 +74,7 @@ internal sealed class LongWorkScheduler
             Progress.Note();
         }
 
-        _steps = 0;
+        (_steps, NowMicros) = (0, nowMicros);
         if (_busy.Count == 0)
         {
             return null;

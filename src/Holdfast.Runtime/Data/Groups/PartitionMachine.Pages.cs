@@ -38,6 +38,8 @@ internal sealed partial class PartitionMachine
         int shownBytes = request.Revision == Revision.None ? int.MaxValue : (int)Math.Min(request.Revision.Value, Limits.MaxPreviewBytes);
         bool stringsOnly = !keysOnly && request.Collections is null;
         bool withElements = !keysOnly && request.Collections is { WithElements: true } && shownBytes == int.MaxValue;
+        bool hidesDocuments = request.Collections is { WithElements: false, KnowsDocuments: false };
+        bool skipsTypes = stringsOnly || (hidesDocuments && !keysOnly);
         var query = new ListQuery
         {
             Start = request.Key,
@@ -49,11 +51,17 @@ internal sealed partial class PartitionMachine
             ShownBytes = shownBytes,
             KeysOnly = keysOnly,
             StringsOnly = stringsOnly,
+            SkipsDocuments = skipsTypes,
             WithElements = withElements,
             WithSpaces = withElements && request.Collections is { WithSpaces: true },
-            MaxSkipped = request.Cut.IsNone && !(stringsOnly && State.HasCollections) ? int.MaxValue : MaxPassedOver,
+            MaxSkipped = request.Cut.IsNone && !(skipsTypes && State.HasCollections) ? int.MaxValue : MaxPassedOver,
         };
-        var page = new PageWriter(this, keysOnly, request) { ShownBytes = shownBytes, WithElements = withElements };
+        var page = new PageWriter(this, keysOnly, request)
+        {
+            ShownBytes = shownBytes,
+            WithElements = withElements,
+            HidesDocuments = hidesDocuments,
+        };
         ListResult result;
         if (request.Cut.IsNone || Bugs.ShowsNowForMoments)
         {
@@ -188,6 +196,9 @@ internal sealed partial class PartitionMachine
 
         public bool WithElements { get; init; }
 
+        /// <summary>See <see cref="CollectionsAsked.KnowsDocuments"/>.</summary>
+        public bool HidesDocuments { get; init; }
+
         /// <summary>The numbered database whose keys are shown; negative: all.</summary>
         public int Database { get; init; } = -1;
 
@@ -215,7 +226,7 @@ internal sealed partial class PartitionMachine
                 Revision = pair.Entry.Revision,
                 TimeToLiveMs = machine.TimeToLive(pair.Entry.DeadlineMs),
             };
-            if (pair.Entry.Type != KeyType.String && _collections is not null)
+            if (pair.Entry.Type != KeyType.String && _collections is not null && !(HidesDocuments && pair.Entry.Type == KeyType.Json))
             {
                 (item.Type, item.Elements) = (pair.Entry.Type, pair.Entry.Elements);
                 if (WithElements)

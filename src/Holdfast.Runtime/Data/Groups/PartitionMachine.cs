@@ -50,6 +50,7 @@ internal sealed partial class PartitionMachine(
     {
         _skipped = Bugs.SkipsChangesOfSnapshots ? state.Revision : _skipped;
         _begunWith = Bugs.LosesEditsOfSnapshots ? state.Revision : _begunWith;
+        state.Indexes.Resources = State.Indexes.Resources;
         State.Dispose();
         State = state;
     }

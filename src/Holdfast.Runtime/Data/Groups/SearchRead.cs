@@ -2,7 +2,6 @@ using System.Text;
 using Holdfast.Api;
 using Holdfast.Buffers;
 using Holdfast.Keyspace;
-using Holdfast.Search;
 
 namespace Holdfast.Runtime.Data.Groups;
 
@@ -18,6 +17,9 @@ internal sealed class SearchRead : ISlicedRead
     private IndexRead? _read;
 
     private SearchRead(PartitionMachine machine) => _machine = machine;
+
+    /// <inheritdoc cref="IndexRead.IsStarved"/>
+    public bool IsStarved => _read is { IsStarved: true };
 
     /// <summary>Runs the first slice. If that is not enough, <paramref name="rest"/> completes the reply.</summary>
     public static void Begin(PartitionMachine machine, scoped ReadOnlySpan<byte> request, ref Reply reply, out ISlicedRead? rest)
@@ -45,7 +47,8 @@ internal sealed class SearchRead : ISlicedRead
         try
         {
             long maxBytes = Math.Min(MaxResultBytes, _machine.MaxReadBytes / SharesOfReplyBudget);
-            if (!(_read ??= new IndexRead(_machine.State, IndexRequest.Read(request), maxBytes)).Step())
+            _read ??= new IndexRead(_machine.State, _machine.State.Indexes.Resources.Requests.Read(request), maxBytes);
+            if (!_read.Step())
             {
                 return false;
             }
@@ -54,7 +57,8 @@ internal sealed class SearchRead : ISlicedRead
         {
             // The front end adds the error code.
             ReadOnlySpan<byte> message = Encoding.UTF8.GetBytes(refusal.Message);
-            PartitionMachine.SetResult(ApplyStatus.InvalidArgument, message[(message.StartsWith("ERR "u8) ? "ERR ".Length : 0)..], ref reply);
+            message = message.StartsWith("ERR "u8) ? message["ERR ".Length..] : message;
+            PartitionMachine.SetResult(ApplyStatus.InvalidArgument, message, ref reply);
             return true;
         }
 

@@ -108,7 +108,7 @@ internal sealed class PartitionUpkeep(LocalNode node, GroupSet groups, SnapshotT
         foreach (PartitionReplica replica in groups.Partitions)
         {
             replica.Machine.State.Indexes.LimitGrowth(roomBytes);
-            replica.LongWork.ScheduleIndexes();
+            replica.LongWork.Indexes.ScheduleUpdates();
         }
     }
 

@@ -1,0 +1,70 @@
+using Holdfast.Api;
+
+namespace Holdfast.Runtime.Data.Groups;
+
+/// <summary>
+/// A replica's searches that need further slices, and the builds and updates of its indexes. A search can wait long for a build, so it
+/// takes no place among the other long reads.
+/// </summary>
+internal sealed class IndexWork(PartitionReplica replica)
+{
+    private const int MaxRunningSearches = 4;
+
+    // A leader doesn't learn that the client of a forwarded search has left.
+    private const long MaxSearchMicros = 60_000_000;
+
+    private readonly List<(LongRead Read, SearchRead Search, long DeadlineMicros)> _searches = [];
+    private bool _isUpdating;
+    private int _turn;
+
+    public int SearchCount => _searches.Count;
+
+    public bool NeedsSlices => _searches.Count > 0 || (_isUpdating && replica.IsSound);
+
+    /// <summary>Whether entries must wait until an index has caught up for a search.</summary>
+    public bool PausesEntries { get; private set; }
+
+    /// <summary>Schedules the builds and updates, if there are any.</summary>
+    public void ScheduleUpdates()
+    {
+        _isUpdating = replica.IsSound && replica.Machine.State.Indexes.HasWork;
+        if (_isUpdating)
+        {
+            replica.LongWork.Scheduler.Add(replica.LongWork);
+        }
+    }
+
+    public void Add(LongRead read, SearchRead search) =>
+        _searches.Add((read, search, replica.LongWork.Scheduler.NowMicros + MaxSearchMicros));
+
+    public void RunSlice(long nowMicros)
+    {
+        int running = Math.Min(_searches.Count, MaxRunningSearches);
+        _turn = (_turn + 1) % (running + (_isUpdating ? 1 : 0));
+        if (running > 0 && _searches[0].DeadlineMicros <= nowMicros)
+        {
+            _searches[0].Read.Refuse(FaultCode.Timeout, "the query, or the build of its index, took more than 60 seconds");
+            _searches.RemoveAt(0);
+        }
+        else if (_turn == running)
+        {
+            replica.Machine.State.Indexes.RunSlice();
+            _isUpdating = replica.Machine.State.Indexes.HasWork;
+        }
+        else if (_searches[_turn].Read.Step(replica.Messages))
+        {
+            _searches.RemoveAt(_turn);
+        }
+
+        PausesEntries = _searches.Exists(static waiting => waiting.Search.IsStarved);
+    }
+
+    /// <summary>Fails the searches, and drops the indexes of a state that is replaced or can't be trusted.</summary>
+    public void Abort()
+    {
+        _searches.ForEach(static waiting => waiting.Read.Refuse());
+        _searches.Clear();
+        PausesEntries = _isUpdating = false;
+        replica.Machine.State.Indexes.Discard();
+    }
+}
