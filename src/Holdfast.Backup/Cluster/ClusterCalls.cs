@@ -1,6 +1,7 @@
 using System.Buffers;
 using Holdfast.Api;
 using Holdfast.Primitives;
+using Holdfast.Search;
 
 namespace Holdfast.Backup.Cluster;
 
@@ -51,6 +52,15 @@ internal sealed class ClusterCalls(IBackupCluster cluster, TimeProvider clock)
             new Request { Operation = Operation.Changes, Flags = RequestFlags.FromNow, Partition = partition, Value = HistoryUse.Query },
         static answer => ((ulong)ReplyOf(answer).Number, HistoryUse.Read(ReplyOf(answer).Payload)),
         cancellation);
+
+    /// <summary>
+    /// The index definitions; null below their feature level. Read them before taking a moment: a flush between the two must not leave the
+    /// moment's keys without their indexes.
+    /// </summary>
+    public async Task<IndexCatalog?> ReadIndexesAsync(CancellationToken cancellation) =>
+        cluster.View.FeatureLevel?.Active >= FeatureLevels.Indexes
+            ? IndexCatalog.Read(ReplyOf(await AskAsync(CatalogRequests.Read, cancellation)).Payload)
+            : null;
 
     /// <summary>Whether all partitions still have their changes after the given revisions.</summary>
     public async Task<bool> HasChangesAfterAsync(ulong[] positions, CancellationToken cancellation) => !(await AskAllAsync(
@@ -278,4 +288,7 @@ internal sealed record Moment(DateTimeOffset Time, ulong[] Positions, ulong Clus
 
     /// <summary>The number of keys; null when they weren't counted.</summary>
     public long? Keys { get; init; }
+
+    /// <summary>The index definitions; null if they are not known.</summary>
+    public IndexCatalog? Indexes { get; init; }
 }

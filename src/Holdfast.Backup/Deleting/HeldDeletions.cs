@@ -3,6 +3,7 @@ using System.Text;
 using Holdfast.Api;
 using Holdfast.Backup.Cluster;
 using Holdfast.Backup.Taking;
+using Holdfast.Search;
 
 namespace Holdfast.Backup.Deleting;
 
@@ -110,7 +111,7 @@ internal sealed class HeldDeletions(ClusterCalls calls, TimeProvider clock, Acti
                 _problem = null;
                 foreach (Ticket ticket in _unreleased.Where(ticket => ticket.AfterStep < number).ToArray())
                 {
-                    Release(ticket, new DeletionRelease(saved.Positions, saved));
+                    Release(ticket, new DeletionRelease(saved.Positions, saved, saved.Indexes));
                 }
             }
 
@@ -155,8 +156,10 @@ internal sealed class HeldDeletions(ClusterCalls calls, TimeProvider clock, Acti
     private async Task CheckAsync(Ticket ticket, PlannedDeletion deletion, HistoryMargin? margin)
     {
         ulong[]? positions = null;
+        IndexCatalog? indexes = null;
         try
         {
+            indexes = deletion.Kind == BulkDeletionKind.Clear ? null : await calls.ReadIndexesAsync(CancellationToken.None);
             positions = margin is null ? null : await margin.TryFitAsync(deletion, CancellationToken.None);
         }
         catch (BackupRefusedException)
@@ -171,7 +174,7 @@ internal sealed class HeldDeletions(ClusterCalls calls, TimeProvider clock, Acti
                 if (positions is not null && _unreleased.Contains(ticket))
                 {
                     _hasReleasedSmall = true;
-                    Release(ticket, new DeletionRelease(positions, Saved: null));
+                    Release(ticket, new DeletionRelease(positions, Saved: null, indexes));
                 }
             }
 

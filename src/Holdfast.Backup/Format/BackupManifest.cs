@@ -1,6 +1,7 @@
 using System.Text.Json.Serialization;
 using Holdfast.Api;
 using Holdfast.Redis;
+using Holdfast.Search;
 
 namespace Holdfast.Backup.Format;
 
@@ -34,6 +35,9 @@ public sealed record BackupManifest
 
     /// <summary>The format of backups with values above 16 MiB.</summary>
     public const int LargeValuesFormat = 6;
+
+    /// <summary>The format of backups with index definitions.</summary>
+    public const int IndexesFormat = 6;
 
     /// <summary>The newest format that this version reads.</summary>
     public static int NewestFormat { get; } = Math.Max(WholePartitionsFormat, TypeTable.All.Max(static type => type.BackupFormat));
@@ -83,6 +87,9 @@ public sealed record BackupManifest
     /// <summary>The libraries of functions, where they have changed since the manifest before; else null. Versions that don't know them leave them out.</summary>
     public FunctionLibraries? Libraries { get; init; }
 
+    /// <summary>The encoded catalog of indexes, which is empty if there are none; null if an earlier manifest has it.</summary>
+    public byte[]? Indexes { get; init; }
+
     /// <summary>The files, in the order in which they are to be read.</summary>
     public IReadOnlyList<BackupFile> Files { get; init; } = [];
 
@@ -119,6 +126,13 @@ public sealed record BackupManifest
     /// <summary>The bytes of all files.</summary>
     [JsonIgnore]
     public long Bytes => Files.Sum(static file => (long)file.Bytes);
+
+    /// <summary>Sets <see cref="Indexes"/>, and raises the format if the manifest or one of its moments has an index.</summary>
+    internal BackupManifest WithIndexes(IndexCatalog? catalog)
+    {
+        bool hasAny = catalog?.Entries.Count > 0 || Moments?.Any(static moment => moment.Indexes?.Length > 0) == true;
+        return this with { Indexes = catalog?.Encoded, Format = Math.Max(Format, hasAny ? IndexesFormat : 0) };
+    }
 }
 
 /// <summary>A moment inside a part with changes. The part has the last change of each key before it.</summary>
@@ -134,6 +148,9 @@ public sealed record BackupMoment(DateTimeOffset Time, IReadOnlyList<ulong> To)
 
     /// <summary>The libraries of functions, if they changed since the moment before.</summary>
     public FunctionLibraries? Libraries { get; init; }
+
+    /// <summary>The encoded catalog of indexes, if it changed since the moment before.</summary>
+    public byte[]? Indexes { get; init; }
 }
 
 /// <summary>The details of a named restore point.</summary>

@@ -97,11 +97,16 @@ internal sealed class PlanFinder(IBackupStore store, string cluster)
         }
 
         RestorePlan? plan = await FollowAsync(writtenBy, part => part.To.AreUpTo(point.To), last, point.To, cancellation);
-        return plan is null
-            ? null : plan with { Time = point.Time, Point = BackupNames.PointName(named.Id), IsExact = point.Point is { IsExact: true } };
+        return plan is null ? null : plan with
+        {
+            Time = point.Time,
+            Point = BackupNames.PointName(named.Id),
+            IsExact = point.Point is { IsExact: true },
+            Indexes = point.Indexes ?? plan.Indexes,
+        };
     }
 
-    /// <summary>The changes of a part up to an earlier moment. Users and libraries are those of the last of the given moments.</summary>
+    /// <summary>The changes of a part up to an earlier moment. Users, libraries and indexes are those of the last given moment.</summary>
     private static ReadPart Truncate(ReadPart part, BackupMoment end, IReadOnlyList<BackupMoment> moments) => part with
     {
         Manifest = part.Manifest with
@@ -111,6 +116,7 @@ internal sealed class PlanFinder(IBackupStore store, string cluster)
             Flushed = end.Flushed ?? new ulong[end.To.Count],
             Users = moments.LastOrDefault(static moment => moment.Users is not null)?.Users,
             Libraries = moments.LastOrDefault(static moment => moment.Libraries is not null)?.Libraries,
+            Indexes = moments.LastOrDefault(static moment => moment.Indexes is not null)?.Indexes,
         },
     };
 

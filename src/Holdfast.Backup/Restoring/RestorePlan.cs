@@ -22,6 +22,7 @@ internal sealed record RestorePlan
     {
         (Copy, Changes) = (copy, changes);
         Time = Parts.Max(static part => part.Manifest.Time);
+        Indexes = Parts.LastOrDefault(static part => part.Manifest.Indexes is not null)?.Manifest.Indexes ?? [];
     }
 
     /// <summary>The copy.</summary>
@@ -61,6 +62,9 @@ internal sealed record RestorePlan
 
     /// <summary>The libraries of functions at that moment; null when there never were any.</summary>
     public FunctionLibraries? Libraries => Parts.LastOrDefault(static part => part.Manifest.Libraries is not null)?.Manifest.Libraries;
+
+    /// <summary>The encoded catalog of indexes at that moment.</summary>
+    public byte[] Indexes { get; init; }
 
     /// <summary>All of it, in the order in which it is to be read.</summary>
     public IEnumerable<ReadPart> Parts => Changes.Prepend(Copy);

@@ -52,6 +52,8 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
 
         RequireFeatureLevel(plan, keys.Spaces);
         await CheckSpacesAsync(keys.Spaces, options, cancellation);
+        CatalogWriter? indexes = place.AreAll && plan.Indexes.Length > 0 ? new CatalogWriter(_calls, plan.Indexes) : null;
+        await (indexes?.CheckAsync(cancellation) ?? Task.CompletedTask);
         long inTheWay = place.HasKeys ? await CountExistingAsync(place, options.Replaces, cancellation) : 0;
         IReadOnlyList<UserChange> users = (options.WithSettings ? plan.Users?.Users : null) ?? [];
         var result = new RestoreResult(source, plan.Time, keys.Count, inTheWay, [.. users.Select(static user => user.Name)])
@@ -93,6 +95,7 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
             await RestoreLibrariesAsync(libraries, cancellation);
         }
 
+        await (indexes?.WriteAsync(cancellation) ?? Task.CompletedTask);
         if (options.WithSettings)
         {
             await RestoreNameAsync(plan.Parts.Last().Manifest, cancellation);

@@ -2,6 +2,7 @@ using Holdfast.Backup.Cluster;
 using Holdfast.Backup.Format;
 using Holdfast.Backup.Restoring;
 using Holdfast.Backup.Stores;
+using Holdfast.Search;
 
 namespace Holdfast.Backup.Taking;
 
@@ -92,12 +93,14 @@ internal sealed class BackupWork(IBackupCluster cluster, IBackupStore store, Tim
     /// <summary>Begins to copy all pairs, beside the steps that follow.</summary>
     public async Task BeginCopyAsync(CancellationToken cancellation)
     {
-        Moment moment = await _calls.TakeMomentAsync(countKeys: true, cancellation);
+        IndexCatalog? indexes = await _calls.ReadIndexesAsync(cancellation);
+        Moment moment = await _calls.TakeMomentAsync(countKeys: true, cancellation) with { Indexes = indexes };
         if (_changes is null)
         {
             Start(moment);
         }
 
+        _changes!.NoteCopy(moment);
         _copy = new PairCopy(_calls, store, clock, IsForUndo);
         _copyEnds = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         _copying = _copy.RunAsync(moment, _copyEnds.Token);

@@ -2,6 +2,7 @@ using Holdfast.Api;
 using Holdfast.Backup.Cluster;
 using Holdfast.Backup.Format;
 using Holdfast.Backup.Stores;
+using Holdfast.Search;
 
 namespace Holdfast.Backup.Taking;
 
@@ -24,6 +25,9 @@ internal sealed class ChangeStream(ClusterCalls calls, IBackupStore store, TimeP
     private long _usersVersion = -1;
     private ulong _librariesVersion;
 
+    /// <summary>The catalog that a restore of <see cref="Reached"/> would find; null if that is not certain.</summary>
+    private ulong? _indexesId = start.Indexes?.Id;
+
     /// <summary>The moment up to which everything is written.</summary>
     public Moment Reached { get; private set; } = start;
 
@@ -45,6 +49,9 @@ internal sealed class ChangeStream(ClusterCalls calls, IBackupStore store, TimeP
     /// <summary>See <see cref="BackupManifest.UnbrokenSince"/>.</summary>
     public DateTimeOffset UnbrokenSince { get; set; } = start.Time;
 
+    /// <summary>A full backup may store a catalog that no step sees. The next part then has to supersede it.</summary>
+    public void NoteCopy(Moment began) => _indexesId = began.Indexes?.Id == _indexesId ? _indexesId : null;
+
     /// <summary>Writes what has changed until now. Null when nothing has.</summary>
     /// <exception cref="ChangesLostException">The cluster no longer has all of it.</exception>
     public async Task<BackupManifest?> AdvanceAsync(CancellationToken cancellation)
@@ -54,7 +61,9 @@ internal sealed class ChangeStream(ClusterCalls calls, IBackupStore store, TimeP
         ulong[] now = await calls.ReadPositionsAsync(cancellation);
         BackupUsers? users = calls.Cluster.Users is { } known && known.Version != _usersVersion ? known : null;
         FunctionLibraries? libraries = calls.Cluster.Libraries is { } loaded && loaded.Version != _librariesVersion ? loaded : null;
-        if (now.AsSpan().SequenceEqual(Reached.Positions) && users is null && libraries is null && !IsForUndo)
+        IndexCatalog? indexes = await calls.ReadIndexesAsync(cancellation);
+        bool hasNewIndexes = HasNewIndexes(indexes, Sampler?.Between(Reached, new Moment(before, now, ClusterMs: 0)) ?? []);
+        if (now.AsSpan().SequenceEqual(Reached.Positions) && users is null && libraries is null && !hasNewIndexes && !IsForUndo)
         {
             Reached = Reached with { Time = before };
             return null;
@@ -76,7 +85,7 @@ internal sealed class ChangeStream(ClusterCalls calls, IBackupStore store, TimeP
             overflows ??= new Overflows(calls.Cluster.View, ClusterClock.At(moment, clock));
             try
             {
-                if (await WriteAsync(moment, overflows, users, libraries, cancellation) is { } manifest)
+                if (await WriteAsync(moment with { Indexes = indexes }, overflows, users, libraries, cancellation) is { } manifest)
                 {
                     return manifest;
                 }
@@ -129,6 +138,7 @@ internal sealed class ChangeStream(ClusterCalls calls, IBackupStore store, TimeP
             Files = await writer.CompleteAsync(cancellation),
             Format = Math.Max(writer.Format, overflows.Partitions.Count > 0 ? BackupManifest.WholePartitionsFormat : 0),
         };
+        manifest = manifest.WithIndexes(HasNewIndexes(moment.Indexes, samples) ? moment.Indexes : null);
         manifest = manifest with { TotalBytes = Sampler is null ? null : TotalBytes + manifest.Bytes };
         await ManifestFiles.WriteAsync(store, manifest, id, cancellation);
         foreach (NamedPoint point in named)
@@ -140,13 +150,17 @@ internal sealed class ChangeStream(ClusterCalls calls, IBackupStore store, TimeP
 
         (Reached, LastId, TotalBytes) = (moment, id, TotalBytes + manifest.Bytes);
         (_usersVersion, _librariesVersion) = (users?.Version ?? _usersVersion, libraries?.Version ?? _librariesVersion);
+        _indexesId = moment.Indexes?.Id;
         return manifest;
     }
+
+    private bool HasNewIndexes(IndexCatalog? now, IReadOnlyList<Sample> samples) =>
+        now is not null && (now.Id != _indexesId || samples.Any(sample => sample.Indexes?.Id != now.Id));
 
     private List<BackupMoment> Describe(IReadOnlyList<Sample> samples, ChangePart part)
     {
         var moments = new List<BackupMoment>();
-        (long usersVersion, ulong librariesVersion) = (_usersVersion, _librariesVersion);
+        (long usersVersion, ulong librariesVersion, ulong? indexesId) = (_usersVersion, _librariesVersion, _indexesId);
         foreach (Sample sample in samples.Where(sample => part.CanRestore(sample.Positions)))
         {
             ulong[] flushed = part.FlushedBy(sample.Positions);
@@ -155,7 +169,9 @@ internal sealed class ChangeStream(ClusterCalls calls, IBackupStore store, TimeP
                 Flushed = flushed.Any(static revision => revision > 0) ? flushed : null,
                 Users = sample.Users?.Version > usersVersion ? sample.Users : null,
                 Libraries = sample.Libraries.Version > librariesVersion ? sample.Libraries : null,
+                Indexes = sample.Indexes?.Id != indexesId ? sample.Indexes?.Encoded : null,
             });
+            indexesId = sample.Indexes?.Id;
             usersVersion = Math.Max(usersVersion, sample.Users?.Version ?? -1);
             librariesVersion = Math.Max(librariesVersion, sample.Libraries.Version);
         }

@@ -2,6 +2,7 @@ using System.Text;
 using Holdfast.Api;
 using Holdfast.Backup.Cluster;
 using Holdfast.Backup.Format;
+using Holdfast.Search;
 
 namespace Holdfast.Backup.Taking;
 
@@ -26,7 +27,8 @@ internal sealed record NamedPoint(string Id, string Scope, DateTimeOffset Time, 
 /// <summary>The state of the backups when a deletion was released.</summary>
 /// <param name="Acknowledged">Positions that include every write that was acknowledged before the deletion was sent.</param>
 /// <param name="Saved">The restorable moment at those positions, if the deletion waited for one.</param>
-internal sealed record DeletionRelease(ulong[] Acknowledged, Moment? Saved);
+/// <param name="Indexes">The index definitions before a flush. No history has them, and the last sample may be too old.</param>
+internal sealed record DeletionRelease(ulong[] Acknowledged, Moment? Saved, IndexCatalog? Indexes);
 
 /// <summary>Returns the recent releases of deletions like one that a partition reports, the oldest first.</summary>
 internal delegate IReadOnlyList<DeletionRelease> ReleaseLookup(BulkDeletion report);

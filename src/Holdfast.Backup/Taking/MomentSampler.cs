@@ -1,11 +1,12 @@
 using Holdfast.Api;
 using Holdfast.Backup.Cluster;
 using Holdfast.Backup.Format;
+using Holdfast.Search;
 
 namespace Holdfast.Backup.Taking;
 
-/// <summary>A consistent moment of all partitions, with the users and libraries of that time.</summary>
-internal sealed record Sample(DateTimeOffset Time, ulong[] Positions, BackupUsers? Users, FunctionLibraries Libraries);
+/// <summary>A consistent moment of all partitions, with the users, libraries and indexes of that time.</summary>
+internal sealed record Sample(DateTimeOffset Time, ulong[] Positions, BackupUsers? Users, FunctionLibraries Libraries, IndexCatalog? Indexes);
 
 /// <summary>
 /// Records consistent moments between the steps of a backup, so that a restore can stop at each of them. It never touches the store, so a
@@ -51,8 +52,10 @@ internal sealed class MomentSampler(ClusterCalls calls, TimeProvider clock)
         (ulong Position, IReadOnlyList<BulkDeletion> Deletions)[] now = await calls.ReadDeletionsAsync(_last?.Positions, cancellation);
         (BackupUsers? users, FunctionLibraries libraries) = (calls.Cluster.Users, calls.Cluster.Libraries);
         users = users?.Version == _last?.Users?.Version ? _last?.Users : users;
+        IndexCatalog? indexes = await calls.ReadIndexesAsync(cancellation);
+        indexes = indexes?.Id == _last?.Indexes?.Id ? _last?.Indexes : indexes;
         if (_last is { } last && ReferenceEquals(users, last.Users) && libraries.Version == last.Libraries.Version
-            && now.Select(static partition => partition.Position).SequenceEqual(last.Positions))
+            && indexes == last.Indexes && now.Select(static partition => partition.Position).SequenceEqual(last.Positions))
         {
             return;
         }
@@ -66,7 +69,7 @@ internal sealed class MomentSampler(ClusterCalls calls, TimeProvider clock)
         if (clock.GetUtcNow() - moment.Time <= MaxDuration)
         {
             var sample = new Sample(
-                DateTimeOffset.FromUnixTimeMilliseconds(moment.Time.ToUnixTimeMilliseconds()), moment.Positions, users, libraries);
+                DateTimeOffset.FromUnixTimeMilliseconds(moment.Time.ToUnixTimeMilliseconds()), moment.Positions, users, libraries, indexes);
             Add(sample);
 
             // The earlier positions, so that a deletion that started between the two requests is seen next time.

@@ -44,6 +44,7 @@ internal sealed class PairCopy(ClusterCalls calls, IBackupStore store, TimeProvi
             Files = await writer.CompleteAsync(cancellation),
             Format = writer.Format,
         };
+        manifest = manifest.WithIndexes(began.Indexes);
         await ManifestFiles.WriteAsync(store, manifest, id, cancellation);
         return (id, manifest);
     }

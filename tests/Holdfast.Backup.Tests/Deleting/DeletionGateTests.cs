@@ -84,6 +84,25 @@ public sealed class DeletionGateTests : IAsyncLifetime, IDisposable
         Assert.Equal(before, other.All());
     }
 
+    [Theory]
+    [InlineData(10, null)]
+    [InlineData(2_200, 0)]
+    public async Task The_point_before_a_flush_has_an_index_that_no_sample_saw(int keys, int? database)
+    {
+        await StartAsync();
+        _cluster.PutAll("1", [.. Enumerable.Range(0, keys).Select(static i => $"shop/{i}")]);
+        _cluster.SetIndexes("shop color");
+        Assert.True(await _otherNode.Deletions.WaitAsync(PlannedDeletion.OfFlush(database)).WaitAsync(Timeout));
+        _cluster.FlushAtomically(database);
+        Assert.Empty(_cluster.Indexes());
+        await UntilAsync(() => _store.CountIn("points") > 0, TimeSpan.FromSeconds(1));
+
+        using var other = new StoredCluster(1, "another");
+        await new Restorer(other, _store, _clock, new Progress<BackupProgress>())
+            .RunAsync(new RestoreOptions { Point = database is null ? "before-flushall" : "before-flushdb" }, default);
+        Assert.Equal(["shop color"], other.Indexes());
+    }
+
     [Fact]
     public async Task A_small_deletion_with_current_backups_does_not_wait_for_the_store()
     {

@@ -5,6 +5,7 @@ using Holdfast.Api;
 using Holdfast.Backup.Cluster;
 using Holdfast.Backup.Format;
 using Holdfast.Primitives;
+using Holdfast.Search;
 using Holdfast.TestKit.Nodes;
 
 namespace Holdfast.Backup.Tests.Fakes;
@@ -73,6 +74,7 @@ internal sealed class StoredCluster : IBackupCluster, IDisposable
 
         lock (_lock)
         {
+            Searches += asked.Operation == Operation.Search ? 1 : 0;
             WhenAsked?.Invoke();
             HasKeptMoments |= asked.Operation == Operation.List && !asked.Cut.IsNone;
             AtLastMoment = asked.Operation == Operation.Cut ? All() : AtLastMoment;
@@ -87,6 +89,8 @@ internal sealed class StoredCluster : IBackupCluster, IDisposable
     /// <summary>The reads of changes that a real replica would hold back if it had nothing to show.</summary>
     public int WaitingReads { get; private set; }
 
+    public int Searches { get; private set; }
+
     public void Put(string key, string value, long? deadlineMs = null) => Done(new Request
     {
         Operation = Operation.Put,
@@ -100,6 +104,21 @@ internal sealed class StoredCluster : IBackupCluster, IDisposable
         Operation = Operation.SetLibraries,
         Value = JsonSerializer.SerializeToUtf8Bytes(new LibraryChange(Libraries.Version) { Put = [new FunctionLibrary(name, Encoding.UTF8.GetBytes(text))] }, LibraryJson.Default.LibraryChange),
     });
+
+    /// <summary>The indexes, each as its name, the name of its tag field, and its aliases.</summary>
+    public IReadOnlyList<string> Indexes() =>
+    [
+        .. ReadCatalog().Entries.Select(static entry => (byte[][])[entry.Name, entry.Arguments[^2], .. entry.Aliases])
+            .Select(static words => string.Join(' ', words.Select(Encoding.UTF8.GetString))),
+    ];
+
+    /// <summary>Replaces all indexes. They are written as in <see cref="Indexes"/>.</summary>
+    public void SetIndexes(params string[] indexes)
+    {
+        IEnumerable<CatalogEntry> entries = indexes.Select(static index => Array.ConvertAll(index.Split(' '), Encoding.UTF8.GetBytes))
+            .Select(static words => new CatalogEntry(words[0], [[.. "SCHEMA"u8], words[1], [.. "TAG"u8]], words[2..]));
+        Done(CatalogRequests.Replace(ReadCatalog(), IndexCatalog.Of(entries), View.Partitions.Count, key => (uint)PartitionOf(key)));
+    }
 
     public void Delete(string key) => Done(new Request { Operation = Operation.Delete, Key = Encoding.UTF8.GetBytes(key) });
 
@@ -328,6 +347,8 @@ internal sealed class StoredCluster : IBackupCluster, IDisposable
         reply.Write(changed);
         return changed.WrittenSpan.ToArray();
     }
+
+    private IndexCatalog ReadCatalog() => IndexCatalog.Read(ClusterCalls.ReplyOf(Carry(CatalogRequests.Read)).Payload)!;
 
     private void Done(in Request request)
     {

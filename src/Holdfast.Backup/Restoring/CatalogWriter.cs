@@ -1,0 +1,57 @@
+using Holdfast.Api;
+using Holdfast.Backup.Cluster;
+using Holdfast.Primitives;
+using Holdfast.Search;
+
+namespace Holdfast.Backup.Restoring;
+
+/// <summary>Restores index definitions. They replace the indexes and aliases with the same names; the others stay.</summary>
+internal sealed class CatalogWriter(ClusterCalls calls, byte[] encoded)
+{
+    private const int MaxAttempts = 20;
+
+    private readonly IndexCatalog _restored = IndexCatalog.Read(encoded) ?? throw Refusal("their definitions are malformed");
+
+    /// <exception cref="BackupRefusedException">The cluster can't take the indexes.</exception>
+    public async Task CheckAsync(CancellationToken cancellation) => Merge(await ReadAsync(cancellation));
+
+    public async Task WriteAsync(CancellationToken cancellation)
+    {
+        for (int attempt = 1; ; attempt++)
+        {
+            IndexCatalog current = await ReadAsync(cancellation);
+            try
+            {
+                await calls.AskAsync(
+                    CatalogRequests.Replace(current, Merge(current), calls.Partitions, key => (uint)calls.Cluster.PartitionOf(key)),
+                    cancellation);
+                return;
+            }
+            catch (BackupRefusedException changed) when (changed.Fault.Code == FaultCode.ConditionFailed && attempt < MaxAttempts)
+            {
+                // A client changed the catalog, or the reply to an applied request was lost.
+            }
+        }
+    }
+
+    private static BackupRefusedException Refusal(string reason) =>
+        new(new Fault(FaultCode.Unsupported, Outcome.NotApplied, $"can't restore the backup's indexes: {reason}"));
+
+    private async Task<IndexCatalog> ReadAsync(CancellationToken cancellation) => await calls.ReadIndexesAsync(cancellation)
+        ?? throw Refusal($"they need feature level {FeatureLevels.Indexes}; upgrade all nodes first");
+
+    private IndexCatalog Merge(IndexCatalog current)
+    {
+        bool IsFree(byte[] name) => _restored.IndexOf(name) < 0;
+        IEnumerable<CatalogEntry> kept = current.Entries.Where(entry => IsFree(entry.Name))
+            .Select(entry => new CatalogEntry(entry.Name, entry.Arguments, Array.FindAll(entry.Aliases, IsFree)));
+        try
+        {
+            return IndexCatalog.Of([.. kept, .. _restored.Entries]);
+        }
+        catch (SearchException overLimit)
+        {
+            throw Refusal($"{overLimit.Message}; drop some of the cluster's indexes first");
+        }
+    }
+}
