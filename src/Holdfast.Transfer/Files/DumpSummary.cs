@@ -6,6 +6,9 @@ internal sealed class DumpSummary
     /// <summary>The number of keys.</summary>
     public long Keys { get; set; }
 
+    /// <summary>Whether it has definitions of search indexes.</summary>
+    public bool HasIndexes { get; set; }
+
     /// <summary>The code of each library of functions.</summary>
     public List<byte[]> Libraries { get; } = [];
 

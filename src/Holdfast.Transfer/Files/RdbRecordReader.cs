@@ -20,6 +20,9 @@ internal sealed class RdbRecordReader(UnknownFields unknown, SkipReport skipRepo
     /// <summary>Whether the caller loads the libraries of functions.</summary>
     public bool PassesLibraries { get; init; }
 
+    /// <summary>Whether the caller creates the search indexes.</summary>
+    public bool PassesIndexes { get; init; }
+
     /// <summary>Whether something else may follow the file's end.</summary>
     public bool MayGoOn { get; init; }
 
@@ -32,6 +35,7 @@ internal sealed class RdbRecordReader(UnknownFields unknown, SkipReport skipRepo
         {
             summary.Keys += item is { Kind: RdbItemKind.Key or RdbItemKind.UnknownKey, IsLast: true } ? 1 : 0;
             summary.Libraries.AddRange(item.Kind == RdbItemKind.Library ? [item.Value] : []);
+            summary.HasIndexes |= item.Kind == RdbItemKind.Indexes;
             summary.IsAppendOnlyBase |= IsAppendOnlyBase(item);
             summary.StreamDatabase = (int)(Property(item, "repl-stream-db"u8) ?? summary.StreamDatabase);
         }
@@ -52,6 +56,11 @@ internal sealed class RdbRecordReader(UnknownFields unknown, SkipReport skipRepo
             {
                 unknown.Add(item.Kind == RdbItemKind.Library ? "function libraries" : item.Kind == RdbItemKind.UnknownKey
                     ? $"keys of type {item.Left}" : item.Left);
+            }
+
+            if (item.Kind == RdbItemKind.Indexes && !PassesIndexes)
+            {
+                skipReport.Warn("skipped the definitions of search indexes: run FT.CREATE again, or use 'holdfast migrate follow'");
             }
 
             if (item.Kind != RdbItemKind.Key)

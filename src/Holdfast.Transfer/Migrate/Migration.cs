@@ -49,6 +49,9 @@ internal sealed record Migration(string From, MigrationState State, string Place
     /// <summary>The keys that the cluster couldn't take, as <see cref="Redis.Replay.MissingKeys"/> writes them.</summary>
     public string? Missing { get; init; }
 
+    /// <summary>Whether some of those keys did not fit into <see cref="Missing"/>.</summary>
+    public bool HasMoreMissing { get; init; }
+
     /// <summary>Whether the copy from Redis includes JSON documents, which versions before 0.4.0 skipped.</summary>
     public bool HasDocuments { get; init; }
 

@@ -17,6 +17,11 @@ internal sealed class CommandRewriter(PostponedDeadlines later, SkipReport skipR
 
     public IEnumerable<ReplayCommand> Rewrite(ReplayCommand command)
     {
+        if (IndexCommands.Rewrite(command) is { } indexChange)
+        {
+            return [indexChange];
+        }
+
         byte[][]? words = !FieldDeadlines.AreIn(command) ? command.Words
             : HasFieldExpiry == false ? FieldDeadlines.Remove(command, skipReport)
             : FieldDeadlines.Postpone(command, clock.GetUtcNow().ToUnixTimeMilliseconds());

@@ -34,6 +34,10 @@ internal sealed class MissingKeys
                 .TakeWhile(key => (length += key.Length) <= MaxTextLength));
     }
 
+    /// <summary>Whether the result of <see cref="ToText"/> lacks some of the keys.</summary>
+    public bool IsTruncated(string? text, MissingKeys others) =>
+        text.AsSpan().Count(':') < _keys.Count + others._keys.Count(key => !_keys.Contains(key));
+
     /// <summary>Adds keys, except those that a cluster can never have.</summary>
     public void Add(params IEnumerable<SourceKey> keys) => _keys.UnionWith(keys.Where(key => key.Problem is null));
 

@@ -252,7 +252,7 @@ internal sealed class Replayer(EvictionGuard target, PostponedDeadlines later, S
             : isPropagated && step.Name is "MOVE" or "COPY" && reply?.Bytes is [(byte)'0']
                 ? "ERR no such key, or the destination key already exists"
             : null;
-        if (error is null)
+        if (error is null || IndexCommands.IsRepeated(step, error))
         {
             return null;
         }

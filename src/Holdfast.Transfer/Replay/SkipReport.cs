@@ -48,6 +48,11 @@ internal sealed class SkipReport(Action<string> notify)
                 known.First = $"{Shown(command.Words.Length > 1 ? command.Words[1] : [])}: {why}";
                 notify($"skipped {command.Name} {known.First}");
             }
+            else if (command is { Name: "FT.CREATE" or "FT.ALTER", Words: [_, var index, ..] } && known.Count < MaxNamedKeys)
+            {
+                // Each of these indexes needs the operator's attention.
+                notify($"skipped {command.Name} {Shown(index)}: {why}");
+            }
 
             _commands[command.Name] = (known.Count + 1, known.First);
         }

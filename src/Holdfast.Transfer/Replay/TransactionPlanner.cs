@@ -45,7 +45,8 @@ internal sealed class TransactionPlanner(IReplayTarget target)
     }
 
     /// <summary>EXEC runs FUNCTION after its commit, so a lost connection could store the position but skip the command.</summary>
-    private static bool CanShareTransaction(ReplayCommand step) => !step.IsFlush && step.Name != "FUNCTION";
+    private static bool CanShareTransaction(ReplayCommand step) =>
+        !step.IsFlush && step.Name != "FUNCTION" && IndexCommands.PublicName(step.Name) is null;
 
     private static bool CopiesValue(ReplayCommand step) =>
         step.Name is "SETBIT" or "BITFIELD" or "SETRANGE" or "BITOP" or "COPY" or "MOVE" or "RENAME" or "RENAMENX";

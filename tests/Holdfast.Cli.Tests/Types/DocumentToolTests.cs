@@ -8,6 +8,7 @@ using Holdfast.Cli.Output;
 using Holdfast.Cli.Tests.Support;
 using Holdfast.Client;
 using Holdfast.Redis;
+using Holdfast.RedisClient;
 using Holdfast.Transfer.Migrate;
 using Holdfast.Transfer.Migrate.Changes;
 using Holdfast.Transfer.Replay;
@@ -207,6 +208,29 @@ public sealed class DocumentToolTests : IDisposable
 
         Assert.Equal(keys, await target.KnownAsync(keys, withDocuments: true, default));
         Assert.Equal(keys[1..], await target.KnownAsync(keys, withDocuments: false, default));
+    }
+
+    [Fact]
+    public async Task A_mirror_removes_deleted_documents_but_not_skipped_ones()
+    {
+        await using SampleNode old = await SampleNode.StartAsync(KeyType.Json);
+        await using SampleNode node = await SampleNode.StartAsync(KeyType.Json);
+        await old.CallAsync("JSON.MSET", "deleted", "$", "1", "skipped", "$", "1");
+        await using CopyTarget target = await CopyTarget.OpenAsync(await SampleNode.ConnectAsync(old.Node), Migration.MirrorKey, default);
+        await using RedisLink link = await SampleNode.ConnectAsync(node.Node);
+        var skipped = new MissingKeys();
+        skipped.Add(new SourceKey(0, "skipped"));
+        var scanner = new OrphanKeyScanner(target, new KeyReader(node.Node.Client, link), skipped, keepsDocuments: false);
+        HashSet<string> removed = [];
+        while (!scanner.IsOver)
+        {
+            removed.UnionWith((await scanner.NextAsync(default)).Select(static command => Encoding.UTF8.GetString(command.Key)));
+        }
+
+        Assert.Equal("deleted", Assert.Single(removed));
+        Assert.False(skipped.IsTruncated(skipped.ToText(skipped), skipped));
+        skipped.Add(new SourceKey(0, new string('k', 30_000)));
+        Assert.True(skipped.IsTruncated(skipped.ToText(skipped), skipped));
     }
 
     [Fact]

@@ -20,6 +20,9 @@ public enum RdbItemKind : byte
     /// <summary>A property of the file: its name is <see cref="RdbFileItem.Key"/>, its text <see cref="RdbFileItem.Value"/>.</summary>
     Property,
 
+    /// <summary>The definitions of search indexes, which are not decoded.</summary>
+    Indexes,
+
     /// <summary>The end, where the checksum was right.</summary>
     End,
 }

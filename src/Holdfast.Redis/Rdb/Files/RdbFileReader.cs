@@ -112,9 +112,10 @@ public sealed class RdbFileReader(int maxValueBytes, long nowMs = 0)
             case RdbCode.Note:
                 return new RdbFileItem(RdbItemKind.Property) { Key = reader.String().ToArray(), Value = reader.String().ToArray() };
             case RdbCode.ModuleNote:
+                bool hasIndexes = RdbSkips.StartsIndexes(reader);
                 reader.Length();
                 RdbSkips.PassModule(ref reader);
-                break;
+                return new RdbFileItem(hasIndexes ? RdbItemKind.Indexes : RdbItemKind.None);
             case RdbCode.KeyNotes when !_isValkey:
                 for (ulong notes = reader.Length(); notes > 0 && !reader.Failed; notes--)
                 {

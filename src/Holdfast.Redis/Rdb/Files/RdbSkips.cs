@@ -31,6 +31,16 @@ internal static class RdbSkips
         }
     }
 
+    /// <summary>Whether a module's auxiliary data has search indexes. It starts with an ID, its place in the file, and a count.</summary>
+    public static bool StartsIndexes(RdbReader reader)
+    {
+        // The type name ft_index0, with six bits per character.
+        const ulong IndexType = 0x1FB7F8A775EC74;
+        const int VersionBits = 10;
+        (ulong id, _, _) = (reader.Length(), reader.Length(), reader.Length());
+        return (id >> VersionBits) == IndexType && (ModuleCode)reader.Length() == ModuleCode.Unsigned && reader.Length() > 0;
+    }
+
     /// <summary>Passes over what a module has written, behind its number.</summary>
     public static void PassModule(ref RdbReader reader)
     {

@@ -4,6 +4,7 @@ using Holdfast.Primitives;
 using Holdfast.Redis;
 using Holdfast.RedisClient;
 using Holdfast.Transfer.Eviction;
+using Holdfast.Transfer.Replay;
 
 namespace Holdfast.Transfer.Migrate.Changes;
 
@@ -39,6 +40,9 @@ internal sealed class ClusterCopy : IAsyncDisposable
 
     /// <summary>Whether a JSON document that only the other server has may never have reached the cluster, and must stay.</summary>
     public bool KeepsOrphanDocuments { get; init; }
+
+    /// <summary>The keys that a migration left out. The other server has their only copy.</summary>
+    public MissingKeys SkippedKeys { get; init; } = new();
 
     /// <summary>How far the copy is.</summary>
     public CopyPosition Place { get; private set; }
@@ -261,7 +265,7 @@ internal sealed class ClusterCopy : IAsyncDisposable
     /// <summary>Removes some of the keys that the cluster has not.</summary>
     private async Task SweepAsync(CancellationToken cancellationToken)
     {
-        _sweep ??= new OrphanKeyScanner(_target, _reader, KeepsOrphanDocuments);
+        _sweep ??= new OrphanKeyScanner(_target, _reader, SkippedKeys, KeepsOrphanDocuments);
         List<KeyCommand> commands = await _sweep.NextAsync(cancellationToken);
         Place = Place with { HasMore = !_sweep.IsOver };
         if (commands.Count > 0 || _sweep.IsOver)

@@ -5,6 +5,7 @@ using Holdfast.Primitives;
 using Holdfast.Redis;
 using Holdfast.RedisClient;
 using Holdfast.Transfer.Migrate.Following;
+using Holdfast.Transfer.Migrate.Indexes;
 
 namespace Holdfast.Transfer.Migrate.Changes;
 
@@ -165,7 +166,15 @@ internal sealed class HoldfastFollower(TimeProvider clock, IHoldfastClient clust
             writes = copy.Writes;
         }
 
-        return null;
+        // After the last changes, since a flush among them would drop the indexes.
+        return await CopyIndexesAsync(cancellationToken) is { } error ? $"can't copy the search indexes: {error}" : null;
+    }
+
+    private async Task<string?> CopyIndexesAsync(CancellationToken cancellationToken)
+    {
+        await using RedisLink from = await RedisLink.OpenAsync(oldOptions, cancellationToken);
+        await using RedisLink to = await LinkAsync(cancellationToken);
+        return await IndexMirror.RunAsync(from, to, replaces: true, cancellationToken);
     }
 
     /// <summary>Copies the function libraries. Returns why it couldn't; null if it could.</summary>

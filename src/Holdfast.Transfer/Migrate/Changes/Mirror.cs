@@ -1,6 +1,8 @@
 using Holdfast.Client;
 using Holdfast.RedisClient;
 using Holdfast.Transfer.Migrate.Following;
+using Holdfast.Transfer.Migrate.Indexes;
+using Holdfast.Transfer.Replay;
 
 namespace Holdfast.Transfer.Migrate.Changes;
 
@@ -15,6 +17,7 @@ internal sealed class Mirror(
 
     private long? _functionsMirrored;
     private string? _functionError;
+    private string? _indexError;
 
     /// <summary>Goes on until it is cancelled. Then it takes what was acknowledged up to there, so that clients can go back.</summary>
     /// <exception cref="TransferException">It can't; the message says why.</exception>
@@ -28,7 +31,7 @@ internal sealed class Mirror(
                 async (_, stop) =>
                 {
                     bool isDue = _functionsMirrored is not { } last || clock.GetElapsedTime(last) >= FunctionInterval;
-                    await (isDue ? MirrorFunctionsAsync(migration, stop) : Task.CompletedTask);
+                    await (isDue ? MirrorDefinitionsAsync(migration, stop) : Task.CompletedTask);
                     return false;
                 },
                 cancellationToken);
@@ -69,9 +72,12 @@ internal sealed class Mirror(
                 progress.Log($"mirroring all changes since the switch to {server}");
             }
 
+            var skipped = new MissingKeys();
+            skipped.Load(migration.Missing);
             return new ClusterCopy(client, await RedisLink.OpenAsync(options, cancellationToken), target, record, clock)
             {
-                KeepsOrphanDocuments = !migration.HasDocuments || !string.IsNullOrEmpty(migration.Missing),
+                KeepsOrphanDocuments = !migration.HasDocuments || migration.HasMoreMissing,
+                SkippedKeys = skipped,
             };
         }
         catch
@@ -81,7 +87,7 @@ internal sealed class Mirror(
         }
     }
 
-    private async Task MirrorFunctionsAsync(Migration migration, CancellationToken cancellationToken)
+    private async Task MirrorDefinitionsAsync(Migration migration, CancellationToken cancellationToken)
     {
         await using RedisLink from = await RedisLink.OpenAsync(options, cancellationToken);
         await using RedisLink to = await RedisLink.OpenAsync(server, options, cancellationToken);
@@ -92,7 +98,13 @@ internal sealed class Mirror(
             progress.Log($"can't write the function libraries to {server}: {error}");
         }
 
-        (_functionError, _functionsMirrored) = (error, clock.GetTimestamp());
+        string? indexError = await IndexMirror.RunAsync(from, to, replaces: false, cancellationToken);
+        if (indexError is not null && indexError != _indexError)
+        {
+            progress.Log($"can't create the search indexes on {server}: {indexError}");
+        }
+
+        (_functionError, _indexError, _functionsMirrored) = (error, indexError, clock.GetTimestamp());
     }
 
     private async Task EndAsync(CopyLoop run, Migration migration)
@@ -104,7 +116,7 @@ internal sealed class Mirror(
             await run.RunAsync(
                 async (copy, stop) =>
                 {
-                    await (copy.Has(end) ? MirrorFunctionsAsync(migration, stop) : Task.CompletedTask);
+                    await (copy.Has(end) ? MirrorDefinitionsAsync(migration, stop) : Task.CompletedTask);
                     return copy.Has(end);
                 },
                 late.Token);

@@ -1,11 +1,12 @@
 using Holdfast.Primitives;
+using Holdfast.Transfer.Replay;
 
 namespace Holdfast.Transfer.Migrate.Changes;
 
 /// <summary>
 /// Finds the keys of a copy that its source cluster doesn't have. Types and databases that a cluster can't hold are ignored.
 /// </summary>
-internal sealed class OrphanKeyScanner(CopyTarget target, KeyReader reader, bool keepsDocuments)
+internal sealed class OrphanKeyScanner(CopyTarget target, KeyReader reader, MissingKeys skipped, bool keepsDocuments)
 {
     private const string Start = "0";
 
@@ -20,9 +21,12 @@ internal sealed class OrphanKeyScanner(CopyTarget target, KeyReader reader, bool
     {
         (string next, IReadOnlyList<byte[]> keys) = await target.ScanAsync(_database, _cursor, cancellationToken) ?? (Start, []);
         (_database, _cursor) = next == Start ? (_database + 1, Start) : (_database, next);
-        IReadOnlyList<byte[]> gone = await reader.AbsentAsync([.. keys.Where(key => !Migration.IsOwn(key))], cancellationToken);
+        IReadOnlyList<byte[]> gone = await reader.AbsentAsync([.. keys.Where(MayDelete)], cancellationToken);
         return [.. (await target.KnownAsync(gone, withDocuments: !keepsDocuments, cancellationToken)).SelectMany(Remove)];
     }
+
+    private bool MayDelete(byte[] key) =>
+        !Migration.IsOwn(key) && !skipped.All.Contains(new SourceKey(KeyDatabase.Of(key), KeyDatabase.NameOf(key).ToArray()));
 
     private static List<KeyCommand> Remove(byte[] key)
     {

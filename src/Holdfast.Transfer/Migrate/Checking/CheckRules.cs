@@ -2,6 +2,7 @@ using System.Globalization;
 using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Transfer.Formatting;
+using Holdfast.Transfer.Migrate.Indexes;
 using Holdfast.Transfer.Redis;
 
 namespace Holdfast.Transfer.Migrate.Checking;
@@ -21,7 +22,8 @@ internal sealed class CheckRules(OldServerState state, KeySample sample, KeySamp
     private RedisInfo Info => state.Info;
 
     /// <summary>All of it, the worst first.</summary>
-    public IReadOnlyList<Finding> Judge() => [.. OfCommands().Concat(OfKeys()).Concat(OfMemory()).Concat(OfServer()).OrderBy(finding => finding.Kind)];
+    public IReadOnlyList<Finding> Judge() =>
+        [.. OfCommands().Concat(OfKeys()).Concat(OfIndexes()).Concat(OfMemory()).Concat(OfServer()).OrderBy(finding => finding.Kind)];
 
     private static Finding Missing(string what, string why) => new(FindingKind.Missing, what, why);
 
@@ -110,6 +112,28 @@ internal sealed class CheckRules(OldServerState state, KeySample sample, KeySamp
         else if (sample.Largest is { } largest)
         {
             yield return Fine("the largest value seen", $"{PlainText.Of(largest.Name)}, a {largest.Type} of {Units.Size(largest.Bytes)}");
+        }
+    }
+
+    private IEnumerable<Finding> OfIndexes()
+    {
+        if (state.Indexes.Refusal is { } refusal)
+        {
+            yield return Unseen("the search indexes", $"FT._LIST was refused: {refusal}");
+        }
+
+        foreach (IndexInfo index in state.Indexes.All.Where(static index => index.Problem is not null))
+        {
+            yield return Missing($"the index {PlainText.Of(index.Name)}", index.Problem!);
+        }
+
+        string[] names = [.. state.Indexes.All.Where(static index => index.Problem is null).Select(index => PlainText.Of(index.Name))];
+        if (names.Length > 0)
+        {
+            yield return Differs(
+                Plural.Grouped(names.Length, "search index", "search indexes"),
+                $"{string.Join(", ", names)}: copied by 'migrate follow', but not by an import. "
+                + "Redis's FT.INFO omits aliases, synonyms, PHONETIC and TEMPORARY, so those are not copied");
         }
     }
 

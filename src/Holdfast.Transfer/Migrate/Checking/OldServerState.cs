@@ -1,3 +1,4 @@
+using Holdfast.Transfer.Migrate.Indexes;
 using Holdfast.Transfer.Redis;
 
 namespace Holdfast.Transfer.Migrate.Checking;
@@ -16,6 +17,9 @@ internal sealed record OldServerState
 
     /// <summary>By how much its clock is ahead of the one here; null when it doesn't tell.</summary>
     public required TimeSpan? ClockAhead { get; init; }
+
+    /// <summary>The search indexes.</summary>
+    public required IndexList Indexes { get; init; }
 
     /// <summary>The libraries of functions.</summary>
     public required IReadOnlyList<string> Libraries { get; init; }

@@ -1,6 +1,8 @@
 using Holdfast.Redis;
 using Holdfast.RedisClient;
+using Holdfast.Transfer.Migrate.Indexes;
 using Holdfast.Transfer.Redis;
+using Holdfast.Transfer.Replay;
 
 namespace Holdfast.Transfer.Migrate.Checking;
 
@@ -30,6 +32,7 @@ internal sealed class OldServerSurvey(RedisLink server, int database, TimeProvid
             CommandsRefused = all.IsError ? Refusal("INFO", all) : all.Text!.Contains("# Commandstats", StringComparison.OrdinalIgnoreCase) ? null : "INFO has no commandstats",
             ClockAhead = await AskClockAsync(cancellationToken),
             Libraries = info.Number("number_of_libraries") > 0 ? await AskLibrariesAsync(cancellationToken) : [],
+            Indexes = await IndexList.ReadAsync(server, excluded: [], cancellationToken),
             Users = UsersIn(await server.CallAsync(["ACL", "LIST"], cancellationToken)),
             Clients = ClientsIn(await server.CallAsync(["CLIENT", "LIST"], cancellationToken)),
             CanBeFollowed = await server.CallAsync(["COMMAND", "INFO", "psync"], cancellationToken) is { IsError: true } or { Items: [{ Items.Count: > 0 }] },
@@ -94,7 +97,7 @@ internal sealed class OldServerSurvey(RedisLink server, int database, TimeProvid
         var uses = new List<CommandUse>();
         foreach ((string name, long count) in calls.Where(call => call.Value > 0).OrderByDescending(call => call.Value))
         {
-            bool offered = findCommand(name, out string limits);
+            bool offered = findCommand(IndexCommands.PublicName(name.ToUpperInvariant())?.ToLowerInvariant() ?? name, out string limits);
             bool forOperators = !offered && IsForOperators(await server.CallAsync(["COMMAND", "INFO", name], cancellationToken));
             uses.Add(new CommandUse(name.Replace('|', ' ').ToUpperInvariant(), count, offered, limits, forOperators));
         }

@@ -57,7 +57,13 @@ internal sealed class ChangeApplier : IReplayTarget
         Guard.Begin();
         ReplayOutcome outcome = await WriteAsync(
             [flush],
-            record => record with { State = MigrationState.Copying, SkipReport = null, Evictions = Evictions.State?.Total ?? 0 },
+            record => record with
+            {
+                State = MigrationState.Copying,
+                SkipReport = null,
+                HasMoreMissing = false,
+                Evictions = Evictions.State?.Total ?? 0,
+            },
             cancellationToken);
         if (outcome.Replies is null)
         {
@@ -122,6 +128,7 @@ internal sealed class ChangeApplier : IReplayTarget
         next = Evictions.State?.Total > next.Evictions ? next with { Evictions = -1 } : next;
         string names = string.Join(' ', (next.SkipReport?.Split(' ') ?? []).Union(_skipReport.Names).Take(MaxLeftOutNames));
         string? missing = _skipReport.Missing.ToText(_skipReport.Damaged);
+        next = _skipReport.Missing.IsTruncated(missing, _skipReport.Damaged) ? next with { HasMoreMissing = true } : next;
         next = next with { Step = Record.Step + 1, Missing = missing, SkipReport = names.Length > 0 ? names : null };
         ReplayOutcome outcome = await _cluster.ApplyAsync(commands, next, cancellationToken);
         Record = outcome.Replies is null ? Record : next;

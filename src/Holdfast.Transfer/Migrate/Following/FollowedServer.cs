@@ -3,6 +3,7 @@ using Holdfast.Client;
 using Holdfast.Primitives;
 using Holdfast.Redis;
 using Holdfast.RedisClient;
+using Holdfast.Transfer.Migrate.Indexes;
 using Holdfast.Transfer.Redis;
 
 namespace Holdfast.Transfer.Migrate.Following;
@@ -57,6 +58,13 @@ internal sealed class FollowedServer(RedisAddress server, HoldfastClientOptions 
         {
             await KeepFromLossAsync(keys, cancellationToken);
         }
+    }
+
+    /// <summary>Reads its current index definitions. A dump has them only in the search module's private format.</summary>
+    public async Task<IndexList> ReadIndexesAsync(CancellationToken cancellationToken)
+    {
+        await using RedisLink link = await RedisLink.OpenAsync(server, options, cancellationToken);
+        return await IndexList.ReadAsync(link, excluded: [], cancellationToken);
     }
 
     private static ReplicationPosition PlaceOf(Migration record) =>

@@ -2,12 +2,13 @@ using System.Globalization;
 using Holdfast.Client;
 using Holdfast.Redis;
 using Holdfast.Transfer.Files;
+using Holdfast.Transfer.Migrate.Indexes;
 using Holdfast.Transfer.Replay;
 using static Holdfast.Transfer.Replay.CommandWords;
 
 namespace Holdfast.Transfer.Migrate.Following;
 
-/// <summary>Replaces the keys and functions of a cluster by those of a dump, with postponed deadlines.</summary>
+/// <summary>Replaces the keys, functions and indexes of a cluster by those of a dump, with postponed deadlines.</summary>
 internal sealed class RedisCopy(IHoldfastClient client, FollowedCluster cluster, SkipReport skipReport, ITransferProgress progress, TimeProvider clock)
 {
     /// <summary>A copy updates the record this often, and counts as abandoned after three times as long.</summary>
@@ -35,7 +36,8 @@ internal sealed class RedisCopy(IHoldfastClient client, FollowedCluster cluster,
     }
 
     /// <summary>Returns the number of keys that were copied.</summary>
-    public async Task<long> RunAsync(Stream dump, DumpSummary summary, ChangeApplier applier, CancellationToken cancellationToken)
+    public async Task<long> RunAsync(
+        Stream dump, DumpSummary summary, IndexList indexes, ChangeApplier applier, CancellationToken cancellationToken)
     {
         await applier.ClearAsync(cancellationToken);
 
@@ -46,9 +48,15 @@ internal sealed class RedisCopy(IHoldfastClient client, FollowedCluster cluster,
             await LoadAsync([Word("FUNCTION"), Word("LOAD"), Word("REPLACE"), library], cancellationToken);
         }
 
+        await CreateIndexesAsync(indexes, cancellationToken);
         dump.Position = 0;
         var importer = new Importer(client, RetryFor, skipReport, applier.Evictions, clock) { OnKey = applier.Guard.Add };
-        var records = new RdbRecordReader(Unknown, skipReport, clock) { Later = new PostponedDeadlines(applier.Record.LaterMs), PassesLibraries = true };
+        var records = new RdbRecordReader(Unknown, skipReport, clock)
+        {
+            Later = new PostponedDeadlines(applier.Record.LaterMs),
+            PassesLibraries = true,
+            PassesIndexes = true,
+        };
         using var lost = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         void Show(long keys) => progress.ShowStatus(string.Create(CultureInfo.InvariantCulture, $"copying: {keys:N0} keys"));
         Task copying = importer.RunAsync(records.ReadAsync(dump, lost.Token), Show, lost.Token);
@@ -69,6 +77,30 @@ internal sealed class RedisCopy(IHoldfastClient client, FollowedCluster cluster,
         await copying;
         skipReport.Missing.Add(importer.Oversized);
         return importer.Acknowledged;
+    }
+
+    private async Task CreateIndexesAsync(IndexList indexes, CancellationToken cancellationToken)
+    {
+        if (indexes.Error is { } unlisted)
+        {
+            skipReport.AddCommand(new ReplayCommand([Word("FT.CREATE"), Word("*")], 0), $"can't list the search indexes: {unlisted}");
+        }
+
+        foreach (IndexInfo index in indexes.All)
+        {
+            var create = new ReplayCommand(index.Commands[0], 0);
+            string? error = index.Problem
+                ?? (await cluster.CallAsync(0, index.Commands, cancellationToken)).FirstOrDefault(static reply => reply.IsError)?.Text;
+            if (error is not null && !IndexCommands.IsRepeated(create, error))
+            {
+                skipReport.AddCommand(create, error);
+            }
+        }
+
+        if (indexes.All.Count > 0)
+        {
+            progress.Log("Redis does not report the aliases of search indexes: if you use any, add them with FT.ALIASADD");
+        }
     }
 
     private async Task LoadAsync(byte[][] words, CancellationToken cancellationToken)

@@ -6,6 +6,7 @@ using Holdfast.Redis;
 using Holdfast.RedisClient;
 using Holdfast.Transfer.Eviction;
 using Holdfast.Transfer.Files;
+using Holdfast.Transfer.Migrate.Indexes;
 using Holdfast.Transfer.Replay;
 
 namespace Holdfast.Transfer.Migrate.Following;
@@ -245,8 +246,9 @@ internal sealed class RedisFollower(TimeProvider clock, IHoldfastClient client, 
         (long began, long beganMs) = (clock.GetTimestamp(), NowMs);
         DumpSummary summary = await RedisCopy.CheckAsync(dump, cancellationToken);
         await _server.CheckDumpAsync(applier.Record, place.History, summary.Keys, cancellationToken);
+        IndexList indexes = summary.HasIndexes ? await _server.ReadIndexesAsync(cancellationToken) : new IndexList([], Error: null);
         var copy = new RedisCopy(client, _cluster, _skipReport, progress, clock);
-        long copied = await copy.RunAsync(dump, summary, applier, cancellationToken);
+        long copied = await copy.RunAsync(dump, summary, indexes, applier, cancellationToken);
         place = place with { Database = summary.StreamDatabase };
         await applier.SetAsync(
             record => record with { State = MigrationState.Following, Place = place.ToString(), AppliedAtMs = beganMs }, cancellationToken);

@@ -1,0 +1,34 @@
+using Holdfast.Redis;
+using Holdfast.RedisClient;
+using Holdfast.Transfer.Replay;
+
+namespace Holdfast.Transfer.Migrate.Indexes;
+
+/// <summary>Gives a server the search indexes of a cluster. Watches don't show their changes.</summary>
+internal static class IndexMirror
+{
+    /// <summary>Creates the indexes that the server lacks. Returns the first error; null if there was none.</summary>
+    /// <param name="cluster">A connection to the cluster.</param>
+    /// <param name="server">A connection to a Redis, or to another cluster.</param>
+    /// <param name="replaces">Whether to drop the server's indexes first. Those of a Redis may have options that the cluster lacks.</param>
+    /// <param name="cancellationToken">Ends the wait.</param>
+    public static async Task<string?> RunAsync(RedisLink cluster, RedisLink server, bool replaces, CancellationToken cancellationToken)
+    {
+        byte[][] existing = [.. (await server.CallAsync(["FT._LIST"], cancellationToken)).Items.Select(static name => name.Bytes ?? [])];
+        IndexList wanted = await IndexList.ReadAsync(cluster, excluded: replaces ? [] : existing, cancellationToken);
+        if ((wanted.Refusal ?? wanted.All.FirstOrDefault(static index => index.Problem is not null)?.Problem) is { } unreadable)
+        {
+            return unreadable;
+        }
+
+        string? error = null;
+        IEnumerable<byte[][]> drops = replaces ? existing.Select(static name => (byte[][])[CommandWords.Word("FT.DROPINDEX"), name]) : [];
+        foreach (byte[][] words in drops.Concat(wanted.All.SelectMany(static index => index.Commands)))
+        {
+            RedisReply reply = await server.CallAsync([.. words.Select(static word => (RedisWord)word)], cancellationToken);
+            error ??= reply.IsError ? $"{SkipReport.Shown(words[1])}: {reply.Text}" : null;
+        }
+
+        return error;
+    }
+}

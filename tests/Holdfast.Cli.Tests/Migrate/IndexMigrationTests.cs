@@ -1,0 +1,116 @@
+using Holdfast.Api;
+using Holdfast.Cli.Tests.Support;
+using Holdfast.Cli.Tests.Types;
+using Holdfast.Redis;
+using Holdfast.RedisClient;
+using Holdfast.Transfer.Migrate.Indexes;
+
+namespace Holdfast.Cli.Tests.Migrate;
+
+/// <summary>Search indexes in migrations and imports.</summary>
+public sealed class IndexMigrationTests
+{
+    private static readonly Dictionary<string, string> Infos = new()
+    {
+        ["stack7"] = """
+            index_options [ NOFREQS ] index_definition [ key_type HASH prefixes [ '' ] default_score 1 ] attributes [
+            [ identifier title attribute title type TEXT WEIGHT 2 SORTABLE NOSTEM ]
+            [ identifier tags attribute tags type TAG SEPARATOR ; CASESENSITIVE ]
+            [ identifier price attribute price type NUMERIC SORTABLE UNF ] ] stopwords_list [ ]
+            """,
+        ["redis8"] = """
+            index_options [ ] index_definition [ key_type JSON prefixes [ a: b: ] default_score 1 indexes_all false ] attributes [
+            [ identifier $.t attribute t type TAG SEPARATOR '' INDEXEMPTY ]
+            [ identifier $.v attribute v type VECTOR algorithm HNSW data_type FLOAT32 dim :2 distance_metric L2 M :8 ef_construction :50
+            INDEXMISSING ] ]
+            """,
+        ["filtered"] = "index_definition [ key_type HASH prefixes [ a ] filter @n>1 ] attributes [ [ identifier n attribute n type GEO ] ]",
+        ["vague"] = "index_definition [ key_type HASH prefixes [ a ] ] attributes [ [ identifier v attribute v type VECTOR ] ]",
+    };
+
+    [Fact]
+    public async Task A_follower_rebuilds_the_definitions_and_repeats_their_changes()
+    {
+        using var redis = new MockSearchRedis(
+            Infos, "FT._CREATEIFNX redis8 SCHEMA t TAG", "FT._ALTERIFNX stack7 SCHEMA ADD price NUMERIC", "FT._ALIASDELIFX none",
+            "MULTI", "HSET h title the tags A;b color red", "_FT._CREATEIFNX brief SCHEMA color TAG", "INCR count", "EXEC",
+            "_FT._DROPINDEXIFX brief _FORCEKEEPDOCS", "FT._DROPINDEXIFX none _FORCEKEEPDOCS", "FT._ALTERIFNX stack7 SCHEMA ADD color TAG",
+            "FT._ALIASADDIFNX current stack7", "_FT._CREATEIFNX late SCHEMA color TAG", """JSON.SET b:1 $ {"t":"x"}""");
+        await using SampleNode node = await SampleNode.StartAsync(KeyType.Json);
+        await using var follower = new RunningFollower(redis.Address, node.Node);
+        await follower.SaysAsync("now follows");
+        await SampleNode.UntilAsync(async () => (await node.CallAsync("EXISTS", "b:1")).Number == 1);
+
+        Assert.Equal(["late", "redis8", "stack7"], await NamesAsync(node));
+        Assert.Equal(1, await CountAsync(node, "current", "@title:the @tags:{A} @color:{red}"));
+        Assert.Equal(0, await CountAsync(node, "current", "@tags:{a}"));
+        Assert.Equal(1, await CountAsync(node, "redis8", "@t:{x} ismissing(@v)"));
+        Assert.Equal("1", (await node.CallAsync("GET", "count")).Text);
+        Assert.Matches("skipped FT.CREATE filtered: .*FILTER", follower.Output);
+        Assert.Matches("skipped FT.CREATE vague: .*algorithm", follower.Output);
+        Assert.Equal(2, follower.Output.AsSpan().Count("skipped"));
+    }
+
+    [Fact]
+    public async Task A_check_names_the_unsupported_definitions()
+    {
+        using var redis = new MockSearchRedis(Infos);
+        var cli = new CliRun { HasNodes = true };
+
+        Assert.Equal(1, await cli.RunAsync("migrate", "check", redis.Address));
+        Assert.Matches("(?s)the index filtered.*FILTER.*the index vague.*2 search indexes.*stack7, redis8", cli.Output);
+    }
+
+    [Fact]
+    public async Task An_import_warns_only_if_the_dump_has_indexes()
+    {
+        using var directory = new TemporaryDirectory();
+        await using SampleNode node = await SampleNode.StartAsync(KeyType.Json);
+        for (int indexes = 0; indexes <= 1; indexes++)
+        {
+            await File.WriteAllBytesAsync(directory.PathOf("dump.rdb"), MockSearchRedis.Dump(indexes));
+            var cli = new CliRun { HasNodes = true };
+            Assert.Equal(0, await cli.RunAsync("import", directory.PathOf("dump.rdb"), "--endpoint", $"{node.Node.Endpoint}"));
+            Assert.Equal(indexes, cli.Error.AsSpan().Count("search indexes"));
+        }
+    }
+
+    [Fact]
+    public async Task A_switch_copies_the_indexes_of_a_cluster_and_a_mirror_only_adds_new_ones()
+    {
+        const string Create = "FT.CREATE first ON JSON PREFIX 1 a: SCORE 0.5 STOPWORDS 1 x SCHEMA $.t AS t TAG $.w TEXT WEIGHT 3 NOSTEM "
+            + "$.v AS v VECTOR HNSW 8 TYPE FLOAT64 DIM 3 DISTANCE_METRIC COSINE M 4";
+        await using SampleNode old = await SampleNode.StartAsync(KeyType.Json);
+        await using SampleNode node = await SampleNode.StartAsync(KeyType.Json);
+        await old.CallAsync([.. Create.Split(' ').Select(static word => (RedisWord)word)]);
+        await old.CallAsync("FT.ALIASADD", "current", "first");
+        await using var follower = new RunningFollower($"holdfast://{old.Node.Endpoint}", node.Node);
+        await SampleNode.UntilAsync(async () =>
+            (await node.CallAsync("GET", "holdfast:migration")).Text?.Contains("following", StringComparison.Ordinal) == true);
+        await node.RunAsync("migrate", "switch");
+        Assert.Equal(
+            (await old.CallAsync("FT.INFO", "current")).Items.Take(8).Select(old.TextOf),
+            (await node.CallAsync("FT.INFO", "current")).Items.Take(8).Select(node.TextOf));
+
+        await node.CallAsync("FT.CREATE", "second", "SCHEMA", "n", "NUMERIC");
+        await old.CallAsync("FT.CREATE", "own", "SCHEMA", "n", "NUMERIC");
+        await using RedisLink from = await SampleNode.ConnectAsync(node.Node);
+        await using RedisLink to = await SampleNode.ConnectAsync(old.Node);
+        Assert.Null(await IndexMirror.RunAsync(from, to, replaces: false, default));
+        Assert.Equal(["first", "own", "second"], await NamesAsync(old));
+    }
+
+    [Fact]
+    public async Task A_cluster_below_the_level_of_indexes_has_none_to_copy()
+    {
+        await using SampleNode node = await SampleNode.StartAsync(KeyType.Json, static options => options with { MaxFeatureLevel = 17 });
+        await using RedisLink link = await SampleNode.ConnectAsync(node.Node);
+        Assert.Null(await IndexMirror.RunAsync(link, link, replaces: true, default));
+    }
+
+    private static async Task<IEnumerable<string>> NamesAsync(SampleNode node) =>
+        (await node.CallAsync("FT._LIST")).Items.Select(static name => name.Text!).Order();
+
+    private static async Task<long> CountAsync(SampleNode node, string index, string query) =>
+        (await node.CallAsync("FT.SEARCH", index, query, "DIALECT", 2)).Items[0].Number;
+}
