@@ -14,6 +14,7 @@ namespace Holdfast.Api;
 /// 6 messages, which are the last bytes of the value: length u32
 /// 128 how stale a read may be: milliseconds u32
 /// 129 what a page tells of collections: whether all elements u8, the element to go on at i64, its key's revision u64
+///     (without elements, 1 in place of the revision means that the client knows JSON documents)
 /// 130 the follower that forwards a read (<see cref="ReadWitness"/>): replica u64, term u64
 /// 131 the limit for the reply to a write: bytes u32
 /// 132 the forwarded write that this one follows: sequence u64
@@ -121,7 +122,8 @@ internal static class RequestExtension
             Span<byte> field = Field(ref output, CollectionsType, CollectionsBytes);
             field[0] = (byte)(!collections.WithElements ? 0 : collections.IsFromOlderClient ? 1 : collections.WithSpaces ? 3 : 2);
             BinaryPrimitives.WriteInt64LittleEndian(field[1..], collections.From);
-            BinaryPrimitives.WriteUInt64LittleEndian(field[9..], collections.Of.Value);
+            BinaryPrimitives.WriteUInt64LittleEndian(
+                field[9..], collections is { WithElements: false, KnowsDocuments: true } ? 1 : collections.Of.Value);
         }
 
         if (request.ReplyLimit != 0)
@@ -299,6 +301,7 @@ internal static class RequestExtension
         {
             IsFromOlderClient = field[0] == 1,
             WithSpaces = field[0] == 3,
+            KnowsDocuments = field[0] == 0 && field[9] == 1,
         };
         return from >= 0;
     }

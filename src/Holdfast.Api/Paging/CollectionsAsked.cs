@@ -14,8 +14,17 @@ namespace Holdfast.Api;
 /// <param name="Of">Then also the key's revision, so that all parts are of one state: the request is refused with <see cref="FaultCode.SnapshotGone"/> when it has another.</param>
 public readonly record struct CollectionsAsked(bool WithElements, long From = 0, Revision Of = default)
 {
+    /// <summary>The types and sizes of all keys, without elements.</summary>
+    public static CollectionsAsked TypesOnly => new(WithElements: false) { KnowsDocuments = true };
+
     /// <summary>Whether the client can't read the stream items of feature level 15, and gets streams without them.</summary>
     public bool IsFromOlderClient { get; init; }
+
+    /// <summary>
+    /// Whether a listing without elements may report the type of JSON documents. Otherwise it treats them as it treats collections for
+    /// a client that knows only strings. A listing with elements always has them, so that an older export fails rather than loses them.
+    /// </summary>
+    public bool KnowsDocuments { get; init; }
 
     /// <summary>Whether a listing with elements, or a page of changes, includes spaces. Only backups request them.</summary>
     public bool WithSpaces { get; init; }

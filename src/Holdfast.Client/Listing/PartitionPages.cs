@@ -30,7 +30,9 @@ internal sealed class PartitionPages
         _options = options;
         _cancellationToken = cancellationToken;
         _rest = ListRange.Of(options);
-        _collections = options.AllTypes || options.KeysOnly || options.WithElements ? new CollectionsAsked(options.WithElements) : null;
+        _collections = options.WithElements ? new CollectionsAsked(WithElements: true)
+            : options.AllTypes || options.KeysOnly ? CollectionsAsked.TypesOnly
+            : null;
         _next = _rest.IsEmpty ? null : AskAsync();
     }
 
@@ -102,7 +104,8 @@ internal sealed class PartitionPages
         if (answer.More)
         {
             _rest = _rest with { Start = last!.Key, AfterStart = last.Next == 0 };
-            _collections = _collections is null ? null : new CollectionsAsked(_options.WithElements, last.Next, last.Next == 0 ? default : last.Revision);
+            _collections = !_options.WithElements ? _collections
+                : new CollectionsAsked(WithElements: true, last.Next, last.Next == 0 ? default : last.Revision);
             _next = AskAsync();
         }
         else

@@ -53,7 +53,7 @@ internal sealed class KeySampler : IKeySampler
         Partition = new PartitionId((uint)Partition),
         Argument = _cursor,
         Revision = new Revision((ulong)_pageKeys),
-        Collections = default(CollectionsAsked),
+        Collections = CollectionsAsked.TypesOnly,
     };
 
     /// <inheritdoc/>

@@ -33,7 +33,7 @@ internal sealed class ReadableKeySampler(Viewer viewer, int partitions, long sam
         Key = _after ?? _prefixes[_prefix],
         Value = KeyRange.EndOfPrefix(_prefixes[_prefix]),
         Argument = KeySampler.MaxPageKeys,
-        Collections = default(CollectionsAsked),
+        Collections = CollectionsAsked.TypesOnly,
     };
 
     /// <inheritdoc/>

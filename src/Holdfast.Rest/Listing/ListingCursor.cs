@@ -124,7 +124,7 @@ internal sealed class ListingCursor(PartitionId partition, in ListingQuery query
             Key = start,
             Value = _query.Range.End,
             Cut = _query.Moment,
-            Collections = default(CollectionsAsked),
+            Collections = CollectionsAsked.TypesOnly,
         };
         _query.Options.Mark(ref request);
         return gateCall.SendAsync(request, cancellation);

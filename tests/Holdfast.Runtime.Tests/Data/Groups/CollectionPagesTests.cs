@@ -38,6 +38,17 @@ public sealed class CollectionPagesTests : IDisposable
         Assert.Equal(["a", "b list 3", "c"], Items(new Request { Operation = Operation.Scan, Revision = new Revision(10), Collections = default(CollectionsAsked) }).Order());
     }
 
+    [Fact]
+    public void An_older_client_gets_the_keys_of_documents_but_not_their_type()
+    {
+        Call(Function.JsonSet, "$", "1");
+        Push("list", 3);
+        var older = new Request { Operation = Operation.List, Collections = default(CollectionsAsked) };
+        Assert.Equal(["list list 3"], Items(older));
+        Assert.Equal(["key", "list list 3"], Items(older with { Flags = RequestFlags.KeysOnly }));
+        Assert.StartsWith("key ReJSON-RL", Items(older with { Collections = CollectionsAsked.TypesOnly })[0], StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
