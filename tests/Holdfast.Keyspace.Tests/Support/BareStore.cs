@@ -16,7 +16,10 @@ internal sealed class BareStore : IDisposable
         _sessions = new RecordTable(_arena, options.Hasher, ofSessions: true);
         Sessions = new SessionTable(_sessions, Revision.None);
         var marks = new AbsenceMarks(Sessions, options);
-        Store = new RecordStore(_arena, options, new RecordTable(_arena, options.Hasher, history.Chains), history, marks, timeMs: 100);
+        Store = new RecordStore(_arena, options, new RecordTable(_arena, options.Hasher, history.Chains), history, marks, timeMs: 100)
+        {
+            Catalog = new StoredCatalog(Sessions),
+        };
     }
 
     public RecordStore Store { get; }
