@@ -16,7 +16,8 @@ internal static class SearchRows
     [
         Change(CatalogChange.Create, -5, "index [option...] SCHEMA field...", "Create an index on hashes or documents") with
         {
-            Limits = $"{CommonLimits}; no FILTER, TEMPORARY, SKIPINITIALSCAN, GEOSHAPE, phonetics or other languages; HNSW is searched exactly",
+            Limits = $"{CommonLimits}; no FILTER, TEMPORARY, SKIPINITIALSCAN, GEOSHAPE, phonetics or other languages; "
+                + "HNSW is searched exactly",
         },
         Change(CatalogChange.Alter, -6, "index SCHEMA ADD field...", "Add fields to an index"),
         Change(CatalogChange.DropIndex, -2, "index [DD]", "Delete an index, and with DD its keys") with { Topics = Destructive },
@@ -26,7 +27,8 @@ internal static class SearchRows
         Change(CatalogChange.AliasDel, 2, "alias", "Remove an alias"),
         Read("ft._list", 1, "", "List the indexes", static (session, _) => new ListCommand(session)),
         Read("ft.info", 2, "index", "Describe an index", static (session, arguments) => new InfoCommand(session, arguments)),
-        Read("ft.search", -3, "index query [option...]", "Find the keys that match a query", static (session, arguments) => new SearchCommand(session, arguments)) with
+        Read("ft.search", -3, "index query [option...]", "Find the keys that match a query",
+            static (session, arguments) => new SearchCommand(session, arguments)) with
         {
             Limits = $"{CommonLimits}; no HIGHLIGHT, SUMMARIZE, payloads or scorers other than BM25STD",
         },
@@ -45,13 +47,16 @@ internal static class SearchRows
     private static CommandCategories Destructive => CommandCategories.Search | CommandCategories.Dangerous;
 
     private static CommandSpec Change(CatalogChange change, int arity, string syntax, string summary) =>
-        Read($"ft.{change}".ToLowerInvariant(), arity, syntax, summary, (session, arguments) => new CatalogCommand(session, arguments, change)) with
+        Read($"ft.{change}".ToLowerInvariant(), arity, syntax, summary,
+            (session, arguments) => new CatalogCommand(session, arguments, change)) with
         {
             Traits = CommandTraits.Write | CommandTraits.NoScript | CommandTraits.NoMulti,
         };
 
-    private static CommandSpec Read(string name, int arity, string syntax, string summary, Func<RespSession, byte[][], IndexCommand> create) =>
-        new(name, arity, CommandTraits.ReadOnly | CommandTraits.NoScript | CommandTraits.NoMulti, (session, in command) => Start(session, command, create))
+    private static CommandSpec Read(
+        string name, int arity, string syntax, string summary, Func<RespSession, byte[][], IndexCommand> create) =>
+        new(name, arity, CommandTraits.ReadOnly | CommandTraits.NoScript | CommandTraits.NoMulti,
+            (session, in command) => Start(session, command, create))
         {
             Arguments = syntax,
             OverPartitions = true,

@@ -30,7 +30,9 @@ internal sealed class AggregateCommand(RespSession session, byte[][] arguments) 
             yield return Compute(long.MaxValue, () => result = RunPipeline(new AggregateRun(MaxWork, Reserve, _seed)));
         }
 
-        yield return query.CursorRows is { } rows ? new Wait(OpenCursor(result!, rows, query.IdleMs)) : WriteRows(result!, 0, result!.Count);
+        yield return query.CursorRows is { } rows
+            ? new Wait(OpenCursor(result!, rows, query.IdleMs))
+            : WriteRows(result!, 0, result!.Count);
 
         AggregateResult RunPipeline(AggregateRun run) => merge is null ? query.Run(pages, run) : query.Run(merge, run);
     }

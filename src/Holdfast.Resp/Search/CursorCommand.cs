@@ -11,7 +11,9 @@ internal sealed class CursorCommand(RespSession session, byte[][] arguments) : R
         var words = new ArgumentCursor(Arguments);
         (string action, byte[] index) = (words.TakeKeyword(), words.Take("the index"));
         bool isRead = action is "READ" or "DEL" ? action == "READ" : throw SearchException.Unsupported($"FT.CURSOR {action}");
-        long id = long.TryParse(words.Take("the cursor"), provider: null, out long number) ? number : throw new SearchException("Bad cursor ID");
+        long id = long.TryParse(words.Take("the cursor"), provider: null, out long number)
+            ? number
+            : throw new SearchException("Bad cursor ID");
         int count = isRead && words.TryTake("COUNT") ? words.TakeInteger("COUNT") : 0;
         if (words.HasMore)
         {

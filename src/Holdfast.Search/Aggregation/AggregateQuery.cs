@@ -17,6 +17,7 @@ public sealed class AggregateQuery
     private readonly List<IStep> _steps = [];
     private RowLayout _layout;
     private GroupStep? _count;
+    private byte[]? _scorer;
     private int _expressionBytes;
 
     /// <exception cref="SearchException">The query or its options are invalid.</exception>
@@ -42,6 +43,13 @@ public sealed class AggregateQuery
         // Later dialects would wrap each value of a document in an array.
         _search.AddRange([.. "DIALECT"u8], Numbers.Format(Math.Min(_options.Dialect, 2)));
         var plain = new SearchQuery(definition, [.. _search]);
+
+        // redis-py always names TFIDF, so the scorer is checked only if scores are used.
+        if (plain.ShowsScores && _scorer is not null)
+        {
+            _search.AddRange([.. "SCORER"u8], _scorer);
+        }
+
         List<byte[]> returned = _source.Bind(plain);
         _search.AddRange([[.. "RETURN"u8], Numbers.Format(returned.Count), .. returned]);
         if (plain.NeighborCount is null)
@@ -79,7 +87,8 @@ public sealed class AggregateQuery
         run.Keep((long)count * SortedHitBytes);
         run.Work((long)count * SortedHitBytes);
         Hit[] hits = [.. pages.SelectMany(static page => page.ReadHits())];
-        Array.ConvertAll(hits, static hit => hit.Key).AsSpan().Sort(hits.AsSpan(), static (x, y) => x.AsSpan().SequenceCompareTo(y.AsSpan()));
+        Array.ConvertAll(hits, static hit => hit.Key).AsSpan()
+            .Sort(hits.AsSpan(), static (x, y) => x.AsSpan().SequenceCompareTo(y.AsSpan()));
         return Run(hits, count, run);
     }
 
@@ -137,6 +146,9 @@ public sealed class AggregateQuery
                 break;
             case "ADDSCORES":
                 _search.Add([.. "WITHSCORES"u8]);
+                break;
+            case "SCORER":
+                _scorer = arguments.Take(option);
                 break;
             case "WITHCURSOR":
                 CursorRows ??= DefaultCursorRows;

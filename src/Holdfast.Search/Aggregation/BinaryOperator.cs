@@ -29,7 +29,9 @@ internal sealed record BinaryOperator(string Symbol, int Precedence, Func<Cell, 
 
     /// <summary>Null for an absent value.</summary>
     public static double? ToNumber(Cell cell) =>
-        cell.HasValue ? cell.Number ?? throw new SearchException($"Could not convert '{SearchException.Quote(cell.Text)}' to a number") : null;
+        cell.HasValue
+            ? cell.Number ?? throw new SearchException($"Could not convert '{SearchException.Quote(cell.Text)}' to a number")
+            : null;
 
     private static bool AreEqual(Cell x, Cell y) => !x.HasValue ? !y.HasValue : x.Kind == CellKind.List ? x == y : Compare(x, y) == 0;
 

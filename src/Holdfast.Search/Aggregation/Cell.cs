@@ -87,7 +87,9 @@ public readonly record struct Cell
     {
         const int MaxBytes = 512 << 20;
         long bytes = SizeOf(items);
-        return bytes <= MaxBytes ? new(CellKind.List, 0, items, 0, (int)bytes) : throw SearchException.OverLimit("a row", MaxBytes, "bytes");
+        return bytes <= MaxBytes
+            ? new(CellKind.List, 0, items, 0, (int)bytes)
+            : throw SearchException.OverLimit("a row", MaxBytes, "bytes");
     }
 
     internal static long SizeOf(ReadOnlySpan<Cell> cells)

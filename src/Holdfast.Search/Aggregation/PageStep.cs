@@ -21,7 +21,9 @@ internal sealed class PageStep : IStep
         var keys = new ArgumentCursor(arguments.TakeList("SORTBY"));
         while (keys.HasMore)
         {
-            int slot = Keys.Count < MaxKeys ? layout.Resolve(keys.Take("SORTBY")) : throw SearchException.OverLimit("SORTBY", MaxKeys, "fields");
+            int slot = Keys.Count < MaxKeys
+                ? layout.Resolve(keys.Take("SORTBY"))
+                : throw SearchException.OverLimit("SORTBY", MaxKeys, "fields");
             Keys.Add((slot, !keys.TryTake("ASC") && keys.TryTake("DESC"), layout.Caseless.Contains(slot)));
         }
 

@@ -41,7 +41,9 @@ internal abstract class Reducer(int slot)
         static Func<Reducer> OfSample(int at, int size) => () => new Sample(at, size);
 
         static Func<Reducer> OfQuantile(int at, double fraction) =>
-            fraction is >= 0 and <= 1 ? () => new Quantile(at, fraction) : throw new SearchException("Percentage must be between 0.0 and 1.0");
+            fraction is >= 0 and <= 1
+                ? () => new Quantile(at, fraction)
+                : throw new SearchException("Percentage must be between 0.0 and 1.0");
     }
 
     public void Add(Cell[] row, AggregateRun run)

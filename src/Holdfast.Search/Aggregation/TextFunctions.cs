@@ -95,7 +95,9 @@ internal static class TextFunctions
     private static void Append(ByteBuffer output, ReadOnlySpan<byte> text, AggregateRun run)
     {
         run.Allocate(2L * text.Length);
-        output.Add(text.Length <= MaxBytes - output.Length ? text : throw SearchException.OverLimit("a computed string", MaxBytes, "bytes"));
+        output.Add(text.Length <= MaxBytes - output.Length
+            ? text
+            : throw SearchException.OverLimit("a computed string", MaxBytes, "bytes"));
     }
 
     /// <summary>A slice would keep a longer string alive without being counted for it.</summary>

@@ -41,7 +41,8 @@ internal sealed class TimeParser(ArraySegment<byte> text)
 
         long hours = ((_day - 1) * 24) + (((_hour % 12) + (_halfDay * 12)) ?? _hour);
         return _hasFailed ? null
-            : _timestamp ?? (new DateTimeOffset((int)_year, (int)_month, 1, 0, 0, 0, TimeSpan.Zero).ToUnixTimeSeconds() + (hours * 3600) + _seconds);
+            : _timestamp ?? (new DateTimeOffset((int)_year, (int)_month, 1, 0, 0, 0, TimeSpan.Zero).ToUnixTimeSeconds()
+                + (hours * 3600) + _seconds);
     }
 
     private void ReadPart(char directive) => _ = directive switch
@@ -86,7 +87,8 @@ internal sealed class TimeParser(ArraySegment<byte> text)
 
     private int TakeName(params string[] names)
     {
-        int index = Array.FindIndex(names, name => name.Length <= _rest.Count && Ascii.EqualsIgnoreCase(_rest.AsSpan(0, name.Length), name));
+        int index = Array.FindIndex(
+            names, name => name.Length <= _rest.Count && Ascii.EqualsIgnoreCase(_rest.AsSpan(0, name.Length), name));
         _hasFailed |= index < 0;
         _rest = index < 0 ? _rest : _rest[names[index].Length..];
         return index;

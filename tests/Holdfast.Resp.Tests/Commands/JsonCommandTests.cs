@@ -7,8 +7,6 @@ namespace Holdfast.Resp.Tests.Commands;
 /// <summary>How the JSON commands work with partitions, databases, transactions, scripts and the other features of a connection.</summary>
 public sealed class JsonCommandTests : IDisposable
 {
-    internal const string Module = "$4\r\nname\r\n$6\r\nReJSON\r\n$3\r\nver\r\n:80001\r\n$4\r\npath\r\n$0\r\n\r\n$4\r\nargs\r\n*0\r\n";
-
     private const string Script = "EVAL \"return redis.pcall(unpack(ARGV))\" 0 ";
     private const string WrongCount = "-ERR wrong number of arguments for 'json.mset' command";
 
@@ -142,13 +140,15 @@ public sealed class JsonCommandTests : IDisposable
     [Fact]
     public void Clients_can_detect_the_module()
     {
-        Assert.Equal("*1\r\n*8\r\n" + Module, _client.Call("MODULE", "LIST"));
-        Assert.Equal("# Modules module:name=ReJSON,ver=80001,api=1,filters=0,usedby=[],using=[],options=[]", Run("INFO modules"));
+        const string Details = "api=1,filters=0,usedby=[],using=[],options=[]";
+        Assert.Equal(Modules("*8"), _client.Call("MODULE", "LIST"));
+        Assert.Equal($"# Modules module:name=ReJSON,ver=80001,{Details} module:name=search,ver=80002,{Details}", Run("INFO modules"));
         Assert.Equal(Run("COMMAND LIST FILTERBY PATTERN json.*"), Run("COMMAND LIST FILTERBY MODULE ReJSON"));
+        Assert.Equal(Run("COMMAND LIST FILTERBY PATTERN ft.*"), Run("COMMAND LIST FILTERBY MODULE search"));
         Assert.Equal("*0", Run("COMMAND LIST FILTERBY MODULE other"));
-        Assert.Matches(@"^\*22 keyspace .* scripting json \*26( json\.\S+)+$", Run("ACL CAT;ACL CAT json"));
-        Assert.EndsWith("modules\r\n*1\r\n%4\r\n" + Module, _client.Call("HELLO", "3"), StringComparison.Ordinal);
-        Assert.Equal("+OK\r\n+QUEUED\r\n*1\r\n*1\r\n%4\r\n" + Module, _client.Send("MULTI\r\nMODULE LIST\r\nEXEC\r\n"));
+        Assert.Matches(@"^\*23 keyspace .* scripting json search \*26( json\.\S+)+$", Run("ACL CAT;ACL CAT json"));
+        Assert.EndsWith("modules\r\n" + Modules("%4"), _client.Call("HELLO", "3"), StringComparison.Ordinal);
+        Assert.Equal("+OK\r\n+QUEUED\r\n*1\r\n" + Modules("%4"), _client.Send("MULTI\r\nMODULE LIST\r\nEXEC\r\n"));
     }
 
     [Fact]
@@ -158,6 +158,11 @@ public sealed class JsonCommandTests : IDisposable
         using FakeConnection client = new FakeNode(cluster: _shards).Connect();
         Assert.EndsWith("modules *0 *0 # Modules", Run("HELLO;MODULE LIST;INFO modules", client), StringComparison.Ordinal);
     }
+
+    /// <summary>The list of modules, with the header of a map in RESP2 or RESP3.</summary>
+    internal static string Modules(string map) =>
+        $"*2\r\n{map}\r\n$4\r\nname\r\n$6\r\nReJSON\r\n$3\r\nver\r\n:80001\r\n$4\r\npath\r\n$0\r\n\r\n$4\r\nargs\r\n*0\r\n"
+        + $"{map}\r\n$4\r\nname\r\n$6\r\nsearch\r\n$3\r\nver\r\n:80002\r\n$4\r\npath\r\n$0\r\n\r\n$4\r\nargs\r\n*0\r\n";
 
     // <N> stands for a key of partition N. The replies lack the lengths of strings.
     private string Run(string commands, FakeConnection? client = null)

@@ -44,7 +44,7 @@ internal static class Conversation
             node.Gate.DeliverAll();
             foreach ((string who, (Socket socket, FakeConnection ours)) in clients)
             {
-                string actual = WithoutJsonModule(ours.Send(""));
+                string actual = WithoutModules(ours.Send(""));
                 string expected = Read(socket, actual.Length);
                 if (WithoutId(expected) != WithoutId(actual))
                 {
@@ -78,8 +78,8 @@ internal static class Conversation
     }
 
     /// <summary>HELLO lists one module that Redis 7 lacks.</summary>
-    private static string WithoutJsonModule(string text) =>
-        text.Replace("modules\r\n*1\r\n*8\r\n" + JsonCommandTests.Module, "modules\r\n*0\r\n", StringComparison.Ordinal);
+    private static string WithoutModules(string text) =>
+        text.Replace("modules\r\n" + JsonCommandTests.Modules("*8"), "modules\r\n*0\r\n", StringComparison.Ordinal);
 
     /// <summary>HELLO tells the client's number.</summary>
     private static string WithoutId(string text)

@@ -11,13 +11,13 @@ internal static class CommandPage
 
         <!-- Generated from the command table and tests/Holdfast.Resp.Tests/Manual/Differences.txt. Don't edit this file. -->
 
-        Holdfast implements the commands of Redis 7.4, and the [JSON commands](../guides/json.md) of Redis 8.0. A supported command
-        without a note behaves as in Redis, within the general [limits](limits.md). See also how
-        [partitioning affects commands](../guides/data-types.md), and the
+        Holdfast implements the commands of Redis 7.4, and the [JSON](../guides/json.md) and [search](../guides/search.md) commands
+        of Redis 8.0. A supported command without a note behaves as in Redis, within the general [limits](limits.md).
+        See also how [partitioning affects commands](../guides/data-types.md), and the
         [results of test suites](../guides/redis.md#compatibility-with-redis). The last sections explain the failing tests of
         [client libraries](#failing-client-tests) and of [Redis's own suite](#failing-tests-of-rediss-own-suite).
 
-        A command that is not on this page returns `-ERR unknown command`. That includes the commands for search, time series,
+        A command that is not on this page returns `-ERR unknown command`. That includes the commands for suggestions, time series,
         arrays and vector sets.
 
 
@@ -67,7 +67,8 @@ internal static class CommandPage
     private static readonly (string Group, string Title)[] Sections =
     [
         ("string", "Strings"), ("bitmap", "Bitmaps"), ("hash", "Hashes"), ("list", "Lists"), ("set", "Sets"), ("sorted-set", "Sorted sets"),
-        ("stream", "Streams"), ("hyperloglog", "HyperLogLog"), ("geo", "Geospatial"), ("json", "JSON"), ("generic", "Keys"),
+        ("stream", "Streams"), ("hyperloglog", "HyperLogLog"), ("geo", "Geospatial"), ("json", "JSON"), ("search", "Search"),
+        ("generic", "Keys"),
         ("transactions", "Transactions"), ("scripting", "Scripting"), ("pubsub", "Channels"), ("connection", "Connection"),
         ("server", "Server"), ("cluster", "Cluster"), ("sentinel", "Sentinel"),
     ];
