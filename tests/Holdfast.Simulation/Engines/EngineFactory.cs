@@ -160,5 +160,8 @@ public sealed class EngineFactory : ISimNodeFactory
         IgnoresRenewals = bug == PlantedBug.IgnoresRenewals,
         SkipsLeaseGrace = bug == PlantedBug.SkipsLeaseGrace,
         ProlongsLeasesForever = bug == PlantedBug.ProlongsLeasesForever,
+        SkipsIndexDrain = bug == PlantedBug.SkipsIndexDrain,
+        SearchesPastLocks = bug == PlantedBug.SearchesPastLocks,
+        LosesIndexMarksOnUndo = bug == PlantedBug.LosesIndexMarksOnUndo,
     };
 }

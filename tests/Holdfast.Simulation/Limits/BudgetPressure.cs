@@ -8,10 +8,9 @@ namespace Holdfast.Simulation;
 internal sealed class BudgetPressure(World world) : ISideWork
 {
     public const string Rule = "all memory for replies is freed in calm";
+    public const int MaxHoldMicros = 60_000;
 
     private const string ForwardedRule = "all memory for forwarded transactions and scripts is freed in calm";
-
-    private const int MaxHoldMicros = 60_000;
 
     private readonly SeededRandom _random = world.Random.Fork();
     private readonly HashSet<BufferBudget> _budgets = [];

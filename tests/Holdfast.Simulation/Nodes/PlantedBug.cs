@@ -197,4 +197,13 @@ public enum PlantedBug
 
     /// <summary>A leader gives every due etcd lease another grace period.</summary>
     ProlongsLeasesForever,
+
+    /// <summary>A query runs before the changed keys are indexed.</summary>
+    SkipsIndexDrain,
+
+    /// <summary>A query doesn't wait for transactions that have locked indexed keys.</summary>
+    SearchesPastLocks,
+
+    /// <summary>Undoing a batch makes the indexes forget which keys have changed.</summary>
+    LosesIndexMarksOnUndo,
 }

@@ -139,6 +139,11 @@ public sealed class SeedRunner : IDisposable
             _sides.Add(new ClaimTraffic(_world));
         }
 
+        if (_options.World.HasSearch)
+        {
+            _sides.Add(new SearchTraffic(_world));
+        }
+
         _sides.ForEach(side => side.Start());
     }
 

@@ -9,7 +9,7 @@ public static class SimulationCommand
 {
     private const string Usage = "usage: --seed N | --seeds A..B | --soak 10m [--from N]  [--plant BUG] [--faults KIND,KIND] [--proxies N] [--types all|strings] [--locks yes|no]"
         + " [--streams yes|no] [--pipelines yes|no] [--eviction yes|no] [--engines N] [--loading yes|no] [--bursts yes|no]"
-        + " [--limits small|real] [--timing mixed|fixed] [--etcd yes|no] [--claims yes|no]";
+        + " [--limits small|real] [--timing mixed|fixed] [--etcd yes|no] [--claims yes|no] [--search yes|no]";
 
     // In a soak, one seed in so many is about the formation of a cluster alone: of those that have strings and no locks.
     private const int FoundingEach = 20;
@@ -162,6 +162,9 @@ public static class SimulationCommand
                     break;
                 case "--claims" when value is "yes" or "no":
                     options = value == "yes" ? options.Claiming() : options;
+                    break;
+                case "--search" when value is "yes" or "no":
+                    options = value == "yes" ? options.Searching() : options;
                     break;
                 case "--bursts" when value is "yes" or "no":
                     options = value == "yes" ? options.Bursting() : options;

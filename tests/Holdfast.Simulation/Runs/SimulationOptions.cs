@@ -45,6 +45,7 @@ public sealed record SimulationOptions
                 HasStreams = false,
                 HasPipelines = false,
                 HasClaims = false,
+                HasSearch = false,
                 HasCollections = false,
                 HasEtcd = false,
             },
@@ -60,6 +61,9 @@ public sealed record SimulationOptions
 
     /// <summary>The same with clients that WATCH absent keys.</summary>
     public SimulationOptions Claiming() => this with { World = World with { HasClaims = true } };
+
+    /// <summary>The same with clients that write indexed keys and query them.</summary>
+    public SimulationOptions Searching() => this with { World = World with { HasSearch = true } };
 
     /// <summary>The same with limits that ordinary requests exceed.</summary>
     public SimulationOptions WithSmallLimits() => this with { World = World with { HasSmallLimits = true } };
@@ -85,6 +89,7 @@ public sealed record SimulationOptions
         PlantedBug.LeaksFailedMembers or PlantedBug.ForgetsMergedRetries or PlantedBug.SkipsReadValidation => Bursting(),
         >= PlantedBug.RetriesOvertakenReads and <= PlantedBug.ForgetsScriptReceipts => Pipelining(),
         PlantedBug.IgnoresAbsenceMarks => Claiming(),
+        >= PlantedBug.SkipsIndexDrain and <= PlantedBug.LosesIndexMarksOnUndo => Searching(),
         PlantedBug.ContinuesAfterLimits => WithSmallLimits(),
         PlantedBug.StretchesLeases => MixingTiming(),
         >= PlantedBug.ReportsProgressEarly and <= PlantedBug.ProlongsLeasesForever => WithEtcd(),

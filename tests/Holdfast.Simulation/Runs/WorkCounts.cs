@@ -143,6 +143,18 @@ public enum WorkKind
     /// <summary>Such a transaction aborted.</summary>
     WatchedAbort,
 
+    /// <summary>A query of an index returned keys.</summary>
+    SearchWithHits,
+
+    /// <summary>A script wrote indexed keys.</summary>
+    IndexedScript,
+
+    /// <summary>A transaction on indexed keys aborted.</summary>
+    IndexedAbort,
+
+    /// <summary>An index was dropped.</summary>
+    IndexDropped,
+
     /// <summary>An etcd keyspace got a revision.</summary>
     EtcdRevision,
 

@@ -46,6 +46,9 @@ public sealed record WorldOptions
     /// <summary>Whether further clients WATCH absent keys that others create and delete.</summary>
     public bool HasClaims { get; init; }
 
+    /// <summary>Whether further clients write indexed keys and query them.</summary>
+    public bool HasSearch { get; init; }
+
     /// <summary>Whether the clients send mostly batches, and all at the same moments, so that transactions are merged.</summary>
     public bool HasBursts { get; init; }
 
@@ -79,6 +82,7 @@ public sealed record WorldOptions
         + (HasSmallLimits ? " --limits small" : "")
         + (HasEtcd ? " --etcd yes" : "")
         + (HasClaims ? " --claims yes" : "")
+        + (HasSearch ? " --search yes" : "")
         + (HasBursts ? " --bursts yes" : "")
         + (HasMixedTiming ? " --timing mixed" : "")
         + $"{(HasStreams ? " --streams yes" : "")}{(HasPipelines ? " --pipelines yes" : "")}{(LoadsSlowly ? " --loading yes" : "")}"
