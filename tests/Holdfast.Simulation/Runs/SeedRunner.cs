@@ -25,8 +25,9 @@ public sealed class SeedRunner : IDisposable
         _options = options;
         _world = new World(seed, options.World, factory);
 
-        // Before an upgrade has finished, a limit doesn't abort a transaction.
-        IReadOnlyCollection<FaultKind> faults = _world.Limits is null ? options.Faults : [.. options.Faults.Except([FaultKind.Upgrade])];
+        // Before an upgrade has finished, a limit doesn't abort a transaction, and there are no indexes.
+        IReadOnlyCollection<FaultKind> faults =
+            _world.Limits is null && !options.World.HasSearch ? options.Faults : [.. options.Faults.Except([FaultKind.Upgrade])];
         _plan = new FaultPlan(_world, faults, _world.Random.Fork());
         WatchAll(_world);
         _world.Invariants.Add(_rounds);
