@@ -46,6 +46,7 @@ public sealed class ChangeTail : IReplySink, IDisposable
         Revision = after ?? Revision.None,
         Argument = _options.WaitMs,
         Value = _options.Query.Span,
+        Collections = _options.KnowsDocuments ? CollectionsAsked.TypesOnly : null,
     }.Write(_requests);
 
     /// <summary>Adds a request for the last revision of a partition's leader, which shows how far the polls are behind.</summary>
@@ -79,4 +80,8 @@ public sealed class ChangeTail : IReplySink, IDisposable
 /// <param name="Query">What the changes include (see <see cref="ChangeItem"/>).</param>
 /// <param name="WaitMs">How long a replica waits for a change before it returns an empty page.</param>
 /// <param name="TimeoutMs">The timeout of a poll, including the wait.</param>
-public sealed record ChangeTailOptions(ReadOnlyMemory<byte> Query, int WaitMs, uint TimeoutMs);
+public sealed record ChangeTailOptions(ReadOnlyMemory<byte> Query, int WaitMs, uint TimeoutMs)
+{
+    /// <summary>Whether brief edits of JSON documents need their type (see <see cref="CollectionsAsked.KnowsDocuments"/>).</summary>
+    public bool KnowsDocuments { get; init; }
+}

@@ -120,7 +120,8 @@ internal static class RequestExtension
         if (request.Collections is { } collections)
         {
             Span<byte> field = Field(ref output, CollectionsType, CollectionsBytes);
-            field[0] = (byte)(!collections.WithElements ? 0 : collections.IsFromOlderClient ? 1 : collections.WithSpaces ? 3 : 2);
+            field[0] = (byte)(!collections.WithElements ? 0 : collections.IsFromOlderClient ? 1
+                : collections.WithSpaces ? 3 : collections.KnowsDocuments ? 4 : 2);
             BinaryPrimitives.WriteInt64LittleEndian(field[1..], collections.From);
             BinaryPrimitives.WriteUInt64LittleEndian(
                 field[9..], collections is { WithElements: false, KnowsDocuments: true } ? 1 : collections.Of.Value);
@@ -301,7 +302,7 @@ internal static class RequestExtension
         {
             IsFromOlderClient = field[0] == 1,
             WithSpaces = field[0] == 3,
-            KnowsDocuments = field[0] == 0 && field[9] == 1,
+            KnowsDocuments = field[0] >= 3 || (field[0] == 0 && field[9] == 1),
         };
         return from >= 0;
     }

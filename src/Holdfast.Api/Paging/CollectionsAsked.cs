@@ -21,8 +21,8 @@ public readonly record struct CollectionsAsked(bool WithElements, long From = 0,
     public bool IsFromOlderClient { get; init; }
 
     /// <summary>
-    /// Whether a listing without elements may report the type of JSON documents. Otherwise it treats them as it treats collections for
-    /// a client that knows only strings. A listing with elements always has them, so that an older export fails rather than loses them.
+    /// Whether the client knows the type of JSON documents. Otherwise a listing treats them as it treats collections for a client that
+    /// knows only strings. One with elements is refused instead, so that an older export doesn't lose them.
     /// </summary>
     public bool KnowsDocuments { get; init; }
 

@@ -9,7 +9,7 @@ namespace Holdfast.Backup.Cluster;
 internal readonly record struct ListPlace(byte[] Key, bool IsAfter, CollectionsAsked Collections)
 {
     /// <summary>Requests all types with their elements.</summary>
-    public static CollectionsAsked Everything => new(WithElements: true) { WithSpaces = true };
+    public static CollectionsAsked Everything => new(WithElements: true) { WithSpaces = true, KnowsDocuments = true };
 
     /// <summary>At a key.</summary>
     public static ListPlace At(byte[] key) => new(key, IsAfter: false, Everything);

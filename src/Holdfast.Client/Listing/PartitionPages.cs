@@ -30,8 +30,8 @@ internal sealed class PartitionPages
         _options = options;
         _cancellationToken = cancellationToken;
         _rest = ListRange.Of(options);
-        _collections = options.WithElements ? new CollectionsAsked(WithElements: true)
-            : options.AllTypes || options.KeysOnly ? CollectionsAsked.TypesOnly
+        _collections = options.AllTypes || options.KeysOnly || options.WithElements
+            ? new CollectionsAsked(options.WithElements) { KnowsDocuments = true }
             : null;
         _next = _rest.IsEmpty ? null : AskAsync();
     }
@@ -105,7 +105,7 @@ internal sealed class PartitionPages
         {
             _rest = _rest with { Start = last!.Key, AfterStart = last.Next == 0 };
             _collections = !_options.WithElements ? _collections
-                : new CollectionsAsked(WithElements: true, last.Next, last.Next == 0 ? default : last.Revision);
+                : new CollectionsAsked(WithElements: true, last.Next, last.Next == 0 ? default : last.Revision) { KnowsDocuments = true };
             _next = AskAsync();
         }
         else

@@ -60,6 +60,7 @@ internal sealed class PartitionTail(Caller caller, HoldfastClientOptions options
         var call = new Call
         {
             Operation = Operation.Changes,
+            Collections = CollectionsAsked.TypesOnly,
             Flags = RequestFlags.Stale,
             Partition = partition,
             Key = wanted.Prefix,

@@ -247,7 +247,7 @@ internal sealed class RdbTransfer(bool withKeys) : GatheredReply
             Key = _place.Key,
             Argument = maxKeys,
             Cut = _cut,
-            Collections = new CollectionsAsked(WithElements: true, _place.From, _place.Revision),
+            Collections = new CollectionsAsked(WithElements: true, _place.From, _place.Revision) { KnowsDocuments = true },
             Id = RequestId.Of(Number, part),
         },
         mayBeStale: false);

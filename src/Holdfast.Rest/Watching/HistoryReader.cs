@@ -99,6 +99,7 @@ internal sealed class HistoryReader(GateCallPool calls, WatchHubOptions options)
     private static Request RequestOf(WatchQueue watched, int partition, Revision after) => new()
     {
         Operation = Operation.Changes,
+        Collections = CollectionsAsked.TypesOnly,
         Flags = RequestFlags.Stale,
         Partition = new PartitionId((uint)partition),
         Revision = after,

@@ -148,7 +148,8 @@ internal sealed class WatchHub : IDisposable
     {
         _feed = new WatchFeed(origin, [.. ends], _options, _memory, _counts);
         byte[] query = new StringFilter(_options.QueueBytes).AddTo(ChangeItem.AndEvictions(ChangeItem.AskForEditsInBrief));
-        _tail = new ChangeTail(_gate, new ChangeTailOptions(ChangeItem.AndFieldExpiry(query), WaitMs, TimeoutMs: WaitMs + 5_000), Receive);
+        var polls = new ChangeTailOptions(ChangeItem.AndFieldExpiry(query), WaitMs, TimeoutMs: WaitMs + 5_000) { KnowsDocuments = true };
+        _tail = new ChangeTail(_gate, polls, Receive);
         _pauses = new ITimer?[ends.Length];
         for (int partition = 0; partition < ends.Length; partition++)
         {

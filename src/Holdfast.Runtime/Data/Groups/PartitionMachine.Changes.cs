@@ -72,6 +72,7 @@ internal sealed partial class PartitionMachine
             KnowsFieldExpiry = ChangeItem.AsksForFieldExpiry(request.Value),
             WithCauses = query.WithEvents,
             WithSpaces = request.Collections is { WithSpaces: true },
+            KnowsDocuments = request.Collections is { KnowsDocuments: true },
             NeedsLongStrings = filter.MaxValueBytes > MaxReadBytes,
         };
         ChangesResult result = State.ReadChanges(query, ref page);
@@ -97,6 +98,8 @@ internal sealed partial class PartitionMachine
         private Revision _current;
 
         public bool KnowsFieldExpiry { get; init; }
+
+        public bool KnowsDocuments { get; init; }
 
         public bool WithCauses { get; init; }
 
@@ -129,6 +132,12 @@ internal sealed partial class PartitionMachine
             }
 
             ReadOnlySpan<byte> value = change.Kind == ChangeKind.Edit && change.Revision <= machine._begunWith ? change.Value[..1] : change.Value;
+            if (change.Kind == ChangeKind.Edit && isBrief && !KnowsDocuments && value is [(byte)KeyType.Json, ..])
+            {
+                // Older watchers fail at an unknown type, but must learn that the key has changed.
+                value = [(byte)KeyType.Hash];
+            }
+
             if (change.Kind == ChangeKind.Edit && isBrief && value.Length > EditLog.BriefBytes)
             {
                 machine._results.ResetWrittenCount();

@@ -38,8 +38,8 @@ internal sealed partial class PartitionMachine
         int shownBytes = request.Revision == Revision.None ? int.MaxValue : (int)Math.Min(request.Revision.Value, Limits.MaxPreviewBytes);
         bool stringsOnly = !keysOnly && request.Collections is null;
         bool withElements = !keysOnly && request.Collections is { WithElements: true } && shownBytes == int.MaxValue;
-        bool hidesDocuments = request.Collections is { WithElements: false, KnowsDocuments: false };
-        bool skipsTypes = stringsOnly || (hidesDocuments && !keysOnly);
+        bool hidesDocuments = request.Collections is { KnowsDocuments: false };
+        bool skipsTypes = stringsOnly || (hidesDocuments && !keysOnly && !withElements);
         var query = new ListQuery
         {
             Start = request.Key,
@@ -76,6 +76,13 @@ internal sealed partial class PartitionMachine
         if (page.HasTooLongValue)
         {
             RefuseLength(ref reply);
+            return;
+        }
+
+        if (withElements && page.HasHiddenDocument)
+        {
+            (reply.Fault, reply.Outcome) = (FaultCode.Unsupported, Outcome.NotApplied);
+            reply.Payload = "this client is too old to read JSON documents; upgrade it"u8;
             return;
         }
 
@@ -199,6 +206,8 @@ internal sealed partial class PartitionMachine
         /// <summary>See <see cref="CollectionsAsked.KnowsDocuments"/>.</summary>
         public bool HidesDocuments { get; init; }
 
+        public bool HasHiddenDocument { get; private set; }
+
         /// <summary>The numbered database whose keys are shown; negative: all.</summary>
         public int Database { get; init; } = -1;
 
@@ -226,7 +235,11 @@ internal sealed partial class PartitionMachine
                 Revision = pair.Entry.Revision,
                 TimeToLiveMs = machine.TimeToLive(pair.Entry.DeadlineMs),
             };
-            if (pair.Entry.Type != KeyType.String && _collections is not null && !(HidesDocuments && pair.Entry.Type == KeyType.Json))
+            if (HidesDocuments && pair.Entry.Type == KeyType.Json)
+            {
+                HasHiddenDocument = true;
+            }
+            else if (pair.Entry.Type != KeyType.String && _collections is not null)
             {
                 (item.Type, item.Elements) = (pair.Entry.Type, pair.Entry.Elements);
                 if (WithElements)

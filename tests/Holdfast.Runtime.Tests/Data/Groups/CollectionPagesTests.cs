@@ -46,6 +46,7 @@ public sealed class CollectionPagesTests : IDisposable
         var older = new Request { Operation = Operation.List, Collections = default(CollectionsAsked) };
         Assert.Equal(["list list 3"], Items(older));
         Assert.Equal(["key", "list list 3"], Items(older with { Flags = RequestFlags.KeysOnly }));
+        Assert.Equal(FaultCode.Unsupported, Ask(older with { Collections = new CollectionsAsked(WithElements: true) }).Fault);
         Assert.StartsWith("key ReJSON-RL", Items(older with { Collections = CollectionsAsked.TypesOnly })[0], StringComparison.Ordinal);
     }
 
