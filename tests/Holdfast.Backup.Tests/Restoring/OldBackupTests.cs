@@ -70,7 +70,17 @@ public sealed class OldBackupTests : IDisposable
         Assert.Equal(["{a}after=3", "{a}changed=2", "{a}kept=1", "{a}list=list x y", "{b}changed=2", "{b}kept=1"], all);
     }
 
-    private async Task<IReadOnlyList<string>> RestoreAsync(string fixture, Action<StoredCluster>? afterwards = null)
+    [Fact]
+    public async Task A_backup_of_format_6_has_documents_and_the_indexes_before_a_flush()
+    {
+        // The member n and the alias were added after the full backup.
+        IReadOnlyList<string> all = await RestoreAsync(
+            "backup-1dc2c76.tar.gz", static cluster => Assert.Equal(["docs color current"], cluster.Indexes()), "before-flushall");
+        Assert.Contains("""{"color":"red","n":1}""", all[0], StringComparison.Ordinal);
+        Assert.Equal(["plain=1"], all.Skip(1));
+    }
+
+    private async Task<IReadOnlyList<string>> RestoreAsync(string fixture, Action<StoredCluster>? afterwards = null, string? point = null)
     {
         await using (FileStream file = File.OpenRead(Path.Combine(FixturesFolder(), fixture)))
         {
@@ -79,7 +89,8 @@ public sealed class OldBackupTests : IDisposable
         }
 
         using var cluster = new StoredCluster(3);
-        await new Restorer(cluster, BackupStores.Open(_folder), TimeProvider.System, new Progress<BackupProgress>()).RunAsync(new RestoreOptions(), default);
+        await new Restorer(cluster, BackupStores.Open(_folder), TimeProvider.System, new Progress<BackupProgress>())
+            .RunAsync(new RestoreOptions { Point = point }, default);
         afterwards?.Invoke(cluster);
         return cluster.All();
     }
