@@ -6,7 +6,8 @@ using Holdfast.Search;
 namespace Holdfast.Backup.Taking;
 
 /// <summary>A consistent moment of all partitions, with the users, libraries and indexes of that time.</summary>
-internal sealed record Sample(DateTimeOffset Time, ulong[] Positions, BackupUsers? Users, FunctionLibraries Libraries, IndexCatalog? Indexes);
+internal sealed record Sample(
+    DateTimeOffset Time, ulong[] Positions, BackupUsers? Users, FunctionLibraries Libraries, IndexCatalog? Indexes);
 
 /// <summary>
 /// Records consistent moments between the steps of a backup, so that a restore can stop at each of them. It never touches the store, so a
