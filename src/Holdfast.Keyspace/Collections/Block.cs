@@ -115,6 +115,15 @@ internal readonly unsafe struct Block(byte* address)
         return isWhole;
     }
 
+    /// <summary>Starts to load a block of the usual size, so that the cache misses of a search and a change overlap.</summary>
+    public void Prefetch()
+    {
+        for (int offset = 0; offset < Largest * 3 / 4; offset += CacheLine.Size)
+        {
+            CacheLine.Fetch(address + offset);
+        }
+    }
+
     /// <summary>Adds an item to a leaf that has room.</summary>
     public void Insert(int at, ReadOnlySpan<byte> item)
     {

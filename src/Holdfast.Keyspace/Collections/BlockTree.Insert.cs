@@ -54,6 +54,40 @@ internal sealed unsafe partial class BlockTree
         Count++;
     }
 
+    /// <summary>
+    /// Adds an item in the order of the bytes, or replaces the one with the same name, which is its first bytes. It mostly takes a single
+    /// descent. Returns the length of the replaced item.
+    /// </summary>
+    public int Put(scoped ReadOnlySpan<byte> item, int nameBytes)
+    {
+        var path = new Path(stackalloc Path.Step[MaxDepth]);
+        bool found = !Root.IsNone && path.Seek(this, item[..nameBytes]);
+        (Block leaf, int added, int replacedBytes) = (path.Leaf, found ? 0 : 1, found ? path.Leaf[path.At].Length : 0);
+        bool fits = !leaf.IsNone && !leaf.IsLarge
+            && Block.SizeOfLeaf(leaf.ItemBytes + item.Length - replacedBytes, leaf.Count + added) <= leaf.Capacity;
+        if (fits)
+        {
+            if (found)
+            {
+                leaf.RemoveItems(path.At, 1);
+            }
+
+            leaf.Insert(path.At, item);
+            Reach(path, added);
+            Count += added;
+        }
+        else if (found)
+        {
+            Replace(path.FindIndex(), item);
+        }
+        else
+        {
+            Insert(path.FindIndex(), item);
+        }
+
+        return replacedBytes;
+    }
+
     /// <summary>Adds a leaf that has items behind all others, and takes over the reference to it.</summary>
     public void AppendLeaf(Block leaf)
     {

@@ -25,6 +25,24 @@ internal sealed unsafe partial class BlockTree
         }
     }
 
+    /// <summary>Removes the item that starts with a name, if there is one, and returns its length. See <see cref="Put"/>.</summary>
+    public int Remove(scoped ReadOnlySpan<byte> name)
+    {
+        var path = new Path(stackalloc Path.Step[MaxDepth]);
+        if (Root.IsNone || !path.Seek(this, name))
+        {
+            return 0;
+        }
+
+        int bytes = path.Leaf[path.At].Length;
+        path.Leaf.RemoveItems(path.At, 1);
+        Count--;
+
+        // Only a merge needs the index.
+        Shrink(path, path.Leaf.Size < MergeBelow ? path.FindIndex() : 0, removed: 1);
+        return bytes;
+    }
+
     /// <summary>Gives up all items.</summary>
     public void Clear()
     {

@@ -185,6 +185,35 @@ internal sealed unsafe partial class BlockTree
             At = (int)index;
         }
 
+        /// <summary>Goes down to where the item with a name is or belongs, in a tree that is in the order of its bytes.</summary>
+        public bool Seek(BlockTree tree, scoped ReadOnlySpan<byte> name)
+        {
+            var key = new SoughtItem(name, isBeginning: true);
+            Block block = tree.Root = tree._blocks.Own(tree.Root);
+            for (Depth = 0; !block.IsLeaf; Depth++)
+            {
+                int child = key.ChildIn(block);
+                _steps[Depth] = new Step { Block = block, Index = child };
+                block.BranchAt(child).Child.Prefetch();
+                block = tree.OwnChild(block, child);
+            }
+
+            (Leaf, At) = (block, key.IndexIn(block, out bool found));
+            return found;
+        }
+
+        /// <summary>The index in the tree of the item that it leads to.</summary>
+        public readonly long FindIndex()
+        {
+            long index = At;
+            foreach (Step step in _steps[..Depth])
+            {
+                index += CountOf(step.Block, 0, step.Index);
+            }
+
+            return index;
+        }
+
         /// <summary>Corrects what the blocks above the leaf say of it.</summary>
         public readonly void Refresh(int added)
         {

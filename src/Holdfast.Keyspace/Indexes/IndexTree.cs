@@ -39,29 +39,10 @@ internal sealed class IndexTree : IItemTree, IDisposable
 
     public ReadOnlySpan<byte> Find(scoped ReadOnlySpan<byte> name) => BlockTree.ItemNamed(_items.Root, name);
 
-    public void Put(ReadOnlySpan<byte> item, int nameBytes)
-    {
-        long position = _items.Find(item[..nameBytes], isBeginning: true, out bool found);
-        (Bytes, _leaf) = (Bytes + item.Length - (found ? _items[position].Length : 0), Block.None);
-        if (!found)
-        {
-            _items.Insert(position, item);
-        }
-        else if (!item.SequenceEqual(_items[position]))
-        {
-            _items.Replace(position, item);
-        }
-    }
+    public void Put(ReadOnlySpan<byte> item, int nameBytes) =>
+        (Bytes, _leaf) = (Bytes + item.Length - _items.Put(item, nameBytes), Block.None);
 
-    public void Remove(ReadOnlySpan<byte> name)
-    {
-        long position = _items.Find(name, isBeginning: true, out bool found);
-        if (found)
-        {
-            (Bytes, _leaf) = (Bytes - _items[position].Length, Block.None);
-            _items.RemoveRange(position, 1);
-        }
-    }
+    public void Remove(ReadOnlySpan<byte> name) => (Bytes, _leaf) = (Bytes - _items.Remove(name), Block.None);
 
     public IndexTree Snapshot()
     {
