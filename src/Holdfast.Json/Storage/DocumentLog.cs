@@ -38,7 +38,7 @@ public static class DocumentLog
     {
         private readonly ArrayBufferWriter<byte> _value = new();
 
-        public void Put(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, ReadOnlySpan<byte> rest)
+        public void Put(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, ReadOnlySpan<byte> rest = default)
         {
             _value.ResetWrittenCount();
             _value.Write(value);

@@ -56,6 +56,6 @@ internal sealed class AggregateCommand(RespSession session, byte[][] arguments) 
         Writer.Array(2);
         yield return WriteRows(result, 0, Math.Min(rows, result.Count));
         var cursor = new ResultCursor(UserName, Catalog.Entries[Request.Index], result, Position: rows, PageRows: rows, idleMs);
-        Writer.Integer(rows < result.Count ? Session.Server.Cursors.Open(cursor) : 0);
+        Writer.Integer(rows <= result.Count ? Session.Server.Cursors.Open(cursor) : 0);
     }
 }

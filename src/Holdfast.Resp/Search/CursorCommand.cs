@@ -38,6 +38,6 @@ internal sealed class CursorCommand(RespSession session, byte[][] arguments) : R
 
         // The cursor moves last, so that a refused read loses no rows.
         store.Advance(id, cursor.Position, cursor with { Position = end, PageRows = rows });
-        Writer.Integer(end < cursor.Result.Count ? id : 0);
+        Writer.Integer(end - cursor.Position == rows ? id : 0);
     }
 }

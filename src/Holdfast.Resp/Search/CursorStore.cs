@@ -69,7 +69,7 @@ internal sealed class CursorStore(BudgetShare replies, IRespClock clock, ulong s
         }
     }
 
-    /// <summary>Replaces a cursor that is still at a position, and closes it at its end.</summary>
+    /// <summary>Replaces a cursor that is still at a position. As in Redis, only a page that isn't full closes it.</summary>
     public void Advance(long id, int position, ResultCursor next)
     {
         lock (_lock)
@@ -81,10 +81,19 @@ internal sealed class CursorStore(BudgetShare replies, IRespClock clock, ulong s
 
             _entries.Remove(entry);
             _entries.Add(entry with { Cursor = next, ExpiresMs = clock.MonotonicMs + next.IdleMs });
-            if (next.Position == next.Result.Count)
+            if (next.Position - position < next.PageRows)
             {
                 Close(id);
             }
+        }
+    }
+
+    /// <summary>The open cursors of all indexes, and of one.</summary>
+    public (long All, long OfIndex) Count(CatalogEntry index)
+    {
+        lock (_lock)
+        {
+            return (_entries.Count, _entries.Count(entry => entry.Cursor.Index.IsSameIndex(index)));
         }
     }
 

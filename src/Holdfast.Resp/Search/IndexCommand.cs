@@ -147,12 +147,16 @@ internal abstract class IndexCommand : GatheredReply
     {
         BudgetShare share = Session.Server.Budget.Replies;
         _memory ??= new Reservation(share);
-        if (!_memory.TryAdd(bytes))
+
+        // Results that have arrived can't wait for memory, so they may overdraw the share as other replies do.
+        if (_memory.Bytes + bytes > share.LimitBytes || share.UsedBytes + bytes > share.HardLimitBytes)
         {
             throw new SearchException(_memory.Bytes + bytes > share.LimitBytes
                 ? $"ERR {BufferBudget.DescribeTooLarge("the result of the query", share.LimitBytes)}"
                 : "TRYAGAIN not-applied: the node's memory for replies is full");
         }
+
+        _memory.Add(bytes);
     }
 
     /// <inheritdoc/>

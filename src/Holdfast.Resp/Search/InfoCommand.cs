@@ -10,6 +10,9 @@ internal sealed class InfoCommand(RespSession session, byte[][] arguments) : Ind
     private const double Megabyte = 1 << 20;
     private const string NoError = "N/A";
 
+    // Clients require some statistics of structures that only Redis has.
+    private const long NotKept = 0;
+
     /// <inheritdoc/>
     protected override IEnumerable<Wait> Run()
     {
@@ -28,6 +31,14 @@ internal sealed class InfoCommand(RespSession session, byte[][] arguments) : Ind
         ["prefixes"] = definition.Prefixes,
         ["default_score"] = definition.Score,
         ["score_field"] = definition.ScoreField?.Identifier,
+    };
+
+    private static Map DescribeCursors((long All, long OfIndex) cursors) => new()
+    {
+        ["global_idle"] = cursors.All,
+        ["global_total"] = cursors.All,
+        ["index_capacity"] = (long)CursorStore.MaxCursors,
+        ["index_total"] = cursors.OfIndex,
     };
 
     private static Map DescribeErrors(List<IndexStatus> parts)
@@ -55,13 +66,22 @@ internal sealed class InfoCommand(RespSession session, byte[][] arguments) : Ind
             ["attributes"] = Array.ConvertAll(definition.Fields, Describe),
             ["num_docs"] = keys,
             ["max_doc_id"] = keys,
+            ["num_terms"] = NotKept,
             ["num_records"] = records,
+            ["inverted_sz_mb"] = bytes / Megabyte,
+            ["offset_vectors_sz_mb"] = NotKept,
+            ["doc_table_size_mb"] = NotKept,
+            ["key_table_size_mb"] = NotKept,
             ["total_index_memory_sz_mb"] = bytes / Megabyte,
             ["records_per_doc_avg"] = (double)records / Math.Max(1, keys),
             ["bytes_per_record_avg"] = (double)bytes / Math.Max(1, records),
+            ["offsets_per_term_avg"] = NotKept,
+            ["offset_bits_per_record_avg"] = NotKept,
             ["hash_indexing_failures"] = parts.Sum(static part => part.InvalidKeys),
             ["indexing"] = parts.Exists(static part => part is { Progress: < 1, Failure: "" }) ? 1L : 0L,
             ["percent_indexed"] = parts.Average(static part => part.Progress),
+            ["gc_stats"] = new Map { ["bytes_collected"] = NotKept },
+            ["cursor_stats"] = DescribeCursors(Session.Server.Cursors.Count(entry)),
             ["stopwords_list"] = definition.StopWords,
             ["Index Errors"] = DescribeErrors(parts),
             ["aliases"] = entry.Aliases,

@@ -7,7 +7,7 @@ namespace Holdfast.Search;
 /// <summary>Turns a hash or document into the row and the vectors that an index stores for it.</summary>
 internal sealed class KeyAnalyzer(IndexDefinition definition, IIndexHost host)
 {
-    // Keeps phrases from matching across two values.
+    // Keeps phrases from matching across two values of a field. As in Redis, they do match across fields.
     private const int PositionGap = 100;
     private const int MinStemmedBytes = 4;
     private const int NumberSteps = 6;
@@ -16,6 +16,7 @@ internal sealed class KeyAnalyzer(IndexDefinition definition, IIndexHost host)
     private readonly ByteBuffer _word = new();
     private readonly ByteBuffer _row = new();
     private int _position;
+    private int _gapAfter;
     private long _textLength;
 
     /// <summary>Empty for an absent key.</summary>
@@ -77,6 +78,7 @@ internal sealed class KeyAnalyzer(IndexDefinition definition, IIndexHost host)
         foreach (IndexField field in definition.Fields)
         {
             host.Meter(IndexLayout.LookupSteps / 2);
+            _gapAfter = _position;
             if (!field.Has(FieldOptions.NoIndex) && !TryAddField(field, ref reader) && field.Has(FieldOptions.IndexMissing))
             {
                 _terms.Add(Section.Missing, field.Number, default);
@@ -207,7 +209,8 @@ internal sealed class KeyAnalyzer(IndexDefinition definition, IIndexHost host)
 
     private void AddText(IndexField field, ReadOnlySpan<byte> text)
     {
-        int before = _position;
+        _position += _position > _gapAfter ? PositionGap : 0;
+        _gapAfter = _position;
         for (_word.Clear(); Tokenizer.TryTakeWord(ref text, _word); _word.Clear())
         {
             host.Meter(NumberSteps);
@@ -216,8 +219,6 @@ internal sealed class KeyAnalyzer(IndexDefinition definition, IIndexHost host)
                 AddWord(field);
             }
         }
-
-        _position += _position > before ? PositionGap : 0;
     }
 
     private void AddWord(IndexField field)

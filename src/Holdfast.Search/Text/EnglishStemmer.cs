@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Text;
 using Holdfast.Primitives;
 
@@ -7,6 +8,8 @@ namespace Holdfast.Search;
 internal ref struct EnglishStemmer
 {
     private const int MaxWordBytes = 64;
+
+    private static readonly SearchValues<byte> Vowels = SearchValues.Create("aeiouy"u8);
 
     private static readonly Dictionary<byte[], byte[]>.AlternateLookup<ReadOnlySpan<byte>> Irregular = Lookup(
         "skis>ski skies>sky dying>die lying>lie tying>tie idly>idl gently>gentl ugly>ugli early>earli only>onli singly>singl sky>sky "
@@ -165,9 +168,9 @@ internal ref struct EnglishStemmer
         _length = start + ending.Length;
     }
 
-    private readonly bool IsVowel(int at) => (char)_letters[at] is 'a' or 'e' or 'i' or 'o' or 'u' or 'y';
+    private readonly bool IsVowel(int at) => Vowels.Contains(_letters[at]);
 
-    private readonly bool HasVowelBefore(int end) => _letters[..end].ContainsAny("aeiouy"u8);
+    private readonly bool HasVowelBefore(int end) => _letters[..end].ContainsAny(Vowels);
 
     private readonly bool IsShortSyllableBefore(int end) =>
         end >= 2 && IsVowel(end - 2) && !IsVowel(end - 1) && (end == 2 || (!IsVowel(end - 3) && !"wxY"u8.Contains(_letters[end - 1])));

@@ -147,7 +147,10 @@ internal sealed class RandomQueries(SeededRandom random, int keys)
             ($"%{word}%", (_, words) => words.Any(other => IsOneEditApart(word, other))),
             (pattern, (_, words) => Array.Exists(words, fits)));
         string[] names = only is null ? ["text", "plain"] : [only];
-        return (only is null ? text : $"@{only}:{text}", key => names.Any(name => matches(name, key.Words(name))));
+        return (only is null ? text : $"@{only}:{text}", key => names.Any(name => matches(name, key.Words(name))) || Across(key));
+
+        // As in Redis, a phrase can continue in the next field.
+        bool Across(ModelKey key) => only is null && matches("plain", [.. names.SelectMany(key.Words)]);
     }
 
     private Filter OtherFilter()

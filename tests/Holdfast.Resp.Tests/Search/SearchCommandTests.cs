@@ -1,0 +1,98 @@
+using Holdfast.Resp.Tests.Fakes;
+using Holdfast.Search;
+
+namespace Holdfast.Resp.Tests.Search;
+
+public sealed class SearchCommandTests : IDisposable
+{
+    private readonly Shop _shop = new();
+
+    public void Dispose() => _shop.Dispose();
+
+    [Theory]
+    [InlineData("gifts", "*3 :1 d:4 *2 name gift")]
+    [InlineData("gifts VERBATIM", "*1 :0")]
+    [InlineData("* NOCONTENT SORTBY price DESC LIMIT 1 9", "*4 :4 d:2 d:3 d:4")]
+    [InlineData("* SORTBY name WITHSORTKEYS RETURN 3 price AS p LIMIT 1 2", "*7 :4 d:4 $gift *0 d:2 $hose *2 p 12.5")]
+    [InlineData("@kind:{$k} PARAMS 2 k A LIMIT 0 0 DIALECT 2", "*1 :2")]
+    [InlineData("* HIGHLIGHT", "-ERR Holdfast does not support HIGHLIGHT in FT.SEARCH")]
+    [InlineData("@price:[1", "-Syntax error at offset 9 near")]
+    public void Options_shape_the_reply(string query, string expected) => Assert.Equal(expected, _shop.Run($"FT.SEARCH i {query}"));
+
+    [Fact]
+    public void Scores_use_the_counts_of_all_partitions()
+    {
+        _shop.Run("HELLO 3");
+
+        // One of four texts of equal length has the word, so BM25 gives ln(1 + 3.5 / 1.5).
+        Assert.Contains("+id d:3 +score ,1.20397", _shop.Run("FT.SEARCH i axe NOCONTENT WITHSCORES"), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("@uses:{x}", "*2 :1 d:1")]
+    [InlineData("@kind:{b}", "*2 :1 d:3")]
+    public void A_query_with_an_outdated_catalog_reads_the_new_one(string query, string expected)
+    {
+        _shop.Run("FT._LIST");
+        IndexCatalog outdated = _shop.Node.Server.Indexes;
+        Assert.Equal("+OK", _shop.Run("FT.ALTER i SCHEMA ADD uses TAG"));
+        _shop.Node.Server.Indexes = outdated;
+
+        Assert.Equal(expected, _shop.Run($"FT.SEARCH i {query} NOCONTENT DIALECT 2"));
+    }
+
+    [Fact]
+    public void An_alias_moves_between_indexes_and_goes_with_its_index()
+    {
+        _shop.Run("FT.CREATE j PREFIX 1 d:1 SCHEMA name TEXT");
+        Assert.Equal("+OK", _shop.Run("FT.ALIASADD a i"));
+        Assert.Equal("-Alias already exists", _shop.Run("FT.ALIASADD a j"));
+        Assert.Equal("+OK", _shop.Run("FT.ALIASUPDATE a j"));
+        Assert.Equal("*1 :1", _shop.Run("FT.SEARCH a * LIMIT 0 0"));
+
+        _shop.Run("FT.DROPINDEX j");
+
+        Assert.Equal("-a: no such index", _shop.Run("FT.SEARCH a *"));
+    }
+
+    [Theory]
+    [InlineData("FT.DROPINDEX i", 3001)]
+    [InlineData("FT.DROP i KEEPDOCS", 3001)]
+    [InlineData("FT.DROPINDEX i DD", 1)]
+    public void Dropping_an_index_deletes_its_keys_only_on_request(string command, int left)
+    {
+        _shop.Run("HSET other name Rake");
+        for (int i = 5; i <= 3000; i++)
+        {
+            _shop.Run($"HSET d:{i} kind c");
+        }
+
+        Assert.Equal("+OK", _shop.Run(command));
+        Assert.Equal($":{left}", _shop.Run("DBSIZE"));
+        Assert.Equal("-Unknown index name", _shop.Run("FT.INFO i"));
+    }
+
+    [Theory]
+    [InlineData("~d:1*", "FT.SEARCH i *", "-NOPERM")]
+    [InlineData("~d:1*", "FT.INFO i", "-NOPERM")]
+    [InlineData("~d:1*", "FT._LIST", "*0")]
+    [InlineData("~d:*", "FT.CREATE all SCHEMA name TEXT", "-NOPERM")]
+    [InlineData("%R~d:*", "FT.DROPINDEX i", "-NOPERM")]
+    [InlineData("%R~d:*", "FT.SEARCH i * LIMIT 0 0", "*1 :4")]
+    public void A_user_needs_all_keys_of_the_prefix(string keys, string command, string expected)
+    {
+        _shop.Users.Set(FakeUsers.Named("ann", $"on +@search {keys}"));
+        _shop.Reconnect();
+        Assert.Equal("+OK", _shop.Run($"AUTH ann {FakeUsers.SecretOf("ann")}"));
+
+        Assert.StartsWith(expected, _shop.Run(command), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Info_reports_a_key_with_an_invalid_value()
+    {
+        _shop.Run("HSET d:2 price much");
+
+        Assert.Matches("num_docs :3 .* hash_indexing_failures :1 .*'much' last indexing error key d:2 ", _shop.Run("FT.INFO i"));
+    }
+}
