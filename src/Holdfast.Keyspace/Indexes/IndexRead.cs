@@ -19,16 +19,20 @@ public sealed class IndexRead(KeyspaceState keyspace, IndexRequest request, long
     private readonly IndexSet _indexes = keyspace.Indexes;
     private readonly IndexResources _resources = keyspace.Indexes.Resources;
     private (IndexHost Host, IndexTree Snapshot, PartitionSearch Search)? _sliced;
+    private IndexSet.Member? _member;
     private long _countedBytes;
+    private long _seenMarks;
     private int _slicesBehindWrites;
-    private bool _hasStarted;
     private bool _isLong;
 
     /// <summary>Null if the request was made for another catalog.</summary>
     public ArraySegment<byte>? Result { get; private set; }
 
     /// <summary>Whether keys change faster than they are indexed. No entry should be applied then.</summary>
-    public bool IsStarved => _slicesBehindWrites > MaxSlicesBehindWrites;
+    public bool IsStarved => _slicesBehindWrites > MaxSlicesBehindWrites && _member?.Index is { WaitsForTurn: false };
+
+    /// <summary>Whether a step would only continue the build of its index.</summary>
+    public bool WaitsForBuild => _sliced is null && _member?.Index is { IsBuilding: true };
 
     /// <summary>Works for about one slice; true once it is done.</summary>
     /// <exception cref="FormatException">The request is invalid or exceeds a limit, or the index has failed.</exception>
@@ -49,8 +53,8 @@ public sealed class IndexRead(KeyspaceState keyspace, IndexRequest request, long
             return true;
         }
 
-        IndexSet.Member member = _indexes.Open(request.Index, mayRebuild: !_hasStarted && request.Result != IndexResult.Status);
-        _hasStarted = true;
+        IndexSet.Member member = _indexes.Open(request.Index, mayRebuild: _member is null && request.Result != IndexResult.Status);
+        _member = member;
         bool isCurrent = (keyspace.Store.Options.Bugs.SkipsIndexDrain && member.Index is { IsBuilding: false })
             || _indexes.Update(member, isThorough: true);
         if (request.Result == IndexResult.Status && (isCurrent || member.Index is null or { IsBuilding: true }))
@@ -60,7 +64,8 @@ public sealed class IndexRead(KeyspaceState keyspace, IndexRequest request, long
         }
 
         PartitionIndex index = member.Index ?? throw new SearchException($"the index could not be built: {member.Failure}");
-        _slicesBehindWrites = isCurrent || index.IsBuilding ? 0 : _slicesBehindWrites + (index.HasDirtyKeys ? 1 : 0);
+        _slicesBehindWrites = isCurrent || index.IsBuilding ? 0 : _slicesBehindWrites + (index.Marks != _seenMarks ? 1 : 0);
+        _seenMarks = index.Marks;
         return isCurrent && Start(index);
     }
 

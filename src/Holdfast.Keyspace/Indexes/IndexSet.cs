@@ -75,7 +75,7 @@ public sealed class IndexSet
     /// <summary>Drops all indexes. The next update starts to build them again.</summary>
     public void Discard()
     {
-        Array.ForEach(_members, static member => member.Index?.Dispose());
+        Array.ForEach(_members, static member => member.Drop());
         (_members, _catalog) = ([], IndexCatalog.Empty);
     }
 
@@ -172,7 +172,7 @@ public sealed class IndexSet
             [.. Catalog.Entries.Select(entry => Array.Find(reusable, old => old.Entry.IsSameIndex(entry)) ?? Start(new(entry)))];
         foreach (Member dropped in _members.Except(next))
         {
-            dropped.Index?.Dispose();
+            dropped.Drop();
         }
 
         (_members, _catalog, _table) = (next, Catalog, _store.Table);
@@ -207,8 +207,14 @@ public sealed class IndexSet
 
         public void Fail(string reason, long neededBytes)
         {
+            Drop();
+            (Failure, NeededBytes) = (reason, neededBytes);
+        }
+
+        public void Drop()
+        {
             Index?.Dispose();
-            (Index, Failure, NeededBytes) = (null, reason, neededBytes);
+            Index = null;
         }
     }
 }

@@ -34,9 +34,13 @@ internal sealed class PartitionIndex : IDisposable
 
     public bool IsBuilding => !_walk.IsDone;
 
-    public bool HasWork => IsBuilding || HasDirtyKeys || _host.IsSuspended;
+    public bool HasWork => IsBuilding || _dirty.Count > 0 || _host.IsSuspended;
 
-    public bool HasDirtyKeys => _dirty.Count > 0;
+    /// <summary>How often keys were marked.</summary>
+    public long Marks { get; private set; }
+
+    /// <summary>Whether its next update waits for that of another index.</summary>
+    public bool WaitsForTurn => _host.IsSuspended && _resources.SlicedUpdate is { IsSuspended: true } running && running != _host;
 
     public bool IsBehind => _dirty.Count > MaxBacklog;
 
@@ -53,6 +57,7 @@ internal sealed class PartitionIndex : IDisposable
         if (belongs)
         {
             _dirty.Add(record);
+            Marks++;
         }
 
         return belongs;
@@ -66,15 +71,12 @@ internal sealed class PartitionIndex : IDisposable
         {
             if (_host.IsSuspended)
             {
-                _resources.SlicedUpdate = _resources.SlicedUpdate is { IsSuspended: true } running ? running : _host;
-                if (_resources.SlicedUpdate != _host || !_host.Resume())
-                {
-                    return false;
-                }
-
-                _resources.SlicedUpdate = null;
+                // The slice ends in any case, so that other indexes get their turn.
+                _resources.SlicedUpdate = WaitsForTurn ? _resources.SlicedUpdate : _host.Resume() ? null : _host;
+                return false;
             }
-            else if (_dirty.Take() is { } changed)
+
+            if (_dirty.Take() is { } changed)
             {
                 UpdateKey(changed.Slot, changed.Key);
             }

@@ -39,21 +39,21 @@ internal sealed class IndexWork(PartitionReplica replica)
 
     public void RunSlice(long nowMicros)
     {
-        int running = Math.Min(_searches.Count, MaxRunningSearches);
-        _turn = (_turn + 1) % (running + (_isUpdating ? 1 : 0));
-        if (running > 0 && _searches[0].DeadlineMicros <= nowMicros)
+        int[] running = [.. Enumerable.Range(0, _searches.Count).Where(at => !_searches[at].Search.WaitsForBuild).Take(MaxRunningSearches)];
+        _turn = (_turn + 1) % (running.Length + (_isUpdating || running is [] ? 1 : 0));
+        if (_searches.Count > 0 && _searches[0].DeadlineMicros <= nowMicros)
         {
             _searches[0].Read.Refuse(FaultCode.Timeout, "the query, or the build of its index, took more than 60 seconds");
             _searches.RemoveAt(0);
         }
-        else if (_turn == running)
+        else if (_turn == running.Length)
         {
             replica.Machine.State.Indexes.RunSlice();
             _isUpdating = replica.Machine.State.Indexes.HasWork;
         }
-        else if (_searches[_turn].Read.Step(replica.Messages))
+        else if (_searches[running[_turn]].Read.Step(replica.Messages))
         {
-            _searches.RemoveAt(_turn);
+            _searches.RemoveAt(running[_turn]);
         }
 
         PausesEntries = _searches.Exists(static waiting => waiting.Search.IsStarved);

@@ -21,6 +21,9 @@ internal sealed class SearchRead : ISlicedRead
     /// <inheritdoc cref="IndexRead.IsStarved"/>
     public bool IsStarved => _read is { IsStarved: true };
 
+    /// <inheritdoc cref="IndexRead.WaitsForBuild"/>
+    public bool WaitsForBuild => _read is { WaitsForBuild: true };
+
     /// <summary>Runs the first slice. If that is not enough, <paramref name="rest"/> completes the reply.</summary>
     public static void Begin(PartitionMachine machine, scoped ReadOnlySpan<byte> request, ref Reply reply, out ISlicedRead? rest)
     {
