@@ -34,7 +34,7 @@ internal sealed class SearchCommand(RespSession session, byte[][] arguments) : Q
 
             if (query.ShowsSortKeys)
             {
-                WriteSortKey(results.Part("sortkey"u8), hit.SortText);
+                WriteOrNull(results.Part("sortkey"u8), hit.SortText ?? default(ArraySegment<byte>));
             }
 
             if (query.HasContent)
@@ -48,9 +48,9 @@ internal sealed class SearchCommand(RespSession session, byte[][] arguments) : Q
         results.End(total);
     }
 
-    private static void WriteSortKey(RespWriter writer, byte[]? text)
+    private static void WriteOrNull(RespWriter writer, ArraySegment<byte> text)
     {
-        if (text is null)
+        if (text.Array is null)
         {
             writer.Null();
         }
@@ -67,7 +67,7 @@ internal sealed class SearchCommand(RespSession session, byte[][] arguments) : Q
         foreach ((ArraySegment<byte> name, ArraySegment<byte> value) in _fields)
         {
             writer.Bulk(name);
-            writer.Bulk(value);
+            WriteOrNull(writer, value);
         }
     }
 }

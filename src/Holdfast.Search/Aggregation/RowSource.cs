@@ -102,7 +102,7 @@ internal sealed class RowSource
                 }
                 else if (!row[slot].HasValue)
                 {
-                    row[slot] = Parse(value, _origins[slot]);
+                    row[slot] = value.Array is null ? Cell.Null : Parse(value, _origins[slot]);
                 }
             }
 

@@ -119,8 +119,7 @@ internal sealed class HitWriter
             }
             else if (column.Distance?.Distance(_query) is { } distance)
             {
-                AddPart(column.Name);
-                AddPart(Numbers.Format(distance));
+                AddField(column.Name, Numbers.Format(distance));
             }
         }
 
@@ -138,9 +137,20 @@ internal sealed class HitWriter
     {
         if (_search.ReturnsAllMatches ? reader.TryReadAll(source, out ReadOnlySpan<byte> value) : reader.TryReadFirst(source, out value))
         {
-            AddPart(name);
-            AddPart(value);
+            AddField(name, value);
         }
+        else if (reader.WasNull)
+        {
+            AddPart(name);
+            _page.Add(0);
+        }
+    }
+
+    private void AddField(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value)
+    {
+        AddPart(name);
+        _page.Add(1);
+        AddPart(value);
     }
 
     private void AddHash(IStoredValue hash)
@@ -149,8 +159,7 @@ internal sealed class HitWriter
         {
             if (hash.TryGetFieldAt(at, out ReadOnlySpan<byte> name, out ReadOnlySpan<byte> value) && !IsColumn(name))
             {
-                AddPart(name);
-                AddPart(value);
+                AddField(name, value);
             }
         }
     }

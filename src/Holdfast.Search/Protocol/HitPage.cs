@@ -5,7 +5,7 @@ namespace Holdfast.Search;
 
 /// <summary>
 /// The hits of one partition. It starts with the total and the number of hits (i32 each). A hit is its length (i32), its key, rank and
-/// sort key (each after a varint length), its score (f64), and then names and values in turn, also with lengths.
+/// sort key (each after a varint length), its score (f64), and its fields. A field is a name, and 0 for JSON's null or 1 and a value.
 /// </summary>
 public sealed class HitPage(byte[] encoded)
 {
@@ -48,13 +48,16 @@ public readonly struct Hit(ArraySegment<byte> encoded)
 
     internal ReadOnlySpan<byte> SortKey => PartAt(2);
 
-    /// <summary>Replaces the contents of a list with the hit's fields.</summary>
+    /// <summary>Replaces the contents of a list with the hit's fields. A null value has no array.</summary>
     public void ReadFields(List<(ArraySegment<byte> Name, ArraySegment<byte> Value)> fields)
     {
         fields.Clear();
         for (ArraySegment<byte> rest = After(Parts)[sizeof(double)..]; rest.Count > 0;)
         {
-            fields.Add((Take(ref rest), Take(ref rest)));
+            ArraySegment<byte> name = Take(ref rest);
+            bool isNull = rest[0] == 0;
+            rest = rest[1..];
+            fields.Add((name, isNull ? default : Take(ref rest)));
         }
     }
 

@@ -12,6 +12,9 @@ internal struct FieldReader(IStoredValue stored, IIndexHost host, long maxBytes 
 
     public readonly IStoredValue Stored => stored;
 
+    /// <summary>Whether the last <see cref="TryReadFirst"/> has found a null.</summary>
+    public bool WasNull { get; private set; }
+
     public DocumentReader Document => _document ??= new DocumentReader(stored, new Budget(MaxCopiedBytes, maxBytes, host.Meter));
 
     /// <summary>A hash's field, or the first match of a path as plain text. False if it is absent or null.</summary>
@@ -23,9 +26,10 @@ internal struct FieldReader(IStoredValue stored, IIndexHost host, long maxBytes 
             return stored.TryGetField(source.Identifier, out value);
         }
 
-        ReadOnlySpan<byte> text = Document.Select(source.Path) is [var first, ..] ? first : "null"u8;
-        value = text[0] == 't' ? "1"u8 : text[0] == 'f' ? "0"u8 : Document.Unquote(text);
-        return text[0] != 'n';
+        ReadOnlySpan<byte> text = Document.Select(source.Path) is [var first, ..] ? first : default;
+        value = text.IsEmpty ? default : text[0] == 't' ? "1"u8 : text[0] == 'f' ? "0"u8 : Document.Unquote(text);
+        WasNull = text is [(byte)'n', ..];
+        return !text.IsEmpty && !WasNull;
     }
 
     /// <summary>As <see cref="TryReadFirst"/>, but a path gives a JSON array of all matches.</summary>

@@ -89,6 +89,16 @@ public sealed class SearchCommandTests : IDisposable
     }
 
     [Fact]
+    public void A_null_in_a_document_is_returned_unlike_an_absent_member()
+    {
+        _shop.Run("FT.CREATE j ON JSON SCHEMA $.ttl AS ttl NUMERIC");
+        _shop.Run("JSON.SET doc $", """{"ttl":null,"on":true}""");
+
+        Assert.Equal("*3 :1 doc *4 ttl $-1 $.on 1", _shop.Run("FT.SEARCH j * RETURN 3 ttl $.absent $.on"));
+        Assert.Equal("*2 :1 *2 ttl $-1", _shop.Run("FT.AGGREGATE j * LOAD 1 ttl"));
+    }
+
+    [Fact]
     public void Info_reports_a_key_with_an_invalid_value()
     {
         _shop.Run("HSET d:2 price much");
