@@ -164,7 +164,9 @@ public sealed class RoleTests : IAccessClock, IAccessLog
         script: writer admin
         sdiff: reader writer admin
         sdiffstore: writer admin
+        search: admin
         set if: writer admin
+        set-indexes: admin
         set-libraries: admin
         set-setting: admin
         set-user: admin
