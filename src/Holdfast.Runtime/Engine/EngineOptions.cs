@@ -69,7 +69,7 @@ public sealed record EngineOptions
     public int MaxEntryBytes { get; init; } = Limits.MaxSmallBatchBytes;
 
     /// <summary>The size of those pieces. Other writes wait behind the few that are in flight.</summary>
-    public int PieceBytes { get; init; } = 512 << 10;
+    public int PieceBytes { get; init; } = 256 << 10;
 
     /// <summary>The most memory that keyspaces may take before keys are evicted or writes are refused, in bytes; zero is no bound.</summary>
     public long MaxMemoryBytes { get; init; }
