@@ -10,6 +10,9 @@ namespace Holdfast.Keyspace;
 /// </summary>
 internal sealed class IndexHost(RecordStore store, IndexDefinition definition) : IIndexHost, IDisposable
 {
+    // Builds and queries can go on for seconds, and each request meanwhile waits for several of their slices.
+    public const int SliceDivisor = 4;
+
     private readonly WorkMeter _meter = new();
     private readonly RecordValue _value = new(store.Elements);
     private (Coroutine Work, RecordTable Table, TransactionId Cut)? _sliced;
@@ -17,6 +20,8 @@ internal sealed class IndexHost(RecordStore store, IndexDefinition definition) :
     private bool _isAborted;
 
     public long Steps => _meter.Steps;
+
+    public int SliceSteps => Math.Max(1, store.Options.SliceSteps / SliceDivisor);
 
     /// <summary>Whether work waits for <see cref="Resume"/>.</summary>
     public bool IsSuspended => _sliced is not null;
@@ -44,13 +49,13 @@ internal sealed class IndexHost(RecordStore store, IndexDefinition definition) :
         return _value.Open(record, timeMs);
     }
 
-    /// <summary>Runs work that changes nothing; false if it was aborted after one slice.</summary>
+    /// <summary>Runs work that changes nothing; false if it was aborted after two slices.</summary>
     public bool TryRun<TState, TResult>(Func<TState, TResult> work, TState state, out TResult result)
         where TResult : struct
     {
         try
         {
-            _meter.Allow(store.Options.SliceSteps);
+            _meter.Allow(2L * SliceSteps);
             result = work(state);
             return true;
         }
@@ -78,7 +83,7 @@ internal sealed class IndexHost(RecordStore store, IndexDefinition definition) :
     /// <summary>Runs a slice; true once the work is done. After an exception, the host must be disposed.</summary>
     public bool Resume()
     {
-        _meter.Allow(store.Options.SliceSteps);
+        _meter.Allow(SliceSteps);
         if (_sliced!.Value.Work.Resume())
         {
             Dispose();

@@ -41,7 +41,7 @@ public sealed class IndexSet
     public long Steps { get; internal set; }
 
     /// <summary>The work of the last <see cref="IndexRead"/>, in the unit of <see cref="CallRunner.Work"/>.</summary>
-    public long LastReadWork => (Steps - StepsBeforeRead) * WorkMeter.BytesPerStep;
+    public long LastReadWork => (Steps - StepsBeforeRead) * WorkMeter.BytesPerStep * IndexHost.SliceDivisor;
 
     internal long StepsBeforeRead { get; set; }
 
@@ -61,11 +61,11 @@ public sealed class IndexSet
         }
     }
 
-    /// <summary>Builds and updates the indexes in turn, for about one slice.</summary>
+    /// <summary>Gives a slice to the next index that has work.</summary>
     public void RunSlice()
     {
         FollowCatalog();
-        for (long end = Steps + _store.Options.SliceSteps, left = _members.Length; left > 0 && Steps < end; left--)
+        for (long start = Steps, left = _members.Length; left > 0 && Steps == start; left--)
         {
             _turn = (_turn + 1) % _members.Length;
             _ = Update(_members[_turn], isThorough: true);

@@ -67,7 +67,7 @@ internal sealed class PartitionIndex : IDisposable
     /// <param name="isThorough">Whether to continue the build and to remove expired keys, after the changed ones.</param>
     public bool Update(bool isThorough)
     {
-        for (long end = Steps + _store.Options.SliceSteps; Steps < end;)
+        for (long end = Steps + _host.SliceSteps; Steps < end;)
         {
             if (_host.IsSuspended)
             {
