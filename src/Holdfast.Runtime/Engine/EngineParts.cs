@@ -87,7 +87,8 @@ internal sealed class EngineParts : IDisposable
         {
             EntryBlocks = Memory.EntryBlocks,
         };
-        Replicas = new ReplicaHost(Node, recovered, Manifest, Groups, starter, Storage, Memory, Requests, Guard, OtherEngines, clock);
+        Replicas = new ReplicaHost(
+            Node, recovered, Manifest, Groups, starter, Storage, Memory, Requests, Guard, Peers, OtherEngines, clock);
         PeerSessions = new PeerSessions(Requests.Router);
         PeerTracker = new PeerTracker(Node, Peers, Proxies, PeerSessions, Requests, Memory, Guard, Replicas, Totals);
         GroupProblems = new GroupProblems(options.Self, Groups, Guard, Requests.Router.Transactions, clock);

@@ -284,6 +284,7 @@ public class ControlFormatTests
         StateReport.checksum=4 Fixed64
         StateReport.group=1 UInt32
         StateReport.index=3 UInt64
+        StateReport.is_indexing=8 Bool
         StateReport.is_loading=7 Bool
         StateReport.is_quarantined=5 Bool
         StateReport.replica=2 UInt64

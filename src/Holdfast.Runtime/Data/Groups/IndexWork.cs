@@ -1,4 +1,7 @@
 using Holdfast.Api;
+using Holdfast.Consensus;
+using Holdfast.Primitives;
+using Holdfast.Runtime.Peers;
 
 namespace Holdfast.Runtime.Data.Groups;
 
@@ -13,7 +16,11 @@ internal sealed class IndexWork(PartitionReplica replica)
     // A leader doesn't learn that the client of a forwarded search has left.
     private const long MaxSearchMicros = 60_000_000;
 
+    // Nodes report their builds once a second.
+    private const long ReportDelayMicros = 1_500_000;
+
     private readonly List<(LongRead Read, SearchRead Search, long DeadlineMicros)> _searches = [];
+    private (LogIndex Members, long SinceMicros)? _readyToSwap;
     private bool _isUpdating;
     private int _turn;
 
@@ -32,6 +39,24 @@ internal sealed class IndexWork(PartitionReplica replica)
         {
             replica.LongWork.Scheduler.Add(replica.LongWork);
         }
+    }
+
+    /// <summary>
+    /// Whether a move must wait until the other replicas have built their indexes, because any of them may lead afterwards. The
+    /// replacement of a failed replica doesn't wait.
+    /// </summary>
+    public bool Delays(ConfigurationChange change, PeerTable peers, long nowMicros)
+    {
+        RaftNode raft = replica.Raft;
+        if (replica.Machine.State.Indexes.Catalog.Entries.Count == 0
+            || !change.Remove.Intersect(raft.Configuration.Voters).Any(old => old == raft.Id || peers.CanServe(replica.Group, old)))
+        {
+            return false;
+        }
+
+        _readyToSwap = _readyToSwap?.Members == raft.ConfigurationIndex ? _readyToSwap : (raft.ConfigurationIndex, nowMicros);
+        return nowMicros - _readyToSwap!.Value.SinceMicros < ReportDelayMicros
+            || raft.Configuration.Members.Except(change.Remove).Any(staying => peers.IsIndexing(replica.Group, staying));
     }
 
     public void Add(LongRead read, SearchRead search) =>

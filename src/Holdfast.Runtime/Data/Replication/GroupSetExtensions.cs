@@ -38,11 +38,12 @@ internal static class GroupSetExtensions
         ClusterMap map,
         IReadOnlyCollection<ReplicaId> voters,
         IReadOnlyCollection<ReplicaId> learners,
-        int replicas)
+        int replicas,
+        Func<ConfigurationChange, bool>? mustWait = null)
     {
         // A member that a later map placed shows that this node's map is about to be replaced.
         bool isMapStale = replica.Raft.Configuration.Members.Any(member => member.Generation > map.LastGeneration);
-        if (!isMapStale && MemberPlan.Next(replica.Raft, voters, learners, replicas) is { } change)
+        if (!isMapStale && MemberPlan.Next(replica.Raft, voters, learners, replicas) is { } change && mustWait?.Invoke(change) != true)
         {
             replica.Raft.ProposeConfiguration(change, out _);
             groups.MarkDirty(replica);

@@ -9,6 +9,7 @@ using Holdfast.Runtime.Durability.Checksums;
 using Holdfast.Runtime.Durability.Recovery;
 using Holdfast.Runtime.Durability.Space;
 using Holdfast.Runtime.Durability.Startup;
+using Holdfast.Runtime.Peers;
 using Holdfast.Runtime.Peers.InterEngine;
 using Holdfast.Wire.Control;
 
@@ -28,6 +29,7 @@ internal sealed class ReplicaHost(
     MemoryManager memory,
     RequestPath requests,
     StateGuard guard,
+    PeerTable peers,
     OtherEngines others,
     RaftClock clock) : IDisposable
 {
@@ -108,9 +110,15 @@ internal sealed class ReplicaHost(
             ReplicaId[] desired = _desired[replica.Group.Partition.Value];
             if (replica.Serves && !MemberPlan.IsAsWanted(replica.Raft.Configuration, desired, []))
             {
-                groups.ProposeMembers(replica, map, desired, [], ClusterNodes.ReplicasOf(map, node.Manifest.Formation));
+                ChangeMembers(replica, map, desired);
             }
         }
+    }
+
+    private void ChangeMembers(PartitionReplica replica, ClusterMap map, ReplicaId[] desired)
+    {
+        int replicas = ClusterNodes.ReplicasOf(map, node.Manifest.Formation);
+        groups.ProposeMembers(replica, map, desired, [], replicas, change => replica.LongWork.Indexes.Delays(change, peers, clock.Micros));
     }
 
     /// <summary>A leader contacted a replica that doesn't exist here. Starts it if the map places it on this node.</summary>

@@ -1,0 +1,69 @@
+using System.Text;
+using Holdfast.Api;
+using Holdfast.Keyspace;
+using Holdfast.Primitives;
+using Holdfast.Runtime.Data.Groups;
+using Holdfast.Runtime.Tests.Fakes;
+using Holdfast.Search;
+
+namespace Holdfast.Runtime.Tests.Data.Groups;
+
+/// <summary>With these tiny slices, the build of the index takes several seconds.</summary>
+public sealed class IndexWorkTests : IDisposable
+{
+    private static readonly IndexCatalog Catalog = IndexCatalog.Of([new CatalogEntry([1], Words("SCHEMA text TEXT"), aliases: [])]);
+
+    private readonly TestCluster _cluster = TestCluster.Formed(nodes: 4, partitions: 1, static options => options with { SliceSteps = 40 });
+    private readonly BatchClient _client;
+    private readonly uint _leader;
+    private readonly uint _outside;
+
+    public IndexWorkTests()
+    {
+        (_client, _leader, _cluster.StepMicros) = (new BatchClient(_cluster), _cluster.LeaderOf(0)!.Value, 10_000);
+        _outside = (uint)Enumerable.Range(0, 4).Single(node => IndexesAt((uint)node) is null);
+        _client.Exchange(_leader, Fakes.Requests.Call(1, Function.HSet, ["a", "text", string.Join(' ', Enumerable.Range(0, 100))]));
+        for (int i = 0; i < 20; i++)
+        {
+            _client.Exchange(_leader, Fakes.Requests.Call(1, Function.HSet, [$"b{i}", "text", "word"]));
+        }
+
+        _cluster.Nodes.ToList().ForEach(static node => node.TakesOneTurn = true);
+        Request create = CatalogRequests.Replace(IndexCatalog.Empty, Catalog, partitions: 1, static _ => 0);
+        Assert.Equal(FaultCode.None, _client.Exchange(_leader, Fakes.Requests.Encode(create)).Fault);
+    }
+
+    public void Dispose() => _cluster.Dispose();
+
+    [Fact]
+    public void Searches_that_wait_for_a_build_do_not_delay_the_other_requests_of_their_node()
+    {
+        var count = new IndexRequest(IndexResult.BestHits, Catalog.Id, Index: 0) { Arguments = Words("*") };
+        byte[] request = Fakes.Requests.Encode(new Request { Id = 1, Operation = Operation.Search, Value = count.Encode() });
+        BatchSink[] searches = [.. Enumerable.Range(0, 20).Select(_ => _client.Begin(_outside, request))];
+
+        _client.Put("other", "value", _outside);
+
+        Assert.Equal("value", _client.Get(_outside, "other"));
+        Assert.All(searches, static search => Assert.Null(search.Reply));
+        Assert.All(searches, search => Assert.Equal(FaultCode.None, _client.Wait(search).Fault));
+        Assert.All(searches, static search => Assert.Equal(21, new HitPage(search.Payload).Total));
+    }
+
+    [Fact]
+    public void A_replica_is_replaced_only_after_the_new_one_has_built_its_indexes()
+    {
+        _cluster.Until(() => IndexesAt(_leader) is { HasWork: false });
+        var move = new Request { Id = 1, Operation = Operation.Move, Revision = new Revision(_leader), Argument = _outside };
+        Assert.Equal(FaultCode.None, _client.Exchange(_leader, Fakes.Requests.Encode(move)).Fault);
+
+        _cluster.Until(() => IndexesAt(_leader) is null);
+
+        Assert.True(IndexesAt(_outside) is { IsBuilding: false, UsedBytes: > 0 });
+    }
+
+    private static byte[][] Words(string text) => Array.ConvertAll(text.Split(' '), Encoding.ASCII.GetBytes);
+
+    private IndexSet? IndexesAt(uint node) =>
+        (_cluster[node].Engine.FindReplica(new PartitionId(0).Group) as PartitionReplica)?.Machine.State.Indexes;
+}
