@@ -19,7 +19,7 @@ public enum IndexResult : byte
 }
 
 /// <summary>The value of a search request to one partition.</summary>
-/// <param name="Result">What it returns.</param>
+/// <param name="Result">The kind of result that the partition returns.</param>
 /// <param name="CatalogId">The catalog that the sender has used. A partition with another one returns nothing.</param>
 /// <param name="Index">The position of the index in that catalog.</param>
 public sealed record IndexRequest(IndexResult Result, ulong CatalogId, int Index)

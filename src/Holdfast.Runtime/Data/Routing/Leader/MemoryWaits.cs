@@ -105,6 +105,12 @@ internal sealed class MemoryWaits(
 
         public bool TryReserve(in SessionNumber write, long bytes, long nowMicros)
         {
+            // A node reacts only to the reply for its latest copy of a write, so all copies share one reservation.
+            if (_reserved.TryGetValue((write.Session, write.Sequence), out var shared) && shared.UntilMicros > nowMicros)
+            {
+                return true;
+            }
+
             // Thousands of placeholders can wait, and each count visits all open transactions.
             if ((_lastCount.Micros == nowMicros ? _lastCount.Bytes : Count(nowMicros)) >= limitBytes)
             {
