@@ -370,6 +370,24 @@ public sealed class LargeWriteTests : IDisposable
     }
 
     [Fact]
+    public void The_outdated_copies_of_a_retried_write_do_not_hold_the_leaders_memory()
+    {
+        Form(static options => options with { Budget = new BufferBudget(16 << 10) }, partitions: 1);
+        _client.Put(Distant, "opens the session", Follower);
+        BatchSink huge = _client.Begin((Leader + 2) % 3, Fakes.Requests.Put(1, Neighbor, new string('v', 15 * Large.Length)));
+        _cluster.Until(() => StateAt(Leader).Pieces.Bytes > 0);
+        BatchSink retried = _client.Begin(Follower, Fakes.Requests.Put(1, Key, Large + Large));
+        _cluster.Until(() => ReplicaAt(Leader).Locks.Waiting == 2);
+        _cluster.Network.Break(_cluster[Follower].Address);
+        _cluster.Until(() => ReplicaAt(Leader).Locks.Waiting == 3);
+        Assert.Equal(FaultCode.None, _client.Wait(huge).Fault);
+
+        _cluster.Steps(1_000);
+
+        Assert.Equal(FaultCode.None, retried.Reply?.Fault);
+    }
+
+    [Fact]
     public void A_forwarded_write_that_waits_for_memory_delays_only_its_own_connection()
     {
         Form(static options => options with { Budget = new BufferBudget(32 << 10) }, partitions: 1);
