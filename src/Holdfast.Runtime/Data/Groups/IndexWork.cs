@@ -13,6 +13,9 @@ internal sealed class IndexWork(PartitionReplica replica)
 {
     private const int MaxRunningSearches = 4;
 
+    // A build keeps one of so many turns, so that a small index doesn't wait for a large one in other partitions.
+    private const int TurnsPerOwnSlice = 16;
+
     // A leader doesn't learn that the client of a forwarded search has left.
     private const long MaxSearchMicros = 60_000_000;
 
@@ -23,6 +26,7 @@ internal sealed class IndexWork(PartitionReplica replica)
     private (LogIndex Members, long SinceMicros)? _readyToSwap;
     private bool _isUpdating;
     private int _turn;
+    private int _buildTurn;
 
     public int SearchCount => _searches.Count;
 
@@ -30,6 +34,16 @@ internal sealed class IndexWork(PartitionReplica replica)
 
     /// <summary>Whether entries must wait until an index has caught up for a search.</summary>
     public bool PausesEntries { get; private set; }
+
+    /// <summary>Whether an index is being built, and no search can run meanwhile.</summary>
+    public bool OnlyBuilds => _isUpdating && replica.IsSound && replica.Machine.State.Indexes.IsBuilding
+        && _searches.TrueForAll(static waiting => waiting.Search.WaitsForBuild);
+
+    /// <summary>The order of builds. Leaders come first, because queries wait only for them.</summary>
+    public (bool IsFollower, uint Partition) BuildOrder => (!replica.IsLeader, replica.Group.Partition.Value);
+
+    /// <summary>Counts a turn of the build; true if the first build in <see cref="BuildOrder"/> gets it.</summary>
+    public bool YieldsTurn() => _buildTurn++ % TurnsPerOwnSlice != 0;
 
     /// <summary>Schedules the builds and updates, if there are any.</summary>
     public void ScheduleUpdates()

@@ -40,6 +40,9 @@ internal sealed class LongWork(PartitionReplica replica)
     /// <summary>Whether a client waits for the next slice.</summary>
     public bool HasRequests => HasCommands || Indexes.SearchCount > 0;
 
+    /// <summary>Whether its next slice would only build an index.</summary>
+    public bool OnlyBuilds => !replica.IsGone && Indexes.OnlyBuilds && !HasCommands;
+
     private bool HasCommands => _isWriting || _reads.Count > 0 || Early.NeedsSlices || Large.NeedsSlices;
 
     /// <summary>

@@ -90,7 +90,7 @@ internal sealed class LongWorkScheduler
                 Progress.Note();
             }
 
-            finished = next.RunSlice(groups, nowMicros);
+            finished = (next.OnlyBuilds && next.Indexes.YieldsTurn() ? FirstBuild() : next).RunSlice(groups, nowMicros);
         }
 
         foreach (LongWork work in _busy)
@@ -101,4 +101,7 @@ internal sealed class LongWorkScheduler
         _busy.RemoveAll(static work => !work.NeedsSlices);
         return finished;
     }
+
+    // One partition's index may fit the processor's cache, but those of all partitions don't.
+    private LongWork FirstBuild() => _busy.Where(static work => work.OnlyBuilds).MinBy(static work => work.Indexes.BuildOrder)!;
 }
