@@ -200,7 +200,8 @@ public sealed class UserRequestsTests : IDisposable
         old.Until(() => old[0].Engine.BuildView().FeatureLevel?.Active == 17);
         Submit(old[0].Engine.Open(_sink), change);
         old.Until(() => _sink.Find(_id) is not null);
-        Assert.Contains("@json can't be stored until all nodes are upgraded", _sink.Find(_id)!.Payload, StringComparison.Ordinal);
+        Assert.Contains(
+            "@json or @search can't be stored until all nodes are upgraded", _sink.Find(_id)!.Payload, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -55,6 +55,7 @@ public class ForwardLaneTests
         Begin();
         Forwarded lost = New(ForwardKind.Plain, value: new string('v', 1 << 20));
         Enter(lost, Leader);
+        Enter(New(ForwardKind.Plain, value: new string('v', 1 << 20)), Leader);
         Assert.True(_lane.HoldsBack(Leader, Self));
         var next = new NodeId(2);
         Assert.False(_lane.HoldsBack(next, Self));
@@ -64,6 +65,8 @@ public class ForwardLaneTests
         Assert.False(_lane.HoldsBack(next, Self));
         Forwarded large = New(value: new string('v', 1 << 20));
         Enter(large, next);
+        Assert.False(_lane.HoldsBack(next, Self));
+        Enter(New(value: new string('v', 1 << 20)), next);
         Assert.True(_lane.HoldsBack(next, Self));
     }
 
