@@ -10,7 +10,7 @@ namespace Holdfast.Keyspace;
 /// </summary>
 internal sealed class IndexHost(RecordStore store, IndexDefinition definition) : IIndexHost, IDisposable
 {
-    // Builds and queries can go on for seconds, and each request meanwhile waits for several of their slices.
+    // Builds and queries can run for seconds, and each request meanwhile waits for several of their slices.
     public const int SliceDivisor = 4;
 
     private readonly WorkMeter _meter = new();

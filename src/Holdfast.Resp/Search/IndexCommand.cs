@@ -19,7 +19,7 @@ internal readonly record struct Wait(IEnumerable<Wait>? Steps)
 /// </summary>
 internal abstract class IndexCommand : GatheredReply
 {
-    // Of the clients that change the catalog at the same time, one succeeds in each attempt.
+    // When clients change the catalog concurrently, one succeeds in each attempt.
     private const int MaxAttempts = 512;
     private const int MaxUnchangedReads = 16;
     private const int MaxInlineBytes = 512 << 10;
