@@ -8,14 +8,15 @@ public static class DocumentLog
 {
     /// <summary>Adds the steps that build a document in an empty key.</summary>
     /// <exception cref="DocumentException">The JSON is invalid.</exception>
-    public static void Write(ReadOnlySpan<byte> json, IBufferWriter<byte> log) =>
-        new DocumentWriter(new LogWriter(log), Budget.Unlimited).PutRoot(JsonParser.Normalize(json, Budget.Unlimited));
+    public static void Write(ReadOnlySpan<byte> json, IBufferWriter<byte> log, Action<long>? meter = null) =>
+        new DocumentWriter(new LogWriter(log), Unlimited(meter)).PutRoot(JsonParser.Normalize(json, Unlimited(meter)));
 
     /// <summary>The text of the document that a log builds. The log must have the steps of all parts.</summary>
     /// <exception cref="DocumentException">The items don't form a document.</exception>
-    public static byte[] ReadText(ReadOnlySpan<byte> log)
+    public static byte[] ReadText(ReadOnlySpan<byte> log, Action<long>? meter = null)
     {
-        var document = new Document(new LoggedItems(log), new Budget(maxDocumentBytes: log.Length, long.MaxValue, meter: null));
+        var budget = new Budget(maxDocumentBytes: log.Length, long.MaxValue, meter);
+        var document = new Document(new LoggedItems(log, budget), budget);
         return document.TextOf(document.Root);
     }
 
@@ -33,6 +34,8 @@ public static class DocumentLog
 
         return bytes;
     }
+
+    private static Budget Unlimited(Action<long>? meter) => new(Budget.Unlimited.MaxDocumentBytes, long.MaxValue, meter);
 
     private sealed class LogWriter(IBufferWriter<byte> log) : IItemWriter
     {
@@ -54,12 +57,13 @@ public static class DocumentLog
         private readonly ArrayBufferWriter<byte> _bytes;
         private readonly List<Range> _items = [];
 
-        public LoggedItems(ReadOnlySpan<byte> log)
+        public LoggedItems(ReadOnlySpan<byte> log, Budget budget)
         {
             _bytes = new ArrayBufferWriter<byte>(log.Length);
             bool isSorted = true;
             for (var reader = new EditReader(log); reader.TryRead(out EditItem step);)
             {
+                budget.CountCopy(step.Value.Length);
                 if (step is { Step: EditStep.Put, Name: [not ItemLayout.Names, ..] })
                 {
                     isSorted &= Count == 0 || this[Count - 1].SequenceCompareTo(step.Name) < 0;

@@ -33,6 +33,19 @@ internal static class Crc64
         return sum;
     }
 
+    /// <summary>The checksum of bytes, with a report to the meter after each piece.</summary>
+    public static ulong Metered(ReadOnlySpan<byte> data, Action<long>? meter)
+    {
+        ulong sum = 0;
+        for (; data.Length > MeteredWriter.PieceBytes; data = data[MeteredWriter.PieceBytes..])
+        {
+            sum = Of(data[..MeteredWriter.PieceBytes], sum);
+            meter?.Invoke(MeteredWriter.StepsFor(MeteredWriter.PieceBytes));
+        }
+
+        return Of(data, sum);
+    }
+
     private static ulong[] MakeTables()
     {
         ulong[] tables = new ulong[Slices * 256];

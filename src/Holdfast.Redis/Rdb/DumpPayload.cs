@@ -42,24 +42,26 @@ public static class DumpPayload
 
     /// <summary>Makes one.</summary>
     /// <param name="content">The value as <see cref="Function.Describe"/> tells it.</param>
-    public static ReadOnlySpan<byte> Write(ReadOnlySpan<byte> content)
+    /// <param name="meter">Receives the steps of the work. It may block or throw.</param>
+    public static ReadOnlySpan<byte> Write(ReadOnlySpan<byte> content, Action<long>? meter = null)
     {
         var output = new ArrayBufferWriter<byte>(content.Length + 32);
-        RdbValueWriter.Write(content, output);
-        return End(output, (RdbType)output.WrittenSpan[0] switch
+        RdbValueWriter.Write(content, meter is null ? output : new MeteredWriter(output, meter));
+        int version = (RdbType)output.WrittenSpan[0] switch
         {
             RdbType.HashOfFieldsThatExpire => VersionOfFieldDeadlines,
             RdbType.Stream5 => VersionOfIdempotentStreams,
             _ => Version,
-        });
+        };
+        return End(output, version, meter);
     }
 
     /// <summary>Ends one.</summary>
-    internal static ReadOnlySpan<byte> End(ArrayBufferWriter<byte> output, int version = Version)
+    internal static ReadOnlySpan<byte> End(ArrayBufferWriter<byte> output, int version = Version, Action<long>? meter = null)
     {
         BinaryPrimitives.WriteUInt16LittleEndian(output.GetSpan(sizeof(ushort)), (ushort)version);
         output.Advance(sizeof(ushort));
-        ulong sum = Crc64.Of(output.WrittenSpan);
+        ulong sum = Crc64.Metered(output.WrittenSpan, meter);
         BinaryPrimitives.WriteUInt64LittleEndian(output.GetSpan(sizeof(ulong)), sum);
         output.Advance(sizeof(ulong));
         return output.WrittenSpan;
@@ -69,15 +71,16 @@ public static class DumpPayload
     /// <param name="payload">It.</param>
     /// <param name="maxBytes">The most bytes that its value may have.</param>
     /// <param name="content">The value as <see cref="Function.Describe"/> tells it.</param>
-    public static RdbStatus Read(ReadOnlySpan<byte> payload, int maxBytes, out byte[] content)
+    /// <param name="meter">Receives the steps of the work. It may block or throw.</param>
+    public static RdbStatus Read(ReadOnlySpan<byte> payload, int maxBytes, out byte[] content, Action<long>? meter = null)
     {
         content = [];
-        if (!TryTakeEnd(ref payload, out int version))
+        if (!TryTakeEnd(ref payload, out int version, meter))
         {
             return RdbStatus.Unsound;
         }
 
-        var reader = new RdbReader(payload, maxBytes);
+        var reader = new RdbReader(payload, maxBytes) { Meter = meter };
         RdbType? type = RdbVersions.TypeOf(reader.Byte(), isValkey: version == RdbVersions.Valkey);
         return reader.Failed ? RdbStatus.Broken
             : type is null ? RdbStatus.Unknown
@@ -85,12 +88,12 @@ public static class DumpPayload
     }
 
     /// <summary>Takes the end off; false when it isn't that of the bytes before it, or of a later version.</summary>
-    internal static bool TryTakeEnd(ref ReadOnlySpan<byte> payload, out int version)
+    internal static bool TryTakeEnd(ref ReadOnlySpan<byte> payload, out int version, Action<long>? meter = null)
     {
         int end = payload.Length - FooterBytes;
         version = end < 0 ? int.MaxValue : BinaryPrimitives.ReadUInt16LittleEndian(payload[end..]);
         bool isSound = version is <= RdbVersions.NewestOfRedis or RdbVersions.Valkey
-            && BinaryPrimitives.ReadUInt64LittleEndian(payload[^sizeof(ulong)..]) == Crc64.Of(payload[..^sizeof(ulong)]);
+            && BinaryPrimitives.ReadUInt64LittleEndian(payload[^sizeof(ulong)..]) == Crc64.Metered(payload[..^sizeof(ulong)], meter);
         payload = isSound ? payload[..end] : payload;
         return isSound;
     }

@@ -11,7 +11,8 @@ namespace Holdfast.Redis;
 /// <summary>Gathers a collection as <see cref="Function.Describe"/> tells it, and refuses what none can be.</summary>
 /// <param name="type">What it is.</param>
 /// <param name="maxBytes">The most bytes that it may become.</param>
-internal sealed class RdbContent(KeyType type, int maxBytes)
+/// <param name="meter">Receives the steps of the work. It may block or throw.</param>
+internal sealed class RdbContent(KeyType type, int maxBytes, Action<long>? meter = null)
 {
     private readonly ArrayBufferWriter<byte> _log = new();
 
@@ -79,7 +80,7 @@ internal sealed class RdbContent(KeyType type, int maxBytes)
     {
         try
         {
-            DocumentLog.Write(json, _log);
+            DocumentLog.Write(json, _log, meter);
             _count++;
             IsTooLarge |= Length > maxBytes;
         }
@@ -92,6 +93,7 @@ internal sealed class RdbContent(KeyType type, int maxBytes)
     /// <summary>Adds an item of a stream.</summary>
     public bool Add(in StreamItem item)
     {
+        meter?.Invoke(MeteredWriter.StepsFor(item.Fields.Length));
         IsTooLarge |= _log.WrittenCount + (long)item.MaxBytes > maxBytes;
         if (!IsTooLarge)
         {
@@ -127,6 +129,7 @@ internal sealed class RdbContent(KeyType type, int maxBytes)
 
     private bool Write(in EditItem item)
     {
+        meter?.Invoke(MeteredWriter.StepsFor(item.Name.Length + item.Value.Length));
         IsTooLarge |= Length + (long)item.Name.Length + item.Value.Length > maxBytes;
         if (!IsTooLarge)
         {

@@ -21,6 +21,9 @@ internal ref struct RdbReader(ReadOnlySpan<byte> source, int maxStringBytes)
         Plain = 255,
     }
 
+    /// <summary>Receives the steps of decoding a value. It may block or throw.</summary>
+    public Action<long>? Meter { get; init; }
+
     /// <summary>Whether something was not what it had to be.</summary>
     public bool Failed { get; private set; }
 

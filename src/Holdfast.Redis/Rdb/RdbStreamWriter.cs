@@ -34,7 +34,7 @@ internal sealed class RdbStreamWriter
     public static void Write(ReadOnlySpan<byte> content, IBufferWriter<byte> output)
     {
         var stream = new RdbStreamWriter();
-        stream.Add(content);
+        stream.Add(content, MeteredWriter.MeterOf(output));
         stream.CloseNode();
         output.Write([(byte)(stream._producers is null ? RdbType.Stream2 : RdbType.Stream5)]);
         WriteNumbers(output, stream._nodeCount);
@@ -58,7 +58,7 @@ internal sealed class RdbStreamWriter
     /// <summary>Writes the entries of a part. Groups and their pending entries are kept until <see cref="End"/>.</summary>
     public void WritePart(in PageItem part, IBufferWriter<byte> output)
     {
-        Add(part.Value);
+        Add(part.Value, meter: null);
         output.Write(_nodes.WrittenSpan);
         _nodes.ResetWrittenCount();
         if (part.Next == 0)
@@ -67,10 +67,11 @@ internal sealed class RdbStreamWriter
         }
     }
 
-    private void Add(ReadOnlySpan<byte> log)
+    private void Add(ReadOnlySpan<byte> log, Action<long>? meter)
     {
         for (var reader = new EditReader(log); reader.TryRead(out EditItem step);)
         {
+            meter?.Invoke(MeteredWriter.StepsFor(step.Value.Length));
             if (StreamItem.TryRead(step, out StreamItem item))
             {
                 Add(item);

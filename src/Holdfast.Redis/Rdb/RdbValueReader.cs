@@ -37,7 +37,7 @@ internal static class RdbValueReader
         RdbContent? collection = type == RdbType.Module ? ReadModule(ref reader, maxBytes) : null;
         if (TypeOf(type) is { } keyType)
         {
-            collection = new RdbContent(keyType, maxBytes).Begin();
+            collection = new RdbContent(keyType, maxBytes, reader.Meter).Begin();
             isSound = new RdbCollectionReader(new RdbFileItem(RdbItemKind.Key), type).TryReadAll(ref reader, collection);
         }
 

@@ -58,11 +58,17 @@ public sealed class DocumentType() : CollectionType(KeyType.Json, FeatureLevels.
         var log = new ArrayBufferWriter<byte>();
         return (in part, target) =>
         {
-            AppendPart(part.Value, log);
+            bool isWhole = part.Next == 0 && log.WrittenCount == 0;
+            if (!isWhole)
+            {
+                AppendPart(part.Value, log);
+            }
+
             if (part.Next == 0)
             {
+                byte[] text = DocumentLog.ReadText(isWhole ? part.Value : log.WrittenSpan, MeteredWriter.MeterOf(target));
                 RdbValueWriter.WriteLength(StringCode, target);
-                RdbValueWriter.WriteString(DocumentLog.ReadText(log.WrittenSpan), target);
+                RdbValueWriter.WriteString(text, target);
                 RdbValueWriter.WriteLength(EndCode, target);
             }
         };
@@ -75,7 +81,7 @@ public sealed class DocumentType() : CollectionType(KeyType.Json, FeatureLevels.
             return null;
         }
 
-        RdbContent content = new RdbContent(Number, maxBytes).Begin();
+        RdbContent content = new RdbContent(Number, maxBytes, reader.Meter).Begin();
         bool hasText = reader.Length() == StringCode;
         ReadOnlySpan<byte> text = hasText ? reader.String() : default;
         if (!hasText || reader.Length() != EndCode)

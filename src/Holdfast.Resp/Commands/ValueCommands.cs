@@ -39,8 +39,9 @@ internal static class ValueCommands
             return;
         }
 
+        Action<long>? meter = (session.Context.Output.Writer as ValueOutput)?.Meter;
         (RdbStatus status, byte[] content) = session.LargeRestore?.Result
-            ?? (DumpPayload.Read(PayloadOf(command), MaxContentBytes(session.Server, command), out byte[] decoded), decoded);
+            ?? (DumpPayload.Read(PayloadOf(command), MaxContentBytes(session.Server, command), out byte[] decoded, meter), decoded);
         if (status == RdbStatus.TooLarge)
         {
             session.RefuseOverLimit($"ERR the value exceeds the limit of {MaxWriteBytes(session.Server) >> 20} MiB for one write");

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Security.Cryptography;
 using System.Text;
 using Holdfast.Api;
+using Holdfast.Buffers;
 using Holdfast.Primitives;
 using Holdfast.Redis;
 using Holdfast.Resp.Protocol;
@@ -18,9 +19,11 @@ internal sealed class RdbTransfer(bool withKeys) : GatheredReply
     private const int CutRequest = 0;
     private const int PageRequest = 1;
     private const int DeadlinesRequest = 2;
+    private const int EncodedPage = 3;
 
     private const int PageKeys = 1_000;
     private const int MaxUnsentBytes = 256 * 1024;
+    private const int MaxInlineBytes = 4 << 20;
     private const long KeepAliveMs = 60_000;
 
     private readonly Queue<Place> _waiting = new();
@@ -34,6 +37,19 @@ internal sealed class RdbTransfer(bool withKeys) : GatheredReply
 
     /// <summary>For the long hash at the current place, whether any of its fields has a deadline; null if that wasn't requested.</summary>
     private bool? _hasFieldDeadlines;
+
+    // The outcome of the last page. While the worker adds a page, it alone uses these, the file and the places.
+    private Step _next;
+    private ArraySegment<byte> _encoded;
+    private string _error = "the RDB transfer failed because of an internal error";
+
+    private enum Step
+    {
+        Fail,
+        ReadDeadlines,
+        NextPart,
+        NextPartition,
+    }
 
     /// <summary>Requests the snapshot.</summary>
     public void Start(RespSession session)
@@ -87,6 +103,11 @@ internal sealed class RdbTransfer(bool withKeys) : GatheredReply
             _hasFieldDeadlines = PageItem.TryRead(ref page, out PageItem hash) && !hash.Value.IsEmpty;
             RequestPage(session);
         }
+        else if (part == EncodedPage)
+        {
+            WriteEncoded(session.Context.Output.Writer);
+            EndPage(session);
+        }
         else
         {
             TakePage(session, reply);
@@ -120,9 +141,76 @@ internal sealed class RdbTransfer(bool withKeys) : GatheredReply
 
     private void TakePage(RespSession session, in Reply reply)
     {
-        // A page without keys holds only the key to continue from.
-        ReadOnlySpan<byte> page = reply.Number > 0 ? reply.Payload : default;
+        (bool hasKeys, bool hasMore) = (reply.Number > 0, (reply.Flags & ReplyFlags.More) != ReplyFlags.None);
         ulong nowMs = (ulong)session.Server.Clock.UnixTimeMicroseconds / 1000;
+        if (hasKeys && TakesLong(reply.Payload))
+        {
+            // As with the file's buffer, the page counts as the connection's memory only once it is output.
+            ArraySegment<byte> page = SharedArrays.Keep(reply.Payload);
+            if (session.Dumps.TryStart(RequestId.Of(Number, EncodedPage), bytes: 0, () => Encode(page, hasMore, nowMs)))
+            {
+                return;
+            }
+        }
+
+        _next = AddPage(reply.Payload, hasKeys, hasMore, nowMs);
+        EndPage(session);
+    }
+
+    // The last part of a document converts all of it, and that of a stream writes all of its groups.
+    private bool TakesLong(ReadOnlySpan<byte> page) => page.Length > MaxInlineBytes
+        || (_place.From > 0 && PageItem.TryRead(ref page, out PageItem part) && (part.Next == 0 || part.Type == KeyType.Json));
+
+    private void Encode(ReadOnlySpan<byte> page, bool hasMore, ulong nowMs)
+    {
+        // An exception must end the transfer.
+        _next = Step.Fail;
+        Step next = AddPage(page, hasKeys: true, hasMore, nowMs);
+        _encoded = next == Step.Fail ? default : _file!.Take();
+        SharedArrays.Add(_encoded);
+        _next = next;
+    }
+
+    private void WriteEncoded(IBufferWriter<byte> output)
+    {
+        if (_encoded.Count >= SharedArrays.MinBytes && output is IDirectWriter direct)
+        {
+            direct.WriteLong(_encoded);
+        }
+        else
+        {
+            output.Write(_encoded.AsSpan());
+        }
+
+        _encoded = default;
+    }
+
+    private void EndPage(RespSession session)
+    {
+        switch (_next)
+        {
+            case Step.ReadDeadlines:
+                RequestList(session, DeadlinesRequest, RequestFlags.KeysOnly, maxKeys: 1);
+                break;
+            case Step.NextPart:
+                WriteAndContinue(session);
+                break;
+            case Step.NextPartition:
+                NextPartition(session);
+                break;
+            default:
+                // redis-cli takes the error for a part of the file, so the log must show it too.
+                session.Server.Incidents.Disconnect(DisconnectReason.InternalError, session.Client.RemoteAddress, _error);
+                Fail($"ERR {_error}");
+                Finish(session);
+                break;
+        }
+    }
+
+    private Step AddPage(ReadOnlySpan<byte> payload, bool hasKeys, bool hasMore, ulong nowMs)
+    {
+        // A page without keys holds only the key to continue from.
+        ReadOnlySpan<byte> page = hasKeys ? payload : default;
         PageItem last = default;
         for (bool isPart = _place.From > 0; PageItem.TryRead(ref page, out PageItem item); isPart = false)
         {
@@ -130,13 +218,12 @@ internal sealed class RdbTransfer(bool withKeys) : GatheredReply
             {
                 // A hash's type in the file depends on all of its parts.
                 _place = new Place(_place.Partition, item.Key.ToArray());
-                RequestList(session, DeadlinesRequest, RequestFlags.KeysOnly, maxKeys: 1);
-                return;
+                return Step.ReadDeadlines;
             }
 
-            if (!TryAdd(session, item, isPart, nowMs))
+            if (!TryAdd(item, isPart, nowMs))
             {
-                return;
+                return Step.Fail;
             }
 
             last = item;
@@ -145,19 +232,18 @@ internal sealed class RdbTransfer(bool withKeys) : GatheredReply
         if (last.Next > 0)
         {
             _place = new Place(_place.Partition, last.Key.ToArray(), IsAfter: false, last.Next, last.Revision);
-            WriteAndContinue(session);
-            return;
+            return Step.NextPart;
         }
 
-        if ((reply.Flags & ReplyFlags.More) != ReplyFlags.None)
+        if (hasMore)
         {
-            _waiting.Enqueue(new Place(_place.Partition, (reply.Number > 0 ? last.Key : reply.Payload).ToArray(), reply.Number > 0));
+            _waiting.Enqueue(new Place(_place.Partition, (hasKeys ? last.Key : payload).ToArray(), hasKeys));
         }
 
-        NextPartition(session);
+        return Step.NextPartition;
     }
 
-    private bool TryAdd(RespSession session, in PageItem item, bool isPart, ulong nowMs)
+    private bool TryAdd(in PageItem item, bool isPart, ulong nowMs)
     {
         try
         {
@@ -175,12 +261,8 @@ internal sealed class RdbTransfer(bool withKeys) : GatheredReply
         }
         catch (FormatException malformed)
         {
-            // redis-cli takes the error for a part of the file, so the log must show it too.
             string key = SafeText.Escape(Encoding.UTF8.GetString(KeyDatabase.NameOf(item.Key)));
-            string error = $"the RDB transfer failed at the key '{key}' of database {KeyDatabase.Of(item.Key)}: {malformed.Message}";
-            session.Server.Incidents.Disconnect(DisconnectReason.InternalError, session.Client.RemoteAddress, error);
-            Fail($"ERR {error}");
-            Finish(session);
+            _error = $"the RDB transfer failed at the key '{key}' of database {KeyDatabase.Of(item.Key)}: {malformed.Message}";
             return false;
         }
     }

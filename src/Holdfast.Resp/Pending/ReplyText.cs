@@ -122,7 +122,7 @@ internal static class ReplyText
 
         try
         {
-            writer.Bulk(DumpPayload.Write(content.Bytes));
+            writer.Bulk(DumpPayload.Write(content.Bytes, writer.Meter));
         }
         catch (FormatException malformed)
         {

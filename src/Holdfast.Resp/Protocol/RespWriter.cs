@@ -14,6 +14,9 @@ internal readonly struct RespWriter(IBufferWriter<byte> output, bool resp3, Erro
     private const int WholeBytes = 16 * 1024;
     private const int NumberBytes = 24;
 
+    /// <summary>The <see cref="ValueOutput.Meter"/> if the reply is for a script; otherwise null.</summary>
+    public Action<long>? Meter => (output as ValueOutput)?.Meter;
+
     /// <summary>
     /// Lets the connection encode a huge reply part by part as it drains, if the reply's source is shared. False if the caller has to
     /// write it now.

@@ -17,10 +17,13 @@ internal interface IReplyBuilder
 /// An output that takes no bytes: <see cref="RespWriter"/> passes it the parts of a reply instead. It is sealed, so that connections pay
 /// only one comparison for it.
 /// </summary>
-internal sealed class ValueOutput(IReplyBuilder builder) : IBufferWriter<byte>
+internal sealed class ValueOutput(IReplyBuilder builder, Action<long> meter) : IBufferWriter<byte>
 {
     /// <summary>Gets the parts.</summary>
     public IReplyBuilder Builder => builder;
+
+    /// <summary>Receives the steps of a long conversion, so that the script can pause or end within it.</summary>
+    public Action<long> Meter => meter;
 
     /// <inheritdoc/>
     public void Advance(int count) => throw NoBytes();

@@ -14,18 +14,21 @@ namespace Holdfast.Resp.Scripts;
 internal sealed class ScriptCalls : IRespOutput
 #pragma warning restore CA1001
 {
+    private const int StepsPerCheck = 4096;
+
     private readonly RespOptions _options;
     private readonly RespServer _server;
     private readonly CopiesGate _gate;
     private readonly ReplyValues _reply;
     private RespSession? _session;
     private bool _isInCommand;
+    private long _steps;
 
     /// <summary>The calls of one front end's scripts.</summary>
     public ScriptCalls(RespOptions options, RespServer server, LuaState lua)
     {
         _reply = new ReplyValues(lua);
-        Writer = new ValueOutput(_reply);
+        Writer = new ValueOutput(_reply, CountSteps);
         _options = options.ForCalls();
         _gate = new CopiesGate(server.Gate);
         _server = new RespServer(_gate, server.Cluster, server.Clock, server.Identity)
@@ -81,7 +84,7 @@ internal sealed class ScriptCalls : IRespOutput
         (long cost, long memoryBytes) = (copies.Cost, copies.MemoryBytes);
         (_gate.MessageBytes, _gate.IsResultUsed, _gate.Budget) = (0, isResultUsed, budget);
         session.Context.HasExceededLimit = false;
-        _isInCommand = true;
+        (_isInCommand, _steps) = (true, 0);
         session.Dispatch(command);
         _gate.Deliver();
         _isInCommand = false;
@@ -112,7 +115,7 @@ internal sealed class ScriptCalls : IRespOutput
         _reply.Clear();
         if (_isInCommand)
         {
-            // Building a Lua value can end the script, which leaves the session in the middle of a reply.
+            // Building a Lua value or a payload can end the script, which leaves the session in the middle of a reply.
             _session!.Dispose();
             _gate.DropReplies();
             (_session, _isInCommand) = (null, false);
@@ -129,6 +132,17 @@ internal sealed class ScriptCalls : IRespOutput
     public void RequestClose()
     {
         // Nobody knows it but the scripts.
+    }
+
+    // The budget measures the CPU time itself, and pauses the script when its slice is used up.
+    private void CountSteps(long steps)
+    {
+        _steps += steps;
+        if (_steps >= StepsPerCheck)
+        {
+            _steps = 0;
+            _gate.Budget!.Charge(0);
+        }
     }
 
     // The same limits as for a connection's commands.

@@ -233,7 +233,7 @@ internal sealed class ReplyQueue(SessionContext context)
     }
 
     /// <summary>As <see cref="Hold"/>, without a copy. The array must never change.</summary>
-    public HeldReply HoldInPlace(byte[] bytes) => _held.Keep(bytes);
+    public HeldReply HoldInPlace(ArraySegment<byte> bytes) => _held.Keep(bytes);
 
     /// <summary>Releases the bytes that a command holds, because it starts again.</summary>
     public void ReleaseHeldBy(GatheredReply reply) => reply.Release(_held);

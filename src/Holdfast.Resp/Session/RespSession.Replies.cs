@@ -302,7 +302,7 @@ public sealed partial class RespSession
         }
         else if (!command.Is(PendingFlags.Silent))
         {
-            if (command.Shape == ReplyShape.Dump && (_dumps ??= new(Context, OnDumpEncoded)).TryStart(reply))
+            if (command.Shape == ReplyShape.Dump && Dumps.TryStart(reply))
             {
                 return;
             }
@@ -317,9 +317,22 @@ public sealed partial class RespSession
     {
         Context.ReadClock();
         (ulong number, long written, int errors) = (RequestId.Command(reply.Id), _output.WrittenBytes, Replies.Errors);
-        Replies[number].Shape = ReplyShape.Value;
-        Replies.WriteOrHold(ref Replies[number], number, reply);
-        Complete(number, errors, reply.Id);
+        GatheredReply? gathered = Replies[number].Gathered;
+        if (gathered is null)
+        {
+            Replies[number].Shape = ReplyShape.Value;
+            Replies.WriteOrHold(ref Replies[number], number, reply);
+        }
+        else
+        {
+            gathered.OnReply(this, RequestId.Part(reply.Id), reply);
+        }
+
+        if (gathered is not { Outstanding: > 0 })
+        {
+            Complete(number, errors, reply.Id);
+        }
+
         _transactions?.ResumeReply();
         Flush(written);
     }

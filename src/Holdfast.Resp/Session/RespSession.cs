@@ -125,6 +125,9 @@ public sealed partial class RespSession : IClientSink, IBudgetedSink, IDisposabl
     /// <summary>The decoder of the current command, if that is a large RESTORE.</summary>
     internal RestoreDecoder? LargeRestore { get; private set; }
 
+    /// <summary>Encodes large values for DUMP and the RDB transfer.</summary>
+    internal DumpEncoder Dumps => _dumps ??= new(Context, OnDumpEncoded);
+
     /// <summary>The current command's database.</summary>
     internal int Database => InTransaction ? Transactions.QueuedDatabase : Client.Database;
 
@@ -322,7 +325,7 @@ public sealed partial class RespSession : IClientSink, IBudgetedSink, IDisposabl
 
         if (LargeRestore is null)
         {
-            if (Server.ComputeWorker is not { } worker || Context.IsCall || Server.Commands.Find(command) is not { } spec
+            if (Server.ComputeWorker is not { } worker || Server.Commands.Find(command) is not { } spec
                 || spec.Handler != ValueCommands.Restore || !spec.TakesCount(command.Count) || Server.Pause.IsOn || !Access.MayRun(spec))
             {
                 return true;

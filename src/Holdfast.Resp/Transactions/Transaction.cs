@@ -212,6 +212,11 @@ internal sealed class Transaction(BufferBudget budget)
     {
         if (TryReserve(1, request.EncodedBytes))
         {
+            if (shape == ReplyShape.Dump)
+            {
+                (Queue!.Dumps ??= new()).Add(Batch.Count, Queue.Count);
+            }
+
             Queue!.Add(new QueuedCommand(ReplyForm.Shaped, request.Operation, shape, 1));
             Add(request);
         }

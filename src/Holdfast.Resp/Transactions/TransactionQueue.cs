@@ -42,6 +42,9 @@ internal sealed class TransactionQueue(int checks)
     /// <summary>Its messages; null if all its commands are part of the batch.</summary>
     public QueuedMessages? Messages { get; private set; }
 
+    /// <summary>Its DUMP commands; null if there are none.</summary>
+    public QueuedDumps? Dumps { get; set; }
+
     /// <summary>How many commands are queued.</summary>
     public int Count => _commands.Count;
 
@@ -158,6 +161,17 @@ internal sealed class TransactionQueue(int checks)
                 _ofAll.Enqueue(command);
             }
         }
+    }
+
+    /// <summary>The worker is done with the <see cref="Dumps"/>. Returns the items to write the reply from.</summary>
+    public ArraySegment<byte> OnDumpsEncoded()
+    {
+        foreach (int index in Dumps!.Encoded)
+        {
+            _commands[index] = _commands[index] with { Shape = ReplyShape.Value };
+        }
+
+        return Dumps.Items;
     }
 
     /// <summary>The command whose turn it is, if that is one to be carried out by itself.</summary>

@@ -13,6 +13,7 @@ internal sealed class TransactionReply(TransactionExecutor executor, Transaction
 {
     private HeldReply _items;
     private bool _checkFailed;
+    private bool _isEncoding;
 
     /// <summary>Its run, if it has scripts or a SWAPDB. Older clusters may use a <see cref="DatabaseSwap"/> instead.</summary>
     public TransactionRun? Run { get; init; }
@@ -69,6 +70,13 @@ internal sealed class TransactionReply(TransactionExecutor executor, Transaction
     /// <inheritdoc/>
     protected override bool Take(RespSession session, int part, in Reply reply)
     {
+        if (_isEncoding)
+        {
+            _items = session.Replies.HoldInPlace(queue.OnDumpsEncoded());
+            executor.OnCommitted(queue, _items.Bytes);
+            return true;
+        }
+
         if (!IsSent)
         {
             if (!Failed && Deferred!.ContinueStep(session, part, reply) is { } error)
@@ -94,7 +102,6 @@ internal sealed class TransactionReply(TransactionExecutor executor, Transaction
         else
         {
             ReadOnlySpan<byte> items = Run is null ? reply.Payload : Run.GetItems(reply.Payload);
-            _items = session.Hold(items);
             if (HasMessages)
             {
                 queue.Messages!.ReadReceivers(items);
@@ -106,7 +113,16 @@ internal sealed class TransactionReply(TransactionExecutor executor, Transaction
                 executor.OnRunCommitted(session, queue, Number);
             }
 
-            executor.OnCommitted(queue, items);
+            _isEncoding = TryStartDumps(session, reply.Id, items);
+            if (_isEncoding)
+            {
+                Outstanding++;
+            }
+            else
+            {
+                _items = session.Hold(items);
+                executor.OnCommitted(queue, items);
+            }
         }
 
         return !_checkFailed;
@@ -124,4 +140,9 @@ internal sealed class TransactionReply(TransactionExecutor executor, Transaction
             queue.Write(writer, _items.Bytes);
         }
     }
+
+    // In an older cluster, the batch can have more operations than were queued, so the results of the dumps may be elsewhere.
+    private bool TryStartDumps(RespSession session, ulong id, ReadOnlySpan<byte> items) =>
+        queue is { Dumps: { } dumps, Moment: null } && Deferred is null && !session.Replies[Number].Is(PendingFlags.Silent)
+        && dumps.TryStart(session.Dumps, id, items);
 }

@@ -4,7 +4,7 @@ using Holdfast.Resp.Tests.Fakes;
 
 namespace Holdfast.Resp.Tests.Scripts;
 
-/// <summary>Whatever keeps a script busy, the engine can interrupt and pause it. The fake clock stands still.</summary>
+/// <summary>Whatever keeps a script busy, the engine can interrupt and pause it. The fake clock is stopped by default.</summary>
 public sealed class ScriptPauseTests : IDisposable
 {
     private const string Spin = "local function spin() for i = 1, 10000 do end end ";
@@ -72,6 +72,27 @@ public sealed class ScriptPauseTests : IDisposable
         }
 
         Assert.Equal(expected, _client.Call("EVAL", "local t = {1} for i = 1, 16 do t = {t, t} end return t", "0"));
+    }
+
+    [Theory]
+    [InlineData("redis.call('rpush', 'k', text)")]
+    [InlineData("redis.call('xadd', 'k', i, 'f', text)")]
+    [InlineData("redis.call('json.set', 'k', '$', '[]', 'nx') redis.call('json.arrappend', 'k', '$', cjson.encode(text))")]
+    public void A_script_pauses_within_a_large_dump_and_restore(string add)
+    {
+        FakeNode node = new(cluster: new NewestCluster());
+        using FakeConnection client = node.Connect();
+        client.Call("EVAL", $"local text = string.rep('x', 140000) for i = 1, 15 do {add} end", "0");
+        string dump = client.Call("DUMP", "k");
+        string payload = dump[(dump.IndexOf('\n', StringComparison.Ordinal) + 1)..^2];
+        List<int> reports = [];
+        node.Gate.ChangeProgram = program => new Observed(program, reports, between: null);
+        (node.Clock.MeasuresCpuTime, node.Clock.MsPerLook) = (true, 5);
+
+        Assert.Equal("+OK\r\n", client.Call("EVAL", "return redis.call('restore', 'copy', 0, ARGV[1])", "0", payload));
+        Assert.InRange(reports[^1], 15, 100);
+        Assert.Equal(dump, client.Call("EVAL", "return redis.call('dump', 'copy')", "0"));
+        Assert.InRange(reports[^1], 15, 100);
     }
 
     /// <summary>Counts how often each run reports its cost, and runs another program each time.</summary>

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Runtime.InteropServices;
 using Holdfast.Api;
 using Holdfast.Primitives;
 
@@ -10,7 +11,7 @@ namespace Holdfast.Redis;
 /// </summary>
 public sealed class RdbFileWriter
 {
-    private readonly ArrayBufferWriter<byte> _pending = new();
+    private ArrayBufferWriter<byte> _pending = new();
     private ulong _checksum;
     private int _database = -1;
     private CollectionType.RdbPartWriter? _parts;
@@ -62,6 +63,15 @@ public sealed class RdbFileWriter
         _checksum = Crc64.Of(_pending.WrittenSpan, _checksum);
         output.Write(_pending.WrittenSpan);
         _pending.ResetWrittenCount();
+    }
+
+    /// <summary>Like <see cref="Flush"/>, but gives up the memory instead of copying it.</summary>
+    public ArraySegment<byte> Take()
+    {
+        _checksum = Crc64.Of(_pending.WrittenSpan, _checksum);
+        _ = MemoryMarshal.TryGetArray(_pending.WrittenMemory, out ArraySegment<byte> bytes);
+        _pending = new();
+        return bytes;
     }
 
     /// <summary>Writes the rest of the file.</summary>
