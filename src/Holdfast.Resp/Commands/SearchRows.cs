@@ -30,7 +30,7 @@ internal static class SearchRows
         Read("ft.search", -3, "index query [option...]", "Find the keys that match a query",
             static (session, arguments) => new SearchCommand(session, arguments)) with
         {
-            Limits = $"{CommonLimits}; no HIGHLIGHT, SUMMARIZE, payloads or scorers other than BM25STD",
+            Limits = $"{CommonLimits}; no HIGHLIGHT, SUMMARIZE, PAYLOAD or scorers other than BM25STD",
         },
         Read("ft.aggregate", -3, "index query [option...]", "Group, transform and sort the matches of a query",
             static (session, arguments) => new AggregateCommand(session, arguments)) with

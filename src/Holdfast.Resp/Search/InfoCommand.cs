@@ -31,6 +31,7 @@ internal sealed class InfoCommand(RespSession session, byte[][] arguments) : Ind
         ["prefixes"] = definition.Prefixes,
         ["default_score"] = definition.Score,
         ["score_field"] = definition.ScoreField?.Identifier,
+        ["payload_field"] = definition.PayloadField?.Identifier,
     };
 
     private static Map DescribeCursors((long All, long OfIndex) cursors) => new()

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Holdfast.Resp.Protocol;
 using Holdfast.Search;
 
@@ -20,16 +21,23 @@ internal sealed class SearchCommand(RespSession session, byte[][] arguments) : Q
 
     private void WriteHits(SearchQuery query, long total, List<Hit> hits)
     {
-        int parts = 1 + (query.ShowsScores ? 1 : 0) + (query.ShowsSortKeys ? 1 : 0) + (query.HasContent ? 1 : 0);
+        int payloads = query.ShowsPayloads ? 1 : 0;
+        int parts = 1 + (query.ShowsScores ? 1 : 0) + payloads + (query.ShowsSortKeys ? 1 : 0) + (query.HasContent ? 1 : 0);
         var results = new ResultList(Writer, IsResp3, parts);
         results.Begin(total, hits.Count);
         foreach (Hit hit in hits)
         {
+            hit.ReadFields(_fields);
             results.BeginRow();
             results.Part("id"u8).Bulk(hit.Key);
             if (query.ShowsScores)
             {
                 results.Part("score"u8).Double(hit.Score);
+            }
+
+            if (query.ShowsPayloads)
+            {
+                WriteOrNull(results.Part("payload"u8), _fields[0].Value);
             }
 
             if (query.ShowsSortKeys)
@@ -39,7 +47,7 @@ internal sealed class SearchCommand(RespSession session, byte[][] arguments) : Q
 
             if (query.HasContent)
             {
-                WriteFields(results.Part("extra_attributes"u8), hit);
+                WriteFields(results.Part("extra_attributes"u8), CollectionsMarshal.AsSpan(_fields)[payloads..]);
             }
 
             results.EndRow();
@@ -60,11 +68,10 @@ internal sealed class SearchCommand(RespSession session, byte[][] arguments) : Q
         }
     }
 
-    private void WriteFields(RespWriter writer, Hit hit)
+    private static void WriteFields(RespWriter writer, ReadOnlySpan<(ArraySegment<byte> Name, ArraySegment<byte> Value)> fields)
     {
-        hit.ReadFields(_fields);
-        writer.Map(_fields.Count);
-        foreach ((ArraySegment<byte> name, ArraySegment<byte> value) in _fields)
+        writer.Map(fields.Length);
+        foreach ((ArraySegment<byte> name, ArraySegment<byte> value) in fields)
         {
             writer.Bulk(name);
             WriteOrNull(writer, value);

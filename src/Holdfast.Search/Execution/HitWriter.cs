@@ -84,6 +84,11 @@ internal sealed class HitWriter
         AddPart(rank);
         AddPart(_search.SortBy is { } column && (_search.ShowsSortKeys || _search.Neighbors is not null) ? RankOf(column) : default);
         _page.AddDouble(_search.ShowsScores ? Score : 0);
+        if (hasContent && _search.ShowsPayloads)
+        {
+            AddPayload();
+        }
+
         if (hasContent && (_hasAllFields || _search.Columns.Count > 0))
         {
             AddContent(Open());
@@ -106,6 +111,18 @@ internal sealed class HitWriter
         return _query.Host.Open(_query.Row.Slot, _query.Row.Key) is { } stored
             ? new FieldReader(stored, _query.Host, _query.MaxBytes)
             : throw new SearchException("ERR too many keys changed during the query; retry");
+    }
+
+    private void AddPayload()
+    {
+        if (_search.Definition.PayloadField is { } source && Open().TryReadFirst(source, out ReadOnlySpan<byte> value))
+        {
+            AddField(name: default, value);
+        }
+        else
+        {
+            AddNull(name: default);
+        }
     }
 
     private void AddContent(FieldReader reader)
@@ -141,9 +158,14 @@ internal sealed class HitWriter
         }
         else if (reader.WasNull)
         {
-            AddPart(name);
-            _page.Add(0);
+            AddNull(name);
         }
+    }
+
+    private void AddNull(ReadOnlySpan<byte> name)
+    {
+        AddPart(name);
+        _page.Add(0);
     }
 
     private void AddField(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value)
@@ -157,12 +179,15 @@ internal sealed class HitWriter
     {
         for (long at = 0; at < hash.Count; at++, _query.Host.Meter(2 + _search.Columns.Count))
         {
-            if (hash.TryGetFieldAt(at, out ReadOnlySpan<byte> name, out ReadOnlySpan<byte> value) && !IsColumn(name))
+            if (hash.TryGetFieldAt(at, out ReadOnlySpan<byte> name, out ReadOnlySpan<byte> value) && !IsColumn(name) && !IsPayload(name))
             {
                 AddField(name, value);
             }
         }
     }
+
+    private bool IsPayload(ReadOnlySpan<byte> name) =>
+        _search.Definition.PayloadField is { } source && name.SequenceEqual(source.Identifier);
 
     private bool IsColumn(ReadOnlySpan<byte> name)
     {

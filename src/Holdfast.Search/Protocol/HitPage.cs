@@ -6,6 +6,7 @@ namespace Holdfast.Search;
 /// <summary>
 /// The hits of one partition. It starts with the total and the number of hits (i32 each). A hit is its length (i32), its key, rank and
 /// sort key (each after a varint length), its score (f64), and its fields. A field is a name, and 0 for JSON's null or 1 and a value.
+/// With <c>WITHPAYLOADS</c>, the first field is the payload.
 /// </summary>
 public sealed class HitPage(byte[] encoded)
 {

@@ -58,6 +58,8 @@ public sealed class SearchQuery
 
     public bool ShowsScores { get; private set; }
 
+    public bool ShowsPayloads { get; private set; }
+
     public bool ShowsSortKeys { get; private set; }
 
     /// <summary>The k of a KNN query; null for others.</summary>
@@ -99,6 +101,9 @@ public sealed class SearchQuery
             case "WITHSCORES":
                 ShowsScores = true;
                 break;
+            case "WITHPAYLOADS":
+                ShowsPayloads = true;
+                break;
             case "WITHSORTKEYS":
                 ShowsSortKeys = true;
                 break;
@@ -125,7 +130,7 @@ public sealed class SearchQuery
             case "INKEYS":
                 _filters.Add(new KeysClause(new(arguments.TakeList(option), BytesComparer.Instance)));
                 break;
-            case "HIGHLIGHT" or "SUMMARIZE" or "EXPLAINSCORE" or "EXPANDER" or "PAYLOAD" or "WITHPAYLOADS":
+            case "HIGHLIGHT" or "SUMMARIZE" or "EXPLAINSCORE" or "EXPANDER" or "PAYLOAD":
                 throw SearchException.Unsupported($"{option} in FT.SEARCH");
             case var other when !_options.TryRead(other, arguments, Definition):
                 throw ArgumentCursor.Unknown(other);

@@ -12,14 +12,15 @@ public sealed class IndexDefinition
     private const int MaxFields = 256;
     private const int MaxPrefixes = 256;
 
-    private static readonly HashSet<byte[]> DefaultStopWords = ToSet(
+    private static readonly WordSet DefaultStopWords = new(
         "a an and are as at be but by for if in into is it no not of on or such that the their then there these they this to was will with"
             .Split(' ').Select(Encoding.ASCII.GetBytes));
 
     private readonly Dictionary<string, IndexField> _byName = [];
     private readonly List<string> _storageHints = [];
-    private readonly HashSet<byte[]>.AlternateLookup<ReadOnlySpan<byte>> _stopWords;
+    private readonly WordSet _stopWords;
     private byte[]? _scoreField;
+    private byte[]? _payloadField;
 
     /// <param name="definition">The arguments after the name of the index.</param>
     /// <exception cref="SearchException">They are invalid.</exception>
@@ -43,8 +44,11 @@ public sealed class IndexDefinition
 
         Fields = fields.Count > 0 ? [.. fields] : throw new SearchException("Fields arguments are missing");
         ScoreField = _scoreField is null ? null : FieldSource.Parse(_scoreField, KeyType);
+        PayloadField = _payloadField is null ? null
+            : KeyType == KeyType.Hash ? FieldSource.Parse(_payloadField, KeyType)
+            : throw SearchException.Unsupported("PAYLOAD_FIELD with ON JSON");
         CommonPrefix = Prefixes.Aggregate(static (common, next) => common[..common.AsSpan().CommonPrefixLength(next)]);
-        _stopWords = (StopWords is null ? DefaultStopWords : ToSet(StopWords)).GetAlternateLookup<ReadOnlySpan<byte>>();
+        _stopWords = StopWords is null ? DefaultStopWords : new WordSet(StopWords);
     }
 
     public KeyType KeyType { get; private set; } = KeyType.Hash;
@@ -60,6 +64,9 @@ public sealed class IndexDefinition
     public double Score { get; private set; } = 1;
 
     public FieldSource? ScoreField { get; }
+
+    /// <summary>The hash field that <c>WITHPAYLOADS</c> returns. It is among a hit's fields only if requested by name.</summary>
+    public FieldSource? PayloadField { get; }
 
     /// <summary>Null for the default ones.</summary>
     public byte[][]? StopWords { get; private set; }
@@ -93,8 +100,6 @@ public sealed class IndexDefinition
 
     internal bool IsStopWord(ReadOnlySpan<byte> word) => _stopWords.Contains(word);
 
-    private static HashSet<byte[]> ToSet(IEnumerable<byte[]> words) => new(words, BytesComparer.Instance);
-
     private void Read(string option, ArgumentCursor arguments)
     {
         switch (option)
@@ -118,6 +123,9 @@ public sealed class IndexDefinition
             case "SCORE_FIELD":
                 _scoreField = arguments.Take(option);
                 break;
+            case "PAYLOAD_FIELD":
+                _payloadField = arguments.Take(option);
+                break;
             case "STOPWORDS":
                 StopWords = [.. arguments.TakeList(option).Select(static word => Tokenizer.Normalize(word))];
                 break;
@@ -127,7 +135,7 @@ public sealed class IndexDefinition
             case "NOOFFSETS" or "NOHL" or "NOFIELDS" or "NOFREQS" or "MAXTEXTFIELDS":
                 _storageHints.Add(option);
                 break;
-            case "FILTER" or "LANGUAGE_FIELD" or "PAYLOAD_FIELD" or "TEMPORARY" or "SKIPINITIALSCAN" or "INDEXALL":
+            case "FILTER" or "LANGUAGE_FIELD" or "TEMPORARY" or "SKIPINITIALSCAN" or "INDEXALL":
                 throw SearchException.Unsupported($"{option} in FT.CREATE");
             default:
                 throw ArgumentCursor.Unknown(option);

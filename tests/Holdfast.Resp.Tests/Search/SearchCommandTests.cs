@@ -19,6 +19,18 @@ public sealed class SearchCommandTests : IDisposable
     [InlineData("@price:[1", "-Syntax error at offset 9 near")]
     public void Options_shape_the_reply(string query, string expected) => Assert.Equal(expected, _shop.Run($"FT.SEARCH i {query}"));
 
+    [Theory]
+    [InlineData("p rake", "*3 :1 d:1 *6 name Rake kind a price 30")]
+    [InlineData("p rake WITHPAYLOADS RETURN 1 uses", "*4 :1 d:1 x,y *2 uses x,y")]
+    [InlineData("p * WITHPAYLOADS NOCONTENT WITHSORTKEYS SORTBY name LIMIT 1 2", "*7 :4 d:4 $-1 $gift d:2 y $hose")]
+    [InlineData("i gift WITHPAYLOADS", "*4 :1 d:4 $-1 *2 name gift")]
+    public void A_payload_is_returned_apart_from_the_fields(string query, string expected)
+    {
+        Assert.Equal("+OK", _shop.Run("FT.CREATE p PAYLOAD_FIELD uses SCHEMA name TEXT SORTABLE"));
+        Assert.Contains("payload_field uses", _shop.Run("FT.INFO p"), StringComparison.Ordinal);
+        Assert.Equal(expected, _shop.Run($"FT.SEARCH {query}"));
+    }
+
     [Fact]
     public void Scores_use_the_counts_of_all_partitions()
     {
