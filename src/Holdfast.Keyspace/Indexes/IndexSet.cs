@@ -37,6 +37,10 @@ public sealed class IndexSet
     /// <summary>Whether a query may have to wait for a build.</summary>
     public bool IsBuilding => IsOutdated || Array.Exists(_members, static member => member.Index is { IsBuilding: true });
 
+    /// <summary>The indexes that have failed. Each stays listed until a new build has finished.</summary>
+    public IEnumerable<(byte[] Name, string Reason)> Failures =>
+        _members.Where(static member => member.Failure.Length > 0).Select(static member => (member.Entry.Name, member.Failure));
+
     /// <summary>The steps of all updates and queries so far.</summary>
     public long Steps { get; internal set; }
 
@@ -116,6 +120,10 @@ public sealed class IndexSet
             if (UsedBytes > _maxBytes && index.Tree.Bytes > bytes)
             {
                 member.Fail("it doesn't fit into the memory limit; free memory or raise --max-memory", 2 * index.Tree.Bytes);
+            }
+            else if (isDone && !index.IsBuilding)
+            {
+                member.ClearFailure();
             }
         }
         catch (Exception failure) when (failure is not InvariantViolationException)
@@ -210,6 +218,8 @@ public sealed class IndexSet
             Drop();
             (Failure, NeededBytes) = (reason, neededBytes);
         }
+
+        public void ClearFailure() => Failure = "";
 
         public void Drop()
         {

@@ -158,6 +158,7 @@ const TELL: Readonly<Record<string, Tell>> = {
     command: `holdfast export keys.jsonl --endpoint ${new URL(currentBase()).host}${location.protocol === 'https:' ? ' --tls' : ''}`,
     itself: 'The replicas keep serving requests, so the result of a read depends on which replica is the leader.',
   }),
+  'index-failed': () => ({ level: 'bad', title: 'A node has discarded a search index', standsAlone: true }),
   'address-changed': () => ({ title: 'A node is not running at its registered address', standsAlone: true }),
   'setting-ignored': () => ({ title: 'A node is ignoring one of its settings', standsAlone: true }),
   'secret-ignored': () => ({ title: 'A node is ignoring a secret in its configuration', standsAlone: true }),

@@ -1,3 +1,4 @@
+using System.Text;
 using Holdfast.Consensus;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Groups;
@@ -13,8 +14,17 @@ internal sealed class GroupProblems(NodeId self, GroupSet groups, StateGuard gua
     /// <summary>How long a contradiction is shown after its last occurrence.</summary>
     private const long ContradictionTicks = 10_000_000 / EngineOptions.TickMicros;
 
+    // Every report to another node carries the problems.
+    private const int MaxFailedIndexes = 8;
+    private const int MaxNameBytes = 100;
+
     public NodeProblem[] Find() =>
-        [.. FindContradictions(), .. guard.FindProblems(self), .. FindSlowedWriters(), .. transactions.Recovery.FindUndecided()];
+    [
+        .. FindContradictions(), .. guard.FindProblems(self), .. FindSlowedWriters(), .. transactions.Recovery.FindUndecided(),
+        .. FindFailedIndexes(),
+    ];
+
+    private static string ShowName(byte[] name) => SafeText.Escape(Encoding.UTF8.GetString(name, 0, Math.Min(name.Length, MaxNameBytes)));
 
     /// <summary>One per peer is enough: if a node's directory was rolled back, all its groups were.</summary>
     private IEnumerable<NodeProblem> FindContradictions() => groups.All
@@ -36,5 +46,20 @@ internal sealed class GroupProblems(NodeId self, GroupSet groups, StateGuard gua
             Code = "writes-slowed",
             What = $"writes to partition {replica.Group.Partition} are throttled so that one of its replicas can catch up",
             Remedy = "wait until the replica has caught up; for a move, 'holdfast partition moves' shows the progress",
+        });
+
+    /// <summary>One partition per index is enough: a lack of memory affects many at once.</summary>
+    private IEnumerable<NodeProblem> FindFailedIndexes() => groups.Partitions
+        .SelectMany(
+            static replica => replica.Machine.State.Indexes.Failures,
+            static (replica, failure) => (replica.Group.Partition, failure.Name, failure.Reason))
+        .DistinctBy(static failure => failure.Name, BytesComparer.Instance)
+        .Take(MaxFailedIndexes)
+        .Select(failure => new NodeProblem
+        {
+            Code = "index-failed",
+            What = $"node {self} discarded the search index '{ShowName(failure.Name)}' in partition {failure.Partition}: "
+                + SafeText.Escape(failure.Reason),
+            Remedy = "fix the cause or drop the index; a query rebuilds it where the node leads, and a restart in all its partitions",
         });
 }

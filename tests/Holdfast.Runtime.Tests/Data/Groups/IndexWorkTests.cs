@@ -62,6 +62,29 @@ public sealed class IndexWorkTests : IDisposable
         Assert.True(IndexesAt(_outside) is { IsBuilding: false, UsedBytes: > 0 });
     }
 
+    [Fact]
+    public void A_failed_index_is_one_problem_until_a_new_build_has_finished()
+    {
+        IndexSet indexes = IndexesAt(_leader)!;
+        indexes.LimitGrowth(0);
+        while (indexes.HasWork)
+        {
+            indexes.RunSlice();
+        }
+
+        _cluster.Until(() => Problem() is not null);
+        Assert.Contains(@"index '\u0001' in partition 0: it doesn't fit", Problem()!.What, StringComparison.Ordinal);
+
+        var count = new IndexRequest(IndexResult.BestHits, Catalog.Id, Index: 0) { Arguments = Words("*") };
+        _client.Begin(_leader, Fakes.Requests.Encode(new Request { Id = 1, Operation = Operation.Search, Value = count.Encode() }));
+        _cluster.Until(() => !indexes.Failures.Any());
+        Assert.False(indexes.IsBuilding);
+        _cluster.Until(() => Problem() is null);
+
+        ProblemView? Problem() =>
+            _cluster[_outside].Engine.View.Latest.Problems.SingleOrDefault(static found => found.Code == "index-failed");
+    }
+
     private static byte[][] Words(string text) => Array.ConvertAll(text.Split(' '), Encoding.ASCII.GetBytes);
 
     private IndexSet? IndexesAt(uint node) =>
