@@ -136,6 +136,8 @@ internal sealed class ExportCommand : ClientCommand
             progress.Clear();
         }
 
+        await OmittedIndexes.WarnAsync(call, isStale: !options.Snapshot, cancellationToken);
+
         // Standard output is the data's when it goes there.
         string seconds = progress.Elapsed.TotalSeconds.ToString("0.0", CultureInfo.InvariantCulture);
         await (path == "-" ? call.Host.Error : call.Host.Out).WriteLineAsync($"{count} exported, {seconds} s");

@@ -76,6 +76,22 @@ public sealed class IndexMigrationTests
     }
 
     [Fact]
+    public async Task An_export_names_the_omitted_indexes_that_its_user_may_list()
+    {
+        using var directory = new TemporaryDirectory();
+        string secretFile = directory.Write("secret", "a-cluster-secret-that-is-long-enough");
+        await using SampleNode node = await SampleNode.StartAsync(KeyType.Json, options => options with { ClusterSecretFile = secretFile });
+        Assert.StartsWith("0 exported", await ExportAsync(node), StringComparison.Ordinal);
+
+        await node.CallAsync("FT.CREATE", "goods", "SCHEMA", "n", "NUMERIC");
+        await node.CallAsync("ACL", "SETUSER", "searcher", "on", ">secret-of-the-searcher", "~*", "+@read", "+info", "+@search");
+        await node.CallAsync("ACL", "SETUSER", "reader", "on", ">secret-of-the-reader", "~*", "+@read", "+info", "-@search");
+        Assert.Contains("(goods); a backup keeps them", await ExportAsync(node), StringComparison.Ordinal);
+        Assert.Contains("(goods)", await ExportAsync(node, "searcher"), StringComparison.Ordinal);
+        Assert.StartsWith("0 exported", await ExportAsync(node, "reader"), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_switch_copies_the_indexes_of_a_cluster_and_a_mirror_only_adds_new_ones()
     {
         const string Create = "FT.CREATE first ON JSON PREFIX 1 a: SCORE 0.5 STOPWORDS 1 x SCHEMA $.t AS t TAG $.w TEXT WEIGHT 3 NOSTEM "
@@ -106,6 +122,19 @@ public sealed class IndexMigrationTests
         await using SampleNode node = await SampleNode.StartAsync(KeyType.Json, static options => options with { MaxFeatureLevel = 17 });
         await using RedisLink link = await SampleNode.ConnectAsync(node.Node);
         Assert.Null(await IndexMirror.RunAsync(link, link, replaces: true, default));
+        Assert.StartsWith("0 exported", await ExportAsync(node), StringComparison.Ordinal);
+    }
+
+    private static async Task<string> ExportAsync(SampleNode node, string? user = null)
+    {
+        var cli = new CliRun { HasNodes = true };
+        if (user is not null)
+        {
+            (cli.Variables["HOLDFAST_USER"], cli.Variables["HOLDFAST_SECRET"]) = (user, $"secret-of-the-{user}");
+        }
+
+        Assert.True(await cli.RunAsync("export", "-", "--endpoint", $"{node.Node.Endpoint}", "--timeout", "60s") == 0, cli.Error);
+        return cli.Error;
     }
 
     private static async Task<IEnumerable<string>> NamesAsync(SampleNode node) =>
