@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
+using System.Runtime.Intrinsics;
 
 namespace Holdfast.Keyspace;
 
@@ -115,10 +116,10 @@ internal readonly unsafe struct Block(byte* address)
         return isWhole;
     }
 
-    /// <summary>Starts to load a block of the usual size, so that the cache misses of a search and a change overlap.</summary>
+    /// <summary>Starts to load a block, so that the cache misses of a search and a change overlap.</summary>
     public void Prefetch()
     {
-        for (int offset = 0; offset < Largest * 3 / 4; offset += CacheLine.Size)
+        for (int offset = 0; offset < Largest; offset += CacheLine.Size)
         {
             CacheLine.Fetch(address + offset);
         }
@@ -135,13 +136,9 @@ internal readonly unsafe struct Block(byte* address)
         Fields.Used += item.Length;
         Fields.Count++;
         ushort* places = Places;
-        for (int i = Count - 1; i > Math.Max(at, 1); i--)
-        {
-            places[-i] = (ushort)(places[1 - i] + item.Length);
-        }
-
         if (Count > 1)
         {
+            CopyPlaces(places + 2 - Count, places + 1 - Count, Count - 1 - Math.Max(at, 1), item.Length);
             places[-Math.Max(at, 1)] = (ushort)(at == 0 ? item.Length : start);
         }
     }
@@ -169,12 +166,10 @@ internal readonly unsafe struct Block(byte* address)
         int length = other.PlaceOf(from + count) - start;
         Buffer.MemoryCopy(other.Address + HeadSize + start, address + HeadSize + Fields.Used, length, length);
         ushort* places = Places;
-        for (int i = 0; i < count; i++)
+        CopyPlaces(other.Places + 1 - from - count, places + 1 - Count - count, count - 1, Fields.Used - start);
+        if (Count > 0 && count > 0)
         {
-            if (Count + i > 0)
-            {
-                places[-Count - i] = (ushort)(other.PlaceOf(from + i) - start + Fields.Used);
-            }
+            places[-Count] = (ushort)Fields.Used;
         }
 
         Fields.Used += length;
@@ -225,6 +220,21 @@ internal readonly unsafe struct Block(byte* address)
         Branches(from, count).CopyTo(other.Branches(other.Count, count));
         other.Fields.Count += (ushort)count;
         Fields.Count = (ushort)from;
+    }
+
+    // The ranges may overlap if the target is the lower one.
+    private static void CopyPlaces(ushort* source, ushort* target, int count, int added)
+    {
+        int i = 0;
+        for (; i + Vector128<ushort>.Count <= count; i += Vector128<ushort>.Count)
+        {
+            (Vector128.Load(source + i) + Vector128.Create((ushort)added)).Store(target + i);
+        }
+
+        for (; i < count; i++)
+        {
+            target[i] = (ushort)(source[i] + added);
+        }
     }
 
     private int PlaceOf(int index) => index == 0 ? 0 : index == Count ? Fields.Used : Places[-index];

@@ -63,10 +63,10 @@ internal sealed unsafe partial class BlockTree
         var path = new Path(stackalloc Path.Step[MaxDepth]);
         bool found = !Root.IsNone && path.Seek(this, item[..nameBytes]);
         (Block leaf, int added, int replacedBytes) = (path.Leaf, found ? 0 : 1, found ? path.Leaf[path.At].Length : 0);
-        bool fits = !leaf.IsNone && !leaf.IsLarge
-            && Block.SizeOfLeaf(leaf.ItemBytes + item.Length - replacedBytes, leaf.Count + added) <= leaf.Capacity;
-        if (fits)
+        if (!leaf.IsNone && !leaf.IsLarge
+            && Block.SizeOfLeaf(leaf.ItemBytes + item.Length - replacedBytes, leaf.Count + added) is <= Block.Largest and var size)
         {
+            path.Leaf = leaf = size > leaf.Capacity ? _blocks.Resize(leaf, BlockHeap.WithSpare(size)) : leaf;
             if (found)
             {
                 leaf.RemoveItems(path.At, 1);

@@ -63,7 +63,7 @@ internal sealed unsafe partial class BlockTree
         return block[block.Count - 1];
     }
 
-    /// <summary>The only item that starts with a name; empty if there is none. It is faster than finding the item's index.</summary>
+    /// <summary>Any item that starts with a name; empty if there is none. It is faster than finding the item's index.</summary>
     public static ReadOnlySpan<byte> ItemNamed(Block root, scoped ReadOnlySpan<byte> name)
     {
         if (root.IsNone)
@@ -194,7 +194,13 @@ internal sealed unsafe partial class BlockTree
             {
                 int child = key.ChildIn(block);
                 _steps[Depth] = new Step { Block = block, Index = child };
-                block.BranchAt(child).Child.Prefetch();
+
+                // The few blocks above the leaves are mostly cached.
+                if (block.Level == 1)
+                {
+                    block.BranchAt(child).Child.Prefetch();
+                }
+
                 block = tree.OwnChild(block, child);
             }
 

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 
 namespace Holdfast.Keyspace;
@@ -12,28 +13,42 @@ internal readonly struct ItemPrefix(ulong high, ulong low)
     private readonly ulong _high = high;
     private readonly ulong _low = low;
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static ItemPrefix Of(ReadOnlySpan<byte> item)
     {
-        if (item.Length >= Size)
+        if (item.Length <= sizeof(ulong))
         {
-            return new ItemPrefix(BinaryPrimitives.ReadUInt64BigEndian(item), BinaryPrimitives.ReadUInt64BigEndian(item[sizeof(ulong)..]));
+            return new ItemPrefix(Pad(item), 0);
         }
 
-        Span<byte> padded = stackalloc byte[Size];
-        padded.Clear();
-        item.CopyTo(padded);
-        return Of(padded);
+        // In a short item the two reads overlap, and the shift drops the repeated bytes.
+        int length = Math.Min(item.Length, Size);
+        return new ItemPrefix(
+            BinaryPrimitives.ReadUInt64BigEndian(item),
+            BinaryPrimitives.ReadUInt64BigEndian(item.Slice(length - sizeof(ulong), sizeof(ulong))) << (8 * (Size - length)));
     }
 
-    /// <summary>The same with only so many bytes, and zeros behind them.</summary>
-    public ItemPrefix Cut(int bytes) => bytes switch
-    {
-        >= Size => this,
-        > sizeof(ulong) => new ItemPrefix(_high, _low & (ulong.MaxValue << (8 * (Size - bytes)))),
-        sizeof(ulong) => new ItemPrefix(_high, 0),
-        0 => default,
-        _ => new ItemPrefix(_high & (ulong.MaxValue << (8 * (sizeof(ulong) - bytes))), 0),
-    };
+    /// <summary>A mask for <see cref="Compare"/> that keeps so many bytes.</summary>
+    public static ItemPrefix Mask(int bytes) => new(HighBytes(bytes), HighBytes(bytes - sizeof(ulong)));
 
-    public int Compare(ItemPrefix other) => _high != other._high ? _high.CompareTo(other._high) : _low.CompareTo(other._low);
+    /// <summary>Compares it with the masked bytes of another prefix.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public int Compare(in ItemPrefix other, in ItemPrefix mask)
+    {
+        (ulong otherHigh, ulong otherLow) = (other._high & mask._high, other._low & mask._low);
+        return _high < otherHigh ? -1 : _high > otherHigh ? 1 : _low < otherLow ? -1 : _low > otherLow ? 1 : 0;
+    }
+
+    private static ulong HighBytes(int count) => count >= sizeof(ulong) ? ulong.MaxValue : ~(ulong.MaxValue >> (8 * Math.Max(count, 0)));
+
+    private static ulong Pad(ReadOnlySpan<byte> item)
+    {
+        ulong padded = 0;
+        foreach (byte next in item)
+        {
+            padded = (padded << 8) | next;
+        }
+
+        return padded << (8 * (sizeof(ulong) - item.Length));
+    }
 }

@@ -5,6 +5,7 @@ internal readonly ref struct SoughtItem(ReadOnlySpan<byte> sought, bool isBeginn
 {
     private readonly ReadOnlySpan<byte> _sought = sought;
     private readonly ItemPrefix _prefix = ItemPrefix.Of(sought);
+    private readonly ItemPrefix _mask = ItemPrefix.Mask(isBeginning ? sought.Length : ItemPrefix.Size);
 
     /// <summary>The last branch that doesn't begin after it, or the first.</summary>
     public int ChildIn(Block block)
@@ -14,7 +15,9 @@ internal readonly ref struct SoughtItem(ReadOnlySpan<byte> sought, bool isBeginn
         while (low < high)
         {
             int middle = (low + high) >>> 1;
-            if (CompareTo(block.BranchAt(middle)) < 0)
+            ref Branch branch = ref block.BranchAt(middle);
+            int order = _prefix.Compare(branch.Prefix, _mask);
+            if (order < 0 || (order == 0 && CompareTo(FirstItemOf(branch.Child)) < 0))
             {
                 high = middle;
             }
@@ -36,7 +39,9 @@ internal readonly ref struct SoughtItem(ReadOnlySpan<byte> sought, bool isBeginn
         while (low < high)
         {
             int middle = (low + high) >>> 1;
-            int order = CompareTo(leaf[middle]);
+            ReadOnlySpan<byte> item = leaf[middle];
+            int order = _prefix.Compare(ItemPrefix.Of(item), _mask);
+            order = order == 0 ? CompareTo(item) : order;
             if (order > 0)
             {
                 low = middle + 1;
@@ -51,21 +56,14 @@ internal readonly ref struct SoughtItem(ReadOnlySpan<byte> sought, bool isBeginn
         return low;
     }
 
-    private int CompareTo(in Branch branch)
+    private static ReadOnlySpan<byte> FirstItemOf(Block block)
     {
-        int order = _prefix.Compare(isBeginning ? branch.Prefix.Cut(_sought.Length) : branch.Prefix);
-        if (order != 0)
+        while (!block.IsLeaf)
         {
-            return order;
+            block = block.BranchAt(0).Child;
         }
 
-        Block first = branch.Child;
-        while (!first.IsLeaf)
-        {
-            first = first.BranchAt(0).Child;
-        }
-
-        return CompareTo(first[0]);
+        return block[0];
     }
 
     private int CompareTo(ReadOnlySpan<byte> item) =>

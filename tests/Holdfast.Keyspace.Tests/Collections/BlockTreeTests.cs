@@ -118,6 +118,40 @@ public sealed class BlockTreeTests : IDisposable
         tree.Clear();
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Items_that_differ_only_in_length_or_in_one_byte_are_ordered_by_their_bytes(bool isBeginning)
+    {
+        // Prefixes are padded with zeros, so these items test every tie.
+        var items = new SortedSet<byte[]>(ByteOrder.Instance);
+        for (int length = 0; length <= ItemPrefix.Size + 2; length++)
+        {
+            items.Add(new byte[length]);
+            for (int at = 0; at < length; at++)
+            {
+                items.Add([.. new byte[at], 0x01, .. new byte[length - at - 1]]);
+                items.Add([.. new byte[at], 0xFF, .. new byte[length - at - 1]]);
+            }
+        }
+
+        byte[][] stored = [.. items.Where(static (_, at) => at % 3 != 0)];
+        BlockTree tree = NewTree();
+        Array.ForEach(stored, item => tree.Insert(tree.Count, item));
+
+        Assert.False(tree.Root.IsLeaf);
+        foreach (byte[] sought in items)
+        {
+            bool Matches(byte[] item) => isBeginning ? item.AsSpan().StartsWith(sought) : item.AsSpan().SequenceEqual(sought);
+
+            long at = tree.Find(sought, isBeginning, out bool found);
+            Assert.Equal(stored.Any(Matches), found);
+            Assert.True(found ? Matches(stored[at]) : at == stored.Count(item => item.AsSpan().SequenceCompareTo(sought) < 0));
+        }
+
+        tree.Clear();
+    }
+
     [Fact]
     public void What_is_added_at_an_end_fills_its_leaves()
     {
