@@ -35,6 +35,12 @@ internal sealed class IndexHost(RecordStore store, IndexDefinition definition) :
         (Record record, ulong timeMs) = _sliced is not { Cut.IsNone: false } ? (store.Table.Find(new Slot(slot), key), store.Clock.TimeMs)
             : store.Cuts.Find(_sliced.Value.Cut) is { } cut ? (cut.Find(new Slot(slot), key), cut.TimeMs)
             : default;
+        return Open(record, timeMs);
+    }
+
+    /// <summary>Null unless the record has the index's type, and is live at that time.</summary>
+    public IStoredValue? Open(Record record, ulong timeMs)
+    {
         if (record.IsNone || record.Type != definition.KeyType || record.IsPast(timeMs))
         {
             return null;
@@ -51,6 +57,7 @@ internal sealed class IndexHost(RecordStore store, IndexDefinition definition) :
 
     /// <summary>Runs work that changes nothing; false if it was aborted after two slices.</summary>
     public bool TryRun<TState, TResult>(Func<TState, TResult> work, TState state, out TResult result)
+        where TState : allows ref struct
         where TResult : struct
     {
         try

@@ -16,12 +16,14 @@ internal sealed class PartitionIndex : IDisposable
     private readonly IndexWriter _writer;
     private readonly PrefixWalk _walk;
     private readonly DirtyKeys _dirty = new();
+    private readonly Func<FoundKey, long> _read;
 
     public PartitionIndex(IndexDefinition definition, RecordStore store, BlockHeap blocks, IndexResources resources)
     {
         (Definition, Tree, _store, _resources) = (definition, new IndexTree(blocks), store, resources);
         (_host, _walk) = (new IndexHost(store, definition), new PrefixWalk(definition.Prefixes));
         _writer = new IndexWriter(definition, Tree, _host);
+        _read = Read;
     }
 
     public IndexDefinition Definition { get; }
@@ -78,16 +80,15 @@ internal sealed class PartitionIndex : IDisposable
 
             if (_dirty.Take() is { } changed)
             {
-                UpdateKey(changed.Slot, changed.Key);
+                UpdateKey(Find(changed.Slot, changed.Key));
             }
             else if (isThorough && IsBuilding)
             {
-                _walk.Step(_store.Table, record => Mark(record));
-                _host.Meter(PrefixWalk.RecordsPerStep * WorkMeter.TreeSteps / 2);
+                ContinueBuild(end);
             }
             else if (isThorough && _writer.FindExpired(_store.Clock.TimeMs) is { } expired)
             {
-                UpdateKey(new Slot(expired.Slot), expired.Key);
+                UpdateKey(Find(new Slot(expired.Slot), expired.Key));
             }
             else
             {
@@ -114,26 +115,49 @@ internal sealed class PartitionIndex : IDisposable
         Tree.Dispose();
     }
 
-    private void UpdateKey(Slot slot, byte[] key)
+    private void ContinueBuild(long endSteps) => _walk.Continue(_store.Table, record =>
     {
-        if (_host.TryRun(static call => call.Index.Read(call.slot, call.key), (Index: this, slot, key), out long storeSteps)
-            && storeSteps <= _store.Options.SliceSteps)
+        _host.Meter(WorkMeter.TreeSteps / 2);
+        if (_host.Covers(record))
+        {
+            UpdateKey(new FoundKey(record.Slot, record.Key, record));
+        }
+
+        return Steps < endSteps && !_host.IsSuspended;
+    });
+
+    private void UpdateKey(FoundKey key)
+    {
+        if (_host.TryRun(_read, key, out long storeSteps) && storeSteps <= _store.Options.SliceSteps)
         {
             _writer.Store();
         }
         else
         {
-            UpdateInSlices(slot, key);
+            UpdateInSlices(key.Slot, key.Name.ToArray());
         }
     }
 
     private void UpdateInSlices(Slot slot, byte[] key) => _host.Begin(
         () =>
         {
-            _ = Read(slot, key);
+            _ = Read(Find(slot, key));
             _writer.Store();
         },
         freezesKeys: false);
 
-    private long Read(Slot slot, byte[] key) => _writer.Read(slot.Value, key, _store.Elements.OrderOf(key));
+    private FoundKey Find(Slot slot, byte[] key) => new(slot, key, _store.Table.Find(slot, key));
+
+    private long Read(FoundKey key) =>
+        _writer.Read(key.Slot.Value, key.Name, _store.Elements.OrderOf(key.Name), _host.Open(key.Record, _store.Clock.TimeMs));
+
+    /// <summary>A key with its record, if it has one. The record is valid until the table changes.</summary>
+    private readonly ref struct FoundKey(Slot slot, ReadOnlySpan<byte> name, Record record)
+    {
+        public Slot Slot => slot;
+
+        public ReadOnlySpan<byte> Name { get; } = name;
+
+        public Record Record => record;
+    }
 }

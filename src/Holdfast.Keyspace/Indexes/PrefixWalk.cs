@@ -3,8 +3,6 @@ namespace Holdfast.Keyspace;
 /// <summary>Visits the records under some prefixes in bounded steps, while the table changes.</summary>
 internal sealed class PrefixWalk(byte[][] prefixes)
 {
-    public const int RecordsPerStep = 16;
-
     private int _prefix;
     private byte[]? _nextKey;
 
@@ -12,18 +10,19 @@ internal sealed class PrefixWalk(byte[][] prefixes)
 
     public long Visited { get; private set; }
 
-    public void Step(RecordTable table, Action<Record> visit)
+    /// <summary>Visits records until a visit returns false, or the current prefix ends. A visit must not change the table.</summary>
+    public void Continue(RecordTable table, Func<Record, bool> visit)
     {
         TreeCursor cursor = table.Seek(_nextKey ?? prefixes[_prefix], exclusive: false);
-        for (int left = RecordsPerStep; cursor.Current is { IsNone: false } record && record.Key.StartsWith(prefixes[_prefix]); left--)
+        for (bool continues = true; cursor.Current is { IsNone: false } record && record.Key.StartsWith(prefixes[_prefix]);)
         {
-            if (left == 0)
+            if (!continues)
             {
                 _nextKey = record.Key.ToArray();
                 return;
             }
 
-            visit(record);
+            continues = visit(record);
             Visited++;
             cursor.MoveNext();
         }

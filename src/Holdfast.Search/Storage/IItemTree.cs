@@ -13,7 +13,7 @@ public interface IItemTree
     /// <summary>The position of the first item that is not before these bytes.</summary>
     long PositionOf(scoped ReadOnlySpan<byte> start);
 
-    /// <summary>The only item that starts with a name; empty if there is none.</summary>
+    /// <summary>Any item that starts with a name; empty if there is none.</summary>
     ReadOnlySpan<byte> Find(scoped ReadOnlySpan<byte> name);
 
     /// <summary>Adds an item, or replaces the one with the same first bytes.</summary>

@@ -62,9 +62,19 @@ internal sealed class IndexRow
     {
         const int KeptTerms = 4096;
         _item.Clear();
-        _item.Add(item);
         _termStarts.Clear();
-        _termStarts.Capacity = Math.Min(_termStarts.Capacity, KeptTerms);
+        if (_termStarts.Capacity > KeptTerms)
+        {
+            _termStarts.Capacity = KeptTerms;
+        }
+
+        if (item.IsEmpty)
+        {
+            (Score, TextLength, _unread) = (0, -1, 0);
+            return;
+        }
+
+        _item.Add(item);
         var reader = new ByteReader(item);
         _ = reader.Bytes(IndexLayout.NameBytes + sizeof(ushort));
         _ = reader.Bytes16();

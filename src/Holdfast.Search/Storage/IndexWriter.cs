@@ -44,10 +44,15 @@ public sealed class IndexWriter(IndexDefinition definition, IItemTree tree, IInd
     /// <param name="slot">The key's slot.</param>
     /// <param name="key">The key.</param>
     /// <param name="hash">A hash of the key that clients can't predict.</param>
-    public long Read(ushort slot, byte[] key, uint hash)
+    /// <param name="stored">The key's value, or null if it is absent.</param>
+    public long Read(ushort slot, ReadOnlySpan<byte> key, uint hash, IStoredValue? stored)
     {
         _old.Load(FindRow(key, hash));
-        _lastError = _analyzer.Analyze(_id, slot, key) is { } error ? (error, key) : _lastError;
+        if (_analyzer.Analyze(_id, slot, key, stored) is { } error)
+        {
+            _lastError = (error, key.ToArray());
+        }
+
         _new.Load(_analyzer.Row);
         return (long)(_old.TermCount + _new.TermCount) * IndexLayout.ChangeSteps;
     }
@@ -80,6 +85,12 @@ public sealed class IndexWriter(IndexDefinition definition, IItemTree tree, IInd
         host.Meter(IndexLayout.LookupSteps);
         _id = (long)hash << 8;
         ReadOnlySpan<byte> sameHash = IndexLayout.Name(Section.Row, 0, _id, stackalloc byte[IndexLayout.NameBytes])[..^1];
+        if (tree.Find(sameHash) is var any && (any.IsEmpty || IndexRow.KeyOf(any).SequenceEqual(key)))
+        {
+            _id = any.IsEmpty ? _id : IndexLayout.IdOf(any[..IndexLayout.NameBytes]);
+            return any;
+        }
+
         for (long at = tree.PositionOf(sameHash); at < tree.Count && tree[at] is var row && row.StartsWith(sameHash); at++)
         {
             long id = IndexLayout.IdOf(row[..IndexLayout.NameBytes]);

@@ -27,10 +27,10 @@ internal sealed class KeyAnalyzer(IndexDefinition definition, IIndexHost host)
         definition.Fields.Where(static field => field.Vector is not null).ToDictionary(static field => field, static _ => new ByteBuffer());
 
     /// <summary>Returns why the key is left out of the index, if it is.</summary>
-    public string? Analyze(long id, ushort slot, ReadOnlySpan<byte> key)
+    public string? Analyze(long id, ushort slot, ReadOnlySpan<byte> key, IStoredValue? stored)
     {
         Clear();
-        if (host.Open(slot, key) is not { } stored)
+        if (stored is null)
         {
             return null;
         }

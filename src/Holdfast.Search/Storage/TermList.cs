@@ -21,9 +21,11 @@ internal sealed class TermList : IComparer<TermList.Occurrence>
     {
         _host.Meter(TermSteps + (bytes.Length / 8));
         int start = _queue.Count < MaxTerms ? _bytes.Length : throw new SearchException($"The key has more than {MaxTerms} terms");
-        _bytes.Add([(byte)section, position == 0 ? field : (byte)0]);
-        _bytes.Add(bytes);
-        _queue.Enqueue(field, new Occurrence(start, _bytes.Length - start, position));
+        Span<byte> term = _bytes.Extend(IndexLayout.TermHeadBytes + bytes.Length);
+        (term[0], term[1]) = ((byte)section, position == 0 ? field : (byte)0);
+        bytes.CopyTo(term[IndexLayout.TermHeadBytes..]);
+        int head = (term[0] << 24) | (term[1] << 16) | (bytes.Length > 0 ? bytes[0] << 8 : 0) | (bytes.Length > 1 ? bytes[1] : 0);
+        _queue.Enqueue(field, new Occurrence(head, start, term.Length, position));
     }
 
     public void MoveTo(ByteBuffer row)
@@ -37,7 +39,8 @@ internal sealed class TermList : IComparer<TermList.Occurrence>
                 _occurrences.AddVarint(occurrence.Position);
             }
 
-            if (!_queue.TryPeek(out _, out Occurrence next) || !TermOf(next).SequenceEqual(TermOf(occurrence)))
+            if (!_queue.TryPeek(out _, out Occurrence next) || next.Head != occurrence.Head
+                || !TermOf(next).SequenceEqual(TermOf(occurrence)))
             {
                 row.AddCounted(TermOf(occurrence));
                 row.AddCounted(_occurrences.Written);
@@ -57,10 +60,12 @@ internal sealed class TermList : IComparer<TermList.Occurrence>
         }
     }
 
-    public int Compare(Occurrence x, Occurrence y) =>
-        TermOf(x).SequenceCompareTo(TermOf(y)) is not 0 and var order ? order : x.Position.CompareTo(y.Position);
+    public int Compare(Occurrence x, Occurrence y) => x.Head != y.Head ? x.Head - y.Head
+        : TermOf(x).SequenceCompareTo(TermOf(y)) is not 0 and var order ? order
+        : x.Position.CompareTo(y.Position);
 
     private ReadOnlySpan<byte> TermOf(Occurrence occurrence) => _bytes.Written.Slice(occurrence.Start, occurrence.Length);
 
-    internal readonly record struct Occurrence(int Start, int Length, int Position);
+    /// <summary>The head is the term's first four bytes, which decide most comparisons.</summary>
+    internal readonly record struct Occurrence(int Head, int Start, int Length, int Position);
 }

@@ -1,6 +1,6 @@
 using System.Buffers;
+using System.Numerics;
 using System.Text;
-using Holdfast.Primitives;
 
 namespace Holdfast.Search;
 
@@ -11,13 +11,11 @@ internal ref struct EnglishStemmer
 
     private static readonly SearchValues<byte> Vowels = SearchValues.Create("aeiouy"u8);
 
-    private static readonly Dictionary<byte[], byte[]>.AlternateLookup<ReadOnlySpan<byte>> Irregular = Lookup(
+    private static readonly Rule[][] Irregular = ByLastLetter(
         "skis>ski skies>sky dying>die lying>lie tying>tie idly>idl gently>gentl ugly>ugli early>earli only>onli singly>singl sky>sky "
         + "news>news howe>howe atlas>atlas cosmos>cosmos bias>bias andes>andes");
 
-    private static readonly Dictionary<byte[], byte[]>.AlternateLookup<ReadOnlySpan<byte>> Uninflected =
-        Lookup("inning outing canning herring earring proceed exceed succeed");
-
+    private static readonly Rule[][] Uninflected = ByLastLetter("inning outing canning herring earring proceed exceed succeed");
     private static readonly Rule[][] Plurals = ByLastLetter("sses>ss ied>i ies>i us>us ss>ss s");
     private static readonly Rule[][] Tenses = ByLastLetter("eed>ee eedly>ee ed edly ing ingly");
 
@@ -40,14 +38,18 @@ internal ref struct EnglishStemmer
     {
         _letters = word;
         _length = word.Length;
+        ulong vowels = 0;
         for (int i = 0; i < word.Length; i++)
         {
             // A capital marks a y that is a consonant.
             word[i] = word[i] == 'y' && (i == 0 || IsVowel(i - 1)) ? (byte)'Y' : word[i];
+            vowels |= (IsVowel(i) ? 1UL : 0) << i;
         }
 
-        _firstRegion = word.StartsWith("gener"u8) || word.StartsWith("arsen"u8) ? 5 : word.StartsWith("commun"u8) ? 6 : RegionAfter(0);
-        _secondRegion = RegionAfter(_firstRegion);
+        _firstRegion = word.StartsWith("gener"u8) || word.StartsWith("arsen"u8) ? 5
+            : word.StartsWith("commun"u8) ? 6
+            : RegionAfter(0, vowels);
+        _secondRegion = RegionAfter(_firstRegion, vowels);
     }
 
     private readonly Span<byte> Word => _letters[.._length];
@@ -60,7 +62,7 @@ internal ref struct EnglishStemmer
             return word.Length;
         }
 
-        if (Irregular.TryGetValue(word, out byte[]? stem))
+        if (Find(Irregular, word, out int start) is { Replacement: var stem } && start == 0)
         {
             stem.CopyTo(word);
             return stem.Length;
@@ -68,7 +70,7 @@ internal ref struct EnglishStemmer
 
         var stemmer = new EnglishStemmer(word);
         stemmer.RemovePlural();
-        if (!Uninflected.ContainsKey(stemmer.Word))
+        if (Find(Uninflected, stemmer.Word, out start) is null || start > 0)
         {
             stemmer.RemoveTense();
             stemmer.RemoveSuffixes();
@@ -83,19 +85,30 @@ internal ref struct EnglishStemmer
         .Select(static rule => Array.ConvertAll($"{rule}>>".Split('>'), Encoding.ASCII.GetBytes))
         .Select(static parts => new Rule(parts[0], parts[1], parts[2]));
 
-    private static Dictionary<byte[], byte[]>.AlternateLookup<ReadOnlySpan<byte>> Lookup(string rules) => Parse(rules)
-        .ToDictionary(static rule => rule.Suffix, static rule => rule.Replacement, BytesComparer.Instance)
-        .GetAlternateLookup<ReadOnlySpan<byte>>();
-
     private static Rule[][] ByLastLetter(string rules)
     {
         Rule[] longestFirst = [.. Parse(rules).OrderByDescending(static rule => rule.Suffix.Length)];
         return [.. Enumerable.Range(0, 256).Select(last => Array.FindAll(longestFirst, rule => rule.Suffix[^1] == last))];
     }
 
+    private static Rule? Find(Rule[][] rules, ReadOnlySpan<byte> word, out int start)
+    {
+        foreach (Rule rule in rules[word[^1]])
+        {
+            if (word.EndsWith(rule.Suffix))
+            {
+                start = word.Length - rule.Suffix.Length;
+                return rule;
+            }
+        }
+
+        start = 0;
+        return null;
+    }
+
     private void RemovePlural()
     {
-        if (Find(Plurals, out int start) is { } rule && (rule.Suffix.Length > 1 || HasVowelBefore(start - 1)))
+        if (Find(Plurals, Word, out int start) is { } rule && (rule.Suffix.Length > 1 || HasVowelBefore(start - 1)))
         {
             Replace(start, rule.Suffix[0] == 'i' && start < 2 ? "ie"u8 : rule.Replacement);
         }
@@ -103,7 +116,7 @@ internal ref struct EnglishStemmer
 
     private void RemoveTense()
     {
-        if (Find(Tenses, out int start) is not { Replacement: [] })
+        if (Find(Tenses, Word, out int start) is not { Replacement: [] })
         {
             Apply(Tenses, _firstRegion);
         }
@@ -141,25 +154,10 @@ internal ref struct EnglishStemmer
 
     private void Apply(Rule[][] rules, int region)
     {
-        if (Find(rules, out int start) is { } rule && start >= region && (rule.After is [] || rule.After.Contains(Word[start - 1])))
+        if (Find(rules, Word, out int start) is { } rule && start >= region && (rule.After is [] || rule.After.Contains(Word[start - 1])))
         {
             Replace(start, rule.Replacement);
         }
-    }
-
-    private readonly Rule? Find(Rule[][] rules, out int start)
-    {
-        foreach (Rule rule in rules[Word[^1]])
-        {
-            if (Word.EndsWith(rule.Suffix))
-            {
-                start = _length - rule.Suffix.Length;
-                return rule;
-            }
-        }
-
-        start = 0;
-        return null;
     }
 
     private void Replace(int start, ReadOnlySpan<byte> ending)
@@ -176,16 +174,8 @@ internal ref struct EnglishStemmer
         end >= 2 && IsVowel(end - 2) && !IsVowel(end - 1) && (end == 2 || (!IsVowel(end - 3) && !"wxY"u8.Contains(_letters[end - 1])));
 
     // A region starts after the first consonant that follows a vowel.
-    private readonly int RegionAfter(int start)
-    {
-        int at = start + 1;
-        while (at < _length && (IsVowel(at) || !IsVowel(at - 1)))
-        {
-            at++;
-        }
-
-        return Math.Min(at + 1, _length);
-    }
+    private readonly int RegionAfter(int start, ulong vowelBits) =>
+        Math.Min(start + BitOperations.TrailingZeroCount((vowelBits & ~(vowelBits >> 1)) >> start) + 2, _length);
 
     private sealed record Rule(byte[] Suffix, byte[] Replacement, byte[] After);
 }

@@ -32,16 +32,21 @@ internal sealed class ByteBuffer
         return [.. items];
     }
 
-    public void Clear() => (Length, _bytes) = (0, _bytes.Length > KeptBytes ? [] : _bytes);
+    public void Clear()
+    {
+        Length = 0;
+        if (_bytes.Length > KeptBytes)
+        {
+            _bytes = [];
+        }
+    }
 
     /// <summary>Appends bytes for the caller to fill.</summary>
     public Span<byte> Extend(int count)
     {
         if (_bytes.Length - Length < count)
         {
-            byte[] larger = GC.AllocateUninitializedArray<byte>(checked(Length + Math.Max(Length, count + MinBytes)));
-            Written.CopyTo(larger);
-            _bytes = larger;
+            Grow(count);
         }
 
         Length += count;
@@ -52,7 +57,17 @@ internal sealed class ByteBuffer
 
     public void Add(ReadOnlySpan<byte> bytes) => bytes.CopyTo(Extend(bytes.Length));
 
-    public void AddVarint(long value) => new ByteWriter(Extend(ByteWriter.SizeOfVarint((ulong)value))).Varint((ulong)value);
+    public void AddVarint(long value)
+    {
+        if (value is >= 0 and < 0x80)
+        {
+            Add((byte)value);
+        }
+        else
+        {
+            new ByteWriter(Extend(ByteWriter.SizeOfVarint((ulong)value))).Varint((ulong)value);
+        }
+    }
 
     public void AddDouble(double value) => BinaryPrimitives.WriteDoubleLittleEndian(Extend(sizeof(double)), value);
 
@@ -69,5 +84,12 @@ internal sealed class ByteBuffer
         {
             AddCounted(item);
         }
+    }
+
+    private void Grow(int count)
+    {
+        byte[] larger = GC.AllocateUninitializedArray<byte>(checked(Length + Math.Max(Length, count + MinBytes)));
+        Written.CopyTo(larger);
+        _bytes = larger;
     }
 }

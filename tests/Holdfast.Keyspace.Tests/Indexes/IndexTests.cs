@@ -31,6 +31,27 @@ public sealed class IndexTests : IDisposable
     }
 
     [Fact]
+    public void Keys_with_the_same_hash_are_indexed_separately()
+    {
+        Dictionary<uint, string> seen = [];
+        uint HashOf(string key) => _keyspace.States[0].Store.Elements.OrderOf(Bytes(key));
+        string second = Enumerable.Range(0, int.MaxValue).Select(static i => $"k{i}").First(key => !seen.TryAdd(HashOf(key), key));
+        string[] keys = [seen[HashOf(second)], second];
+        Array.ForEach(keys, key => _keyspace.ApplyToAll(Call(Function.HSet, key, "text", "old")));
+        Assert.Equal(2, Count("old"));
+
+        foreach (string key in keys)
+        {
+            _keyspace.ApplyToAll(Call(Function.HSet, key, "text", "new"));
+            Assert.Equal($"1\n{key} text=new", Show(_keyspace.Search(["new"])));
+            _keyspace.ApplyToAll(Command.Delete(default, Bytes(key)));
+            Assert.Equal(0, Count("new"));
+            Array.ForEach(keys, each => _keyspace.ApplyToAll(Call(Function.HSet, each, "text", "old")));
+            Assert.Equal(2, Count("old"));
+        }
+    }
+
+    [Fact]
     public void An_index_can_shrink_when_there_is_no_room()
     {
         Fill(100);
