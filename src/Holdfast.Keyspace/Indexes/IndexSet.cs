@@ -14,6 +14,7 @@ public sealed class IndexSet
     private IndexCatalog _catalog = IndexCatalog.Empty;
     private RecordTable? _table;
     private Member[] _members = [];
+    private PrefixFilter _prefixes = PrefixFilter.Empty;
     private long _maxBytes = long.MaxValue;
     private bool _isBehind;
     private int _turn;
@@ -86,6 +87,11 @@ public sealed class IndexSet
     /// <summary>Called before and after a collection changes.</summary>
     internal void Mark(Record record)
     {
+        if (!_prefixes.MayMatch(record.Key))
+        {
+            return;
+        }
+
         foreach (Member member in _members)
         {
             _isBehind |= member.Index is { } index && index.Mark(record) && index.IsBehind;
@@ -184,6 +190,7 @@ public sealed class IndexSet
         }
 
         (_members, _catalog, _table) = (next, Catalog, _store.Table);
+        _prefixes = new PrefixFilter([.. next.SelectMany(static member => member.Prefixes)]);
         _table.Indexes = next.Length > 0 ? this : null;
     }
 
@@ -192,6 +199,7 @@ public sealed class IndexSet
         try
         {
             member.Index = new PartitionIndex(member.Entry.Definition, _store, _blocks, Resources);
+            member.Prefixes = member.Index.Definition.Prefixes;
         }
         catch (SearchException invalid)
         {
@@ -207,6 +215,9 @@ public sealed class IndexSet
         public CatalogEntry Entry => entry;
 
         public PartitionIndex? Index { get; set; }
+
+        /// <summary>Empty if the definition is invalid.</summary>
+        public byte[][] Prefixes { get; set; } = [];
 
         public string Failure { get; private set; } = "";
 
