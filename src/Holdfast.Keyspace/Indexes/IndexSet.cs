@@ -33,7 +33,19 @@ public sealed class IndexSet
     public long UsedBytes => _heap.UsedBytes;
 
     /// <summary>Whether <see cref="RunSlice"/> has something to do.</summary>
-    public bool HasWork => IsOutdated || Array.Exists(_members, static member => member.Index is { HasWork: true });
+    public bool HasWork
+    {
+        get
+        {
+            bool hasWork = IsOutdated;
+            foreach (Member member in _members)
+            {
+                hasWork |= member.Index?.HasWork ?? member.ShouldRetry(RoomBytes);
+            }
+
+            return hasWork;
+        }
+    }
 
     /// <summary>Whether a query may have to wait for a build.</summary>
     public bool IsBuilding => IsOutdated || Array.Exists(_members, static member => member.Index is { IsBuilding: true });
@@ -51,6 +63,8 @@ public sealed class IndexSet
     internal long StepsBeforeRead { get; set; }
 
     internal long MemoryBytes => _heap.Bytes;
+
+    private long RoomBytes => _maxBytes - UsedBytes;
 
     private bool IsOutdated => _catalog != Catalog || (_members.Length > 0 && _table != _store.Table);
 
@@ -73,7 +87,14 @@ public sealed class IndexSet
         for (long start = Steps, left = _members.Length; left > 0 && Steps == start; left--)
         {
             _turn = (_turn + 1) % _members.Length;
-            _ = Update(_members[_turn], isThorough: true);
+            Member member = _members[_turn];
+            if (member.Index is null && member.ShouldRetry(RoomBytes))
+            {
+                member.RoomAtLastRetry = RoomBytes;
+                Start(member);
+            }
+
+            _ = Update(member, isThorough: true);
         }
     }
 
@@ -103,7 +124,7 @@ public sealed class IndexSet
     {
         FollowCatalog();
         Member member = _members[position];
-        if (mayRebuild && member.Index is null && _maxBytes - UsedBytes > member.NeededBytes)
+        if (mayRebuild && member.Index is null && RoomBytes > member.NeededBytes)
         {
             Start(member);
         }
@@ -224,13 +245,18 @@ public sealed class IndexSet
         /// <summary>The free memory without which another attempt is pointless.</summary>
         public long NeededBytes { get; private set; }
 
+        public long RoomAtLastRetry { get; set; }
+
+        /// <summary>Whether to rebuild it without a query. Each retry needs a quarter more room than the last, so retries end.</summary>
+        public bool ShouldRetry(long roomBytes) => roomBytes > NeededBytes && roomBytes - RoomAtLastRetry > RoomAtLastRetry / 4;
+
         public void Fail(string reason, long neededBytes)
         {
             Drop();
             (Failure, NeededBytes) = (reason, neededBytes);
         }
 
-        public void ClearFailure() => Failure = "";
+        public void ClearFailure() => (Failure, RoomAtLastRetry) = ("", 0);
 
         public void Drop()
         {

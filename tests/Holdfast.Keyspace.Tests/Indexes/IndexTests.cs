@@ -31,6 +31,30 @@ public sealed class IndexTests : IDisposable
     }
 
     [Fact]
+    public void A_failed_index_is_rebuilt_without_a_query_once_there_is_room()
+    {
+        void WorkWith(long roomBytes)
+        {
+            Indexes.LimitGrowth(roomBytes);
+            for (int slices = 0; Indexes.HasWork; slices++)
+            {
+                Assert.InRange(slices, 0, 100);
+                Indexes.RunSlice();
+                _keyspace.States[0].Reclaim(long.MaxValue);
+            }
+        }
+
+        Fill(2_000);
+        WorkWith(10_000);
+        Assert.Single(Indexes.Failures);
+        WorkWith(100_000);
+        Assert.Single(Indexes.Failures);
+        WorkWith(10 << 20);
+        Assert.Empty(Indexes.Failures);
+        Assert.Equal(2_000, Count("common"));
+    }
+
+    [Fact]
     public void Keys_with_the_same_hash_are_indexed_separately()
     {
         Dictionary<uint, string> seen = [];

@@ -60,6 +60,6 @@ internal sealed class GroupProblems(NodeId self, GroupSet groups, StateGuard gua
             Code = "index-failed",
             What = $"node {self} discarded the search index '{ShowName(failure.Name)}' in partition {failure.Partition}: "
                 + SafeText.Escape(failure.Reason),
-            Remedy = "fix the cause or drop the index; a query rebuilds it where the node leads, and a restart in all its partitions",
+            Remedy = "fix the cause or drop the index; the node rebuilds it when more memory is free, or after a restart",
         });
 }

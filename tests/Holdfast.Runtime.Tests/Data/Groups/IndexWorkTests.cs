@@ -75,8 +75,6 @@ public sealed class IndexWorkTests : IDisposable
         _cluster.Until(() => Problem() is not null);
         Assert.Contains(@"index '\u0001' in partition 0: it doesn't fit", Problem()!.What, StringComparison.Ordinal);
 
-        var count = new IndexRequest(IndexResult.BestHits, Catalog.Id, Index: 0) { Arguments = Words("*") };
-        _client.Begin(_leader, Fakes.Requests.Encode(new Request { Id = 1, Operation = Operation.Search, Value = count.Encode() }));
         _cluster.Until(() => !indexes.Failures.Any());
         Assert.False(indexes.IsBuilding);
         _cluster.Until(() => Problem() is null);
