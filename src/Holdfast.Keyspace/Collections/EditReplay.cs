@@ -5,18 +5,23 @@ namespace Holdfast.Keyspace;
 /// <summary>Checks and applies an <see cref="EditLog"/>.</summary>
 internal static class EditReplay
 {
+    // Decoding a short element takes longer than copying it. That work is counted for so many elements at a time.
+    private const int ElementsPerCount = 256;
+    private const int StepsToDecode = 4;
+    private const int StepsToApply = 2 * WorkMeter.TreeSteps;
+
     /// <summary>Whether a log of a known type can be applied to a collection of so many elements.</summary>
     public static bool IsSound(ReadOnlySpan<byte> log, long count, in CallContext call)
     {
         var reader = new EditReader(log);
         StoredType type = StoredTypes.Of(reader.Type);
         bool isSound = true;
-        while (isSound && reader.TryRead(out EditItem item))
+        for (int read = 1; isSound && reader.TryRead(out EditItem item); read++)
         {
             // The index at which a part resumes matters only to a type whose steps have indexes.
             isSound = item.Step is EditStep.Clear or EditStep.Enlarge || (item.Step == EditStep.Resume && type.BuildStep != EditStep.Insert)
                 || type.IsValid(item, count, call.HasFieldExpiry);
-            call.Meter.Add(type.StepsToCheck(item));
+            call.Meter.Add(type.StepsToCheck(item) + (read % ElementsPerCount == 0 ? ElementsPerCount * StepsToDecode : 0));
             count = item.Step switch
             {
                 EditStep.Clear => 0,
@@ -41,8 +46,13 @@ internal static class EditReplay
             type.Fill(log, ref reader, edit);
         }
 
-        while (reader.TryRead(out EditItem item))
+        for (int read = 1; reader.TryRead(out EditItem item); read++)
         {
+            if (read % ElementsPerCount == 0)
+            {
+                edit.Meter.Add(ElementsPerCount * StepsToApply);
+            }
+
             if (item.Step == EditStep.Enlarge)
             {
                 edit.Enlarge();

@@ -54,7 +54,7 @@ internal static class WholeFunctions
     private static bool TryDescribeInParts(in CallContext call, Record record, int maxBytes)
     {
         const int PartBytes = 32 << 10;
-        const int PartBytesPerStep = 8;
+        const int PartBytesPerStep = 4;
         var description = new ResultBuffer();
         var part = new ArrayBufferWriter<byte>();
         long next = 0;

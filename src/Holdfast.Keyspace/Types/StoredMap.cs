@@ -19,6 +19,7 @@ internal abstract class StoredMap<TEdit>(KeyType number) : StoredType<TEdit>(num
         using TreeAppender appender = edit.AppendTo(edit.Items);
         for (EditReader ahead = reader; ahead.TryRead(out EditItem item) && item.Step == EditStep.Put; reader = ahead)
         {
+            edit.Meter.Add(WorkMeter.TreeSteps);
             ((MapEdit)edit).PutInRun(item.Name, item.Value, appender);
         }
     }

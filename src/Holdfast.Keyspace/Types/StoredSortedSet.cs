@@ -34,6 +34,7 @@ internal sealed class StoredSortedSet() : StoredType<SortedSetEdit>(KeyType.Sort
             using var filler = new SortedSetFiller((SortedSetEdit)edit);
             for (EditReader ahead = reader; ahead.TryRead(out EditItem item) && item.Step == EditStep.Put; reader = ahead)
             {
+                edit.Meter.Add(WorkMeter.TreeSteps / 2);
                 filler.Add(item.Name, ScoreOf(item));
             }
 

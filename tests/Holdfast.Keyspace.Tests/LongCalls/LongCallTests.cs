@@ -211,6 +211,34 @@ public sealed class LongCallTests : IDisposable
         Assert.InRange(StepsWith(1000), 5 * few, 15 * few);
     }
 
+    [Theory]
+    [InlineData(false, 500)]
+    [InlineData(true, 2_500)]
+    public void A_log_of_short_elements_is_checked_and_applied_in_short_slices(bool isMalformed, int maxElementsPerSlice)
+    {
+        const int Members = 20_000;
+        var log = new ArrayBufferWriter<byte>();
+        EditLog.Begin(KeyType.Set, log);
+        EditLog.Add(new EditItem { Step = EditStep.Clear }, log);
+        foreach (byte[] member in Enumerable.Range(0, Members).Select(BitConverter.GetBytes).OrderBy(HashOf))
+        {
+            EditLog.Add(new EditItem { Step = EditStep.Put, Name = member }, log);
+        }
+
+        byte[] command = Stored(Call(Function.Edit, 1, "s0", log.WrittenSpan[..^(isMalformed ? 1 : 0)].ToArray(), Array.Empty<byte>()));
+        Assert.True(_sliced.Lookahead.Begin(command));
+        int slices = 1;
+        while (!_sliced.Lookahead.Step())
+        {
+            slices++;
+        }
+
+        Assert.InRange(Members / slices, 1, maxElementsPerSlice);
+        ApplyToBoth(command);
+
+        uint HashOf(byte[] member) => _plain.Store.Elements.OrderOf(member);
+    }
+
     [Fact]
     public void Applying_a_write_that_ran_ahead_does_not_repeat_its_work()
     {
