@@ -68,6 +68,22 @@ public readonly ref struct ValueView
     /// <returns>The element to go on at; zero when that was all.</returns>
     public long Describe(long from, int maxBytes, ArrayBufferWriter<byte> output) =>
         CollectionItems.DescribePart(Collection, TimeMs, from, IsLong ? output.WrittenCount + maxBytes : int.MaxValue, output);
+
+    /// <summary>Writes the log of a whole collection; false if a long one exceeds a size.</summary>
+    /// <param name="maxBytes">The size.</param>
+    /// <param name="output">An empty buffer.</param>
+    /// <param name="onProgress">Called after every few elements of a long collection. It may suspend the caller.</param>
+    public bool TryDescribe(int maxBytes, ArrayBufferWriter<byte> output, Action onProgress)
+    {
+        var meter = new WorkMeter();
+        meter.AtLimit = () =>
+        {
+            onProgress();
+            meter.Allow(WorkMeter.TreeSteps);
+        };
+        meter.Allow(IsLong ? WorkMeter.TreeSteps : long.MaxValue);
+        return CollectionItems.Describe(Collection, TimeMs, IsLong ? maxBytes : int.MaxValue, output, meter);
+    }
 }
 
 /// <summary>A key and its value as they stand in memory: valid until the keyspace's next change.</summary>

@@ -11,6 +11,8 @@ namespace Holdfast.Resp.Commands;
 /// <summary>The commands that take a key's whole value elsewhere.</summary>
 internal static class ValueCommands
 {
+    private const int BytesPerStep = 32;
+
     private const byte Replaces = 1;
     private const byte CountsFromNow = 2;
 
@@ -58,7 +60,7 @@ internal static class ValueCommands
         byte[] time = new byte[sizeof(ulong)];
         BinaryPrimitives.WriteUInt64LittleEndian(time, (ulong)milliseconds);
         byte[][] arguments = [command[1].ToArray(), content, time, [flags]];
-        SendRestore(session, use is null ? arguments : [.. arguments, use]);
+        SendRestore(session, use is null ? arguments : [.. arguments, use], meter);
     }
 
     /// <summary>The serialized value of a RESTORE.</summary>
@@ -71,9 +73,12 @@ internal static class ValueCommands
     private static int MaxWriteBytes(RespServer server) =>
         (int)Math.Clamp(server.Budget.MaxRequestBytes, Limits.MaxSmallBatchBytes, Limits.MaxBatchBytes);
 
-    private static void SendRestore(RespSession session, byte[][] arguments)
+    private static void SendRestore(RespSession session, byte[][] arguments, Action<long>? meter)
     {
         int size = CallBody.HeaderBytes + arguments.Sum(static argument => CallBodyWriter.SizeOf(argument));
+
+        // A script can pause before and after the copy.
+        meter?.Invoke(size / BytesPerStep);
         ArraySegment<byte> body = session.HugeCopy?.TakeForValue(arguments[0], size) ?? new byte[size];
         var writer = new CallBodyWriter(body, Function.Restore, keys: 1, arguments.Length);
         foreach (byte[] argument in arguments)
@@ -81,6 +86,7 @@ internal static class ValueCommands
             writer.Add(argument);
         }
 
+        meter?.Invoke(size / BytesPerStep);
         SharedArrays.Add(body);
         session.Ask(ReplyShape.Result, new Request { Operation = Operation.Call, Key = arguments[0], Value = body });
     }

@@ -39,7 +39,7 @@ internal sealed class LongScriptLane
         return isAllowed;
     }
 
-    /// <summary>Whether a part of a fetched document may still be stored in this turn. Another turn follows in any case.</summary>
+    /// <summary>Whether a part of a fetched collection may still be stored in this turn. Another turn follows in any case.</summary>
     public bool TryTakeStoreSlice()
     {
         bool isAllowed = !_hasStored;

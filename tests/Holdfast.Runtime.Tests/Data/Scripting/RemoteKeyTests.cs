@@ -94,6 +94,37 @@ public sealed class RemoteKeyTests : IDisposable
     }
 
     [Theory]
+    [InlineData("RPush", "", "LRange # 0 -1")]
+    [InlineData("SAdd", "", "SMembers #")]
+    [InlineData("ZAdd", "7 ", "ZRange # 0 -1 WITHSCORES")]
+    [InlineData("HSet", "field# ", "HGetAll #")]
+    public void A_collection_that_is_fetched_in_parts_moves_whole(string add, string before, string read)
+    {
+        Start();
+        Fill($"{add} {{a}}from", i => $"{before}member#".Replace("#", $"{i}", StringComparison.Ordinal));
+        string[] content = RunAll(_cluster[0].Engine, [[read]], "{a}from", asBatch: false);
+
+        RunAll(_proxy.Engine, [["Rename {a}from {b}to"]], "", asBatch: true);
+
+        Assert.InRange(content[0].Length, 512 << 10, int.MaxValue);
+        Assert.Equal(content, RunAll(_cluster[0].Engine, [[read]], "{b}to", asBatch: false));
+    }
+
+    [Fact]
+    public void Field_deadlines_survive_a_fetch_in_parts()
+    {
+        const string Deadline = "70000000000000";
+        Start();
+        Fill("HSet {a}from", i => $"field{i} value");
+        _client.Run($"HPExpireAt {{a}}from {Deadline} FIELDS 2 field1 field2");
+
+        RunAll(_proxy.Engine, [["Rename {a}from {b}to"]], "", asBatch: true);
+
+        string[][] read = [["HPExpireTime {b}to FIELDS 3 field1 field2 field3"]];
+        Assert.Equal([$"*3 {Deadline} {Deadline} -1"], RunAll(_cluster[0].Engine, read, "", asBatch: false));
+    }
+
+    [Theory]
     [InlineData("Rename")]
     [InlineData("Copy")]
     public void A_large_collection_is_not_copied_for_a_destination_that_must_be_absent_and_exists(string command)

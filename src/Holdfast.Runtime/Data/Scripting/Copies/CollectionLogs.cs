@@ -71,7 +71,7 @@ internal sealed class CollectionLogs : IChangeVisitor
         var whole = new ArrayBufferWriter<byte>();
         int expectedBytes = (int)Math.Min(now.Bytes + (now.Elements * sizeof(ulong)), maxBytes);
         _workspace.Prefault(whole.Reserve(expectedBytes)[..expectedBytes]);
-        bool fits = now.Describe(from: 0, maxBytes, whole) == 0;
+        bool fits = now.TryDescribe(maxBytes, whole, _workspace.CountVisited);
         _workspace.CountCopied(whole.WrittenCount);
         return fits ? whole.WrittenMemory : steps;
     }
@@ -157,7 +157,7 @@ internal sealed class CollectionLogs : IChangeVisitor
         if (change.Kind != ChangeKind.Events && !TryAddCopy(log, change))
         {
             MakeRoom(log, change.Value.Length);
-            log.AddSteps(change);
+            log.AddSteps(change, _workspace);
         }
 
         _workspace.CountCopied(change.Value.Length);
@@ -195,10 +195,10 @@ internal sealed class CollectionLogs : IChangeVisitor
     private void MakeRoom(KeyLog log, int bytes)
     {
         int written = log.Steps.WrittenCount;
-        if (written >= LargeCopies.MinBytes && log.Steps.FreeCapacity < bytes)
+        if (written + bytes >= LargeCopies.MinBytes && log.Steps.FreeCapacity < bytes)
         {
             var larger = new ArrayBufferWriter<byte>();
-            _workspace.Prefault(larger.Reserve(written + Math.Max(written / 2, bytes))[..written]);
+            _workspace.Prefault(larger.Reserve(written + Math.Max(written / 2, bytes + 1))[..(written + bytes)]);
             larger.Append(log.Steps.WrittenSpan);
             log.Steps = larger;
         }
@@ -206,6 +206,8 @@ internal sealed class CollectionLogs : IChangeVisitor
 
     private sealed class KeyLog
     {
+        private const int StepsPerVisit = 16;
+
         private bool _wasRemoved;
 
         public ArrayBufferWriter<byte> Steps { get; set; } = new();
@@ -254,7 +256,7 @@ internal sealed class CollectionLogs : IChangeVisitor
             }
         }
 
-        public void AddSteps(ChangeView change)
+        public void AddSteps(ChangeView change, Workspace workspace)
         {
             if (change.Kind != ChangeKind.Edit)
             {
@@ -275,9 +277,13 @@ internal sealed class CollectionLogs : IChangeVisitor
             }
 
             IsUntold |= first.Step == EditStep.Untold;
-            while (reader.TryRead(out EditItem item))
+            for (int read = 1; reader.TryRead(out EditItem item); read++)
             {
                 IsUntold |= item.Step == EditStep.Untold;
+                if (read % StepsPerVisit == 0)
+                {
+                    workspace.CountVisited();
+                }
             }
 
             if (_wasRemoved && !isNew)

@@ -85,7 +85,7 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
     private readonly FetchAllowance _allowance = new(services.Limits.FetchedBytes, services.Options.MaxFetchCost);
     private readonly Queue<(FetchedKey Key, ArrayBufferWriter<byte>? Draft)> _unsent = new();
     private readonly List<PartitionId> _inFlight = [];
-    private Queue<FetchedDocument>? _unstored;
+    private Queue<FetchedCollection>? _unstored;
     private List<PartitionId>? _listing;
     private ScratchSpace? _contents;
     private int _openQueries;
@@ -96,7 +96,7 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
     /// <summary>Whether replies are outstanding, or not yet stored.</summary>
     public bool IsFetching => _inFlight.Count + _unsent.Count + _openQueries > 0 || _unstored?.Count > 0;
 
-    /// <summary>Whether a leader is executing the requests for a remote key, or a large document is being stored.</summary>
+    /// <summary>Whether a leader is executing the requests for a remote key, or a large collection is being stored.</summary>
     public bool AwaitsDraft => (_openDrafts > 0 || _unstored?.Count > 0) && !_isDisposed;
 
     /// <summary>Whether the attempt is over: a read has failed or found no memory, or a key changed between two reads.</summary>
@@ -203,7 +203,7 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
         }
     }
 
-    /// <summary>Stores the next part of a large document, if this turn has time.</summary>
+    /// <summary>Stores the next part of a large collection, if this turn has time.</summary>
     public void StoreNextPart()
     {
         if (_unstored is not { Count: > 0 } || !services.Lane.TryTakeStoreSlice())
@@ -211,9 +211,10 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
             return;
         }
 
-        FetchedDocument document = _unstored.Peek();
-        Store(document.Key, new Request { Operation = Operation.Call, Key = document.Key.Name, Value = document.TakeEdit() });
-        if (document.IsAtEnd)
+        services.Table.Deadlines.Progress.Note();
+        FetchedCollection collection = _unstored.Peek();
+        Store(collection.Key, new Request { Operation = Operation.Call, Key = collection.Key.Name, Value = collection.TakeEdit() });
+        if (collection.IsAtEnd)
         {
             _unstored.Dequeue();
         }
@@ -449,13 +450,13 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
         var write = new Request { Operation = Operation.Put, Key = key.Name, Value = payload };
         if (operation == Operation.Query && new ResultReader(payload).TryRead(out ResultNode content))
         {
-            if (!IsSupplied && content.Bytes is [(byte)KeyType.Json, ..] and { Length: > FetchedDocument.PartBytes })
+            bool isString = (KeyType)content.Bytes[0] == KeyType.String;
+            if (!IsSupplied && !isString && content.Bytes.Length > FetchedCollection.PartBytes)
             {
-                (_unstored ??= new()).Enqueue(new FetchedDocument(key, SharedArrays.Keep(content.Bytes)));
+                (_unstored ??= new()).Enqueue(new FetchedCollection(key, SharedArrays.Keep(content.Bytes)));
                 return;
             }
 
-            bool isString = (KeyType)content.Bytes[0] == KeyType.String;
             write.Operation = isString ? Operation.Put : Operation.Call;
             write.Value = isString ? content.Bytes[1..] : KeyContent.Edit(key.Name, content.Bytes, deadlineMs: 0);
         }

@@ -81,7 +81,7 @@ internal sealed class ScratchSpace(ScriptServices services) : IDisposable
         State.Calls.PauseAfterEachSlice(pause);
         try
         {
-            Reply reply = request.Operation.IsWrite() ? Write(request, slot, nowMs) : _machine.Read(request, slot);
+            Reply reply = request.Operation.IsWrite() ? Write(request, slot, nowMs, pause) : _machine.Read(request, slot);
             _unfinishedCalls--;
             return reply;
         }
@@ -131,7 +131,7 @@ internal sealed class ScratchSpace(ScriptServices services) : IDisposable
         State.Dispose();
     }
 
-    private Reply Write(scoped in Request request, Slot slot, ulong nowMs)
+    private Reply Write(scoped in Request request, Slot slot, ulong nowMs, Action? pause)
     {
         if (LevelCheck.RefuseInScript(request, services.FeatureLevel()) is { } fault)
         {
@@ -140,6 +140,11 @@ internal sealed class ScratchSpace(ScriptServices services) : IDisposable
 
         _command.Clear();
         _translator.Translate(request, slot, _machine.PartitionBy, nowMs, State, _command);
+        if (_command.Written.Length >= LargeCopies.MinBytes)
+        {
+            pause?.Invoke();
+        }
+
         return _machine.Apply(_command.Written, request.Operation, request.Flags);
     }
 }
