@@ -148,7 +148,7 @@ public sealed class IndexSet
             {
                 member.Fail("it doesn't fit into the memory limit; free memory or raise --max-memory", 2 * index.Tree.Bytes);
             }
-            else if (isDone && !index.IsBuilding)
+            else if (!index.IsBuilding)
             {
                 member.ClearFailure();
             }
