@@ -76,7 +76,7 @@ internal sealed class HitWriter
         return _rank.Written;
     }
 
-    public void Add(byte[] rank, bool hasContent)
+    public void Add(ReadOnlySpan<byte> rank, bool hasContent)
     {
         _page.Extend(sizeof(int));
         int start = _page.Length;

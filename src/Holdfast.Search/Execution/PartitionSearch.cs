@@ -39,9 +39,8 @@ public sealed class PartitionSearch
         long total = _search.Neighbors is { } neighbors ? FindNearest(neighbors.Vector) : FindBest();
         while (_best.Count > 0)
         {
-            BestHits.Candidate candidate = _best.TakeWorst();
-            _query.Load(candidate.Id);
-            _writer.Add(candidate.Rank, hasContent: _best.Count >= _request.Skip);
+            _query.Load(_best.TakeWorst(out ReadOnlySpan<byte> rank));
+            _writer.Add(rank, hasContent: _best.Count >= _request.Skip);
         }
 
         return _writer.Finish(total);
