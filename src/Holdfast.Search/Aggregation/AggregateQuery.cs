@@ -86,10 +86,29 @@ public sealed class AggregateQuery
         int count = pages.Sum(static page => page.Count);
         run.Keep((long)count * SortedHitBytes);
         run.Work((long)count * SortedHitBytes);
-        Hit[] hits = [.. pages.SelectMany(static page => page.ReadHits())];
-        Array.ConvertAll(hits, static hit => hit.Key).AsSpan()
-            .Sort(hits.AsSpan(), static (x, y) => x.AsSpan().SequenceCompareTo(y.AsSpan()));
-        return Run(hits, count, run);
+        return Run(InKeyOrder(pages), count, run);
+    }
+
+    // One array of all hits would have so many references that a garbage collection stops the node noticeably to scan it.
+    private static IEnumerable<Hit> InKeyOrder(IReadOnlyList<HitPage> pages)
+    {
+        Comparison<ArraySegment<byte>> order = static (x, y) => x.AsSpan().SequenceCompareTo(y.AsSpan());
+        var heads = new PriorityQueue<ArraySegment<Hit>, ArraySegment<byte>>(Comparer<ArraySegment<byte>>.Create(order));
+        foreach (HitPage page in pages.Where(static page => page.Count > 0))
+        {
+            Hit[] hits = page.ReadHits();
+            Array.ConvertAll(hits, static hit => hit.Key).AsSpan().Sort(hits.AsSpan(), order);
+            heads.Enqueue(hits, hits[0].Key);
+        }
+
+        while (heads.TryDequeue(out ArraySegment<Hit> rest, out _))
+        {
+            yield return rest[0];
+            if (rest.Count > 1)
+            {
+                heads.Enqueue(rest[1..], rest[1].Key);
+            }
+        }
     }
 
     private AggregateResult Run(IEnumerable<Hit> hits, long total, AggregateRun run)

@@ -10,9 +10,14 @@ public sealed class AggregateRun(long maxWork, Action<long> reserve, ulong seed)
 {
     private const int BytesPerOperation = 16;
     private const int MinStepBytes = 16 << 10;
+    private const int MaxYoungBytes = 2 << 20;
+
+    // A long text is one object at most, and costs a garbage collection little.
+    private const int MaxYoungBytesPerItem = 1024;
 
     private long _work;
     private long _keptBytes;
+    private long _youngBytes;
     private long _rowBytes;
     private long _reservedBytes = MinStepBytes;
 
@@ -42,6 +47,14 @@ public sealed class AggregateRun(long maxWork, Action<long> reserve, ulong seed)
             long step = lacking + MinStepBytes + (_reservedBytes / 16);
             reserve(step);
             _reservedBytes += step;
+        }
+
+        // A collection stops all threads while it moves the young objects that are alive. Left alone, it would find tens of MB of them.
+        _youngBytes += Math.Clamp(bytes, 0, MaxYoungBytesPerItem);
+        if (_youngBytes > MaxYoungBytes)
+        {
+            _youngBytes = 0;
+            GC.Collect(1);
         }
     }
 

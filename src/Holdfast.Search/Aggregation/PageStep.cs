@@ -65,7 +65,12 @@ internal sealed class PageStep : IStep
                 continue;
             }
 
-            run.Keep(rank.Bytes - (isFull && worstFirst.TryDequeue(out _, out Rank dropped) ? dropped.Bytes : 0));
+            if (isFull && worstFirst.TryDequeue(out _, out Rank dropped))
+            {
+                run.Keep(-dropped.Bytes);
+            }
+
+            run.Keep(rank.Bytes);
             run.Work(row.Length * Cell.OverheadBytes);
             worstFirst.Enqueue([.. row], rank);
         }

@@ -29,6 +29,20 @@ public sealed class AggregateTests(Shop shop) : IClassFixture<Shop>
         Assert.Equal(Run($"LOAD 1 __key FILTER 1 {step}"), Run($"LOAD 1 __key {step}"));
 
     [Theory]
+    [InlineData("")]
+    [InlineData("FILTER 1")]
+    public void Keys_of_many_lengths_and_partitions_come_in_order(string firstStep)
+    {
+        using var large = new Shop();
+        string[] keys = [.. Enumerable.Range(0, 200).Select(static i => $"d:0{i:000}{new string('x', i % 37)}")];
+        Array.ForEach(keys, key => large.Run($"HSET {key} kind c"));
+
+        string reply = large.Run($"FT.AGGREGATE i @kind:{{c}} LOAD 1 __key {firstStep} LIMIT 0 30");
+
+        Assert.Equal("*31 :200" + string.Concat(keys[..30].Select(static key => $" *2 __key {key}")), reply);
+    }
+
+    [Theory]
     [InlineData("SUM 1 @price", "46.5")]
     [InlineData("AVG 1 @price", "15.5")]
     [InlineData("MIN 1 @price", "4")]
