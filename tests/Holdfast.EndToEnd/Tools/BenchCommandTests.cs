@@ -115,6 +115,7 @@ public sealed partial class BenchCommandTests : IDisposable
                 "--converter", Repository.BenchProgram("Holdfast.Bench.Profile"),
             ],
             @"profile\.mibc has \d+ methods"),
+        new(OnCluster("mixed --minutes 0.2 --fault-every 1"), Row("Resident MiB, median | 0") + "the restored backup matches"),
         new(OnCluster($"latency --keys 1000 --rate 200 --seconds 0.1 {NoElections}"), Row("Snapshots") + Row("Backup") + Row("Failover")),
         new(
             OnCluster($"replicated --only limiter-hot,streams,multi-read --svg ratios.svg {ShortRounds} {NewerPeer}"),
