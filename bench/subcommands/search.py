@@ -1,43 +1,54 @@
-"""Measures search indexes: writes, the build, memory, lookups, the delay of other clients, and vector queries against FAISS."""
+"""Measures search indexes: writes, the build, memory, lookups, stalls of the event loop, and vector queries against FAISS."""
 
 import argparse
 import contextlib
 import itertools
-import math
 import random
+import select
+import shlex
 import statistics
+import struct
 import time
 from collections.abc import Callable, Iterator
 
-from harness import redis_benchmark, tables
+from harness import tables
 from harness.load import Request, Run
-from harness.meters import Meter
+from harness.meters import Meter, cpu_seconds
 from harness.options import add_cluster, add_rounds, only_build, positive
-from harness.paced import PacedLoad
-from harness.protocol import BenchmarkError, encode, expect
+from harness.protocol import BenchmarkError, Connection, encode, expect
 from harness.servers import START_SECONDS, Holdfast, Testbed, partition_of, redis_info
 from workloads import search
 from workloads.neighbors import Neighbors
 from workloads.workload import Workload, pool
 
-PARTS = ["writes", "unindexed", "vectors", "build", "lookup", "waits"]
+PARTS = ["writes", "unindexed", "vectors", "build", "lookup", "stalls"]
 INDEX = b"item"
 LOOKUP_REPLY_LINES = 17
 STABLE_SECONDS = 1.2
-PACED_KEYS = 1_000
-PACED_RATE = 500
+PING_PAUSE_SECONDS = 0.001
+STALL_RUNS = 3
 HEAVY_QUERIES = [
-    ["*", "SORTBY", "price"],
-    [f"@price:[0 {search.PRICES // 2}] -ba*", "LIMIT", "0", "0"],
-    ["ba*|ko*", "LIMIT", "0", "10000"],
-    ["@sku:{*777*}"],
+    "SEARCH *",
+    "SEARCH * SORTBY price",
+    "SEARCH * SORTBY title LIMIT 0 10000",
+    "SEARCH * LIMIT 0 100000",
+    "SEARCH ba*|ko* WITHSCORES LIMIT 0 10000",
+    "SEARCH *ak",
+    "SEARCH %%babak%%",
+    "SEARCH @sku:{*777*}",
+    "SEARCH '@price:[0 20000] -ba*'",
+    "SEARCH '@at:[0.5 0.5 40 km]'",
+    "SEARCH '*=>[KNN 100 @vector $v]' PARAMS 2 v 0123456789abcdef",
+    "AGGREGATE * GROUPBY 1 @price REDUCE COUNT 0 AS n SORTBY 2 @n DESC MAX 10",
+    "AGGREGATE * SORTBY 2 @title ASC MAX 100000",
+    "AGGREGATE * LOAD 1 @sku WITHCURSOR",
 ]
 
 
 def add_options(parser: argparse.ArgumentParser) -> None:
     add = parser.add_argument
     add("--only", nargs="+", choices=PARTS, default=PARTS, metavar="PART", help=f"some of: {', '.join(PARTS)}")
-    add("--keys", type=positive, default=1_000_000, help="hashes for build, lookup and waits (default: %(default)s)")
+    add("--keys", type=positive, default=1_000_000, help="hashes for build, lookup and stalls (default: %(default)s)")
     add("--written-keys", type=positive, default=search.PlainWrite.keys, help="hashes for writes and unindexed (default: %(default)s)")
     add("--vectors", type=positive, default=60_000, help="indexed images (default: all %(default)s)")
     add("--queries", type=positive, default=15, help="vector queries in each run (default: %(default)s)")
@@ -120,23 +131,33 @@ def measure_vectors(cluster: Holdfast, neighbors: Neighbors, rounds: int) -> Non
     compare("Ten nearest neighbors, CPU µs", cost, neighbors.peer, neighbors.query_faiss, rounds, "ratio ≤ 1.5")
 
 
-def measure_build(cluster: Holdfast, keys: int) -> None:
+def store_hashes(cluster: Holdfast, keys: int) -> None:
+    random.seed(1)
+    cluster.connection.pipeline((search.hset(INDEX, i, i) for i in range(keys)), depth=5_000)
+
+
+def build_index(cluster: Holdfast, schema: str) -> None:
     def check_built() -> None:
         info = cluster.connection.call("FT.INFO", INDEX)
         expect("the index's flag `indexing`", info[info.index(b"indexing") + 1], 0)
 
-    random.seed(1)
-    cluster.connection.pipeline((search.hset(INDEX, i, i) for i in range(keys)), depth=5_000)
+    search.create_index(cluster.connection, INDEX, schema)
+    cluster.retry(check_built)
+
+
+def measure_build(cluster: Holdfast, keys: int) -> None:
+    store_hashes(cluster, keys)
     cluster.wait_for_snapshots()
     before, _ = stable_memory(cluster)
     began = time.monotonic()
-    search.create_index(cluster.connection, INDEX)
-    cluster.retry(check_built)
+    cpu_before = cpu_seconds(cluster)
+    build_index(cluster, search.SCHEMA)
     ready = time.monotonic()
     after, ended = stable_memory(cluster)
     expect("the number of indexed keys", cluster.connection.call("FT.SEARCH", INDEX, "*", "LIMIT", 0, 0), [keys])
     report("Build on the leaders, s", ready - began)
     report("Build on all replicas, s", ended - began, "≤ 10")
+    report("Build on all replicas, CPU s", cpu_seconds(cluster) - cpu_before)
     report("Index bytes per key", (after - before) / keys, "≤ 250")
 
 
@@ -160,28 +181,44 @@ def measure_lookup(cluster: Holdfast, options: argparse.Namespace) -> None:
     compare("Tag lookup, CPU µs", warmed(lookups), f"`MGET` over {count} partitions", warmed(mgets), options.rounds, "ratio ≤ 2")
 
 
-def measure_waits(cluster: Holdfast, seconds: float) -> None:
-    def longest_wait(query: list[str] | None) -> float:
-        other = PacedLoad(cluster, PACED_KEYS, PACED_RATE, lambda: cluster.ports[0])
-        time.sleep(seconds / 4)  # Its first requests wait for its process to start.
-        began = time.monotonic()
-        while time.monotonic() < began + seconds:
-            if query:
-                cluster.connection.call("FT.SEARCH", INDEX, *query, "DIALECT", 2)
-            else:
-                time.sleep(seconds)
-        return 1000 * max((sample.latency for sample in other.stop() if sample.due >= began), default=math.nan)
+def longest_ping(node: Holdfast, *command: object) -> float:
+    """Runs a command, and returns the most milliseconds that another client's PING took meanwhile."""
+    longest, tail = 0.0, b""
+    with contextlib.closing(Connection(node.ports[0])) as client:
+        client.socket.sendall(encode(*command) + encode("PING"))  # The PONG marks the end, because parsing would delay the PINGs.
+        while not tail.endswith(b"+PONG\r\n"):
+            began = time.monotonic()
+            node.connection.call("PING")
+            longest = max(longest, time.monotonic() - began)
+            if select.select([client.socket], [], [], PING_PAUSE_SECONDS)[0]:
+                received = client.socket.recv(1 << 18)
+                if not received or (not tail and received.startswith(b"-")):
+                    raise BenchmarkError(f"{command} failed: {received!r}")
+                tail = (tail + received)[-16:]
+    return 1000 * longest
 
-    cluster.connection.pipeline(encode("SET", redis_benchmark.key(i), redis_benchmark.VALUE) for i in range(PACED_KEYS))
+
+def measure_stalls(node: Holdfast, keys: int) -> None:
+    def add_points(key: int) -> bytes:
+        at, vector = f"{random.random():.5f},{random.random():.5f}", struct.pack("<4f", *(random.random() for _ in range(4)))
+        return encode("HSET", b"%s:%08d" % (INDEX, key), "at", at, "vector", vector)
+
+    store_hashes(node, keys)
+    node.connection.pipeline(map(add_points, range(keys)), depth=5_000)
+    node.wait_for_snapshots()
+    build_index(node, f"{search.SCHEMA} at GEO {search.vector_schema(4)}")
     for query in HEAVY_QUERIES:
-        before, first, second, after = map(longest_wait, (None, query, query, None))
-        tables.row(f"Longest wait beside `{' '.join(query)}`, ms", max(first, second), "No queries", max(before, after), "", "")
+        name, *arguments = shlex.split(query)
+        runs = [longest_ping(node, f"FT.{name}", INDEX, *arguments, "DIALECT", 2) for _ in range(STALL_RUNS)]
+        tables.row(f"Longest stall by `{query}`, ms", max(runs), "The best run", min(runs), "", "< 20")
+    report("Longest stall by `DROPINDEX`, ms", longest_ping(node, "FT.DROPINDEX", INDEX), "< 20")
+    report("Longest stall in the second after it, ms", longest_ping(node, "BLPOP", "absent", 1), "< 20")
 
 
 @contextlib.contextmanager
-def new_cluster(options: argparse.Namespace) -> Iterator[Holdfast]:
+def new_cluster(options: argparse.Namespace, nodes: int) -> Iterator[Holdfast]:
     with Testbed(options) as bed:
-        cluster = bed.start(Holdfast(bed, only_build(options), options.nodes))
+        cluster = bed.start(Holdfast(bed, only_build(options), nodes))
         cluster.wait_until_balanced()
         yield cluster
 
@@ -192,17 +229,19 @@ def run(options: argparse.Namespace) -> None:
     neighbors = Neighbors(options.vectors, options.queries) if "vectors" in parts else None
     tables.header("Measurement", "Result", "Compared with", "Its result", "Ratio", "Target")
     if parts & {"writes", "unindexed", "vectors"}:
-        with new_cluster(options) as cluster:
+        with new_cluster(options, options.nodes) as cluster:
             if "writes" in parts:
                 measure_writes(cluster, options)
             if "unindexed" in parts:
                 measure_unindexed(cluster, options)
             if neighbors:
                 measure_vectors(cluster, neighbors, options.rounds)
-    if parts & {"build", "lookup", "waits"}:
-        with new_cluster(options) as cluster:
+    if parts & {"build", "lookup"}:
+        with new_cluster(options, options.nodes) as cluster:
             measure_build(cluster, options.keys)
             if "lookup" in parts:
                 measure_lookup(cluster, options)
-            if "waits" in parts:
-                measure_waits(cluster, options.seconds)
+    if "stalls" in parts:
+        # With more nodes than cores, a PING would mostly wait for a core.
+        with new_cluster(options, nodes=1) as node:
+            measure_stalls(node, options.keys)

@@ -123,8 +123,8 @@ public sealed partial class BenchCommandTests : IDisposable
         new(OnCluster($"floor --only limiter-hot {ShortRounds}"), "Servers in the kernel.*" + Row("limiter-hot")),
         new(OnCluster($"documents --large-kib 8 {ShortRounds}"), Row("json-set") + Row("json-get") + Row("json-update-large")),
         new(
-            OnCluster($"search --only writes unindexed lookup waits --keys 500 --written-keys 100 {ShortRounds}"),
-            Row("Indexed `HSET`/s") + Row("Index bytes per key") + Row("Tag lookup, CPU µs") + "Longest wait"),
+            OnCluster($"search --only writes unindexed lookup stalls --keys 500 --written-keys 100 {ShortRounds}"),
+            Row("Indexed `HSET`/s") + Row("Index bytes per key") + Row("Tag lookup, CPU µs") + "Longest stall"),
         new(OnCluster($"scale --keys 50 --clients 2 {ShortRounds}"), Row("50") + Row("500")),
         new(
             OnCluster($"applications --only limiter-hot,streams,pubsub,bullmq-tag-3 {ShortRounds}"),
