@@ -72,7 +72,8 @@ internal sealed record RestorePlan
     /// <summary>The failure to report when changes after the plan's end are missing.</summary>
     public DamagedBackupException DescribeGap() => new(
         BackupNames.ManifestsOf(Copy.Manifest.Cluster, BackupKind.Changes),
-        $"an incremental backup is missing, so the data can be restored only up to {Time:yyyy-MM-dd'T'HH:mm:ss.fff'Z'}");
+        "the backups have a gap, because writes outran them or an incremental backup is missing; until a new full backup is complete, "
+            + $"the data can be restored only up to {Time:yyyy-MM-dd'T'HH:mm:ss.fff'Z'}");
 
     /// <summary>
     /// The changes that go on where the copy or others end, as far as they come; null when that is before the copy's end. Several nodes may have written the same ones,
