@@ -247,7 +247,7 @@ internal abstract class CollectionEdit
     }
 
     /// <summary>The group time of the call, on which its result then depends.</summary>
-    protected ulong ReadGroupTime() => _scope!.DeadlineOf(Lifetime.After(0), out _);
+    protected ulong ReadGroupTime() => _scope!.DeadlineOf(Lifetime.After(0));
 
     /// <summary>Called before each change.</summary>
     protected void Touch()

@@ -330,10 +330,13 @@ internal ref struct CallContext
     public readonly Revision NextRevisionOf(in CallKey key) => _scope.NextRevisionOf(key);
 
     /// <summary>When a key expires that lives so long from now on; zero for never.</summary>
-    public readonly ulong DeadlineOf(Lifetime lifetime) => _scope.DeadlineOf(lifetime, out _);
+    public readonly ulong DeadlineOf(Lifetime lifetime) => _scope.DeadlineOf(lifetime);
 
     /// <summary>Whether a key that lives so long has expired by now.</summary>
-    public readonly bool IsPast(Lifetime lifetime) => _scope.DeadlineOf(lifetime, out bool isPast) > 0 && isPast;
+    public readonly bool IsPast(Lifetime lifetime) => _scope.IsPast(lifetime);
+
+    /// <inheritdoc cref="CallScope.SetLifetime"/>
+    public readonly void SetLifetime(CollectionEdit edit, Lifetime lifetime) => _scope.SetLifetime(edit, lifetime);
 
     /// <inheritdoc cref="CallScope.OpenCatalog"/>
     public readonly StoredCatalog? OpenCatalog() => _scope.OpenCatalog();

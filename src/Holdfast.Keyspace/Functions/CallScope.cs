@@ -103,12 +103,34 @@ internal sealed class CallScope(RecordStore store, RecordEditor editor, Collecti
     }
 
     /// <summary>The deadline of something whose lifetime starts now.</summary>
-    public ulong DeadlineOf(Lifetime lifetime, out bool isPast)
+    public ulong DeadlineOf(Lifetime lifetime)
     {
-        isPast = lifetime.IsPast(store.Clock.ActingMs);
         ulong deadlineMs = lifetime.DeadlineAt(store.Clock.ActingMs, present: 0);
-        Frame.Owner?.UsesTime |= isPast || deadlineMs != 0;
+        Frame.Owner?.UsesTime |= deadlineMs != 0 || lifetime.IsPast(store.Clock.ActingMs);
         return deadlineMs;
+    }
+
+    /// <summary>Whether a lifetime that starts now is already over.</summary>
+    public bool IsPast(Lifetime lifetime)
+    {
+        if (lifetime.IsPast(store.Clock.ActingMs))
+        {
+            return DeadlineOf(lifetime) > 0;
+        }
+
+        if (lifetime.Kind == LifetimeKind.At && Frame.Owner is { } owner)
+        {
+            owner.ValidBeforeMs = Math.Min(owner.ValidBeforeMs, lifetime.Ms);
+        }
+
+        return false;
+    }
+
+    /// <summary>Gives a call's only collection a lifetime. If the call runs ahead, the lifetime starts again at its entry.</summary>
+    public void SetLifetime(CollectionEdit edit, Lifetime lifetime)
+    {
+        edit.ExpireAt(lifetime.DeadlineAt(store.Clock.ActingMs, present: 0));
+        Frame.Owner?.Expiring = (edit, lifetime);
     }
 
     /// <summary>A key's record; none if the key is absent or hidden.</summary>

@@ -202,7 +202,7 @@ internal static class WholeFunctions
         EditReplay.Apply(log, edit);
         if (lifetime != Lifetime.None)
         {
-            edit.ExpireAt(call.DeadlineOf(lifetime));
+            call.SetLifetime(edit, lifetime);
         }
 
         return ApplyStatus.Applied;

@@ -37,6 +37,9 @@ public sealed class CommandLookahead
     // Bytes that outlive the planned calls, which therefore need no copy of them. Set only while planning.
     private ReadOnlyMemory<byte> _lasting;
 
+    // The stored operations that the calls refer to, if other commands are applied meanwhile and could free them.
+    private (TransactionId Id, ReadOnlyMemory<byte> Operations)? _borrowed;
+
     internal CommandLookahead(KeyspaceState state, KeyspaceArena arena)
     {
         (_state, _scope, _store, _sessions) = (state, state.Scope, state.Store, state.Sessions);
@@ -106,6 +109,28 @@ public sealed class CommandLookahead
     public bool MayTakeLong(ReadOnlySpan<byte> body, ReadOnlySpan<byte> slots) =>
         Command.Call(body, slots) is var call && (IsSort(call) || MayTakeLong(call));
 
+    /// <summary>Whether a step commits what its transaction has prepared here, and one of those operations may take long.</summary>
+    public bool MayCommitTakeLong(in TransactionBody step)
+    {
+        if (!CommitsPrepared(step) || !_sessions.TryFind(step.Id, out TransactionNote note) || note.Body.Operations.IsEmpty
+            || !CommandCodec.TryDecodeOuter(note.Body.Operations, out Command batch))
+        {
+            return false;
+        }
+
+        for (var operations = new BatchOperations(batch.Value); !operations.IsAtEnd;)
+        {
+            ReadOnlySpan<byte> encoded = operations.ReadEncoded();
+            if (MayBeLongInBatch(encoded) && (!CommandCodec.TryDecodeOperation(encoded, out Command operation, out _)
+                || operation.Kind != CommandKind.Call || MayTakeLong(operation.Value, operation.Slots)))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
     /// <summary>Whether a query shows elements of its first key, and that is a collection too large to copy in a slice or two.</summary>
     public bool MayShowMuch(ReadOnlySpan<byte> body, Slot slot, ReadOnlySpan<byte> key) =>
         _store.Table.LogicalBytes >= LargeKeyBytes && ShowsElements(body)
@@ -124,6 +149,9 @@ public sealed class CommandLookahead
         && FunctionBodies.Find(function) is { FirstString: null } && function.Row() is { IsWrite: false, ShowsValues: true };
 
     private static CommandKind? KindOf(ReadOnlySpan<byte> stored) => stored.Length > 1 ? (CommandKind)stored[1] : null;
+
+    private static bool CommitsPrepared(in TransactionBody step) =>
+        step.Is(TransactionFlags.Commits) || (step.Is(TransactionFlags.HomePrepared) && !step.Is(TransactionFlags.Fails));
 
     private static bool IsSort(in Command call) => CallBody.FunctionOf(call.Value) is Function.Sort or Function.SortStore;
 
@@ -146,6 +174,7 @@ public sealed class CommandLookahead
         _keepsResults = !command.Origin.IsNone;
         if (earlier is not null)
         {
+            earlier.ClearIfFreed();
             _memory.TakeOver(earlier._memory);
         }
 
@@ -209,6 +238,7 @@ public sealed class CommandLookahead
     /// <summary>Runs one slice; true once nothing is left.</summary>
     public bool Step()
     {
+        ClearIfFreed();
         if (_calls is { IsDone: false })
         {
             _calls.RunSlice();
@@ -251,10 +281,20 @@ public sealed class CommandLookahead
         {
             _isPlanned = _keepsResults = false;
             _calls?.Dispose();
-            _calls = null;
+            (_calls, _borrowed) = (null, null);
             _walks.Clear();
             _memory.Clear();
             _staged?.Clear();
+        }
+    }
+
+    // Comparing spans compares their addresses.
+    private void ClearIfFreed()
+    {
+        if (_borrowed is var (id, operations)
+            && !(_sessions.TryFind(id, out TransactionNote note) && note.Body.Operations == operations.Span))
+        {
+            Clear();
         }
     }
 
@@ -318,18 +358,15 @@ public sealed class CommandLookahead
     {
         if (_sessions.TryFind(step.Id, out TransactionNote note))
         {
-            // The note could be removed during a run that isn't for the next command.
-            if (this != _state.Lookahead || note.Kind != TransactionNoteKind.Intent
-                || (kind == CommandKind.Finish && !step.Is(TransactionFlags.Commits)))
+            if (note.Kind != TransactionNoteKind.Intent || (kind != CommandKind.Prepare && !CommitsPrepared(step)))
             {
                 return;
             }
 
             step = note.Body;
             (actingMs, resultLimit) = (note.TimeMs, kind == CommandKind.Prepare ? resultLimit : 0);
-
-            // Only a command removes a note, and the next one is the command that is planned.
             _lasting = step.Operations.Length >= _store.Options.SliceSteps ? new NativeBytes(step.Operations).Memory : default;
+            _borrowed = _lasting.IsEmpty || this == _state.Lookahead ? null : (step.Id, _lasting);
         }
 
         if (!step.Operations.IsEmpty && CommandCodec.TryDecodeOuter(step.Operations, out Command batch))
@@ -429,9 +466,10 @@ public sealed class CommandLookahead
         }
     }
 
-    // A command that one slice could copy and hash is applied at once.
-    private bool IsWorthStaging(ReadOnlySpan<byte> value) =>
-        _lasting.Length >= (long)_store.Options.SliceSteps * WorkMeter.BytesPerStep / 2 && ValueChain.IsLong(value.Length);
+    // A command that one slice could copy and hash is applied at once. Staged records are found by the address of their source, which
+    // another transaction could reuse if it is only borrowed.
+    private bool IsWorthStaging(ReadOnlySpan<byte> value) => _borrowed is null
+        && _lasting.Length >= (long)_store.Options.SliceSteps * WorkMeter.BytesPerStep / 2 && ValueChain.IsLong(value.Length);
 
     private void Stage(Slot slot, ReadOnlyMemory<byte> key, ReadOnlySpan<byte> bytes, int headBytes) =>
         (_staged ??= new StagedRecords(_arena, _store)).Add(_lasting, slot, key, bytes, headBytes);

@@ -39,6 +39,7 @@ internal sealed class FinishedCalls : IDisposable
             if (next.Value.StandsFor(body, actingMs, resultLimit, keys))
             {
                 next.List!.Remove(next);
+                next.Value.RestartLifetime(actingMs);
                 return next.Value;
             }
         }

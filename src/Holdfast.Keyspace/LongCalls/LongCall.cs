@@ -76,6 +76,12 @@ public sealed class LongCall : IDisposable
     /// <summary>Whether the result depends on <see cref="ActingMs"/>, other than by which keys had expired.</summary>
     internal bool UsesTime { get; set; }
 
+    /// <summary>The earliest time that the call has found to be in the future.</summary>
+    internal ulong ValidBeforeMs { get; set; } = ulong.MaxValue;
+
+    /// <summary>The collection that got a lifetime, if any.</summary>
+    internal (CollectionEdit Edit, Lifetime Lifetime)? Expiring { get; set; }
+
     /// <summary>Runs one slice; true once the call is done.</summary>
     public bool Step()
     {
@@ -149,8 +155,17 @@ public sealed class LongCall : IDisposable
     internal bool StandsFor(ReadOnlySpan<byte> body, ulong actingMs, int resultLimit, PredictedKeys? keys) =>
         IsDone && !NeedsKeyspace && Table == _scope.Store.Table && (!UsesTime || actingMs == ActingMs) && resultLimit == Frame.ResultLimit
         && body.SequenceEqual(Body.Span) && _featureLevel == _scope.Store.FeatureLevel && _maxValueBytes == _scope.Store.MaxValueBytes
-        && _inputs.All(input => !input.Value.IsRead
+        && actingMs < ValidBeforeMs && _inputs.All(input => !input.Value.IsRead
             || PredictedKeys.Matches(input.Value.Copy, FindLive(new CallKey(input.Value.Slot, input.Key), actingMs, keys)));
+
+    /// <summary>Makes the result that of a call at this time. <see cref="StandsFor"/> must hold.</summary>
+    internal void RestartLifetime(ulong actingMs)
+    {
+        if (Expiring is var (edit, lifetime))
+        {
+            edit.ExpireAt(lifetime.DeadlineAt(actingMs, present: 0));
+        }
+    }
 
     private Record FindLive(in CallKey key, ulong actingMs, PredictedKeys? keys) => keys?.Find(key) ?? Table.FindLive(key, actingMs);
 
@@ -206,6 +221,7 @@ public sealed class LongCall : IDisposable
         }
 
         Frame.Edits.Close();
+        Expiring = null;
     }
 
     private sealed record Input(Slot Slot, Record Copy)

@@ -100,6 +100,38 @@ public sealed class LongCallTests : IDisposable
         AssertNothingLeaks();
     }
 
+    [Theory]
+    [InlineData(500, true)]
+    [InlineData(3001, false)]
+    [InlineData(3000, false)]
+    public void A_restore_that_ran_early_gets_its_deadline_from_the_time_of_its_entry(ulong ms, bool isRelative)
+    {
+        var log = new ArrayBufferWriter<byte>();
+        EditLog.Begin(KeyType.Set, log);
+        EditLog.Add(new EditItem { Step = EditStep.Clear }, log);
+        for (int i = 0; i < 5000; i++)
+        {
+            EditLog.Add(new EditItem { Step = EditStep.Put, Name = Text(i) }, log);
+        }
+
+        byte[] flags = [isRelative ? (byte)2 : (byte)0];
+        Command restore = Call(Function.Restore, 1, "s", log.WrittenSpan.ToArray(), BitConverter.GetBytes(ms), flags);
+        var early = _sliced.NewLookahead();
+        Assert.True(early.Begin(Stored(restore with { StampMs = 1000 })));
+        while (!early.Step())
+        {
+        }
+
+        byte[] command = Stored(restore with { StampMs = 3000 });
+        Assert.False(_sliced.Lookahead.Begin(command, early));
+        early.Clear();
+        ApplyToBoth(command);
+
+        Assert.Equal(ms == 3000 ? 0 : 1, _sliced.Count);
+        Assert.Equal(_plain.NextDeadlineMs, _sliced.NextDeadlineMs);
+        AssertNothingLeaks();
+    }
+
     [Fact]
     public void A_dump_that_ran_early_is_not_used_once_a_field_has_expired()
     {

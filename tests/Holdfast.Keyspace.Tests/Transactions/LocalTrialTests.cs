@@ -150,6 +150,28 @@ public sealed class LocalTrialTests : IDisposable
         Assert.True(state.Lookahead.Begin(prepare.WrittenSpan));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void An_early_run_of_a_finish_stops_if_another_entry_ends_its_transaction(bool isEndedMeanwhile)
+    {
+        using var state = new KeyspaceState(_arena, Options with { SliceSteps = 1_000 });
+        ApplyResult result = default;
+        state.Apply(Command.Level(FeatureLevels.Newest), ref result);
+        StoredBatch batch = BatchOf(Call(Function.SAdd, ["set", .. Enumerable.Range(0, 5_000).Select(static i => $"member {i}")]));
+        state.Apply(Step(CommandKind.Prepare, batch) with { StampMs = _nowMs }, ref result);
+        var finish = new ArrayBufferWriter<byte>();
+        CommandCodec.Encode(Step(CommandKind.Finish, flags: TransactionFlags.Commits) with { StampMs = _nowMs }, finish);
+        CommandLookahead early = state.NewLookahead();
+        Assert.True(early.Begin(finish.WrittenSpan));
+        Assert.False(early.Step());
+
+        state.Apply(isEndedMeanwhile ? Step(CommandKind.Finish) : Command.Put(Slot, "other"u8, "1"u8), ref result);
+
+        Assert.Equal(isEndedMeanwhile, early.Step());
+        early.Clear();
+    }
+
     private static StoredBatch BatchOf(in Command operation)
     {
         var batch = new StoredBatch(BatchMode.Atomic);

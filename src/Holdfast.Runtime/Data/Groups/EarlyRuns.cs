@@ -4,6 +4,7 @@ using Holdfast.Consensus;
 using Holdfast.Keyspace;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Requests;
+using Holdfast.Runtime.Data.Transactions;
 
 namespace Holdfast.Runtime.Data.Groups;
 
@@ -30,19 +31,31 @@ internal sealed class EarlyRuns(PartitionReplica replica)
     public bool NeedsSlices =>
         _runs.Count > 0 && Current is { } run && IsLeading && (run.After is not { } after || replica.StateIndex >= after);
 
-    private Run? Current => _runs.Find(static run => !run.IsDone);
+    public bool IsEmpty => _runs.Count == 0;
+
+    // A committed transaction goes first, because its keys are locked even for reads.
+    private Run? Current => _runs.Find(static run => !run.IsDone && run.Key.IsFinish) ?? _runs.Find(static run => !run.IsDone);
 
     private bool IsLeading => replica.Serves && replica.Raft.Term == _term;
 
     /// <summary>Whether an entry tells followers that requests may be late because the leader runs a long write.</summary>
     public static bool IsNotice(ReadOnlySpan<byte> command) => command.SequenceEqual(Notice);
 
-    /// <summary>A quick check that spares most writes from <see cref="MustWait"/>.</summary>
+    /// <summary>A quick check that spares most writes from <see cref="TryAdd"/>.</summary>
     /// <param name="request">The write.</param>
-    /// <param name="replica">Has the keys that a batch shows, copies or renames; null to leave those out.</param>
-    public static bool MayBeLong(in Request request, PartitionReplica? replica) => request.Operation == Operation.Batch
-        ? MayAnyBeLong(request.Value, replica)
-        : request.Operation == Operation.Call && CommandLookahead.MayBeLong(request.Value);
+    /// <param name="replica">Has the keys and the prepared transactions; null to judge only by the request's own calls.</param>
+    public static bool MayBeLong(in Request request, PartitionReplica? replica) => request.Operation switch
+    {
+        Operation.Call => CommandLookahead.MayBeLong(request.Value),
+        Operation.Batch => MayAnyBeLong(request.Value, replica),
+        Operation.Prepare or Operation.Decide or Operation.Finish => MayStepBeLong(request, replica),
+        _ => false,
+    };
+
+    private static bool MayStepBeLong(in Request step, PartitionReplica? replica) =>
+        StepRequest.BodyOf(step) is var body && body.Operations.IsEmpty
+            ? replica is not null && replica.Machine.State.Lookahead.MayCommitTakeLong(body)
+            : MayAnyBeLong(body.Operations, replica);
 
     private static bool MayAnyBeLong(ReadOnlySpan<byte> operations, PartitionReplica? replica)
     {
@@ -50,7 +63,7 @@ internal sealed class EarlyRuns(PartitionReplica replica)
         while (Request.TryRead(rest, out Request operation, out int consumed) == OperationStatus.Done)
         {
             if ((operation.Operation is Operation.Call or Operation.Query && CommandLookahead.MayBeLong(operation.Value))
-                || (replica is not null && UsesLargeKey(operation, replica)))
+                || (replica is not null && UsesMuchData(operation, replica)))
             {
                 return true;
             }
@@ -62,31 +75,28 @@ internal sealed class EarlyRuns(PartitionReplica replica)
     }
 
     /// <summary>Whether a write that is not proposed yet has a run, finished or not.</summary>
-    public bool Has(EngineSession session, ulong id) => _runs.Count > 0 && Find(session, id) is not null;
+    public bool Has(EngineSession session, in Request write) => _runs.Count > 0 && Find(RunKey.Of(session, write)) is not null;
 
-    /// <summary>Whether a write has to wait for its run. Adds one if the write is long and has none.</summary>
-    public bool MustWait(EngineSession session, ulong id, ReadOnlySpan<byte> command)
+    /// <summary>Whether such a write has a finished run.</summary>
+    public bool HasResult(EngineSession session, in Request write) => Has(session, write) && !IsRunning(RunKey.Of(session, write));
+
+    /// <summary>Adds a run for a write that has none, if the write is long.</summary>
+    public bool TryAdd(RunKey key, ReadOnlySpan<byte> command)
     {
-        DropIfDeposed();
-        if (Find(session, id) is { } known)
-        {
-            return !known.IsDone;
-        }
-
         if (!IsLong(command))
         {
             return false;
         }
 
-        Add(new Run(session, id, command.ToArray()));
+        Add(new Run(key, command.ToArray()));
         return true;
     }
 
-    /// <summary>As <see cref="MustWait"/>, for a command that was proposed in pieces. Its bytes must stay, and are not copied.</summary>
-    public bool MustWaitInPlace(EngineSession session, ulong id, ReadOnlyMemory<byte> command)
+    /// <summary>Whether a command in pieces has to wait for its run, which is added if needed. Its bytes are not copied.</summary>
+    public bool MustWaitInPlace(RunKey key, ReadOnlyMemory<byte> command)
     {
         DropIfDeposed();
-        if (Find(session, id) is { } known)
+        if (Find(key) is { } known)
         {
             return !known.IsDone;
         }
@@ -96,21 +106,21 @@ internal sealed class EarlyRuns(PartitionReplica replica)
         trial.Clear();
         if (isLong)
         {
-            Add(new Run(session, id, command));
+            Add(new Run(key, command));
         }
 
         return isLong;
     }
 
     /// <summary>Whether a write has a run that is not finished.</summary>
-    public bool IsRunning(EngineSession session, ulong id) => Find(session, id) is { IsDone: false };
+    public bool IsRunning(RunKey key) => Find(key) is { IsDone: false };
 
     /// <summary>A write was proposed. If it has a result, that is kept for its entry.</summary>
-    public void Proposed(EngineSession session, ulong id, EntryId entry)
+    public void Proposed(EngineSession session, in Request write, EntryId entry)
     {
-        if (_runs.Count > 0 && Find(session, id) is { IsDone: true } run)
+        if (_runs.Count > 0 && Find(RunKey.Of(session, write)) is { IsDone: true } run)
         {
-            run.Entry = entry;
+            run.Entry ??= entry;
         }
     }
 
@@ -129,7 +139,7 @@ internal sealed class EarlyRuns(PartitionReplica replica)
         return null;
     }
 
-    /// <summary>Runs one slice of the oldest unfinished run; true if that has finished it. <see cref="NeedsSlices"/> must hold.</summary>
+    /// <summary>Runs one slice of the current run; true if that has finished it. <see cref="NeedsSlices"/> must hold.</summary>
     public bool RunSlice(GroupSet groups, long nowMicros)
     {
         Run run = Current!;
@@ -195,11 +205,12 @@ internal sealed class EarlyRuns(PartitionReplica replica)
     }
 
     // A later call may use the destination of a copy, which is not large yet.
-    private static bool UsesLargeKey(in Request operation, PartitionReplica replica) => operation.Operation switch
+    private static bool UsesMuchData(in Request operation, PartitionReplica replica) => operation.Operation switch
     {
         Operation.Query => replica.Machine.State.Lookahead.MayCombineCollections(operation.Value)
             || replica.Machine.State.Lookahead.MayShowMuch(operation.Value, replica.SlotOf(operation), operation.Key),
         Operation.Copy or Operation.Rename => replica.Machine.State.Lookahead.IsLarge(replica.SlotOf(operation), operation.Key),
+        Operation.Effects => operation.Value.Length > replica.LongWork.Scheduler.SliceSteps,
         _ => false,
     };
 
@@ -233,11 +244,12 @@ internal sealed class EarlyRuns(PartitionReplica replica)
         return isLong;
     }
 
-    private Run? Find(EngineSession session, ulong id)
+    private Run? Find(RunKey key)
     {
         foreach (Run run in _runs)
         {
-            if (run.Session == session && run.Id == id && run.Entry is null)
+            // A finish that follows one in the log does nothing, and needs no run of its own.
+            if (run.Key == key && (run.Entry is null || key.IsFinish))
             {
                 return run;
             }
@@ -246,15 +258,13 @@ internal sealed class EarlyRuns(PartitionReplica replica)
         return null;
     }
 
-    private sealed class Run(EngineSession session, ulong id, ReadOnlyMemory<byte> command)
+    private sealed class Run(RunKey key, ReadOnlyMemory<byte> command)
     {
-        public EngineSession Session => session;
-
-        public ulong Id => id;
+        public RunKey Key => key;
 
         public ReadOnlyMemory<byte> Command => command;
 
-        /// <summary>The entry that must be applied before it starts; null until it is the oldest unfinished run.</summary>
+        /// <summary>The entry that must be applied before it starts; null until it is the current run.</summary>
         public LogIndex? After { get; set; }
 
         public CommandLookahead? Calls { get; set; }

@@ -41,6 +41,8 @@ internal sealed class LargeWrites(PartitionReplica replica)
     public bool NeedsSlices => _writes.Count > 0 && !_isRefused && !replica.Pace.StopsWrites && IsLeading && Next is not null
         && _proposedPieces.BytesAfter(replica.Raft.Commit) <= _maxBytesBeforePiece;
 
+    public bool IsEmpty => _writes.Count == 0;
+
     /// <summary>How much the admitted writes may still add to the memory of the keys.</summary>
     public long PendingBytes => !IsLeading ? 0
         : _completed.BytesAfter(replica.Raft.Applied) + (_writes.Count == 0 ? 0 : _writes.Sum(PendingBytesOf));
@@ -66,10 +68,10 @@ internal sealed class LargeWrites(PartitionReplica replica)
     /// requests of the partition wait.
     /// </summary>
     public bool MustWait(WriteKey key) =>
-        Find(key) is { } write && (write.NeedsSlices || replica.LongWork.Early.MustWaitInPlace(key.Session, key.Id, write.Command));
+        Find(key) is { } write && (write.NeedsSlices || replica.LongWork.Early.MustWaitInPlace(write.RunKey, write.Command));
 
     /// <summary>Starts to prepare the memory for a command of about this size.</summary>
-    public void Add(WriteKey key, int commandBytes, EngineOptions options, bool isInOrder)
+    public void Add(WriteKey key, RunKey runKey, int commandBytes, EngineOptions options, bool isInOrder)
     {
         Update();
         if (_term != replica.Raft.Term)
@@ -82,7 +84,7 @@ internal sealed class LargeWrites(PartitionReplica replica)
 
         // The leader's own clients may use only half of the room in the log, so pieces must not keep that half full.
         _logRoomBytes = (options.Raft.MaxUncommittedBytes / 2) - 1;
-        _writes.Add(new Write(key, ++_lastNumber, commandBytes, options.PieceBytes) { IsInOrder = isInOrder });
+        _writes.Add(new Write(key, ++_lastNumber, commandBytes, options.PieceBytes) { RunKey = runKey, IsInOrder = isInOrder });
         replica.LongWork.Scheduler.Add(replica.LongWork);
     }
 
@@ -170,7 +172,7 @@ internal sealed class LargeWrites(PartitionReplica replica)
     {
         foreach (Write write in _writes)
         {
-            write.LastSliceMicros = replica.LongWork.Early.IsRunning(write.Key.Session, write.Key.Id) ? nowMicros : write.LastSliceMicros;
+            write.LastSliceMicros = replica.LongWork.Early.IsRunning(write.RunKey) ? nowMicros : write.LastSliceMicros;
             write.IsAbandoned |= write.Key.DeadlineMicros <= cutoffMicros
                 || (!write.NeedsSlices && nowMicros - write.LastSliceMicros >= KeepMicros);
         }
@@ -252,6 +254,8 @@ internal sealed class LargeWrites(PartitionReplica replica)
         public WriteKey Key => key;
 
         public uint Number => number;
+
+        public RunKey RunKey { get; init; }
 
         public bool IsInOrder { get; init; }
 

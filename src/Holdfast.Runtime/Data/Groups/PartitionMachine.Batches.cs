@@ -27,7 +27,9 @@ internal sealed partial class PartitionMachine
             !State.Lookahead.IsShortWrite(write.Value) && State.Lookahead.MayTakeLong(write.Value, _slots.Of(write.Value, PartitionBy)),
         Operation.Copy or Operation.Rename => State.Lookahead.IsLarge(SlotHash.Of(write.Key, PartitionBy), write.Key),
         Operation.Batch => MayAnyTakeLong(write.Value),
-        Operation.Effects => true,
+        Operation.Effects => MayAnyTakeLong(ScriptEffects.Read(write.Value).Operations),
+        Operation.Prepare or Operation.Decide or Operation.Finish =>
+            StepRequest.BodyOf(write) is var step && (MayAnyTakeLong(step.Operations) || State.Lookahead.MayCommitTakeLong(step)),
         _ => false,
     };
 

@@ -131,7 +131,7 @@ internal sealed class PartitionLocks(PartitionReplica replica)
             return !isReserved && search.Holder is null && search.Waiter is null ? LockVerdict.Passes : LockVerdict.Waits;
         }
 
-        if (isReserved || search.Holder < body.Age || (request.Operation == Operation.Prepare && search.Waiter < body.Age))
+        if (isReserved || search.Holder < body.Age || (search.Waiter < body.Age && !PassesWaiters(request)))
         {
             _patience.TryAdd(body.Id, nowMicros + PatienceMicros);
             return _patience[body.Id] > nowMicros ? LockVerdict.Waits : GiveWay(body.Id);
@@ -140,6 +140,10 @@ internal sealed class PartitionLocks(PartitionReplica replica)
         _patience.Remove(body.Id);
         return search.Holder is null ? LockVerdict.Passes : LockVerdict.Waits;
     }
+
+    // A decision holds no lock here, so passing delays nobody. But it could make a waiting write compute or replicate in vain.
+    private bool PassesWaiters(in Request step) =>
+        step.Operation != Operation.Prepare && replica.LongWork is { Early.IsEmpty: true, Large.IsEmpty: true };
 
     private LockVerdict GiveWay(TransactionId id)
     {
@@ -263,8 +267,8 @@ internal sealed class PartitionLocks(PartitionReplica replica)
     {
         List<Waiter> staying = _waiters.FindAll(IsInPieces);
         _waiters.RemoveAll(IsInPieces);
-        PendingRequest[] waiting = [.. _waiters.Select(waiter => waiter.Request)];
         FindReplaced();
+        PendingRequest[] waiting = [.. _waiters.Select(waiter => waiter.Request)];
         _ages.Clear();
         foreach (Waiter waiter in _waiters)
         {
@@ -314,17 +318,18 @@ internal sealed class PartitionLocks(PartitionReplica replica)
         }
     }
 
-    // All attempts of a transaction have its age.
+    // All attempts of a transaction have its age. The latest takes the place of the first, so that no write gets between them.
     private void FindReplaced()
     {
         _replaced.Clear();
-        Dictionary<TransactionAge, TransactionId>? latest = null;
+        Dictionary<TransactionAge, (TransactionId Id, int Index)>? latest = null;
         for (int i = _waiters.Count - 1; i >= 0; i--)
         {
             if (_waiters[i].Request.Operation == Operation.Prepare && StepRequest.BodyOf(_waiters[i].Request.Decode()) is var body
-                && !(latest ??= []).TryAdd(body.Age, body.Id) && latest[body.Age] != body.Id)
+                && !(latest ??= []).TryAdd(body.Age, (body.Id, i)) && latest[body.Age] is var (id, index) && id != body.Id)
             {
                 _replaced.Add(body.Id);
+                (_waiters[i], _waiters[index], latest[body.Age]) = (_waiters[index], _waiters[i], (id, i));
             }
         }
     }

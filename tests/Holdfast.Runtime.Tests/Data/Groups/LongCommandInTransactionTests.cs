@@ -1,3 +1,4 @@
+using System.Text;
 using Holdfast.Api;
 using Holdfast.Buffers;
 using Holdfast.Runtime.Tests.Fakes;
@@ -119,6 +120,50 @@ public sealed class LongCommandInTransactionTests : IDisposable
         Assert.Equal(length, _client.Run($"LLen {key}"));
     }
 
+    [Theory]
+    [InlineData("RPush {b}log 1", "SortStore {a}list {a}sorted DESC")]
+    [InlineData("SortStore {a}list {a}sorted DESC", "RPush {b}log 1")]
+    [InlineData("SortStore {a}list {a}sorted DESC", "LMove {b}absent {a}absent LEFT LEFT")]
+    public void Other_keys_are_served_during_each_step_of_a_long_transaction_across_partitions(string first, string second)
+    {
+        BatchSink transaction = _client.Begin(node: 0, token: "", first, second);
+
+        AssertOtherKeysAreServedUntil(() => transaction.Reply is not null);
+
+        Assert.Contains($"{Elements}", CommandClient.Results(transaction));
+        Assert.Equal([$"{Elements}", $"{Elements - 1}"], _client.Run("LLen {a}sorted", "LIndex {a}sorted 0"));
+    }
+
+    [Theory]
+    [InlineData("RPush {a}list 99999")]
+    [InlineData("RPush {a}list 99999", "RPush {b}pushes 1")]
+    public void A_write_to_the_input_of_a_long_prepare_waits_for_it_although_the_prepare_is_retried(params string[] write)
+    {
+        BatchSink transaction = _client.Begin(node: 0, token: "", "RPush {b}log 1", "SortStore {a}list {a}sorted DESC");
+        _cluster.Steps(20);
+        BatchSink push = _client.Begin(node: 0, token: "", write);
+
+        AssertOtherKeysAreServedUntil(() => push.Reply is not null);
+
+        Assert.Equal(["1", $"{Elements}"], CommandClient.Results(transaction));
+        Assert.Equal($"{Elements + 1}", CommandClient.Results(push)[0]);
+    }
+
+    [Theory]
+    [InlineData("{a}set")]
+    [InlineData("{a}set", "{b}set")]
+    public void Other_keys_are_served_while_a_script_commits_many_elements(params string[] keys)
+    {
+        string members = string.Join(' ', Enumerable.Range(0, 5_000));
+        var script = new FixedScript([.. keys.Select(key => $"SAdd {key} {members}")]);
+        var sink = new RecordingSink();
+        Assert.True(_cluster[0].Engine.Open(sink).TryRun(1, script, [.. keys.Select(Encoding.UTF8.GetBytes)], timeoutMs: 60_000));
+
+        AssertOtherKeysAreServedUntil(() => sink.Find(1) is not null);
+
+        Assert.All(keys, key => Assert.Equal(["5000"], _client.Run($"SCard {key}")));
+    }
+
     [Fact]
     public void Other_partitions_are_served_while_a_transaction_across_partitions_sorts_a_key_that_it_has_written()
     {
@@ -173,6 +218,23 @@ public sealed class LongCommandInTransactionTests : IDisposable
         _cluster.Until(() => sink.Find(1) is not null);
         Assert.Equal(1, script.Sorts);
         Assert.Equal([$"{Elements - 1}"], _client.Run("LIndex {a}sorted 0"));
+    }
+
+    private void AssertOtherKeysAreServedUntil(Func<bool> hasReply)
+    {
+        for (int round = 0; !hasReply() || _cluster[0].Engine.OpenTransactions > 0; round++)
+        {
+            Assert.True(round < 2_000, "the long request ends");
+            BatchSink[] writes = [_client.Begin(node: 0, token: "", "Put {a}other 1"), _client.Begin(node: 0, token: "", "Put {b}other 1")];
+            _cluster.Steps(15);
+            Assert.All(writes, static write => Assert.Equal(FaultCode.None, write.Reply?.Fault));
+        }
+    }
+
+    private sealed class FixedScript(string[] commands) : IKeyProgram
+    {
+        public void Run(IKeyCopies copies) =>
+            Array.ForEach(commands, command => copies.CarryOut(Encode(CommandClient.Parse(command.Split(' '))), new ChunkedBuffer()));
     }
 
     private sealed class SortingScript : IKeyProgram

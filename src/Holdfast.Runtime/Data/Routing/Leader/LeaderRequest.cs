@@ -33,6 +33,8 @@ internal ref struct LeaderRequest(EngineSession session)
     /// <summary>Identifies it among the replica's <see cref="LargeWrites"/>.</summary>
     public readonly WriteKey Key => new(Session, Request.Id, DeadlineMicros);
 
+    public RunKey RunKey => RunKey.Of(Session, Request);
+
     /// <summary>
     /// Whether it can wait at the replica without claiming its keys. Later writes of an unknown client could overtake it there.
     /// Transactions, scripts and their commits are ordered by their own node.

@@ -144,7 +144,7 @@ internal sealed class WritePath(
     {
         (EngineSession session, PartitionReplica replica) = (write.Session, write.Replica);
         bool mayWait = false;
-        bool wasAdmitted = replica.LongWork.Early.Has(session, write.Request.Id) || proposer.HasPieces(write);
+        bool wasAdmitted = replica.LongWork.Early.Has(session, write.Request) || proposer.HasPieces(write);
         Fault? fault = LevelCheck.Refuse(write.Request, replica.Machine.State.FeatureLevel)
             ?? setup.Admission.Refuse(replica, write.Request, out mayWait, wasAdmitted);
 
@@ -193,8 +193,9 @@ internal sealed class WritePath(
             return Refuse(write, FaultCode.Overloaded, "the transaction is still in progress");
         }
 
-        // It would be rejected after its last piece, and block its keys until then.
-        if (proposer.NeedsPieces(write) && write.Replica.Locks.IsAborted(write.Request))
+        // An aborted prepare would block its keys until its last piece, or use up the result that its retry needs.
+        if ((proposer.NeedsPieces(write) || write.Replica.LongWork.Early.HasResult(write.Session, write.Request))
+            && write.Replica.Locks.IsAborted(write.Request))
         {
             return Refuse(write, FaultCode.Overloaded, "the transaction has already ended");
         }

@@ -48,27 +48,21 @@ internal sealed class WriteProposer(RequestPathSetup setup, ReplyRoom replyRoom,
     /// so long that its sender sends the next one.
     /// </summary>
     public bool IsApplied(in LeaderRequest write) =>
-        !write.Request.Row().IsStep && !HasPieces(write) && !write.Replica.LongWork.Early.Has(write.Session, write.Request.Id)
+        !write.Request.Row().IsStep && !HasPieces(write) && !write.Replica.LongWork.Early.Has(write.Session, write.Request)
         && write.Replica.Machine.IsRetry(write.Request);
 
     /// <summary>Queues a long write while the leader computes its result in slices (docs/adr/0052).</summary>
     public bool TryPrecompute(in LeaderRequest write)
     {
         PartitionReplica replica = write.Replica;
-        if (write.Session.IsOfTransactions || replica.Machine.State.FeatureLevel < FeatureLevels.EarlyRuns || NeedsPieces(write))
+        if (replica.Machine.State.FeatureLevel < FeatureLevels.EarlyRuns || NeedsPieces(write))
         {
             return false;
         }
 
-        // Most writes are short, which their request shows without being translated and planned.
-        if (!replica.LongWork.Early.Has(write.Session, write.Request.Id) && !replica.Machine.MayTakeLong(write.Request))
-        {
-            return false;
-        }
-
-        Translate(replica, write.Request, write.Slot, isStamped: CommandTranslator.SpeaksOfTime(write.Request), _command);
-        bool waits = replica.LongWork.Early.MustWait(write.Session, write.Request.Id, _command.Written);
-        _command.Clear();
+        EarlyRuns runs = replica.LongWork.Early;
+        runs.DropIfDeposed();
+        bool waits = runs.Has(write.Session, write.Request) ? runs.IsRunning(write.RunKey) : TryAddRun(write);
         if (waits)
         {
             replica.Wait(write.Keep(), LockClaim.Shared);
@@ -95,7 +89,7 @@ internal sealed class WriteProposer(RequestPathSetup setup, ReplyRoom replyRoom,
         LargeWrites large = replica.LongWork.Large;
         if (!large.Has(write.Key))
         {
-            large.Add(write.Key, CommandBytesOf(write), setup.Options, write.Request.IsInOrder);
+            large.Add(write.Key, write.RunKey, CommandBytesOf(write), setup.Options, write.Request.IsInOrder);
         }
         else if (large.BufferToFill(write.Key) is { } buffer)
         {
@@ -141,7 +135,7 @@ internal sealed class WriteProposer(RequestPathSetup setup, ReplyRoom replyRoom,
             replica.WriteReplies.Add(id, reply);
             setup.Admission.Proposed(request);
             session.Proposed(write.Partition, id, setup.Table.Ranges!.Partitions);
-            replica.LongWork.Early.Proposed(session, request.Id, id);
+            replica.LongWork.Early.Proposed(session, request, id);
             bool isOnSpace = request.IsOnSpace();
             replica.Writes.Add(new PendingWrite(id, session, request.Id, request.Operation, request.Flags, write.DeadlineMicros, nowMicros)
             {
@@ -159,6 +153,20 @@ internal sealed class WriteProposer(RequestPathSetup setup, ReplyRoom replyRoom,
         }
 
         return result;
+    }
+
+    private bool TryAddRun(in LeaderRequest write)
+    {
+        // Most writes are short, which their request shows without being translated and planned.
+        if (!write.Replica.Machine.MayTakeLong(write.Request))
+        {
+            return false;
+        }
+
+        Translate(write.Replica, write.Request, write.Slot, isStamped: CommandTranslator.SpeaksOfTime(write.Request), _command);
+        bool isAdded = write.Replica.LongWork.Early.TryAdd(write.RunKey, _command.Written);
+        _command.Clear();
+        return isAdded;
     }
 
     private bool IsBelowLocalLimits(PartitionReplica replica) =>
