@@ -66,7 +66,7 @@ public sealed record EngineOptions
     public int MaxBatchWorkBytes { get; init; } = Keyspace.KeyspaceOptions.DefaultMaxBatchWorkBytes;
 
     /// <summary>A longer write is proposed in pieces (docs/adr/0076). Only tests lower it.</summary>
-    public int MaxEntryBytes { get; init; } = Limits.MaxSmallBatchBytes;
+    public int MaxEntryBytes { get; init; } = 4 << 20;
 
     /// <summary>The size of those pieces. Other writes wait behind the few that are in flight.</summary>
     public int PieceBytes { get; init; } = 256 << 10;

@@ -168,7 +168,7 @@ public sealed class LargeWriteTests : IDisposable
         const int StringBytes = 1 << 20;
         const int Strings = (StepRequest.MaxWholeBytes / StringBytes) + 1;
         uint level = isUpgraded ? FeatureLevels.Newest : FeatureLevels.Pieces - 1;
-        Form(options => options with { MaxEntryBytes = Limits.MaxSmallBatchBytes, PieceBytes = StringBytes, MaxFeatureLevel = level });
+        Form(options => options with { MaxEntryBytes = StepRequest.MaxWholeBytes, PieceBytes = StringBytes, MaxFeatureLevel = level });
         int remote = Enumerable.Range(0, Partitions).First(partition => _cluster.LeaderOf(partition) != Leader);
         string[] tags = [Key, $"{{{SpreadScene.KeyIn(remote)}}}"];
         string[] keys = [.. from tag in tags from i in Enumerable.Range(0, Strings) select tag + i];

@@ -15,7 +15,7 @@ public sealed class PartitionLocksTests : IDisposable
     public void Dispose() => _cluster.Dispose();
 
     [Fact]
-    public void Only_the_latest_attempt_of_a_waiting_transaction_gets_its_keys()
+    public void Only_the_latest_attempt_of_a_waiting_transaction_gets_its_keys_and_it_takes_the_place_of_the_first()
     {
         PartitionLocks locks = _cluster[0].Engine.Replicas.OfType<PartitionReplica>().Single().Locks;
         Assert.True(locks.IsIdle);
@@ -26,8 +26,9 @@ public sealed class PartitionLocksTests : IDisposable
         PendingRequest[] resumed = locks.TakeFreed();
 
         Assert.False(locks.IsIdle);
+        Assert.Equal([3UL, 2UL, 1UL], resumed.Select(static prepare => prepare.Id));
         Assert.Equal(
-            [LockVerdict.GivesWay, LockVerdict.Passes, LockVerdict.Passes],
+            [LockVerdict.Passes, LockVerdict.Passes, LockVerdict.GivesWay],
             resumed.Select(prepare => locks.Judge(prepare.Decode(), isReserved: false, nowMicros: 0)));
         Assert.True(locks.IsIdle);
     }

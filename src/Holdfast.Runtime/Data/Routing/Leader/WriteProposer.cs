@@ -20,9 +20,7 @@ internal sealed class WriteProposer(RequestPathSetup setup, ReplyRoom replyRoom,
 
     private readonly PooledBuffer _command = new(leastBytes: 1024, keptBytes: 64 * 1024);
     private readonly CommandTranslator _translator = new(setup.Options.Bugs);
-
-    // No write up to this size needs pieces.
-    private readonly int _smallBytes = Math.Min(setup.Options.MaxEntryBytes, StepRequest.MaxWholeBytes);
+    private readonly int _maxEntryBytes = setup.Options.MaxEntryBytes;
 
     /// <summary>
     /// Whether a write of this node's own clients may be proposed. They get only half of the room. Otherwise the retries of forwarded
@@ -78,9 +76,8 @@ internal sealed class WriteProposer(RequestPathSetup setup, ReplyRoom replyRoom,
     public bool HasPieces(in LeaderRequest write) => NeedsPieces(write) && write.Replica.LongWork.Large.Has(write.Key);
 
     /// <summary>Whether a write is too large for one log entry.</summary>
-    public bool NeedsPieces(in LeaderRequest write) => write.Request.Value.Length > _smallBytes
-        && (write.Request.Value.Length > setup.Options.MaxEntryBytes || StepRequest.IsLarge(write.Request))
-        && write.Replica.Machine.State.FeatureLevel >= FeatureLevels.Pieces;
+    public bool NeedsPieces(in LeaderRequest write) =>
+        write.Request.Value.Length > _maxEntryBytes && write.Replica.Machine.State.FeatureLevel >= FeatureLevels.Pieces;
 
     /// <summary>Queues a large write while its pieces are proposed, and its long calls run (docs/adr/0076).</summary>
     public bool TryQueueForPieces(in LeaderRequest write)
