@@ -110,6 +110,7 @@ public sealed class RealDisk : IDisk, IDisposable
                 return;
             }
 
+            using SafeFileHandle? large = Backend.IsPortable ? null : DeletedFile.OpenIfLarge(path);
             try
             {
                 File.Delete(path);
@@ -117,6 +118,12 @@ public sealed class RealDisk : IDisk, IDisposable
             catch (DirectoryNotFoundException)
             {
                 // No folder, no file: nothing to do.
+            }
+
+            if (large is not null)
+            {
+                SyncFolder(Path.GetDirectoryName(name)!);
+                DeletedFile.Shrink(large);
             }
         });
     }
