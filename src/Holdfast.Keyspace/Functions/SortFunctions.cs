@@ -11,6 +11,10 @@ internal static class SortFunctions
     private const int StepsPerElement = 4;
     private const int StepsPerComparison = 2;
 
+    // More elements don't fit the processor's cache, and SORT reads them in random order.
+    private const int MaxCachedElements = 1 << 16;
+    private const int StepsPerCacheMiss = 14;
+
     public static FunctionImplementation[] All { get; } =
     [
         new(Function.Sort, (ref call) => Sort(ref call, stores: false)) { Effort = new(call => Estimate(call, stores: false)) },
@@ -80,7 +84,7 @@ internal static class SortFunctions
             ? SortWindow.OrderOf(elements, options)
             : elements.Sort(
                 options, isSet: type == KeyType.Set, text => DoubleText.ParseSortKey(text, isLegacy),
-                comparisons => meter.Add(StepsPerComparison * comparisons));
+                comparisons => meter.Add((StepsPerComparison + MissSteps(elements)) * comparisons));
         return order is null ? call.Refuse("One or more scores can't be converted into double"u8)
             : stores ? Store(call, destination, elements, order, options)
             : Show(call, elements, order, options);
@@ -137,6 +141,7 @@ internal static class SortFunctions
         call.Result.Array(order.Length * Math.Max(options.Gets.Count, 1));
         foreach (int index in order)
         {
+            call.Meter.Add(MissSteps(elements));
             for (int i = 0; i < Math.Max(options.Gets.Count, 1); i++)
             {
                 if (ShowsElement(options, i))
@@ -163,6 +168,7 @@ internal static class SortFunctions
         ListEdit list = call.Replace<ListEdit>(destination, KeyType.List);
         foreach (int index in order)
         {
+            call.Meter.Add(MissSteps(elements));
             for (int i = 0; i < Math.Max(options.Gets.Count, 1); i++)
             {
                 list.Insert(list.Count, ShowsElement(options, i) ? elements[index] : default);
@@ -172,6 +178,8 @@ internal static class SortFunctions
         call.Result.Integer(list.Count);
         return ApplyStatus.Applied;
     }
+
+    private static int MissSteps(SortedElements elements) => elements.Count > MaxCachedElements ? StepsPerCacheMiss : 0;
 
     // A pattern without a wildcard names no key.
     private static bool ShowsElement(SortOptions options, int get) => options.Gets.Count == 0 || options.Gets[get] is [(byte)'#'];
