@@ -10,7 +10,7 @@ public sealed class AggregateRun(long maxWork, Action<long> reserve, ulong seed)
 {
     private const int BytesPerOperation = 16;
     private const int MinStepBytes = 16 << 10;
-    private const int MaxYoungBytes = 2 << 20;
+    private const int MaxYoungBytes = 1 << 20;
 
     // A long text is one object at most, and costs a garbage collection little.
     private const int MaxYoungBytesPerItem = 1024;

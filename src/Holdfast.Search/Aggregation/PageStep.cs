@@ -48,7 +48,9 @@ internal sealed class PageStep : IStep
 
     private IEnumerable<Cell[]> Sort(IEnumerable<Cell[]> rows, AggregateRun run)
     {
-        var worstFirst = new PriorityQueue<Cell[], Rank>(Comparer<Rank>.Create((x, y) => Compare(y, x, run)));
+        // The heap holds indexes, because a garbage collection would stop the node to scan all references that the heap has moved.
+        List<Rank> kept = [];
+        var worstFirst = new PriorityQueue<int, int>(Comparer<int>.Create((x, y) => Compare(kept[y], kept[x], run)));
         long position = 0;
         foreach (Cell[] row in rows)
         {
@@ -58,31 +60,36 @@ internal sealed class PageStep : IStep
                 keys[i] = Keys[i].IsCaseless ? TextFunctions.ChangeCase(row[Keys[i].Slot], toUpper: false, run) : row[Keys[i].Slot];
             }
 
-            var rank = new Rank(keys, position++, Cell.SizeOf(row) + Cell.SizeOf(keys) + (3 * Cell.OverheadBytes));
-            bool isFull = worstFirst.Count == (long)Offset + Count;
-            if (isFull && !(worstFirst.TryPeek(out _, out Rank worst) && Compare(rank, worst, run) < 0))
+            var rank = new Rank(row, keys, position++, Cell.SizeOf(row) + Cell.SizeOf(keys) + (3 * Cell.OverheadBytes));
+            int index = kept.Count;
+            if (index < (long)Offset + Count)
+            {
+                kept.Add(default);
+            }
+            else if (worstFirst.TryPeek(out index, out _) && Compare(rank, kept[index], run) < 0)
+            {
+                run.Keep(-kept[worstFirst.Dequeue()].Bytes);
+            }
+            else
             {
                 continue;
             }
 
-            if (isFull && worstFirst.TryDequeue(out _, out Rank dropped))
-            {
-                run.Keep(-dropped.Bytes);
-            }
-
             run.Keep(rank.Bytes);
             run.Work(row.Length * Cell.OverheadBytes);
-            worstFirst.Enqueue([.. row], rank);
+            kept[index] = rank with { Row = [.. row] };
+            worstFirst.Enqueue(index, index);
         }
 
-        var sorted = new Stack<(Cell[] Row, long Bytes)>(worstFirst.Count);
-        while (worstFirst.TryDequeue(out Cell[]? row, out Rank rank))
+        var sorted = new Stack<int>(worstFirst.Count);
+        while (worstFirst.TryDequeue(out int index, out _))
         {
-            sorted.Push((row, rank.Bytes));
+            sorted.Push(index);
         }
 
-        while (sorted.TryPop(out (Cell[] Row, long Bytes) next))
+        foreach (int index in sorted)
         {
+            (Rank next, kept[index]) = (kept[index], default);
             run.BeginRow(next.Row.Length);
             yield return next.Row;
             run.Keep(Cell.OverheadBytes - next.Bytes);
@@ -103,5 +110,5 @@ internal sealed class PageStep : IStep
         return x.Position.CompareTo(y.Position);
     }
 
-    private readonly record struct Rank(Cell[] Keys, long Position, long Bytes);
+    private readonly record struct Rank(Cell[] Row, Cell[] Keys, long Position, long Bytes);
 }
