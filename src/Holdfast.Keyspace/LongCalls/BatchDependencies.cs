@@ -28,7 +28,7 @@ internal sealed class BatchDependencies
     /// <summary>Whether an operation names a key that an earlier one may leave large.</summary>
     public bool UsesLargeWrite(in Command operation) => Names(operation, _largeKeys, onlyWritten: false);
 
-    /// <summary>The long calls and the operations that they depend on, in the order of the batch.</summary>
+    /// <summary>The long calls and the operations that change or check their keys, in the order of the batch.</summary>
     public Stack<(Range Bytes, bool IsLong)> Select(ReadOnlySpan<byte> batch)
     {
         var earlier = new Stack<Range>();
@@ -46,7 +46,7 @@ internal sealed class BatchDependencies
         {
             _ = CommandCodec.TryDecodeOperation(batch[bytes], out Command operation, out _);
             bool isLong = _longCalls.Contains(bytes.Start.Value - sizeof(uint));
-            if (isLong || (IsPredictable(operation) && Names(operation, needed, onlyWritten: true)))
+            if (isLong || (IsPredictable(operation) && Names(operation, needed, onlyWritten: operation.Kind != CommandKind.Check)))
             {
                 StoredNames.VisitOperation(operation, ref collector);
                 selected.Push((bytes, isLong));

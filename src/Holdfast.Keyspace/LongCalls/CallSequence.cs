@@ -41,7 +41,10 @@ internal sealed class CallSequence(CallScope scope, ulong actingMs, int resultLi
         _planned.Enqueue(new Planned(body, slots.ToArray(), isLong));
 
     /// <summary>Adds an encoded operation of a batch that is not a call.</summary>
-    public void AddOperation(ReadOnlyMemory<byte> operation) => _planned.Enqueue(new Planned(operation, Slots: null, IsLong: false));
+    /// <param name="operation">The operation.</param>
+    /// <param name="isGuard">Whether the batch fails there unless its condition is met.</param>
+    public void AddOperation(ReadOnlyMemory<byte> operation, bool isGuard) =>
+        _planned.Enqueue(new Planned(operation, Slots: null, IsLong: false, isGuard));
 
     /// <summary>Takes the results of an earlier run of the same command. Those that still hold are not computed again.</summary>
     public void TakeOver(CallSequence earlier) => (_earlier, earlier.Finished) = (earlier.Finished, new FinishedCalls());
@@ -87,6 +90,8 @@ internal sealed class CallSequence(CallScope scope, ulong actingMs, int resultLi
 
         for (long end = _steps + scope.Store.Options.SliceSteps; _steps < end && _running is null && _planned.Count > 0;)
         {
+            // A slice doesn't end at a guard, because its key could change before the call that it guards.
+            end += _planned.Peek().IsGuard ? OperationSteps : 0;
             _steps += OperationSteps;
             Start(_planned.Dequeue());
         }
@@ -107,6 +112,12 @@ internal sealed class CallSequence(CallScope scope, ulong actingMs, int resultLi
         {
             bool isValid = CommandCodec.TryDecodeOperation(next.Bytes.Span, out Command operation, out _);
             Invariant.Require(isValid, "a planned operation was read before");
+            if (next.IsGuard && !Keys.Meets(operation))
+            {
+                // The edits of a stale script must not run: on a list that has grown, its appends are inserts, and take quadratic time.
+                _planned.Clear();
+            }
+
             Keys.Apply(operation);
             return;
         }
@@ -168,5 +179,5 @@ internal sealed class CallSequence(CallScope scope, ulong actingMs, int resultLi
     }
 
     /// <summary>The body and slots of a call, or another encoded operation without slots.</summary>
-    private readonly record struct Planned(ReadOnlyMemory<byte> Bytes, byte[]? Slots, bool IsLong);
+    private readonly record struct Planned(ReadOnlyMemory<byte> Bytes, byte[]? Slots, bool IsLong, bool IsGuard = false);
 }

@@ -192,7 +192,7 @@ public sealed class CommandLookahead
         }
         else if (command.Kind == CommandKind.Batch)
         {
-            AddAll(command.Value, actingMs, command.ResultLimit, earlier);
+            AddAll(command.Value, command.Mode, actingMs, command.ResultLimit, earlier);
         }
         else if (TransactionBody.TryRead(command.Value, out TransactionBody step))
         {
@@ -371,13 +371,13 @@ public sealed class CommandLookahead
 
         if (!step.Operations.IsEmpty && CommandCodec.TryDecodeOuter(step.Operations, out Command batch))
         {
-            AddAll(batch.Value, actingMs, resultLimit, earlier);
+            AddAll(batch.Value, batch.Mode, actingMs, resultLimit, earlier);
         }
 
         _lasting = default;
     }
 
-    private void AddAll(ReadOnlySpan<byte> stored, ulong actingMs, int resultLimit, CommandLookahead? earlier)
+    private void AddAll(ReadOnlySpan<byte> stored, BatchMode mode, ulong actingMs, int resultLimit, CommandLookahead? earlier)
     {
         BatchDependencies? found = null;
         var operations = new BatchOperations(stored);
@@ -410,7 +410,7 @@ public sealed class CommandLookahead
                     break;
                 case CommandKind.Effects when operation.Value.Length > _store.Options.SliceSteps
                     && ScriptEffects.TryRead(operation.Value, out ScriptEffects effects):
-                    AddAll(effects.Operations, actingMs, resultLimit, earlier);
+                    AddAll(effects.Operations, BatchMode.Atomic, actingMs, resultLimit, earlier);
                     break;
                 default:
                     break;
@@ -419,11 +419,11 @@ public sealed class CommandLookahead
 
         if (found is { HasLongCalls: true })
         {
-            AddFound(found, stored, CallsAt(actingMs, resultLimit));
+            AddFound(found, stored, mode, CallsAt(actingMs, resultLimit));
         }
     }
 
-    private void AddFound(BatchDependencies found, ReadOnlySpan<byte> stored, CallSequence calls)
+    private void AddFound(BatchDependencies found, ReadOnlySpan<byte> stored, BatchMode mode, CallSequence calls)
     {
         // A transaction whose watched key has changed runs no call.
         for (var checks = new BatchOperations(stored); checks.TryRead(out Command check, out _) && check.Kind == CommandKind.Check;)
@@ -443,7 +443,7 @@ public sealed class CommandLookahead
             }
             else
             {
-                calls.AddOperation(Keep(stored[bytes]));
+                calls.AddOperation(Keep(stored[bytes]), isGuard: mode == BatchMode.Atomic || operation.Kind == CommandKind.Check);
             }
         }
     }

@@ -132,6 +132,38 @@ public sealed class LongCallTests : IDisposable
         AssertNothingLeaks();
     }
 
+    [Theory]
+    [InlineData(false, false)]
+    [InlineData(false, true)]
+    [InlineData(true, false)]
+    [InlineData(true, true)]
+    public void An_edit_runs_ahead_only_if_the_condition_on_its_key_is_met(bool deletesFirst, bool isStale)
+    {
+        var log = new ArrayBufferWriter<byte>();
+        EditLog.Begin(KeyType.List, log);
+        for (int i = 0; i < 5000; i++)
+        {
+            EditLog.Add(new EditItem { Step = EditStep.Insert, Index = i, Value = Text(i) }, log);
+        }
+
+        Command edit = Call(Function.Edit, 1, "queue", log.WrittenSpan.ToArray(), "");
+        Command guard = deletesFirst ? Command.Delete(default, "queue"u8) : Command.Check(default, "queue"u8, Condition.Absent);
+        var batch = new StoredBatch(BatchMode.Atomic);
+        batch.Add(Command.Delete(default, "delayed"u8));
+        batch.Add(guard with { Condition = Condition.Absent });
+        batch.Add(edit);
+        byte[] command = Stored(batch.ToCommand());
+        if (isStale)
+        {
+            ApplyToBoth(command);
+        }
+
+        Assert.Equal(!isStale, _sliced.Lookahead.Begin(command));
+
+        ApplyToBoth(command);
+        Assert.Equal(1, _sliced.Count);
+    }
+
     [Fact]
     public void A_dump_that_ran_early_is_not_used_once_a_field_has_expired()
     {
