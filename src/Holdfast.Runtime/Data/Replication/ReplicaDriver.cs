@@ -306,6 +306,8 @@ internal sealed class ReplicaDriver(
 
         if (replica is PartitionReplica { IsLeader: false } follower)
         {
+            // Its proposals may be replaced by fewer entries, and would then count against its next leadership for good.
+            follower.Copying.Clear();
             _router.Waiters.RerouteBlockedClients(follower);
         }
 
