@@ -353,7 +353,7 @@ internal abstract class CollectionEdit
     /// <summary>Lays the items out as those of a large collection are, and adds them up.</summary>
     protected abstract void Spread();
 
-    /// <summary>Finds the second tree of a sorted set or a hash.</summary>
+    /// <summary>Sets up what a type has besides its items, such as the second tree of a sorted set.</summary>
     protected virtual void OpenMembers(in CollectionHead head)
     {
     }

@@ -5,6 +5,12 @@ namespace Holdfast.Keyspace;
 /// <summary>A list. Its items are its elements.</summary>
 internal sealed class ListEdit : CollectionEdit
 {
+    // The last elements, whose sum an earlier change has computed. Without it, replaying the steps of an LREM would take quadratic time.
+    private (long Count, ulong Sum) _tail;
+
+    // The elements that were summed from the front. Once that has cost as much as the longer side, it pays to know the tail.
+    private long _summedInFront;
+
     /// <summary>An element; good until the next change.</summary>
     public ReadOnlySpan<byte> this[long index] => Items[index];
 
@@ -56,6 +62,7 @@ internal sealed class ListEdit : CollectionEdit
             // Fewer stay than go.
             Sum = Hasher.Join(SumOf(0, index, out long bytesBefore), SumOf(index + count, after, out long bytesAfter), after);
             Bytes = bytesBefore + bytesAfter;
+            _tail = default;
         }
         else if (IsLarge)
         {
@@ -118,29 +125,37 @@ internal sealed class ListEdit : CollectionEdit
     public override void Load(ReadOnlySpan<byte> item)
     {
         base.Load(item);
+        _tail = default;
         Sum = Hasher.Join(Sum, Hasher.DigitOf(item), 1);
     }
 
     /// <inheritdoc/>
     protected override void Spread() => (Sum, Bytes) = (SumOf(0, Count, out long bytes), bytes);
 
+    /// <inheritdoc/>
+    protected override void OpenMembers(in CollectionHead head) => (_tail, _summedInFront) = (default, 0);
+
     // Some elements become others. Where their number changes, those on the shorter side have to be added up, too.
     private void Exchange(long index, long removed, ulong removedSum, long added, ulong addedSum)
     {
         long after = Count - index - removed;
+        _tail = _tail.Count <= after ? _tail : default;
         if (added == removed)
         {
             ulong without = ElementHasher.Subtract(Sum, Hasher.Shift(removedSum, after));
             Sum = ElementHasher.Add(without, Hasher.Shift(addedSum, after));
         }
-        else if (after <= index)
+        else if (after - _tail.Count <= index + _summedInFront)
         {
-            ulong end = SumOf(Count - after, after, out _);
+            ulong end = SumOf(Count - after, after - _tail.Count, out _);
+            end = _tail.Count == 0 ? end : Hasher.Join(end, _tail.Sum, _tail.Count);
+            (_tail, _summedInFront) = ((after, end), 0);
             ulong beginning = Hasher.Shift(ElementHasher.Subtract(Sum, Hasher.Join(removedSum, end, after)), added - removed);
             Sum = ElementHasher.Add(beginning, Hasher.Join(addedSum, end, after));
         }
         else
         {
+            _summedInFront += index;
             ulong beginning = SumOf(0, index, out _);
             ulong end = ElementHasher.Subtract(Sum, Hasher.Shift(Hasher.Join(beginning, removedSum, removed), after));
             Sum = ElementHasher.Add(Hasher.Shift(Hasher.Join(beginning, addedSum, added), after), end);
