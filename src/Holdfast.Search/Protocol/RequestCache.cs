@@ -1,29 +1,40 @@
+using Holdfast.Primitives;
+
 namespace Holdfast.Search;
 
-/// <summary>The last request and query that an engine has parsed. All its partitions get the same ones, one after another.</summary>
+/// <summary>The recent requests and queries that an engine has parsed. Each of its partitions answers the same ones in turn.</summary>
 public sealed class RequestCache
 {
-    private (byte[] Encoded, IndexRequest Request)? _request;
-    private (IndexRequest Request, SearchQuery Query)? _query;
+    // A longer request is kept alone.
+    private const int MaxBytes = 16 << 10;
+
+    private readonly Dictionary<byte[], IndexRequest> _requests = new(BytesComparer.Instance);
+    private readonly Dictionary<IndexRequest, SearchQuery?> _queries = new(ReferenceEqualityComparer.Instance);
+    private int _bytes;
 
     public IndexRequest Read(ReadOnlySpan<byte> encoded)
     {
-        if (_request is not { } last || !encoded.SequenceEqual(last.Encoded))
+        if (_requests.GetAlternateLookup<ReadOnlySpan<byte>>().TryGetValue(encoded, out IndexRequest? request))
         {
-            _request = (encoded.ToArray(), IndexRequest.Read(encoded));
+            return request;
         }
 
-        return _request.Value.Request;
+        if (_bytes + encoded.Length > MaxBytes)
+        {
+            _requests.Clear();
+            _queries.Clear();
+            _bytes = 0;
+        }
+
+        request = IndexRequest.Read(encoded);
+        _requests.Add(encoded.ToArray(), request);
+        _queries.Add(request, null);
+        _bytes += encoded.Length;
+        return request;
     }
 
     /// <summary>The query of a request, given the index that the request names.</summary>
-    public SearchQuery Parse(IndexRequest request, IndexDefinition definition)
-    {
-        if (_query is not { } last || !ReferenceEquals(last.Request, request))
-        {
-            _query = (request, new SearchQuery(definition, request.Arguments));
-        }
-
-        return _query.Value.Query;
-    }
+    public SearchQuery Parse(IndexRequest request, IndexDefinition definition) =>
+        !_queries.TryGetValue(request, out SearchQuery? query) ? new SearchQuery(definition, request.Arguments)
+        : query ?? (_queries[request] = new SearchQuery(definition, request.Arguments));
 }
