@@ -306,7 +306,7 @@ internal sealed class ReplicaDriver(
 
         if (replica is PartitionReplica { IsLeader: false } follower)
         {
-            // Its proposals may be replaced by fewer entries, and would then count against its next leadership for good.
+            // Its proposals may be replaced by fewer entries, and would then still count as in flight when it leads again.
             follower.Copying.Clear();
             _router.Waiters.RerouteBlockedClients(follower);
         }
