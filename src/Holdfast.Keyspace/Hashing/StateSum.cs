@@ -15,7 +15,7 @@ internal static class StateSum
     // Strings have no bits there, as in programs that had no other types.
     private const int TypeShift = 56;
     private const ulong HeadMark = 0xA076_1D64_78BD_642F;
-    private const ulong PieceMark = 0xE703_7ED1_A0B4_28DB;
+    internal const ulong PieceMark = 0xE703_7ED1_A0B4_28DB;
 
     /// <summary>What group time adds to a keyspace's checksum. Nothing at the beginning, as in programs that had no time.</summary>
     public static ulong OfTime(ulong timeMs) => timeMs == 0 ? 0 : Fold(timeMs ^ HeadMark, timeMs ^ PieceMark);
@@ -48,7 +48,13 @@ internal static class StateSum
     public static ulong OfValue(ulong keyHash, ReadOnlySpan<byte> value, int from = 0)
     {
         ulong sum = 0;
-        for (int start = from; start < value.Length; start += PieceSize)
+        int start = from;
+        for (; VectorSum.IsSupported && value.Length - start >= VectorSum.Bytes; start += VectorSum.Bytes)
+        {
+            sum += VectorSum.Of(keyHash, value, start);
+        }
+
+        for (; start < value.Length; start += PieceSize)
         {
             sum += OfPiece(keyHash ^ (ulong)start, value.Slice(start, Math.Min(PieceSize, value.Length - start)));
         }
