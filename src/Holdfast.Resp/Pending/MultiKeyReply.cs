@@ -1,5 +1,4 @@
 using Holdfast.Api;
-using Holdfast.Buffers;
 using Holdfast.Primitives;
 using Holdfast.Resp.Commands;
 using Holdfast.Resp.Protocol;
@@ -108,7 +107,7 @@ internal sealed class MultiKeyValues(KeyGroups groups, long maxBytes) : MultiKey
     {
         ReadOnlySpan<byte> payload = _payload.Bytes;
         writer.Array(groups.OfKeys.Length);
-        if (payload.Length >= SharedArrays.MinBytes && writer.TryWriteLater(payload, EncodeInParts))
+        if (payload.Length >= ReplyParts.MinSourceBytes && writer.TryWriteLater(payload, EncodeInParts))
         {
             return;
         }

@@ -19,15 +19,10 @@ internal static class ResultText
             return;
         }
 
-        if (!beginsWithKey && writer.TryWriteLater(result, EncodeInParts))
-        {
-            return;
-        }
-
         var reader = new ResultReader(result);
-        while (reader.TryRead(out ResultNode node))
+        while (beginsWithKey && reader.TryRead(out ResultNode node))
         {
-            if (beginsWithKey && node.Kind == ResultKind.Bytes)
+            if (node.Kind == ResultKind.Bytes)
             {
                 writer.Bulk(KeyDatabase.NameOf(node.Bytes));
                 beginsWithKey = false;
@@ -36,6 +31,16 @@ internal static class ResultText
             {
                 Write(writer, node, ref reader);
             }
+        }
+
+        if (writer.TryWriteLater(result[^reader.Remaining..], static (nodes, parts) => EncodeInParts(nodes, parts, default)))
+        {
+            return;
+        }
+
+        while (reader.TryRead(out ResultNode node))
+        {
+            Write(writer, node, ref reader);
         }
     }
 
@@ -86,6 +91,11 @@ internal static class ResultText
     /// <summary>Writes what such an array holds.</summary>
     public static void WriteKeyed(RespWriter writer, ReadOnlySpan<byte> streams)
     {
+        if (writer.TryWriteLater(streams, static (nodes, parts) => EncodeInParts(nodes, parts, new Position { StreamNodes = 0 })))
+        {
+            return;
+        }
+
         var reader = new ResultReader(streams);
         while (reader.TryRead(out _) && reader.TryRead(out ResultNode key))
         {
@@ -97,13 +107,12 @@ internal static class ResultText
         }
     }
 
-    private static IEnumerable<ReadOnlyMemory<byte>> EncodeInParts(ReadOnlyMemory<byte> result, ReplyParts parts)
+    private static IEnumerable<ReadOnlyMemory<byte>> EncodeInParts(ReadOnlyMemory<byte> result, ReplyParts parts, Position position)
     {
-        long pairedNodes = 0;
         ReadOnlyMemory<byte> longString;
         do
         {
-            longString = FillPart(parts, ref result, ref pairedNodes);
+            longString = FillPart(parts, ref result, ref position);
             foreach (ReadOnlyMemory<byte> part in parts.End(longString))
             {
                 yield return part;
@@ -115,15 +124,23 @@ internal static class ResultText
     /// <summary>Writes nodes until the part is full, or up to a long string, which it returns.</summary>
     /// <param name="parts">Takes the nodes.</param>
     /// <param name="rest">The nodes that are not written yet.</param>
-    /// <param name="pairedNodes">How many of them belong to pairs that have begun.</param>
-    private static ReadOnlyMemory<byte> FillPart(ReplyParts parts, ref ReadOnlyMemory<byte> rest, ref long pairedNodes)
+    /// <param name="position">What the previous part has left open.</param>
+    private static ReadOnlyMemory<byte> FillPart(ReplyParts parts, ref ReadOnlyMemory<byte> rest, ref Position position)
     {
         var reader = new ResultReader(rest.Span);
         int longBytes = 0;
         while (longBytes == 0 && !parts.IsFull && reader.TryRead(out ResultNode node))
         {
-            bool isPaired = pairedNodes > 0;
-            if (isPaired && pairedNodes-- % 2 == 0)
+            if (position.StreamNodes == 0 && reader.TryRead(out ResultNode key))
+            {
+                parts.Writer.Key(KeyDatabase.NameOf(key.Bytes));
+                position.StreamNodes = 1;
+                continue;
+            }
+
+            position.StreamNodes += (node.Kind == ResultKind.Array ? node.Number : 0) - 1;
+            bool isPaired = position.PairedNodes > 0;
+            if (isPaired && position.PairedNodes-- % 2 == 0)
             {
                 parts.Writer.Pair();
             }
@@ -131,7 +148,7 @@ internal static class ResultText
             if (node.Kind == ResultKind.Pairs && !isPaired)
             {
                 parts.Writer.Pairs((int)node.Number);
-                pairedNodes = 2 * node.Number;
+                position.PairedNodes = 2 * node.Number;
             }
             else if (node.Kind == ResultKind.Bytes && node.Bytes.Length >= ReplyParts.PartBytes)
             {
@@ -217,4 +234,9 @@ internal static class ResultText
 
         return !result.IsEmpty && reader.IsAtEnd;
     }
+
+    /// <summary>How far a result has been encoded.</summary>
+    /// <param name="PairedNodes">How many of the next nodes belong to pairs that have begun.</param>
+    /// <param name="StreamNodes">How many nodes the current stream is known to have left; null unless the result lists streams.</param>
+    private record struct Position(long PairedNodes, long? StreamNodes);
 }

@@ -8,6 +8,9 @@ internal sealed class ReplyParts(bool resp3)
     /// <summary>A part ends after about so many bytes. A longer string is a part of its own, and is not copied.</summary>
     public const int PartBytes = 256 * 1024;
 
+    /// <summary>A reply from a smaller source is encoded at once, which takes some tens of milliseconds at most.</summary>
+    public const int MinSourceBytes = 4 << 20;
+
     private readonly ArrayBufferWriter<byte> _part = new();
 
     /// <summary>Writes to the current part.</summary>

@@ -17,29 +17,34 @@ internal readonly struct RespWriter(IBufferWriter<byte> output, bool resp3, Erro
     /// <summary>The <see cref="ValueOutput.Meter"/> if the reply is for a script; otherwise null.</summary>
     public Action<long>? Meter => (output as ValueOutput)?.Meter;
 
-    /// <summary>
-    /// Lets the connection encode a huge reply part by part as it drains, if the reply's source is shared. False if the caller has to
-    /// write it now.
-    /// </summary>
+    /// <summary>Lets the connection encode a large reply part by part as it drains. False if the caller has to write it now.</summary>
     /// <param name="source">What the reply is made from.</param>
     /// <param name="encode">Makes the parts from the source.</param>
     public bool TryWriteLater(
         ReadOnlySpan<byte> source, Func<ReadOnlyMemory<byte>, ReplyParts, IEnumerable<ReadOnlyMemory<byte>>> encode)
     {
-        if (source.Length < SharedArrays.MinBytes || output is not IDirectWriter direct
-            || !SharedArrays.TryFind(source, out ArraySegment<byte> shared))
+        if (source.Length < ReplyParts.MinSourceBytes || output is not IDirectWriter direct)
         {
             return false;
         }
 
-        direct.WriteLater(encode(shared, new ReplyParts(resp3)), shared.Count);
+        if (SharedArrays.TryFind(source, out ArraySegment<byte> shared))
+        {
+            direct.WriteLater(encode(shared, new ReplyParts(resp3)), shared.Count);
+            return true;
+        }
+
+        // A copy takes a fraction of the time that encoding many short elements does.
+        byte[] copy = BufferPool.Rent(source.Length);
+        source.CopyTo(copy);
+        direct.WriteLater(ThenReturn(encode(copy.AsMemory(0, source.Length), new ReplyParts(resp3)), copy), source.Length);
         return true;
     }
 
     /// <summary>The same for a source of so many bytes that never changes.</summary>
     public bool TryWriteLater(int sourceBytes, Func<ReplyParts, IEnumerable<ReadOnlyMemory<byte>>> encode)
     {
-        if (sourceBytes < SharedArrays.MinBytes || output is not IDirectWriter direct)
+        if (sourceBytes < ReplyParts.MinSourceBytes || output is not IDirectWriter direct)
         {
             return false;
         }
@@ -242,6 +247,17 @@ internal readonly struct RespWriter(IBufferWriter<byte> output, bool resp3, Erro
 
     /// <summary>Begins a set: in RESP2 an array.</summary>
     public void Set(int count) => Number(resp3 ? (byte)'~' : (byte)'*', count);
+
+    // If the connection closes first, the garbage collector frees the array.
+    private static IEnumerable<ReadOnlyMemory<byte>> ThenReturn(IEnumerable<ReadOnlyMemory<byte>> parts, byte[] rented)
+    {
+        foreach (ReadOnlyMemory<byte> part in parts)
+        {
+            yield return part;
+        }
+
+        BufferPool.Return(rented);
+    }
 
     private static int Format(Span<byte> span, byte type, long value)
     {

@@ -37,14 +37,13 @@ public sealed class ReplyPartsTests
         result.Bytes(value);
         byte[] shared = encoded.WrittenSpan.ToArray();
         SharedArrays.Add(shared);
-        (Output atOnce, Output inParts) = (new(), new());
+        (ArrayBufferWriter<byte> atOnce, Output inParts) = (new(), new());
 
         ResultText.Write(new RespWriter(atOnce, resp3), encoded.WrittenSpan);
         ResultText.Write(new RespWriter(inParts, resp3), shared);
 
-        Assert.Equal(0, atOnce.LongestPart);
         Assert.InRange(inParts.LongestPart, 1, 2 * ReplyParts.PartBytes);
-        Assert.True(atOnce.Bytes.WrittenSpan.SequenceEqual(inParts.Bytes.WrittenSpan));
+        Assert.True(atOnce.WrittenSpan.SequenceEqual(inParts.Bytes.WrittenSpan));
     }
 
     [Theory]
@@ -87,19 +86,59 @@ public sealed class ReplyPartsTests
         byte[] shared = names.Payload.ToArray();
         SharedArrays.Add(shared);
         int split = 7 * (sizeof(ushort) + name.Length);
-        (Output atOnce, Output ofTransaction, Output ofPages) = (new(), new(), new());
+        (ArrayBufferWriter<byte> atOnce, Output ofTransaction, Output ofPages) = (new(), new(), new());
 
         new ListingReply(ListingKind.Keys).Write(new RespWriter(atOnce, resp3: false), names.Count, names.Payload);
         new ListingReply(ListingKind.Keys).Write(new RespWriter(ofTransaction, resp3: false), names.Count, shared);
         new RespWriter(ofPages, resp3: false).Array(names.Count);
         ListingReply.WritePages(new RespWriter(ofPages, resp3: false), [shared.AsMemory(..split), shared.AsMemory(split..)]);
 
-        Assert.Equal(0, atOnce.LongestPart);
         Assert.All([ofTransaction, ofPages], inParts =>
         {
             Assert.InRange(inParts.LongestPart, 1, 2 * ReplyParts.PartBytes);
-            Assert.True(atOnce.Bytes.WrittenSpan.SequenceEqual(inParts.Bytes.WrittenSpan));
+            Assert.True(atOnce.WrittenSpan.SequenceEqual(inParts.Bytes.WrittenSpan));
         });
+    }
+
+    [Theory]
+    [InlineData(true, true)]
+    [InlineData(false, true)]
+    [InlineData(false, false)]
+    public void A_large_result_with_keys_is_encoded_in_parts_from_a_copy(bool resp3, bool isOfStreams)
+    {
+        const int Entries = ReplyParts.MinSourceBytes / 40;
+        var encoded = new ArrayBufferWriter<byte>();
+        var result = new ResultWriter(encoded);
+        result.Array(3);
+        foreach (int entries in (int[])[Entries, 0, Entries])
+        {
+            result.Array(2);
+            result.Bytes(KeyDatabase.KeyOf(3, "stream"u8));
+            result.Array(entries);
+            for (int i = 1; i <= entries; i++)
+            {
+                result.Array(2);
+                result.Bytes(Encoding.ASCII.GetBytes($"{i}-0"));
+                result.Array(1);
+                result.Bytes(new byte[i == entries ? ReplyParts.PartBytes : 1]);
+            }
+        }
+
+        (ArrayBufferWriter<byte> atOnce, Output inParts) = (new(), new() { BeforeParts = encoded.Clear });
+        foreach (IBufferWriter<byte> output in (IBufferWriter<byte>[])[atOnce, inParts])
+        {
+            if (isOfStreams)
+            {
+                ResultText.WriteStreams(new RespWriter(output, resp3), encoded.WrittenSpan);
+            }
+            else
+            {
+                ResultText.Write(new RespWriter(output, resp3), encoded.WrittenSpan, beginsWithKey: true);
+            }
+        }
+
+        Assert.InRange(inParts.LongestPart, 1, 2 * ReplyParts.PartBytes);
+        Assert.True(atOnce.WrittenSpan.SequenceEqual(inParts.Bytes.WrittenSpan));
     }
 
     private sealed class Output : IDirectWriter
@@ -107,6 +146,8 @@ public sealed class ReplyPartsTests
         public ArrayBufferWriter<byte> Bytes { get; } = new(2 * SharedArrays.MinBytes);
 
         public int LongestPart { get; private set; }
+
+        public Action? BeforeParts { get; init; }
 
         public void Advance(int count) => Bytes.Advance(count);
 
@@ -118,6 +159,7 @@ public sealed class ReplyPartsTests
 
         public void WriteLater(IEnumerable<ReadOnlyMemory<byte>> parts, int heldBytes)
         {
+            BeforeParts?.Invoke();
             foreach (ReadOnlyMemory<byte> part in parts)
             {
                 LongestPart = Math.Max(LongestPart, part.Length);
