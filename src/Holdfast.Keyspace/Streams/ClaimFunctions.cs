@@ -12,7 +12,7 @@ internal static class ClaimFunctions
 
     public static FunctionImplementation[] All { get; } =
     [
-        new(Function.XClaim, Claim),
+        new(Function.XClaim, Claim) { Effort = WriteEffort.PerArgument },
         new(Function.XAutoClaim, AutoClaim) { Effort = new WriteEffort(EstimateAutoClaim) },
     ];
 
@@ -42,6 +42,7 @@ internal static class ClaimFunctions
         List<StreamId> ids = [];
         for (CallContext ahead = call; ahead.ArgumentsLeft > 0 && StreamCalls.TryParseId(ahead.Next(), out StreamId id); call = ahead)
         {
+            call.Meter.Add(StreamView.ItemSteps);
             ids.Add(id);
         }
 
@@ -120,7 +121,7 @@ internal static class ClaimFunctions
 
         // With one more, where the next call goes on.
         int attempts = (int)Math.Min(count * AttemptsOfEach, call.MaxDelivered());
-        List<StreamId> ids = stream.View.IdsOf(stream.View.PendingOf(claim.Group, start, StreamId.Max).Take(attempts + 1));
+        List<StreamId> ids = stream.View.IdsOf(stream.View.PendingOf(claim.Group, start, StreamId.Max).Take(attempts + 1), call.Meter);
         if (call.NeedsDryRun(call.MemoryOf(key)) && call.IsOverResultLimit(claim.DryRun(stream.View, ids, count)))
         {
             return call.RefuseLength();

@@ -307,7 +307,7 @@ internal static class ReadFunctions
             if (idle is null)
             {
                 call.Result.Array((int)range.Count);
-                for (StreamCursor entries = view.In(range); entries.MoveNext(); call.Meter.Add(1))
+                for (StreamCursor entries = view.In(range); entries.MoveNext(); meter.Add(WorkMeter.TreeSteps))
                 {
                     call.Result.Entry(entries.Current);
                 }
@@ -319,7 +319,7 @@ internal static class ReadFunctions
 
             if (HasGroup)
             {
-                Deliver(call, stream, stream.View.IdsOf(range), hasClaimed: claimed > 0);
+                Deliver(call, stream, stream.View.IdsOf(range, meter), hasClaimed: claimed > 0);
             }
 
             return true;
@@ -332,7 +332,7 @@ internal static class ReadFunctions
         }
 
         private List<StreamId> SelectOwned(StreamView view, StreamId after) =>
-            Afford(view, view.IdsOf(view.OwnedBy(Group, Consumer, after.Next ?? after, StreamId.Max).Take(Count)));
+            Afford(view, view.IdsOf(view.OwnedBy(Group, Consumer, after.Next ?? after, StreamId.Max).Take(Count), meter));
 
         // Writes the claimed entries and then the new ones, each with its idle time and the number of its earlier deliveries.
         private readonly void Claim(scoped in CallContext call, StreamEdit stream, List<StreamId> idle, ItemRange fresh)
@@ -351,6 +351,7 @@ internal static class ReadFunctions
 
             foreach (StreamItem entry in stream.View.In(fresh))
             {
+                meter.Add(WorkMeter.TreeSteps);
                 call.Result.Entry(entry, parts: 4);
                 call.Result.Integer(0);
                 call.Result.Integer(0);
@@ -397,6 +398,7 @@ internal static class ReadFunctions
             StreamCursor entries = stream.In(range);
             while (entries.MoveNext() && StreamCalls.TryAfford(entries.Current, ref _budget, Reserve))
             {
+                meter.Add(StreamView.ItemSteps);
                 count++;
             }
 

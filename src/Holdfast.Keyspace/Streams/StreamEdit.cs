@@ -174,7 +174,7 @@ internal sealed class StreamEdit : CollectionEdit
     private void TakePending(ReadOnlySpan<byte> group, ReadOnlySpan<byte> consumer)
     {
         ItemRange owned = View.OwnedBy(group, consumer);
-        List<StreamId> ids = View.IdsOf(owned);
+        List<StreamId> ids = View.IdsOf(owned, Meter);
         Remove(owned);
         foreach (StreamId id in ids)
         {

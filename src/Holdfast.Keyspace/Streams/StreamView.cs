@@ -17,6 +17,9 @@ internal readonly record struct ItemRange(long Start, long End)
 /// </summary>
 internal readonly struct StreamView(Block root, long count)
 {
+    /// <summary>The steps of decoding the next item of a range.</summary>
+    public const int ItemSteps = WorkMeter.TreeSteps / 2;
+
     // Above all bytes that a part of a name begins with.
     private const byte Beyond = 0xFF;
 
@@ -109,11 +112,12 @@ internal readonly struct StreamView(Block root, long count)
         SiblingsOf(new StreamItem { Part = StreamPart.ProducedByAge, Producer = producer });
 
     /// <summary>The IDs of some items, to go through while the stream changes.</summary>
-    public List<StreamId> IdsOf(ItemRange range)
+    public List<StreamId> IdsOf(ItemRange range, WorkMeter meter)
     {
         List<StreamId> ids = [];
         foreach (StreamItem item in In(range))
         {
+            meter.Add(ItemSteps);
             ids.Add(item.Id);
         }
 
