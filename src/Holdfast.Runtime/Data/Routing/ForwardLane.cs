@@ -19,6 +19,9 @@ internal sealed class ForwardLane(PartitionId partition, SeededRandom random, Ra
     /// </summary>
     private const int LocalInFlightBytes = 1 << 20;
 
+    /// <summary>Writes in pieces fill that window once they take this fraction of their leader's budget.</summary>
+    private const int BudgetDivisor = 16;
+
     /// <summary>How long what came back waits for the answers to the rest before that is sent again too: it may be lost.</summary>
     private const long LocalDrainMicros = 200_000;
 
@@ -317,8 +320,12 @@ internal sealed class ForwardLane(PartitionId partition, SeededRandom random, Ra
         reply.Outcome == Outcome.Done || (reply.Fault.Row().IsResult && !GuardedPop.IsDeclined(reply));
 
     // The reply to a large request can take seconds, and the partition serves others meanwhile. So it must not fill the window alone.
-    private static int WindowBytesOf(Forwarded forwarded) =>
-        forwarded.NeedsPieces ? 0 : Math.Min(forwarded.Request.Length, LocalInFlightBytes / 2);
+    private static long WindowBytesOf(Forwarded forwarded)
+    {
+        long bytes = forwarded.Request.Length;
+        long weight = forwarded.LeaderBudgetBytes == 0 ? bytes : bytes * BudgetDivisor * LocalInFlightBytes / forwarded.LeaderBudgetBytes;
+        return forwarded.NeedsPieces ? 0 : Math.Min(weight, LocalInFlightBytes / 2);
+    }
 
     private ForwardVerdict JudgeWrite(Forwarded forwarded, in Reply reply, long nowMicros)
     {

@@ -373,6 +373,7 @@ internal sealed partial class Forwarder(
         forwarded.Order = forwarded.Order == 0 ? _lastNumber : forwarded.Order;
         forwarded.SentMicros = forwarded.SentMicros == 0 ? _nowMicros : forwarded.SentMicros;
         forwarded.To = to;
+        forwarded.LeaderBudgetBytes = forwarded.Request.Length > options.MaxEntryBytes ? BudgetForPieces(peer) : 0;
         Entered(forwarded);
         if (peer is null)
         {
@@ -452,6 +453,11 @@ internal sealed partial class Forwarder(
         Request.Forward(request.Bytes, number, timeoutMs, session, follows, output);
         return default;
     }
+
+    private long BudgetForPieces(Peer? leader) =>
+        leader?.Report is not { } report || systemGroup.FeatureLevel < FeatureLevels.Pieces ? 0
+        : report.BufferBudgetBytes > 0 ? report.BufferBudgetBytes
+        : BufferBudget.AmpleBytes;
 
     private static void MarkAsRetry(in PendingRequest write)
     {

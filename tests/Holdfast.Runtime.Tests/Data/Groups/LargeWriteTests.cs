@@ -67,6 +67,41 @@ public sealed class LargeWriteTests : IDisposable
         Assert.Equal(FaultCode.None, _client.Wait(large).Fault);
     }
 
+    [Fact]
+    public void A_small_leader_gets_only_a_few_of_a_clients_pipelined_large_writes_at_a_time()
+    {
+        const int Writes = 8;
+        Form(static options => options with { PieceBytes = 10_000, Budget = new BufferBudget(8 << 20) }, partitions: 1);
+        _client.Put(Key, "old", Follower);
+        var sink = new RecordingSink();
+        using IRequestSession session = _cluster[Follower].Engine.Open(sink);
+        session.Submit([.. Enumerable.Range(1, Writes).SelectMany(id => Fakes.Requests.Put((ulong)id, Key, new string('x', 300_000)))]);
+
+        _cluster.Until(() =>
+        {
+            Assert.InRange(ReplicaAt(Leader).Locks.Waiting, 0, 2);
+            return sink.Replies.Count == Writes;
+        });
+
+        Assert.All(sink.Replies, static reply => Assert.True(reply.IsDone, reply.Payload));
+    }
+
+    [Fact]
+    public void Several_forwarded_writes_in_pieces_do_not_block_their_nodes_other_clients()
+    {
+        Form(static options => options with { PieceBytes = 10_000 }, partitions: 1);
+        _client.Put(Key, "old", Follower);
+        BatchSink[] large = [.. "abc".Select(c => _client.Begin(Follower, Fakes.Requests.Put(1, Key + c, new string(c, 1 << 20))))];
+        _cluster.Until(() => StateAt(Leader).Pieces.Bytes > 0);
+
+        _client.Put(Neighbor, "small", Follower);
+
+        Assert.All(large, static write => Assert.Null(write.Reply));
+        Assert.All(large, write => Assert.Equal(FaultCode.None, _client.Wait(write).Fault));
+        Assert.All("abc", c => Assert.Equal(new string(c, 1 << 20), _client.Get(Follower, Key + c)));
+        AssertSettled();
+    }
+
     [Theory]
     [InlineData(true, "")]
     [InlineData(false, "")]
