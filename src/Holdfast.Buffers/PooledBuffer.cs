@@ -77,7 +77,7 @@ public sealed class PooledBuffer(int leastBytes, int keptBytes) : IBufferWriter<
         }
     }
 
-    /// <summary>Hands over what was gathered, and is empty afterwards. The array never returns to the pool.</summary>
+    /// <summary>Hands over what was gathered, and is empty afterwards. The caller may return the array to the pool.</summary>
     public ReadOnlyMemory<byte> Take()
     {
         ReadOnlyMemory<byte> written = _bytes.AsMemory(0, _count);

@@ -220,6 +220,11 @@ public sealed class KeyspaceState : IDisposable
         store.FreeShown();
         result = default;
         store.Clock.MoveTo(command.StampMs);
+        if (command.Start is not null)
+        {
+            store.Clock.ActingMs = CommandStart.ActingMsOf(command, store);
+        }
+
         Scope.Frame.ResultLimit = command.ResultLimit;
         long firstChange = store.History.End;
         if (command.Kind != CommandKind.Decide)
@@ -232,6 +237,7 @@ public sealed class KeyspaceState : IDisposable
             _transactions.AbortUnlessCommitted(command, result);
         }
 
+        store.Clock.ActingMs = store.Clock.TimeMs;
         Effects.KeepReceipts();
         store.Catalog.Commit();
         store.Marks.RemoveEnded();

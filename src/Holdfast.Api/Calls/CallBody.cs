@@ -56,7 +56,10 @@ public readonly ref struct CallBody
 
     /// <summary>Whether a body of at least <see cref="HeaderBytes"/> needs <see cref="FeatureLevels.LargeRequests"/>.</summary>
     public static bool IsLarge(ReadOnlySpan<byte> body) =>
-        KeyCountOf(body) > ushort.MaxValue || BinaryPrimitives.ReadUInt32LittleEndian(body[6..]) > MaxSmallArguments;
+        KeyCountOf(body) > ushort.MaxValue || ArgumentCountOf(body) > MaxSmallArguments;
+
+    /// <summary>The number of arguments in a body of at least <see cref="HeaderBytes"/>.</summary>
+    public static uint ArgumentCountOf(ReadOnlySpan<byte> body) => BinaryPrimitives.ReadUInt32LittleEndian(body[6..]);
 
     /// <summary>Whether bytes start with a valid header. Unlike <see cref="TryRead"/>, it doesn't go through the arguments.</summary>
     public static bool HasHeader(ReadOnlySpan<byte> source) => source.Length >= HeaderBytes && source[2] == 0

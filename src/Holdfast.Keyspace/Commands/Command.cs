@@ -25,6 +25,21 @@ public ref partial struct Command
     /// </summary>
     public ulong StampMs { get; set; }
 
+    /// <summary>When the leader started to compute it; null if it has no such block. Only for one that <see cref="RunsCalls"/>.</summary>
+    /// <remarks>It uses two fields that those kinds don't need, because a larger struct would slow down every command.</remarks>
+    public CommandStart? Start
+    {
+        readonly get => (Flags & CommandFlags.HasStart) == CommandFlags.None ? null : new CommandStart((ulong)By, Bound.Value);
+        set
+        {
+            Flags = value is null ? Flags & ~CommandFlags.HasStart : Flags | CommandFlags.HasStart;
+            (By, Bound) = ((long)(value?.TimeMs ?? 0), new Revision(value?.Revisions ?? 0));
+        }
+    }
+
+    /// <summary>Whether it is a call, or may contain some.</summary>
+    public readonly bool RunsCalls => Kind is CommandKind.Call or CommandKind.Batch or CommandKind.Prepare or CommandKind.Decide;
+
     /// <summary>
     /// By what the command is known again when it comes again. Whoever sets it sets <see cref="StampMs"/> too. Not for an advance, nor for
     /// the operations of a batch.
@@ -38,8 +53,7 @@ public ref partial struct Command
     public int ResultLimit { get; set; }
 
     /// <summary>Whether its result may be long.</summary>
-    public readonly bool TakesResultLimit => Kind is CommandKind.Call or CommandKind.Batch or CommandKind.Prepare or CommandKind.Decide
-        || (Flags & CommandFlags.ReturnOldValue) != CommandFlags.None;
+    public readonly bool TakesResultLimit => RunsCalls || (Flags & CommandFlags.ReturnOldValue) != CommandFlags.None;
 
     /// <summary>The key's slot. Unused by a clear, a flush, an advance, a batch and a touch.</summary>
     public Slot Slot { get; internal set; }

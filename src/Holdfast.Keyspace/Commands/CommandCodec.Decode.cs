@@ -48,7 +48,15 @@ public static partial class CommandCodec
         _ = reader.Bytes((flags & CommandFlags.HasSession) != CommandFlags.None ? 3u * sizeof(ulong) : 0);
         _ = reader.Bytes((flags & CommandFlags.HasToken) != CommandFlags.None ? reader.Byte() + (ulong)sizeof(ulong) : 0);
         _ = reader.Bytes((flags & CommandFlags.HasResultLimit) != CommandFlags.None ? sizeof(uint) : 0u);
+        _ = reader.Bytes((flags & CommandFlags.HasStart) != CommandFlags.None ? CommandStart.Bytes : 0u);
         return reader.Bytes((uint)reader.Remaining);
+    }
+
+    /// <summary>The block with the <see cref="Command.Start"/> of an encoded command that has one.</summary>
+    internal static Span<byte> StartBlockOf(Span<byte> source)
+    {
+        Invariant.Require(TryDecodeOuter(source, out Command command) && command.Start is not null, "a start has a block to go into");
+        return source.Slice(HeaderSize + SizeOfBlocks(command) - CommandStart.Bytes, CommandStart.Bytes);
     }
 
     private static bool Succeeds(CommandError error, ref Command command)
@@ -165,6 +173,7 @@ public static partial class CommandCodec
             : command.Kind is CommandKind.Advance or CommandKind.Prepare or CommandKind.Finish or CommandKind.Resolve ? CommandFlags.HasStamp
             : CommandFlags.HasStamp | OriginFlags;
         blocks |= !inBatch && command.TakesResultLimit ? CommandFlags.HasResultLimit : CommandFlags.None;
+        blocks |= !inBatch && command.RunsCalls ? CommandFlags.HasStart : CommandFlags.None;
         if ((command.Flags & ~(FlagsOf(command.Kind) | blocks)) != CommandFlags.None)
         {
             return CommandError.UnknownFlags;
@@ -180,13 +189,19 @@ public static partial class CommandCodec
         }
 
         CommandError error = DecodeOrigin(ref reader, ref command);
-        if (error != CommandError.None || (command.Flags & CommandFlags.HasResultLimit) == CommandFlags.None)
+        if (error == CommandError.None && (command.Flags & CommandFlags.HasResultLimit) != CommandFlags.None)
         {
-            return error;
+            command.ResultLimit = (int)reader.UInt32();
+            error = reader.Failed ? CommandError.Truncated : command.ResultLimit > 0 ? CommandError.None : CommandError.OutOfRange;
         }
 
-        command.ResultLimit = (int)reader.UInt32();
-        return reader.Failed ? CommandError.Truncated : command.ResultLimit > 0 ? CommandError.None : CommandError.OutOfRange;
+        if (error == CommandError.None && (command.Flags & CommandFlags.HasStart) != CommandFlags.None)
+        {
+            command.Start = new CommandStart(reader.UInt64(), reader.UInt64());
+            error = reader.Failed ? CommandError.Truncated : CommandError.None;
+        }
+
+        return error;
     }
 
     private static CommandError DecodeOrigin(ref ByteReader reader, ref Command command)
@@ -287,7 +302,7 @@ public static partial class CommandCodec
 
         return !TryDecode(body.Operations, out Command batch, out CommandError error) ? error
             : batch.Kind != CommandKind.Batch ? CommandError.UnknownKind
-            : batch.StampMs != 0 || !batch.Origin.IsNone || batch.ResultLimit != 0 ? CommandError.UnknownFlags
+            : batch.StampMs != 0 || !batch.Origin.IsNone || batch.ResultLimit != 0 || batch.Start is not null ? CommandError.UnknownFlags
             : ofMembers is { } count && count != batch.Limit ? CommandError.OutOfRange
             : CommandError.None;
     }

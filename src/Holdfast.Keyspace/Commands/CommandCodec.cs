@@ -38,6 +38,7 @@ public enum CommandError
 /// block 9    session u64, sequence u64, lowest open u64
 /// block 10   token u8+bytes, fingerprint u64
 /// block 11   result limit u32
+/// block 12   start time u64, digest of revisions u64
 ///
 /// put        slot u16, condition u8 [revision u64], [expiry u64], key u16+bytes, value u32+bytes
 /// append     slot u16, key u16+bytes, value u32+bytes
@@ -69,8 +70,8 @@ public enum CommandError
 /// </code>
 /// The revision is there when the condition is on one, the expiry when the flags say so: a deadline or a time to live. Blocks 9
 /// and 10 go with block 8 alone, not with each other, and not with an advance; a touch always has block 9, a level, a compare and an evict none. The steps of a
-/// transaction have block 8, and only a decision another one. Block 11 goes only with a call, a batch,
-/// a prepare or a decision. Blocks 12..15 are kept for others.
+/// transaction have block 8, and only a decision another one. Blocks 11 and 12 go only with a call, a batch,
+/// a prepare or a decision. Blocks 13..15 are kept for others.
 /// </summary>
 public static partial class CommandCodec
 {
@@ -195,6 +196,11 @@ public static partial class CommandCodec
         {
             writer.UInt32((uint)command.ResultLimit);
         }
+
+        if (command.Start is { } start)
+        {
+            writer.Bytes(start.ToArray());
+        }
     }
 
     private static void EncodeKeyed(in Command command, ref ByteWriter writer)
@@ -259,7 +265,7 @@ public static partial class CommandCodec
         CommandOriginKind.Session => 3 * sizeof(ulong),
         CommandOriginKind.Token => sizeof(byte) + command.Origin.Token.Length + sizeof(ulong),
         _ => 0,
-    } + (command.ResultLimit == 0 ? 0 : sizeof(uint));
+    } + (command.ResultLimit == 0 ? 0 : sizeof(uint)) + (command.Start is null ? 0 : CommandStart.Bytes);
 
     private static int SizeOf(Condition condition) =>
         sizeof(byte) + (Condition.HasRevision(condition.Kind) ? sizeof(ulong) : 0);

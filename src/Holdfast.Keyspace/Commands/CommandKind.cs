@@ -144,4 +144,7 @@ public enum CommandFlags : ushort
 
     /// <summary>A block holds <see cref="Command.ResultLimit"/>.</summary>
     HasResultLimit = 1 << 11,
+
+    /// <summary>A block holds <see cref="Command.Start"/>.</summary>
+    HasStart = 1 << 12,
 }

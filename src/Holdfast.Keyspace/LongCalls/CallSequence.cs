@@ -32,6 +32,9 @@ internal sealed class CallSequence(CallScope scope, ulong actingMs, int resultLi
 
     public FinishedCalls Finished { get; private set; } = new();
 
+    /// <summary>Whether one of its calls has read the time.</summary>
+    public bool UsesTime { get; private set; }
+
     public bool IsDone => _running is null && _planned.Count == 0;
 
     public long Steps => _steps + (_running?.Call.Frame.Meter.Steps ?? 0);
@@ -153,6 +156,7 @@ internal sealed class CallSequence(CallScope scope, ulong actingMs, int resultLi
     {
         _work += call.Frame.Work + call.Result.Length;
         _resultBytes += call.Result.Length;
+        UsesTime |= call.UsesTime;
         bool isLast = _planned.Count == 0;
         if (!isLast)
         {

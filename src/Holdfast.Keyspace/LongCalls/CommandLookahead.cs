@@ -13,6 +13,9 @@ public sealed class CommandLookahead
 {
     private const int MaxWalks = 8;
 
+    // A call with more arguments takes longer than a slice.
+    private const int ManyArguments = KeyspaceOptions.DefaultSliceSteps / WorkMeter.TreeSteps;
+
     // A call of a batch is tried for this fraction of a slice, because most are far shorter than their keys suggest.
     private const int TriedFraction = 8;
 
@@ -31,6 +34,7 @@ public sealed class CommandLookahead
     private readonly KeyspaceArena _arena;
     private CallSequence? _calls;
     private StagedRecords? _staged;
+    private CommandStart? _start;
     private bool _isPlanned;
     private bool _keepsResults;
 
@@ -52,6 +56,9 @@ public sealed class CommandLookahead
     /// <summary>The steps that its calls have taken.</summary>
     public long Steps => _calls?.Steps ?? 0;
 
+    /// <summary>What the command needs as its <see cref="Command.Start"/> to use the results; null if they hold at any time.</summary>
+    public CommandStart? RequiredStart => _calls is { UsesTime: true } ? _start : null;
+
     private int ManyElements => _store.Options.SliceSteps / WorkMeter.TreeSteps;
 
     private long LargeKeyBytes => 2L * _store.Options.SliceSteps * WorkMeter.BytesPerStep;
@@ -68,7 +75,7 @@ public sealed class CommandLookahead
 
     /// <summary>Whether a call may take long, because of the size of its keys or its number of arguments.</summary>
     public static bool MayBeLong(ReadOnlySpan<byte> body) =>
-        WriteEffort.Of(body, CallBody.IsLarge(body) ? 0 : int.MaxValue) is not null;
+        WriteEffort.Of(body, CallBody.ArgumentCountOf(body) > ManyArguments ? 0 : int.MaxValue) is not null;
 
     /// <summary>Starts on a stored command that is to be applied next. True if <see cref="Step"/> has work to do.</summary>
     /// <param name="stored">The command.</param>
@@ -82,6 +89,17 @@ public sealed class CommandLookahead
         _lasting = stored;
         bool hasWork = Begin(stored.Span, earlier);
         _lasting = default;
+        return hasWork;
+    }
+
+    /// <summary>As <see cref="BeginInPlace"/>, for a command that is not proposed yet.</summary>
+    public bool BeginEarly(ReadOnlyMemory<byte> stored)
+    {
+        bool hasWork = BeginInPlace(stored);
+        _start = _calls is not null && _store.FeatureLevel >= FeatureLevels.StartTimes
+            && CommandCodec.TryDecodeOuter(stored.Span, out Command command) && command.RunsCalls
+                ? CommandStart.Of(command, _store)
+                : null;
         return hasWork;
     }
 
@@ -118,9 +136,16 @@ public sealed class CommandLookahead
             return false;
         }
 
+        // Only the run of a finish goes before other runs. A decision would keep its locks behind them.
+        bool isFinish = step.Is(TransactionFlags.Commits);
         for (var operations = new BatchOperations(batch.Value); !operations.IsAtEnd;)
         {
             ReadOnlySpan<byte> encoded = operations.ReadEncoded();
+            if (isFinish && KindOf(encoded) == CommandKind.Put && IsWorthStaging(encoded, note.Body.Operations.Length))
+            {
+                return true;
+            }
+
             if (MayBeLongInBatch(encoded) && (!CommandCodec.TryDecodeOperation(encoded, out Command operation, out _)
                 || operation.Kind != CommandKind.Call || MayTakeLong(operation.Value, operation.Slots)))
             {
@@ -178,7 +203,7 @@ public sealed class CommandLookahead
             _memory.TakeOver(earlier._memory);
         }
 
-        ulong actingMs = Math.Max(_store.Clock.TimeMs, command.StampMs);
+        ulong actingMs = CommandStart.ActingMsOf(command, _store);
         if (command.Kind == CommandKind.Put)
         {
             StageIfLong(command);
@@ -196,7 +221,7 @@ public sealed class CommandLookahead
         }
         else if (TransactionBody.TryRead(command.Value, out TransactionBody step))
         {
-            if (command.Kind == CommandKind.Prepare && IsWorthStaging(command.Value) && !_sessions.TryFind(step.Id, out _))
+            if (command.Kind == CommandKind.Prepare && IsWorthStaging(command.Value, _lasting.Length) && !_sessions.TryFind(step.Id, out _))
             {
                 byte[] key = new byte[SessionKey.TransactionSize];
                 SessionKey.WriteTransaction(key, step.Id);
@@ -460,19 +485,18 @@ public sealed class CommandLookahead
 
     private void StageIfLong(in Command put)
     {
-        if (IsWorthStaging(put.Value))
+        if (IsWorthStaging(put.Value, _lasting.Length))
         {
             Stage(put.Slot, Keep(put.Key), put.Value, headBytes: 0);
         }
     }
 
-    // A command that one slice could copy and hash is applied at once. Staged records are found by the address of their source, which
-    // another transaction could reuse if it is only borrowed.
-    private bool IsWorthStaging(ReadOnlySpan<byte> value) => _borrowed is null
-        && _lasting.Length >= (long)_store.Options.SliceSteps * WorkMeter.BytesPerStep / 2 && ValueChain.IsLong(value.Length);
+    // A command that one slice could copy and hash is applied at once.
+    private bool IsWorthStaging(ReadOnlySpan<byte> value, int commandBytes) =>
+        commandBytes >= (long)_store.Options.SliceSteps * WorkMeter.BytesPerStep / 2 && ValueChain.IsLong(value.Length);
 
     private void Stage(Slot slot, ReadOnlyMemory<byte> key, ReadOnlySpan<byte> bytes, int headBytes) =>
-        (_staged ??= new StagedRecords(_arena, _store)).Add(_lasting, slot, key, bytes, headBytes);
+        (_staged ??= new StagedRecords(_arena, _store, isOfNextEntry: this == _state.Lookahead)).Add(_lasting, slot, key, bytes, headBytes);
 
     private ReadOnlyMemory<byte> Keep(ReadOnlySpan<byte> body) =>
         _lasting.Span.Overlaps(body, out int offset) ? _lasting.Slice(offset, body.Length) : body.ToArray();

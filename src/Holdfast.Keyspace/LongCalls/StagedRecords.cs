@@ -6,7 +6,7 @@ namespace Holdfast.Keyspace;
 /// The long records that one command is about to store. They are copied and hashed in slices beforehand, so that applying the command only
 /// links them. They are no part of the state: a record that is not taken only costs time.
 /// </summary>
-internal sealed unsafe class StagedRecords(KeyspaceArena arena, RecordStore store)
+internal sealed unsafe class StagedRecords(KeyspaceArena arena, RecordStore store, bool isOfNextEntry)
 {
     // Copying bytes to new memory and hashing them costs about this many times as much as comparing them. Most of it is page faults.
     private const int FillCost = 8;
@@ -78,7 +78,8 @@ internal sealed unsafe class StagedRecords(KeyspaceArena arena, RecordStore stor
     /// </summary>
     public Record Take(RecordTable table, Slot slot, ReadOnlySpan<byte> key, ReadOnlySpan<byte> head, ReadOnlySpan<byte> bytes)
     {
-        if (!IsReady || !_source.Span.Overlaps(bytes, out int offset)
+        // Records are found by the address of their source. That of an earlier run may have been freed and reused.
+        if (!isOfNextEntry || !IsReady || !_source.Span.Overlaps(bytes, out int offset)
             || Remove(offset, slot, key, head.Length, bytes.Length) is not { } item)
         {
             return Record.None;

@@ -36,7 +36,7 @@ public readonly ref struct Piece
     /// <summary>Where <see cref="Bytes"/> are in the command.</summary>
     public int Offset { get; init; }
 
-    /// <summary>Empty unless the kind is <see cref="PieceKind.Data"/>.</summary>
+    /// <summary>Bytes of the command. <see cref="PieceKind.Apply"/> has none, or its <see cref="CommandStart"/>.</summary>
     public ReadOnlySpan<byte> Bytes { get; init; }
 
     /// <summary>Decodes the data of an entry.</summary>

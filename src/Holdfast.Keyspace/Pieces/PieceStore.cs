@@ -24,7 +24,8 @@ public sealed class PieceStore
     /// <summary>Stores the bytes of a piece. After the last piece of a command, removes all of them.</summary>
     /// <param name="piece">The piece.</param>
     /// <param name="hasRoom">Whether the node has heap memory to put a command of this size together early. Null stands for never.</param>
-    public void Apply(in Piece piece, Func<int, bool>? hasRoom)
+    /// <param name="allocate">Gives an array of at least this size.</param>
+    public void Apply(in Piece piece, Func<int, bool>? hasRoom, Func<int, byte[]> allocate)
     {
         if (piece.Kind != PieceKind.Data)
         {
@@ -42,7 +43,7 @@ public sealed class PieceStore
         _sessions.Put(key, piece.Bytes);
         if (piece.Offset == 0 && hasRoom?.Invoke(piece.CommandBytes) == true)
         {
-            _assembled[piece.Number] = Allocate(piece.CommandBytes);
+            _assembled[piece.Number] = allocate(piece.CommandBytes);
         }
 
         if (_assembled.TryGetValue(piece.Number, out byte[]? command))
@@ -52,17 +53,23 @@ public sealed class PieceStore
     }
 
     /// <summary>The command that a <see cref="PieceKind.Apply"/> completes. Changes no state.</summary>
-    public byte[] Assemble(in Piece last)
+    public ReadOnlyMemory<byte> Assemble(in Piece last, Func<int, byte[]> allocate)
     {
-        if (_assembled.TryGetValue(last.Number, out byte[]? command))
+        Memory<byte> command = (_assembled.GetValueOrDefault(last.Number) ?? Join(last, allocate)).AsMemory(0, last.CommandBytes);
+        if (!last.Bytes.IsEmpty)
         {
-            return command;
+            last.Bytes.CopyTo(CommandCodec.StartBlockOf(command.Span));
         }
 
-        // The node had no room when the first piece arrived, or that piece came with a snapshot.
-        command = Allocate(last.CommandBytes);
+        return command;
+    }
+
+    // The node had no room when the first piece arrived, or that piece came with a snapshot.
+    private byte[] Join(in Piece last, Func<int, byte[]> allocate)
+    {
+        byte[] command = allocate(last.CommandBytes);
         Span<byte> key = stackalloc byte[SessionKey.PieceSize];
-        for (int offset = 0; offset < command.Length;)
+        for (int offset = 0; offset < last.CommandBytes;)
         {
             SessionKey.WritePiece(key, last.Number, offset);
             Record record = _sessions.FirstWithPrefix(key);
@@ -82,13 +89,6 @@ public sealed class PieceStore
         {
             RemoveWithPrefix(SessionKey.PiecePrefix);
         }
-    }
-
-    private static byte[] Allocate(int length)
-    {
-        byte[] command = GC.AllocateUninitializedArray<byte>(length);
-        LargeCopies.Prepare(command);
-        return command;
     }
 
     private void RemoveRecords(uint number)

@@ -12,18 +12,13 @@ public static class OverdueDeadlines
             || (FirstVisibleToExpire(keyspace) is { IsNone: false } first && first.DeadlineMs <= nowMs));
 
     /// <summary>Whether a key, or one of its fields, is overdue.</summary>
-    public static bool Include(KeyspaceState keyspace, Slot slot, ReadOnlySpan<byte> key, ulong nowMs)
-    {
-        Record record = keyspace.Table.Find(slot, key);
-        if (record.IsNone || record.IsPast(keyspace.TimeMs))
-        {
-            return false;
-        }
+    public static bool Include(KeyspaceState keyspace, Slot slot, ReadOnlySpan<byte> key, ulong nowMs) =>
+        keyspace.Table.Find(slot, key) is { IsNone: false } record && AreBetween(record, keyspace.TimeMs, nowMs);
 
-        return record.IsPast(nowMs)
-            || (record.HasDueFields(nowMs) && FieldDeadlines.Of(record) is var fields
-                && fields.CountDue(nowMs) > fields.CountDue(keyspace.TimeMs));
-    }
+    /// <summary>Whether a key, or one of its fields, is visible at one time and has expired at a later one.</summary>
+    internal static bool AreBetween(Record record, ulong fromMs, ulong toMs) => !record.IsPast(fromMs)
+        && (record.IsPast(toMs)
+            || (record.HasDueFields(toMs) && FieldDeadlines.Of(record) is var fields && fields.CountDue(toMs) > fields.CountDue(fromMs)));
 
     private static Record FirstVisibleToExpire(KeyspaceState keyspace)
     {

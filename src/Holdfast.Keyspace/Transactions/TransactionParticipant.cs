@@ -75,7 +75,7 @@ internal sealed class TransactionParticipant(
 
         if (store.FeatureLevel < FeatureLevels.LocalTrials)
         {
-            Run(body, _clock.TimeMs, BatchUse.Trial, ref result, output);
+            Run(body, _clock.ActingMs, BatchUse.Trial, ref result, output);
             if (result.Status != ApplyStatus.Applied)
             {
                 return;
@@ -83,12 +83,12 @@ internal sealed class TransactionParticipant(
         }
         else if (output is not null)
         {
-            RunLocalTrial(body, _clock.TimeMs, ref result, output);
+            RunLocalTrial(body, _clock.ActingMs, ref result, output);
         }
 
-        if (store.Staged.Count == 0 || !sessions.TryNoteStaged(body.Id, _clock.TimeMs, command.Value, store))
+        if (store.Staged.Count == 0 || !sessions.TryNoteStaged(body.Id, _clock.ActingMs, command.Value, store))
         {
-            sessions.Note(body.Id, TransactionNoteKind.Intent, _clock.TimeMs, command.Value, untilMs: 0);
+            sessions.Note(body.Id, TransactionNoteKind.Intent, _clock.ActingMs, command.Value, untilMs: 0);
             store.StoredBytes += command.Value.Length;
         }
 
@@ -222,12 +222,12 @@ internal sealed class TransactionParticipant(
         if (body.Is(TransactionFlags.Flushes))
         {
             // A flush can't be undone, so a trial must show first that all operations succeed.
-            Run(body, _clock.TimeMs, BatchUse.Trial, ref result, output: null);
+            Run(body, _clock.ActingMs, BatchUse.Trial, ref result, output: null);
         }
 
         if (result.Status == ApplyStatus.Applied)
         {
-            Run(body, _clock.TimeMs, use, ref result, output);
+            Run(body, _clock.ActingMs, use, ref result, output);
         }
     }
 
@@ -240,7 +240,7 @@ internal sealed class TransactionParticipant(
         }
 
         var results = new ArrayBufferWriter<byte>();
-        Run(body, _clock.TimeMs, BatchUse.Kept, ref result, results);
+        Run(body, _clock.ActingMs, BatchUse.Kept, ref result, results);
         output?.Write(results.WrittenSpan);
         if (result.Status == ApplyStatus.Applied)
         {
@@ -286,9 +286,9 @@ internal sealed class TransactionParticipant(
         {
             CommandCodec.TryDecodeOuter(body.Operations, out Command batch);
             scoped ApplyResult done = default;
-            _clock.ActingMs = asOfMs;
+            (ulong actingMs, _clock.ActingMs) = (_clock.ActingMs, asOfMs);
             batches.Apply(batch, use, ref done, output, body);
-            _clock.ActingMs = _clock.TimeMs;
+            _clock.ActingMs = actingMs;
             (result.Status, result.Revision, result.FailedAt) = (done.Status, done.Revision, done.FailedAt);
         }
 

@@ -98,6 +98,35 @@ public sealed class StagedRecordTests : IDisposable
     }
 
     [Fact]
+    public void A_leader_copies_the_strings_of_a_transaction_before_it_proposes_the_finish()
+    {
+        Apply(Step(CommandKind.Prepare, Stored(Puts(0).ToCommand())));
+        byte[] finish = Step(CommandKind.Finish, []);
+        Assert.True(StoredNames.TryFindStep(finish, out _, out TransactionBody body) && _sliced.Lookahead.MayCommitTakeLong(body));
+
+        CommandLookahead early = _sliced.NewLookahead();
+        Assert.InRange(RunAhead(early, finish), Slices, 2 * Slices);
+        Assert.InRange(RunAhead(_sliced.Lookahead, finish, early), 1, Slices / 4);
+        early.Clear();
+
+        Assert.InRange(Apply(finish), 0, MaxStepsAtEntry);
+    }
+
+    [Fact]
+    public void An_early_run_stops_copying_when_its_transaction_is_finished()
+    {
+        Apply(Step(CommandKind.Prepare, Stored(Puts(0).ToCommand())));
+        CommandLookahead early = _sliced.NewLookahead();
+        Assert.True(early.Begin(Step(CommandKind.Finish, [])));
+        Assert.False(early.Step());
+
+        Apply(Step(CommandKind.Finish, []));
+
+        Assert.True(early.Step());
+        Assert.Empty(_sliced.Store.Staged);
+    }
+
+    [Fact]
     public void The_strings_of_a_batch_that_fails_halfway_are_freed()
     {
         byte[] command = Stored(Puts(0, failsAt: Strings / 2).ToCommand());

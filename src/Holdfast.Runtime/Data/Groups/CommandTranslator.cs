@@ -36,8 +36,15 @@ internal sealed class CommandTranslator(PlantedBugs bugs)
     /// <param name="stampMs">The leader's time, from which the command's times are counted; zero for none.</param>
     /// <param name="state">The keyspace that the command is for.</param>
     /// <param name="output">Where it is written.</param>
+    /// <param name="start">The <see cref="Command.Start"/>, if the command can have one.</param>
     public void Translate(
-        in Request request, Slot slot, PartitionBy partitionBy, ulong stampMs, KeyspaceState state, PooledBuffer output)
+        in Request request,
+        Slot slot,
+        PartitionBy partitionBy,
+        ulong stampMs,
+        KeyspaceState state,
+        PooledBuffer output,
+        in CommandStart? start = null)
     {
         _touchFlags = state.FeatureLevel >= FeatureLevels.Touches ? CommandFlags.Use : CommandFlags.None;
 
@@ -46,6 +53,11 @@ internal sealed class CommandTranslator(PlantedBugs bugs)
             : request.Operation == Operation.Batch ? BatchOf(request)
             : request.Operation.Row().IsStep ? StepOf(request)
             : CommandOf(request, slot, partitionBy);
+        if (start is not null && command.RunsCalls)
+        {
+            command.Start = start;
+        }
+
         command.StampMs = stampMs;
         command.Origin = OriginOf(request);
         command.ResultLimit = !command.TakesResultLimit ? 0

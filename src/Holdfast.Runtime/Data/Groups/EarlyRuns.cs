@@ -81,19 +81,26 @@ internal sealed class EarlyRuns(PartitionReplica replica)
     public bool HasResult(EngineSession session, in Request write) => Has(session, write) && !IsRunning(RunKey.Of(session, write));
 
     /// <summary>Adds a run for a write that has none, if the write is long.</summary>
-    public bool TryAdd(RunKey key, ReadOnlySpan<byte> command)
+    public bool TryAdd(RunKey key, ReadOnlySpan<byte> command, long deadlineMicros)
     {
         if (!IsLong(command))
         {
             return false;
         }
 
-        Add(new Run(key, command.ToArray()));
+        Add(new Run(key, command.ToArray(), deadlineMicros));
         return true;
     }
 
+    /// <summary>
+    /// The start that a write needs to use the result of its run; null if it needs none. A client may reuse the id of a refused request,
+    /// so the deadline must match too: no write may act before it was sent.
+    /// </summary>
+    public CommandStart? RequiredStart(RunKey key, long deadlineMicros) =>
+        Find(key) is { } run && (key.Session is null || run.DeadlineMicros == deadlineMicros) ? run.Calls?.RequiredStart : null;
+
     /// <summary>Whether a command in pieces has to wait for its run, which is added if needed. Its bytes are not copied.</summary>
-    public bool MustWaitInPlace(RunKey key, ReadOnlyMemory<byte> command)
+    public bool MustWaitInPlace(RunKey key, ReadOnlyMemory<byte> command, long deadlineMicros)
     {
         DropIfDeposed();
         if (Find(key) is { } known)
@@ -106,7 +113,7 @@ internal sealed class EarlyRuns(PartitionReplica replica)
         trial.Clear();
         if (isLong)
         {
-            Add(new Run(key, command));
+            Add(new Run(key, command, deadlineMicros));
         }
 
         return isLong;
@@ -160,7 +167,7 @@ internal sealed class EarlyRuns(PartitionReplica replica)
         if (run.Calls is null)
         {
             run.Calls = replica.Machine.State.NewLookahead();
-            run.IsDone = !run.Calls.BeginInPlace(run.Command);
+            run.IsDone = !run.Calls.BeginEarly(run.Command);
         }
         else
         {
@@ -258,11 +265,13 @@ internal sealed class EarlyRuns(PartitionReplica replica)
         return null;
     }
 
-    private sealed class Run(RunKey key, ReadOnlyMemory<byte> command)
+    private sealed class Run(RunKey key, ReadOnlyMemory<byte> command, long deadlineMicros)
     {
         public RunKey Key => key;
 
         public ReadOnlyMemory<byte> Command => command;
+
+        public long DeadlineMicros => deadlineMicros;
 
         /// <summary>The entry that must be applied before it starts; null until it is the current run.</summary>
         public LogIndex? After { get; set; }

@@ -30,6 +30,9 @@ internal sealed class LargeWrites(PartitionReplica replica)
     private readonly EntryBytes _proposedPieces = new();
     private readonly EntryBytes _completed = new();
     private readonly PooledBuffer _entry = new(leastBytes: 64, keptBytes: 64);
+
+    // The command of the last completed write. The results of its early run refer to it until its entry is applied.
+    private (ReadOnlyMemory<byte> Command, LogIndex Index)? _spent;
     private Term _term;
     private uint _lastNumber;
     private long _logRoomBytes;
@@ -38,7 +41,7 @@ internal sealed class LargeWrites(PartitionReplica replica)
     private bool _isTurnOfShortest;
 
     /// <summary>Whether <see cref="RunSlice"/> has something to do.</summary>
-    public bool NeedsSlices => _writes.Count > 0 && !_isRefused && !replica.Pace.StopsWrites && IsLeading && Next is not null
+    public bool NeedsSlices => _writes.Count > 0 && !_isRefused && IsLeading && Next is not null
         && _proposedPieces.BytesAfter(replica.Raft.Commit) <= _maxBytesBeforePiece;
 
     public bool IsEmpty => _writes.Count == 0;
@@ -52,8 +55,8 @@ internal sealed class LargeWrites(PartitionReplica replica)
 
     // Every second piece is for the write that has the least left. A step may hold locks elsewhere, and must not wait for a huge write.
     private Write? Next => _isTurnOfShortest
-        ? _writes.Where(static write => write.HasWork).MinBy(static write => write.ExpectedBytes - write.SentBytes)
-        : _writes.Find(static write => write.HasWork);
+        ? _writes.Where(CanAdvance).MinBy(static write => write.ExpectedBytes - write.SentBytes)
+        : _writes.Find(CanAdvance);
 
     private bool IsLeading => replica.Serves && replica.Raft.Term == _term;
 
@@ -68,10 +71,11 @@ internal sealed class LargeWrites(PartitionReplica replica)
     /// requests of the partition wait.
     /// </summary>
     public bool MustWait(WriteKey key) =>
-        Find(key) is { } write && (write.NeedsSlices || replica.LongWork.Early.MustWaitInPlace(write.RunKey, write.Command));
+        Find(key) is { } write
+        && (write.NeedsSlices || replica.LongWork.Early.MustWaitInPlace(write.RunKey, write.Command, key.DeadlineMicros));
 
     /// <summary>Starts to prepare the memory for a command of about this size.</summary>
-    public void Add(WriteKey key, RunKey runKey, int commandBytes, EngineOptions options, bool isInOrder)
+    public void Add(WriteKey key, RunKey runKey, int commandBytes, EngineOptions options, bool isInOrder, bool isPaced)
     {
         Update();
         if (_term != replica.Raft.Term)
@@ -84,7 +88,12 @@ internal sealed class LargeWrites(PartitionReplica replica)
 
         // The leader's own clients may use only half of the room in the log, so pieces must not keep that half full.
         _logRoomBytes = (options.Raft.MaxUncommittedBytes / 2) - 1;
-        _writes.Add(new Write(key, ++_lastNumber, commandBytes, options.PieceBytes) { RunKey = runKey, IsInOrder = isInOrder });
+        _writes.Add(new Write(key, ++_lastNumber, commandBytes, options.PieceBytes)
+        {
+            RunKey = runKey,
+            IsInOrder = isInOrder,
+            IsPaced = isPaced,
+        });
         replica.LongWork.Scheduler.Add(replica.LongWork);
     }
 
@@ -100,17 +109,18 @@ internal sealed class LargeWrites(PartitionReplica replica)
     }
 
     /// <summary>Proposes the entry that applies a write whose pieces are all proposed.</summary>
-    public ProposeResult Complete(WriteKey key, out EntryId entry)
+    public ProposeResult Complete(WriteKey key, CommandStart? start, out EntryId entry)
     {
         Write? write = Find(key);
         Invariant.Require(write is { IsSent: true }, "a write is completed only after all of its pieces");
-        ProposeResult result = Propose(write!, PieceKind.Apply, length: 0, out entry);
+        ProposeResult result = Propose(write!, PieceKind.Apply, start?.ToArray(), out entry);
         if (result == ProposeResult.Accepted)
         {
             _writes.Remove(write!);
             _ = _completed.BytesAfter(replica.Raft.Applied);
             _completed.Add(entry.Index, PendingBytesOf(write!));
             replica.Locks.Proposed(write!.Command.Span);
+            _spent = write.Command.Length < SharedArrays.MinBytes ? (write.Command, entry.Index) : null;
         }
 
         return result;
@@ -136,7 +146,7 @@ internal sealed class LargeWrites(PartitionReplica replica)
         int pieceBytes = NextPieceBytes(write, groups);
         int length = write.IsAbandoned ? 0 : Math.Min(pieceBytes, write.Command.Length - write.SentBytes);
         PieceKind kind = write.IsAbandoned ? PieceKind.Drop : PieceKind.Data;
-        _isRefused = Propose(write, kind, length, out EntryId entry) != ProposeResult.Accepted;
+        _isRefused = Propose(write, kind, write.Command.Span.Slice(write.SentBytes, length), out EntryId entry) != ProposeResult.Accepted;
         if (_isRefused)
         {
             return false;
@@ -184,6 +194,12 @@ internal sealed class LargeWrites(PartitionReplica replica)
     public void Update()
     {
         _isRefused = false;
+        if (_spent is var (command, index) && replica.StateIndex >= index && replica.LongWork.Early.IsEmpty)
+        {
+            PieceEntries.Recycle(command);
+            _spent = null;
+        }
+
         if (_writes.Count > 0 && !IsLeading)
         {
             DropAll();
@@ -214,12 +230,14 @@ internal sealed class LargeWrites(PartitionReplica replica)
         return Math.Max(Math.Min(write.PieceBytes, MinPieceBytes), write.PieceBytes / Math.Min(others + 1, MaxPieceDivisor));
     }
 
+    private bool CanAdvance(Write write) => write.HasWork && !(write.IsPaced && replica.Pace.StopsWrites);
+
     // After the last piece, the write's records are built in the memory of the keys, and must not count twice.
     private long PendingBytesOf(Write write) => write.IsAbandoned ? 0
         : !write.IsSent ? write.ExpectedBytes
         : write.ExpectedBytes - Math.Clamp(replica.Machine.State.UsedBytes - write.UsedBytesAtLastPiece, 0, write.ExpectedBytes);
 
-    private ProposeResult Propose(Write write, PieceKind kind, int length, out EntryId entry)
+    private ProposeResult Propose(Write write, PieceKind kind, ReadOnlySpan<byte> bytes, out EntryId entry)
     {
         new Piece
         {
@@ -227,7 +245,7 @@ internal sealed class LargeWrites(PartitionReplica replica)
             Number = write.Number,
             CommandBytes = write.Command.Length,
             Offset = write.SentBytes,
-            Bytes = write.Command.Span.Slice(write.SentBytes, length),
+            Bytes = bytes,
         }.Write(_entry);
         ProposeResult result = replica.Raft.ProposePiece(_entry.Written, out entry);
         _entry.Clear();
@@ -258,6 +276,9 @@ internal sealed class LargeWrites(PartitionReplica replica)
         public RunKey RunKey { get; init; }
 
         public bool IsInOrder { get; init; }
+
+        /// <summary>Whether it waits while writes are stopped for a replica's copy.</summary>
+        public bool IsPaced { get; init; }
 
         public PooledBuffer Buffer { get; } = new(leastBytes: 0, keptBytes: 0);
 

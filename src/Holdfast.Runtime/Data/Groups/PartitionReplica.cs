@@ -158,7 +158,8 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
             {
                 bool isCommand = next[i].Kind == EntryKind.Command;
                 Entry entry = isCommand ? next[i] : Machine.State.Pieces.Resolve(next[i]);
-                if (!LongWork.MayApply(entry, isAssembled: entry.Kind != next[i].Kind))
+                bool isAssembled = entry.Kind != next[i].Kind;
+                if (!LongWork.MayApply(entry, isAssembled))
                 {
                     return;
                 }
@@ -170,6 +171,11 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
                 }
 
                 base.Apply(new ReadOnlySpan<Entry>(in entry));
+                if (isAssembled)
+                {
+                    PieceEntries.Recycle(entry.Data);
+                }
+
                 Locks.Reached(entry.Id.Index);
                 Machine.State.Indexes.KeepUp();
                 AppliedWrites += IsCurrent && Machine.State.Revision != revision ? 1 : 0;

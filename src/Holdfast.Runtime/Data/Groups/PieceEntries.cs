@@ -1,3 +1,5 @@
+using System.Runtime.InteropServices;
+using Holdfast.Buffers;
 using Holdfast.Consensus;
 using Holdfast.Keyspace;
 
@@ -12,18 +14,40 @@ internal static class PieceEntries
 
     /// <summary>The next entry to apply, as if its command had fit into one. Any other entry is returned as it is.</summary>
     public static Entry Resolve(this PieceStore pieces, in Entry entry) =>
-        entry.CompletesCommand() ? new Entry(entry.Id, EntryKind.Command, pieces.Assemble(Piece.Read(entry.Data.Span))) : entry;
+        entry.CompletesCommand() ? new Entry(entry.Id, EntryKind.Command, pieces.Assemble(Piece.Read(entry.Data.Span), Allocate)) : entry;
 
     /// <summary>Stores or removes pieces for an entry. Called after <see cref="Resolve"/>, and before the command is applied.</summary>
     public static void Update(this PieceStore pieces, in Entry entry, Func<int, bool>? hasRoom)
     {
         if (entry.Kind == EntryKind.Piece)
         {
-            pieces.Apply(Piece.Read(entry.Data.Span), hasRoom);
+            pieces.Apply(Piece.Read(entry.Data.Span), hasRoom, Allocate);
         }
         else if (entry.Kind == EntryKind.NoOp)
         {
             pieces.DropAll();
         }
+    }
+
+    /// <summary>Lets the next command reuse the memory of one that nobody reads any more. New memory costs more than the copy.</summary>
+    public static void Recycle(ReadOnlyMemory<byte> command)
+    {
+        if (command.Length < SharedArrays.MinBytes && MemoryMarshal.TryGetArray(command, out ArraySegment<byte> rented))
+        {
+            BufferPool.Return(rented.Array!);
+        }
+    }
+
+    // The pool rounds sizes up, which would waste too much for a huge command.
+    private static byte[] Allocate(int length)
+    {
+        if (length < SharedArrays.MinBytes)
+        {
+            return BufferPool.Rent(length);
+        }
+
+        byte[] command = GC.AllocateUninitializedArray<byte>(length);
+        LargeCopies.Prepare(command);
+        return command;
     }
 }

@@ -171,6 +171,11 @@ internal sealed class GroupLoad(GroupId group, RecoveredGroup recovered, Snapsho
             {
                 Apply(entry.Id.Index, entry.Data.Span);
             }
+
+            if (entry.Kind != logged.Kind)
+            {
+                PieceEntries.Recycle(entry.Data);
+            }
         }
     }
 

@@ -118,6 +118,19 @@ public sealed class OutrunLearnerTests : IDisposable
         Assert.True(write.Replies[0].IsDone, $"{write.Replies[0]}");
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_stop_holds_back_the_pieces_of_a_write_but_not_those_of_a_decision(bool isDecision)
+    {
+        StartMove(writerNode: Leader.Raft.Id.Node.Value);
+        WriteUntil(() => Leader.Pace.StopsWrites);
+
+        Leader.LongWork.Large.Add(default, default, ValueBytes, _cluster.Options(0, Nodes, 1), isInOrder: false, isPaced: !isDecision);
+
+        Assert.Equal(isDecision, Leader.LongWork.Large.NeedsSlices);
+    }
+
     [Fact]
     public void Writes_resume_if_the_copy_stalls()
     {

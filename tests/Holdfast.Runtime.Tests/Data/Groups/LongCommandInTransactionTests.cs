@@ -1,6 +1,7 @@
 using System.Text;
 using Holdfast.Api;
 using Holdfast.Buffers;
+using Holdfast.Runtime.Data.Groups;
 using Holdfast.Runtime.Tests.Fakes;
 using static Holdfast.Runtime.Tests.Fakes.Requests;
 
@@ -162,6 +163,67 @@ public sealed class LongCommandInTransactionTests : IDisposable
         AssertOtherKeysAreServedUntil(() => sink.Find(1) is not null);
 
         Assert.All(keys, key => Assert.Equal(["5000"], _client.Run($"SCard {key}")));
+    }
+
+    [Theory]
+    [InlineData("RPush {a}log 1", "LLen {a}log")]
+    [InlineData("RPush {a}log 1", "RPush {b}log 1")]
+    [InlineData("RPush {b}log 1", "LLen {b}log")]
+    public void Other_keys_are_served_during_a_long_write_that_depends_on_the_time(string first, string last)
+    {
+        _client.Run([.. Enumerable.Range(1, 1_000).Select(static id => $"XAdd {{a}}stream {id}-1 f v"), "XGroupCreate {a}stream g 0"]);
+
+        BatchSink write = _client.Begin(node: 0, token: "", first, "XReadGroup {a}stream g c 0 \0 >", last);
+        AssertOtherKeysAreServedUntil(() => write.Reply is not null);
+
+        Assert.EndsWith("1000-1 *2 f v", CommandClient.Results(write)[1], StringComparison.Ordinal);
+        Assert.Equal(["2"], _client.Run("XAck {a}stream g 1-1 1000-1"));
+    }
+
+    [Fact]
+    public void Other_keys_are_served_during_a_write_in_pieces_that_depends_on_the_time_and_all_replicas_agree()
+    {
+        using var cluster = TestCluster.Formed(
+            nodes: 3, partitions: 1, static options => options with { SliceSteps = 1_000, MaxEntryBytes = 4_096, PieceBytes = 4_096 });
+        var client = new CommandClient(cluster);
+        client.Run("Put {a}other 0");
+        cluster.Nodes.ToList().ForEach(static node => node.TakesOneTurn = true);
+        string pairs = string.Join(' ', Enumerable.Range(0, 3_000).Select(static i => $"f{i} v"));
+
+        BatchSink write = client.Begin(node: 0, token: "", $"HSetEx {{a}}hash EX 1000 FIELDS 3000 {pairs}");
+        while (write.Reply is null)
+        {
+            BatchSink other = client.Begin(node: 0, token: "", "Put {a}other 1");
+            cluster.Steps(30);
+            Assert.Equal(FaultCode.None, other.Reply?.Fault);
+        }
+
+        Assert.Equal(["1"], CommandClient.Results(write));
+        PartitionReplica[] replicas = [.. cluster.Nodes.SelectMany(static node => node.Engine.Replicas.OfType<PartitionReplica>())];
+        cluster.Until(() => replicas.DistinctBy(static replica => replica.Raft.Applied).Count() == 1);
+        Assert.Single(replicas.DistinctBy(static replica => replica.Machine.State.Checksum));
+    }
+
+    [Fact]
+    public void Other_keys_are_served_during_a_write_with_many_arguments()
+    {
+        BatchSink write = _client.Begin(node: 0, token: "", $"SAdd {{a}}set {string.Join(' ', Enumerable.Range(0, Elements))}");
+
+        AssertOtherKeysAreServedUntil(() => write.Reply is not null);
+
+        Assert.Equal([$"{Elements}"], CommandClient.Results(write));
+    }
+
+    [Fact]
+    public void A_read_of_many_stream_entries_runs_in_slices()
+    {
+        _client.Run([.. Enumerable.Range(1, 1_000).Select(static id => $"XAdd {{a}}stream {id}-1 f v")]);
+
+        BatchSink read = _client.Begin(node: 0, token: "", "XRead {a}stream 0 \0 0-0");
+        _cluster.Steps(10);
+
+        Assert.Null(read.Reply);
+        Assert.EndsWith("1000-1 *2 f v", CommandClient.Results(_client.Wait(read))[0], StringComparison.Ordinal);
     }
 
     [Fact]

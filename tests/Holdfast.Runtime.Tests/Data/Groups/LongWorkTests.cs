@@ -1,4 +1,5 @@
 using Holdfast.Api;
+using Holdfast.Runtime.Data.Groups;
 using Holdfast.Runtime.Tests.Fakes;
 using static Holdfast.Runtime.Tests.Fakes.Requests;
 
@@ -192,6 +193,21 @@ public sealed class LongWorkTests : IDisposable
         Assert.True(isStillReading, "the other client waited for the long read");
         Assert.DoesNotContain("newcomer", _sink.Find(2)!.Payload, StringComparison.Ordinal);
         Assert.All(Enumerable.Range(1, Rounds), round => Assert.Equal($"{round - 1}", _sink.Find(100 + (ulong)round)!.Payload));
+    }
+
+    [Fact]
+    public void A_deposed_leader_stops_counting_what_its_uncommitted_writes_would_copy()
+    {
+        uint leader = Leader;
+        var replica = (PartitionReplica)_cluster[leader].Engine.FindReplica(new Primitives.PartitionId(1).Group)!;
+        _cluster.Network.CutOff(TestCluster.AddressOf(leader));
+        Open(leader).Submit(Call(2, Function.SetRange, ["{a}padded", "1000000", "x"]));
+        _cluster.Until(() => replica.Copying.BytesAfter(replica.Raft.Applied) > 0);
+
+        _cluster.Until(() => !replica.IsLeader);
+        _cluster.Steps(2);
+
+        Assert.Equal(0, replica.Copying.BytesAfter(replica.Raft.Applied));
     }
 
     [Fact]

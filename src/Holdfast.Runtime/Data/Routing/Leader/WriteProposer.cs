@@ -1,6 +1,7 @@
 using Holdfast.Api;
 using Holdfast.Buffers;
 using Holdfast.Consensus;
+using Holdfast.Keyspace;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Groups;
 using Holdfast.Runtime.Data.PubSub;
@@ -86,11 +87,12 @@ internal sealed class WriteProposer(RequestPathSetup setup, ReplyRoom replyRoom,
         LargeWrites large = replica.LongWork.Large;
         if (!large.Has(write.Key))
         {
-            large.Add(write.Key, write.RunKey, CommandBytesOf(write), setup.Options, write.Request.IsInOrder);
+            large.Add(write.Key, write.RunKey, CommandBytesOf(write), setup.Options, write.Request.IsInOrder, IsPaced(write));
         }
         else if (large.BufferToFill(write.Key) is { } buffer)
         {
-            TranslateForLog(replica, write.Request, write.Slot, buffer);
+            // The last entry fills in the start, if the write turns out to need one.
+            Translate(write, write.Request, NeedsStamp(replica, write.Request), default(CommandStart), buffer);
             large.Filled(write.Key);
         }
 
@@ -120,11 +122,11 @@ internal sealed class WriteProposer(RequestPathSetup setup, ReplyRoom replyRoom,
         }
 
         ProposeResult result = isApplied ? AppendStandIn(write, out EntryId id)
-            : isInPieces ? replica.LongWork.Large.Complete(write.Key, out id)
+            : isInPieces ? replica.LongWork.Large.Complete(write.Key, StartOf(write), out id)
 #if SHIPPING
-            : Append(replica, request, write.Slot, out id);
+            : Append(write, request, out id);
 #else
-            : AppendWithPlantedBugs(replica, request, write.Slot, out id);
+            : AppendWithPlantedBugs(write, request, out id);
 #endif
         if (result == ProposeResult.Accepted)
         {
@@ -160,8 +162,8 @@ internal sealed class WriteProposer(RequestPathSetup setup, ReplyRoom replyRoom,
             return false;
         }
 
-        Translate(write.Replica, write.Request, write.Slot, isStamped: CommandTranslator.SpeaksOfTime(write.Request), _command);
-        bool isAdded = write.Replica.LongWork.Early.TryAdd(write.RunKey, _command.Written);
+        Translate(write, write.Request, isStamped: CommandTranslator.SpeaksOfTime(write.Request), start: null, _command);
+        bool isAdded = write.Replica.LongWork.Early.TryAdd(write.RunKey, _command.Written, write.DeadlineMicros);
         _command.Clear();
         return isAdded;
     }
@@ -178,7 +180,7 @@ internal sealed class WriteProposer(RequestPathSetup setup, ReplyRoom replyRoom,
         Request standIn = batch.ToRequest("0"u8);
         (standIn.Session, standIn.Fingerprint) = (retry.Request.Session, retry.Request.Fingerprint);
         standIn.Token = retry.Request.Token;
-        return Append(retry.Replica, standIn, retry.Slot, out id);
+        return Append(retry, standIn, out id);
     }
 
     private byte[] KeepMessages(PartitionReplica replica, EntryId entry, ReadOnlySpan<byte> messages)
@@ -188,9 +190,10 @@ internal sealed class WriteProposer(RequestPathSetup setup, ReplyRoom replyRoom,
         return messages.ToArray();
     }
 
-    private ProposeResult Append(PartitionReplica replica, in Request request, Slot slot, out EntryId id)
+    private ProposeResult Append(in LeaderRequest write, in Request request, out EntryId id)
     {
-        TranslateForLog(replica, request, slot, _command);
+        PartitionReplica replica = write.Replica;
+        Translate(write, request, NeedsStamp(replica, request), StartOf(write), _command);
         ProposeResult result = replica.Raft.Propose(_command.Written, out id);
         if (request.Operation is Operation.Prepare or Operation.Decide or Operation.Finish or Operation.Flush
             && result == ProposeResult.Accepted)
@@ -202,34 +205,34 @@ internal sealed class WriteProposer(RequestPathSetup setup, ReplyRoom replyRoom,
         return result;
     }
 
-    private void TranslateForLog(PartitionReplica replica, in Request request, Slot slot, PooledBuffer output)
-    {
-        bool isStamped = CommandTranslator.SpeaksOfTime(request) || setup.WallClock.IsStampDue(replica.Machine.State.TimeMs)
-            || replica.Expiry.MayBeOverdue;
-        _translator.AheadMs = replica.AheadMs;
-        Translate(replica, request, slot, isStamped, output);
-    }
+    private static CommandStart? StartOf(in LeaderRequest write) =>
+        write.Replica.LongWork.Early is { IsEmpty: false } runs ? runs.RequiredStart(write.RunKey, write.DeadlineMicros) : null;
 
-    private void Translate(PartitionReplica replica, in Request request, Slot slot, bool isStamped, PooledBuffer output)
+    private bool NeedsStamp(PartitionReplica replica, in Request request) =>
+        CommandTranslator.SpeaksOfTime(request) || setup.WallClock.IsStampDue(replica.Machine.State.TimeMs) || replica.Expiry.MayBeOverdue;
+
+    private void Translate(in LeaderRequest write, in Request request, bool isStamped, in CommandStart? start, PooledBuffer output)
     {
+        PartitionReplica replica = write.Replica;
+        _translator.AheadMs = replica.AheadMs;
         _translator.ReplicaResultLimit = setup.Admission.Buffers.ResultLimitOf(replica);
         ulong stampMs = isStamped ? setup.WallClock.UnixMs : 0;
-        _translator.Translate(request, slot, setup.Table.PartitionBy, stampMs, replica.Machine.State, output);
+        _translator.Translate(request, write.Slot, setup.Table.PartitionBy, stampMs, replica.Machine.State, output, start);
     }
 
 #if !SHIPPING
-    private ProposeResult AppendWithPlantedBugs(PartitionReplica replica, in Request request, Slot slot, out EntryId id)
+    private ProposeResult AppendWithPlantedBugs(in LeaderRequest write, in Request request, out EntryId id)
     {
-        _translator.TokenSalt = setup.Options.Bugs.ForgetsTokensOfOthers ? replica.Raft.Term.Value : 0;
+        _translator.TokenSalt = setup.Options.Bugs.ForgetsTokensOfOthers ? write.Replica.Raft.Term.Value : 0;
         if (!setup.Options.Bugs.SplitsBatches || request.Operation != Operation.Batch || !request.Session.IsNone || !request.Token.IsEmpty)
         {
-            return Append(replica, request, slot, out id);
+            return Append(write, request, out id);
         }
 
-        return AppendInParts(replica, request, slot, out id);
+        return AppendInParts(write, request, out id);
     }
 
-    private ProposeResult AppendInParts(PartitionReplica replica, in Request request, Slot slot, out EntryId id)
+    private ProposeResult AppendInParts(in LeaderRequest write, in Request request, out EntryId id)
     {
         ProposeResult result = default;
         id = default;
@@ -241,7 +244,7 @@ internal sealed class WriteProposer(RequestPathSetup setup, ReplyRoom replyRoom,
             consumed = operation.Operation == Operation.Get ? rest.Length : consumed;
             part.Value = rest[..consumed];
             rest = rest[consumed..];
-            result = Append(replica, part, slot, out id);
+            result = Append(write, part, out id);
         }
 
         return result;
