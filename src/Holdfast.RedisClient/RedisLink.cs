@@ -121,6 +121,23 @@ public sealed class RedisLink : IAsyncDisposable
         return replies;
     }
 
+    /// <summary>Logs in or, without a secret, checks that no login is required. Returns the server's refusal, or null.</summary>
+    /// <remarks>Temporary errors, such as LOADING, don't count as a refusal.</remarks>
+    /// <exception cref="IOException">The connection was lost.</exception>
+    public async Task<string?> FindLoginErrorAsync(string? user, string? secret, CancellationToken cancellationToken)
+    {
+        try
+        {
+            (await CallAsync(secret is null ? ["PING"] : AuthCommand(user, secret), cancellationToken)).OrThrow();
+            return null;
+        }
+        catch (RedisErrorException error)
+        {
+            bool isRefusal = error.Code is "NOAUTH" or "WRONGPASS" || (secret is not null && error.Code == "ERR");
+            return isRefusal ? WithoutArguments(error) : null;
+        }
+    }
+
     /// <inheritdoc/>
     public ValueTask DisposeAsync() => _stream.DisposeAsync();
 
@@ -144,12 +161,17 @@ public sealed class RedisLink : IAsyncDisposable
 
         if (options.Secret is { } secret)
         {
-            // Before version 6 a Redis has no users, and takes the password alone.
-            await link.StartAsync(options.User is { } user ? ["AUTH", user, secret] : ["AUTH", secret], cancellationToken);
+            await link.StartAsync(AuthCommand(options.User, secret), cancellationToken);
         }
 
         return link;
     }
+
+    // Before version 6 a Redis has no users, and takes the password alone.
+    private static RedisWord[] AuthCommand(string? user, string secret) => user is null ? ["AUTH", secret] : ["AUTH", user, secret];
+
+    // A Redis whose AUTH command is renamed quotes the arguments, and so the password, in its "unknown command" error.
+    private static string WithoutArguments(RedisErrorException error) => error.Message.Split(", with args", 2)[0].TrimEnd('.');
 
     /// <summary>Sends a command without which the connection is of no use.</summary>
     private async Task StartAsync(RedisWord[] words, CancellationToken cancellationToken)
@@ -157,6 +179,13 @@ public sealed class RedisLink : IAsyncDisposable
         try
         {
             (await CallAsync(words, cancellationToken)).OrThrow();
+        }
+        catch (RedisErrorException refusal)
+        {
+            await DisposeAsync();
+
+            // The error code must remain the first word.
+            throw new RedisErrorException($"{WithoutArguments(refusal)} (from {Name}).");
         }
         catch
         {

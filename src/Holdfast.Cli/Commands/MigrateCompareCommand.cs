@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Text.Json;
 using Holdfast.Cli.Hosting;
+using Holdfast.Cli.Http;
 using Holdfast.Cli.Output;
 using Holdfast.Cli.Settings;
 using Holdfast.Client;
@@ -32,11 +33,13 @@ internal sealed class MigrateCompareCommand : ClientCommand
 
     protected override async Task<int> RunAsync(Invocation call, CancellationToken cancellationToken)
     {
-        HoldfastClientOptions cluster = ClientSettings.Options(call.Settings, patient: false);
+        HoldfastClientOptions cluster =
+            await SecretOwner.AddToAsync(ClientSettings.Options(call.Settings, patient: false), cancellationToken);
         var progress = new ProgressLine(call.Host.Error, call.Host.ErrorIsTerminal, call.Host.Clock, "keys");
         ComparisonResult found;
         try
         {
+            await MigrationLogin.CheckAsync(OldServer.AddressIn(call), cluster, cancellationToken);
             TimeSpan later = await TellStateAsync(call, cluster, cancellationToken);
             var comparison = new Comparison(
                 async stop => new ServerPair(await OldServer.OpenAsync(call, stop), await RedisLink.OpenAsync(cluster, stop)), later, call.Flags.GetValue(Sample), call.Host.Clock, progress.Show);

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Holdfast.Cli.Hosting;
+using Holdfast.Cli.Http;
 using Holdfast.Cli.Output;
 using Holdfast.Cli.Settings;
 using Holdfast.Client;
@@ -26,11 +27,13 @@ internal sealed class MigrateFollowCommand : ClientCommand
 
     protected override async Task<int> RunAsync(Invocation call, CancellationToken cancellationToken)
     {
-        HoldfastClientOptions options = ClientSettings.Options(call.Settings, patient: true);
+        HoldfastClientOptions options =
+            await SecretOwner.AddToAsync(ClientSettings.Options(call.Settings, patient: true), cancellationToken);
         var progress = new ConsoleProgress(call.Host);
         bool replace = call.Flags.GetValue(Replace);
         if (OldServer.HoldfastIn(call, options) is { } other)
         {
+            other = await SecretOwner.AddToAsync(other, cancellationToken);
             await using ClientLease old = call.Host.Connect(other);
             await new HoldfastFollower(call.Host.Clock, call.Client, options, other, progress).RunAsync(old.Client, replace, cancellationToken);
             return ExitStatus.Done;

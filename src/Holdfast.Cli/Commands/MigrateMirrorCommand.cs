@@ -1,4 +1,5 @@
 using Holdfast.Cli.Hosting;
+using Holdfast.Cli.Http;
 using Holdfast.Cli.Output;
 using Holdfast.Cli.Settings;
 using Holdfast.Client;
@@ -23,7 +24,8 @@ internal sealed class MigrateMirrorCommand : ClientCommand
             throw new UsageException("remove the database number from the old server's address: all databases are mirrored");
         }
 
-        HoldfastClientOptions options = ClientSettings.Options(call.Settings, patient: true);
+        HoldfastClientOptions options =
+            await SecretOwner.AddToAsync(ClientSettings.Options(call.Settings, patient: true), cancellationToken);
         await new Mirror(call.Host.Clock, call.Client, options, server, new ConsoleProgress(call.Host)).RunAsync(cancellationToken);
         return ExitStatus.Done;
     }

@@ -89,7 +89,7 @@ internal static class OldServer
         catch (RedisErrorException refusal)
         {
             throw new CommandFailedException(
-                $"{address} rejected the login: {refusal.Message}; set REDISCLI_AUTH to its password", ExitStatus.Refused);
+                $"the source rejected the login: {refusal.Message.TrimEnd('.')}; set REDISCLI_AUTH to its password", ExitStatus.Refused);
         }
     }
 }

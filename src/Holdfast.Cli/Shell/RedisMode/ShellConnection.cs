@@ -1,8 +1,5 @@
-using System.Text.Json;
 using Holdfast.Cli.Http;
 using Holdfast.Client;
-using Holdfast.Client.Cluster;
-using Holdfast.Client.Connections;
 using Holdfast.Redis;
 using Holdfast.RedisClient;
 
@@ -30,11 +27,7 @@ internal sealed class ShellConnection : IAsyncDisposable
     /// <exception cref="RedisErrorException">The login was refused.</exception>
     public static async Task<ShellConnection> OpenAsync(HoldfastClientOptions options, CancellationToken cancellationToken)
     {
-        if (options is { User: null, Secret: not null })
-        {
-            options = options with { User = await FindUserAsync(options, cancellationToken) };
-        }
-
+        options = await SecretOwner.AddToAsync(options, cancellationToken);
         return new ShellConnection(await RedisLink.OpenAsync(options, cancellationToken));
     }
 
@@ -74,30 +67,5 @@ internal sealed class ShellConnection : IAsyncDisposable
         await ((Task)_next).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await _link.DisposeAsync();
         _closed.Dispose();
-    }
-
-    /// <summary>The owner of the secret, or null. HTTP accepts a secret alone, but AUTH would take it for the default user's.</summary>
-    private static async Task<string?> FindUserAsync(HoldfastClientOptions options, CancellationToken cancellationToken)
-    {
-        using HttpClient http = NodeHttp.Open(options);
-        using var bound = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        bound.CancelAfter(options.Timeout);
-        try
-        {
-            using HttpResponseMessage? response =
-                await FirstNode.SendAsync(http, options, HttpMethod.Get, "/v1/session", [], new FailureLog(), bound.Token);
-            if (response is not { IsSuccessStatusCode: true })
-            {
-                return null;
-            }
-
-            using JsonDocument session = JsonDocument.Parse(await response.Content.ReadAsByteArrayAsync(bound.Token));
-            return session.RootElement.TryGetProperty("user", out JsonElement user) ? user.GetString() : null;
-        }
-        catch (Exception failure) when (failure is HttpRequestException or JsonException or OperationCanceledException)
-        {
-            cancellationToken.ThrowIfCancellationRequested();
-            return null;
-        }
     }
 }
