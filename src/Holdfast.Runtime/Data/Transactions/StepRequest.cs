@@ -51,9 +51,11 @@ internal static class StepRequest
     /// </param>
     /// <param name="output">Where it is written.</param>
     /// <param name="operations">Further <see cref="TransactionBody.Operations"/>, which are the end of a body.</param>
-    public static void Write(
+    /// <param name="leavesGap">Whether the caller copies those later.</param>
+    /// <returns>Where they start in the output.</returns>
+    public static int Write(
         Operation operation, PartitionId partition, ulong id, uint timeoutMs, in TransactionBody body, scoped in Request asked,
-        PooledBuffer output, ChunkedBuffer? operations = null)
+        PooledBuffer output, ChunkedBuffer? operations = null, bool leavesGap = false)
     {
         var step = new Request
         {
@@ -72,9 +74,19 @@ internal static class StepRequest
         output.GetSpan(step.EncodedBytes + body.EncodedBytes + (int)(operations?.Length ?? 0));
         Range header = output.SkipHeader(step.EncodedBytes - step.Messages.Length);
         body.Write(output);
-        operations?.CopyTo(output);
+        int operationsAt = output.Written.Length;
+        if (leavesGap)
+        {
+            output.Advance((int)operations!.Length);
+        }
+        else
+        {
+            operations?.CopyTo(output);
+        }
+
         step.Value = output.Reopen(header, step.Messages.Length);
         step.Write(output);
         output.RequireInPlace(step.Value, step.Messages.Length);
+        return operationsAt;
     }
 }

@@ -107,6 +107,29 @@ public sealed class LargeTransactionTests : IDisposable
         Assert.Equal(value, client.Get(0, SpreadScene.KeyIn(Partitions - 1)));
     }
 
+    [Theory]
+    [Trait("Tier", "Extended")]
+    [InlineData(0)]
+    [InlineData(1)]
+    public void A_huge_share_of_one_partition_is_copied_in_slices_and_arrives_whole(int partition)
+    {
+        using var cluster = TestCluster.Formed(nodes: 1, Partitions, segmentBytes: 64 << 20);
+        cluster.Until(() => ReplicasOf(cluster[0]).All(one => one.Machine.State.FeatureLevel == FeatureLevels.Newest));
+        string[] keys = [.. Enumerable.Range(0, 5).Select(i => $"{{{SpreadScene.KeyIn(partition)}}}{i}")];
+        string ValueOf(string key) => string.Concat(Enumerable.Repeat(key, (5 << 20) / key.Length));
+        var client = new BatchClient(cluster);
+        client.Add(Operation.Put, SpreadScene.KeyIn(1 - partition), "small");
+        Array.ForEach(keys, key => client.Add(Operation.Put, key, ValueOf(key)));
+
+        BatchSink transaction = client.Begin(0, SpreadScene.KeyIn(0));
+        cluster.Steps(40);
+
+        Assert.Null(transaction.Reply);
+        Assert.All(ReplicasOf(cluster[0]), static replica => Assert.True(replica.LongWork.Large.IsEmpty));
+        Assert.Equal(FaultCode.None, client.Wait(transaction).Fault);
+        Assert.All(keys, key => Assert.Equal(ValueOf(key), client.Get(0, key)));
+    }
+
     [Fact]
     public void The_partitions_finish_a_committed_transaction_whose_coordinator_crashes_between_waves()
     {
