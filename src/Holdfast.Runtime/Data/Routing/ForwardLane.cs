@@ -324,7 +324,7 @@ internal sealed class ForwardLane(PartitionId partition, SeededRandom random, Ra
     {
         long bytes = forwarded.Request.Length;
         long weight = forwarded.LeaderBudgetBytes == 0 ? bytes : bytes * BudgetDivisor * LocalInFlightBytes / forwarded.LeaderBudgetBytes;
-        return forwarded.NeedsPieces ? 0 : Math.Min(weight, LocalInFlightBytes / 2);
+        return forwarded.NeedsPieces ? 0 : Math.Min(Math.Min(bytes, weight), LocalInFlightBytes / 2);
     }
 
     private ForwardVerdict JudgeWrite(Forwarded forwarded, in Reply reply, long nowMicros)

@@ -75,7 +75,7 @@ public sealed class LargeWriteTests : IDisposable
         _client.Put(Key, "old", Follower);
         var sink = new RecordingSink();
         using IRequestSession session = _cluster[Follower].Engine.Open(sink);
-        session.Submit([.. Enumerable.Range(1, Writes).SelectMany(id => Fakes.Requests.Put((ulong)id, Key, new string('x', 300_000)))]);
+        session.Submit([.. Enumerable.Range(1, Writes).SelectMany(id => Fakes.Requests.Put((ulong)id, Key, new string('x', 600_000)))]);
 
         _cluster.Until(() =>
         {
