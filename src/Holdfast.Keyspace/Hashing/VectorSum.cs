@@ -17,7 +17,7 @@ internal static class VectorSum
 
     public static bool IsSupported => Sse2.IsSupported;
 
-    /// <summary>What the <see cref="Bytes"/> of a value from <paramref name="start"/> on add to the checksum.</summary>
+    /// <summary>The checksum of the four pieces of a value that begin at <paramref name="start"/>.</summary>
     public static ulong Of(ulong keyHash, ReadOnlySpan<byte> value, int start)
     {
         ReadOnlySpan<Vector128<ulong>> pairs = MemoryMarshal.Cast<byte, Vector128<ulong>>(value.Slice(start, Bytes));

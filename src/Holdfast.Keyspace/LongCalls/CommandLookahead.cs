@@ -56,7 +56,7 @@ public sealed class CommandLookahead
     /// <summary>The steps that its calls have taken.</summary>
     public long Steps => _calls?.Steps ?? 0;
 
-    /// <summary>What the command needs as its <see cref="Command.Start"/> to use the results; null if they hold at any time.</summary>
+    /// <summary>The <see cref="Command.Start"/> that keeps the results valid; null if they don't depend on the time.</summary>
     public CommandStart? RequiredStart => _calls is { UsesTime: true } ? _start : null;
 
     private int ManyElements => _store.Options.SliceSteps / WorkMeter.TreeSteps;

@@ -124,7 +124,7 @@ internal static class ResultText
     /// <summary>Writes nodes until the part is full, or up to a long string, which it returns.</summary>
     /// <param name="parts">Takes the nodes.</param>
     /// <param name="rest">The nodes that are not written yet.</param>
-    /// <param name="position">What the previous part has left open.</param>
+    /// <param name="position">The state after the previous part.</param>
     private static ReadOnlyMemory<byte> FillPart(ReplyParts parts, ref ReadOnlyMemory<byte> rest, ref Position position)
     {
         var reader = new ResultReader(rest.Span);

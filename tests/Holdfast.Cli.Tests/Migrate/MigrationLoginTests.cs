@@ -68,7 +68,7 @@ public sealed class MigrationLoginTests : IDisposable
 
     private static async Task AssertRefusedAsync(string server, string command, string url, SampleNode target, string? secret)
     {
-        using var timeout = new CancellationTokenSource(ServedNode.Patience);
+        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
         var run = new CliRun { HasNodes = true, Interrupt = timeout.Token };
         if (secret is not null)
         {

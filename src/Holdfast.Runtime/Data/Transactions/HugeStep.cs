@@ -12,7 +12,7 @@ namespace Holdfast.Runtime.Data.Transactions;
 /// <param name="operations">The operations, which must not change meanwhile.</param>
 internal sealed class HugeStep(ulong number, PooledBuffer encoded, int gapAt, ChunkedBuffer operations)
 {
-    public const int SliceBytes = 4 << 20;
+    private const int SliceBytes = 4 << 20;
 
     private ReadOnlyMemory<byte> _uncopied;
     private int _nextChunk;
