@@ -30,4 +30,17 @@ public class DeadlineBoundTests
         put = put with { CompletedAt = Lost };
         Assert.Equal(0, EndsFrom(Expiry.After(100_000_000)));
     }
+
+    [Theory]
+    [InlineData(0, -28_000, true)]
+    [InlineData(0, -28_001, false)]
+    [InlineData(long.MaxValue, -1, false)]
+    public void A_deadline_may_follow_a_slow_clock_only_if_the_others_cannot_outvote_it(long clocksLostAt, long deadlineMs, bool isValid)
+    {
+        var put = new ClientOperation { Invoked = 1, Key = "k", Operation = Operation.Put, Expiry = Expiry.After(1) };
+
+        ClientOperation bounded = Assert.Single(DeadlineBound.Apply([put], clocksLostAt, earliestReading: -28 * VirtualTime.Second));
+
+        Assert.Equal(isValid, KeyDeadline.After(bounded, KeyDeadline.None).TryBind((ulong)(History.EpochMs + deadlineMs), out _));
+    }
 }

@@ -29,16 +29,18 @@ internal static class DeadlineBound
         return wrong is null ? null : $"n{wrong.Index} takes it to be {wrong.Node!.UnixMs - trueMs} ms later than it is";
     }
 
-    /// <summary>The operations, with the moments before which their deadlines let no key end.</summary>
-    public static IEnumerable<ClientOperation> Apply(IEnumerable<ClientOperation> history, long clocksLostAt) =>
-        history.Select(o => o.Expiry.Kind is ExpiryKind.After or ExpiryKind.At ? o with { EndsFrom = EndsFrom(o, clocksLostAt) } : o);
+    /// <summary>The operations, each with the earliest time at which its key may expire.</summary>
+    public static IEnumerable<ClientOperation> Apply(IEnumerable<ClientOperation> history, long clocksLostAt, long earliestReading = 0) =>
+        history.Select(o => o.Expiry.Kind is ExpiryKind.After or ExpiryKind.At
+            ? o with { EndsFrom = EndsFrom(o, clocksLostAt, earliestReading) }
+            : o);
 
-    private static long EndsFrom(ClientOperation write, long clocksLostAt)
+    private static long EndsFrom(ClientOperation write, long clocksLostAt, long earliestReading)
     {
         if (clocksLostAt != long.MaxValue && write.CompletedAt >= clocksLostAt)
         {
-            // Its stamp may be of any time, and so its deadline.
-            return 0;
+            // Its timestamp may come from any of the clocks.
+            return earliestReading;
         }
 
         long left = write.Expiry.Kind == ExpiryKind.After

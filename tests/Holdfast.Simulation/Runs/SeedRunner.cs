@@ -311,7 +311,9 @@ public sealed class SeedRunner : IDisposable
 
     /// <summary>Only the first violation is reported, and the search for an order takes longest in a history that has none.</summary>
     private IEnumerable<ClientOperation> ToSearch(IEnumerable<ClientOperation> history) =>
-        _world.Violation is null ? DeadlineBound.Apply(history, _world.ClocksLostAt) : [];
+        _world.Violation is null
+            ? DeadlineBound.Apply(history, _world.ClocksLostAt, _world.Hosts.Min(host => host.Clock.EarliestReading))
+            : [];
 
     private int PartitionOf(string key) => (int)new SlotRanges(_options.World.Partitions)
         .PartitionOf(SlotHash.Of(Encoding.Latin1.GetBytes(key), PartitionBy.Key)).Value;

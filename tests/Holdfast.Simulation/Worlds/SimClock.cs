@@ -34,6 +34,9 @@ public sealed class SimClock
     /// <summary>By how much the wall clock was set forward so far, in µs; back, when negative.</summary>
     public long SetByMicros { get; private set; }
 
+    /// <summary>The earliest time that the wall clock has shown, in µs from the start of the run. Negative if it was before that.</summary>
+    public long EarliestReading { get; private set; }
+
     /// <summary>The wall clock was set to what it is not.</summary>
     public bool IsWrong => Math.Abs(SetByMicros) > WrongMicros;
 
@@ -44,6 +47,7 @@ public sealed class SimClock
     {
         _wallOrigin += micros;
         SetByMicros += micros;
+        EarliestReading = Math.Min(EarliestReading, WallMicros - (History.EpochMs * VirtualTime.Millisecond));
         _world.ClockWasSet();
     }
 
