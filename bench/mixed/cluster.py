@@ -1,5 +1,6 @@
 """A cluster whose nodes stop and start one by one, each with its own log."""
 
+import json
 import signal
 import subprocess
 import time
@@ -54,6 +55,16 @@ class Cluster(Holdfast):
                 time.sleep(RETRY_SECONDS)
 
         self._supervisor.finish(what, repeat)
+
+    def system_leader(self) -> int:
+        leaders: list[int] = []
+
+        def all_agree() -> bool:
+            leaders[:] = {json.loads(http_get(port, "/v1/cluster"))["system"].get("leader") for port in self.ports}
+            return len(leaders) == 1 and leaders[0] in self.nodes
+
+        self.poll("a leader of the system group", all_agree)
+        return leaders[0]
 
     def administer(self, *arguments: object) -> None:
         """Runs a client command. It is repeated only after a suspension, which can make it time out."""

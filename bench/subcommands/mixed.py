@@ -116,7 +116,10 @@ class ReleaseCheck:
             if self._elapsed >= self._length:
                 break
             self._applications.wait_for_progress()  # The fault could otherwise end a hang, and hide it.
-            self._faults.inject(is_early=self._elapsed < self._length / 5)
+            is_early = self._elapsed < self._length / 5
+            self._faults.inject(is_early)
+            if not is_early:
+                self._faults.move_backups()
         self._supervisor.on_tick.remove(self._record)
         self._applications.stop()
 
