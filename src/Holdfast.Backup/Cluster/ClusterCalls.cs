@@ -11,8 +11,11 @@ internal sealed class ClusterCalls(IBackupCluster cluster, TimeProvider clock)
     private const uint TimeoutMs = 10_000;
     private const int WaitMs = 1_000;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan RetryTimeout = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
+
+    /// <summary>A leader estimates other nodes' memory between their reports, so a restore that fits can be refused briefly.</summary>
+    private static readonly TimeSpan MemoryRetryTimeout = TimeSpan.FromSeconds(3);
 
     /// <summary>The cluster.</summary>
     public IBackupCluster Cluster => cluster;
@@ -253,14 +256,25 @@ internal sealed class ClusterCalls(IBackupCluster cluster, TimeProvider clock)
                 return answer;
             }
 
-            if (!fault.Code.Row().IsPassing || clock.GetElapsedTime(began) > Patience)
+            if (!ShouldRetry(fault.Code, clock.GetElapsedTime(began)))
             {
-                throw new BackupRefusedException(fault);
+                throw new BackupRefusedException(Explain(fault, request.Span));
             }
 
             await Task.Delay(TimeSpan.FromMilliseconds(Math.Max(fault.RetryAfterMs, Pause.TotalMilliseconds)), clock, cancellation);
         }
     }
+
+    private static bool ShouldRetry(FaultCode code, TimeSpan elapsed) =>
+        code == FaultCode.MemoryFull ? elapsed <= MemoryRetryTimeout : code.Row().IsPassing && elapsed <= RetryTimeout;
+
+    // Pages are small, so only a single value can make one too large.
+    private static Fault Explain(Fault fault, ReadOnlySpan<byte> encoded) =>
+        fault.Code == FaultCode.ValueTooLarge
+        && Request.TryRead(encoded, out Request request, out _) == OperationStatus.Done
+        && request.Operation is Operation.List or Operation.Changes
+            ? fault with { Detail = $"a value is too large to back up ('holdfast memory --all' lists the largest keys): {fault.Detail}" }
+            : fault;
 
     private static Fault FaultOf(byte[] answer)
     {

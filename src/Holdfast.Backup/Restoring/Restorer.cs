@@ -68,14 +68,35 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
         }
 
         result = await BeforeChange(result);
+        _spaces = keys.Spaces.ToDictionary(static space => space, space => new SpaceWriter(_calls, clock, space));
+        try
+        {
+            return await ApplyAsync(plan, place, options, indexes, result, cancellation);
+        }
+        catch (BackupRefusedException refused) when (place.HasKeys)
+        {
+            // By then, the latest backup may hold the incomplete state.
+            string moment = plan.Point is { } point ? $"--point {point}" : $"--at {(options.At ?? plan.Time).UtcDateTime:O}";
+            string detail = $"the restore is incomplete (repeat it with --replace {moment}): {refused.Message}";
+            throw new BackupRefusedException(refused.Fault with { Outcome = Outcome.Unknown, Detail = detail });
+        }
+    }
+
+    private async Task<RestoreResult> ApplyAsync(
+        RestorePlan plan,
+        RestoredKeys place,
+        RestoreOptions options,
+        CatalogWriter? indexes,
+        RestoreResult result,
+        CancellationToken cancellation)
+    {
         long deleted = options.Replaces && place.HasKeys ? await ClearAsync(place, cancellation) : 0;
-        if (source != cluster.View.Id && place.HasKeys)
+        if (result.Cluster != cluster.View.Id && place.HasKeys)
         {
             // Whoever remembers a revision of the old cluster, as a condition or in a cache, must not find it here with another value.
             await RaiseRevisionsAsync(plan.Positions.Max(), cancellation);
         }
 
-        _spaces = keys.Spaces.ToDictionary(static space => space, space => new SpaceWriter(_calls, clock, space));
         var evictions = new EvictionCounter(cluster, clock);
         long written = await WriteAsync(plan, place, evictions, cancellation);
         if (evictions.Count is > 0 and long evicted)
@@ -99,7 +120,7 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
         if (options.WithSettings)
         {
             await RestoreNameAsync(plan.Parts.Last().Manifest, cancellation);
-            await RestoreUsersAsync(users, cancellation);
+            await RestoreUsersAsync(plan.Users?.Users ?? [], cancellation);
         }
 
         return result with { Written = written, Deleted = deleted };

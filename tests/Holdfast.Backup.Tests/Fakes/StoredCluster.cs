@@ -43,6 +43,9 @@ internal sealed class StoredCluster : IBackupCluster, IDisposable
     /// <summary>Comes before each request of a backup or restore.</summary>
     public Action? WhenAsked { get; set; }
 
+    /// <summary>The error for a request of a backup or restore, if any.</summary>
+    public Func<Operation, FaultCode> Refusal { get; set; } = static _ => FaultCode.None;
+
     /// <summary>Runs when a backup takes a moment.</summary>
     public Action? AtMoment { get; set; }
 
@@ -64,6 +67,13 @@ internal sealed class StoredCluster : IBackupCluster, IDisposable
     {
         cancellation.ThrowIfCancellationRequested();
         Assert.Equal(OperationStatus.Done, Request.TryRead(request.Span, out Request asked, out _));
+        if (Refusal(asked.Operation) is not FaultCode.None and var fault)
+        {
+            var refusal = new ArrayBufferWriter<byte>();
+            new Reply { Id = asked.Id, Fault = fault, Outcome = Outcome.NotApplied }.Write(refusal);
+            return Task.FromResult(refusal.WrittenSpan.ToArray());
+        }
+
         if (asked.Operation == Operation.Broadcast)
         {
             (var replies, var encoded) = (new ArrayBufferWriter<byte>(), new ArrayBufferWriter<byte>());
