@@ -195,6 +195,9 @@ public static class FeatureLevels
     /// <summary>The first level at which a long write may act at the time at which its leader started it.</summary>
     public const uint StartTimes = 18;
 
+    /// <summary>The first level at which an edit may remove a range of a sorted set by rank.</summary>
+    public const uint RankRemovals = 18;
+
     /// <summary>The first level at which keys may hold streams.</summary>
     public const uint Streams = 10;
 

@@ -190,6 +190,18 @@ public static class EditLog
         return false;
     }
 
+    /// <summary>The most members that a log removes from a sorted set by rank; null if it has no such step.</summary>
+    public static long? CountRankRemovals(ReadOnlySpan<byte> log)
+    {
+        long? count = null;
+        for (var reader = new EditReader(log); reader.Type == KeyType.SortedSet && reader.TryRead(out EditItem step);)
+        {
+            count = step.Step == EditStep.Remove ? (count ?? 0) + Math.Clamp(step.Count, 0, int.MaxValue) : count;
+        }
+
+        return count;
+    }
+
     /// <summary>Rewrites a stream's log for a reader that knows neither idempotent producers nor when a consumer was active.</summary>
     public static void WithoutNewerStreamItems(ReadOnlySpan<byte> log, IBufferWriter<byte> output)
     {

@@ -249,6 +249,9 @@ internal abstract class CollectionEdit
     /// <summary>The group time of the call, on which its result then depends.</summary>
     protected ulong ReadGroupTime() => _scope!.DeadlineOf(Lifetime.After(0));
 
+    /// <summary>Whether the log becomes a script's commit at this feature level or a later one.</summary>
+    protected bool IsCommitAt(uint level) => _scope!.Store.Options.IsScratch && _scope.Store.FeatureLevel >= level;
+
     /// <summary>Called before each change.</summary>
     protected void Touch()
     {

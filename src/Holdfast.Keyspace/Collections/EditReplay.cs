@@ -20,7 +20,7 @@ internal static class EditReplay
         {
             // The index at which a part resumes matters only to a type whose steps have indexes.
             isSound = item.Step is EditStep.Clear or EditStep.Enlarge || (item.Step == EditStep.Resume && type.BuildStep != EditStep.Insert)
-                || type.IsValid(item, count, call.HasFieldExpiry);
+                || type.IsValid(item, count, call);
             call.Meter.Add(type.StepsToCheck(item) + (read % ElementsPerCount == 0 ? ElementsPerCount * StepsToDecode : 0));
             count = item.Step switch
             {

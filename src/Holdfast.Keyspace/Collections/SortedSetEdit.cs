@@ -184,11 +184,19 @@ internal sealed class SortedSetEdit : CollectionEdit
     {
         // Indexing a member that stays is about so much cheaper than removing one.
         const int IndexDiscount = 6;
+
+        // Watches and backups need the members. A commit doesn't, because the replicas find them again.
+        bool logsMembers = count <= 1 || !IsCommitAt(FeatureLevels.RankRemovals);
+        if (!logsMembers)
+        {
+            Tell(new EditItem { Step = EditStep.Remove, Index = rank, Count = count });
+        }
+
         if (!IsLarge || count <= Math.Max(1, (Count - count) / IndexDiscount))
         {
             for (long i = 0; i < count; i++)
             {
-                RemoveAt(rank);
+                RemoveAt(rank, logsMembers);
             }
 
             return;
@@ -197,7 +205,11 @@ internal sealed class SortedSetEdit : CollectionEdit
         Touch();
         for (ItemCursor cursor = Items.From(rank); cursor.MoveNext() && cursor.Index < rank + count;)
         {
-            Tell(new EditItem { Step = EditStep.Take, Name = cursor.Current[ScoreSize..] });
+            if (logsMembers)
+            {
+                Tell(new EditItem { Step = EditStep.Take, Name = cursor.Current[ScoreSize..] });
+            }
+
             Weigh(cursor.Current, isAdded: false);
         }
 
@@ -218,11 +230,15 @@ internal sealed class SortedSetEdit : CollectionEdit
     }
 
     /// <summary>Removes the member of a rank.</summary>
-    public void RemoveAt(long rank)
+    public void RemoveAt(long rank, bool logsMember = true)
     {
         Touch();
         Meter.Add(2 * WorkMeter.TreeSteps);
-        Tell(new EditItem { Step = EditStep.Take, Name = Items[rank][ScoreSize..] });
+        if (logsMember)
+        {
+            Tell(new EditItem { Step = EditStep.Take, Name = Items[rank][ScoreSize..] });
+        }
+
         if (IsLarge)
         {
             long at = _members.Find(WriteMember(Items[rank][ScoreSize..]), isBeginning: true, out _);

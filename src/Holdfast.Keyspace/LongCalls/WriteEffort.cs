@@ -90,11 +90,14 @@ internal sealed record WriteEffort(WriteEffort.Estimate Elements, bool GrowsWith
     private static long Replayed(CallContext call)
     {
         const int BytesOfElement = 8;
+        const int MaxShortLogBytes = 1 << 20;
         CallKey key = call.NextKey();
         ReadOnlySpan<byte> log = call.Next();
 
-        // One step can remove most of a document.
-        long removable = log is [(byte)KeyType.Json, ..] ? call.ItemsOf(key) : 0;
+        // One step can remove most of a document or sorted set.
+        long removable = log is [(byte)KeyType.Json, ..] || log.Length > MaxShortLogBytes
+            ? call.ItemsOf(key)
+            : EditLog.CountRankRemovals(log) ?? 0;
         return log is [(byte)KeyType.String, ..] ? 0 : removable + (log.Length / BytesOfElement);
     }
 }

@@ -30,7 +30,7 @@ internal sealed class StoredDocument() : StoredType<DocumentEdit>(KeyType.Json)
         return item[..^value.Length];
     }
 
-    public override bool IsValid(in EditItem step, long count, bool isAtLevel15) =>
+    public override bool IsValid(in EditItem step, long count, in CallContext call) =>
         step.Step == EditStep.Take || (step.Step == EditStep.Put && ItemLayout.IsValid(step.Name, step.Value));
 
     public override int StepsToCheck(in EditItem step) => WorkMeter.TreeSteps + (step.Value.Length / ParsedBytesPerStep);

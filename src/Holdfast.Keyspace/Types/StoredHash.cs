@@ -12,11 +12,11 @@ internal sealed class StoredHash() : StoredMap<HashEdit>(KeyType.Hash)
     public override ReadOnlySpan<byte> EncodingOf(Record record) =>
         !CollectionItems.FitListpack(record) ? "hashtable"u8 : record.HasFieldDeadlines ? "listpackex"u8 : "listpack"u8;
 
-    public override bool IsValid(in EditItem step, long count, bool isAtLevel15) => step.Step switch
+    public override bool IsValid(in EditItem step, long count, in CallContext call) => step.Step switch
     {
-        EditStep.Deadline => isAtLevel15 && step is { Index: > 0, Count: >= 0 and <= (long)DeadlineCause.Kept },
-        EditStep.Persist or EditStep.Expire => isAtLevel15,
-        _ => base.IsValid(step, count, isAtLevel15),
+        EditStep.Deadline => call.HasFieldExpiry && step is { Index: > 0, Count: >= 0 and <= (long)DeadlineCause.Kept },
+        EditStep.Persist or EditStep.Expire => call.HasFieldExpiry,
+        _ => base.IsValid(step, count, call),
     };
 
     protected override void Replay(in EditItem step, HashEdit edit)

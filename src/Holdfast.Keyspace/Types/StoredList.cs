@@ -16,7 +16,7 @@ internal sealed class StoredList() : StoredType<ListEdit>(KeyType.List)
 
     public override ReadOnlySpan<byte> EncodingOf(Record record) => "quicklist"u8;
 
-    public override bool IsValid(in EditItem step, long count, bool isAtLevel15) => step.Index >= 0 && step.Step switch
+    public override bool IsValid(in EditItem step, long count, in CallContext call) => step.Index >= 0 && step.Step switch
     {
         EditStep.Insert or EditStep.Resume => step.Index <= count,
         EditStep.Set => step.Index < count,

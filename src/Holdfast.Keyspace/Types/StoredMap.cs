@@ -12,7 +12,7 @@ internal abstract class StoredMap<TEdit>(KeyType number) : StoredType<TEdit>(num
         return name;
     }
 
-    public override bool IsValid(in EditItem step, long count, bool isAtLevel15) => step.Step is EditStep.Put or EditStep.Take;
+    public override bool IsValid(in EditItem step, long count, in CallContext call) => step.Step is EditStep.Put or EditStep.Take;
 
     public override void Fill(ReadOnlySpan<byte> log, ref EditReader reader, CollectionEdit edit)
     {

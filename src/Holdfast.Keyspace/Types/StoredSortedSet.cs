@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using Holdfast.Api;
+using Holdfast.Primitives;
 
 namespace Holdfast.Keyspace;
 
@@ -23,8 +24,13 @@ internal sealed class StoredSortedSet() : StoredType<SortedSetEdit>(KeyType.Sort
 
     public override ReadOnlySpan<byte> EncodingOf(Record record) => CollectionItems.FitListpack(record) ? "listpack"u8 : "skiplist"u8;
 
-    public override bool IsValid(in EditItem step, long count, bool isAtLevel15) =>
-        step.Step == EditStep.Take || (step is { Step: EditStep.Put, Value.Length: sizeof(double) } && !double.IsNaN(ScoreOf(step)));
+    public override bool IsValid(in EditItem step, long count, in CallContext call) => step.Step switch
+    {
+        EditStep.Put => step.Value.Length == sizeof(double) && !double.IsNaN(ScoreOf(step)),
+        EditStep.Take => true,
+        EditStep.Remove => step is { Index: >= 0, Count: >= 0 } && call.HasLevel(FeatureLevels.RankRemovals),
+        _ => false,
+    };
 
     public override unsafe void Fill(ReadOnlySpan<byte> log, ref EditReader reader, CollectionEdit edit)
     {
@@ -51,6 +57,11 @@ internal sealed class StoredSortedSet() : StoredType<SortedSetEdit>(KeyType.Sort
         else if (step.Step == EditStep.Take)
         {
             edit.Remove(step.Name);
+        }
+        else if (step.Step == EditStep.Remove && step.Index < edit.Count)
+        {
+            // The size after earlier steps is unknown when a log is checked, so the range is cut as in ZREMRANGEBYRANK.
+            edit.RemoveRange(step.Index, Math.Min(step.Count, edit.Count - step.Index));
         }
     }
 

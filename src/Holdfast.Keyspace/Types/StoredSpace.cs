@@ -20,7 +20,7 @@ internal sealed class StoredSpace() : StoredType<SpaceEdit>(KeyType.Space)
         : SpaceNotes.IsNote(name) ? SpaceView.Of(record).AllOf(SpacePart.Lease).Start
         : null;
 
-    public override bool IsValid(in EditItem step, long count, bool isAtLevel15) =>
+    public override bool IsValid(in EditItem step, long count, in CallContext call) =>
         step.Step is EditStep.Add or EditStep.Put or EditStep.Take or EditStep.Trim && SpaceLog.IsValid(step);
 
     protected override void Replay(in EditItem step, SpaceEdit edit)

@@ -30,9 +30,9 @@ internal sealed class StoredStream() : StoredType<StreamEdit>(KeyType.Stream)
 
     public override ReadOnlySpan<byte> EncodingOf(Record record) => "stream"u8;
 
-    public override bool IsValid(in EditItem step, long count, bool isAtLevel15) =>
+    public override bool IsValid(in EditItem step, long count, in CallContext call) =>
         step.Step is EditStep.Add or EditStep.Put or EditStep.Take or EditStep.Trim
-        && StreamItem.TryRead(step, out StreamItem item) && (isAtLevel15 || !item.NeedsNewerRedis);
+        && StreamItem.TryRead(step, out StreamItem item) && (call.HasFieldExpiry || !item.NeedsNewerRedis);
 
     protected override void Replay(in EditItem step, StreamEdit edit)
     {

@@ -37,7 +37,7 @@ internal abstract class StoredType(KeyType number)
     public virtual ReadOnlySpan<byte> EncodingOf(Record record) => "raw"u8;
 
     /// <summary>Whether a step from a client's log can be applied to a value of <paramref name="count"/> elements.</summary>
-    public abstract bool IsValid(in EditItem step, long count, bool isAtLevel15);
+    public abstract bool IsValid(in EditItem step, long count, in CallContext call);
 
     /// <summary>The work of <see cref="IsValid"/>, if it reads a step's value.</summary>
     public virtual int StepsToCheck(in EditItem step) => 0;

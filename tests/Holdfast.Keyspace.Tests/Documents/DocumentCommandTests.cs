@@ -152,7 +152,7 @@ public sealed class DocumentCommandTests : IDisposable
     public void An_item_is_valid_only_if_readers_can_rely_on_its_text(string text, bool isValid)
     {
         var put = new EditItem { Step = EditStep.Put, Name = [0], Value = [0, 0, .. text.Select(static letter => (byte)letter)] };
-        Assert.Equal(isValid, StoredTypes.Of(KeyType.Json).IsValid(put, count: 0, isAtLevel15: true));
+        Assert.Equal(isValid, StoredTypes.Of(KeyType.Json).IsValid(put, count: 0, call: default));
     }
 
     [Theory]

@@ -86,6 +86,12 @@ internal static class LevelCheck
 
     private static uint LevelOf(in Request request)
     {
+        // A script runs at the cluster's level, which a partition reaches a moment later.
+        if (request.Operation == Operation.Effects && ScriptEffects.TryRead(request.Value, out ScriptEffects effects))
+        {
+            return Math.Max(request.Row().Level, NeededByContent(new Request { Operation = Operation.Batch, Value = effects.Operations }));
+        }
+
         if (AbsenceMark.IsCheck(request) || AbsenceMark.IsTransient(request) || UseMeasures.IsNoUse(request))
         {
             return FeatureLevels.AbsenceMarks;
@@ -113,6 +119,7 @@ internal static class LevelCheck
         arguments.Next();
         ReadOnlySpan<byte> log = arguments.Next();
         return EditLog.HasFieldExpiry(log) ? FeatureLevels.FieldExpiry
+            : EditLog.CountRankRemovals(log) is not null ? FeatureLevels.RankRemovals
             : Math.Max(request.Row().Level, TypeTable.Find(new EditReader(log).Type) is CollectionType type ? type.Level : 0);
     }
 

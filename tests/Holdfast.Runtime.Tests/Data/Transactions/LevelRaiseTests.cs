@@ -1,3 +1,4 @@
+using System.Buffers;
 using Holdfast.Api;
 using Holdfast.Buffers;
 using Holdfast.Primitives;
@@ -66,6 +67,22 @@ public sealed class LevelRaiseTests
         var call = new Request { Operation = Operation.Call, Key = [1], Value = KeyContent.Call(Function.MSetNx, [1], [2]) };
 
         Assert.Equal(FeatureLevels.Transactions, LevelCheck.Needed(call));
+    }
+
+    [Fact]
+    public void The_commit_of_a_script_needs_the_level_of_its_edits()
+    {
+        var log = new ArrayBufferWriter<byte>();
+        EditLog.Begin(KeyType.SortedSet, log);
+        EditLog.Add(new EditItem { Step = EditStep.Remove, Count = 2 }, log);
+        var effects = new ArrayBufferWriter<byte>();
+        default(ScriptEffects).Write(effects);
+        ReadOnlySpan<byte> call = KeyContent.Edit("z"u8.ToArray(), log.WrittenSpan, deadlineMs: 0);
+        new Request { Operation = Operation.Call, Key = "z"u8, Value = call }.Write(effects);
+        var batch = new BatchBuilder();
+        batch.Add(new Request { Operation = Operation.Effects, Key = "z"u8, Value = effects.WrittenSpan });
+
+        Assert.Equal(FeatureLevels.RankRemovals, LevelCheck.Needed(batch.ToRequest("z"u8)));
     }
 
     private static bool IsBehind(PartitionReplica replica) => replica.Machine.State.FeatureLevel < FeatureLevels.Newest;
