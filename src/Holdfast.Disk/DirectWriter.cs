@@ -11,7 +11,9 @@ namespace Holdfast.Disk;
 internal sealed class DirectWriter(SafeFileHandle file, SafeFileHandle direct) : IDisposable
 {
     private const int BlockBytes = 4096;
-    private const int PieceBytes = 64 * BlockBytes;
+
+    // Each call waits for the disk, so the pieces that a large write has in flight should fit into one.
+    private const int PieceBytes = 256 * BlockBytes;
 
     // One a lane, not one a file: with the log's segments files come and go.
     [ThreadStatic]

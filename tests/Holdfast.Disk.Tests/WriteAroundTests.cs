@@ -27,7 +27,7 @@ public sealed class WriteAroundTests : IDisposable
         {
             while (expected.Count < 2 << 20)
             {
-                byte[] data = Bytes(random, random.Next(8) switch { 0 => 4096, 1 => 300_000, 2 => 1, _ => random.Next(1, 20_000) });
+                byte[] data = Bytes(random, random.Next(8) switch { 0 => 4096, 1 => 1_100_000, 2 => 1, _ => random.Next(1, 20_000) });
                 file.WriteAround(expected.Count, data);
                 expected.AddRange(data);
                 if (random.Next(4) == 0)

@@ -65,9 +65,7 @@ internal readonly struct PendingRequest
             return new PendingRequest(session, shared.Array!, shared.Offset, shared.Count, request, deadlineMicros);
         }
 
-        byte[] bytes = session.Buffers.Rent(encoded.Length);
-        encoded.CopyTo(bytes);
-        return new PendingRequest(session, bytes, offset: 0, encoded.Length, request, deadlineMicros);
+        return new PendingRequest(session, session.Buffers.Keep(encoded), offset: 0, encoded.Length, request, deadlineMicros);
     }
 
     /// <summary>Encodes a request and keeps it.</summary>
@@ -90,6 +88,15 @@ internal readonly struct PendingRequest
     {
         OperationStatus status = Request.TryRead(Bytes, out request, out _);
         Invariant.Require(status == OperationStatus.Done, "a request that was routed once can be read again");
+    }
+
+    /// <summary>The request is about to be routed and released. If it has to wait again, <see cref="Keep"/> then needs no copy.</summary>
+    public void OfferBytes()
+    {
+        if (!IsShared)
+        {
+            Session.Buffers.Offer(_bytes);
+        }
     }
 
     /// <summary>Gives the array back. Once.</summary>

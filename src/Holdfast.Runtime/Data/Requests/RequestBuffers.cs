@@ -18,6 +18,9 @@ internal sealed class RequestBuffers
     private readonly Stack<FreeArray>[] _free =
         [.. Enumerable.Range(0, MaxBytesLog2 - MinBytesLog2 + 1).Select(static _ => new Stack<FreeArray>())];
 
+    private byte[]? _offered;
+    private bool _isOfferTaken;
+
     /// <summary>An array of at least this length, with arbitrary contents.</summary>
     public byte[] Rent(int length)
     {
@@ -30,9 +33,35 @@ internal sealed class RequestBuffers
         return _free[log2 - MinBytesLog2].TryPop(out FreeArray free) ? free.Bytes : new byte[1 << log2];
     }
 
-    /// <summary>Takes back an array from <see cref="Rent"/>.</summary>
+    /// <summary>Lets one more owner share a large array, until it is next returned. Both owners must return it.</summary>
+    public void Offer(byte[] bytes) => _offered ??= bytes.Length > MaxBytes ? bytes : null;
+
+    /// <summary>An array that starts with these bytes: the offered one if they are there already, and otherwise a copy.</summary>
+    public byte[] Keep(ReadOnlySpan<byte> contents)
+    {
+        if (_offered is not null && !_isOfferTaken && _offered.AsSpan().Overlaps(contents, out int offset) && offset == 0)
+        {
+            _isOfferTaken = true;
+            return _offered;
+        }
+
+        byte[] copy = Rent(contents.Length);
+        contents.CopyTo(copy);
+        return copy;
+    }
+
+    /// <summary>Takes back an array from <see cref="Rent"/> or <see cref="Keep"/>.</summary>
     public void Return(byte[] bytes)
     {
+        if (bytes == _offered)
+        {
+            (bool hasOtherOwner, _offered, _isOfferTaken) = (_isOfferTaken, null, false);
+            if (hasOtherOwner)
+            {
+                return;
+            }
+        }
+
         if (bytes.Length > MaxBytes)
         {
             BufferPool.Return(bytes);

@@ -325,6 +325,7 @@ internal sealed class Router : IRequestRouter
             return;
         }
 
+        pending.OfferBytes();
         RouteOne(pending.Session, pending.Bytes, pending.Decode(), pending.DeadlineMicros);
         pending.Release();
     }

@@ -29,4 +29,20 @@ public sealed class RequestBuffersTests
 
         Assert.True(first.SetEquals(Enumerable.Range(0, 1_000).Select(_ => _buffers.Rent(400))));
     }
+
+    [Fact]
+    public void An_offered_array_is_shared_once_and_reused_only_after_both_owners_return_it()
+    {
+        const int Length = 100_000;
+        byte[] offered = _buffers.Rent(Length);
+        _buffers.Offer(offered);
+
+        Assert.NotSame(offered, _buffers.Keep(offered.AsSpan(1, Length - 1)));
+        Assert.Same(offered, _buffers.Keep(offered.AsSpan(0, Length)));
+        Assert.NotSame(offered, _buffers.Keep(offered.AsSpan(0, Length)));
+        _buffers.Return(offered);
+
+        Assert.NotSame(offered, _buffers.Rent(Length));
+        Assert.NotSame(offered, _buffers.Keep(offered.AsSpan(0, Length)));
+    }
 }
