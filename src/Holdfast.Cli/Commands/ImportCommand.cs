@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Globalization;
 using System.Text;
 using Holdfast.Cli.Hosting;
+using Holdfast.Cli.Http;
 using Holdfast.Cli.Output;
 using Holdfast.Cli.Settings;
 using Holdfast.Client;
@@ -106,7 +107,9 @@ internal sealed class ImportCommand : ClientCommand
             SkipReport = new SkipReport(Warn),
         };
         TimeSpan retryFor = ClientSettings.RetryFor.In(call.Settings);
-        await using var target = new ImportTarget(ClientSettings.Options(call.Settings, patient: true), retryFor, call.Host.Clock)
+        HoldfastClientOptions options =
+            await SecretOwner.AddToAsync(ClientSettings.Options(call.Settings, patient: true), cancellationToken);
+        await using var target = new ImportTarget(options, retryFor, call.Host.Clock)
         {
             HasStartLine = call.Flags.GetValue(FromLine) is not null,
         };
