@@ -131,12 +131,12 @@ public sealed partial class LuaState
     /// </summary>
     internal void Allocate(long bytes)
     {
+        _allocated += bytes;
         if (bytes >= 1024)
         {
             Work((int)Math.Min(bytes / 64, int.MaxValue));
         }
 
-        _allocated += bytes;
         if (_allocated >= _measureAt)
         {
             Measure(bytes);

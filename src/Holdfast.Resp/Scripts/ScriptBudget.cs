@@ -47,8 +47,8 @@ internal sealed class ScriptBudget(ScriptLimits limits, IRespClock? clock, IKeyC
     /// <summary>The memory of the changes and the output so far.</summary>
     public long HeldBytes => Math.Max(0, _dataBytes) + (CopiesInTransit * _outputBytes);
 
-    /// <summary>Gets <see cref="HeldBytes"/> before the run may pause.</summary>
-    public Action<long>? ReportMemory { get; set; }
+    /// <summary>Gets <see cref="HeldBytes"/> before the run may pause. The run waits while it returns false.</summary>
+    public Predicate<long>? TryHoldMemory { get; set; }
 
     /// <summary>Ends the script if so many bytes of output don't fit beside its changes, or into a reply.</summary>
     public void RequireOutputFits(long bytes)
@@ -83,8 +83,7 @@ internal sealed class ScriptBudget(ScriptLimits limits, IRespClock? clock, IKeyC
         if (Cost >= _reportAtCost && copies is not null)
         {
             _reportAtCost = Cost + ReportedCost;
-            ReportMemory?.Invoke(HeldBytes);
-            if (!copies.MayContinue(Cost))
+            if (!TryAwaitMemory(copies) || !copies.MayContinue(Cost))
             {
                 throw new RunDiscardedException();
             }
@@ -115,6 +114,27 @@ internal sealed class ScriptBudget(ScriptLimits limits, IRespClock? clock, IKeyC
         _outputBytes += bytes;
         RequireOutputFits(_outputBytes);
         Charge(bytes);
+    }
+
+    private bool TryAwaitMemory(IKeyCopies run)
+    {
+        if (TryHoldMemory?.Invoke(HeldBytes) != false)
+        {
+            return true;
+        }
+
+        long? startMicros = _cpuClock?.ThreadCpuMicros;
+        while (run.TryPause())
+        {
+            if (TryHoldMemory(HeldBytes))
+            {
+                // Polling takes CPU time, which is not the script's.
+                _cpuStartMicros += _cpuClock?.ThreadCpuMicros - startMicros;
+                return true;
+            }
+        }
+
+        return false;
     }
 
     private void MeasureCpuTime(long threadMicros)

@@ -24,8 +24,8 @@ internal sealed class ScriptHost
     private readonly RespOptions _options;
     private readonly RespServer _server;
     private readonly CommandText _command = new();
-    private readonly Reservation _memory;
-    private readonly Action<long> _reportMemory;
+    private readonly RunMemory _memory;
+    private readonly Predicate<long> _tryHoldMemory;
     private LuaState _lua;
     private FunctionRegister _register;
     private ScriptCalls _calls;
@@ -39,7 +39,7 @@ internal sealed class ScriptHost
     public ScriptHost(RespOptions options, RespServer server)
     {
         (_options, _server, Limits) = (options, server, server.ScriptLimits.Within(server.Budget));
-        (_memory, _reportMemory) = (new Reservation(server.Budget.Scripts), ReportMemory);
+        (_memory, _tryHoldMemory) = (new RunMemory(server.Budget), TryHoldMemory);
         Renew();
     }
 
@@ -63,8 +63,8 @@ internal sealed class ScriptHost
         {
             _calls.Begin(run, copies);
             _lua.RandomSeed = (int)(run.Seed & int.MaxValue);
-            budget.ReportMemory = _reportMemory;
-            long garbageBytes = Math.Min(MaxGarbageBytes, Limits.MemoryBytes / 4);
+            budget.TryHoldMemory = _tryHoldMemory;
+            long garbageBytes = Math.Min(MaxGarbageBytes, Limits.MemoryBytes / 12);
             var limits = new LuaLimits(Steps: long.MaxValue, Limits.MemoryBytes, budget, garbageBytes);
             LuaValue value = run.Script.IsFunction ? RunFunction(run, limits) : RunScript(run, limits);
             new LuaReply(writer, _repliesInResp3, result, budget).Write(value);
@@ -98,7 +98,8 @@ internal sealed class ScriptHost
             _lua.Reset();
             _register.Clear();
             _calls.End();
-            _memory.Add(-_memory.Bytes);
+            _memory.Release();
+            budget.TryHoldMemory = null;
             (_run, _budget) = (null, null);
         }
     }
@@ -113,7 +114,7 @@ internal sealed class ScriptHost
         _register = new FunctionRegister(_lua);
     }
 
-    private void ReportMemory(long otherBytes) => _memory.Add(_lua.AllocatedBytes + otherBytes - _memory.Bytes);
+    private bool TryHoldMemory(long otherBytes) => _memory.TryHold(_lua.AllocatedBytes + otherBytes);
 
     private LuaValue RunScript(ScriptRun run, LuaLimits limits)
     {

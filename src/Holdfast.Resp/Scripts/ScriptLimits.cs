@@ -27,10 +27,6 @@ public sealed record ScriptLimits
     private bool IsLoweredByBudget { get; init; }
 
     /// <summary>These limits, lowered to what fits into a node's budget.</summary>
-    internal ScriptLimits Within(BufferBudget budget)
-    {
-        // One script may overdraw the scripts' share, and a larger node has more headroom for that.
-        long maxBytes = (2 * budget.Scripts.LimitBytes) + Math.Max(0, budget.Bytes - (128 << 20));
-        return maxBytes < MemoryBytes ? this with { MemoryBytes = maxBytes, IsLoweredByBudget = true } : this;
-    }
+    internal ScriptLimits Within(BufferBudget budget) =>
+        budget.MaxScriptBytes < MemoryBytes ? this with { MemoryBytes = budget.MaxScriptBytes, IsLoweredByBudget = true } : this;
 }

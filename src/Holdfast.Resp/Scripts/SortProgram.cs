@@ -26,11 +26,8 @@ internal sealed class SortProgram(RespServer server, byte[] key, SortOptions opt
     /// <inheritdoc/>
     public void Run(IKeyCopies copies)
     {
-        using var memory = new Reservation(server.Budget.Scripts);
-        var budget = new ScriptBudget(server.ScriptHost.Limits, server.Clock, copies)
-        {
-            ReportMemory = bytes => memory.Add(bytes - memory.Bytes),
-        };
+        using var memory = new RunMemory(server.Budget);
+        var budget = new ScriptBudget(server.ScriptHost.Limits, server.Clock, copies) { TryHoldMemory = memory.TryHold };
         try
         {
             Run(copies, budget);

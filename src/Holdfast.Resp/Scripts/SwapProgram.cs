@@ -45,8 +45,8 @@ internal sealed class SwapProgram(RespServer server, int one, int other, int max
     {
         Plan.Clear();
         Error = null;
-        using var memory = new Reservation(server.Budget.Scripts);
-        budget.ReportMemory = bytes => memory.Add(bytes - memory.Bytes);
+        using var memory = new RunMemory(server.Budget);
+        budget.TryHoldMemory = memory.TryHold;
         copies.SetFullMemoryRule(FullMemoryRule.RefusesGrowth);
         try
         {
@@ -59,6 +59,10 @@ internal sealed class SwapProgram(RespServer server, int one, int other, int max
         catch (RunDiscardedException)
         {
             return false;
+        }
+        finally
+        {
+            budget.TryHoldMemory = null;
         }
 
         if (Error is not null)

@@ -111,6 +111,35 @@ public sealed class SmallNodeTests
             Enumerable.Range(0, Keys).Select(static key => $"k{key:000000}"), result[3][1].All(2).Select(static item => item.Text(1))));
     }
 
+    [Theory]
+    [InlineData(3)]
+    [InlineData(5)]
+    public async Task A_queue_script_moves_and_returns_as_many_due_jobs_as_fit_into_a_reply(int nodes)
+    {
+        const int Due = 4_500;
+        const string Promote = """
+            local due = redis.call('zrangebyscore', KEYS[1], '-inf', ARGV[1])
+            redis.call('zremrangebyscore', KEYS[1], '-inf', ARGV[1])
+            for i = 1, #due, 100 do redis.call('rpush', KEYS[2], unpack(due, i, math.min(i + 99, #due))) end
+            return due
+            """;
+        await using Cluster cluster = await StartAsync(nodes);
+        string options = $"{cluster.AddressOf(0)},asyncTimeout=120000,connectTimeout=60000";
+        await using ConnectionMultiplexer connection = await ConnectionMultiplexer.ConnectAsync(options);
+        IDatabase database = connection.GetDatabase();
+        static string JobOf(int number) => $"{number}".PadRight(1_000, 'x');
+        foreach (int[] jobs in Enumerable.Range(1, 2 * Due).Chunk(500))
+        {
+            await database.SortedSetAddAsync("delayed", [.. jobs.Select(static job => new SortedSetEntry(JobOf(job), job))]);
+        }
+
+        RedisResult moved = await database.ScriptEvaluateAsync(Promote, ["delayed", "ready"], [Due]);
+
+        Assert.Equal(Due, moved.Length);
+        Assert.Equal(Enumerable.Range(1, Due).Select(JobOf), (await database.ListRangeAsync("ready")).ToStringArray());
+        Assert.Equal(Enumerable.Range(Due + 1, Due).Select(JobOf), (await database.SortedSetRangeByRankAsync("delayed")).ToStringArray());
+    }
+
     private static async Task<Cluster> StartAsync(int nodes)
     {
         var cluster = new Cluster(null, nodes);

@@ -201,6 +201,9 @@ internal sealed class Workspace : IKeyCopies, IDisposable
     /// <inheritdoc/>
     public bool MayContinue(long cost) => !(IsInterrupted |= !(Slices?.MayContinue(cost) ?? cost < MaxScriptCost));
 
+    /// <inheritdoc/>
+    public bool TryPause() => !(IsInterrupted |= Slices?.Pause() != true);
+
     /// <summary>So many bytes were copied for the commit. A long run may pause here.</summary>
     public void CountCopied(int bytes) => IsInterrupted |= Slices?.MayContinueCommit(bytes) == false;
 
