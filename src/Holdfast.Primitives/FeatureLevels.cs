@@ -186,6 +186,9 @@ public static class FeatureLevels
     /// <summary>The first level at which an incremental backup may hold a whole partition in place of its changes.</summary>
     public const uint PartitionBackups = 18;
 
+    /// <summary>The first level at which backups read and store long strings in parts.</summary>
+    public const uint StringParts = 18;
+
     /// <summary>The first level at which keys may hold JSON documents.</summary>
     public const uint Documents = 18;
 

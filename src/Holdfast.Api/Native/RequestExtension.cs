@@ -121,7 +121,7 @@ internal static class RequestExtension
         {
             Span<byte> field = Field(ref output, CollectionsType, CollectionsBytes);
             field[0] = (byte)(!collections.WithElements ? 0 : collections.IsFromOlderClient ? 1
-                : collections.WithSpaces ? 3 : collections.KnowsDocuments ? 4 : 2);
+                : collections.WithStringParts ? 5 : collections.WithSpaces ? 3 : collections.KnowsDocuments ? 4 : 2);
             BinaryPrimitives.WriteInt64LittleEndian(field[1..], collections.From);
             BinaryPrimitives.WriteUInt64LittleEndian(
                 field[9..], collections is { WithElements: false, KnowsDocuments: true } ? 1 : collections.Of.Value);
@@ -301,7 +301,8 @@ internal static class RequestExtension
         request.Collections = new CollectionsAsked(field[0] != 0, from, new Revision(BinaryPrimitives.ReadUInt64LittleEndian(field[9..])))
         {
             IsFromOlderClient = field[0] == 1,
-            WithSpaces = field[0] == 3,
+            WithSpaces = field[0] is 3 or 5,
+            WithStringParts = field[0] == 5,
             KnowsDocuments = field[0] >= 3 || (field[0] == 0 && field[9] == 1),
         };
         return from >= 0;

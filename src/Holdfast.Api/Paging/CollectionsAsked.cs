@@ -28,4 +28,10 @@ public readonly record struct CollectionsAsked(bool WithElements, long From = 0,
 
     /// <summary>Whether a listing with elements, or a page of changes, includes spaces. Only backups request them.</summary>
     public bool WithSpaces { get; init; }
+
+    /// <summary>
+    /// Whether a listing with spaces returns long strings in parts (<see cref="PageItem.IsStringPart"/>). It needs
+    /// feature level 18: an older node would leave out the spaces.
+    /// </summary>
+    public bool WithStringParts { get; init; }
 }

@@ -11,13 +11,18 @@ namespace Holdfast.Api;
 /// </code>
 /// Shown is zero when the whole value follows, else one more than the bytes of it that do: only who asks for a preview gets one. Only who asks with
 /// <see cref="Request.Collections"/> gets types but that of strings. Behind their values they have the number of elements, and that of the next one (each i64).
+/// So does a part of a string, which has 255 as its type.
 /// </summary>
 public ref struct PageItem
 {
     /// <summary>The bytes before the key.</summary>
     public const int HeaderBytes = 24;
 
+    /// <summary>The length of each part of a string but the last.</summary>
+    public const int StringPartBytes = 1 << 20;
+
     private const int TypeShift = 56;
+    private const ulong StringPartType = 255;
     private const int CollectionBytes = 2 * sizeof(long);
 
     /// <summary>The key.</summary>
@@ -46,6 +51,9 @@ public ref struct PageItem
     /// <summary>The remaining time to live in ms; zero when the key does not expire.</summary>
     public ulong TimeToLiveMs;
 
+    /// <summary>Whether the value is a part of a string. <see cref="Elements"/> and <see cref="Next"/> then count bytes.</summary>
+    public readonly bool IsStringPart => Type == KeyType.String && Elements > 0;
+
     /// <summary>This item with at most so many bytes of its value.</summary>
     public readonly PageItem Preview(int bytes)
     {
@@ -61,16 +69,16 @@ public ref struct PageItem
     {
         Invariant.Require(Omitted == 0 || Value.Length < ushort.MaxValue, "a preview fits its length field");
         int end = HeaderBytes + Key.Length + Value.Length;
-        int size = end + (Type == KeyType.String ? 0 : CollectionBytes);
+        int size = end + (Type == KeyType.String && !IsStringPart ? 0 : CollectionBytes);
         Span<byte> span = output.GetSpan(size);
         BinaryPrimitives.WriteUInt16LittleEndian(span, (ushort)Key.Length);
         BinaryPrimitives.WriteUInt16LittleEndian(span[2..], (ushort)(Omitted == 0 ? 0 : Value.Length + 1));
         BinaryPrimitives.WriteUInt32LittleEndian(span[4..], (uint)(Value.Length + Omitted));
-        BinaryPrimitives.WriteUInt64LittleEndian(span[8..], Revision.Value | ((ulong)Type << TypeShift));
+        BinaryPrimitives.WriteUInt64LittleEndian(span[8..], Revision.Value | ((IsStringPart ? StringPartType : (ulong)Type) << TypeShift));
         BinaryPrimitives.WriteUInt64LittleEndian(span[16..], TimeToLiveMs);
         Key.CopyTo(span[HeaderBytes..]);
         Value.CopyTo(span[(HeaderBytes + Key.Length)..]);
-        if (Type != KeyType.String)
+        if (size > end)
         {
             BinaryPrimitives.WriteInt64LittleEndian(span[end..], Elements);
             BinaryPrimitives.WriteInt64LittleEndian(span[(end + sizeof(long))..], Next);
@@ -100,7 +108,7 @@ public ref struct PageItem
             return false;
         }
 
-        item.Type = type;
+        item.Type = (ulong)type == StringPartType ? KeyType.String : type;
         item.Revision = new Revision(revision & ((1UL << TypeShift) - 1));
         item.TimeToLiveMs = BinaryPrimitives.ReadUInt64LittleEndian(page[16..]);
         item.Key = page.Slice(HeaderBytes, keyLength);

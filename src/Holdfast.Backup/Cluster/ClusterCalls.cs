@@ -23,6 +23,14 @@ internal sealed class ClusterCalls(IBackupCluster cluster, TimeProvider clock)
     /// <summary>How many partitions there are.</summary>
     public int Partitions => cluster.View.Partitions.Count;
 
+    /// <summary>
+    /// The longest string to read from a history. Longer ones are read in parts from a kept moment, which loses the points in between, so
+    /// the limit is as high as the smallest node allows.
+    /// </summary>
+    public int MaxChangedStringBytes => HasStringParts && cluster.View.ReplyLimit is > 0 and int limit ? limit / 2 : int.MaxValue;
+
+    private bool HasStringParts => cluster.View.FeatureLevel?.Active >= FeatureLevels.StringParts;
+
     /// <summary>Keeps the reply empty where the changes themselves aren't needed.</summary>
     private static ReadOnlySpan<byte> UnlikelyPrefix => [0, 0xFF, 0, 0xFF];
 
@@ -151,7 +159,7 @@ internal sealed class ClusterCalls(IBackupCluster cluster, TimeProvider clock)
             Argument = isOneKey ? 1 : 0,
             MaxStalenessMs = moment.IsNone ? 0 : null,
             Cut = moment,
-            Collections = place.Collections,
+            Collections = place.Collections with { WithStringParts = HasStringParts },
         },
         cancellation);
 
@@ -268,11 +276,11 @@ internal sealed class ClusterCalls(IBackupCluster cluster, TimeProvider clock)
     private static bool ShouldRetry(FaultCode code, TimeSpan elapsed) =>
         code == FaultCode.MemoryFull ? elapsed <= MemoryRetryTimeout : code.Row().IsPassing && elapsed <= RetryTimeout;
 
-    // Pages are small, so only a single value can make one too large.
+    // Pages are small, so only a value that is not split, such as one element of a collection, can make one too large.
     private static Fault Explain(Fault fault, ReadOnlySpan<byte> encoded) =>
         fault.Code == FaultCode.ValueTooLarge
         && Request.TryRead(encoded, out Request request, out _) == OperationStatus.Done
-        && request.Operation is Operation.List or Operation.Changes
+        && request.Operation == Operation.List
             ? fault with { Detail = $"a value is too large to back up ('holdfast memory --all' lists the largest keys): {fault.Detail}" }
             : fault;
 

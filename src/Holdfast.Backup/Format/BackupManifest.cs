@@ -33,7 +33,7 @@ public sealed record BackupManifest
     /// <summary>The first format with <see cref="WholePartitions"/>.</summary>
     public const int WholePartitionsFormat = 6;
 
-    /// <summary>The format of backups with values above 16 MiB.</summary>
+    /// <summary>The format of backups with values above 16 MiB, or with <see cref="StringParts"/>.</summary>
     public const int LargeValuesFormat = 6;
 
     /// <summary>The format of backups with index definitions.</summary>

@@ -90,7 +90,7 @@ internal sealed class DataWriter(IBackupStore store, string cluster, string id) 
             || (isEdit && (EditLog.HasFieldExpiry(change.Value) || EditLog.HasNewerStreamItems(change.Value)));
         TypeDescriptor type = TypeTable.Find(isEdit ? new EditReader(change.Value).Type : KeyType.String)
             ?? throw Invariant.Unreachable("a cluster stores only types that all its nodes know");
-        if (change.Value.Length > (isEdit ? Limits.MaxSmallBatchBytes : Limits.MaxSmallValueBytes))
+        if (change.IsStringPart() || change.Value.Length > (isEdit ? Limits.MaxSmallBatchBytes : Limits.MaxSmallValueBytes))
         {
             return BackupManifest.LargeValuesFormat;
         }

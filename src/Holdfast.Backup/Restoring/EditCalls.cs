@@ -1,5 +1,7 @@
 using System.Buffers;
 using System.Buffers.Binary;
+using System.Globalization;
+using System.Text;
 using Holdfast.Api;
 
 namespace Holdfast.Backup.Restoring;
@@ -7,11 +9,15 @@ namespace Holdfast.Backup.Restoring;
 /// <summary>What is done to a collection as calls of <see cref="Function.Edit"/>, in parts where it is more than a batch can well take.</summary>
 internal static class EditCalls
 {
-    private const int MostBytes = 1 << 20;
+    private const int MostBytes = PageItem.StringPartBytes;
 
-    /// <summary>Whether a change is a later part of a collection, or takes several calls.</summary>
-    public static bool IsInParts(in ChangeItem change) => change.Kind == ChangeKind.Edit && (change.Value.Length > MostBytes
-        || (new EditReader(change.Value).TryRead(out EditItem first) && first.Step == EditStep.Resume));
+    /// <summary>Whether a change is a later part of a collection or string, or takes several writes.</summary>
+    public static bool IsInParts(in ChangeItem change) => change.Value.Length > MostBytes
+        || (change.Kind == ChangeKind.Edit && new EditReader(change.Value).TryRead(out EditItem first) && first.Step == EditStep.Resume);
+
+    /// <summary>The call that writes a later part of a string. Unlike an append, it is harmless if a backup has the part twice.</summary>
+    public static byte[] SetRange(byte[] name, long offset, ReadOnlySpan<byte> part) =>
+        Call(Function.SetRange, name, Encoding.ASCII.GetBytes(offset.ToString(CultureInfo.InvariantCulture)), part);
 
     /// <summary>The calls.</summary>
     /// <param name="name">The key.</param>
@@ -56,11 +62,17 @@ internal static class EditCalls
     {
         byte[] deadline = new byte[sizeof(ulong)];
         BinaryPrimitives.WriteUInt64LittleEndian(deadline, deadlineMs);
-        byte[] body = new byte[CallBody.HeaderBytes + CallBodyWriter.SizeOf(name) + CallBodyWriter.SizeOf(log) + CallBodyWriter.SizeOf(deadline)];
-        var writer = new CallBodyWriter(body, Function.Edit, keys: 1, arguments: 3);
+        return Call(Function.Edit, name, log, deadline);
+    }
+
+    private static byte[] Call(Function function, ReadOnlySpan<byte> name, ReadOnlySpan<byte> first, ReadOnlySpan<byte> second)
+    {
+        byte[] body =
+            new byte[CallBody.HeaderBytes + CallBodyWriter.SizeOf(name) + CallBodyWriter.SizeOf(first) + CallBodyWriter.SizeOf(second)];
+        var writer = new CallBodyWriter(body, function, keys: 1, arguments: 3);
         writer.Add(name);
-        writer.Add(log);
-        writer.Add(deadline);
+        writer.Add(first);
+        writer.Add(second);
         return body;
     }
 }

@@ -1,5 +1,6 @@
 using Holdfast.Api;
 using Holdfast.Backup.Cluster;
+using Holdfast.Backup.Format;
 using Holdfast.Primitives;
 
 namespace Holdfast.Backup.Restoring;
@@ -38,10 +39,16 @@ internal sealed class PartitionWriter(ClusterCalls calls, EvictionCounter evicti
     public bool Add(byte[] name, in ChangeItem change, bool continues)
     {
         Count++;
+        if (change.Kind == ChangeKind.Put || change.IsStringPart())
+        {
+            EditItem part = change.Kind == ChangeKind.Put ? new EditItem { Value = change.Value } : StringParts.Read(change.Value);
+            AddString(name, part.Index, part.Value, change.DeadlineMs);
+            return _full.Count > 0;
+        }
+
         if (change.Kind != ChangeKind.Edit)
         {
-            Operation operation = change.Kind == ChangeKind.Put ? Operation.Put : Operation.Delete;
-            Add(new Write(operation, name, change.Value.ToArray()) { DeadlineMs = change.DeadlineMs });
+            Add(new Write(Operation.Delete, name, []));
             return _full.Count > 0;
         }
 
@@ -98,6 +105,28 @@ internal sealed class PartitionWriter(ClusterCalls calls, EvictionCounter evicti
         return found;
     }
 
+    private void AddString(byte[] name, long offset, ReadOnlySpan<byte> bytes, ulong deadlineMs)
+    {
+        if (offset == 0 && bytes.Length <= PageItem.StringPartBytes)
+        {
+            Add(new Write(Operation.Put, name, bytes.ToArray()) { DeadlineMs = deadlineMs });
+            return;
+        }
+
+        for (int at = 0; at < bytes.Length; at += PageItem.StringPartBytes)
+        {
+            ReadOnlySpan<byte> part = bytes.Slice(at, Math.Min(PageItem.StringPartBytes, bytes.Length - at));
+            Add(offset + at == 0
+                ? new Write(Operation.Put, name, part.ToArray())
+                : new Write(Operation.Call, name, EditCalls.SetRange(name, offset + at, part)) { Continues = true });
+        }
+
+        if (deadlineMs != 0)
+        {
+            Add(new Write(Operation.Expire, name, []) { DeadlineMs = deadlineMs, Continues = true });
+        }
+    }
+
     private void Add(Write write)
     {
         _next.Add(write);
@@ -120,7 +149,7 @@ internal sealed class PartitionWriter(ClusterCalls calls, EvictionCounter evicti
     private async Task WriteAsync(List<Write> writes, CancellationToken cancellation)
     {
         // The parts of a collection are adjacent, so only the last key of a batch can be unfinished.
-        byte[]? open = writes[^1].Operation == Operation.Call ? writes[^1].Key : null;
+        byte[]? open = writes[^1].Operation is Operation.Call or Operation.Expire ? writes[^1].Key : null;
         List<Write> required = [.. writes.DistinctBy(static write => write.Key, BytesComparer.Instance)
             .Where(write => write.Continues && !IsEvicted(write.Key) && !write.Key.AsSpan().SequenceEqual(_emptied))];
         while (true)
@@ -134,8 +163,9 @@ internal sealed class PartitionWriter(ClusterCalls calls, EvictionCounter evicti
             ];
             try
             {
-                // Puts and deletions can be repeated. Edits need a session.
-                bool hasEdits = writes.Exists(static write => write.Operation == Operation.Call);
+                // Puts and deletions can be repeated. Edits need a session, as does what may be the first part of a string.
+                bool hasEdits = writes.Exists(static write =>
+                    write.Operation is Operation.Call or Operation.Expire || write.Value.Length == PageItem.StringPartBytes);
                 byte[] answer = await RunAsync(batch, hasEdits, cancellation);
                 _emptied = open is not null && !FoundIn(answer)[^1] ? open : null;
                 _evicted.ExceptWith(_evicted.Count == 0 ? []
@@ -217,7 +247,7 @@ internal sealed class PartitionWriter(ClusterCalls calls, EvictionCounter evicti
 
         public Request ToRequest() => Operation switch
         {
-            Operation.Put => new Request
+            Operation.Put or Operation.Expire => new Request
             {
                 Operation = Operation,
                 Key = Key,

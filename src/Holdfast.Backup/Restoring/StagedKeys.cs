@@ -6,8 +6,8 @@ using Holdfast.Primitives;
 namespace Holdfast.Backup.Restoring;
 
 /// <summary>
-/// The collections that a restore builds under a <see cref="StagingKey"/>. They get their names at the end, because a backup doesn't mark
-/// a collection's last part.
+/// The collections and long strings that a restore builds under a <see cref="StagingKey"/>. They get their names at the end, because a
+/// backup doesn't mark the last part.
 /// </summary>
 internal sealed class StagedKeys(ClusterCalls calls)
 {

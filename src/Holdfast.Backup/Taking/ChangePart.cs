@@ -26,7 +26,7 @@ internal sealed class ChangePart(
     /// <summary>The number of changes written.</summary>
     public long Count { get; private set; }
 
-    /// <summary>Writes all partitions. Returns false when collections or partitions have to be read whole from a kept moment.</summary>
+    /// <summary>Writes all partitions. Returns false when keys or partitions have to be read whole from a kept moment.</summary>
     /// <exception cref="ChangesLostException">The cluster no longer has all the changes.</exception>
     public async Task<bool> TryWriteAsync(CancellationToken cancellation)
     {
@@ -61,9 +61,15 @@ internal sealed class ChangePart(
             }
 
             var block = new PairBlock(writer, partition);
-            foreach ((byte[] key, ulong deadlineMs) in changes.Untold)
+            foreach ((byte[] key, ulong last, ulong deadlineMs) in changes.Untold)
             {
+                long before = block.Count;
                 await block.AddAsync(calls, to.Kept, key, _ => deadlineMs, cancellation);
+                if (block.Count == before && deadlineMs != 0)
+                {
+                    // It has expired, but is not removed yet. Its earlier value must not come back.
+                    block.AddExpiry(key, new Revision(last));
+                }
             }
 
             await block.WriteAsync(isLast: true, cancellation);
@@ -113,7 +119,7 @@ internal sealed class ChangePart(
             while (position < end)
             {
                 await DrainAsync(changes, partition, MaxHeldBytes, cancellation);
-                var filter = new StringFilter(LastOnlyUntil: new Revision(end));
+                var filter = new StringFilter(calls.MaxChangedStringBytes, LastOnlyUntil: new Revision(end));
                 (page, position) = await calls.ReadChangesAsync(partition, position, filter, cancellation);
                 page = page[^changes.Take(page.Span, end)..];
             }

@@ -36,12 +36,12 @@ internal sealed class LastChanges : IEqualityComparer<int>
     /// <summary>The revisions at which all keys were deleted.</summary>
     public IReadOnlyList<ulong> Flushes => _flushes;
 
-    /// <summary>The collections to which more was done than the changes tell, in the order of their keys, each with its deadline.</summary>
-    public IReadOnlyList<(byte[] Key, ulong DeadlineMs)> Untold =>
-        [.. _untold.Select(static key => (Encoding.Latin1.GetBytes(key.Key), key.Value.DeadlineMs))];
+    /// <summary>The keys whose content the changes lack, in order, each with its last revision and its deadline.</summary>
+    public IReadOnlyList<(byte[] Key, ulong Last, ulong DeadlineMs)> Untold =>
+        [.. _untold.Select(static key => (Encoding.Latin1.GetBytes(key.Key), key.Value.Last, key.Value.DeadlineMs))];
 
     /// <summary>
-    /// The revisions that can't be restored, each range without its end: a collection had content then that the history lacks, and it
+    /// The revisions that can't be restored, each range without its end: a key had content then that the changes lack, and it
     /// changed again before it could be read.
     /// </summary>
     public IReadOnlyList<(ulong From, ulong Until)> Gaps =>
@@ -62,6 +62,12 @@ internal sealed class LastChanges : IEqualityComparer<int>
                 _untold.Clear();
                 _flushes.Add(revision);
                 continue;
+            }
+
+            if (change.LacksValue)
+            {
+                (change.Kind, change.LacksValue) = (ChangeKind.Edit, false);
+                change.Value = StringParts.Untold;
             }
 
             int place = _changes.WrittenCount;

@@ -12,6 +12,7 @@ internal sealed class PairBlock(DataWriter writer, int partition)
     private const int MostBytes = 1 << 20;
 
     private readonly ArrayBufferWriter<byte> _changes = new();
+    private readonly ArrayBufferWriter<byte> _log = new();
 
     /// <summary>The revision to store in place of each pair's own; null to keep those.</summary>
     public Revision? Revision { get; init; }
@@ -25,20 +26,21 @@ internal sealed class PairBlock(DataWriter writer, int partition)
     /// <summary>Adds a pair of a page, or a part of one.</summary>
     public void Add(in PageItem pair, ulong deadlineMs)
     {
-        int before = _changes.WrittenCount;
-        new ChangeItem
+        Add(new ChangeItem
         {
-            Kind = pair.Type == KeyType.String ? ChangeKind.Put : ChangeKind.Edit,
+            Kind = pair.Type == KeyType.String && !pair.IsStringPart ? ChangeKind.Put : ChangeKind.Edit,
             Revision = Revision ?? pair.Revision,
 
-            // With its last part a collection gets it: it must not go in between.
+            // Only the last part has it: the key must not expire in between.
             DeadlineMs = pair.Next > 0 ? 0 : deadlineMs,
             Key = pair.Key,
-            Value = pair.Value,
-        }.Write(_changes);
-        Count++;
-        Bytes += _changes.WrittenCount - before;
+            Value = pair.IsStringPart ? StringParts.LogOf(pair, _log) : pair.Value,
+        });
     }
+
+    /// <summary>Adds that a key has expired.</summary>
+    public void AddExpiry(byte[] key, Revision revision) =>
+        Add(new ChangeItem { Kind = ChangeKind.Expire, Revision = revision, Key = key });
 
     /// <summary>Adds the pairs of a listing's reply. Returns where the listing continues; null at its end.</summary>
     public ListPlace? AddPage(byte[] answer, Func<ulong, ulong> deadlineOf)
@@ -80,6 +82,14 @@ internal sealed class PairBlock(DataWriter writer, int partition)
             await writer.AddAsync(partition, _changes.WrittenMemory, cancellation);
             _changes.ResetWrittenCount();
         }
+    }
+
+    private void Add(in ChangeItem change)
+    {
+        int before = _changes.WrittenCount;
+        change.Write(_changes);
+        Count++;
+        Bytes += _changes.WrittenCount - before;
     }
 
     private ListPlace? Take(byte[] answer, byte[] key, Func<ulong, ulong> deadlineOf)

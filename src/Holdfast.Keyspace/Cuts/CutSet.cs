@@ -70,7 +70,8 @@ public sealed class CutSet
             cut.Reach(query.Start);
         }
 
-        result = RecordListing.List(cut.Seek(query.Start, query.StartExclusive && !query.Start.IsEmpty), cut.View, query, ref visitor);
+        CutCursor records = cut.Seek(query.Start, query.StartExclusive && !query.Start.IsEmpty);
+        result = RecordListing.List(records, cut.View, query, ref visitor, cut);
         return null;
     }
 
@@ -169,6 +170,52 @@ public sealed class CutSet
         }
     }
 
+    /// <summary>Called before a long string is edited. Cuts without room for a copy keep an <see cref="EditedString"/>.</summary>
+    internal void BeforeEdit(Record record)
+    {
+        long copiedBytes = 0;
+        foreach ((TransactionId id, KeyspaceCut cut) in _cuts)
+        {
+            if (cut.Filter is null && cut.Needs(record) && UsedBytes(isFiltered: false) + (copiedBytes += record.Size) > MaxBytes)
+            {
+                cut.KeepEdited(record);
+                if (UsedBytes(isFiltered: false) > MaxBytes)
+                {
+                    Lose(id, cut);
+                }
+            }
+        }
+    }
+
+    /// <summary>Called after <see cref="BeforeEdit"/>, for each range that the edit overwrites.</summary>
+    internal void BeforeOverwrite(Record record, int offset, int count)
+    {
+        foreach ((TransactionId id, KeyspaceCut cut) in _cuts)
+        {
+            if (FindEdited(cut, record)?.TrySave(record.Value, offset, count, MaxBytes - UsedBytes(isFiltered: false)) == false)
+            {
+                Lose(id, cut);
+            }
+        }
+    }
+
+    /// <summary>Called before a record is replaced or removed. The cuts that depend on its value are lost.</summary>
+    internal void BeforeRemoval(Record record)
+    {
+        if (_cuts.Count > 0 && !record.IsNone)
+        {
+            LoseDependents(record);
+        }
+    }
+
+    internal void AfterRollBack()
+    {
+        foreach (KeyspaceCut cut in _cuts.Values)
+        {
+            cut.ForgetUnedited();
+        }
+    }
+
     /// <summary>Frees the records of ended cuts until the budget is used up. Returns whether some are left.</summary>
     internal bool Reclaim(ref long budget)
     {
@@ -204,7 +251,7 @@ public sealed class CutSet
             usedBytes = usedBytes < 0 ? UsedBytes(isFiltered: cut.Filter is not null) : usedBytes;
             if (usedBytes + record.Size > MaxBytes)
             {
-                usedBytes -= cut.Heap.UsedBytes;
+                usedBytes -= cut.UsedBytes;
                 Lose(id, cut);
             }
             else
@@ -215,7 +262,21 @@ public sealed class CutSet
         }
     }
 
-    private long UsedBytes(bool isFiltered) => _cuts.Values.Sum(cut => cut.Filter is not null == isFiltered ? cut.Heap.UsedBytes : 0);
+    private void LoseDependents(Record record)
+    {
+        foreach ((TransactionId id, KeyspaceCut cut) in _cuts)
+        {
+            if (FindEdited(cut, record) is not null)
+            {
+                Lose(id, cut);
+            }
+        }
+    }
+
+    // After a flush, the same key names an unrelated string.
+    private EditedString? FindEdited(KeyspaceCut cut, Record record) => cut.Table == _tables.Current ? cut.FindEdited(record.Key) : null;
+
+    private long UsedBytes(bool isFiltered) => _cuts.Values.Sum(cut => cut.Filter is not null == isFiltered ? cut.UsedBytes : 0);
 
     // Safe during an enumeration of the cuts: a dictionary allows removals.
     private void Lose(TransactionId id, KeyspaceCut cut)

@@ -14,6 +14,9 @@ internal sealed class KeyspaceCut
 
     private readonly RecordHeap _records;
     private readonly OrderedTree<ByKey> _kept;
+
+    // Each has a record without a value among the kept ones.
+    private readonly Dictionary<byte[], EditedString> _edited = new(BytesComparer.Instance);
     private byte[] _reached = [];
 
     /// <summary>A cut through the state as it is now.</summary>
@@ -27,6 +30,9 @@ internal sealed class KeyspaceCut
 
     /// <summary>The memory that is the cut's alone.</summary>
     public SlabHeap Heap { get; }
+
+    /// <summary>What counts against <see cref="CutSet.MaxBytes"/>.</summary>
+    public long UsedBytes => Heap.UsedBytes + (_edited.Count == 0 ? 0 : _edited.Values.Sum(static edited => edited.MemoryBytes));
 
     /// <summary>The state's revision at that moment.</summary>
     public Revision Revision { get; }
@@ -53,13 +59,39 @@ internal sealed class KeyspaceCut
 
     /// <summary>Whether a record that is about to change or go still has to be read here.</summary>
     public bool Needs(Record record) =>
-        record.Revision <= Revision && record.Key.SequenceCompareTo(_reached) >= 0 && Filter?.Invoke(record) != false;
+        record.Revision <= Revision && record.Key.SequenceCompareTo(_reached) >= 0 && Filter?.Invoke(record) != false
+        && FindEdited(record.Key) is null;
 
     /// <summary>Keeps a copy of a record that <see cref="Needs"/> says it needs.</summary>
     public void Keep(Record record)
     {
         HasCollections |= record.IsTree;
         _kept.Insert(_records.Clone(record));
+    }
+
+    /// <summary>As <see cref="Keep"/>, for a string that is about to be edited. Its value is not copied.</summary>
+    public void KeepEdited(Record record)
+    {
+        byte[] key = record.Key.ToArray();
+        Record head = _records.Create(record.Slot, key, valueLength: 0);
+        (head.Revision, head.DeadlineMs) = (record.Revision, record.DeadlineMs);
+        _kept.Insert(head);
+        _edited.Add(key, new EditedString(Table, record.Slot, key, record.ValueLength));
+    }
+
+    public EditedString? FindEdited(ReadOnlySpan<byte> key) =>
+        _edited.Count > 0 && _edited.GetAlternateLookup<ReadOnlySpan<byte>>().TryGetValue(key, out EditedString? edited) ? edited : null;
+
+    /// <summary>Forgets the strings whose edits were all rolled back. They would otherwise be listed twice.</summary>
+    public void ForgetUnedited()
+    {
+        foreach ((byte[] key, EditedString edited) in _edited)
+        {
+            if (edited.Current.Revision <= Revision)
+            {
+                Forget(_kept.Seek(key, exclusive: false).Current);
+            }
+        }
     }
 
     /// <summary>Frees the records one by one, once nobody reads them, until the budget is used up; whether none is left.</summary>
@@ -92,8 +124,7 @@ internal sealed class KeyspaceCut
                 return;
             }
 
-            _kept.Remove(first);
-            _records.Free(first);
+            Forget(first);
         }
     }
 
@@ -105,6 +136,13 @@ internal sealed class KeyspaceCut
 
     /// <summary>The first record at a key, or after it when exclusive. Those that are newer than the cut are to be passed over.</summary>
     public CutCursor Seek(ReadOnlySpan<byte> key, bool exclusive) => new(Table.Seek(key, exclusive), _kept.Seek(key, exclusive));
+
+    private void Forget(Record kept)
+    {
+        _edited.GetAlternateLookup<ReadOnlySpan<byte>>().Remove(kept.Key);
+        _kept.Remove(kept);
+        _records.Free(kept);
+    }
 }
 
 /// <summary>Why a cut can't be read any more.</summary>

@@ -7,7 +7,8 @@ namespace Holdfast.Keyspace;
 internal static class RecordListing
 {
     /// <summary>Visits the records of a query in key order.</summary>
-    public static ListResult List<TCursor, TVisitor>(TCursor records, KeyView view, in ListQuery query, ref TVisitor visitor)
+    public static ListResult List<TCursor, TVisitor>(
+        TCursor records, KeyView view, in ListQuery query, ref TVisitor visitor, KeyspaceCut? cut = null)
         where TCursor : struct, IRecordCursor
         where TVisitor : IPairVisitor, allows ref struct
     {
@@ -33,10 +34,12 @@ internal static class RecordListing
                 ValueView value = query.KeysOnly && record.Type == KeyType.String
                     ? new ValueView(record.Revision, record.DeadlineMs, default)
                     : record.ViewAt(view.TimeMs);
-                visitor.Visit(new PairView(record.Slot, record.Key, value));
+                var pair = new PairView(record.Slot, record.Key, value) { Edited = query.KeysOnly ? null : cut?.FindEdited(record.Key) };
+                visitor.Visit(pair);
                 (count, lastKeyBytes) = (count + 1, record.Key.Length);
-                bytes += record.Key.Length
-                    + (!query.WithElements ? Math.Min(value.Value.Length, query.ShownBytes) : value.IsLong ? query.MaxBytes : value.Bytes);
+                bytes += record.Key.Length + (!query.WithElements || value.Type == KeyType.String
+                    ? Math.Min(pair.StringLength, query.ShownBytes)
+                    : value.IsLong ? query.MaxBytes : value.Bytes);
             }
         }
 

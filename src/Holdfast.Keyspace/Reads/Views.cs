@@ -102,8 +102,26 @@ public readonly ref struct PairView
     /// <summary>The key.</summary>
     public ReadOnlySpan<byte> Key { get; }
 
-    /// <summary>What the key holds.</summary>
+    /// <summary>What the key holds. In a cut it may lack a string's bytes: use <see cref="ReadString"/>.</summary>
     public ValueView Entry { get; }
+
+    /// <summary>The length of a string; zero for other types.</summary>
+    public int StringLength => Edited?.Length ?? Entry.Value.Length;
+
+    internal EditedString? Edited { get; init; }
+
+    /// <summary>A range of a string. If it has to be rebuilt, it is valid until <paramref name="scratch"/> is used again.</summary>
+    public ReadOnlySpan<byte> ReadString(int offset, int count, IBufferWriter<byte> scratch)
+    {
+        if (Edited is null)
+        {
+            return Entry.Value.Slice(offset, count);
+        }
+
+        Span<byte> range = scratch.GetSpan(count)[..count];
+        Edited.CopyTo(offset, range);
+        return range;
+    }
 }
 
 /// <summary>Receives the pairs of a <see cref="KeyspaceState.Scan"/> or <see cref="KeyspaceState.List"/>. Must not change the keyspace.</summary>

@@ -221,6 +221,7 @@ internal sealed class RecordStore
     /// <summary>Removes a stored record without a change in the history.</summary>
     public void Drop(KeyPlace place, Record record, bool showOld = false)
     {
+        Cuts.BeforeRemoval(record);
         bool held = IsHeld(place, record);
         Table.Remove(place, record);
         Dismiss(record, held, showOld);
@@ -309,6 +310,7 @@ internal sealed class RecordStore
         Marks.KeepAll();
         History.CutBack(Undo.Mark);
         Undo.Revert(Table, History.Chains);
+        Cuts.AfterRollBack();
         Catalog.RollBack();
 #if !SHIPPING
         if (Options.Bugs.LosesIndexMarksOnUndo)
@@ -382,6 +384,7 @@ internal sealed class RecordStore
             Marks.NoteCreated(target.Place);
         }
 
+        Cuts.BeforeRemoval(old);
         bool held = !old.IsNone && (fits ? IsHeldBeforeEdit(target.Place, old) : IsHeld(target.Place, old));
         if (!old.IsNone && target.Record.IsNone)
         {

@@ -93,6 +93,7 @@ internal sealed class RecordEditor(RecordStore store)
         int overlap = Math.Min(bytes.Length, _lengthBefore - offset);
         if (overlap > 0)
         {
+            store.Cuts.BeforeOverwrite(record, offset, overlap);
             ValueDelta.Add(offset, value.Slice(offset, overlap), bytes[..overlap], _delta);
         }
 
@@ -129,6 +130,11 @@ internal sealed class RecordEditor(RecordStore store)
     // The key's record with its value unchanged, room for a length, and no other user than the history's chain if that is kept.
     private Record MakeWritable(KeyPlace place, Record record, int length, bool keepsChain)
     {
+        if (IsLongString(record))
+        {
+            store.Cuts.BeforeEdit(record);
+        }
+
         bool fits = RecordHeap.Fits(record, length);
         bool isHeld = !(keepsChain && TryUndoInPlace(place, record))
             && (fits ? store.IsHeldBeforeEdit(place, record) : store.IsHeld(place, record));

@@ -90,6 +90,7 @@ internal sealed class StoredCluster : IBackupCluster, IDisposable
             AtLastMoment = asked.Operation == Operation.Cut ? All() : AtLastMoment;
             (asked.Operation == Operation.Cut ? AtMoment : null)?.Invoke();
             byte[] answer = Carry(asked);
+            LargestMessageBytes = Math.Max(LargestMessageBytes, Math.Max(request.Length, answer.Length));
             WaitingReads += asked is { Operation: Operation.Changes, Argument: > 0 } ? 1 : 0;
             bool hasDeletions = asked.Operation == Operation.Changes && asked.Value.SequenceEqual(BulkDeletion.Query);
             return Task.FromResult(hasDeletions ? WithChangedDeletions(answer) : answer);
@@ -98,6 +99,9 @@ internal sealed class StoredCluster : IBackupCluster, IDisposable
 
     /// <summary>The reads of changes that a real replica would hold back if it had nothing to show.</summary>
     public int WaitingReads { get; private set; }
+
+    /// <summary>The largest request or reply of a backup or restore.</summary>
+    public int LargestMessageBytes { get; private set; }
 
     public int Searches { get; private set; }
 

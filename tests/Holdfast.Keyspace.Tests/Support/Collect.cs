@@ -12,8 +12,9 @@ internal readonly struct Collector() : IPairVisitor
 {
     public List<Pair> Pairs { get; } = [];
 
-    public void Visit(PairView pair) => Pairs.Add(
-        new(pair.Slot, pair.Key.ToArray(), pair.Entry.Revision.Value, pair.Entry.DeadlineMs, pair.Entry.Value.ToArray()));
+    public void Visit(PairView pair) => Pairs.Add(new(
+        pair.Slot, pair.Key.ToArray(), pair.Entry.Revision.Value, pair.Entry.DeadlineMs,
+        pair.ReadString(0, pair.StringLength, new ArrayBufferWriter<byte>()).ToArray()));
 }
 
 /// <summary>Short ways to all of what a keyspace holds.</summary>

@@ -211,7 +211,7 @@ internal sealed partial class PartitionMachine
         /// <summary>The numbered database whose keys are shown; negative: all.</summary>
         public int Database { get; init; } = -1;
 
-        /// <summary>Whether the last collection isn't told to its end.</summary>
+        /// <summary>Whether the last collection or string has more parts.</summary>
         public bool HasMore { get; private set; }
 
         /// <summary>Whether a value exceeds <see cref="MaxReadBytes"/>. The page is then incomplete.</summary>
@@ -231,13 +231,16 @@ internal sealed partial class PartitionMachine
             var item = new PageItem
             {
                 Key = pair.Key,
-                Value = keysOnly ? default : pair.Entry.Value,
                 Revision = pair.Entry.Revision,
                 TimeToLiveMs = machine.TimeToLive(pair.Entry.DeadlineMs),
             };
             if (HidesDocuments && pair.Entry.Type == KeyType.Json)
             {
                 HasHiddenDocument = true;
+            }
+            else if (pair.Entry.Type == KeyType.String && !keysOnly)
+            {
+                ReadString(pair, ref item);
             }
             else if (pair.Entry.Type != KeyType.String && _collections is not null)
             {
@@ -260,12 +263,35 @@ internal sealed partial class PartitionMachine
             }
         }
 
-        private void Describe(PairView pair, ref PageItem item)
+        private void ReadString(PairView pair, ref PageItem item)
+        {
+            int length = pair.StringLength;
+            (int from, int count) = (0, Math.Min(length, ShownBytes));
+            item.Omitted = length - count;
+            if (length > PageItem.StringPartBytes && WithElements && _collections!.Value.WithStringParts)
+            {
+                from = (int)Math.Min(TakeStart(pair), length);
+                count = Math.Min(length - from, PageItem.StringPartBytes);
+                HasMore = from + count < length;
+                (item.Elements, item.Next) = (length, HasMore ? from + count : 0);
+            }
+
+            HasTooLongValue |= count > machine.MaxReadBytes;
+            item.Value = HasTooLongValue ? default : pair.ReadString(from, count, machine._results);
+        }
+
+        // Where the request continues within a key, if that is still unchanged.
+        private long TakeStart(scoped PairView pair)
         {
             long from = _from > 0 && pair.Key.SequenceEqual(_start) && pair.Entry.Revision == _collections!.Value.Of ? _from : 0;
             _from -= from;
+            return from;
+        }
+
+        private void Describe(PairView pair, ref PageItem item)
+        {
             machine._results.ResetWrittenCount();
-            item.Next = pair.Entry.Describe(from, Limits.PageBytes, machine._results);
+            item.Next = pair.Entry.Describe(TakeStart(pair), Limits.PageBytes, machine._results);
             item.Value = machine._results.WrittenSpan;
             if (_collections!.Value.IsFromOlderClient && EditLog.HasNewerStreamItems(item.Value))
             {
