@@ -348,10 +348,31 @@ public sealed class CommandLookahead
     {
         CommandKind.Call => !IsShortWrite(CommandCodec.FieldsOfCall(operation)),
         CommandKind.Put => !_lasting.IsEmpty,
-        CommandKind.Effects => operation.Length > _store.Options.SliceSteps,
+        CommandKind.Effects => !CommandCodec.TryDecodeOperation(operation, out Command effects, out _, validatesContent: false)
+            || MayEffectsBeLong(effects.Value),
         CommandKind.Copy or CommandKind.Rename or null => true,
         _ => false,
     };
+
+    // The work of a script's commit grows with its size, except where it removes ranges.
+    private bool MayEffectsBeLong(ReadOnlySpan<byte> stored)
+    {
+        if (stored.Length > _store.Options.SliceSteps || !ScriptEffects.TryRead(stored, out ScriptEffects effects))
+        {
+            return true;
+        }
+
+        for (var operations = new BatchOperations(effects.Operations); operations.ReadEncoded() is { IsEmpty: false } encoded;)
+        {
+            if (KindOf(encoded) == CommandKind.Call && CommandCodec.TryDecodeOperation(encoded, out Command call, out _)
+                && CallBody.FunctionOf(call.Value) == Function.Edit && MayTakeLong(call))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
 
     // A small partition is listed when the prepare is applied. A merged round has no listings.
     private bool PlanWalks(ReadOnlySpan<byte> prepare)
@@ -433,7 +454,7 @@ public sealed class CommandLookahead
                     || (operation.Kind != CommandKind.Call && IsLarge(operation.Slot, operation.Key)):
                     (found ??= new BatchDependencies()).AddLargeWrite(operation);
                     break;
-                case CommandKind.Effects when operation.Value.Length > _store.Options.SliceSteps
+                case CommandKind.Effects when MayEffectsBeLong(operation.Value)
                     && ScriptEffects.TryRead(operation.Value, out ScriptEffects effects):
                     AddAll(effects.Operations, BatchMode.Atomic, actingMs, resultLimit, earlier);
                     break;

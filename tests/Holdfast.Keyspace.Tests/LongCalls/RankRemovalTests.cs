@@ -27,6 +27,26 @@ public sealed class RankRemovalTests
     public void The_step_is_refused_at_an_earlier_level() =>
         Assert.NotEqual(ApplyStatus.Applied, Run(FeatureLevels.RankRemovals - 1, Removal(0, 2)).Status);
 
+    [Theory]
+    [InlineData(10, false)]
+    [InlineData(40_000, true)]
+    public void A_short_commit_runs_in_slices_if_it_removes_many_members(int count, bool isSliced)
+    {
+        using var arena = new KeyspaceArena();
+        using var state = new KeyspaceState(arena, Collect.Options);
+        ApplyResult result = default;
+        state.Apply(Command.Level(FeatureLevels.Newest), ref result);
+        state.Apply(Call(Function.ZAdd, 1, ["z", .. Enumerable.Range(0, 100_000).Cast<object>()]), ref result);
+        ArrayBufferWriter<byte> operations = new(), effects = new(), stored = new();
+        StoredBatch.Write(Removal(0, count), operations);
+        new ScriptEffects { Operations = operations.WrittenSpan }.Write(effects);
+        var batch = new StoredBatch(BatchMode.Atomic);
+        batch.Add(Command.Effects(effects.WrittenSpan));
+        CommandCodec.Encode(batch.ToCommand(), stored);
+
+        Assert.Equal(isSliced, state.Lookahead.Plan(stored.WrittenSpan));
+    }
+
     private static Command Removal(long rank, long count)
     {
         var log = new ArrayBufferWriter<byte>();

@@ -217,7 +217,7 @@ internal sealed class EarlyRuns(PartitionReplica replica)
         Operation.Query => replica.Machine.State.Lookahead.MayCombineCollections(operation.Value)
             || replica.Machine.State.Lookahead.MayShowMuch(operation.Value, replica.SlotOf(operation), operation.Key),
         Operation.Copy or Operation.Rename => replica.Machine.State.Lookahead.IsLarge(replica.SlotOf(operation), operation.Key),
-        Operation.Effects => operation.Value.Length > replica.LongWork.Scheduler.SliceSteps,
+        Operation.Effects => operation.Value.Length > replica.LongWork.Scheduler.SliceSteps || replica.Machine.MayTakeLong(operation),
         _ => false,
     };
 
