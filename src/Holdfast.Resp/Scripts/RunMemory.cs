@@ -3,8 +3,8 @@ using Holdfast.Buffers;
 namespace Holdfast.Resp.Scripts;
 
 /// <summary>
-/// Counts a running script in the node's budget. Only one script of a node may exceed the scripts' share at a time, however many engines
-/// it has. That script waits for nothing, so its CPU limit bounds how long the others wait.
+/// Counts a running script in the node's budget. Once the scripts' share is full, only one large script of the node may continue.
+/// That script waits for nothing, so its CPU limit bounds how long the others wait.
 /// </summary>
 internal sealed class RunMemory(BufferBudget budget) : IDisposable
 {
@@ -15,7 +15,7 @@ internal sealed class RunMemory(BufferBudget budget) : IDisposable
     public bool TryHold(long bytes)
     {
         _held.Add(Math.Min(bytes, budget.MaxScriptBytes) - _held.Bytes);
-        if (_isLarge || bytes <= budget.Scripts.LimitBytes)
+        if (_isLarge || bytes <= budget.Scripts.LimitBytes / 4 || budget.Scripts.UsedBytes <= budget.Scripts.LimitBytes)
         {
             return true;
         }

@@ -46,6 +46,9 @@ internal sealed class RoundKeys(ScriptServices services, ulong round, Transactio
     /// <inheritdoc cref="KeySources.AwaitsDraft"/>
     public bool AwaitsDraft => _sources is { AwaitsDraft: true };
 
+    /// <inheritdoc cref="KeySources.HasFetchedData"/>
+    public bool HasFetchedData => _sources!.HasFetchedData;
+
     /// <summary>The partitions that the attempt may be waiting for.</summary>
     public IEnumerable<PartitionId> AwaitedPartitions => _readiness!.Partitions.Concat(_sources!.AwaitedPartitions);
 
@@ -110,6 +113,7 @@ internal sealed class RoundKeys(ScriptServices services, ulong round, Transactio
     public bool IsReady()
     {
         _sources!.StoreNextPart();
+        _sources.SendQueued();
 
         // Checking all local keys again in each turn of a long fetch would take quadratic time.
         if (!TryPrepare() || (_wereReplicasReady && _sources.IsFetching))

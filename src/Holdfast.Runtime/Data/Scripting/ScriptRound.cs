@@ -232,6 +232,12 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
 
         if (_long?.TryClaim() == false)
         {
+            // It lost the lane during a slow fetch. If it started again, two such scripts could displace each other for good.
+            if (Keys.HasFetchedData)
+            {
+                return false;
+            }
+
             Rest();
         }
         else if (_long is { IsSliced: true })
@@ -284,6 +290,13 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
         using (workspace)
         {
             run.Execute(calls);
+        }
+
+        if (_long is not null && workspace.IsInterrupted)
+        {
+            // It can't pause to wait for memory. A new round would lose the priority that its conflicts have earned.
+            Rest();
+            return;
         }
 
         Finish(run, workspace);

@@ -52,6 +52,39 @@ public sealed class SmallLeaderTests : IDisposable
     }
 
     [Fact]
+    public void A_script_succeeds_although_its_own_requests_fill_the_leader()
+    {
+        _client.Run($"RPush {{a}} {new string('x', 1_000)}");
+        _client.Run($"RPush {{b}} {new string('x', 1_000)}");
+
+        Start("{c}", [$"RPush {{a}} {new string('x', 100_000)}", $"RPush {{b}} {new string('x', 1_000)}"]);
+        RunAll();
+
+        Assert.True(_sink.Replies[0].IsDone, $"{_sink.Replies[0]}");
+        Assert.True(_budget.Requests.Waits > 0);
+    }
+
+    [Fact]
+    public void Long_scripts_with_slow_fetches_do_not_displace_each_other()
+    {
+        Script[] scripts = [.. Enumerable.Range(0, 4).Select(static i => new Script([$"RPush {{{i}}} y"], cost: 30_000_000))];
+        for (int i = 0; i < scripts.Length; i++)
+        {
+            _client.Run($"RPush {{{i}}} {new string('x', 1_000)}");
+        }
+
+        _cluster.Network.DelayMs = static (_, _) => 150;
+        for (int i = 0; i < scripts.Length; i++)
+        {
+            Assert.True(_proxy.Engine.Open(_sink).TryRun(++_started, scripts[i], [Encoding.UTF8.GetBytes($"{{{i}}}")], timeoutMs: 0));
+        }
+
+        RunAll();
+
+        Assert.All(_sink.Replies, reply => Assert.True(reply.IsDone, $"{reply}"));
+    }
+
+    [Fact]
     public void A_script_fails_if_neither_its_replies_nor_its_key_fit_the_leader()
     {
         for (int i = 0; i < 4; i++)
@@ -100,11 +133,11 @@ public sealed class SmallLeaderTests : IDisposable
 
     private void RunAll() => _cluster.Until(() => _sink.Replies.Count == (int)_started);
 
-    private sealed class Script(string[] commands) : IKeyProgram
+    private sealed class Script(string[] commands, long cost = 0) : IKeyProgram
     {
         public void Run(IKeyCopies copies)
         {
-            for (int i = 0; i < commands.Length && !copies.LacksKey; i++)
+            for (int i = 0; i < commands.Length && copies.MayContinue(cost) && !copies.LacksKey; i++)
             {
                 copies.CarryOut(Fakes.Requests.Encode(CommandClient.Parse(commands[i].Split(' '))), new ArrayBufferWriter<byte>());
             }

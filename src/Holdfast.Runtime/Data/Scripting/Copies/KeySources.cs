@@ -38,6 +38,9 @@ internal sealed class FetchedKey(byte[] name, PartitionId partition, FetchDetail
     /// <summary>Set if its content is needed, but stays at the leader.</summary>
     public RemoteKey? Remote { get; set; }
 
+    /// <summary>The requests for <see cref="Remote"/> that are in flight.</summary>
+    public ArrayBufferWriter<byte>? SentDraft { get; set; }
+
     /// <inheritdoc cref="ScriptKey.Elements"/>
     public long Elements { get; set; }
 
@@ -76,6 +79,8 @@ internal sealed class FetchedKey(byte[] name, PartitionId partition, FetchDetail
 internal sealed class KeySources(ScriptServices services, RoundMemory memory, long deadlineMicros, bool prefersLeaders) : IDisposable
 {
     private const int MaxInFlight = 2_048;
+    private const int MaxResendJitterMicros = 20_000;
+    private const int ResentBytesPerMicrosecond = 50;
 
     /// <summary>At least what the description of a string adds to its length.</summary>
     private const int DescriptionBytes = 64;
@@ -90,6 +95,7 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
     private ScratchSpace? _contents;
     private int _openQueries;
     private int _openDrafts;
+    private long _resendMicros;
     private bool _hasSentDraft;
     private bool _isDisposed;
 
@@ -116,6 +122,9 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
 
     /// <summary>The partitions whose replies are outstanding.</summary>
     public IEnumerable<PartitionId> AwaitedPartitions => _inFlight.Concat(_listing ?? []);
+
+    /// <summary>Whether it has keys from other nodes, which a new attempt would have to fetch again.</summary>
+    public bool HasFetchedData => _keys.Count > 0;
 
     /// <summary>How many of the fetched keys exist.</summary>
     public int FoundCount { get; private set; }
@@ -333,7 +342,7 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
             return true;
         }
 
-        if (!_allowance.TryStart(isLarge: true))
+        if (services.NowMicros < _resendMicros || !_allowance.TryStart(isLarge: true))
         {
             return false;
         }
@@ -348,6 +357,7 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
             Value = requests.WrittenSpan,
         };
         _openDrafts++;
+        key.SentDraft = requests;
         Send(key, draft, hasUnknownSize: true);
         return true;
     }
@@ -422,6 +432,16 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
     private void TakeReplies(FetchedKey key, in Reply reply)
     {
         _openDrafts--;
+        (ArrayBufferWriter<byte> requests, key.SentDraft) = (key.SentDraft!, null);
+        if (reply.Fault == FaultCode.Overloaded)
+        {
+            // The leader may be full of this attempt's own drafts, so a new attempt could fail in the same way for good.
+            _unsent.Enqueue((key, requests));
+            _resendMicros = services.NowMicros + services.Random.Next(MaxResendJitterMicros)
+                + (requests.WrittenCount / ResentBytesPerMicrosecond);
+            return;
+        }
+
         HasConflict |= reply.Fault == FaultCode.ConditionFailed;
         HasFailed |= HasConflict || reply.Fault.Row().IsPassing;
         key.Remote!.IsAbandoned = reply.Fault != FaultCode.None || !TryCount(key, Math.Max(0, reply.Payload.Length - key.Remote.Bytes));
