@@ -29,7 +29,11 @@ internal sealed class ClusterCalls(IBackupCluster cluster, TimeProvider clock)
     /// </summary>
     public int MaxChangedStringBytes => HasStringParts && cluster.View.ReplyLimit is > 0 and int limit ? limit / 2 : int.MaxValue;
 
-    private bool HasStringParts => cluster.View.FeatureLevel?.Active >= FeatureLevels.StringParts;
+    /// <summary>The longest string that the smallest node can return at all, using its whole budget for replies.</summary>
+    public int MaxWholeStringBytes => (int)Math.Min(4L * MaxChangedStringBytes, int.MaxValue);
+
+    /// <summary>Whether backups may read and store long strings in parts.</summary>
+    public bool HasStringParts => cluster.View.FeatureLevel?.Active >= FeatureLevels.StringParts;
 
     /// <summary>Keeps the reply empty where the changes themselves aren't needed.</summary>
     private static ReadOnlySpan<byte> UnlikelyPrefix => [0, 0xFF, 0, 0xFF];
@@ -159,7 +163,7 @@ internal sealed class ClusterCalls(IBackupCluster cluster, TimeProvider clock)
             Argument = isOneKey ? 1 : 0,
             MaxStalenessMs = moment.IsNone ? 0 : null,
             Cut = moment,
-            Collections = place.Collections with { WithStringParts = HasStringParts },
+            Collections = place.Collections with { WithStringParts = HasStringParts && !place.WithWholeStrings },
         },
         cancellation);
 

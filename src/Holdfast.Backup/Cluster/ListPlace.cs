@@ -11,6 +11,9 @@ internal readonly record struct ListPlace(byte[] Key, bool IsAfter, CollectionsA
     /// <summary>Requests all types with their elements.</summary>
     public static CollectionsAsked Everything => new(WithElements: true) { WithSpaces = true, KnowsDocuments = true };
 
+    /// <summary>Whether a long string is requested in one reply.</summary>
+    public bool WithWholeStrings { get; init; }
+
     /// <summary>At a key.</summary>
     public static ListPlace At(byte[] key) => new(key, IsAfter: false, Everything);
 

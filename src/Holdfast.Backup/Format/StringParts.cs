@@ -6,7 +6,7 @@ namespace Holdfast.Backup.Format;
 
 /// <summary>
 /// A backup stores a long string as it stores a large collection: as edits, one for each part. Their logs have the type of strings, and an
-/// <see cref="EditStep.Set"/> with the part's offset and bytes.
+/// <see cref="EditStep.Set"/> with the part's offset and bytes. The first part has a second, empty one at the string's length.
 /// </summary>
 internal static class StringParts
 {
@@ -23,7 +23,19 @@ internal static class StringParts
         EditLog.Begin(KeyType.String, log);
         EditLog.Add(new EditItem { Step = offset == 0 ? EditStep.Clear : EditStep.Resume, Index = offset }, log);
         EditLog.Add(new EditItem { Step = EditStep.Set, Index = offset, Value = part.Value }, log);
+        if (offset == 0)
+        {
+            EditLog.Add(new EditItem { Step = EditStep.Set, Index = part.Elements }, log);
+        }
+
         return log.WrittenSpan;
+    }
+
+    /// <summary>The length of the whole string; zero if the part's log doesn't have it.</summary>
+    public static long ReadLength(ReadOnlySpan<byte> log)
+    {
+        var reader = new EditReader(log);
+        return reader.TryRead(out _) && reader.TryRead(out _) && reader.TryRead(out EditItem end) ? end.Index : 0;
     }
 
     /// <summary>The step of a part's log that has its offset and bytes.</summary>

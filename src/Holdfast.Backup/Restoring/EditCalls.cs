@@ -15,7 +15,7 @@ internal static class EditCalls
     public static bool IsInParts(in ChangeItem change) => change.Value.Length > MostBytes
         || (change.Kind == ChangeKind.Edit && new EditReader(change.Value).TryRead(out EditItem first) && first.Step == EditStep.Resume);
 
-    /// <summary>The call that writes a later part of a string. Unlike an append, it is harmless if a backup has the part twice.</summary>
+    /// <summary>The call that writes a part of a string. Unlike an append, it is harmless if a backup has the part twice.</summary>
     public static byte[] SetRange(byte[] name, long offset, ReadOnlySpan<byte> part) =>
         Call(Function.SetRange, name, Encoding.ASCII.GetBytes(offset.ToString(CultureInfo.InvariantCulture)), part);
 

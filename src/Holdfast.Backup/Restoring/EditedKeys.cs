@@ -60,7 +60,12 @@ internal sealed class EditedKeys
 
         // A collection that was read whole has the revision of its last step, which must not take its place.
         bool isSuperseded = scope == EditScope.Step ? revision <= story.Begin : revision < story.Begin;
-        if (scope == EditScope.Untold || isSuperseded || (scope == EditScope.Part ? revision != story.Reached : revision <= story.Reached))
+
+        // A key that has expired but is not removed yet still has the revision of its last write.
+        bool isNext = scope == EditScope.Part
+            ? revision == story.Reached && story.HasElements
+            : revision > story.Reached || (revision == story.Reached && change.Kind == ChangeKind.Expire);
+        if (scope == EditScope.Untold || isSuperseded || !isNext)
         {
             return false;
         }

@@ -14,6 +14,9 @@ internal sealed class PartitionWriter(ClusterCalls calls, EvictionCounter evicti
     private const int MaxOperations = 1_000;
     private const int MaxBytes = 1 << 20;
 
+    // A node extends a string of this length in place. It would build a shorter or absent one on its managed heap.
+    private const int SeedBytes = 4 << 10;
+
     private readonly WriteSession _session = new(clock);
     private readonly Queue<(List<Write> Writes, long Bytes)> _full = new();
     private List<Write> _next = [];
@@ -42,7 +45,8 @@ internal sealed class PartitionWriter(ClusterCalls calls, EvictionCounter evicti
         if (change.Kind == ChangeKind.Put || change.IsStringPart())
         {
             EditItem part = change.Kind == ChangeKind.Put ? new EditItem { Value = change.Value } : StringParts.Read(change.Value);
-            AddString(name, part.Index, part.Value, change.DeadlineMs);
+            long length = change.Kind == ChangeKind.Put ? change.Value.Length : StringParts.ReadLength(change.Value);
+            AddString(name, length, part.Index, part.Value, change.DeadlineMs);
             return _full.Count > 0;
         }
 
@@ -105,9 +109,23 @@ internal sealed class PartitionWriter(ClusterCalls calls, EvictionCounter evicti
         return found;
     }
 
-    private void AddString(byte[] name, long offset, ReadOnlySpan<byte> bytes, ulong deadlineMs)
+    // A string that grows part by part gets up to twice the memory that it needs.
+    private void Allocate(byte[] name, long length)
     {
-        if (offset == 0 && bytes.Length <= PageItem.StringPartBytes)
+        _next.Add(new Write(Operation.Put, name, new byte[SeedBytes]));
+        Add(new Write(Operation.Call, name, EditCalls.SetRange(name, length - 1, [0])) { Continues = true });
+
+        // The padding can use up the batch's work budget.
+        EndBatch();
+    }
+
+    private void AddString(byte[] name, long length, long offset, ReadOnlySpan<byte> bytes, ulong deadlineMs)
+    {
+        if (length > PageItem.StringPartBytes)
+        {
+            Allocate(name, length);
+        }
+        else if (offset == 0)
         {
             Add(new Write(Operation.Put, name, bytes.ToArray()) { DeadlineMs = deadlineMs });
             return;
@@ -116,9 +134,7 @@ internal sealed class PartitionWriter(ClusterCalls calls, EvictionCounter evicti
         for (int at = 0; at < bytes.Length; at += PageItem.StringPartBytes)
         {
             ReadOnlySpan<byte> part = bytes.Slice(at, Math.Min(PageItem.StringPartBytes, bytes.Length - at));
-            Add(offset + at == 0
-                ? new Write(Operation.Put, name, part.ToArray())
-                : new Write(Operation.Call, name, EditCalls.SetRange(name, offset + at, part)) { Continues = true });
+            Add(new Write(Operation.Call, name, EditCalls.SetRange(name, offset + at, part)) { Continues = true });
         }
 
         if (deadlineMs != 0)

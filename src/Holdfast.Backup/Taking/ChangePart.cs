@@ -23,6 +23,9 @@ internal sealed class ChangePart(
     private readonly IReadOnlyList<(ulong From, ulong Until)>[] _gaps = new IReadOnlyList<(ulong, ulong)>[from.Length];
     private long _copiedBytes;
 
+    /// <summary>The longest string to read from a history.</summary>
+    public required int MaxStringBytes { get; init; }
+
     /// <summary>The number of changes written.</summary>
     public long Count { get; private set; }
 
@@ -119,7 +122,7 @@ internal sealed class ChangePart(
             while (position < end)
             {
                 await DrainAsync(changes, partition, MaxHeldBytes, cancellation);
-                var filter = new StringFilter(calls.MaxChangedStringBytes, LastOnlyUntil: new Revision(end));
+                var filter = new StringFilter(MaxStringBytes, LastOnlyUntil: new Revision(end));
                 (page, position) = await calls.ReadChangesAsync(partition, position, filter, cancellation);
                 page = page[^changes.Take(page.Span, end)..];
             }

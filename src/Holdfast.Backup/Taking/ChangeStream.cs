@@ -22,6 +22,9 @@ internal sealed class ChangeStream(ClusterCalls calls, IBackupStore store, TimeP
     /// <summary>Each attempt copies the partitions that overflowed again.</summary>
     private const int MaxAttemptsWithOverflows = 4;
 
+    /// <summary>The attempt after the first loss of a kept moment, which may have had no room for a string that was replaced.</summary>
+    private const int WholeStringsAttempt = 3;
+
     private long _usersVersion = -1;
     private ulong _librariesVersion;
 
@@ -85,10 +88,16 @@ internal sealed class ChangeStream(ClusterCalls calls, IBackupStore store, TimeP
             overflows ??= new Overflows(calls.Cluster.View, ClusterClock.At(moment, clock));
             try
             {
-                if (await WriteAsync(moment with { Indexes = indexes }, overflows, users, libraries, cancellation) is { } manifest)
+                int maxStringBytes = attempt == WholeStringsAttempt ? calls.MaxWholeStringBytes : calls.MaxChangedStringBytes;
+                Moment end = moment with { Indexes = indexes };
+                if (await WriteAsync(end, overflows, maxStringBytes, users, libraries, cancellation) is { } manifest)
                 {
                     return manifest;
                 }
+            }
+            catch (BackupRefusedException refused) when (refused.Fault.Code == FaultCode.ValueTooLarge && attempt == WholeStringsAttempt)
+            {
+                // The next attempt reads the string in parts again.
             }
             catch (BackupRefusedException lost) when (lost.Fault.Code == FaultCode.SnapshotGone && attempt < MaxAttempts)
             {
@@ -107,7 +116,8 @@ internal sealed class ChangeStream(ClusterCalls calls, IBackupStore store, TimeP
 
     /// <summary>Writes what has changed until a moment; null when that has to be repeated with a kept moment.</summary>
     private async Task<BackupManifest?> WriteAsync(
-        Moment moment, Overflows overflows, BackupUsers? users, FunctionLibraries? libraries, CancellationToken cancellation)
+        Moment moment, Overflows overflows, int maxStringBytes, BackupUsers? users, FunctionLibraries? libraries,
+        CancellationToken cancellation)
     {
         IReadOnlyList<Sample> samples = Sampler?.Between(Reached, moment) ?? [];
         Moment[] moments = [Reached, .. samples.Select(static sample => new Moment(sample.Time, sample.Positions, ClusterMs: 0)), moment];
@@ -116,7 +126,10 @@ internal sealed class ChangeStream(ClusterCalls calls, IBackupStore store, TimeP
         await using var writer = new DataWriter(store, calls.Cluster.View.Id!, id);
         var part = new ChangePart(
             calls, writer, Reached.Positions, moment,
-            [.. samples.Select(static one => one.Positions), .. named.Select(static one => one.Positions)], overflows);
+            [.. samples.Select(static one => one.Positions), .. named.Select(static one => one.Positions)], overflows)
+        {
+            MaxStringBytes = maxStringBytes,
+        };
         if (!await part.TryWriteAsync(cancellation))
         {
             return null;

@@ -46,6 +46,12 @@ internal sealed class PairBlock(DataWriter writer, int partition)
     public ListPlace? AddPage(byte[] answer, Func<ulong, ulong> deadlineOf)
     {
         Reply reply = ClusterCalls.ReplyOf(answer);
+        if (reply.Number == 0 && (reply.Flags & ReplyFlags.More) != ReplyFlags.None)
+        {
+            // The listing has only skipped keys, and the payload is the next one.
+            return ListPlace.At(reply.Payload.ToArray());
+        }
+
         ReadOnlySpan<byte> page = reply.Payload;
         PageItem last = default;
         while (PageItem.TryRead(ref page, out PageItem pair))
@@ -74,6 +80,42 @@ internal sealed class PairBlock(DataWriter writer, int partition)
         }
     }
 
+    /// <summary>Adds a key's current string from one reply. Returns false if it has none, or one that is too long for that.</summary>
+    public async Task<bool> TryAddStringAsync(ClusterCalls calls, byte[] key, Func<ulong, ulong> deadlineOf, CancellationToken cancellation)
+    {
+        byte[] answer;
+        try
+        {
+            ListPlace place = ListPlace.At(key) with { WithWholeStrings = true };
+            answer = await calls.ListAsync(partition, place, moment: default, isOneKey: true, cancellation);
+        }
+        catch (BackupRefusedException refused) when (refused.Fault.Code == FaultCode.ValueTooLarge)
+        {
+            return false;
+        }
+
+        // It is stored in parts, because a restore may skip a put that has the revision of parts that were added before.
+        for (int at = 0; TryFind(answer, key, out PageItem pair) && pair.Type == KeyType.String; at += PageItem.StringPartBytes)
+        {
+            if (calls.HasStringParts && pair.Value.Length > PageItem.StringPartBytes)
+            {
+                int end = Math.Min(at + PageItem.StringPartBytes, pair.Value.Length);
+                (pair.Elements, pair.Next) = (pair.Value.Length, end < pair.Value.Length ? end : 0);
+                pair.Value = pair.Value[at..end];
+            }
+
+            Add(pair, deadlineOf(pair.TimeToLiveMs));
+            if (pair.Next == 0)
+            {
+                return true;
+            }
+
+            await WriteAsync(isLast: false, cancellation);
+        }
+
+        return false;
+    }
+
     /// <summary>Gives the writer what was added, once that is enough or the last.</summary>
     public async Task WriteAsync(bool isLast, CancellationToken cancellation)
     {
@@ -82,6 +124,12 @@ internal sealed class PairBlock(DataWriter writer, int partition)
             await writer.AddAsync(partition, _changes.WrittenMemory, cancellation);
             _changes.ResetWrittenCount();
         }
+    }
+
+    private static bool TryFind(byte[] answer, byte[] key, out PageItem pair)
+    {
+        ReadOnlySpan<byte> page = ClusterCalls.ReplyOf(answer).Payload;
+        return PageItem.TryRead(ref page, out pair) && pair.Key.SequenceEqual(key);
     }
 
     private void Add(in ChangeItem change)
@@ -94,8 +142,7 @@ internal sealed class PairBlock(DataWriter writer, int partition)
 
     private ListPlace? Take(byte[] answer, byte[] key, Func<ulong, ulong> deadlineOf)
     {
-        ReadOnlySpan<byte> page = ClusterCalls.ReplyOf(answer).Payload;
-        if (!PageItem.TryRead(ref page, out PageItem pair) || !pair.Key.SequenceEqual(key))
+        if (!TryFind(answer, key, out PageItem pair))
         {
             // It wasn't there, or the page says where the next one is.
             return null;

@@ -2,6 +2,7 @@ using Holdfast.Api;
 using Holdfast.Backup.Cluster;
 using Holdfast.Backup.Format;
 using Holdfast.Backup.Stores;
+using Holdfast.Primitives;
 
 namespace Holdfast.Backup.Taking;
 
@@ -64,7 +65,7 @@ internal sealed class PairCopy(ClusterCalls calls, IBackupStore store, TimeProvi
             catch (BackupRefusedException changed) when (changed.Fault.Code == FaultCode.SnapshotGone)
             {
                 // It changes faster than it can be read.
-                await CopyKeptAsync(block, place.Key, cancellation);
+                await CopyKeptAsync(block, partition, place.Key, cancellation);
                 next = ListPlace.After(place.Key);
             }
 
@@ -75,19 +76,30 @@ internal sealed class PairCopy(ClusterCalls calls, IBackupStore store, TimeProvi
         }
     }
 
-    private async Task CopyKeptAsync(PairBlock block, byte[] key, CancellationToken cancellation)
+    private async Task CopyKeptAsync(PairBlock block, int partition, byte[] key, CancellationToken cancellation)
     {
         for (int attempt = 1; ; attempt++)
         {
             Moment moment = await calls.KeepMomentAsync(cancellation);
             try
             {
+                long before = block.Count;
                 await block.AddAsync(calls, moment.Kept, key, _clusterClock.DeadlineOf, cancellation);
+                if (block.Count == before)
+                {
+                    // This cancels the parts that were added. The changes lack an expiry until the key is removed.
+                    block.AddExpiry(key, new Revision(moment.Positions[partition]));
+                }
+
                 return;
             }
             catch (BackupRefusedException lost) when (lost.Fault.Code == FaultCode.SnapshotGone && attempt < MostAttempts)
             {
-                // What was added of it doesn't count beside what follows.
+                // What was added of it doesn't count beside what follows. A moment may have no room for a string that is replaced.
+                if (await block.TryAddStringAsync(calls, key, _clusterClock.DeadlineOf, cancellation))
+                {
+                    return;
+                }
             }
             finally
             {

@@ -46,6 +46,12 @@ internal sealed class StoredCluster : IBackupCluster, IDisposable
     /// <summary>The error for a request of a backup or restore, if any.</summary>
     public Func<Operation, FaultCode> Refusal { get; set; } = static _ => FaultCode.None;
 
+    /// <summary>Whether a kept moment is dropped after the first part of a key.</summary>
+    public bool DropsMoments { get; set; }
+
+    /// <summary>A limit gives batches the work budget of a small node.</summary>
+    public int BatchReplyLimit { get; set; }
+
     /// <summary>Runs when a backup takes a moment.</summary>
     public Action? AtMoment { get; set; }
 
@@ -67,7 +73,9 @@ internal sealed class StoredCluster : IBackupCluster, IDisposable
     {
         cancellation.ThrowIfCancellationRequested();
         Assert.Equal(OperationStatus.Done, Request.TryRead(request.Span, out Request asked, out _));
-        if (Refusal(asked.Operation) is not FaultCode.None and var fault)
+        asked.ReplyLimit = asked.Operation == Operation.Batch ? BatchReplyLimit : 0;
+        bool isDropped = DropsMoments && asked is { Operation: Operation.List, Cut.IsNone: false, Collections.From: > 0 };
+        if ((isDropped ? FaultCode.SnapshotGone : Refusal(asked.Operation)) is not FaultCode.None and var fault)
         {
             var refusal = new ArrayBufferWriter<byte>();
             new Reply { Id = asked.Id, Fault = fault, Outcome = Outcome.NotApplied }.Write(refusal);
