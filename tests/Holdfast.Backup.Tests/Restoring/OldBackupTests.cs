@@ -80,6 +80,10 @@ public sealed class OldBackupTests : IDisposable
         Assert.Equal(["plain=1"], all.Skip(1));
     }
 
+    [Fact]
+    public async Task A_backup_of_format_6_has_a_string_in_parts() => Assert.Equal(
+        [$"long={string.Concat(Enumerable.Repeat("0123456789", 250_000))}"], await RestoreAsync("backup-97865dc.tar.gz"));
+
     private async Task<IReadOnlyList<string>> RestoreAsync(string fixture, Action<StoredCluster>? afterwards = null, string? point = null)
     {
         await using (FileStream file = File.OpenRead(Path.Combine(FixturesFolder(), fixture)))
