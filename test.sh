@@ -193,7 +193,7 @@ filter_of() {
 # list_end_to_end_jobs PREFIX NEEDS FILTER GROUP...: a job for each comma-separated group of folders, and one for all other folders.
 # The end-to-end tests run one at a time and take longer than all others together, so the workers share them.
 list_end_to_end_jobs() {
-  local group folder needs chosen others=''
+  local group folder needs chosen others='' jobs=()
   for group in "${@:4}"; do
     chosen='' needs=$2
     for folder in ${group//,/ }; do
@@ -202,9 +202,10 @@ list_end_to_end_jobs() {
     done
     [[ $needs != packages || $group != Upgrades* ]] || needs=release
     [[ $needs != packages || $group != Packages* ]] || needs=other_packages
-    echo "$1.${group%%,*} $end_to_end $needs $3&(${chosen#|})"
+    jobs+=("$1.${group%%,*} $end_to_end $needs $3&(${chosen#|})")
   done
-  echo "$1.others $end_to_end $2 $3$others"
+  # The other folders take longest. If they came last, one worker would be idle meanwhile.
+  printf '%s\n' "$1.others $end_to_end $2 $3$others" "${jobs[@]}"
 }
 
 # Prints "JOB PROJECT NEEDS FILTER" for each job. The jobs that need the packages come last, so that the others run while those are built.
@@ -298,7 +299,7 @@ run_background() {
   renice -n 19 "$BASHPID" >/dev/null
   keep_freed_memory
   # Until the workers wait for the packages, they would get no CPU time, and would seem to hang.
-  while includes_extended && [ ! -d "$results/claimed/$end_to_end.Extended.Tools" ]; do sleep 1; done
+  while includes_extended && [ ! -d "$results/claimed/$end_to_end.Extended.others" ]; do sleep 1; done
   for project in "${background[@]}"; do
     [ "$project" != "$simulator" ] || optimize_hot_code
     ! is_in "$project" "${projects[@]}" || run_job "$project" "$project" "$(filter_of "$project")" 1200
