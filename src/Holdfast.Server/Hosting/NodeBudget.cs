@@ -58,8 +58,8 @@ internal static class NodeBudget
         long neededMiB = (neededBytes >> 20) + 1;
         return string.Create(
             CultureInfo.InvariantCulture,
-            $"the node ran out of memory with a .NET heap of {heapBytes >> 20} MiB, probably because its log or values were written when "
-                + $"it had more; no acknowledged write was lost; the node needs a heap of up to {neededMiB} MiB to start, "
+            $"the node ran out of memory with a .NET heap of {heapBytes >> 20} MiB; no acknowledged write was lost; if it fails again "
+                + $"at startup, its log or values were written when it had more, and it needs a heap of up to {neededMiB} MiB to start, "
                 + $"so give it {((neededMiB * 5) + 1) / 2} MiB of memory");
     }
 

@@ -187,7 +187,7 @@ internal sealed class ImportTarget(HoldfastClientOptions options, TimeSpan retry
             {
                 bool isLogin = refusal.Code == "WRONGPASS" || refusal.Message.StartsWith("ERR AUTH ", StringComparison.Ordinal);
                 string message = isLogin && options.User is null
-                    ? "the login was refused: importing Redis commands requires a user name as well as the secret, so add --user"
+                    ? "the login was refused: check the secret, or add --user if it is a password"
                     : refusal.Message;
                 trouble = IsTransient(refusal.Message)
                     ? refusal.Message
