@@ -15,8 +15,6 @@ public sealed class BufferBudget(long bytes)
     /// <summary>Room for a key and headers, so that a value with a round size fits.</summary>
     private const int RequestSlackBytes = 64 << 10;
 
-    private bool _hasLargeScript;
-
     /// <summary>The whole budget.</summary>
     public long Bytes => bytes;
 
@@ -41,14 +39,6 @@ public sealed class BufferBudget(long bytes)
     /// <summary>The largest reply that is put together from several values.</summary>
     public long MaxReplyBytes => Math.Max(bytes / 4, RequestSlackBytes);
 
-    /// <summary>The largest commit of a script. A script can store as much as it can read with one command.</summary>
-    public long MaxCommitBytes => (bytes / 4) + RequestSlackBytes;
-
-    /// <summary>
-    /// The most memory of one script: about half of the free heap. Data that a script moves and returns counts up to six times.
-    /// </summary>
-    public long MaxScriptBytes => 6 * Scripts.LimitBytes;
-
     /// <summary>The largest frame that is put together from pieces. It holds the longest string that a reply may have.</summary>
     public long MaxAssembledBytes => Replies.MaxClientBytes + RequestSlackBytes;
 
@@ -61,12 +51,6 @@ public sealed class BufferBudget(long bytes)
     public static string DescribeTooLarge(string subject, long maxBytes) => string.Create(
         CultureInfo.InvariantCulture,
         $"{subject} exceeds the {maxBytes} bytes that this node can buffer; give the node more memory, or raise --max-buffer-memory");
-
-    /// <summary>Lets a running script exceed <see cref="Scripts"/>. False while another one does.</summary>
-    public bool TryBeginLargeScript() => !Interlocked.Exchange(ref _hasLargeScript, true);
-
-    /// <summary>The script from <see cref="TryBeginLargeScript"/> has ended.</summary>
-    public void EndLargeScript() => Volatile.Write(ref _hasLargeScript, false);
 
     /// <summary>Disconnects the clients that have stalled while others wait. Call it every <see cref="BudgetShare.SweepMicros"/>.</summary>
     public void Sweep()

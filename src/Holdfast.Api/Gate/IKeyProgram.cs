@@ -61,8 +61,8 @@ public interface IKeyCopies
     /// <returns>False if the run is interrupted and must end.</returns>
     bool MayContinue(long cost) => true;
 
-    /// <summary>Pauses for one turn of the engine. False if the run must end instead; it then starts again as a long one.</summary>
-    bool TryPause();
+    /// <summary>Counts the run's memory in the node's budget. False if the run must end; it starts again when there is room.</summary>
+    bool TryHold(long bytes) => true;
 
     /// <summary>Sets the rule for the program's next writes. A program starts with <see cref="FullMemoryRule.RefusesGrowth"/>.</summary>
     void SetFullMemoryRule(FullMemoryRule rule)

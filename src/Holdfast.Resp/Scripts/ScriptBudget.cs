@@ -45,15 +45,17 @@ internal sealed class ScriptBudget(ScriptLimits limits, IRespClock? clock, IKeyC
     public long Cost { get; private set; }
 
     /// <summary>The memory of the changes and the output so far.</summary>
-    public long HeldBytes => Math.Max(0, _dataBytes) + (CopiesInTransit * _outputBytes);
+    public long HeldBytes => CountedDataBytes + (CopiesInTransit * _outputBytes);
 
-    /// <summary>Gets <see cref="HeldBytes"/> before the run may pause. The run waits while it returns false.</summary>
-    public Predicate<long>? TryHoldMemory { get; set; }
+    /// <summary>The interpreter, while it runs a script.</summary>
+    public LuaState? Lua { get; set; }
+
+    private long CountedDataBytes => Math.Max(0, _dataBytes - limits.UncountedDataBytes);
 
     /// <summary>Ends the script if so many bytes of output don't fit beside its changes, or into a reply.</summary>
     public void RequireOutputFits(long bytes)
     {
-        if (Math.Max(0, _dataBytes) + (CopiesInTransit * bytes) > limits.MemoryBytes)
+        if (CountedDataBytes + (CopiesInTransit * bytes) > limits.MemoryBytes)
         {
             throw new ScriptLimitException(limits.MemoryError);
         }
@@ -83,7 +85,8 @@ internal sealed class ScriptBudget(ScriptLimits limits, IRespClock? clock, IKeyC
         if (Cost >= _reportAtCost && copies is not null)
         {
             _reportAtCost = Cost + ReportedCost;
-            if (!TryAwaitMemory(copies) || !copies.MayContinue(Cost))
+            long heapBytes = Math.Min(limits.MemoryBytes, (Lua?.AllocatedBytes ?? 0) + (CopiesInTransit * _outputBytes));
+            if (!copies.TryHold(heapBytes + Math.Max(0, _dataBytes)) || !copies.MayContinue(Cost))
             {
                 throw new RunDiscardedException();
             }
@@ -114,27 +117,6 @@ internal sealed class ScriptBudget(ScriptLimits limits, IRespClock? clock, IKeyC
         _outputBytes += bytes;
         RequireOutputFits(_outputBytes);
         Charge(bytes);
-    }
-
-    private bool TryAwaitMemory(IKeyCopies run)
-    {
-        if (TryHoldMemory?.Invoke(HeldBytes) != false)
-        {
-            return true;
-        }
-
-        long? startMicros = _cpuClock?.ThreadCpuMicros;
-        while (run.TryPause())
-        {
-            if (TryHoldMemory(HeldBytes))
-            {
-                // Polling takes CPU time, which is not the script's.
-                _cpuStartMicros += _cpuClock?.ThreadCpuMicros - startMicros;
-                return true;
-            }
-        }
-
-        return false;
     }
 
     private void MeasureCpuTime(long threadMicros)

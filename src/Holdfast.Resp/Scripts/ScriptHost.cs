@@ -14,9 +14,7 @@ using Holdfast.Resp.Server;
 namespace Holdfast.Resp.Scripts;
 
 /// <summary>Runs scripts, with what Redis offers them as <c>redis</c>. One thread.</summary>
-#pragma warning disable CA1001 // its reservation is empty between runs
 internal sealed class ScriptHost
-#pragma warning restore CA1001
 {
     /// <summary>Garbage counts in the node's budget until it is measured, and would make other scripts wait.</summary>
     private const long MaxGarbageBytes = 64 << 20;
@@ -24,8 +22,6 @@ internal sealed class ScriptHost
     private readonly RespOptions _options;
     private readonly RespServer _server;
     private readonly CommandText _command = new();
-    private readonly RunMemory _memory;
-    private readonly Predicate<long> _tryHoldMemory;
     private LuaState _lua;
     private FunctionRegister _register;
     private ScriptCalls _calls;
@@ -39,7 +35,6 @@ internal sealed class ScriptHost
     public ScriptHost(RespOptions options, RespServer server)
     {
         (_options, _server, Limits) = (options, server, server.ScriptLimits.Within(server.Budget));
-        (_memory, _tryHoldMemory) = (new RunMemory(server.Budget), TryHoldMemory);
         Renew();
     }
 
@@ -63,8 +58,8 @@ internal sealed class ScriptHost
         {
             _calls.Begin(run, copies);
             _lua.RandomSeed = (int)(run.Seed & int.MaxValue);
-            budget.TryHoldMemory = _tryHoldMemory;
-            long garbageBytes = Math.Min(MaxGarbageBytes, Limits.MemoryBytes / 12);
+            budget.Lua = _lua;
+            long garbageBytes = Math.Min(MaxGarbageBytes, Math.Min(Limits.MemoryBytes / 4, _server.Budget.Scripts.LimitBytes / 8));
             var limits = new LuaLimits(Steps: long.MaxValue, Limits.MemoryBytes, budget, garbageBytes);
             LuaValue value = run.Script.IsFunction ? RunFunction(run, limits) : RunScript(run, limits);
             new LuaReply(writer, _repliesInResp3, result, budget).Write(value);
@@ -98,9 +93,7 @@ internal sealed class ScriptHost
             _lua.Reset();
             _register.Clear();
             _calls.End();
-            _memory.Release();
-            budget.TryHoldMemory = null;
-            (_run, _budget) = (null, null);
+            (_run, _budget, budget.Lua) = (null, null, null);
         }
     }
 
@@ -113,8 +106,6 @@ internal sealed class ScriptHost
         _lua.SetGlobalTable("os", os => os.Set("clock", call => call.Push(_server.Clock.ThreadCpuMicros / 1e6)));
         _register = new FunctionRegister(_lua);
     }
-
-    private bool TryHoldMemory(long otherBytes) => _memory.TryHold(_lua.AllocatedBytes + otherBytes);
 
     private LuaValue RunScript(ScriptRun run, LuaLimits limits)
     {

@@ -24,9 +24,21 @@ public sealed record ScriptLimits
         ? BufferBudget.DescribeTooLarge("the script's memory", MemoryBytes)
         : string.Create(CultureInfo.InvariantCulture, $"the script exceeded its memory limit of {MemoryBytes} bytes (--script-memory)");
 
+    /// <summary>How much its changes may take before they count toward <see cref="MemoryBytes"/>.</summary>
+    internal long UncountedDataBytes { get; private init; }
+
     private bool IsLoweredByBudget { get; init; }
 
     /// <summary>These limits, lowered to what fits into a node's budget.</summary>
-    internal ScriptLimits Within(BufferBudget budget) =>
-        budget.MaxScriptBytes < MemoryBytes ? this with { MemoryBytes = budget.MaxScriptBytes, IsLoweredByBudget = true } : this;
+    internal ScriptLimits Within(BufferBudget budget)
+    {
+        // One script may overdraw the scripts' share, and a larger node has more headroom for that.
+        long maxBytes = (2 * budget.Scripts.LimitBytes) + Math.Max(0, budget.Bytes - (128 << 20));
+
+        // That limit protects the heap. Changes are outside of it, and take up to four times the size of their commit.
+        long dataBytes = Math.Min(4 * budget.MaxRequestBytes, MemoryBytes - maxBytes);
+        return maxBytes < MemoryBytes
+            ? this with { MemoryBytes = maxBytes, UncountedDataBytes = dataBytes, IsLoweredByBudget = true }
+            : this;
+    }
 }

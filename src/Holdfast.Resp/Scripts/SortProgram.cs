@@ -1,6 +1,5 @@
 using System.Text;
 using Holdfast.Api;
-using Holdfast.Buffers;
 using Holdfast.Primitives;
 using Holdfast.Resp.Protocol;
 
@@ -26,8 +25,7 @@ internal sealed class SortProgram(RespServer server, byte[] key, SortOptions opt
     /// <inheritdoc/>
     public void Run(IKeyCopies copies)
     {
-        using var memory = new RunMemory(server.Budget);
-        var budget = new ScriptBudget(server.ScriptHost.Limits, server.Clock, copies) { TryHoldMemory = memory.TryHold };
+        var budget = new ScriptBudget(server.ScriptHost.Limits, server.Clock, copies);
         try
         {
             Run(copies, budget);

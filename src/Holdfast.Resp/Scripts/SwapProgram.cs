@@ -1,7 +1,6 @@
 using System.Buffers;
 using System.Text;
 using Holdfast.Api;
-using Holdfast.Buffers;
 using Holdfast.Primitives;
 using Holdfast.Resp.Pending;
 
@@ -45,8 +44,6 @@ internal sealed class SwapProgram(RespServer server, int one, int other, int max
     {
         Plan.Clear();
         Error = null;
-        using var memory = new RunMemory(server.Budget);
-        budget.TryHoldMemory = memory.TryHold;
         copies.SetFullMemoryRule(FullMemoryRule.RefusesGrowth);
         try
         {
@@ -59,10 +56,6 @@ internal sealed class SwapProgram(RespServer server, int one, int other, int max
         catch (RunDiscardedException)
         {
             return false;
-        }
-        finally
-        {
-            budget.TryHoldMemory = null;
         }
 
         if (Error is not null)

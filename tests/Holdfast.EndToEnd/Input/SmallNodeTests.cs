@@ -114,9 +114,9 @@ public sealed class SmallNodeTests
     [Theory]
     [InlineData(3)]
     [InlineData(5)]
-    public async Task A_queue_script_moves_and_returns_as_many_due_jobs_as_fit_into_a_reply(int nodes)
+    public async Task A_queue_script_moves_and_returns_as_many_due_jobs_as_fit_into_a_request(int nodes)
     {
-        const int Due = 4_500;
+        const int Due = 2_400;
         const string Promote = """
             local due = redis.call('zrangebyscore', KEYS[1], '-inf', ARGV[1])
             redis.call('zremrangebyscore', KEYS[1], '-inf', ARGV[1])

@@ -40,8 +40,6 @@ public sealed class ScriptFaultTests
 
         public ulong Version => copies.Version;
 
-        public bool TryPause() => copies.TryPause();
-
         public void GiveUp() => copies.GiveUp();
 
         public void CarryOut(ReadOnlySpan<byte> requests, IBufferWriter<byte> replies)

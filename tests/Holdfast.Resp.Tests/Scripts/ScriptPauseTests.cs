@@ -95,39 +95,10 @@ public sealed class ScriptPauseTests : IDisposable
         Assert.InRange(reports[^1], 15, 100);
     }
 
-    [Theory]
-    [InlineData(1, 0)]
-    [InlineData(12, 1_000)]
-    public void Only_a_large_script_waits_for_that_of_another_engine_and_the_wait_is_not_CPU_time(int mebibytes, int expectedPauses)
-    {
-        FakeNode node = new(budgetBytes: 16 << 20);
-        using FakeConnection client = node.Connect();
-        int pauses = 0;
-        Assert.True(node.Server.Budget.TryBeginLargeScript());
-        (node.Clock.MeasuresCpuTime, node.Clock.MsPerLook) = (true, 5);
-        node.Gate.ChangeProgram = program => new Observed(program, [], between: null) { OnPause = OnPause };
-
-        string reply = client.Call("EVAL", $"{Spin} spin() local s = string.rep('x', {mebibytes} * 2^20) spin() return #s", "0");
-
-        Assert.Equal(($":{mebibytes << 20}\r\n", expectedPauses), (reply, pauses));
-        Assert.Equal(expectedPauses > 0, node.Server.Budget.TryBeginLargeScript());
-
-        void OnPause()
-        {
-            node.Clock.MonotonicMs += 10;
-            if (++pauses == 1_000)
-            {
-                node.Server.Budget.EndLargeScript();
-            }
-        }
-    }
-
     /// <summary>Counts how often each run reports its cost, and runs another program each time.</summary>
     private sealed class Observed(IKeyProgram program, List<int> reports, IKeyProgram? between) : IKeyProgram, IKeyCopies
     {
         private IKeyCopies _copies = null!;
-
-        public Action? OnPause { get; init; }
 
         public bool LacksKey => _copies.LacksKey;
 
@@ -151,12 +122,6 @@ public sealed class ScriptPauseTests : IDisposable
             reports[^1]++;
             between?.Run(_copies);
             return _copies.MayContinue(cost);
-        }
-
-        public bool TryPause()
-        {
-            OnPause?.Invoke();
-            return _copies.TryPause();
         }
 
         public void GiveUp() => _copies.GiveUp();

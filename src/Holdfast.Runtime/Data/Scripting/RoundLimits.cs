@@ -14,15 +14,12 @@ internal sealed class RoundLimits(BufferBudget budget, Func<uint> featureLevel)
     /// <summary>The largest commit on any node. Leaves room for the header of each partition's effects.</summary>
     public int FixedCommitBytes => Limits.MaxBatchBytesAt(featureLevel()) - (128 << 10);
 
-    /// <summary>The size of its commit.</summary>
-    public int CommitBytes => (int)Math.Min(FixedCommitBytes, budget.MaxCommitBytes);
+    /// <summary>The size of its commit, which takes the same way as a client's request.</summary>
+    public int CommitBytes => (int)Math.Min(FixedCommitBytes, budget.MaxRequestBytes);
 
-    /// <summary>
-    /// The data that it fetches from other nodes. A move between remote keys counts twice: as a reply, and as the destination's changes.
-    /// One round at a time may overdraw the share, and a larger node has more headroom for that.
-    /// </summary>
+    /// <summary>The data that it fetches from other nodes. A larger node has enough headroom for one round to overdraw the share.</summary>
     public long FetchedBytes { get; } =
-        Math.Min(FixedFetchedBytes, 2 * (budget.Scripts.LimitBytes + Math.Max(0, budget.Bytes - (128 << 20))));
+        Math.Min(FixedFetchedBytes, budget.Scripts.LimitBytes + (2 * Math.Max(0, budget.Bytes - (128 << 20))));
 
     /// <summary>No further script joins a run whose copies and results have this size.</summary>
     public long FullBytes { get; } = Math.Min(64 << 20, budget.Scripts.LimitBytes / 2);

@@ -3,8 +3,8 @@ using Holdfast.Buffers;
 namespace Holdfast.Runtime.Data.Scripting;
 
 /// <summary>
-/// What one round holds in <see cref="BufferBudget.Scripts"/> while it waits: fetched data, and its commit and results. A round whose data
-/// doesn't fit drops all of it, and claims twice that size before its next attempt. So no round waits while it holds data.
+/// What one round holds in <see cref="BufferBudget.Scripts"/>: fetched data, its run, and its commit and results. A round that doesn't
+/// fit drops all of it, and claims the memory before its next attempt. So no round waits for memory while it holds data.
 /// </summary>
 internal sealed class RoundMemory(ScriptServices services) : IDisposable
 {
@@ -12,6 +12,7 @@ internal sealed class RoundMemory(ScriptServices services) : IDisposable
     private const int SmallBytes = 16 << 10;
 
     private Reservation? _fetched;
+    private Reservation? _run;
     private Reservation? _output;
     private Claim? _claim;
     private LinkedListNode<RoundMemory>? _largeClaim;
@@ -25,6 +26,8 @@ internal sealed class RoundMemory(ScriptServices services) : IDisposable
     public bool NeedsClaim => _claimBytes > 0;
 
     private BudgetShare Share => services.Options.Budget.Scripts;
+
+    private bool HasOverdraft => _fetched?.Bytes > Share.LimitBytes;
 
     private Reservation Fetched => _fetched ??= new Reservation(Share);
 
@@ -61,6 +64,27 @@ internal sealed class RoundMemory(ScriptServices services) : IDisposable
         return true;
     }
 
+    /// <summary>Sets the memory of the run. False if it may continue only after <see cref="TryClaimAll"/>.</summary>
+    public bool TryHoldRun(long bytes)
+    {
+        _run ??= new Reservation(Share);
+        _run.Add(bytes - _run.Bytes);
+        return bytes <= Share.LimitBytes / 4 || Share.UsedBytes <= Share.LimitBytes || HasOverdraft;
+    }
+
+    /// <summary>
+    /// Overdraws the share, which only one round of the node can do at a time. The heap has no room for a large run on each engine.
+    /// False if the attempt must end.
+    /// </summary>
+    public bool TryClaimAll()
+    {
+        _claimBytes = Math.Max(_claimBytes, 2 * Share.LimitBytes);
+        return HasOverdraft || Fetched.Claim(_claimBytes - Fetched.Bytes, onGranted: null).IsGranted;
+    }
+
+    /// <summary>The run has ended.</summary>
+    public void ReleaseRun() => _run?.Add(-_run.Bytes);
+
     /// <summary>Counts the commit and the results of a run.</summary>
     public void AddOutput(long bytes)
     {
@@ -86,8 +110,9 @@ internal sealed class RoundMemory(ScriptServices services) : IDisposable
     public void ReleaseFetched()
     {
         _fetched?.Dispose();
+        _run?.Dispose();
         _largeClaim?.List!.Remove(_largeClaim);
-        (_fetched, _claim, _largeClaim) = (null, null, null);
+        (_fetched, _run, _claim, _largeClaim) = (null, null, null, null);
     }
 
     /// <summary>The run was committed or discarded.</summary>

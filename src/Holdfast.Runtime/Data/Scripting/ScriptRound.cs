@@ -292,18 +292,18 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
             run.Execute(calls);
         }
 
-        if (_long is not null && workspace.IsInterrupted)
-        {
-            // It can't pause to wait for memory. A new round would lose the priority that its conflicts have earned.
-            Rest();
-            return;
-        }
-
         Finish(run, workspace);
     }
 
     private void Finish(RoundRun run, Workspace workspace)
     {
+        _memory.ReleaseRun();
+        if (Keys.LacksMemory)
+        {
+            AwaitMemory();
+            return;
+        }
+
         if (workspace.HasMisses && TryFailOversized())
         {
             return;
@@ -483,7 +483,6 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
     private void Send(RoundCommit commit, SentCommit sent)
     {
         _abandonable = commit.HasEffects ? null : commit;
-        int attempt = _attempts;
 
         // Only the queue retries a commit exactly once at another node. A forwarded call must not queue behind its sender's requests.
         bool isQueued = commit.HasEffects ? !commit.IsHomeLedHere : !HasForwardedCall;
@@ -493,9 +492,7 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
             _memory.QueueOutput();
         }
 
-        services.Send(
-            commit.ToRequest(), _deadlineMicros, (in Reply reply) => OnCommitReply(attempt, sent, reply), isQueued,
-            value => commit.WriteOperations(_age, value));
+        services.Send(commit.ToRequest(), _deadlineMicros, HandlerOf(_attempts, sent), isQueued, value => commit.WriteOperations(_age, value));
         if (isQueued)
         {
             // The commit is encoded now, and may end up behind a forwarded script that waits for this memory.
@@ -508,6 +505,9 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
             services.Reservations.Release(number);
         }
     }
+
+    // A closure in Send would keep the commit's memory until the reply.
+    private ReplyHandler HandlerOf(int attempt, SentCommit sent) => (in Reply reply) => OnCommitReply(attempt, sent, reply);
 
     private void OnCommitReply(int attempt, SentCommit sent, in Reply reply)
     {

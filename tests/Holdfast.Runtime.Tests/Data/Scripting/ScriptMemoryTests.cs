@@ -15,7 +15,7 @@ public sealed class ScriptMemoryTests : IDisposable
     private const int PageBytes = 450_000;
 
     private readonly TestCluster _cluster = TestCluster.Formed(3, partitions: 8, segmentBytes: 16 << 20);
-    private readonly BufferBudget _budget = new(2 << 20);
+    private readonly BufferBudget _budget = new(4 << 20);
     private readonly RecordingSink _sink = new();
     private readonly TestProxy _proxy;
     private int _started;
@@ -38,7 +38,7 @@ public sealed class ScriptMemoryTests : IDisposable
 
         Assert.All(_sink.Replies, reply => Assert.True(reply.IsDone, $"{reply}"));
         Assert.All(scripts, script => Assert.Equal(script.Reads.Length * ValueBytes, script.ReadBytes));
-        Assert.InRange(peak, ValueBytes, 3 * _budget.Scripts.LimitBytes);
+        Assert.InRange(peak, ValueBytes, 2 * _budget.Scripts.LimitBytes);
     }
 
     [Fact]
@@ -48,7 +48,7 @@ public sealed class ScriptMemoryTests : IDisposable
         full.Add(_budget.Scripts.LimitBytes);
         Script script = Start(reads: Keys(0, 4), writes: [], 0);
 
-        _cluster.Until(() => _budget.Scripts.UsedBytes == 3 * _budget.Scripts.LimitBytes);
+        _cluster.Until(() => _budget.Scripts.UsedBytes == 2 * _budget.Scripts.LimitBytes);
         _cluster.Until(() => _sink.Replies.Count == 1);
 
         Assert.Equal((true, 4 * ValueBytes), (_sink.Replies[0].IsDone, script.ReadBytes));
@@ -66,7 +66,7 @@ public sealed class ScriptMemoryTests : IDisposable
         long peak = RunAll();
 
         Assert.All(_sink.Replies, reply => Assert.True(reply.IsDone, $"{reply}"));
-        Assert.InRange(peak, 400_000, _budget.Scripts.LimitBytes + _budget.MaxCommitBytes);
+        Assert.InRange(peak, 400_000, _budget.Scripts.LimitBytes + _budget.MaxRequestBytes);
     }
 
     [Theory]
@@ -160,7 +160,6 @@ public sealed class ScriptMemoryTests : IDisposable
     public void A_small_script_passes_those_that_wait_for_all_the_memory()
     {
         string[] pages = Store("page", 2, PageBytes);
-        string[] small = Store("small", 1, ValueBytes / 2);
         using var full = new Reservation(_budget.Scripts);
         full.Claim(2 * _budget.Scripts.LimitBytes, onGranted: null);
         for (int i = 0; i < 12; i++)
@@ -169,13 +168,29 @@ public sealed class ScriptMemoryTests : IDisposable
             _cluster.Steps(20);
         }
 
-        Start(small, writes: [], 0, declared: ["{a}"]);
+        Start(Keys(0, 1), writes: [], 0, declared: ["{a}"]);
         _cluster.Steps(20);
         full.Dispose();
         RunAll();
 
         Assert.All(_sink.Replies, reply => Assert.True(reply.IsDone, $"{reply}"));
         Assert.InRange(_sink.Replies.FindIndex(reply => reply.Id == (ulong)_started), 0, 1);
+    }
+
+    [Fact]
+    public void Only_a_large_run_waits_while_another_engine_overdraws_the_share()
+    {
+        using var other = new Reservation(_budget.Scripts);
+        other.Claim(2 * _budget.Scripts.LimitBytes, onGranted: null);
+        Start(reads: [], ["{a}large"], 1).HeldBytes = 1_500_000;
+        _cluster.Steps(200);
+        Start(reads: [], ["{a}small"], 1).HeldBytes = 100_000;
+        _cluster.Steps(200);
+
+        Assert.Equal((ulong)_started, Assert.Single(_sink.Replies).Id);
+        other.Dispose();
+        RunAll();
+        Assert.All(_sink.Replies, reply => Assert.True(reply.IsDone, $"{reply}"));
     }
 
     private static string[] Keys(int first, int count) => [.. Enumerable.Range(first, count).Select(static i => $"key{i % KeyCount}")];
@@ -233,11 +248,18 @@ public sealed class ScriptMemoryTests : IDisposable
 
         public int EnoughBytes { get; set; } = int.MaxValue;
 
+        public int HeldBytes { get; set; }
+
         public string? Name { get; set; }
 
         public void Run(IKeyCopies copies)
         {
             ReadBytes = 0;
+            if (!copies.TryHold(HeldBytes))
+            {
+                return;
+            }
+
             foreach (string key in reads)
             {
                 int? length = Call(copies, Fakes.Requests.Get(1, key));

@@ -229,6 +229,9 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
         }
     }
 
+    /// <summary>Counts a run's memory. If the share is too small, a short run must become a long one, which needs all of it.</summary>
+    public bool TryHoldRun(long bytes, bool isLong) => memory.TryHoldRun(bytes) || (isLong && !(LacksMemory |= !memory.TryClaimAll()));
+
     /// <summary>Whether these keys alone exceed the limit. Unknown after a draft, which is for all scripts of the round.</summary>
     public bool AreOverLimit(List<ScriptKey> keys) =>
         !_hasSentDraft && keys.Sum(static key => key.NeedsContent ? key.Fetched?.Bytes ?? 0 : 0) > services.Limits.FetchedBytes;
@@ -275,12 +278,14 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
         _contents?.Dispose();
         _contents = null;
         _unstored = null;
+        _unsent.Clear();
         if (_hasSentDraft)
         {
             // A round that waits for its commit still refers to the keys.
             foreach (FetchedKey key in _keys.Values)
             {
-                key.Remote?.DropReplies();
+                key.Remote?.Drop();
+                key.SentDraft = null;
             }
         }
     }

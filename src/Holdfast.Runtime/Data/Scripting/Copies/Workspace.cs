@@ -202,7 +202,8 @@ internal sealed class Workspace : IKeyCopies, IDisposable
     public bool MayContinue(long cost) => !(IsInterrupted |= !(Slices?.MayContinue(cost) ?? cost < MaxScriptCost));
 
     /// <inheritdoc/>
-    public bool TryPause() => !(IsInterrupted |= Slices?.Pause() != true);
+    public bool TryHold(long bytes) =>
+        !(IsInterrupted |= !_sources.TryHoldRun(bytes, isLong: Slices is not null || MaxScriptCost == long.MaxValue));
 
     /// <summary>So many bytes were copied for the commit. A long run may pause here.</summary>
     public void CountCopied(int bytes) => IsInterrupted |= Slices?.MayContinueCommit(bytes) == false;

@@ -16,9 +16,9 @@ internal sealed class LeaderMemory(EngineOptions options) : IDisposable
     /// <summary>Why a request of this size is not accepted; null if it is.</summary>
     public Fault? Refuse(int bytes)
     {
-        if (bytes > options.Budget.MaxCommitBytes)
+        if (bytes > options.Budget.MaxRequestBytes)
         {
-            string detail = BufferBudget.DescribeTooLarge("the request", options.Budget.MaxCommitBytes);
+            string detail = BufferBudget.DescribeTooLarge("the request", options.Budget.MaxRequestBytes);
             return new Fault(FaultCode.ValueTooLarge, Outcome.NotApplied, detail);
         }
 

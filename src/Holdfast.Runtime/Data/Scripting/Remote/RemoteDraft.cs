@@ -1,6 +1,7 @@
 using System.Buffers;
 using Holdfast.Api;
 using Holdfast.Buffers;
+using Holdfast.Keyspace;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Requests;
 using Holdfast.Runtime.Data.Scripting.Copies;
@@ -23,7 +24,7 @@ internal sealed class RemoteDraft : DraftJob
     private readonly ulong _id;
     private readonly Revision _revision;
     private readonly byte[] _requests;
-    private readonly ArrayBufferWriter<byte> _replies = new();
+    private readonly ResultBuffer _replies = new();
     private bool _hasChanged;
 
     public RemoteDraft(ScriptServices services, EngineSession session, in Request draft)

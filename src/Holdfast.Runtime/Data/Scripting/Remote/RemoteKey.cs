@@ -116,8 +116,14 @@ internal sealed class RemoteKey(long copyCost)
         }
     }
 
-    /// <summary>Frees the leader's last reply.</summary>
-    public void DropReplies()
+    /// <summary>Frees the requests and the leader's last reply.</summary>
+    public void Drop()
+    {
+        _requests.Clear();
+        DropReplies();
+    }
+
+    private void DropReplies()
     {
         _answered.Clear();
         _effects.Clear();
