@@ -49,7 +49,8 @@ internal static class RedisSettings
         null, TryParseMode, "an octal mode such as 770");
 
     private static readonly Setting<int?> MaxClients = new(
-        "maxclients", new(Subject.Memory, "n", "Maximum number of client connections", "30000, or less with little memory or few open files"),
+        "maxclients",
+        new(Subject.Memory, "n", "Maximum number of client connections", "30000, or less with little memory or few open files"),
         null, Parsers.Optional(Parsers.Between(1, int.MaxValue)), "a positive integer");
 
     private static readonly Setting<TimeSpan?> ScriptCpuTime = new(

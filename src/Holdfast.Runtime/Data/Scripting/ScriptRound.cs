@@ -492,7 +492,8 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
             _memory.QueueOutput();
         }
 
-        services.Send(commit.ToRequest(), _deadlineMicros, HandlerOf(_attempts, sent), isQueued, value => commit.WriteOperations(_age, value));
+        services.Send(
+            commit.ToRequest(), _deadlineMicros, HandlerOf(_attempts, sent), isQueued, value => commit.WriteOperations(_age, value));
         if (isQueued)
         {
             // The commit is encoded now, and may end up behind a forwarded script that waits for this memory.
