@@ -89,7 +89,7 @@ public sealed class NativePropertyTests
         int left = page.Length;
         while (PageItem.TryRead(ref page, out PageItem item))
         {
-            int ofCollection = item.Type == KeyType.String ? 0 : 16;
+            int ofCollection = item is { Type: KeyType.String, IsStringPart: false } ? 0 : 16;
             Assert.Equal(left - PageItem.HeaderBytes - item.Key.Length - item.Value.Length - ofCollection, page.Length);
             left = page.Length;
         }

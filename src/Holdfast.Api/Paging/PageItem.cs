@@ -120,6 +120,11 @@ public ref struct PageItem
             item.Next = BinaryPrimitives.ReadInt64LittleEndian(page[((int)size - sizeof(long))..]);
         }
 
+        if ((ulong)type == StringPartType && !item.IsStringPart)
+        {
+            return false;
+        }
+
         page = page[(int)size..];
         return true;
     }
