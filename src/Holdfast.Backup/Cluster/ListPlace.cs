@@ -2,7 +2,7 @@ using Holdfast.Api;
 
 namespace Holdfast.Backup.Cluster;
 
-/// <summary>Where a listing of whole pairs goes on: at or after a key, or within its collection or long string.</summary>
+/// <summary>Where a listing of whole pairs continues: at or after a key, or within its collection or long string.</summary>
 /// <param name="Key">The key; empty for the first of all.</param>
 /// <param name="IsAfter">Whether the key itself is left out.</param>
 /// <param name="Collections">How far its collection was read.</param>

@@ -9,10 +9,10 @@ namespace Holdfast.Backup.Restoring;
 /// <summary>What is done to a collection as calls of <see cref="Function.Edit"/>, in parts where it is more than a batch can well take.</summary>
 internal static class EditCalls
 {
-    private const int MostBytes = PageItem.StringPartBytes;
+    private const int MaxBytes = PageItem.StringPartBytes;
 
     /// <summary>Whether a change is a later part of a collection or string, or takes several writes.</summary>
-    public static bool IsInParts(in ChangeItem change) => change.Value.Length > MostBytes
+    public static bool IsInParts(in ChangeItem change) => change.Value.Length > MaxBytes
         || (change.Kind == ChangeKind.Edit && new EditReader(change.Value).TryRead(out EditItem first) && first.Step == EditStep.Resume);
 
     /// <summary>The call that writes a part of a string. Unlike an append, it is harmless if a backup has the part twice.</summary>
@@ -25,7 +25,7 @@ internal static class EditCalls
     /// <param name="deadlineMs">When the key is to expire then; zero for never.</param>
     public static List<byte[]> Of(byte[] name, ReadOnlySpan<byte> log, ulong deadlineMs)
     {
-        if (log.Length <= MostBytes)
+        if (log.Length <= MaxBytes)
         {
             return [Call(name, log, deadlineMs)];
         }
@@ -39,12 +39,12 @@ internal static class EditCalls
     public static List<byte[]> Split(ReadOnlySpan<byte> log)
     {
         var parts = new List<byte[]>();
-        var part = new ArrayBufferWriter<byte>(Math.Min(log.Length, MostBytes));
+        var part = new ArrayBufferWriter<byte>(Math.Min(log.Length, MaxBytes));
         var reader = new EditReader(log);
         EditLog.Begin(reader.Type, part);
         while (reader.TryRead(out EditItem item))
         {
-            if (part.WrittenCount > 1 && part.WrittenCount + item.Name.Length + item.Value.Length > MostBytes)
+            if (part.WrittenCount > 1 && part.WrittenCount + item.Name.Length + item.Value.Length > MaxBytes)
             {
                 parts.Add(part.WrittenSpan.ToArray());
                 part.ResetWrittenCount();

@@ -95,7 +95,7 @@ internal sealed class PairCopy(ClusterCalls calls, IBackupStore store, TimeProvi
             }
             catch (BackupRefusedException lost) when (lost.Fault.Code == FaultCode.SnapshotGone && attempt < MostAttempts)
             {
-                // What was added of it doesn't count beside what follows. A moment may have no room for a string that is replaced.
+                // The new parts supersede the earlier ones. A cut may have no room for a string that is replaced.
                 if (await block.TryAddStringAsync(calls, key, _clusterClock.DeadlineOf, cancellation))
                 {
                     return;

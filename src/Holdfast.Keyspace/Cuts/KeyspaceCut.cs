@@ -31,7 +31,7 @@ internal sealed class KeyspaceCut
     /// <summary>The memory that is the cut's alone.</summary>
     public SlabHeap Heap { get; }
 
-    /// <summary>What counts against <see cref="CutSet.MaxBytes"/>.</summary>
+    /// <summary>The memory that counts toward <see cref="CutSet.MaxBytes"/>.</summary>
     public long UsedBytes => Heap.UsedBytes + (_edited.Count == 0 ? 0 : _edited.Values.Sum(static edited => edited.MemoryBytes));
 
     /// <summary>The state's revision at that moment.</summary>

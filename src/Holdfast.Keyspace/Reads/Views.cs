@@ -102,7 +102,7 @@ public readonly ref struct PairView
     /// <summary>The key.</summary>
     public ReadOnlySpan<byte> Key { get; }
 
-    /// <summary>What the key holds. In a cut it may lack a string's bytes: use <see cref="ReadString"/>.</summary>
+    /// <summary>The key's value. In a cut it may lack a string's bytes: use <see cref="ReadString"/>.</summary>
     public ValueView Entry { get; }
 
     /// <summary>The length of a string; zero for other types.</summary>

@@ -3,7 +3,7 @@ using Holdfast.Buffers;
 namespace Holdfast.Runtime.Data.Scripting;
 
 /// <summary>
-/// What one round holds in <see cref="BufferBudget.Scripts"/>: fetched data, its run, and its commit and results. A round that doesn't
+/// One round's memory in <see cref="BufferBudget.Scripts"/>: fetched data, its run, and its commit and results. A round that doesn't
 /// fit drops all of it, and claims the memory before its next attempt. So no round waits for memory while it holds data.
 /// </summary>
 internal sealed class RoundMemory(ScriptServices services) : IDisposable

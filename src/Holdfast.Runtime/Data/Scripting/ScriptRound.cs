@@ -232,7 +232,7 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
 
         if (_long?.TryClaim() == false)
         {
-            // It lost the lane during a slow fetch. If it started again, two such scripts could displace each other for good.
+            // It lost the lane during a slow fetch. If it started again, two such scripts could displace each other forever.
             if (Keys.HasFetchedData)
             {
                 return false;

@@ -440,7 +440,7 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
         (ArrayBufferWriter<byte> requests, key.SentDraft) = (key.SentDraft!, null);
         if (reply.Fault == FaultCode.Overloaded)
         {
-            // The leader may be full of this attempt's own drafts, so a new attempt could fail in the same way for good.
+            // The leader may be full of this attempt's own drafts, so every new attempt could fail in the same way.
             _unsent.Enqueue((key, requests));
             _resendMicros = services.NowMicros + services.Random.Next(MaxResendJitterMicros)
                 + (requests.WrittenCount / ResentBytesPerMicrosecond);
