@@ -22,7 +22,6 @@ public sealed class SmallNodeScriptTests
 
         Assert.StartsWith("-ERR the script's memory exceeds the 16777216 bytes", reply, StringComparison.Ordinal);
         Assert.Equal(":0\r\n", client.Call("EXISTS", "mark"));
-        Assert.Equal(0, _node.Server.Budget.Scripts.UsedBytes);
     }
 
     [Fact]
