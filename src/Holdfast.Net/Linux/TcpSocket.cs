@@ -175,7 +175,18 @@ internal static unsafe class TcpSocket
     internal static void DelayAcks(int fd) => Set(fd, IpProtoTcp, TcpQuickAck, 0);
 
     /// <summary>Holds back a partial segment, so that it leaves together with the end of the output (TCP_CORK, tcp(7)).</summary>
-    internal static void Cork(int fd) => Set(fd, IpProtoTcp, TcpCork, 1);
+    internal static void Cork(int fd)
+    {
+        if (!Backend.IsPortable)
+        {
+            Set(fd, IpProtoTcp, TcpCork, 1);
+        }
+        else if (OperatingSystem.IsLinux())
+        {
+            PortableSockets.TryApply(
+                PortableSockets.Of(fd).Socket, static socket => socket.SetRawSocketOption(IpProtoTcp, TcpCork, BitConverter.GetBytes(1)));
+        }
+    }
 
     /// <summary>
     /// The bytes that the kernel has taken but not sent yet; 0 if it doesn't say. It takes megabytes at once, and then no more until a
