@@ -14,7 +14,7 @@ internal sealed class PlatformChecks(string program, Func<string, string> pathOf
     private const int Writers = 6;
     private const int WritesBeforeKill = 300;
 
-    public async Task KillAndRestoreAsync(int nodes)
+    public async Task KillAndRestoreAsync(int nodes, Func<Task>? afterKill = null)
     {
         using var folder = new TemporaryFolder();
         await using var cluster = new Cluster(output, nodes, "--backups", pathOf(folder["my backups"]), "--partitions", "4")
@@ -38,6 +38,7 @@ internal sealed class PlatformChecks(string program, Func<string, string> pathOf
         // Wine's server owns the sockets, and a connection can stay open after its process is gone.
         await killed.CancelAsync();
         await writing;
+        await (afterKill?.Invoke() ?? Task.CompletedTask);
         await StartAsync(cluster);
         await AssertStoredAsync(cluster, acknowledged);
 

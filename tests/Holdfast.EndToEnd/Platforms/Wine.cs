@@ -38,24 +38,34 @@ public sealed class Wine(PackageFolder packages) : IAsyncLifetime, IDisposable
         await ZipFile.ExtractToDirectoryAsync(archive, _folder["my programs"]);
         string executable = Path.Combine(Assert.Single(Directory.GetDirectories(_folder["my programs"])), "holdfast.exe");
         await File.WriteAllTextAsync(Program, $"#!/bin/sh\n{Variables}\nexec {Loader} '{executable}' \"$@\"\n");
-
-        // Wine's services keep the output of the first program open, so they start here, with a file instead of a test's pipe.
-        // The overrides keep Wine from downloading Mono and Gecko. Wine 8 imitates Windows 7 by default.
-        (await RunAsync($"""
-            chmod +x holdfast && mkdir prefix || exit
-            export WINEDLLOVERRIDES=mscoree,mshtml,winemenubuilder.exe=
-            ({Server} -p && {Loader} winecfg -v win10) >setup.log 2>&1 </dev/null && exit
-            cat setup.log
-            exit 1
-            """)).Succeeded();
+        (await RunAsync("chmod +x holdfast && mkdir prefix")).Succeeded();
+        await StartServerAsync();
     }
 
-    public Task DisposeAsync() => IsInstalled ? RunAsync($"{Server} -k; {Server} -w") : Task.CompletedTask;
+    public Task DisposeAsync() => IsInstalled ? StopServerAsync() : Task.CompletedTask;
 
     public void Dispose() => _folder.Dispose();
 
     /// <summary>The Windows name of an absolute path.</summary>
     internal static string PathOf(string path) => "Z:" + path.Replace('/', '\\');
+
+    /// <summary>Closes all sockets. The server owns them, and sometimes keeps those of a killed process open.</summary>
+    internal async Task RestartServerAsync()
+    {
+        await StopServerAsync();
+        await StartServerAsync();
+    }
+
+    // Wine's services keep the output of the first program open, so they start here, with a file instead of a test's pipe.
+    // The overrides keep Wine from downloading Mono and Gecko. Wine 8 imitates Windows 7 by default.
+    private async Task StartServerAsync() => (await RunAsync($"""
+        export WINEDLLOVERRIDES=mscoree,mshtml,winemenubuilder.exe=
+        ({Server} -p && {Loader} winecfg -v win10) >setup.log 2>&1 </dev/null && exit
+        cat setup.log
+        exit 1
+        """)).Succeeded();
+
+    private Task<Ended> StopServerAsync() => RunAsync($"{Server} -k; {Server} -w");
 
     private Task<Ended> RunAsync(string script) =>
         Tool.RunAsync("sh", ["-c", $"{Variables}\n{script}"], folder: _folder.Path, patience: SetupTimeout);

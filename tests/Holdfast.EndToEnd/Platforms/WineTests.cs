@@ -15,7 +15,8 @@ public sealed class WineTests(Wine wine, ITestOutputHelper output) : IClassFixtu
     private readonly PlatformChecks _checks = new(wine.Program, Wine.PathOf, output);
 
     [FactNeeding(Wine.Loader, Wine.Server, Wine.Zip)]
-    public Task Acknowledged_writes_survive_a_kill_and_are_restored_from_a_backup() => _checks.KillAndRestoreAsync(nodes: 1);
+    public Task Acknowledged_writes_survive_a_kill_and_are_restored_from_a_backup() =>
+        _checks.KillAndRestoreAsync(nodes: 1, afterKill: wine.RestartServerAsync);
 
     [FactNeeding(Wine.Loader, Wine.Server, Wine.Zip)]
     public Task A_data_directory_from_Linux_opens() => _checks.OpenOldDirectoryAsync();
