@@ -145,6 +145,7 @@ public sealed class ScheduledBackupTests : IAsyncLifetime, IDisposable
     [InlineData("changes", 1, "lost", true)]
     [InlineData("changes", 2, "truncated", true)]
     [InlineData("data", 1, "lost", true)]
+    [Trait("Tier", "Extended")]
     public async Task Damage_anywhere_in_the_chain_is_a_problem_until_a_new_full_backup_replaces_it(
         string folder, int index, string how, bool whileMoved)
     {

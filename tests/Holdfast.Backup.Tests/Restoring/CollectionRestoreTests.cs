@@ -26,6 +26,7 @@ public sealed class CollectionRestoreTests : IDisposable
     [InlineData(4, 12, 3000)]
     [InlineData(5, 3, 200_000)]
     [InlineData(6, 3, 200_000)]
+    [Trait("Tier", "Extended")]
     public async Task Each_moment_is_restored_as_it_was_though_others_wrote_all_the_time(ulong seed, int keys, int longest)
     {
         var random = new SeededRandom(seed);
@@ -71,6 +72,7 @@ public sealed class CollectionRestoreTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Extended")]
     public async Task Long_collections_come_back_with_what_was_done_to_them_while_they_were_copied()
     {
         string rest = new('x', 200);
@@ -106,6 +108,7 @@ public sealed class CollectionRestoreTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Extended")]
     public async Task A_long_stream_comes_back_with_its_groups_though_it_was_written_and_read_meanwhile()
     {
         string rest = new('x', 400);

@@ -25,6 +25,7 @@ public sealed class EvictionRestoreTests : IDisposable
     [InlineData(1, true)]
     [InlineData(2, true)]
     [InlineData(3, false)]
+    [Trait("Tier", "Extended")]
     public async Task A_key_that_is_evicted_between_its_parts_or_edits_stays_absent(ulong seed, bool isReportedAtOnce)
     {
         await TakeAsync(elements: 1_000, steps: 3);
@@ -47,6 +48,7 @@ public sealed class EvictionRestoreTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Extended")]
     public async Task A_restore_that_is_interrupted_leaves_no_part_of_a_collection()
     {
         await TakeAsync(elements: 3_000, steps: 0);
@@ -68,6 +70,7 @@ public sealed class EvictionRestoreTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Extended")]
     public async Task A_crash_before_any_request_would_leave_no_part_of_a_collection()
     {
         await TakeAsync(elements: 3_000, steps: 1);

@@ -44,6 +44,7 @@ public sealed class RestorePointTests : IAsyncLifetime, IDisposable
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
+    [Trait("Tier", "Extended")]
     public async Task Every_sampled_moment_is_restored_as_it_was_beside_other_backups(ulong seed)
     {
         var random = new SeededRandom(seed);

@@ -24,6 +24,7 @@ public sealed class RestoreTests : IDisposable
     [InlineData(2)]
     [InlineData(3)]
     [InlineData(4)]
+    [Trait("Tier", "Extended")]
     public async Task Each_moment_is_restored_as_it_was_into_whatever_partitions(ulong seed)
     {
         var random = new SeededRandom(seed);

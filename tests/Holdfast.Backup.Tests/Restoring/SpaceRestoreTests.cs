@@ -28,6 +28,7 @@ public sealed class SpaceRestoreTests : IDisposable
     [InlineData(1, 10)]
     [InlineData(2, 10)]
     [InlineData(3, 60_000)]
+    [Trait("Tier", "Extended")]
     public async Task Each_moment_is_restored_as_it_was_although_clients_wrote_all_the_time(ulong seed, int maxValueBytes)
     {
         var random = new SeededRandom(seed);

@@ -125,6 +125,7 @@ public sealed class StringPartsTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Extended")]
     public async Task The_longest_string_fits_the_work_budget_of_a_small_node()
     {
         Assert.True(_cluster.Call(Function.SetRange, 1, "long", $"{Limits.DefaultMaxValueBytes - 1}", "x"));

@@ -22,6 +22,7 @@ public sealed class DebugBundleTests : IDisposable
     public void Dispose() => _directory.Dispose();
 
     [Fact]
+    [Trait("Tier", "Extended")]
     public async Task The_bundle_of_a_used_node_is_complete_and_has_no_keys_values_or_secrets()
     {
         // A file is in the place of the backup folder, so a problem and an event quote its path.

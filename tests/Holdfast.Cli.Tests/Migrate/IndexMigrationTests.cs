@@ -76,6 +76,7 @@ public sealed class IndexMigrationTests
     }
 
     [Fact]
+    [Trait("Tier", "Extended")]
     public async Task An_export_names_the_omitted_indexes_that_its_user_may_list()
     {
         using var directory = new TemporaryDirectory();

@@ -93,6 +93,7 @@ public sealed class ConfiguredUserTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Extended")]
     public async Task A_mistyped_rule_stops_a_new_cluster_and_is_a_problem_in_an_existing_one()
     {
         var shop = new ConfiguredUser("shop", ["on", ">" + Second, "+@all", "-flushal"]) { Source = "users.acl:1" };
@@ -137,6 +138,7 @@ public sealed class ConfiguredUserTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Extended")]
     public async Task A_user_that_needs_an_upgrade_does_not_keep_the_node_unready_and_is_stored_afterwards()
     {
         ServerOptions options = _options with
@@ -152,6 +154,7 @@ public sealed class ConfiguredUserTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Extended")]
     public async Task A_shared_password_works_with_a_user_name_and_is_refused_as_a_bearer_token()
     {
         ConfiguredUser[] users = [new("default", ["on", ">" + First, "~*", "&*", "+@all"]), new("ro", ["on", ">" + First, "+@all"])];
@@ -170,6 +173,7 @@ public sealed class ConfiguredUserTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Extended")]
     public async Task A_refused_user_is_a_problem_and_a_refused_default_user_stops_the_node()
     {
         await ServeAsync(_options with { AdminSecret = First });
@@ -182,6 +186,7 @@ public sealed class ConfiguredUserTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Extended")]
     public async Task Editing_the_default_user_to_nopass_removes_its_password_once()
     {
         ServerOptions open = _options with { OpenDefaultUser = new("default", ["reset", "on", "nopass", "~*", "&*", "+@all"]) };

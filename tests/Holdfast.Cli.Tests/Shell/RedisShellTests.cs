@@ -179,6 +179,7 @@ public sealed class RedisShellTests(ServedNode node) : IClassFixture<ServedNode>
     }
 
     [Fact]
+    [Trait("Tier", "Extended")]
     public async Task TLS_and_the_login_apply_to_all_kinds_of_commands()
     {
         const string Admin = "0123456789abcdef0123456789abcdef-admin";

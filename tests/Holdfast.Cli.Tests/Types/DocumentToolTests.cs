@@ -234,6 +234,7 @@ public sealed class DocumentToolTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Extended")]
     public async Task A_comparison_ignores_the_order_of_members_but_not_of_elements()
     {
         await using SampleNode old = await SampleNode.StartAsync(KeyType.Json);

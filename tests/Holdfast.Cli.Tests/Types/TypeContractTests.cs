@@ -34,6 +34,7 @@ public sealed class TypeContractTests : IDisposable
 
     [Theory]
     [MemberData(nameof(All))]
+    [Trait("Tier", "Extended")]
     public async Task A_restart_loads_a_snapshot_and_replays_the_log_after_it(KeyType type)
     {
         ServerOptions Keep(ServerOptions options) => options with { Data = _directory.PathOf("data"), Partitions = 1 };
@@ -60,6 +61,7 @@ public sealed class TypeContractTests : IDisposable
 
     [Theory]
     [MemberData(nameof(Visible))]
+    [Trait("Tier", "Extended")]
     public async Task An_aborted_transaction_is_undone(KeyType type)
     {
         const int MaxValueBytes = 1 << 20;
@@ -81,6 +83,7 @@ public sealed class TypeContractTests : IDisposable
 
     [Theory]
     [MemberData(nameof(Visible))]
+    [Trait("Tier", "Extended")]
     public async Task A_script_reads_and_writes_as_a_client_does(KeyType type)
     {
         await using SampleNode node = await SampleNode.StartAsync(type);
@@ -99,6 +102,7 @@ public sealed class TypeContractTests : IDisposable
 
     [Theory]
     [MemberData(nameof(Visible))]
+    [Trait("Tier", "Extended")]
     public async Task A_rename_moves_the_value_within_and_across_partitions(KeyType type)
     {
         await using SampleNode node = await SampleNode.StartAsync(type);
@@ -118,6 +122,7 @@ public sealed class TypeContractTests : IDisposable
 
     [Theory]
     [MemberData(nameof(Visible))]
+    [Trait("Tier", "Extended")]
     public async Task Restore_takes_what_dump_gives(KeyType type)
     {
         await using SampleNode node = await SampleNode.StartAsync(type);
@@ -134,6 +139,7 @@ public sealed class TypeContractTests : IDisposable
 
     [Theory]
     [MemberData(nameof(All))]
+    [Trait("Tier", "Extended")]
     public async Task A_backup_has_the_format_of_the_type_and_restores_to_another_cluster(KeyType type)
     {
         ServerOptions WithBackups(ServerOptions options) => options with { Backups = _directory.PathOf("backups") };
@@ -153,6 +159,7 @@ public sealed class TypeContractTests : IDisposable
 
     [Theory]
     [MemberData(nameof(Visible))]
+    [Trait("Tier", "Extended")]
     public async Task An_import_takes_json_lines_commands_and_rdb_files(KeyType type)
     {
         await using SampleNode node = await SampleNode.StartAsync(type);
@@ -170,6 +177,7 @@ public sealed class TypeContractTests : IDisposable
 
     [Theory]
     [MemberData(nameof(Visible))]
+    [Trait("Tier", "Extended")]
     public async Task The_command_line_shows_the_value(KeyType type)
     {
         await using SampleNode node = await SampleNode.StartAsync(type);
@@ -209,6 +217,7 @@ public sealed class TypeContractTests : IDisposable
 
     [Theory]
     [MemberData(nameof(Leveled))]
+    [Trait("Tier", "Extended")]
     public async Task A_cluster_below_the_level_of_the_type_refuses_it(KeyType type)
     {
         TypeDescriptor descriptor = TypeTable.Find(type)!;

@@ -50,6 +50,7 @@ public sealed class FormationTests(ITestOutputHelper output)
     }
 
     [Fact]
+    [Trait("Tier", "Extended")]
     public async Task A_node_whose_data_is_gone_comes_back_by_itself_and_the_others_go_on_meanwhile()
     {
         await using Cluster cluster = await Cluster.StartAsync(output, extra: FewPartitions);

@@ -203,6 +203,7 @@ public sealed class BatchTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Extended")]
     public void The_largest_batch_is_undone_and_leaves_no_memory_behind()
     {
         var batch = new StoredBatch(BatchMode.Atomic);

@@ -15,6 +15,7 @@ public sealed class FieldExpiryModelTests
     [InlineData(2, 40, 100)]
     [InlineData(3, 220, 1500)]
     [InlineData(4, 1500, 800)]
+    [Trait("Tier", "Extended")]
     public void Readers_and_replayed_changes_agree_with_the_model(ulong seed, int fields, int maxLifetimeMs)
     {
         var random = new SeededRandom(seed);

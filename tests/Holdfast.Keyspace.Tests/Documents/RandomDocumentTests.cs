@@ -20,6 +20,7 @@ public sealed class RandomDocumentTests : IDisposable
     [InlineData(1)]
     [LongRunData(2)]
     [LongRunData(3)]
+    [Trait("Tier", "Extended")]
     public void A_document_in_containers_behaves_like_one_in_a_single_text(int seed)
     {
         _random = new Random(seed);
@@ -73,6 +74,7 @@ public sealed class RandomDocumentTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Extended")]
     public void Items_that_do_not_fit_together_fail_only_the_command()
     {
         int malformed = 0;

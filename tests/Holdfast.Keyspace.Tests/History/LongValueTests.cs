@@ -78,6 +78,7 @@ public sealed class LongValueTests : IDisposable
     [InlineData("delete")]
     [InlineData("batch")]
     [InlineData("flush")]
+    [Trait("Tier", "Extended")]
     public void A_value_that_a_snapshot_has_still_to_write_serves_both(string how)
     {
         Apply(Command.Put(Slot, "key"u8, Filled(1, Long), lifetime: Lifetime.At(9)));

@@ -32,6 +32,7 @@ public sealed class LongCallTests : IDisposable
     [Theory]
     [InlineData(1)]
     [LongRunData(2)]
+    [Trait("Tier", "Extended")]
     public void A_write_that_runs_ahead_shows_nothing_until_it_is_applied_and_then_has_its_usual_effect(ulong seed)
     {
         var script = new BulkScript(seed);
@@ -67,6 +68,7 @@ public sealed class LongCallTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Extended")]
     public void A_write_that_ran_early_has_its_usual_effect_whatever_was_applied_meanwhile()
     {
         var script = new BulkScript(5);
@@ -190,6 +192,7 @@ public sealed class LongCallTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Extended")]
     public void A_long_query_shows_the_moment_at_which_it_began_whatever_is_written_or_flushed_meanwhile()
     {
         var script = new BulkScript(3);

@@ -12,6 +12,7 @@ public class ReleasedResultsTests
     [InlineData(1, "A89A21399844C331")]
     [InlineData(2, "409C086CA57A1C5A")]
     [LongRunData(3, "E7B428E9AE3717F6")]
+    [Trait("Tier", "Extended")]
     public void Bulk_commands_give_the_results_the_counted_work_and_the_state_of_released_versions(ulong seed, string digest)
     {
         using var arena = new KeyspaceArena();

@@ -121,6 +121,7 @@ public sealed class AbsenceMarkTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Extended")]
     public void A_full_table_refuses_new_marks_instead_of_dropping_old_ones_and_soon_has_room_again()
     {
         Revision mark = Mark("k"u8);

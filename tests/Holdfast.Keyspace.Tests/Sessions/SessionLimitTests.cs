@@ -26,6 +26,7 @@ public sealed class SessionLimitTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Extended")]
     public void What_can_not_be_kept_is_refused_before_anything_is_done_and_nothing_is_evicted()
     {
         ulong last = Fill();
@@ -83,6 +84,7 @@ public sealed class SessionLimitTests : IDisposable
     [Theory]
     [InlineData(BatchMode.Atomic)]
     [InlineData(BatchMode.Sequential)]
+    [Trait("Tier", "Extended")]
     public void A_batch_whose_results_can_not_be_kept_is_undone(BatchMode mode)
     {
         ulong last = Fill();

@@ -14,6 +14,7 @@ public sealed class RandomSpaceTests
     [InlineData(1, false)]
     [InlineData(2, false)]
     [InlineData(3, true)]
+    [Trait("Tier", "Extended")]
     public void Random_calls_match_a_model_across_snapshots_and_backups(int seed, bool inSlices)
     {
         var random = new Random(seed);
@@ -51,6 +52,7 @@ public sealed class RandomSpaceTests
     }
 
     [Fact]
+    [Trait("Tier", "Extended")]
     public void Damaged_arguments_are_refused_or_applied_alike_by_all_replicas()
     {
         var random = new Random(4);

@@ -14,6 +14,7 @@ public sealed class StringEditModelTests
     [InlineData(FeatureLevels.StringDeltas, 12_000)]
     [InlineData(FeatureLevels.StringDeltas, 200_000)]
     [InlineData(FeatureLevels.StringDeltas - 1, 200_000)]
+    [Trait("Tier", "Extended")]
     public void Values_snapshots_cuts_and_watches_match_the_model_through_edits_and_failed_batches(uint level, long historyBytes)
     {
         for (ulong seed = 1; seed <= 10; seed++)

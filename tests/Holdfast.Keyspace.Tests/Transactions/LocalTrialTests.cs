@@ -31,6 +31,7 @@ public sealed class LocalTrialTests : IDisposable
     [Theory]
     [InlineData(FeatureLevels.LocalTrials - 1)]
     [InlineData(FeatureLevels.Newest)]
+    [Trait("Tier", "Extended")]
     public void A_follower_has_the_state_of_the_leader_after_each_step(uint level)
     {
         var random = new SeededRandom(1);

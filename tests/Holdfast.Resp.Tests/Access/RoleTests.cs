@@ -16,6 +16,7 @@ public sealed class RoleTests
     private static readonly string[] Roles = ["reader", "writer", "admin", "stranger"];
 
     [Fact]
+    [Trait("Tier", "Extended")]
     public void Each_role_may_give_the_commands_that_are_listed_for_it()
     {
         var rights = new StringBuilder();

@@ -43,6 +43,7 @@ public sealed class ShortPasswordTests
     }
 
     [Fact]
+    [Trait("Tier", "Extended")]
     public void A_removed_password_stops_working_although_it_was_confirmed()
     {
         SetDefault($"#{Hash}");
@@ -62,6 +63,7 @@ public sealed class ShortPasswordTests
     [Theory]
     [InlineData("ACL SETUSER default >hunter2")]
     [InlineData("CONFIG SET requirepass hunter2")]
+    [Trait("Tier", "Extended")]
     public void A_short_password_leaves_the_session_only_as_a_slow_hash(string command)
     {
         IReadOnlyList<string> rules = RulesOf(command);

@@ -51,6 +51,7 @@ public sealed class DatabaseReadTests : IDisposable
     [InlineData("DBSIZE", @"^:1\r\n$")]
     [InlineData("KEYS k*", @"^\*1\r\n")]
     [InlineData("RANDOMKEY", @"^\$\d\r\nk")]
+    [Trait("Tier", "Extended")]
     public void A_key_that_is_renamed_all_the_time_is_seen_exactly_once_if_snapshots_are_refused_or_lost(string command, string reply)
     {
         _client.Send("SET k0 1\r\n");
@@ -86,6 +87,7 @@ public sealed class DatabaseReadTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Extended")]
     public void A_listing_fails_if_nothing_can_validate_it()
     {
         _client.Send("SET k0 1\r\n");

@@ -43,6 +43,7 @@ public sealed class KeyCommandTests : IDisposable
     [InlineData(1)]
     [InlineData(4)]
     [InlineData(1024)]
+    [Trait("Tier", "Extended")]
     public void The_size_is_the_sum_over_partitions_and_flushing_empties_them_all(int partitions)
     {
         FakeNode node = new(partitions);

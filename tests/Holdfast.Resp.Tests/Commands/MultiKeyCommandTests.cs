@@ -157,6 +157,7 @@ public sealed class MultiKeyCommandTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Extended")]
     public void Commands_may_have_more_keys_than_a_batch_has_operations()
     {
         string[] keys = [.. Enumerable.Range(0, Limits.MaxBatchOperations + 1).Select(i => $"{i}")];

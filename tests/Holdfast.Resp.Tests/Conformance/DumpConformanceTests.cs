@@ -86,6 +86,7 @@ public sealed class DumpConformanceTests
     }
 
     [Fact]
+    [Trait("Tier", "Extended")]
     public void A_broken_dump_is_refused_or_harmless()
     {
         using FakeConnection client = new FakeNode(partitions: 1).Connect();

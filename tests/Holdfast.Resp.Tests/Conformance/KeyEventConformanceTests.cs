@@ -50,6 +50,7 @@ public sealed partial class KeyEventConformanceTests
 
     [Theory]
     [MemberData(nameof(Ways))]
+    [Trait("Tier", "Extended")]
     public void Every_write_has_the_events_of_redis(Sending sending, int partitions)
     {
         FakeNode node = new(partitions, new NewestCluster());

@@ -113,6 +113,7 @@ public sealed class RedisConformanceTests
     [RedisTheory]
     [InlineData("", 1, 1)]
     [InlineData("HELLO 3\r\n", 2, 4)]
+    [Trait("Tier", "Extended")]
     public void Streams_are_those_of_redis(string preamble, int seed, int partitions) =>
         Comparison.WithRedis7(
             preamble, [.. StreamCorpus.Lines, .. StreamCorpus.Random(seed, count: 3_000)], partitions, Comparison.LevelOfRedis7);
@@ -121,6 +122,7 @@ public sealed class RedisConformanceTests
     [InlineData("", 1)]
     [InlineData("HELLO 3\r\n", 2)]
     [LongRunData("", 3)]
+    [Trait("Tier", "Extended")]
     public void Counts_of_different_elements_are_those_of_redis(string preamble, int seed) =>
         Compare(preamble, [.. HyperLogLogCorpus.Lines, .. HyperLogLogCorpus.Random(seed, Commands)], partitions: 1);
 
@@ -168,6 +170,7 @@ public sealed class RedisConformanceTests
     [InlineData(2)]
     [LongRunData(3)]
     [LongRunData(4)]
+    [Trait("Tier", "Extended")]
     public void Any_transactions_of_several_clients_are_those_of_redis(int seed)
     {
         const int Clients = 3;
@@ -193,6 +196,7 @@ public sealed class RedisConformanceTests
     [InlineData(2, 4)]
     [LongRunData(3, 4)]
     [LongRunData(4, 4)]
+    [Trait("Tier", "Extended")]
     public void All_keys_are_those_of_redis_anywhere_in_a_transaction(int seed, int partitions)
     {
         FakeNode node = new(partitions, routes: partitions == 4 ? new FakeShards() : null);

@@ -21,6 +21,7 @@ public sealed class RenameScriptTests : IDisposable
     [InlineData("zset")]
     [InlineData("stream")]
     [InlineData("list hash zset")]
+    [Trait("Tier", "Extended")]
     public void Random_scripts_have_the_same_replies_events_and_effects_as_their_commands(string types)
     {
         string[] choices = types.Split(' ');

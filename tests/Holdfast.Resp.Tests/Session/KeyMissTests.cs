@@ -24,6 +24,7 @@ public sealed class KeyMissTests
     [InlineData("BITFIELD a GET u8 0", "a")]
     [InlineData("BITFIELD a SET u8 0 1", "")]
     [InlineData("OBJECT ENCODING a", "")]
+    [Trait("Tier", "Extended")]
     public void A_read_of_a_missing_key_is_published_and_no_reply_changes(string command, string keys)
     {
         string[] ways = [command, $"MULTI\r\nPING\r\n{command}\r\nECHO x\r\nEXEC", $"EVAL \"return redis.call(unpack(ARGV))\" 0 {command}"];

@@ -64,6 +64,7 @@ public sealed class LargePayloadTests : IDisposable
     [InlineData("PING", "SCRIPT FLUSH")]
     [InlineData("PING", "DBSIZE")]
     [InlineData("PING", "SWAPDB 4 5")]
+    [Trait("Tier", "Extended")]
     public void A_transaction_has_the_same_reply_if_the_worker_encodes_its_dumps(string before, string between)
     {
         string transaction = $"MULTI\r\nDUMP none\r\n{between}\r\nLINDEX list 0\r\nDUMP list\r\n{between}\r\nDUMP list\r\nEXEC\r\nPING\r\n";

@@ -54,6 +54,7 @@ public sealed class PipelinePackTests : IDisposable
     [InlineData("SET k", "GET k")]
     [InlineData("RPUSH k", "LPOP k")]
     [InlineData("HSET k f", "HGET k f")]
+    [Trait("Tier", "Extended")]
     public void A_huge_value_is_copied_only_to_memory_that_was_touched_in_slices(string write, string read)
     {
         string value = $"<{new string('v', SharedArrays.MinBytes)}>";
@@ -246,6 +247,7 @@ public sealed class PipelinePackTests : IDisposable
     [Theory]
     [InlineData("partition")]
     [InlineData("strict")]
+    [Trait("Tier", "Extended")]
     public void Random_pipelines_get_the_replies_that_their_commands_get_one_by_one(string order)
     {
         Assert.Equal("+OK\r\n", _client.Call("CONFIG", "SET", "pipeline-order", order));

@@ -39,6 +39,7 @@ public sealed class StoppingTests
     [InlineData("MULTI\r\nINCR a\r\nEXEC\r\n", true)]
     [InlineData("PING\r\nSELECT 0\r\nGET a\r\n", false)]
     [InlineData("", false)]
+    [Trait("Tier", "Extended")]
     public void A_blocked_pipeline_has_an_effect_only_by_its_earlier_commands(string earlier, bool hasEffect)
     {
         var node = new FakeNode();

@@ -31,6 +31,7 @@ public sealed class ListingTests : IDisposable
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Tier", "Extended")]
     public void Random_transactions_list_what_their_commands_list_one_by_one(bool hasScripts)
     {
         string[] templates =

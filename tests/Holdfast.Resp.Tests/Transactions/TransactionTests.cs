@@ -30,6 +30,7 @@ public sealed class TransactionTests : IDisposable
 
     [Theory]
     [MemberData(nameof(Queueable))]
+    [Trait("Tier", "Extended")]
     public void A_queued_command_answers_as_it_does_by_itself(string command)
     {
         foreach (string version in new[] { "2", "3" })
@@ -99,6 +100,7 @@ public sealed class TransactionTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Extended")]
     public void A_transaction_that_grows_too_large_is_refused_where_it_does()
     {
         const string Refusal = "-ERR too large to apply atomically: the limit is 250000 operations and 500 MiB\r\n";

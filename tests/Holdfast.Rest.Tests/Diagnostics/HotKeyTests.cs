@@ -100,6 +100,7 @@ public sealed class HotKeyTests : HostedTest
     }
 
     [Fact]
+    [Trait("Tier", "Extended")]
     public void Very_large_values_get_a_hint_with_their_keys()
     {
         ObservedCommand large = Command("get", "c", 8_000, "report");

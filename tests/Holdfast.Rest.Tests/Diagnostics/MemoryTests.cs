@@ -51,6 +51,7 @@ public sealed class MemoryTests : HostedTest
     }
 
     [Fact]
+    [Trait("Tier", "Extended")]
     public async Task The_sample_of_a_restricted_user_is_drawn_from_the_keys_that_it_may_read()
     {
         for (int i = 0; i < 4_000; i++)

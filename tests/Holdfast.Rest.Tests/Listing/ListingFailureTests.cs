@@ -60,6 +60,7 @@ public sealed class ListingFailureTests : HostedTest
     }
 
     [Fact]
+    [Trait("Tier", "Extended")]
     public async Task A_client_that_does_not_read_is_not_read_ahead_for()
     {
         Gate.PartitionCount = 1;

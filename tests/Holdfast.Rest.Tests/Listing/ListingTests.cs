@@ -92,6 +92,7 @@ public sealed class ListingTests : HostedTest
     [InlineData(1)]
     [InlineData(7)]
     [InlineData(1000)]
+    [Trait("Tier", "Extended")]
     public async Task A_large_listing_has_every_pair_once_in_order_over_all_partitions(int pageItems)
     {
         byte[][] keys = Seed(3000, pageItems);
@@ -106,6 +107,7 @@ public sealed class ListingTests : HostedTest
     [InlineData(10)]
     [InlineData(499)]
     [InlineData(500)]
+    [Trait("Tier", "Extended")]
     public async Task Paging_by_next_gives_every_pair_once_in_order(int limit)
     {
         byte[][] keys = Seed(500, pageItems: 3);

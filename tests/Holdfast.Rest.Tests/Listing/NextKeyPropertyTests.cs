@@ -15,6 +15,7 @@ public sealed class NextKeyPropertyTests
     private const int Count = 10_000;
 
     [Fact]
+    [Trait("Tier", "Extended")]
     public void The_next_page_begins_after_the_key_that_this_one_ends_with() => Seeds.Each(Count, random =>
     {
         byte[] key = RandomKey(random);

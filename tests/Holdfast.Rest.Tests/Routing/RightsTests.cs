@@ -130,6 +130,7 @@ public sealed partial class RightsTests : HostedTest
         Calls.Select(call => call.Verb).Order());
 
     [Fact]
+    [Trait("Tier", "Extended")]
     public async Task Each_may_do_what_its_rules_let_it_do_and_nothing_else()
     {
         Users.CloseDefault();

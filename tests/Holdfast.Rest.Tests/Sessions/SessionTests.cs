@@ -45,6 +45,7 @@ public sealed class SessionTests : HostedTest
     [InlineData("""{"user":"ada"}""", 400)]
     [InlineData("""{"user":"ada","password":"correct horse","link":"no"}""", 400)]
     [InlineData("{}", 400)]
+    [Trait("Tier", "Extended")]
     public async Task Whatever_is_wrong_begins_no_session(string body, int status)
     {
         AddAda();
@@ -114,6 +115,7 @@ public sealed class SessionTests : HostedTest
     [InlineData("""{"enabled":false}""")]
     [InlineData("""{"password":"battery staple"}""")]
     [InlineData(null)]
+    [Trait("Tier", "Extended")]
     public async Task A_session_ends_once_its_login_would_be_refused(string? change)
     {
         AddAda();
@@ -213,6 +215,7 @@ public sealed class SessionTests : HostedTest
     }
 
     [Fact]
+    [Trait("Tier", "Extended")]
     public async Task Many_passwords_at_once_are_refused_and_nobody_else_waits()
     {
         AddAda();

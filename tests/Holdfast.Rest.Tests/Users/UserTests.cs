@@ -167,6 +167,7 @@ public sealed class UserTests : HostedTest
     }
 
     [Fact]
+    [Trait("Tier", "Extended")]
     public async Task A_password_is_kept_as_a_hash_and_goes_when_it_is_empty()
     {
         Assert.True(Json(await SendAsync("POST", "", """{"name":"ada","password":"correct horse"}""")).GetProperty("user").GetProperty("has_password").GetBoolean());

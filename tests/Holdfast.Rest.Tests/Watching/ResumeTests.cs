@@ -51,6 +51,7 @@ public sealed class ResumeTests : WatchTest
     [InlineData(2)]
     [InlineData(3)]
     [InlineData(4)]
+    [Trait("Tier", "Extended")]
     public async Task A_watch_that_is_cut_off_again_and_again_tells_each_change_exactly_once(int seed)
     {
         const int Total = 600;

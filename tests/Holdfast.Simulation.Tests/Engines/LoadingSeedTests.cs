@@ -6,6 +6,7 @@ public class LoadingSeedTests
     private static readonly SimulationOptions Options = new() { World = new WorldOptions { SpareNodes = 2, LoadsSlowly = true } };
 
     [Fact]
+    [Trait("Tier", "Extended")]
     public void All_rules_hold_while_replicas_wait_for_their_states()
     {
         SimulationOptions[] runs = [Options, Options with { World = Options.World with { Nodes = 3, MostEngines = 3, HasCollections = true } }];

@@ -6,6 +6,7 @@ public class SeveralEnginesSeedTests
     private static readonly SimulationOptions Options = new() { World = new WorldOptions { SpareNodes = 2, MostEngines = 3 } };
 
     [Fact]
+    [Trait("Tier", "Extended")]
     public void All_rules_hold_whichever_engine_a_client_or_a_frame_comes_to()
     {
         SimulationOptions[] runs =

@@ -148,6 +148,7 @@ public sealed class CommandImportTests(ServedNode node) : IClassFixture<ServedNo
     }
 
     [Fact]
+    [Trait("Tier", "Extended")]
     public async Task An_export_for_Redis_leaves_each_key_whole_or_absent_wherever_its_import_stops()
     {
         const int Cuts = 16;

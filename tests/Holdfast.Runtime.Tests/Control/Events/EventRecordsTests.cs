@@ -52,6 +52,7 @@ public sealed class EventRecordsTests
     }
 
     [Fact]
+    [Trait("Tier", "Extended")]
     public void No_kind_drives_out_the_others()
     {
         Apply([.. Enumerable.Range(1, 50).Select(i => Record((ulong)i, kind: 0))]);

@@ -15,6 +15,7 @@ public sealed class EventsTests : IDisposable
     public void Dispose() => _cluster.Dispose();
 
     [Fact]
+    [Trait("Tier", "Extended")]
     public void All_nodes_tell_the_same_of_a_new_cluster_and_go_on_after_a_restart()
     {
         _cluster.Until(() => Ids().All(id => WhatOf(id).Count == 2));
@@ -39,6 +40,7 @@ public sealed class EventsTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Extended")]
     public void A_node_that_dies_is_one_event_though_it_led_and_so_is_its_return()
     {
         uint leader = _cluster[0].Engine.BuildView().System.Leader!.Value;
@@ -68,6 +70,7 @@ public sealed class EventsTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Extended")]
     public void What_a_node_saw_without_a_majority_is_shown_there_and_recorded_later()
     {
         _cluster.Until(() => WhatOf(0).Count == 2);
@@ -108,6 +111,7 @@ public sealed class EventsTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Extended")]
     public void A_proxy_tells_what_it_saw_and_shows_what_all_know()
     {
         TestProxy proxy = _cluster.StartProxy("proxy:1", join: 0);

@@ -38,6 +38,7 @@ public sealed class GrowingTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Extended")]
     public void A_cluster_grows_from_one_node_to_three_and_five_and_goes_back_to_one_when_people_say_so()
     {
         Form(nodes: 1);
@@ -57,6 +58,7 @@ public sealed class GrowingTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Extended")]
     public void The_replicas_of_a_node_that_is_silent_for_too_long_are_rebuilt_elsewhere()
     {
         Form(nodes: 5, options => options with { DeadAfterMs = 20_000 });

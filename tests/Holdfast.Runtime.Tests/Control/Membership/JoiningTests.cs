@@ -64,6 +64,7 @@ public sealed class JoiningTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Extended")]
     public void A_directory_whose_place_was_taken_takes_no_part_when_it_is_found_again()
     {
         _cluster.Crash(1);

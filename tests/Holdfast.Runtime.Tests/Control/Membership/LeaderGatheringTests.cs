@@ -45,6 +45,7 @@ public sealed class LeaderGatheringTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Extended")]
     public void Forwarded_writes_gather_the_leaders_until_they_saturate_that_node_and_no_later_controller_gathers_them_again()
     {
         uint cpuPercent = 60;

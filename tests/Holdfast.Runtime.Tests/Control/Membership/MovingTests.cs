@@ -92,6 +92,7 @@ public sealed class MovingTests : IDisposable
     [InlineData(0)]
     [InlineData(1)]
     [InlineData(2)]
+    [Trait("Tier", "Extended")]
     public void Ten_moves_under_writes_and_crashes_lose_nothing(int seed)
     {
         var random = new SeededRandom((ulong)seed);

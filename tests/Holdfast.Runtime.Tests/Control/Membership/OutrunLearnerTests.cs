@@ -56,6 +56,7 @@ public sealed class OutrunLearnerTests : IDisposable
     [InlineData(false, false)]
     [InlineData(true, false)]
     [InlineData(true, true)]
+    [Trait("Tier", "Extended")]
     public void The_move_finishes_and_the_log_stays_bounded(bool isForwarded, bool sendsTokens)
     {
         _sendsTokens = sendsTokens;

@@ -143,6 +143,7 @@ public sealed class RescueTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Extended")]
     public void A_start_that_is_interrupted_anywhere_is_made_up_for_by_the_next()
     {
         Form(nodes: 3, replicas: 3);

@@ -36,6 +36,7 @@ public sealed class IndexWorkTests : IDisposable
     public void Dispose() => _cluster.Dispose();
 
     [Fact]
+    [Trait("Tier", "Extended")]
     public void Searches_that_wait_for_a_build_do_not_delay_the_other_requests_of_their_node()
     {
         var count = new IndexRequest(IndexResult.BestHits, Catalog.Id, Index: 0) { Arguments = Words("*") };
@@ -51,6 +52,7 @@ public sealed class IndexWorkTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Extended")]
     public void A_replica_is_replaced_only_after_the_new_one_has_built_its_indexes()
     {
         _cluster.Until(() => IndexesAt(_leader) is { HasWork: false });
@@ -63,6 +65,7 @@ public sealed class IndexWorkTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Extended")]
     public void A_failed_index_is_one_problem_until_a_new_build_has_finished()
     {
         IndexSet indexes = IndexesAt(_leader)!;

@@ -223,6 +223,7 @@ public sealed class LargeWriteTests : IDisposable
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
+    [Trait("Tier", "Extended")]
     public void A_huge_result_reaches_its_client_between_the_other_results_of_its_transaction(bool crashes)
     {
         const int Elements = 34;
@@ -497,6 +498,7 @@ public sealed class LargeWriteTests : IDisposable
     [InlineData("script")]
     [InlineData("transaction")]
     [InlineData("move")]
+    [Trait("Tier", "Extended")]
     public void A_write_takes_effect_exactly_once_whenever_its_leader_crashes(string kind)
     {
         Form();
@@ -537,6 +539,7 @@ public sealed class LargeWriteTests : IDisposable
     [InlineData("push")]
     [InlineData("script")]
     [InlineData("move")]
+    [Trait("Tier", "Extended")]
     public void No_turn_of_an_engine_stores_more_than_a_small_part_of_a_large_write(string kind)
     {
         const int Elements = 100;

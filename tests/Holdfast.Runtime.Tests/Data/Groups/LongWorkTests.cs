@@ -67,6 +67,7 @@ public sealed class LongWorkTests : IDisposable
     [Theory]
     [InlineData(0U)]
     [InlineData(1U)]
+    [Trait("Tier", "Extended")]
     public void Only_writes_to_its_keys_and_its_own_connection_wait_for_a_long_write(uint distance)
     {
         uint node = (Leader + distance) % 3;

@@ -27,6 +27,7 @@ public sealed class SpaceMemoryTests : IDisposable
     [InlineData(3, EvictionPolicy.NoEviction)]
     [InlineData(5, EvictionPolicy.VolatileLru)]
     [InlineData(5, EvictionPolicy.NoEviction)]
+    [Trait("Tier", "Extended")]
     public void Fast_writers_of_several_keyspaces_evict_no_key_and_get_no_refusal(int nodes, EvictionPolicy policy)
     {
         Begin(nodes, options => options with { MaxMemoryBytes = MaxBytes, EvictionPolicy = policy });

@@ -159,6 +159,7 @@ public sealed class BudgetTests : IDisposable
     [InlineData("healthy")]
     [InlineData("down")]
     [InlineData("hung disk")]
+    [Trait("Tier", "Extended")]
     public void A_flood_of_large_writes_completes_with_a_bounded_log(string follower)
     {
         if (follower == "down")

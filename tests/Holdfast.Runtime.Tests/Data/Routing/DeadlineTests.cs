@@ -67,6 +67,7 @@ public sealed class DeadlineTests : IDisposable
     [InlineData("transaction")]
     [InlineData("move")]
     [InlineData("script")]
+    [Trait("Tier", "Extended")]
     public void A_write_across_partitions_may_take_longer_than_a_small_transaction_lives(string kind)
     {
         Form(replicas: 3, pieceBytes: 100);

@@ -173,6 +173,7 @@ public sealed class LeaderScriptTests : IDisposable
     [Theory]
     [InlineData("!a +a")]
     [InlineData("!a !b !c +a ?b ?c")]
+    [Trait("Tier", "Extended")]
     public void A_script_takes_effect_once_whenever_its_leader_fails(string script)
     {
         Start();

@@ -23,6 +23,7 @@ public sealed class RemoteKeyTests : IDisposable
     [Theory]
     [InlineData(1, false)]
     [InlineData(2, true)]
+    [Trait("Tier", "Extended")]
     public void Random_programs_have_the_same_results_on_remote_keys_as_on_local_ones(ulong seed, bool asBatch)
     {
         Start(maxFetchCost: 300);
@@ -54,6 +55,7 @@ public sealed class RemoteKeyTests : IDisposable
     [InlineData("ZRangeStore {b}top {a}sorted 0 9 REV", "10")]
     [InlineData("ZInter {b}few {a}sorted WITHSCORES", "*1 member1 2")]
     [InlineData("GeoSearchStore {b}near {a}sorted FROMMEMBER member0 BYRADIUS 5 km ASC COUNT 3 STOREDIST", "3")]
+    [Trait("Tier", "Extended")]
     public void A_command_on_a_large_collection_does_not_copy_it(string command, string result)
     {
         Start();
@@ -480,6 +482,7 @@ public sealed class RemoteKeyTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Extended")]
     public void A_command_that_pauses_on_borrowed_blocks_survives_a_flush_and_leaves_no_memory_behind()
     {
         Start();

@@ -9,6 +9,7 @@ namespace Holdfast.Runtime.Tests.Data.Transactions;
 public sealed class HugeStepTests
 {
     [Fact]
+    [Trait("Tier", "Extended")]
     public void A_transaction_that_fails_while_its_prepare_is_copied_logs_no_data_and_can_be_repeated()
     {
         // With one wave, the guard fails beside the copy, not before it.

@@ -124,6 +124,7 @@ public sealed class MergedRoundTests(ITestOutputHelper output) : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Extended")]
     public void Forwarded_members_are_applied_once_whenever_their_coordinator_dies()
     {
         for (int steps = 0; steps < 14; steps++)
@@ -168,6 +169,7 @@ public sealed class MergedRoundTests(ITestOutputHelper output) : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Extended")]
     public void Retryable_members_whose_results_together_exceed_a_request_all_succeed_and_release_their_keys()
     {
         // Each partition shows less than a round may, but all of them show more than a decision can keep.

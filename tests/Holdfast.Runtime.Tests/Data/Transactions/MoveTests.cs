@@ -47,6 +47,7 @@ public sealed partial class MoveTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Extended")]
     public void Pops_and_moves_on_a_list_of_a_million_elements_allocate_what_one_element_needs()
     {
         Form(nodes: 1, LevelWithSmallLimits);

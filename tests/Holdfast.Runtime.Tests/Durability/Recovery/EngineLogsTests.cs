@@ -32,6 +32,7 @@ public sealed class EngineLogsTests
     [Theory]
     [InlineData(1, 3)]
     [InlineData(3, 2)]
+    [Trait("Tier", "Extended")]
     public void A_loss_of_power_at_any_step_of_such_a_change_loses_nothing(int before, int after)
     {
         CrashableDisk filled = Filled();

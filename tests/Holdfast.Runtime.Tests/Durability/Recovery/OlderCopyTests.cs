@@ -138,6 +138,7 @@ public sealed class OlderCopyTests : IDisposable
     [Theory]
     [InlineData(0, 1, 2)]
     [InlineData(2, 1, 0)]
+    [Trait("Tier", "Extended")]
     public void A_whole_cluster_that_was_restored_from_different_moments_runs_from_the_newest(uint first, uint second, uint third)
     {
         var copies = new CrashableDisk[3];

@@ -27,6 +27,7 @@ public class FullDiskTests
 
     [Theory]
     [MemberData(nameof(Pauses))]
+    [Trait("Tier", "Extended")]
     public void Deleting_lets_a_full_disk_out(int? paused, int from, int writes)
     {
         using var cluster = new SmallDiskCluster();

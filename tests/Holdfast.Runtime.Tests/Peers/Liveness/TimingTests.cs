@@ -161,6 +161,7 @@ public sealed class TimingTests : IDisposable
     [Theory]
     [InlineData(1u)]
     [InlineData(2u)]
+    [Trait("Tier", "Extended")]
     public void Occasional_writes_go_to_the_nearer_follower_first(uint distant)
     {
         Form(options => options with { Raft = new RaftOptions { MaxTrailingBytes = 64 * 1024 } });
