@@ -130,10 +130,10 @@ const TELL: Readonly<Record<string, Tell>> = {
   }),
   'keys-locked': () => ({
     level: 'bad',
-    title: 'Keys are locked by transactions that are waiting for a partition that has no quorum',
+    title: 'Keys are locked by transactions that are waiting for their coordinating partition',
     standsAlone: true,
     effect: 'Reads and writes of these keys wait until they time out.',
-    itself: 'The keys are unlocked about two seconds after that partition elects a leader.',
+    itself: 'The keys are unlocked when that partition has a leader and has finished the transactions.',
   }),
   'replica-differs': () => ({
     title: 'A replica’s data differs from the other replicas',

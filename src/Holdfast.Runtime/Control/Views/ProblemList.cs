@@ -90,7 +90,7 @@ internal sealed class ProblemList
                 $"{Plural.Of(without, "partition has", "partitions have")} no leader",
                 up >= majority && nodes.Any(static node => node.Loading > 0)
                     ? "wait for the nodes to load these partitions"
-                    : "restart a majority of the nodes that hold these partitions");
+                    : "start the nodes of these partitions that are down, or fix the network between them");
         }
     }
 

@@ -67,7 +67,7 @@ internal sealed class TransactionRecovery : IReplySink
                     What = $"{replica.Locks.Waiting} requests are waiting in partition {replica.Group.Partition}, "
                         + $"where {home.Count()} transactions have locked keys; "
                         + $"partition {home.Key} coordinates these transactions and has not committed or aborted them yet",
-                    Remedy = $"restart a majority of the nodes that hold partition {home.Key}",
+                    Remedy = $"start any nodes of partition {home.Key} that are down; if all are up, wait for the transactions to finish",
                 };
             }
         }
