@@ -22,7 +22,9 @@ public sealed class Wine(PackageFolder packages) : IAsyncLifetime, IDisposable
 
     private static bool IsInstalled => Tool.Has(Loader) && Tool.Has(Server) && Tool.Has(Zip);
 
+    // With write-xor-execute protection, .NET can crash under Wine when it frees a dynamic method.
     private string Variables => $"""
+        export DOTNET_EnableWriteXorExecute=0
         export HOME='{_folder.Path}' WINEPREFIX='{_folder["prefix"]}' WINEDEBUG=-all LC_ALL=C.UTF-8
         unset DISPLAY WAYLAND_DISPLAY
         """;
