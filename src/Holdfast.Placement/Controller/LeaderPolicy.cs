@@ -15,15 +15,17 @@ public readonly record struct LeaderState(bool IsGathered, uint SaturatedRate);
 
 /// <summary>
 /// Decides from one sample per second whether the traffic is cheaper with all leaders on one node (docs/adr/0058). It gathers
-/// quickly and spreads slowly, so that bursts and pauses don't move leaders back and forth.
+/// quickly, and spreads slowly unless that node is saturated, so that bursts and pauses don't move leaders back and forth.
 /// </summary>
 public sealed class LeaderPolicy
 {
     private const int GatherAfterSeconds = 2;
     private const int SpreadAfterSeconds = 60;
-    private const int SaturatedAfterSeconds = 10;
     private const int ForgetSaturationAfterSeconds = 600;
     private const uint SaturatedPercent = 85;
+
+    // A saturated node limits the whole cluster, so this is short. One script at the default CPU time limit doesn't reach it.
+    private const int SaturatedAfterSeconds = 3;
 
     // The rates that gather leaders. A tenth of them keeps leaders gathered.
     private const double SpanningRate = 20;

@@ -69,9 +69,9 @@ public sealed class LeaderPolicyTests
     {
         TrafficSample lower = Writes with { Total = 14_000, Writes = 14_000, ForwardedWrites = 9_000 };
         _state = Gathered;
-        Stays(Saturating, seconds: 9);
+        Stays(Saturating, seconds: 2);
         Stays(Writes, seconds: 1);
-        ChangesAfter(Saturating, seconds: 10, new LeaderState(IsGathered: false, SaturatedRate: 30_000));
+        ChangesAfter(Saturating, seconds: 3, new LeaderState(IsGathered: false, SaturatedRate: 30_000));
 
         Stays(lower, seconds: 599);
         Stays(Writes);
@@ -96,7 +96,7 @@ public sealed class LeaderPolicyTests
     {
         _state = Gathered;
         TrafficSample mostlyWrites = Saturating with { Spanning = 600 };
-        ChangesAfter(mostlyWrites, seconds: 10, new LeaderState(IsGathered: false, SaturatedRate: 30_000));
+        ChangesAfter(mostlyWrites, seconds: 3, new LeaderState(IsGathered: false, SaturatedRate: 30_000));
         Stays(mostlyWrites);
     }
 

@@ -55,7 +55,7 @@ public sealed class LeaderGatheringTests : IDisposable
         Assert.Equal(new LeadersView(LeaderMode.Auto, 2), Shown);
 
         cpuPercent = 95;
-        WriteUntil(_cluster, () => Shown.GatheredAt is null, seconds: 14);
+        WriteUntil(_cluster, () => Shown.GatheredAt is null, seconds: 7);
         cpuPercent = 60;
         foreach (uint node in (uint[])[0, 1, 2])
         {
