@@ -19,6 +19,7 @@ public sealed class SyncTests(ITestOutputHelper output)
         Assert.All(await TraceAsync(), processes => Assert.InRange(processes, 2, 3));
 
     [FactNeeding(Needs.Tracing)]
+    [Trait("Tier", "Extended")]
     public async Task Where_the_operator_turned_syncing_off_the_trace_shows_it() =>
         Assert.All(await TraceAsync("--fsync=off"), processes => Assert.Equal(0, processes));
 

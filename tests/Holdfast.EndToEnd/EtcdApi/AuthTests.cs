@@ -69,6 +69,7 @@ public sealed class AuthTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Extended")]
     public async Task A_private_keyspace_keeps_out_other_writers_and_disabling_auth_admits_no_anonymous_client()
     {
         await using Cluster cluster = await StartAsync(nodes: 1);

@@ -7,6 +7,7 @@ namespace Holdfast.EndToEnd.EtcdApi;
 public sealed class MemberTests
 {
     [Fact]
+    [Trait("Tier", "Extended")]
     public async Task Nodes_agree_on_the_cluster_id_and_the_last_one_still_serves_large_serializable_reads()
     {
         using var http = new HttpClient();

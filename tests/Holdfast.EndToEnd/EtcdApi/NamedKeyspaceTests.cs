@@ -24,6 +24,7 @@ public sealed class NamedKeyspaceTests(EtcdNode node)
     }
 
     [Fact]
+    [Trait("Tier", "Extended")]
     public async Task A_client_discovers_the_ports_of_its_keyspace_without_a_login_and_uses_one_token_at_all_nodes()
     {
         using var folder = new TemporaryFolder();

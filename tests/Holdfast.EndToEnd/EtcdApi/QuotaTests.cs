@@ -30,6 +30,7 @@ public sealed class QuotaTests
     }
 
     [Fact]
+    [Trait("Tier", "Extended")]
     public async Task An_import_that_exceeds_the_memory_limit_does_not_block_writers()
     {
         using var http = new HttpClient();

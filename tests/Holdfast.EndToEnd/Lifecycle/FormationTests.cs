@@ -39,6 +39,7 @@ public sealed class FormationTests(ITestOutputHelper output)
     }
 
     [Fact]
+    [Trait("Tier", "Extended")]
     public async Task A_node_without_peers_is_a_cluster_of_its_own_and_keeps_its_data()
     {
         await using Cluster cluster = await Cluster.StartAsync(output, nodes: 1, FewPartitions);
@@ -65,6 +66,7 @@ public sealed class FormationTests(ITestOutputHelper output)
     }
 
     [Fact]
+    [Trait("Tier", "Extended")]
     public async Task The_directory_of_another_node_is_refused()
     {
         await using Cluster cluster = await Cluster.StartAsync(output, extra: FewPartitions);

@@ -9,6 +9,7 @@ public sealed class PortableBackendTests(ITestOutputHelper output)
     private static readonly string[] Linux = ["env", "HOLDFAST_BACKEND=linux"];
 
     [Fact]
+    [Trait("Tier", "Extended")]
     public async Task Nodes_of_both_back_ends_form_a_cluster_and_open_the_data_of_the_other_after_a_kill()
     {
         await using var cluster = new Cluster(output, nodes: 3, "--partitions=2");

@@ -45,6 +45,7 @@ public sealed class PortTests(ITestOutputHelper output) : IDisposable
     }
 
     [FactNeeding("curl", "redis-cli")]
+    [Trait("Tier", "Extended")]
     public async Task A_certificate_is_a_login_over_every_protocol()
     {
         using var folder = new TemporaryFolder();
@@ -66,6 +67,7 @@ public sealed class PortTests(ITestOutputHelper output) : IDisposable
     }
 
     [FactNeeding("curl", "redis-cli")]
+    [Trait("Tier", "Extended")]
     public async Task Clear_text_is_told_why_it_is_refused_where_tls_is_required()
     {
         await using var cluster = new Cluster(output, nodes: 1, [.. _certificates.Flags, "--tls", "require"]);
@@ -96,6 +98,7 @@ public sealed class PortTests(ITestOutputHelper output) : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Extended")]
     public async Task Dev_makes_a_certificate_that_works_as_it_says()
     {
         using var folder = new TemporaryFolder();
