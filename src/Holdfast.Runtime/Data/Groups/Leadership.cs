@@ -11,19 +11,21 @@ internal sealed class Leadership(GroupSet groups, PeerTable peers, RaftClock clo
     /// <summary>How long a leader must have led, and the preferred one have kept up, before leadership is handed over.</summary>
     private const long SettleMicros = 3_000_000;
 
-    /// <summary>How many groups an engine hands over per second while leaders gather. Until all have moved, nothing is gained.</summary>
-    private const int MaxGatheredPerSecond = 32;
+    /// <summary>How many groups an engine hands over per second while leaders gather, or leave a saturated node.</summary>
+    private const int MaxUrgentPerSecond = 32;
 
     private bool _wasGathered;
 
     /// <summary>
     /// Hands leadership to the replica that the map prefers, once it keeps up. Each transfer delays clients for a moment, so spreading
-    /// moves one group per second. Groups that were never written to move immediately, so a new cluster is balanced before its first use.
+    /// moves one group per second unless a node was saturated. Groups that were never written to move immediately, so a new cluster is
+    /// balanced before its first use.
     /// </summary>
     public void Balance(ClusterMap map, bool isSecond)
     {
         bool isGathered = map.GatherOrder.Count > 0;
-        int allowed = isGathered && (isSecond || !_wasGathered) ? MaxGatheredPerSecond : isSecond ? 1 : 0;
+        bool isUrgent = isGathered || map.SaturatedRate > 0;
+        int allowed = isUrgent && (isSecond || isGathered != _wasGathered) ? MaxUrgentPerSecond : isSecond ? 1 : 0;
         _wasGathered = isGathered;
         foreach (PartitionReplica replica in groups.Partitions)
         {

@@ -56,6 +56,7 @@ public sealed class LeaderGatheringTests : IDisposable
 
         cpuPercent = 95;
         WriteUntil(_cluster, () => Shown.GatheredAt is null, seconds: 7);
+        WriteUntil(_cluster, () => LeadingNodes.OfType<uint>().Count() == 3, seconds: 1);
         cpuPercent = 60;
         foreach (uint node in (uint[])[0, 1, 2])
         {
