@@ -12,7 +12,7 @@ internal sealed class LongScriptLane
     private bool _hasRunSlice;
     private bool _hasStored;
 
-    /// <summary>Whether the owner's script is paused.</summary>
+    /// <summary>Whether the owner's script is paused, and can continue in the next turn.</summary>
     public bool IsPaused { get; set; }
 
     /// <summary>Whether the next turn has something to do.</summary>

@@ -22,6 +22,7 @@ internal sealed class RoundKeys(ScriptServices services, ulong round, Transactio
     private readonly Dictionary<byte[], bool> _known = new(BytesComparer.Instance);
     private readonly DraftJob? _job = calls.Count > 0 ? calls[0].Job : null;
     private List<ListedRange> _ranges = [];
+    private KeySearch? _search;
     private KeySources? _sources;
     private KeyReadiness? _readiness;
     private LeaderReservations? _remote;
@@ -33,6 +34,7 @@ internal sealed class RoundKeys(ScriptServices services, ulong round, Transactio
 
     // A run on missing keys may never end, so it is cut short. The allowance grows, which keeps the sum of all runs linear.
     private long _requestsAfterMiss = 1_024;
+
 
     /// <summary>Whether the attempt could not read a key.</summary>
     public bool HasFailed => _sources!.HasFailed;
@@ -48,6 +50,9 @@ internal sealed class RoundKeys(ScriptServices services, ulong round, Transactio
 
     /// <inheritdoc cref="KeySources.HasFetchedData"/>
     public bool HasFetchedData => _sources!.HasFetchedData;
+
+    /// <inheritdoc cref="KeySearch.IsStuck"/>
+    public bool IsSearchStuck => _search is { IsStuck: true };
 
     /// <summary>The partitions that the attempt may be waiting for.</summary>
     public IEnumerable<PartitionId> AwaitedPartitions => _readiness!.Partitions.Concat(_sources!.AwaitedPartitions);
@@ -152,7 +157,9 @@ internal sealed class RoundKeys(ScriptServices services, ulong round, Transactio
     public Workspace NewWorkspace()
     {
         ulong version = (round << 40) + ((ulong)_epoch << 24) + (ulong)_sources!.FoundCount;
-        return new Workspace(services, _sources, version, _requestsAfterMiss, _job?.TimeMs ?? services.Clock.UnixMs);
+        var workspace = new Workspace(services, _sources, version, _requestsAfterMiss, _job?.TimeMs ?? services.Clock.UnixMs);
+        workspace.Waits = _search is { MaxWaits: > 0 } ? new KeyWaits(services, _sources, workspace, _search.MaxWaits) : null;
+        return workspace;
     }
 
     /// <summary>
@@ -168,6 +175,16 @@ internal sealed class RoundKeys(ScriptServices services, ulong round, Transactio
         }
 
         PrepareMoreDeclared(workspace);
+        if (workspace.Slices is not null && _job is null)
+        {
+            (_search ??= new()).AddDiscardedRun(workspace);
+        }
+
+        if (workspace.Waits is { HasWaited: true })
+        {
+            // After a conflict, the next attempt fetches these keys together.
+            Learn(workspace.Keys.FindAll(static key => key.Fetched is not null), _ranges);
+        }
 
         // Runs on large values are expensive. They come last, when it is known how much each script wants.
         bool defersWhole = _deferrals < MaxDeferrals && workspace.WantedBytes <= services.Limits.FetchedBytes

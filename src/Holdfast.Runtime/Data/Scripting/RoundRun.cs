@@ -77,13 +77,24 @@ internal sealed class RoundRun(ScriptServices services, Workspace workspace, int
     {
         Scripts++;
         workspace.BeginScript();
-        bool hadMisses = workspace.HasMisses;
+        (bool hadMisses, int fetchMisses) = (workspace.HasMisses, workspace.FetchMisses);
+        if (!hadMisses && !call.IsLong && call.KeepsMissingKeys(script))
+        {
+            OnInterrupted(call, script);
+            return false;
+        }
+
         bool hasReturned = TryInvoke(script);
         workspace.EndScript();
         ResultBytes += script.ResultBytes;
         services.Pace.Add(workspace.Slices is null ? script.Cost : 0, workspace.IsInterrupted);
         if (workspace.HasMisses)
         {
+            if (!hadMisses && workspace.FetchMisses > fetchMisses)
+            {
+                call.CountMiss(script);
+            }
+
             call.HasMissedKeys |= !hadMisses;
             call.WantedBytes = script == call.Program ? workspace.WantedBytes : call.WantedBytes;
             return hasReturned && !workspace.LacksKey && !workspace.IsGivenUp;

@@ -32,6 +32,10 @@ internal enum ScriptStatus : byte
 /// <param name="deadlineMicros">When it must have its reply, in the engine's time.</param>
 internal sealed class ScriptCall(EngineSession? session, ulong id, IKeyProgram? program, IReadOnlyList<byte[]> keys, long deadlineMicros)
 {
+    /// <summary>Scripts that need fewer runs to find their data are faster if they share a round.</summary>
+    private const int MaxRunsWithMisses = 32;
+
+    private (IKeyProgram? Script, int Runs) _misses;
     private ArrayBufferWriter<byte>? _reply;
     private int _acceptedBytes;
     private int _completed;
@@ -100,6 +104,12 @@ internal sealed class ScriptCall(EngineSession? session, ulong id, IKeyProgram? 
 
     /// <summary>The payload of the reply to a forwarded call.</summary>
     public ReadOnlySpan<byte> Payload => _reply is null ? default : _reply.WrittenSpan[.._acceptedBytes];
+
+    /// <summary>A run of one of its scripts has lacked data that has to be fetched.</summary>
+    public void CountMiss(IKeyProgram script) => _misses = (script, _misses.Script == script ? _misses.Runs + 1 : 1);
+
+    /// <summary>Whether a script finds its data so slowly that it should run in slices, where it can wait for it.</summary>
+    public bool KeepsMissingKeys(IKeyProgram script) => _misses.Script == script && _misses.Runs >= MaxRunsWithMisses && Job is null;
 
     /// <summary>Forgets the last run.</summary>
     public void BeginRun() => Restart(ScriptStatus.Done);

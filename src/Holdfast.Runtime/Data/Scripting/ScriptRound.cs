@@ -256,7 +256,7 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
     private bool TryFinishSlices()
     {
         // Otherwise a program whose keys keep changing would keep itself from timing out.
-        if (_long!.Conflicts < PromptAttempts)
+        if (_long!.Conflicts < PromptAttempts && !Keys.IsSearchStuck)
         {
             services.Table.Deadlines.Progress.Note();
         }

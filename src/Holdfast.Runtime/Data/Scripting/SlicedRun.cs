@@ -19,6 +19,7 @@ internal sealed class SlicedRun : IDisposable
     private readonly ScriptServices _services;
     private readonly Coroutine _coroutine;
     private readonly Dictionary<KeyspaceState, KeyspaceLoan> _loans = [];
+    private Func<bool>? _resumeCondition;
     private long _pauseCost = SliceCost;
     private long _copiedBytes;
 
@@ -56,11 +57,13 @@ internal sealed class SlicedRun : IDisposable
     /// <summary>Whether a key that is led here was among those, so that a run without pauses would have avoided it.</summary>
     public bool HasLocalConflict { get; private set; }
 
+    private bool MayResume => _resumeCondition?.Invoke() != false;
+
     /// <summary>Runs a slice, unless this turn had one. True once the run is over.</summary>
     public bool Step()
     {
-        bool isOver = IsClosed || (_services.Lane.TryTakeSlice() && _coroutine.Resume());
-        _services.Lane.IsPaused = !isOver;
+        bool isOver = IsClosed || (MayResume && _services.Lane.TryTakeSlice() && _coroutine.Resume());
+        _services.Lane.IsPaused = !isOver && MayResume;
         return isOver;
     }
 
@@ -99,6 +102,15 @@ internal sealed class SlicedRun : IDisposable
         }
 
         return !IsClosed;
+    }
+
+    /// <summary>The same until a condition holds. The engine checks it in its turns, and may sleep between them.</summary>
+    public bool PauseUntil(Func<bool> condition)
+    {
+        _resumeCondition = condition;
+        bool mayContinue = Pause();
+        _resumeCondition = null;
+        return mayContinue;
     }
 
     /// <summary>Must be called for each replica's state before the run uses it.</summary>

@@ -41,6 +41,9 @@ internal sealed class FetchedKey(byte[] name, PartitionId partition, FetchDetail
     /// <summary>The requests for <see cref="Remote"/> that are in flight.</summary>
     public ArrayBufferWriter<byte>? SentDraft { get; set; }
 
+    /// <summary>Whether the last run's requests wait for a slow guess, because only one draft can be in flight.</summary>
+    public bool DefersReplies { get; set; }
+
     /// <inheritdoc cref="ScriptKey.Elements"/>
     public long Elements { get; set; }
 
@@ -158,19 +161,20 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
     public FetchedKey? Find(byte[] key) => _keys.GetValueOrDefault(key) is { Revision: not null } fetched ? fetched : null;
 
     /// <summary>Queues a read of a key at its leader, unless that was done, the key is known not to fit, or it has no leader.</summary>
-    public void Fetch(byte[] name, FetchDetail detail)
+    /// <returns>Whether it was queued.</returns>
+    public bool Fetch(byte[] name, FetchDetail detail)
     {
         FetchedKey? known = _keys.GetValueOrDefault(name);
         if (detail <= known?.Detail || (services.Availability.HasDoubts && Avoids(services.PartitionOf(services.SlotOf(name)))))
         {
-            return;
+            return false;
         }
 
         long bytes = detail == FetchDetail.Whole && known is { StringLength: > 0 } ? known.StringLength + DescriptionBytes : 0;
         if (bytes > 0 && _allowance.Bytes + bytes > services.Limits.FetchedBytes)
         {
             (known!.Bytes, known.Problem) = (bytes, services.Limits.FetchError);
-            return;
+            return false;
         }
 
         FetchedKey key = Add(name, detail);
@@ -180,6 +184,8 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
             key.Bytes = bytes;
             _ = TryCount(key, bytes);
         }
+
+        return true;
     }
 
     /// <summary>Takes a key that the caller has read: the replies to <see cref="KeyContent.Ask"/> and to a read of its deadline.</summary>
@@ -193,7 +199,13 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
     /// <summary>Queues the last run's requests for the leader of a remote key, or fetches the key if that is cheaper.</summary>
     public void FetchReplies(FetchedKey key)
     {
-        if (key.Remote!.EncodeRequests(services.Limits.CommitBytes) is not { } requests)
+        key.DefersReplies = key.Remote!.AwaitsGuess;
+        if (key.DefersReplies)
+        {
+            return;
+        }
+
+        if (key.Remote.EncodeRequests(services.Limits.CommitBytes) is not { } requests)
         {
             Fetch(key.Name, FetchDetail.Whole);
             return;
@@ -202,7 +214,19 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
         _unsent.Enqueue((key, requests));
     }
 
-    /// <summary>Starts what <see cref="Fetch"/> and <see cref="FetchReplies"/> have queued.</summary>
+    /// <summary>Queues only the run's last request for the leader of a remote key. False if fetching the key is cheaper by now.</summary>
+    public bool FetchGuess(FetchedKey key)
+    {
+        if (key.Remote!.EncodeLastRequest() is not { } request)
+        {
+            return false;
+        }
+
+        _unsent.Enqueue((key, request));
+        return true;
+    }
+
+    /// <summary>Starts what was queued.</summary>
     public void SendQueued()
     {
         while (!HasFailed && _inFlight.Count < MaxInFlight && _unsent.TryPeek(out var next)
@@ -450,9 +474,15 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
         HasConflict |= reply.Fault == FaultCode.ConditionFailed;
         HasFailed |= HasConflict || reply.Fault.Row().IsPassing;
         key.Remote!.IsAbandoned = reply.Fault != FaultCode.None || !TryCount(key, Math.Max(0, reply.Payload.Length - key.Remote.Bytes));
-        if (!key.Remote.IsAbandoned)
+        if (key.Remote.IsAbandoned)
         {
-            key.Remote.TakeReplies(reply.Payload.ToArray());
+            return;
+        }
+
+        key.Remote.TakeReplies(reply.Payload.ToArray());
+        if (key.DefersReplies)
+        {
+            FetchReplies(key);
         }
     }
 

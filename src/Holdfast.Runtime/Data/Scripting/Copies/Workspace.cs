@@ -17,7 +17,8 @@ namespace Holdfast.Runtime.Data.Scripting.Copies;
 /// </summary>
 /// <remarks>
 /// A key that has to be fetched is taken as absent, and the run goes on for a while to find further ones. It is then discarded.
-/// The same holds for a request to a large key that stays at its leader (<see cref="RemoteCalls"/>).
+/// The same holds for a request to a large key that stays at its leader (<see cref="RemoteCalls"/>), and for a run that has paused
+/// for a key instead (<see cref="KeyWaits"/>).
 /// </remarks>
 internal sealed class Workspace : IKeyCopies, IDisposable
 {
@@ -85,6 +86,12 @@ internal sealed class Workspace : IKeyCopies, IDisposable
 
     /// <summary>Whether the run lacked data, so that it is to be discarded.</summary>
     public bool HasMisses { get; set; }
+
+    /// <summary>How often the run has continued as if a key were absent, because its data has to be fetched.</summary>
+    public int FetchMisses { get; set; }
+
+    /// <summary>Pauses the run for missing data; null if it only guesses.</summary>
+    public KeyWaits? Waits { get; set; }
 
     /// <summary>The partition without a leader that the running script needs, if any. The run stops there.</summary>
     public PartitionId? MissingPartition { get; private set; }
@@ -174,6 +181,7 @@ internal sealed class Workspace : IKeyCopies, IDisposable
     /// <summary>The running script has returned.</summary>
     public void EndScript()
     {
+        HasMisses |= Waits is { HasWaited: true };
         if (_remote is null || LacksKey)
         {
             return;
@@ -186,7 +194,7 @@ internal sealed class Workspace : IKeyCopies, IDisposable
         }
     }
 
-    /// <summary>Ends a run without slices, so that it starts again with them.</summary>
+    /// <summary>Ends the run, so that it starts again, with slices if it had none.</summary>
     public void Interrupt() => IsInterrupted = true;
 
     /// <summary>Counts a reply with this many bytes that took no work on the copies.</summary>
@@ -235,8 +243,7 @@ internal sealed class Workspace : IKeyCopies, IDisposable
     public bool IsRemote(ScriptKey key) => key.Remote is { } remote && (remote.HasWritten || !HasChanged(key));
 
     /// <summary>Whether the run has created, changed or deleted a key.</summary>
-    public bool HasChanged(ReadOnlySpan<byte> name) =>
-        _byName.GetAlternateLookup<ReadOnlySpan<byte>>().TryGetValue(name, out ScriptKey? key) && HasChanged(key);
+    public bool HasChanged(ReadOnlySpan<byte> name) => Find(name) is { } key && HasChanged(key);
 
     /// <summary>Whether the run has lacked a key.</summary>
     public bool HasMissed(byte[] name) => _byName.GetValueOrDefault(name) is { IsMissed: true };
@@ -272,7 +279,7 @@ internal sealed class Workspace : IKeyCopies, IDisposable
         for (; Request.TryRead(requests, out Request request, out int consumed) == OperationStatus.Done; requests = requests[consumed..])
         {
             _requestsAfterMiss -= HasMisses ? 1 : 0;
-            Reply reply = Execute(request);
+            Reply reply = Waits?.TryWait(request) == false ? Unsupported() : Execute(request);
             reply.Id = request.Id;
             if (reply.Payload.Length >= SharedArrays.MinBytes && replies is ChunkedBuffer chunks)
             {
@@ -411,8 +418,11 @@ internal sealed class Workspace : IKeyCopies, IDisposable
     }
 
     /// <summary>Finds a key, and notes its revision when it is first used.</summary>
-    public ScriptKey Open(ReadOnlySpan<byte> name) =>
-        _byName.GetAlternateLookup<ReadOnlySpan<byte>>().TryGetValue(name, out ScriptKey? key) ? key : OpenNew(name);
+    public ScriptKey Open(ReadOnlySpan<byte> name) => Find(name) ?? OpenNew(name);
+
+    /// <summary>A key that the run has opened; null if it has not.</summary>
+    public ScriptKey? Find(ReadOnlySpan<byte> name) =>
+        _byName.GetAlternateLookup<ReadOnlySpan<byte>>().TryGetValue(name, out ScriptKey? key) ? key : null;
 
     /// <inheritdoc/>
     public void Dispose() => _services.Scratch.Return(ref _scratch, _services.NowMicros);
@@ -686,6 +696,7 @@ internal sealed class Workspace : IKeyCopies, IDisposable
     {
         key.IsMissed |= isMissed;
         HasMisses |= isMissed;
+        FetchMisses += isMissed && key.Replica is null ? 1 : 0;
     }
 
     private void CopyNamed(in Request operation)

@@ -180,6 +180,8 @@ internal sealed class RemoteCalls(ScriptServices services, Workspace workspace)
 
         bool hasReply = key.Remote!.TryReply(workspace.ScriptNumber, request, isWrite, out Reply reply);
         workspace.HasMisses |= key.Remote.IsMissed;
+        hasReply = hasReply || (!isWrite && workspace.Waits is { } waits && waits.TryFetchGuess(key, out reply));
+        workspace.FetchMisses += hasReply ? 0 : 1;
         workspace.AddCost(reply.Payload.Length);
 
         // Without a better guess, the run continues as if the key were absent.

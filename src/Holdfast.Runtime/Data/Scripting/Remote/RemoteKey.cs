@@ -21,13 +21,14 @@ internal sealed class RemoteKey(long copyCost)
     private readonly Dictionary<ulong, ReadOnlyMemory<byte>> _effects = [];
     private readonly ArrayBufferWriter<byte> _encoded = new();
     private Dictionary<byte[], Queue<ReadOnlyMemory<byte>>>? _guesses;
+    private ReadOnlyMemory<byte> _fetchedGuess;
     private ulong? _version;
     private long _wastedCost;
 
     /// <summary>The time at which the leader executes the requests. It stays the same, so that the replies do too.</summary>
     public ulong TimeMs { get; private set; }
 
-    /// <summary>The size of the leader's last reply.</summary>
+    /// <summary>The size of the leader's last reply, or of a larger one that was fetched as a guess.</summary>
     public int Bytes { get; private set; }
 
     /// <summary>Whether the current run has sent a write.</summary>
@@ -38,6 +39,12 @@ internal sealed class RemoteKey(long copyCost)
 
     /// <summary>Whether the current run's last request had neither a reply nor a guess.</summary>
     public bool LacksLastReply { get; private set; }
+
+    /// <summary>How many requests the current run has sent.</summary>
+    public int RequestCount => _requests.Count;
+
+    /// <summary>Whether the leader's next reply is for <see cref="EncodeLastRequest"/>.</summary>
+    public bool AwaitsGuess { get; private set; }
 
     /// <summary>Whether the key has to be fetched after all: the requests or replies are too large, or the reruns cost too much.</summary>
     public bool IsAbandoned { get; set; }
@@ -89,20 +96,37 @@ internal sealed class RemoteKey(long copyCost)
             return null;
         }
 
-        var output = new ArrayBufferWriter<byte>((int)bytes + 1);
-        foreach ((ulong script, byte[] encoded) in _requests)
-        {
-            _ = Request.TryRead(encoded, out Request request, out _);
-            request.Id = script;
-            request.Write(output);
-        }
-
-        return output;
+        return Encode(_requests, (int)bytes);
     }
 
-    /// <summary>Takes the leader's reply to <see cref="EncodeRequests"/>.</summary>
+    /// <summary>
+    /// Encodes only the last request; null if further round trips would cost more than a copy. Its reply is just a guess, because the
+    /// leader doesn't see the run's writes.
+    /// </summary>
+    public ArrayBufferWriter<byte>? EncodeLastRequest()
+    {
+        _wastedCost += RoundTripCost;
+        (AwaitsGuess, _fetchedGuess) = (_wastedCost <= copyCost, default);
+        return AwaitsGuess ? Encode([_requests[^1]], _requests[^1].Request.Length) : null;
+    }
+
+    /// <summary>The reply to <see cref="EncodeLastRequest"/>; false if it has not arrived.</summary>
+    public bool TryGetFetchedGuess(out Reply reply)
+    {
+        LacksLastReply = Reply.TryRead(_fetchedGuess.Span, out reply, out _) != OperationStatus.Done;
+        return !LacksLastReply;
+    }
+
+    /// <summary>Takes the leader's reply to <see cref="EncodeRequests"/> or <see cref="EncodeLastRequest"/>.</summary>
     public void TakeReplies(ReadOnlyMemory<byte> replies)
     {
+        if (AwaitsGuess)
+        {
+            (AwaitsGuess, Bytes) = (false, Math.Max(Bytes, replies.Length));
+            _fetchedGuess = Take(ref replies);
+            return;
+        }
+
         Bytes = replies.Length;
         DropReplies();
         for (int i = 0; i < _requests.Count; i++)
@@ -127,7 +151,20 @@ internal sealed class RemoteKey(long copyCost)
     {
         _answered.Clear();
         _effects.Clear();
-        _guesses = null;
+        (_guesses, _fetchedGuess) = (null, default);
+    }
+
+    private static ArrayBufferWriter<byte> Encode(List<(ulong Script, byte[] Request)> requests, int bytes)
+    {
+        var output = new ArrayBufferWriter<byte>(bytes + 1);
+        foreach ((ulong script, byte[] encoded) in requests)
+        {
+            _ = Request.TryRead(encoded, out Request request, out _);
+            request.Id = script;
+            request.Write(output);
+        }
+
+        return output;
     }
 
     private static ReadOnlyMemory<byte> Take(ref ReadOnlyMemory<byte> replies)
