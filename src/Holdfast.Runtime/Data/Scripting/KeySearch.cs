@@ -25,12 +25,10 @@ internal sealed class KeySearch
             MaxWaits = (int)Math.Min(((long)WaitGrowth * MaxWaits) + 1, int.MaxValue);
         }
 
-        if (workspace is { FetchMisses: > 0 } or { Waits.HasWaited: true })
-        {
-            int reach = workspace.Keys.Sum(static key => key.Fetched is { } fetched ? ReachOf(fetched) : 0);
-            (_reach, _runsWithoutGain) = (reach, reach > _reach ? 0 : _runsWithoutGain + 1);
-        }
+        bool hasLackedData = workspace is { FetchMisses: > 0 } or { Waits.HasWaited: true };
+        int reach = workspace.Keys.Sum(static key => key.Fetched is { } fetched ? ReachOf(fetched) : 0);
+        (_reach, _runsWithoutGain) = (reach, reach > _reach ? 0 : _runsWithoutGain + (hasLackedData ? 1 : 0));
     }
 
-    private static int ReachOf(FetchedKey key) => 1 + (int)key.Detail + (key.Remote?.RequestCount ?? 0);
+    private static int ReachOf(FetchedKey key) => 1 + (int)key.Detail + (key.Remote?.KnownReplies ?? 0);
 }

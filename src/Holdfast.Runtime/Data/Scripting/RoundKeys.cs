@@ -35,7 +35,6 @@ internal sealed class RoundKeys(ScriptServices services, ulong round, Transactio
     // A run on missing keys may never end, so it is cut short. The allowance grows, which keeps the sum of all runs linear.
     private long _requestsAfterMiss = 1_024;
 
-
     /// <summary>Whether the attempt could not read a key.</summary>
     public bool HasFailed => _sources!.HasFailed;
 

@@ -17,6 +17,9 @@ internal sealed class RoundRun(ScriptServices services, Workspace workspace, int
 
     public RoundCommit Commit { get; } = new(services, workspace);
 
+    /// <summary>Whether a script that keeps missing keys becomes a long one. That discards what the round has fetched.</summary>
+    public bool EndsSlowSearch { get; init; }
+
     /// <summary>How many scripts were started.</summary>
     public int Scripts { get; private set; }
 
@@ -78,7 +81,7 @@ internal sealed class RoundRun(ScriptServices services, Workspace workspace, int
         Scripts++;
         workspace.BeginScript();
         (bool hadMisses, int fetchMisses) = (workspace.HasMisses, workspace.FetchMisses);
-        if (!hadMisses && !call.IsLong && call.KeepsMissingKeys(script))
+        if (EndsSlowSearch && !hadMisses && !call.IsLong && call.KeepsMissingKeys(script))
         {
             OnInterrupted(call, script);
             return false;

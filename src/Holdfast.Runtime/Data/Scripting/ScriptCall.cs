@@ -32,7 +32,7 @@ internal enum ScriptStatus : byte
 /// <param name="deadlineMicros">When it must have its reply, in the engine's time.</param>
 internal sealed class ScriptCall(EngineSession? session, ulong id, IKeyProgram? program, IReadOnlyList<byte[]> keys, long deadlineMicros)
 {
-    /// <summary>Scripts that need fewer runs to find their data are faster if they share a round.</summary>
+    /// <summary>For fewer runs, starting again as a long script would cost more than it saves.</summary>
     private const int MaxRunsWithMisses = 32;
 
     private (IKeyProgram? Script, int Runs) _misses;

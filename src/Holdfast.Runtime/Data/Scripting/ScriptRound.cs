@@ -284,7 +284,7 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
     {
         Workspace workspace = Keys.NewWorkspace();
         workspace.MaxScriptCost = _long is null ? MaxShortScriptCost : long.MaxValue;
-        var run = new RoundRun(services, workspace, _maxScripts);
+        var run = new RoundRun(services, workspace, _maxScripts) { EndsSlowSearch = calls.Count == 1 || IsSlow };
 
         // The copies refer to fetched contents, which end with the attempt. The steps below use only the lists of keys.
         using (workspace)

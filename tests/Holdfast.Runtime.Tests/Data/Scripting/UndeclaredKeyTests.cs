@@ -101,6 +101,36 @@ public sealed class UndeclaredKeyTests : IDisposable
         Assert.Equal([$"{Jobs}"], _client.Run("HGet {result} last"));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Reads_of_a_large_key_after_many_waits_do_not_make_the_script_copy_it(bool trimsIt)
+    {
+        const int Elements = 2_000;
+        _client.Run($"RPush {{list}} {string.Join(' ', Enumerable.Repeat(new string('x', 3_000), Elements))}");
+        _cluster.Steps(1_000);
+        _cluster.Network.Sent.Clear();
+        string[] reads = trimsIt ? ["LTrim {list} 0 9", "LRange {list} 0 -1", "LRange {list} 0 -2"]
+            : [.. Enumerable.Range(0, 100).Select(index => $"LIndex {{list}} {index}")];
+
+        Assert.True(Await(Begin(new Chain { EndsWith = reads })).IsDone);
+
+        // The leader sends the untrimmed list once, as a guess that is dropped.
+        Assert.InRange(_cluster.Network.Sent.Sum(frame => frame.Length), 1, (trimsIt ? 4_000 : 1_000) * Elements);
+    }
+
+    [Fact]
+    public void Scripts_that_share_a_round_find_their_keys_together()
+    {
+        const int Depth = 40;
+        Chain[] scripts = [.. Enumerable.Range(0, 10).Select(_ => new Chain { First = Jobs - Depth })];
+
+        ulong[] ids = [.. scripts.Select(script => Begin(script))];
+
+        Assert.All(ids, id => Assert.True(Await(id).IsDone));
+        Assert.All(scripts, script => Assert.InRange(script.Reads, Depth, Depth * Depth));
+    }
+
     [Fact]
     public void The_script_does_not_time_out_while_it_finds_keys_and_does_not_hold_up_the_next()
     {
@@ -168,6 +198,9 @@ public sealed class UndeclaredKeyTests : IDisposable
         /// <summary>A command that gets the number of each job as its last argument.</summary>
         public string? AlsoSends { get; init; }
 
+        /// <summary>Commands that follow the last job.</summary>
+        public string[] EndsWith { get; init; } = [];
+
         public int Job { get; private set; }
 
         /// <summary>The jobs that were read, in all runs.</summary>
@@ -181,6 +214,11 @@ public sealed class UndeclaredKeyTests : IDisposable
                 {
                     Send(copies, CommandClient.Parse($"{AlsoSends} {Job}".Split(' ')));
                 }
+            }
+
+            foreach (string command in Job == Jobs ? EndsWith : [])
+            {
+                Send(copies, CommandClient.Parse(command.Split(' ')));
             }
 
             Send(copies, CommandClient.Parse(["HSet", "{result}", "last", $"{Job}"]));

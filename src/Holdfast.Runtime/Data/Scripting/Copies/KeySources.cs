@@ -214,7 +214,7 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
         _unsent.Enqueue((key, requests));
     }
 
-    /// <summary>Queues only the run's last request for the leader of a remote key. False if fetching the key is cheaper by now.</summary>
+    /// <summary>Queues only the run's last request for the leader of a remote key. False if that is no longer worthwhile.</summary>
     public bool FetchGuess(FetchedKey key)
     {
         if (key.Remote!.EncodeLastRequest() is not { } request)
@@ -473,13 +473,24 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
 
         HasConflict |= reply.Fault == FaultCode.ConditionFailed;
         HasFailed |= HasConflict || reply.Fault.Row().IsPassing;
-        key.Remote!.IsAbandoned = reply.Fault != FaultCode.None || !TryCount(key, Math.Max(0, reply.Payload.Length - key.Remote.Bytes));
-        if (key.Remote.IsAbandoned)
+        if (key.Remote!.AwaitsGuess)
         {
+            TakeGuess(key, reply);
             return;
         }
 
-        key.Remote.TakeReplies(reply.Payload.ToArray());
+        key.Remote.IsAbandoned = reply.Fault != FaultCode.None || !TryCount(key, Math.Max(0, reply.Payload.Length - key.Remote.Bytes));
+        if (!key.Remote.IsAbandoned)
+        {
+            key.Remote.TakeReplies(reply.Payload.ToArray());
+        }
+    }
+
+    // The script may never need this reply, so it must not count toward a limit. That is why only a small one is kept.
+    private void TakeGuess(FetchedKey key, in Reply reply)
+    {
+        bool isUsable = reply.Fault == FaultCode.None && reply.Payload.Length <= services.Options.MaxFetchCost;
+        key.Remote!.TakeGuess(isUsable ? reply.Payload.ToArray() : null);
         if (key.DefersReplies)
         {
             FetchReplies(key);

@@ -50,7 +50,7 @@ internal sealed class KeyWaits(ScriptServices services, KeySources sources, Work
         }
 
         Wait();
-        return key.Remote!.TryGetFetchedGuess(out reply);
+        return key.Remote!.TryUseGuess(out reply);
     }
 
     private void Wait()

@@ -21,14 +21,15 @@ internal sealed class RemoteKey(long copyCost)
     private readonly Dictionary<ulong, ReadOnlyMemory<byte>> _effects = [];
     private readonly ArrayBufferWriter<byte> _encoded = new();
     private Dictionary<byte[], Queue<ReadOnlyMemory<byte>>>? _guesses;
-    private ReadOnlyMemory<byte> _fetchedGuess;
+    private byte[]? _fetchedGuess;
     private ulong? _version;
     private long _wastedCost;
+    private long _guessCost;
 
     /// <summary>The time at which the leader executes the requests. It stays the same, so that the replies do too.</summary>
     public ulong TimeMs { get; private set; }
 
-    /// <summary>The size of the leader's last reply, or of a larger one that was fetched as a guess.</summary>
+    /// <summary>The size of the leader's last reply.</summary>
     public int Bytes { get; private set; }
 
     /// <summary>Whether the current run has sent a write.</summary>
@@ -40,8 +41,8 @@ internal sealed class RemoteKey(long copyCost)
     /// <summary>Whether the current run's last request had neither a reply nor a guess.</summary>
     public bool LacksLastReply { get; private set; }
 
-    /// <summary>How many requests the current run has sent.</summary>
-    public int RequestCount => _requests.Count;
+    /// <summary>How many replies of the current run are from the leader, and not made up here.</summary>
+    public int KnownReplies { get; private set; }
 
     /// <summary>Whether the leader's next reply is for <see cref="EncodeLastRequest"/>.</summary>
     public bool AwaitsGuess { get; private set; }
@@ -53,7 +54,8 @@ internal sealed class RemoteKey(long copyCost)
     public void BeginRun(ulong version, ulong nowMs)
     {
         _requests.Clear();
-        (HasWritten, IsMissed, LacksLastReply, _guesses) = (false, false, false, null);
+        (HasWritten, IsMissed, LacksLastReply, KnownReplies) = (false, false, false, 0);
+        (_guesses, _fetchedGuess) = (null, null);
         (TimeMs, _version) = (_version == version ? TimeMs : nowMs, version);
     }
 
@@ -68,6 +70,7 @@ internal sealed class RemoteKey(long copyCost)
         IsMissed = IsMissed || position == _answered.Count || _answered[position].Script != script
             || !_encoded.WrittenSpan.SequenceEqual(_answered[position].Request);
         _requests.Add((script, IsMissed ? _encoded.WrittenSpan.ToArray() : _answered[position].Request));
+        KnownReplies += IsMissed ? 0 : 1;
         ReadOnlyMemory<byte> known = IsMissed ? Guess(position) : _answered[position].Reply;
         LacksLastReply = Reply.TryRead(known.Span, out reply, out _) != OperationStatus.Done;
         return !LacksLastReply;
@@ -100,33 +103,31 @@ internal sealed class RemoteKey(long copyCost)
     }
 
     /// <summary>
-    /// Encodes only the last request; null if further round trips would cost more than a copy. Its reply is just a guess, because the
-    /// leader doesn't see the run's writes.
+    /// Encodes only the last request; null once such round trips have cost as much as a copy, or one was useless. Its reply is just a
+    /// guess, because the leader doesn't see the run's writes.
     /// </summary>
     public ArrayBufferWriter<byte>? EncodeLastRequest()
     {
-        _wastedCost += RoundTripCost;
-        (AwaitsGuess, _fetchedGuess) = (_wastedCost <= copyCost, default);
+        AwaitsGuess = _guessCost < copyCost;
+        _guessCost += AwaitsGuess ? RoundTripCost : 0;
         return AwaitsGuess ? Encode([_requests[^1]], _requests[^1].Request.Length) : null;
     }
 
-    /// <summary>The reply to <see cref="EncodeLastRequest"/>; false if it has not arrived.</summary>
-    public bool TryGetFetchedGuess(out Reply reply)
+    /// <summary>Takes the leader's reply to <see cref="EncodeLastRequest"/>; null if it is useless.</summary>
+    public void TakeGuess(byte[]? reply) =>
+        (AwaitsGuess, _fetchedGuess, _guessCost) = (false, reply, reply is null ? copyCost : _guessCost);
+
+    /// <summary>Hands over the reply from <see cref="TakeGuess"/>; false if there is none.</summary>
+    public bool TryUseGuess(out Reply reply)
     {
-        LacksLastReply = Reply.TryRead(_fetchedGuess.Span, out reply, out _) != OperationStatus.Done;
+        LacksLastReply = Reply.TryRead(_fetchedGuess, out reply, out _) != OperationStatus.Done;
+        (KnownReplies, _fetchedGuess) = (KnownReplies + (LacksLastReply ? 0 : 1), null);
         return !LacksLastReply;
     }
 
-    /// <summary>Takes the leader's reply to <see cref="EncodeRequests"/> or <see cref="EncodeLastRequest"/>.</summary>
+    /// <summary>Takes the leader's reply to <see cref="EncodeRequests"/>.</summary>
     public void TakeReplies(ReadOnlyMemory<byte> replies)
     {
-        if (AwaitsGuess)
-        {
-            (AwaitsGuess, Bytes) = (false, Math.Max(Bytes, replies.Length));
-            _fetchedGuess = Take(ref replies);
-            return;
-        }
-
         Bytes = replies.Length;
         DropReplies();
         for (int i = 0; i < _requests.Count; i++)
@@ -151,7 +152,7 @@ internal sealed class RemoteKey(long copyCost)
     {
         _answered.Clear();
         _effects.Clear();
-        (_guesses, _fetchedGuess) = (null, default);
+        (_guesses, _fetchedGuess) = (null, null);
     }
 
     private static ArrayBufferWriter<byte> Encode(List<(ulong Script, byte[] Request)> requests, int bytes)
