@@ -39,6 +39,9 @@ public static class FeatureLevels
     /// <summary>The first level at which leaders reserve keys, execute requests and copy collections for the drafts of any node.</summary>
     public const uint RemoteKeys = 18;
 
+    /// <summary>The first level at which leaders log a commit at the time that it names.</summary>
+    public const uint ScheduledCommits = 18;
+
     /// <summary>The first level at which MGET, EXISTS, TOUCH and DEL are one request, and pipelines can be ordered across keys.</summary>
     public const uint AtomicCommands = 18;
 

@@ -163,6 +163,19 @@ public class NativeFormatTests
     }
 
     [Fact]
+    public void The_time_of_a_request_is_frozen()
+    {
+        var output = new ArrayBufferWriter<byte>();
+        new Request { Operation = Operation.Get, Id = 2, TimeoutMs = 8, Key = "key"u8, TimeMs = 5 }.Write(output);
+        Assert.Equal(
+            Hex("3a000000 01 01 0000 0200000000000000 08000000 00000000 0000000000000000 0000000000000000 0300 0b00 00000000"
+                + "85 0800 0500000000000000 6b6579"),
+            Convert.ToHexStringLower(output.WrittenSpan));
+        Assert.Equal(OperationStatus.Done, Request.TryRead(output.WrittenSpan, out Request read, out _));
+        Assert.Equal(5UL, read.TimeMs);
+    }
+
+    [Fact]
     public void A_read_that_is_forwarded_with_a_witness_is_frozen()
     {
         var output = new ArrayBufferWriter<byte>();
@@ -378,12 +391,13 @@ public class NativeFormatTests
             Fingerprint = 7,
             ReplyLimit = 1 << 20,
             Follows = 8,
+            TimeMs = 9,
         };
 
         Assert.Equal(OperationStatus.Done, Request.TryRead(plain.WrittenSpan, out request, out _));
 
         Assert.Equal((plain.WrittenCount, false, 0UL), (request.EncodedBytes, request.IsInOrder, request.Fingerprint));
-        Assert.True(typeof(Request).GetFields().Count(field => !field.IsStatic) == 20, "reset a new field in Decode, and set it here");
+        Assert.True(typeof(Request).GetFields().Count(field => !field.IsStatic) == 21, "reset a new field in Decode, and set it here");
     }
 
     [Fact]

@@ -99,6 +99,12 @@ public ref struct Request
     /// </summary>
     public int ReplyLimit;
 
+    /// <summary>
+    /// A time in ms since the Unix epoch; zero for now. A write waits for it at its leader, and is logged with it as the timestamp.
+    /// In a listing or scan, TTLs count from it, and a hash's TTL ends with its last field.
+    /// </summary>
+    public ulong TimeMs;
+
     /// <summary>The bytes that <see cref="Write"/> produces.</summary>
     public readonly int EncodedBytes => HeaderBytes + RequestExtension.SizeOf(this) + Key.Length + Value.Length + Messages.Length;
 
@@ -263,6 +269,7 @@ public ref struct Request
         request.Value = frame[(HeaderBytes + extensionLength + keyLength)..];
         request.Messages = default;
         request.Token = default;
+        request.TimeMs = 0;
         (request.Expiry, request.Session, request.IsInOrder, request.Fingerprint) = (default, default, false, 0);
         (request.MaxStalenessMs, request.Cut, request.Collections, request.ReplyLimit, request.Follows) = (null, default, null, 0, null);
         return extensionLength == 0

@@ -18,6 +18,7 @@ namespace Holdfast.Api;
 /// 130 the follower that forwards a read (<see cref="ReadWitness"/>): replica u64, term u64
 /// 131 the limit for the reply to a write: bytes u32
 /// 132 the forwarded write that this one follows: sequence u64
+/// 133 the time of a write or listing: ms since the Unix epoch u64
 /// </code>
 /// A field of an unknown type is skipped when the type is 128 or above. Below, it could change what the request means: the request is
 /// then one for an operation that this version does not know.
@@ -52,6 +53,9 @@ internal static class RequestExtension
     /// <summary>Versions that skip it go by the session's numbers alone.</summary>
     private const byte FollowsType = 132;
 
+    /// <summary>Versions that skip it log the write at once. Its checks still hold.</summary>
+    private const byte TimeType = 133;
+
     /// <summary>Commands don't check results that are always short, so a limit must leave room for those.</summary>
     private const int MinReplyLimit = 64 << 10;
 
@@ -73,6 +77,7 @@ internal static class RequestExtension
         + (request.MaxStalenessMs is null ? 0 : FieldHeaderBytes + sizeof(uint))
         + (request.Collections is null ? 0 : FieldHeaderBytes + CollectionsBytes)
         + (request.ReplyLimit == 0 ? 0 : FieldHeaderBytes + sizeof(uint))
+        + (request.TimeMs == 0 ? 0 : FieldHeaderBytes + sizeof(ulong))
         + (request.Follows is null ? 0 : FollowsFieldBytes);
 
     /// <summary>Writes the fields into a span of exactly <see cref="SizeOf"/> bytes.</summary>
@@ -130,6 +135,11 @@ internal static class RequestExtension
         if (request.ReplyLimit != 0)
         {
             BinaryPrimitives.WriteInt32LittleEndian(Field(ref output, ReplyLimitType, sizeof(uint)), request.ReplyLimit);
+        }
+
+        if (request.TimeMs != 0)
+        {
+            BinaryPrimitives.WriteUInt64LittleEndian(Field(ref output, TimeType, sizeof(ulong)), request.TimeMs);
         }
 
         if (request.Follows is { } follows)
@@ -211,6 +221,9 @@ internal static class RequestExtension
             case FollowsType:
                 request.Follows = field.Length == sizeof(ulong) ? BinaryPrimitives.ReadUInt64LittleEndian(field) : null;
                 return request.Follows is not null;
+            case TimeType:
+                request.TimeMs = field.Length == sizeof(ulong) ? BinaryPrimitives.ReadUInt64LittleEndian(field) : 0;
+                return request.TimeMs != 0;
             default:
                 request.Operation = type < FirstSkippableType ? default : request.Operation;
                 return true;

@@ -38,6 +38,9 @@ public readonly ref struct ValueView
     /// <summary>When the last field of a hash expires; zero if some field has no deadline.</summary>
     public ulong LastFieldDeadlineMs => Collection is { IsNone: false, HasFieldDeadlines: true } ? Collection.FieldTimes.LastMs : 0;
 
+    /// <summary>When the key expires, by its own deadline or with its last field; zero for never.</summary>
+    public ulong EndMs => LastFieldDeadlineMs is > 0 and var lastMs && (DeadlineMs == 0 || lastMs < DeadlineMs) ? lastMs : DeadlineMs;
+
     /// <summary>Whether it is a collection that may take more than one part to tell.</summary>
     public bool IsLong => Collection is { IsNone: false } && Collection.LogicalBytes > MostToldAtOnce;
 

@@ -1,3 +1,5 @@
+using System.Globalization;
+using System.Text;
 using Holdfast.Lua;
 
 namespace Holdfast.Resp.Scripts;
@@ -12,22 +14,29 @@ internal sealed class RepeatedTimes
 
     private readonly List<(byte[] Seconds, byte[] Micros)> _replies = [];
     private ulong _version;
+    private ulong _scheduledMs;
     private int _next;
 
-    /// <summary>A run begins on data of a version.</summary>
-    public void Begin(ulong version)
+    /// <summary>A run begins on data of a version. Its time is not before the moment for which it is scheduled, if any.</summary>
+    public void Begin(ulong version, ulong scheduledMs)
     {
         if (version != _version)
         {
             _replies.Clear();
         }
 
-        (_version, _next) = (version, 0);
+        (_version, _scheduledMs, _next) = (version, scheduledMs, 0);
     }
 
     /// <summary>Changes a reply to TIME into the one that the same call got in the run before, if there was one.</summary>
     public void Repeat(LuaTable reply)
     {
+        if (_scheduledMs > 0 && (NumberOf(reply[1]) * 1_000) + (NumberOf(reply[2]) / 1_000) < _scheduledMs)
+        {
+            reply.Set(1, TextOf(_scheduledMs / 1_000));
+            reply.Set(2, TextOf(_scheduledMs % 1_000 * 1_000));
+        }
+
         if (_next == _replies.Count && _next < MaxReplies)
         {
             _replies.Add((reply[1].Bytes.ToArray(), reply[2].Bytes.ToArray()));
@@ -40,4 +49,8 @@ internal sealed class RepeatedTimes
             reply.Set(2, micros);
         }
     }
+
+    private static ulong NumberOf(LuaValue text) => ulong.Parse(text.Bytes, CultureInfo.InvariantCulture);
+
+    private static byte[] TextOf(ulong number) => Encoding.ASCII.GetBytes(number.ToString(CultureInfo.InvariantCulture));
 }

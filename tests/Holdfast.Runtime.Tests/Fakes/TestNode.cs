@@ -9,7 +9,7 @@ namespace Holdfast.Runtime.Tests.Fakes;
 /// <summary>One process of a node: an engine over a directory and the network of a test.</summary>
 internal sealed class TestNode : TestMachine, IDiskLanes
 {
-    private const long WallClockOrigin = 1_700_000_000_000;
+    public const long WallClockOrigin = 1_700_000_000_000;
 
     private readonly CrashableDisk _disk;
     private readonly Queue<DiskWork> _work = new();

@@ -197,6 +197,7 @@ internal sealed partial class PartitionMachine
     {
         private readonly CollectionsAsked? _collections = request.Collections;
         private readonly ReadOnlySpan<byte> _start = request.Key;
+        private readonly ulong _timeMs = request.TimeMs;
         private long _from = request.Collections?.From ?? 0;
 
         public int ShownBytes { get; init; } = int.MaxValue;
@@ -232,7 +233,7 @@ internal sealed partial class PartitionMachine
             {
                 Key = pair.Key,
                 Revision = pair.Entry.Revision,
-                TimeToLiveMs = machine.TimeToLive(pair.Entry.DeadlineMs),
+                TimeToLiveMs = _timeMs == 0 ? machine.TimeToLive(pair.Entry.DeadlineMs) : TimeToLive(pair.Entry.EndMs, _timeMs),
             };
             if (HidesDocuments && pair.Entry.Type == KeyType.Json)
             {

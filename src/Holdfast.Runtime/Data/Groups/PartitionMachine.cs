@@ -22,7 +22,7 @@ internal sealed partial class PartitionMachine(
     private readonly ResultBuffer _batchResults = new();
     private readonly ResultBuffer _batchItems = new();
     private readonly KeySlots _slots = new();
-    private readonly byte[] _time = new byte[sizeof(ulong)];
+    private readonly byte[] _times = new byte[3 * sizeof(ulong)];
     private PartitionBatchReader? _batchReader;
 
     /// <summary>The keys and values.</summary>
@@ -40,10 +40,15 @@ internal sealed partial class PartitionMachine(
     /// <summary>Mistakes for the simulator to find.</summary>
     public PlantedBugs Bugs { get; set; } = PlantedBugs.None;
 
+    /// <summary>While a draft reads: its time, which replaces the clock's. Otherwise zero.</summary>
+    public ulong DraftMs { get; set; }
+
     private static ReadOnlySpan<byte> BatchWorkExceeded => "the values that the transaction reads and copies exceed the limit"u8;
 
     /// <summary>Group time stands still while nobody writes, so the clock counts too.</summary>
-    private ulong NowMs => Math.Max(State.TimeMs, clock.UnixMs);
+    private ulong NowMs => Math.Max(State.TimeMs, ReadMs);
+
+    private ulong ReadMs => DraftMs != 0 ? DraftMs : clock.UnixMs;
 
     /// <summary>Puts the state of a snapshot in place of the state.</summary>
     public void Replace(KeyspaceState state)
@@ -334,7 +339,7 @@ internal sealed partial class PartitionMachine(
 
     /// <summary>As <see cref="BeginQuery"/>, for a <see cref="Operation.ReadBatch"/>.</summary>
     public Reply BeginBatch(scoped in Request request, out ISlicedRead? rest) =>
-        (_batchReader ??= new PartitionBatchReader(this)).Read(request, clock.UnixMs, _batchResults, out rest);
+        (_batchReader ??= new PartitionBatchReader(this)).Read(request, ReadMs, _batchResults, out rest);
 
     /// <summary>As <see cref="BeginQuery"/>, for an <see cref="Operation.Search"/>.</summary>
     public Reply BeginSearch(scoped in Request request, out ISlicedRead? rest)
@@ -346,7 +351,7 @@ internal sealed partial class PartitionMachine(
 
     /// <summary>Starts a query in slices, on the state as it is now.</summary>
     public LongCall BeginLongQuery(scoped in Request query) =>
-        State.Calls.BeginQuery(query.Value, _slots.Of(query.Value, PartitionBy), clock.UnixMs);
+        State.Calls.BeginQuery(query.Value, _slots.Of(query.Value, PartitionBy), ReadMs);
 
     /// <summary>As <see cref="Read"/>, for a query. False if it takes long: it is given up, and the reply lacks its result.</summary>
     public bool TryQuery(scoped in Request request, Slot slot, out Reply reply, bool notesUses = false)
@@ -354,7 +359,7 @@ internal sealed partial class PartitionMachine(
         reply = new Reply { Id = request.Id, ServedBy = self, Partition = partition };
         ReadOnlySpan<byte> keySlots = _slots.Of(request.Value, PartitionBy);
         bool isDone = State.Calls.TryQuery(
-            request.Value, keySlots, clock.UnixMs, out ApplyStatus status, out ReadOnlySpan<byte> result,
+            request.Value, keySlots, ReadMs, out ApplyStatus status, out ReadOnlySpan<byte> result,
             notesUses: notesUses && IsUse(request));
         SetResult(status, result, ref reply);
         DescribeKey(request, slot, ref reply);
@@ -431,14 +436,21 @@ internal sealed partial class PartitionMachine(
 
     private void ReadDeadline(in Request request, Slot slot, ref Reply reply)
     {
-        BinaryPrimitives.WriteUInt64LittleEndian(_time, NowMs);
-        reply.Payload = _time;
+        BinaryPrimitives.WriteUInt64LittleEndian(_times, NowMs);
+        reply.Payload = _times.AsSpan(0, sizeof(ulong));
         if (State.TryGet(slot, request.Key, out ValueView value) && !IsGoneByOwnClock(value.DeadlineMs))
         {
             reply.Flags = ReplyFlags.Found;
             reply.Revision = value.Revision;
             reply.Number = (long)Math.Min(value.DeadlineMs, long.MaxValue);
             reply.TimeToLiveMs = TimeToLive(value.DeadlineMs);
+            if (request.Argument == AbsenceMark.Argument && value.FirstFieldDeadlineMs != 0)
+            {
+                // A draft also needs to know when the first and the last field expire.
+                BinaryPrimitives.WriteUInt64LittleEndian(_times.AsSpan(sizeof(ulong)), value.FirstFieldDeadlineMs);
+                BinaryPrimitives.WriteUInt64LittleEndian(_times.AsSpan(2 * sizeof(ulong)), value.EndMs);
+                reply.Payload = _times;
+            }
         }
         else if (request.Argument == AbsenceMark.Argument)
         {
@@ -449,7 +461,7 @@ internal sealed partial class PartitionMachine(
     private void Query(in Request request, Slot slot, bool notesUses, ref Reply reply)
     {
         ApplyStatus status = State.Calls.Query(
-            request.Value, _slots.Of(request.Value, PartitionBy), out ReadOnlySpan<byte> result, clock.UnixMs, notesUses && IsUse(request));
+            request.Value, _slots.Of(request.Value, PartitionBy), out ReadOnlySpan<byte> result, ReadMs, notesUses && IsUse(request));
         SetResult(status, result, ref reply);
         DescribeKey(request, slot, ref reply);
         ReleaseScratchOf(result);
@@ -467,11 +479,9 @@ internal sealed partial class PartitionMachine(
     }
 
     /// <summary>What is left until a deadline, 0 standing for none. A key that is there though its time has come goes with the next advance.</summary>
-    private ulong TimeToLive(ulong deadlineMs)
-    {
-        ulong now = NowMs;
-        return deadlineMs == 0 ? 0 : deadlineMs <= now ? 1 : deadlineMs - now;
-    }
+    private ulong TimeToLive(ulong deadlineMs) => TimeToLive(deadlineMs, NowMs);
+
+    private static ulong TimeToLive(ulong deadlineMs, ulong nowMs) => deadlineMs == 0 ? 0 : deadlineMs <= nowMs ? 1 : deadlineMs - nowMs;
 
     /// <summary>A put that was to return the old value does so too when its condition fails (<see cref="RequestFlags.ReturnOld"/>).</summary>
     private static ReadOnlySpan<byte> PayloadOf(ApplyResult result, FaultCode fault, Operation operation, bool returnsOld) => fault switch

@@ -66,7 +66,7 @@ internal sealed class KeyExpirer(GroupSet groups, ClusterClock clock, SpaceUpkee
             IsDueSoon |= deadlineMs <= nowMs + MaxSleepMs;
             if (deadlineMs <= nowMs)
             {
-                Advance(replica, nowMs, MaxKeysPerEntry);
+                Propose(replica, replica.Expiry.NextAdvance(MaxKeysPerEntry));
             }
         }
     }
@@ -78,7 +78,7 @@ internal sealed class KeyExpirer(GroupSet groups, ClusterClock clock, SpaceUpkee
     private void ContinueFlush(PartitionReplica replica, ulong stampMs, uint keys)
     {
         EntryId previous = replica.LastAdvance;
-        Advance(replica, stampMs, keys);
+        Propose(replica, Command.Advance(stampMs, keys));
         if (replica.LastAdvance != previous)
         {
             // Requests for the flushed keys must not time out meanwhile.
@@ -86,10 +86,10 @@ internal sealed class KeyExpirer(GroupSet groups, ClusterClock clock, SpaceUpkee
         }
     }
 
-    private void Advance(PartitionReplica replica, ulong stampMs, uint keys)
+    private void Propose(PartitionReplica replica, in Command advance)
     {
         _command.ResetWrittenCount();
-        CommandCodec.Encode(Command.Advance(stampMs, keys), _command);
+        CommandCodec.Encode(advance, _command);
         replica.LastAdvance = groups.ProposeOnce(replica, replica.LastAdvance, _command.WrittenSpan);
     }
 }

@@ -18,7 +18,7 @@ internal sealed class ReplicaWaiters(
     Action<PartitionId> release)
 {
     /// <summary>Whether the next <see cref="Tick"/> matters.</summary>
-    public bool NeedsTick => locks.HasTimedWaiters;
+    public bool NeedsTick => locks.HasTimedWaiters || locks.HasScheduled;
 
     /// <summary>Routes the requests again that a former leader can't complete, and those whose locks were released.</summary>
     public void Resume(PartitionReplica replica)
@@ -89,6 +89,21 @@ internal sealed class ReplicaWaiters(
                 ResumeUnlocked(replica);
                 locks.HasTimedWaiters |= replica.Locks.HasImpatient;
             }
+        }
+    }
+
+    /// <summary>Proposes the writes whose time has come. Called as soon as the clock moves, so that no later timestamp precedes them.</summary>
+    public void ResumeScheduled()
+    {
+        if (!locks.TakeIsDue())
+        {
+            return;
+        }
+
+        foreach (PartitionReplica replica in table.LocalReplicas)
+        {
+            replica.Locks.Wake();
+            Resume(replica);
         }
     }
 

@@ -38,6 +38,11 @@ internal static class RequestCheck
             return Fault(FaultCode.BadRequest, "only a batch can carry messages, and each must be a publish request");
         }
 
+        if (request.TimeMs != 0 && request.Operation is not (Operation.Batch or Operation.Prepare or Operation.List or Operation.Scan))
+        {
+            return Fault(FaultCode.BadRequest, "only a batch, a listing or a scan can have a time");
+        }
+
         if (request.Operation == Operation.Batch)
         {
             return BatchCheck.Refuse(request, ranges, partitionBy, maxValueBytes, out isSpread);

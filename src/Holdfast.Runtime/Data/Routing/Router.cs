@@ -72,7 +72,7 @@ internal sealed class Router : IRequestRouter
         _publisher = new CommitPublisher(this);
         _availability = new PartitionAvailability(_options.Self, _table, setup.Peers, setup.Clock, this);
         var services = ScriptServices.Of(setup, this, _publisher, _availability);
-        var locks = new LockWaits(_options, services.Reservations);
+        var locks = new LockWaits(_options, services.Reservations, setup.WallClock);
         _deferrals = new Deferrals(_options, _table, _held);
         Waiters = new ReplicaWaiters(_options, _table, _held, _deferrals, locks, Postponed, Again, Release);
         Scripts = new ScriptRunner(services, Again, Waiters.Resume);

@@ -90,6 +90,19 @@ internal sealed class KeyReadiness(ScriptServices services, TransactionAge age, 
         AwaitProposed();
     }
 
+    /// <summary>Keeps the leaders here from removing expired fields of these keys, until a round's reservations end.</summary>
+    public void KeepFields(ulong round)
+    {
+        foreach ((byte[] key, PartitionReplica replica) in _keys)
+        {
+            if (replica.Serves && replica.Machine.State.TryGet(services.SlotOf(key), key, out ValueView value)
+                && value.FirstFieldDeadlineMs != 0)
+            {
+                services.Reservations.PauseRemovals(round, replica);
+            }
+        }
+    }
+
     /// <summary>Waits for the writes that the leaders here have proposed so far.</summary>
     public void AwaitProposed()
     {

@@ -13,6 +13,7 @@ internal sealed class KeyReservations
 {
     private readonly NameLocks _names = new();
     private readonly List<PartitionReplica> _withWaiters = [];
+    private readonly List<(ulong Round, PartitionReplica Replica)> _pauses = [];
 
     /// <summary>An age for which no reservation is in the way.</summary>
     public static TransactionAge Oldest => default;
@@ -28,6 +29,16 @@ internal sealed class KeyReservations
     /// <summary>Reserves a range of keys. An empty end is no bound.</summary>
     public void Reserve(ulong round, TransactionAge age, ReadOnlySpan<byte> start, ReadOnlySpan<byte> end) =>
         _names.HoldRange(IdOf(round), age, start, end, isWritten: false);
+
+    /// <summary>Adds one of a replica's <see cref="ExpiryOnAccess.RemovalPauses"/> to a round's reservations.</summary>
+    public void PauseRemovals(ulong round, PartitionReplica replica)
+    {
+        if (!_pauses.Contains((round, replica)))
+        {
+            _pauses.Add((round, replica));
+            replica.Expiry.RemovalPauses++;
+        }
+    }
 
     public bool IsReservedByOlder(TransactionAge age, ReadOnlySpan<byte> key) =>
         !IsEmpty && _names.HasOlderConflict(key, writes: true, age);
@@ -56,6 +67,15 @@ internal sealed class KeyReservations
         {
             _names.Release(IdOf(round));
             HasReleased = _withWaiters.Count > 0;
+        }
+
+        for (int i = _pauses.Count - 1; i >= 0; i--)
+        {
+            if (_pauses[i].Round == round)
+            {
+                _pauses[i].Replica.Expiry.RemovalPauses--;
+                _pauses.RemoveAt(i);
+            }
         }
     }
 

@@ -67,7 +67,11 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
 
     /// <summary>Whether the batch needs <see cref="FeatureLevels.LeaderScripts"/>.</summary>
     public bool IsNested => _mayNest
-        && (HasEffects || NeedsAge || _acceptedRanges > 0 || OnDatabases is not null || OperationCount > Limits.MaxSmallBatchOperations);
+        && (HasEffects || NeedsAge || TimeMs != 0 || _acceptedRanges > 0 || OnDatabases is not null
+            || OperationCount > Limits.MaxSmallBatchOperations);
+
+    /// <inheritdoc cref="IKeyCopies.ScheduledMs"/>
+    public ulong TimeMs => workspace.ScheduledMs;
 
     /// <summary>Whether the batch carries its round's age even if it only reads. Only a nested batch can.</summary>
     public bool NeedsAge { get; set; }
@@ -205,6 +209,7 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
         Argument = _demand.ToClaim(IsSpread).Argument,
         Key = KeyOf(_parts[Home]),
         Messages = Messages.Requests,
+        TimeMs = TimeMs,
     };
 
     /// <summary>Writes the value of the batch from <see cref="ToRequest"/>.</summary>

@@ -7,7 +7,8 @@ using Holdfast.Runtime.Data.Scripting.Remote;
 namespace Holdfast.Runtime.Data.Scripting;
 
 /// <summary>The keys that a round is known to need, and getting them ready for its next run.</summary>
-internal sealed class RoundKeys(ScriptServices services, ulong round, TransactionAge age, List<ScriptCall> calls, RoundMemory memory)
+internal sealed class RoundKeys(
+    ScriptServices services, ulong round, TransactionAge age, List<ScriptCall> calls, RoundMemory memory, CommitSchedule schedule)
     : IDisposable
 {
     /// <summary>From this attempt on, followers on this engine are taken to be behind.</summary>
@@ -84,7 +85,9 @@ internal sealed class RoundKeys(ScriptServices services, ulong round, Transactio
         }
 
         (_isRepeated, _isPrepared, _wereReplicasReady) = (attempt > 1, false, false);
-        _remote = _isRepeated && services.FeatureLevel() >= FeatureLevels.RemoteKeys ? new LeaderReservations(services, age) : null;
+        _remote = _isRepeated && services.FeatureLevel() >= FeatureLevels.RemoteKeys
+            ? new LeaderReservations(services, age, schedule.IsActive)
+            : null;
         _remote?.Reserve(_known.Keys, _ranges);
         TryPrepare();
     }
@@ -156,7 +159,10 @@ internal sealed class RoundKeys(ScriptServices services, ulong round, Transactio
     public Workspace NewWorkspace()
     {
         ulong version = (round << 40) + ((ulong)_epoch << 24) + (ulong)_sources!.FoundCount;
-        var workspace = new Workspace(services, _sources, version, _requestsAfterMiss, _job?.TimeMs ?? services.Clock.UnixMs);
+        var workspace = new Workspace(services, _sources, version, _requestsAfterMiss, _job?.TimeMs ?? schedule.BeginRun())
+        {
+            ScheduledMs = schedule.TimeMs,
+        };
         workspace.Waits = _search is { MaxWaits: > 0 } ? new KeyWaits(services, _sources, workspace, _search.MaxWaits) : null;
         return workspace;
     }
@@ -282,6 +288,11 @@ internal sealed class RoundKeys(ScriptServices services, ulong round, Transactio
         if (!services.Options.Bugs.ScriptsIgnorePendingWrites && (_isRepeated || _readiness!.HasPendingWrite(_known)))
         {
             _readiness!.Reserve(round, age);
+        }
+
+        if (schedule.IsActive)
+        {
+            _readiness!.KeepFields(round);
         }
 
         return true;

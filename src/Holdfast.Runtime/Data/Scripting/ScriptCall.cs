@@ -204,10 +204,9 @@ internal sealed class ScriptCall(EngineSession? session, ulong id, IKeyProgram? 
         }
 
         Refuse(self, FaultCode.Timeout, Outcome.NotApplied, HasMissedKeys
-            ? "the script timed out while reading keys that it did not declare, or its keys kept changing or expiring"
-            : IsLong
-            ? "the long-running script timed out: it had to wait for other long-running scripts, or its keys kept changing or expiring"
-            : "the script timed out; possible causes: its keys were unavailable, kept changing or expiring, or were too many");
+            ? "the script timed out while reading keys that it did not declare; pass them in KEYS"
+            : IsLong ? "the long-running script timed out: either it had to wait for other long-running scripts, or its keys kept changing"
+            : "the script timed out; possible causes: its keys were unavailable, its keys kept changing, or it used too many keys");
     }
 
     private void Restart(ScriptStatus status)

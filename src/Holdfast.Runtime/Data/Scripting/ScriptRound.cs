@@ -32,6 +32,7 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
     private readonly LongScript? _long = calls[0].IsLong ? new(services, number, isJob: calls[0].Job is not null) : null;
     private readonly DraftJob? _job = calls[0].Job;
     private readonly TransactionAge _age = calls[0].Job?.Age ?? services.Ages.Next();
+    private readonly CommitSchedule _schedule = calls[0].Job?.Schedule ?? new(services);
     private long _slowMicros = services.NowMicros + SlowMicros;
     private Phase _phase;
     private long _deadlineMicros = calls.Min(static call => call.DeadlineMicros);
@@ -76,7 +77,7 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
     public bool HoldsLine => _phase is not (Phase.Confirming or Phase.Done) && !IsSlow && !_memory.IsWaiting
         && (_long is null || _phase == Phase.Settling);
 
-    private RoundKeys Keys => field ??= new RoundKeys(services, number, _age, calls, _memory);
+    private RoundKeys Keys => field ??= new RoundKeys(services, number, _age, calls, _memory, _schedule);
 
     private bool HasForwardedCall => calls.Exists(static call => !call.Origin.IsNone);
 
@@ -140,7 +141,11 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
             && _long?.TryClaim() != false)
         {
             (_phase, _attemptMicros) = (Phase.Waiting, services.NowMicros);
-            Keys.BeginAttempt(++_attempts, _deadlineMicros);
+            _attempts++;
+
+            // A short script mostly passes in its second attempt. A long one can afford only few.
+            _schedule.BeginAttempt(maySchedule: _job?.TimeMs is null && _attempts >= (_long is null ? PromptAttempts : 2));
+            Keys.BeginAttempt(_attempts, _deadlineMicros);
         }
 
         if (_memory.IsWaiting && !TryFailOversized())
@@ -156,8 +161,8 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
         bool hasRun = _phase == Phase.Waiting && TryRun();
         hasRun |= _phase == Phase.Running && TryFinishSlices();
 
-        // The work that a leader does for a remote key is a part of the run, so the reservations must outlast it.
-        _draftMicros = Keys.AwaitsDraft ? services.NowMicros : _draftMicros;
+        // The reservations must outlast the work that a leader does for a remote key, and the wait for a scheduled time.
+        _draftMicros = Keys.AwaitsDraft || _schedule.IsPending ? services.NowMicros : _draftMicros;
         if (services.NowMicros - _attemptMicros >= HoldMicros && _long?.OnSlow() != false
             && services.NowMicros - _draftMicros >= HoldMicros)
         {
@@ -269,6 +274,7 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
         (_phase, _attemptMicros) = (Phase.Waiting, services.NowMicros);
         if (mustRestart)
         {
+            _schedule.EndRun(ended.Workspace.FirstDeadlineMs);
             Keys.Learn(ended.Workspace.Keys, ended.Workspace.Listings.Ranges);
             Rest();
         }
@@ -298,6 +304,7 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
     private void Finish(RoundRun run, Workspace workspace)
     {
         _memory.ReleaseRun();
+        _schedule.EndRun(workspace.FirstDeadlineMs);
         if (Keys.LacksMemory)
         {
             AwaitMemory();
@@ -330,6 +337,14 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
             return;
         }
 
+        if (_schedule.IsPending && run.Commit.IsEmpty)
+        {
+            // No leader would wait for the time that the run has seen.
+            _schedule.EndRun(firstDeadlineMs: ulong.MaxValue);
+            Rest();
+            return;
+        }
+
         PutBack(static call => !call.HasRun);
         _spanning = run.Spanning;
         _memory.AddOutput(run.Commit.Bytes + run.ResultBytes);
@@ -343,7 +358,8 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
         {
             CompleteWithoutKeys(run.Commit.Messages);
         }
-        else if (!run.Commit.HasEffects && ReadConfirmation.TryStart(services, workspace, _deadlineMicros, OnConfirmed))
+        else if (run.Commit is { HasEffects: false, TimeMs: 0 }
+            && ReadConfirmation.TryStart(services, workspace, _deadlineMicros, OnConfirmed))
         {
             _phase = Phase.Confirming;
             Keys.EndAttempt();
@@ -500,7 +516,7 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
             Keys.ReleaseFetched();
         }
 
-        if (!commit.IsSpread && _conflicts < PromptAttempts)
+        if (commit is { IsSpread: false, TimeMs: 0 } && _conflicts < PromptAttempts)
         {
             // One entry normally takes its place in the log immediately, so the writes that wait can follow it.
             services.Reservations.Release(number);

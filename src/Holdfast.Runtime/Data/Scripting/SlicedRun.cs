@@ -145,7 +145,9 @@ internal sealed class SlicedRun : IDisposable
             if (key.Replica is { } replica && HasChanged(key, replica.Machine.State))
             {
                 HasConflict = true;
-                HasLocalConflict |= replica.Serves;
+
+                // A run without pauses doesn't keep keys from expiring before its commit.
+                HasLocalConflict |= replica.Serves && key.FirstDeadlineMs > _services.Clock.UnixMs;
             }
         }
 
@@ -165,7 +167,7 @@ internal sealed class SlicedRun : IDisposable
     private bool HasChanged(ScriptKey key, KeyspaceState state)
     {
         state.TryGet(key.Slot, key.Name, out ValueView now);
-        Revision revision = Workspace.IsPast(now.DeadlineMs) ? Revision.None : now.Revision;
+        Revision revision = Workspace.IsPast(now.EndMs) ? Revision.None : now.Revision;
         return revision != key.Revision || revision > LoanOf(state).Start || !state.IsReadable(key.Name)
             || (key.DeadlineMs != 0 && key.DeadlineMs <= _services.Clock.UnixMs);
     }

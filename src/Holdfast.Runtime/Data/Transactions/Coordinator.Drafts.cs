@@ -29,6 +29,7 @@ internal sealed partial class Coordinator
             Id = id,
             Age = transaction.Age,
             EarlierAttempts = transaction.Attempts - 1,
+            Schedule = transaction.Schedule ??= new CommitSchedule(_drafts.Services),
             IsWanted = () => transaction.Id == id && transaction.Phase is >= TransactionPhase.Computes and <= TransactionPhase.Decides,
             TakeCommit = commit => Continue(transaction, id, () => PrepareComputed(transaction, job!, commit)),
         };
@@ -79,6 +80,7 @@ internal sealed partial class Coordinator
 
         transaction.NextMicros = Math.Min(_nowMicros + transaction.AttemptMicros, DeadlineOf(transaction));
         transaction.Compute(operations, job.Scope, job.EncodedReply, job.Flush);
+        transaction.TimeMs = commit.TimeMs;
         Prepare(transaction);
     }
 

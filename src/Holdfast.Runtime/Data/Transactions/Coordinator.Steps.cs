@@ -154,8 +154,13 @@ internal sealed partial class Coordinator
         bool mayPace = transaction is { Round: null, Scope: TransactionFlags.None, Batch.HasListings: false };
         transaction.Pacer = mayPace ? StepPacer.For(transaction.Batch, _options.WaveKeys) : null;
 
-        // The later rounds of a plan must lock all keys right behind the aborts (see EndRound).
-        long paceUntilMicros = transaction.Rounds > 0 ? _nowMicros : EndOfPacing(transaction, transaction.StartedMicros);
+        // The partitions wait for a scheduled time, and that doesn't count toward the attempt's timeout.
+        long waitMicros = transaction.TimeMs > _clock.UnixMs ? (long)Math.Min(transaction.TimeMs - _clock.UnixMs, uint.MaxValue) * 1_000 : 0;
+        transaction.NextMicros += Math.Clamp(DeadlineOf(transaction) - transaction.NextMicros, 0, waitMicros);
+
+        // The later rounds of a plan must lock all keys right behind the aborts (see EndRound). A later wave would miss a scheduled time.
+        long paceUntilMicros =
+            transaction.Rounds > 0 || transaction.TimeMs != 0 ? _nowMicros : EndOfPacing(transaction, transaction.StartedMicros);
         SendPrepares(transaction, BeginStep(transaction, transaction.Preparing, paceUntilMicros));
         ConfirmQuorum(transaction);
         DecideIfPrepared(transaction);
@@ -329,7 +334,7 @@ internal sealed partial class Coordinator
         {
             EndRound(transaction, transaction.Plan!);
         }
-        else if (transaction.Batch.NeedsAllPrepares)
+        else if (transaction.NeedsAllPrepares)
         {
             DecideWithReply(transaction);
         }

@@ -99,7 +99,7 @@ internal sealed partial class Coordinator : IReplySink
             transaction.Plan = BatchPlan.TryCreate(request.Decode(), _drafts.Services);
         }
         else if (batch is not null && home.Machine.State.FeatureLevel >= FeatureLevels.MergedRounds
-            && MergeRules.CanMerge(request.Decode()))
+            && transaction.TimeMs == 0 && MergeRules.CanMerge(request.Decode()))
         {
             transaction.Cohort = Transaction.Newcomers;
         }
@@ -433,6 +433,7 @@ internal sealed partial class Coordinator : IReplySink
         Request asked = operation == Operation.Decide ? transaction!.Request.Decode() : default;
         asked.Flags = operation == Operation.Finish && transaction is { HasAllResults: true } ? RequestFlags.WithoutRevisions : default;
         asked.Argument = operation is Operation.Prepare or Operation.Decide ? transaction!.Claim.Argument : 0;
+        asked.TimeMs = operation == Operation.Prepare ? transaction!.TimeMs : 0;
         asked.Messages = operation == Operation.Decide ? DecisionMessages.Of(transaction!) : default;
 
         // A computed reply was checked already, and is not made of the decision's results.

@@ -47,7 +47,7 @@ internal static class StepRequest
     /// <param name="timeoutMs">How long to wait for it.</param>
     /// <param name="body">What it carries.</param>
     /// <param name="asked">
-    /// Gives a step its flags and memory claim, and a decision its messages, reply limit, and session number or token.
+    /// Gives a step its flags, time and memory claim, and a decision its messages, reply limit, and session number or token.
     /// </param>
     /// <param name="output">Where it is written.</param>
     /// <param name="operations">Further <see cref="TransactionBody.Operations"/>, which are the end of a body.</param>
@@ -70,6 +70,7 @@ internal static class StepRequest
             Token = asked.Token,
             Fingerprint = asked.Fingerprint,
             ReplyLimit = asked.ReplyLimit,
+            TimeMs = asked.TimeMs,
         };
         output.GetSpan(step.EncodedBytes + body.EncodedBytes + (int)(operations?.Length ?? 0));
         Range header = output.SkipHeader(step.EncodedBytes - step.Messages.Length);

@@ -3,6 +3,7 @@ using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Groups;
 using Holdfast.Runtime.Data.Requests;
 using Holdfast.Runtime.Data.Routing;
+using Holdfast.Runtime.Data.Scripting;
 using Holdfast.Runtime.Data.Transactions.Merging;
 using Holdfast.Runtime.Data.Transactions.Plans;
 
@@ -72,11 +73,20 @@ internal sealed class Transaction(PendingRequest request, PartitionReplica home,
     /// <summary>Whether its operations are computed from its keys.</summary>
     public bool IsComputed { get; } = batch is null;
 
-    /// <summary>Whether the home partition prepares too, because the coordinator needs all results before the decision.</summary>
-    public bool PreparesHome => IsPlanned || Batch.NeedsAllPrepares;
+    /// <summary>The <see cref="Api.Request.TimeMs"/> of the current attempt's prepares.</summary>
+    public ulong TimeMs { get; set; } = request.Decode().TimeMs;
+
+    /// <summary>Schedules the attempts of its draft; null before the first.</summary>
+    public CommitSchedule? Schedule { get; set; }
+
+    /// <summary>Whether it needs all results before the decision, or must act at the same time in all partitions.</summary>
+    public bool NeedsAllPrepares => Batch.NeedsAllPrepares || TimeMs != 0;
+
+    /// <summary>Whether the home partition prepares too.</summary>
+    public bool PreparesHome => IsPlanned || NeedsAllPrepares;
 
     /// <summary>Whether its reply is <see cref="Computed"/>, and not made of the results of its commit.</summary>
-    public bool HasComputedReply => IsComputed || Batch.NeedsAllPrepares;
+    public bool HasComputedReply => IsComputed || NeedsAllPrepares;
 
     /// <summary>What the present attempt does to all keys, if anything.</summary>
     public TransactionFlags Scope { get; private set; } =
@@ -224,7 +234,7 @@ internal sealed class Transaction(PendingRequest request, PartitionReplica home,
 
     /// <summary>The operations of the present attempt were computed, with what it does to all keys and the reply to the whole.</summary>
     public void Compute(SpreadBatch operations, TransactionFlags scope, ReadOnlyMemory<byte> reply, FlushScope? flush = null) =>
-        (Batch, Scope, Computed, Flush) = (operations, scope, reply, flush);
+        (Batch, Scope, Computed, Flush, TimeMs) = (operations, scope, reply, flush, 0);
 
     /// <summary>What each step of the present attempt says of it.</summary>
     public TransactionBody Describe(TransactionFlags flags = TransactionFlags.None)

@@ -1,5 +1,6 @@
 using Holdfast.Api;
 using Holdfast.Primitives;
+using Holdfast.Runtime.Control.Time;
 using Holdfast.Runtime.Data.Requests;
 using Holdfast.Runtime.Data.Scripting;
 using Holdfast.Runtime.Data.Transactions;
@@ -7,14 +8,41 @@ using Holdfast.Runtime.Data.Transactions;
 namespace Holdfast.Runtime.Data.Routing.Leader;
 
 /// <summary>
-/// Queues the reads and writes that need a key which a transaction has locked or a script has reserved (docs/adr/0033, docs/adr/0049).
+/// Queues the reads and writes that need a key which a transaction has locked or a script has reserved (docs/adr/0033, docs/adr/0049),
+/// and the writes whose time has not come yet.
 /// </summary>
-internal sealed class LockWaits(EngineOptions options, KeyReservations reservations)
+internal sealed class LockWaits(EngineOptions options, KeyReservations reservations, ClusterClock clock)
 {
     private static readonly TransactionAge Youngest = new(ulong.MaxValue, ulong.MaxValue);
 
+    private ulong _firstScheduledMs = ulong.MaxValue;
+
     /// <summary>Whether a transaction waits for an older one, and has to give way if the lock isn't released soon.</summary>
     public bool HasTimedWaiters { get; set; }
+
+    /// <summary>Whether a write waits for its <see cref="Request.TimeMs"/>.</summary>
+    public bool HasScheduled => _firstScheduledMs != ulong.MaxValue;
+
+    /// <summary>Whether the time of such a write has come. The caller must then route all waiting requests again.</summary>
+    public bool TakeIsDue()
+    {
+        bool isDue = HasScheduled && _firstScheduledMs <= clock.UnixMs;
+        _firstScheduledMs = isDue ? ulong.MaxValue : _firstScheduledMs;
+        return isDue;
+    }
+
+    /// <summary>Queues a write until its <see cref="Request.TimeMs"/>. An earlier entry with that timestamp would expire keys early.</summary>
+    public bool TryQueueForTime(in LeaderRequest write)
+    {
+        bool waits = write.Request.TimeMs > clock.UnixMs;
+        if (waits)
+        {
+            _firstScheduledMs = Math.Min(_firstScheduledMs, write.Request.TimeMs);
+            write.Replica.Wait(write.Keep(), LockClaim.Shared);
+        }
+
+        return waits;
+    }
 
     /// <summary>Queues a request if an earlier request of the same client is waiting.</summary>
     public bool TryQueueBehindClient(in LeaderRequest call)

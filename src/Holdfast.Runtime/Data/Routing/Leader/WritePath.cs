@@ -90,6 +90,7 @@ internal sealed class WritePath(
             ?? CheckReplySize(write)
             ?? Precompute(write, nowMicros)
             ?? ProposePieces(write, nowMicros)
+            ?? WaitForTime(write)
             ?? Propose(write, nowMicros);
     }
 
@@ -220,6 +221,9 @@ internal sealed class WritePath(
         : proposer.IsApplied(write) ? Propose(write, nowMicros, isApplied: true)
         : proposer.TryQueueForPieces(write) ? Disposition.Taken
         : null;
+
+    private Disposition? WaitForTime(in LeaderRequest write) =>
+        write.Request.TimeMs != 0 && locks.TryQueueForTime(write) ? Disposition.Taken : null;
 
     private Disposition Propose(in LeaderRequest write, long nowMicros, bool isApplied = false) =>
         proposer.Propose(write, nowMicros, isApplied) is var result && result == ProposeResult.Accepted

@@ -216,7 +216,7 @@ internal sealed class WriteProposer(RequestPathSetup setup, ReplyRoom replyRoom,
         PartitionReplica replica = write.Replica;
         _translator.AheadMs = replica.AheadMs;
         _translator.ReplicaResultLimit = setup.Admission.Buffers.ResultLimitOf(replica);
-        ulong stampMs = isStamped ? setup.WallClock.UnixMs : 0;
+        ulong stampMs = request.TimeMs != 0 ? request.TimeMs : isStamped ? setup.WallClock.UnixMs : 0;
         _translator.Translate(request, write.Slot, setup.Table.PartitionBy, stampMs, replica.Machine.State, output, start);
     }
 

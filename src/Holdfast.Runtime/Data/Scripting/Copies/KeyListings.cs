@@ -52,6 +52,9 @@ internal sealed class KeyListings(ScriptServices services, KeySources sources, W
     /// <summary>See <see cref="IKeyCopies.Cost"/>.</summary>
     public long Cost { get; private set; }
 
+    // TTLs that count from a fixed time give exact deadlines, and all runs send the same request. Older leaders count from now.
+    private ulong TtlOriginMs => services.FeatureLevel() >= FeatureLevels.ScheduledCommits ? 1U : 0;
+
     /// <summary>
     /// Replies to a listing with all names in its range, or to a scan with its next page. A listing's revision, if any, limits the stored
     /// names that it goes through.
@@ -129,6 +132,7 @@ internal sealed class KeyListings(ScriptServices services, KeySources sources, W
             Partition = range.Partition,
             Key = range.Start,
             Value = range.End,
+            TimeMs = TtlOriginMs,
         };
         while (_names <= _maxNames && workspace.TryQuery(request, out Reply page) && page.Number > 0)
         {
@@ -175,6 +179,7 @@ internal sealed class KeyListings(ScriptServices services, KeySources sources, W
             Argument = (long)range.From.Value,
             Revision = new Revision((ulong)_remotePageKeys),
             Collections = default(CollectionsAsked),
+            TimeMs = TtlOriginMs,
         };
         if (!workspace.TryQuery(request, out Reply page))
         {
@@ -189,10 +194,11 @@ internal sealed class KeyListings(ScriptServices services, KeySources sources, W
     private ReadOnlySpan<byte> TakePage(ListedRange range, ReadOnlySpan<byte> page)
     {
         ReadOnlySpan<byte> last = default;
+        ulong originMs = TtlOriginMs;
         while (PageItem.TryRead(ref page, out PageItem item))
         {
             last = item.Key;
-            Take(range, item.Key, item.Type, deadlineMs: 0);
+            Take(range, item.Key, item.Type, deadlineMs: originMs == 0 || item.TimeToLiveMs == 0 ? 0 : originMs + item.TimeToLiveMs);
         }
 
         return last;
@@ -201,6 +207,7 @@ internal sealed class KeyListings(ScriptServices services, KeySources sources, W
     private void Take(ListedRange range, ReadOnlySpan<byte> name, KeyType type, ulong deadlineMs)
     {
         _names++;
+        workspace.NoteDeadline(deadlineMs == 0 ? ulong.MaxValue : deadlineMs);
         if (workspace.IsPast(deadlineMs))
         {
             workspace.NeedsCommit = true;
@@ -241,7 +248,7 @@ internal sealed class KeyListings(ScriptServices services, KeySources sources, W
 
     private readonly struct StoredNameVisitor(KeyListings listings, ListedRange range) : IPairVisitor
     {
-        public void Visit(PairView pair) => listings.Take(range, pair.Key, pair.Entry.Type, pair.Entry.DeadlineMs);
+        public void Visit(PairView pair) => listings.Take(range, pair.Key, pair.Entry.Type, pair.Entry.EndMs);
     }
 
     private readonly struct ChangedNameVisitor(KeyListings listings, Workspace workspace) : IPairVisitor

@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Buffers.Binary;
 using Holdfast.Api;
 using Holdfast.Buffers;
 using Holdfast.Keyspace;
@@ -58,6 +57,12 @@ internal sealed class FetchedKey(byte[] name, PartitionId partition, FetchDetail
 
     /// <summary>When it expires, in ms since the Unix epoch; zero for never.</summary>
     public ulong DeadlineMs { get; set; }
+
+    /// <inheritdoc cref="ValueView.FirstFieldDeadlineMs"/>
+    public ulong FirstFieldDeadlineMs { get; set; }
+
+    /// <summary>See <see cref="ValueView.EndMs"/>. Zero unless it is a hash with field deadlines.</summary>
+    public ulong EndMs { get; set; }
 
     /// <summary>Its partition's time.</summary>
     public ulong PartitionMs { get; set; }
@@ -429,13 +434,23 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
         }
 
         Revision revision = (reply.Flags & ReplyFlags.Found) != ReplyFlags.None ? reply.Revision : Revision.None;
-        HasConflict |= reply.Fault == FaultCode.None && (key.Revision ?? revision) != revision;
+        bool hasChanged = reply.Fault == FaultCode.None && (key.Revision ?? revision) != revision;
+        if (hasChanged && (revision == Revision.None || key.Revision == Revision.None))
+        {
+            // Among many keys, some would expire between their two reads in every attempt. The commit checks that the key is absent.
+            (key.Revision, key.DeadlineMs, key.Elements, key.Remote) = (Revision.None, 0, 0, null);
+            return;
+        }
+
+        HasConflict |= hasChanged;
         HasFailed |= reply.Fault != FaultCode.None || HasConflict;
         key.Revision = revision;
         if (operation == Operation.Deadline)
         {
+            // The times that a reply lacks read as zero.
+            var times = new ByteReader(reply.Payload);
             key.DeadlineMs = (ulong)reply.Number;
-            key.PartitionMs = BinaryPrimitives.TryReadUInt64LittleEndian(reply.Payload, out ulong timeMs) ? timeMs : 0;
+            (key.PartitionMs, key.FirstFieldDeadlineMs, key.EndMs) = (times.UInt64(), times.UInt64(), times.UInt64());
             key.Mark = revision == Revision.None ? reply.Revision : Revision.None;
             FoundCount += revision == Revision.None ? 0 : 1;
         }

@@ -76,6 +76,7 @@ internal sealed class ScratchSpace(ScriptServices services) : IDisposable
     public Reply Execute(scoped in Request request, ulong nowMs, Action? pause = null)
     {
         _unfinishedCalls++;
+        _machine.DraftMs = nowMs;
         Strings.Prepare(request, nowMs);
         Slot slot = services.SlotOf(request.Key);
         State.Calls.PauseAfterEachSlice(pause);
@@ -95,6 +96,7 @@ internal sealed class ScratchSpace(ScriptServices services) : IDisposable
     public bool TryQuery(scoped in Request query, ulong nowMs, out Reply reply)
     {
         _unfinishedCalls++;
+        _machine.DraftMs = nowMs;
         Strings.Prepare(query, nowMs);
         bool isDone = _machine.TryQuery(query, services.SlotOf(query.Key), out reply);
         _unfinishedCalls--;

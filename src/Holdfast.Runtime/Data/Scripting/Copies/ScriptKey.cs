@@ -51,6 +51,9 @@ internal sealed class ScriptKey(byte[] name, Slot slot, PartitionId partition)
     /// <summary>Its deadline in its partition, in ms since the Unix epoch; zero for none.</summary>
     public ulong DeadlineMs { get; set; }
 
+    /// <summary>The earliest deadline that it or one of its fields had when it was read; the maximum if there was none.</summary>
+    public ulong FirstDeadlineMs { get; private set; } = ulong.MaxValue;
+
     /// <summary>Its partition's time.</summary>
     public ulong PartitionMs { get; set; }
 
@@ -102,11 +105,25 @@ internal sealed class ScriptKey(byte[] name, Slot slot, PartitionId partition)
     public bool HasLost(Revision mark) =>
         IsWritten || (Replica?.Machine.State.Marks.HasLost(name, mark) ?? (Fetched is not null && Fetched.Mark != mark));
 
-    /// <summary>Notes what its replica holds. A hash whose last field has expired by the run's time counts as an expired key.</summary>
+    /// <summary>Notes what its replica holds.</summary>
     public void Take(in ValueView value, ulong partitionMs, ulong nowMs)
     {
         (Revision, PartitionMs, Elements, Bytes) = (value.Revision, partitionMs, value.Elements, value.Bytes);
         HasDueFields = value.FirstFieldDeadlineMs is > 0 and var firstMs && firstMs <= nowMs;
-        DeadlineMs = value.LastFieldDeadlineMs is > 0 and var lastMs && lastMs <= nowMs ? lastMs : value.DeadlineMs;
+        TakeDeadlines(value.DeadlineMs, value.FirstFieldDeadlineMs, value.EndMs, nowMs);
+    }
+
+    /// <summary>Notes what its leader has shown.</summary>
+    public void Take(FetchedKey fetched, ulong nowMs)
+    {
+        (Fetched, Revision, PartitionMs, Elements) = (fetched, fetched.Revision!.Value, fetched.PartitionMs, fetched.Elements);
+        TakeDeadlines(fetched.DeadlineMs, fetched.FirstFieldDeadlineMs, fetched.EndMs, nowMs);
+    }
+
+    // A hash whose last field has expired by the run's time counts as an expired key.
+    private void TakeDeadlines(ulong deadlineMs, ulong firstFieldMs, ulong endMs, ulong nowMs)
+    {
+        DeadlineMs = endMs != 0 && endMs <= nowMs ? endMs : deadlineMs;
+        FirstDeadlineMs = Math.Min(deadlineMs == 0 ? ulong.MaxValue : deadlineMs, firstFieldMs == 0 ? ulong.MaxValue : firstFieldMs);
     }
 }

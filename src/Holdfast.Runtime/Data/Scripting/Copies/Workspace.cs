@@ -137,6 +137,12 @@ internal sealed class Workspace : IKeyCopies, IDisposable
     /// <inheritdoc/>
     public ulong Version { get; }
 
+    /// <inheritdoc/>
+    public ulong ScheduledMs { get; init; }
+
+    /// <summary>The earliest deadline of the keys and fields that the run has seen; the maximum if there is none.</summary>
+    public ulong FirstDeadlineMs { get; private set; } = ulong.MaxValue;
+
     /// <summary>The longest reply at the cluster's feature level.</summary>
     public int MaxReplyBytes => _services.Options.MaxReplyBytesAt(_services.FeatureLevel());
 
@@ -257,6 +263,9 @@ internal sealed class Workspace : IKeyCopies, IDisposable
 
     /// <summary>Whether a key with this deadline has expired for the run.</summary>
     public bool IsPast(ulong deadlineMs) => deadlineMs != 0 && deadlineMs <= _nowMs;
+
+    /// <summary>Lowers <see cref="FirstDeadlineMs"/>.</summary>
+    public void NoteDeadline(ulong deadlineMs) => FirstDeadlineMs = Math.Min(FirstDeadlineMs, deadlineMs);
 
     /// <summary>Gives the reply to a read without a key, or notes that it has to be fetched.</summary>
     public bool TryQuery(scoped in Request request, out Reply reply)
@@ -454,13 +463,13 @@ internal sealed class Workspace : IKeyCopies, IDisposable
             if (request.Operation == Operation.Measure && key.Fetched is not null
                 && Reply.TryRead(key.Fetched.Measure, out Reply known, out _) == OperationStatus.Done)
             {
-                return known;
+                return known with { TimeToLiveMs = TimeToLiveOf(key) };
             }
 
             if (request.Operation == Operation.Get && key.Fetched is { HasContent: true })
             {
                 Reply value = _sources.ReadContents(request);
-                (value.Revision, value.TimeToLiveMs) = (key.Revision, key.DeadlineMs == 0 ? 0 : key.DeadlineMs - _nowMs);
+                (value.Revision, value.TimeToLiveMs) = (key.Revision, TimeToLiveOf(key));
                 AddCost(value.Payload.Length / BytesPerCost);
                 return value;
             }
@@ -480,6 +489,8 @@ internal sealed class Workspace : IKeyCopies, IDisposable
         reply.Revision = RealRevisionOf(reply.Revision);
         return reply;
     }
+
+    private ulong TimeToLiveOf(ScriptKey key) => key.DeadlineMs == 0 ? 0 : key.DeadlineMs - _nowMs;
 
     // Only the leader knows a key's uses. It is queried even if the key is still missing here, which saves a run.
     private Reply MeasureUse(scoped in Request request)
@@ -567,6 +578,7 @@ internal sealed class Workspace : IKeyCopies, IDisposable
     private bool TryReadInPlace(ScriptKey key, PartitionMachine machine, scoped in Request read, out Reply reply)
     {
         reply = default;
+        machine.DraftMs = _nowMs;
         try
         {
             long cost = machine.State.Cost;
@@ -594,6 +606,10 @@ internal sealed class Workspace : IKeyCopies, IDisposable
         {
             // It is the replica's state, not the script's (docs/adr/0050).
             throw new EngineFailedException(broken);
+        }
+        finally
+        {
+            machine.DraftMs = 0;
         }
     }
 
@@ -663,14 +679,14 @@ internal sealed class Workspace : IKeyCopies, IDisposable
         }
         else if (_sources.Find(key.Name) is { } fetched)
         {
-            (key.Fetched, key.Revision) = (fetched, fetched.Revision!.Value);
-            (key.DeadlineMs, key.PartitionMs, key.Elements) = (fetched.DeadlineMs, fetched.PartitionMs, fetched.Elements);
+            key.Take(fetched, _nowMs);
         }
         else
         {
             Miss(key, isMissed: true);
         }
 
+        NoteDeadline(key.FirstDeadlineMs);
         if (IsPast(key.DeadlineMs))
         {
             (key.Revision, key.DeadlineMs, NeedsCommit) = (Revision.None, 0, true);

@@ -10,7 +10,7 @@ namespace Holdfast.Runtime.Data.Scripting.Remote;
 /// The keys that one attempt has reserved at the leaders on other engines (<see cref="ReservationServer"/>). A request that fails is
 /// ignored, because reservations only make the commit more likely to pass.
 /// </summary>
-internal sealed class LeaderReservations(ScriptServices services, TransactionAge age)
+internal sealed class LeaderReservations(ScriptServices services, TransactionAge age, bool isScheduled)
 {
     private const long RenewMicros = ReservationServer.HoldMicros / 2;
 
@@ -78,9 +78,10 @@ internal sealed class LeaderReservations(ScriptServices services, TransactionAge
     private ArrayBufferWriter<byte> BeginRequest()
     {
         var value = new ArrayBufferWriter<byte>();
-        var writer = new ByteWriter(value.GetSpan(2 * sizeof(ulong)));
+        var writer = new ByteWriter(value.GetSpan((2 * sizeof(ulong)) + 1));
         writer.UInt64(age.Ms);
         writer.UInt64(age.Tie);
+        writer.Byte(isScheduled ? (byte)1 : (byte)0);
         value.Advance(writer.Written);
         return value;
     }

@@ -6,9 +6,9 @@ using Holdfast.Runtime.Data.Requests;
 namespace Holdfast.Runtime.Data.Scripting.Remote;
 
 /// <summary>
-/// Serves <see cref="Operation.Reserve"/>, whose value is the holder's age (two u64) and its keys (u32+bytes each). An empty key
-/// announces the start and end of a range. A holder on another engine gets its reply once the earlier writes to its keys are applied. It
-/// doesn't wait for other holders, so holders can't deadlock.
+/// Serves <see cref="Operation.Reserve"/>, whose value is the holder's age (two u64), whether its attempt is scheduled (u8), and its keys
+/// (u32+bytes each). An empty key announces the start and end of a range. A holder on another engine gets its reply once the earlier
+/// writes to its keys are applied. It doesn't wait for other holders, so holders can't deadlock.
 /// </summary>
 internal sealed class ReservationServer(ScriptServices services)
 {
@@ -39,6 +39,7 @@ internal sealed class ReservationServer(ScriptServices services)
         var keys = new KeyReadiness(services, KeyReservations.Oldest, deadlineMicros);
         var names = new ByteReader(request.Value);
         var age = new TransactionAge(names.UInt64(), names.UInt64());
+        bool isScheduled = names.Byte() != 0;
         while (!names.IsAtEnd && !names.Failed)
         {
             byte[] key = names.Bytes32().ToArray();
@@ -55,6 +56,11 @@ internal sealed class ReservationServer(ScriptServices services)
             {
                 services.Reservations.Reserve(round, age, start, end);
             }
+        }
+
+        if (isScheduled)
+        {
+            keys.KeepFields(round);
         }
 
         keys.AwaitProposed();
