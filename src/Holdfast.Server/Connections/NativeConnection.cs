@@ -119,6 +119,13 @@ internal sealed class NativeConnection(ClientLoop loop, AccessControl access, De
                 Refuse(request.Id, FaultCode.Stopping, "the node is stopping"u8);
                 passed = end + consumed;
             }
+            else if (request.TimeMs != 0)
+            {
+                // A past time would shorten the write's TTL, and a future one would hold up the writers of its keys.
+                Submit(data[passed..end]);
+                Refuse(request.Id, FaultCode.BadRequest, "only nodes can set the time of a request"u8);
+                passed = end + consumed;
+            }
             else if (request.Operation == Operation.LogIn && _user!.BeginsPasswordCheck(request))
             {
                 connection.Pause();

@@ -153,7 +153,8 @@ internal sealed class EarlyRuns(PartitionReplica replica)
 
         // Entries that are in the log by now may change its keys. Later writes to them wait behind its request.
         run.After ??= replica.Raft.LastIndex;
-        if (nowMicros >= _nextNoticeMicros && replica.Raft.Propose(Notice, out _) == ProposeResult.Accepted)
+        if (nowMicros >= _nextNoticeMicros && replica.Expiry.RemovalPauses == 0
+            && replica.Raft.Propose(Notice, out _) == ProposeResult.Accepted)
         {
             _nextNoticeMicros = nowMicros + NoticeIntervalMicros;
             groups.MarkDirty(replica);

@@ -92,7 +92,7 @@ internal sealed class ReplicaWaiters(
         }
     }
 
-    /// <summary>Proposes the writes whose time has come. Called as soon as the clock moves, so that no later timestamp precedes them.</summary>
+    /// <summary>Proposes the writes whose time has come. Called when the clock moves, before any later timestamp is issued.</summary>
     public void ResumeScheduled()
     {
         if (!locks.TakeIsDue())

@@ -10,30 +10,45 @@ namespace Holdfast.Runtime.Data.Scripting;
 internal sealed class CommitSchedule(ScriptServices services)
 {
     private const ulong MarginMs = 10;
+    private const ulong MaxDoubledMs = 500;
 
     private ulong _runStartMs;
     private ulong _firstDeadlineMs = ulong.MaxValue;
     private ulong _delayMs;
+    private ulong _nextDelayMs;
 
     /// <summary>Whether the current attempt is scheduled.</summary>
     public bool IsActive => _delayMs > 0;
 
-    /// <summary>The time of the attempt's runs and commit, in ms since the Unix epoch; zero if it is not scheduled, or has not run yet.</summary>
+    /// <summary>The time of the attempt's runs and commit, in Unix ms; zero if it is not scheduled, or has not run yet.</summary>
     public ulong TimeMs { get; private set; }
 
     /// <summary>Whether <see cref="TimeMs"/> is still in the future.</summary>
     public bool IsPending => TimeMs > services.Clock.UnixMs;
 
-    /// <summary>Schedules an attempt if expiry may have failed the previous one. It gets a quarter more time than that one took.</summary>
+    /// <summary>Schedules an attempt if expiry may have failed the previous one.</summary>
     /// <param name="maySchedule">False while a plain retry is likely to be faster.</param>
-    public void BeginAttempt(bool maySchedule)
+    /// <param name="leftMicros">The time until the request times out.</param>
+    public void BeginAttempt(bool maySchedule, long leftMicros)
     {
-        ulong nowMs = Math.Max(services.Clock.UnixMs, _runStartMs);
-        bool isNeeded = maySchedule && _firstDeadlineMs <= nowMs && services.FeatureLevel() >= FeatureLevels.ScheduledCommits;
+        bool isNeeded = maySchedule && _firstDeadlineMs <= services.Clock.UnixMs
+            && services.FeatureLevel() >= FeatureLevels.ScheduledCommits;
+        _delayMs = isNeeded ? Math.Min(_nextDelayMs, (ulong)Math.Max(0, leftMicros / 1_000) * 3 / 4) : 0;
+        (TimeMs, _runStartMs) = (0, 0);
+    }
 
-        // An attempt that failed before its time doesn't show that the delay was too short.
-        _delayMs = !isNeeded ? 0 : nowMs < TimeMs || (IsActive && TimeMs == 0) ? _delayMs : ((nowMs - _runStartMs) * 5 / 4) + MarginMs;
-        TimeMs = 0;
+    /// <summary>
+    /// The next attempt gets a quarter more time than this one's run and commit took. The delay also doubles, because a leader whose
+    /// clock is ahead fails a commit that seems early from here.
+    /// </summary>
+    public void EndAttempt()
+    {
+        if (_runStartMs != 0)
+        {
+            ulong tookMs = Math.Max(services.Clock.UnixMs, _runStartMs) - _runStartMs;
+            _nextDelayMs = Math.Max((tookMs * 5 / 4) + MarginMs, _delayMs + Math.Min(_delayMs, MaxDoubledMs));
+            _runStartMs = 0;
+        }
     }
 
     /// <summary>Returns the time of a run that starts now.</summary>

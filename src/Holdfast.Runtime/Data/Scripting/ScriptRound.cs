@@ -144,7 +144,9 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
             _attempts++;
 
             // A short script mostly passes in its second attempt. A long one can afford only few.
-            _schedule.BeginAttempt(maySchedule: _job?.TimeMs is null && _attempts >= (_long is null ? PromptAttempts : 2));
+            _schedule.BeginAttempt(
+                maySchedule: _job?.TimeMs is null && _attempts >= (_long is null ? PromptAttempts : 2),
+                leftMicros: services.Table.Deadlines.Extend(_deadlineMicros, services.Table.Deadlines.Leaderless) - services.NowMicros);
             Keys.BeginAttempt(_attempts, _deadlineMicros);
         }
 
@@ -600,6 +602,7 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
     private void Rest(bool isAfterConflict = false)
     {
         Keys.EndAttempt();
+        _schedule.EndAttempt();
         _memory.ReleaseOutput();
         bool isPrompt = isAfterConflict && _attempts < PromptAttempts;
         (_phase, _attemptMicros) = (Phase.Resting, services.NowMicros + (isPrompt ? 0 : services.Random.Next(MaxRestMicros)));

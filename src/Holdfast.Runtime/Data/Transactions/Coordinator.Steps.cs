@@ -155,7 +155,7 @@ internal sealed partial class Coordinator
         transaction.Pacer = mayPace ? StepPacer.For(transaction.Batch, _options.WaveKeys) : null;
 
         // The partitions wait for a scheduled time, and that doesn't count toward the attempt's timeout.
-        long waitMicros = transaction.TimeMs > _clock.UnixMs ? (long)Math.Min(transaction.TimeMs - _clock.UnixMs, uint.MaxValue) * 1_000 : 0;
+        long waitMicros = Math.Max(0, (long)transaction.TimeMs - (long)_clock.UnixMs) * 1_000;
         transaction.NextMicros += Math.Clamp(DeadlineOf(transaction) - transaction.NextMicros, 0, waitMicros);
 
         // The later rounds of a plan must lock all keys right behind the aborts (see EndRound). A later wave would miss a scheduled time.
@@ -334,8 +334,9 @@ internal sealed partial class Coordinator
         {
             EndRound(transaction, transaction.Plan!);
         }
-        else if (transaction.NeedsAllPrepares)
+        else if (transaction.IsComputed ? transaction.Batch.NeedsAllPrepares : transaction.NeedsAllPrepares)
         {
+            // A computed reply lacks only the results of listings. Without those it is final, and may be a failure.
             DecideWithReply(transaction);
         }
         else if (transaction.Round?.FindOversized() is { } oversized)

@@ -371,6 +371,7 @@ internal sealed partial class Coordinator : IReplySink
     /// <summary>Whoever has prepared drops it. One that doesn't hear of it asks home.</summary>
     private void Abort(Transaction transaction)
     {
+        transaction.Schedule?.EndAttempt();
         if (transaction is { Phase: TransactionPhase.Prepares or TransactionPhase.Decides, SkipsPrepares: false })
         {
             foreach (SpreadBatch.Part part in transaction.Preparing)

@@ -7,7 +7,7 @@ using Holdfast.Runtime.Tests.Fakes;
 
 namespace Holdfast.Runtime.Tests.Data.Scripting;
 
-/// <summary>Programs on keys or fields of which one expires every millisecond, so that some expire between any run and its commit.</summary>
+/// <summary>One key or field expires every millisecond, so that some expire between any run and its commit.</summary>
 public sealed class ExpiringKeyTests : IDisposable
 {
     private const int Items = 1_500;
@@ -119,6 +119,25 @@ public sealed class ExpiringKeyTests : IDisposable
         long stored = long.Parse(_client.Run($"SUnionStore {{result}} {sets}")[0], CultureInfo.InvariantCulture);
 
         Assert.InRange(stored, Math.Max(LeftAt(NowMs), 1), mostLeft);
+    }
+
+    [Theory]
+    [InlineData("Absent {taken}", FaultCode.ConditionFailed)]
+    [InlineData("SAdd {taken} member", FaultCode.WrongType)]
+    public void A_failure_of_a_command_across_partitions_stays_a_failure(string failing, FaultCode fault)
+    {
+        _client.Run("HSet {taken} field value");
+        Fill(Layout.SpreadKeys);
+        var batch = new BatchBuilder();
+        batch.Add(CommandClient.Parse(["SUnionStore", "{result}", .. Enumerable.Range(0, Items).Select(item => $"{{x{item}}}")]));
+        batch.Add(CommandClient.Parse(failing.Split(' ')));
+
+        _cluster[0].Engine.Open(_sink).Submit(Fakes.Requests.Encode(batch.ToRequest("{result}"u8) with { Id = ++_lastId }));
+        _cluster.Until(() => _sink.Find(_lastId) is not null);
+
+        Assert.Equal(fault, _sink.Find(_lastId)!.Fault);
+        Assert.InRange(LeftAt(NowMs), 1, Items);
+        Assert.Equal(["0"], _client.Run("SCard {result}"));
     }
 
     [Fact]

@@ -31,7 +31,7 @@ internal sealed class LockWaits(EngineOptions options, KeyReservations reservati
         return isDue;
     }
 
-    /// <summary>Queues a write until its <see cref="Request.TimeMs"/>. An earlier entry with that timestamp would expire keys early.</summary>
+    /// <summary>Queues a write until its <see cref="Request.TimeMs"/>. Logging it sooner would expire keys early.</summary>
     public bool TryQueueForTime(in LeaderRequest write)
     {
         bool waits = write.Request.TimeMs > clock.UnixMs;
