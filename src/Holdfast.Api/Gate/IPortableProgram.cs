@@ -5,6 +5,9 @@ namespace Holdfast.Api;
 /// <summary>A program that can be sent to the leader of its keys. The programs that follow it are portable, too.</summary>
 public interface IPortableProgram : IKeyProgram
 {
+    /// <summary>A longer call is not forwarded.</summary>
+    const int MaxCallBytes = 16 << 20;
+
     /// <summary>Encodes this program and the following ones for an <see cref="IProgramLoader"/>; false if they must run here.</summary>
     /// <param name="output">Where they are written.</param>
     /// <param name="withSource">Whether to include the code, which the leader usually has already.</param>

@@ -101,7 +101,7 @@ public ref struct Request
 
     /// <summary>
     /// A time in ms since the Unix epoch; zero for now. A write waits for it at its leader, and is logged with it as the timestamp.
-    /// In a listing or scan, TTLs count from it, and a hash's TTL ends with its last field.
+    /// In a listing or scan, TTLs count from it, and a hash's TTL ends with its last field. Only nodes may set it.
     /// </summary>
     public ulong TimeMs;
 

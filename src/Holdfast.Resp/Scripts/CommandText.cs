@@ -16,11 +16,12 @@ internal sealed class CommandText
     /// <summary>The command, good until the next one begins.</summary>
     public RespCommand Command => new(_bytes.WrittenSpan, _arguments.AsSpan(0, Count));
 
-    /// <summary>Begins a command of so many arguments.</summary>
-    public void Begin(int count)
+    /// <summary>Begins a command of so many arguments and at most so many bytes.</summary>
+    public void Begin(int count, int bytes)
     {
         Scratch.ReleaseIfLarge(ref _bytes);
         _bytes.ResetWrittenCount();
+        _ = _bytes.GetSpan(bytes);
         Count = 0;
         _arguments = _arguments.Length < count ? new ArgumentRange[count] : _arguments;
     }

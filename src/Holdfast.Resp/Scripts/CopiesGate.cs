@@ -66,6 +66,7 @@ internal sealed class CopiesGate(IRequestGate store) : IRequestGate, IRequestSes
             }
             else
             {
+                Budget?.BeforeCopy(consumed);
                 Copies.CarryOut(requests[..consumed], _replies);
                 AllowPause(_replies);
             }

@@ -28,6 +28,7 @@ internal sealed class ScriptBudget(ScriptLimits limits, IRespClock? clock, IKeyC
     private const int CommandCost = 300;
     private const int MessageCost = 2_000;
     private const int BytesPerNanosecond = 8;
+    private const int LargeCopyBytes = 16 << 20;
 
     private static readonly long MaxReplyBytes = new RespOptions().MaxGatheredBytes;
 
@@ -90,6 +91,15 @@ internal sealed class ScriptBudget(ScriptLimits limits, IRespClock? clock, IKeyC
             {
                 throw new RunDiscardedException();
             }
+        }
+    }
+
+    /// <summary>Charges a large copy to new memory in advance, so that the run pauses between the copies of a value.</summary>
+    public void BeforeCopy(long bytes)
+    {
+        if (bytes >= LargeCopyBytes)
+        {
+            Charge(bytes);
         }
     }
 

@@ -78,6 +78,7 @@ internal sealed class ScriptCalls : IRespOutput
     {
         RespSession session = _session ?? throw Invariant.Unreachable("a script's commands follow its beginning");
         RequireAllowedSize(command);
+        budget.BeforeCopy(command.Bytes);
         _reply.Clear();
         session.Client.Resp3 = resp3;
         IKeyCopies copies = _gate.Copies!;

@@ -59,6 +59,7 @@ internal sealed class ScriptHost
             _calls.Begin(run, copies);
             _lua.RandomSeed = (int)(run.Seed & int.MaxValue);
             budget.Lua = _lua;
+            budget.BeforeCopy(run.Bytes);
             long garbageBytes = Math.Min(MaxGarbageBytes, Math.Min(Limits.MemoryBytes / 4, _server.Budget.Scripts.LimitBytes / 8));
             var limits = new LuaLimits(Steps: long.MaxValue, Limits.MemoryBytes, budget, garbageBytes);
             LuaValue value = run.Script.IsFunction ? RunFunction(run, limits) : RunScript(run, limits);
@@ -204,8 +205,9 @@ internal sealed class ScriptHost
         }
 
         _lua.CountHostMemory(ScriptBudget.CopiesInTransit * bytes);
+        _budget!.BeforeCopy(bytes);
         Span<byte> number = stackalloc byte[RedisDouble.MaxBytes];
-        _command.Begin(call.Count);
+        _command.Begin(call.Count, (int)Math.Min(bytes + ((long)call.Count * number.Length), Array.MaxLength));
         for (int i = 1; i <= call.Count; i++)
         {
             switch (call.Type(i))

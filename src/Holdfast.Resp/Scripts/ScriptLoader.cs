@@ -42,7 +42,7 @@ internal sealed class ScriptLoader(RespServer server) : IProgramLoader
         for (ScriptRun? run = first; run is not null; run = run.Next)
         {
             StoredScript script = run.Script;
-            if (run.Login != login
+            if (run.Login != login || run.Bytes > IPortableProgram.MaxCallBytes
                 || (run.Report is not null && !HasLevel(server, FeatureLevels.MonitoredScripts))
                 || (run.KeyNames.Count < run.Keys.Length && !HasLevel(server, FeatureLevels.DataInKeys))
                 || (script.IsFunction && !ReferenceEquals(functions.Find(script.Name), script)))

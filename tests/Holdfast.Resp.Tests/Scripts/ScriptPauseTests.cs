@@ -39,6 +39,27 @@ public sealed class ScriptPauseTests : IDisposable
     }
 
     [Fact]
+    public void A_script_can_pause_before_each_copy_of_a_huge_argument()
+    {
+        List<int> reports = [];
+        _node.Gate.ChangeProgram = program => new Observed(program, reports, between: null);
+
+        string reply = _client.Call("EVAL", "return redis.call('hset', 'jobs', 'job', ARGV[1])", "0", new string('x', 16 << 20));
+
+        // The copies are the Lua string, the command, its request and its write.
+        Assert.Equal(":1\r\n", reply);
+        Assert.InRange(reports[^1], 4, int.MaxValue);
+    }
+
+    [Fact]
+    public void A_scheduled_script_does_not_see_a_time_before_its_commit()
+    {
+        _node.Gate.ChangeProgram = program => new Observed(program, [], between: null) { ScheduledMs = 4_102_444_800_123 };
+
+        Assert.Equal("*2\r\n$10\r\n4102444800\r\n$6\r\n123000\r\n", _client.Call("EVAL", "return redis.call('time')", "0"));
+    }
+
+    [Fact]
     public void A_transaction_with_a_long_script_takes_effect_once()
     {
         _client.Call("MULTI");
@@ -109,6 +130,8 @@ public sealed class ScriptPauseTests : IDisposable
         public long MemoryBytes => _copies.MemoryBytes;
 
         public ulong Version => _copies.Version;
+
+        public ulong ScheduledMs { get; init; }
 
         public void Run(IKeyCopies copies)
         {

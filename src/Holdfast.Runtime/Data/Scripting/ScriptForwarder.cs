@@ -10,8 +10,6 @@ namespace Holdfast.Runtime.Data.Scripting;
 /// <param name="runHere">Takes a call that the leader has handed back.</param>
 internal sealed class ScriptForwarder(ScriptServices services, Action<ScriptCall> runHere)
 {
-    private const int MaxCallBytes = 16 << 20;
-
     private ArrayBufferWriter<byte> _call = new();
 
     /// <summary>Forwards a call; false if it has to run on this engine.</summary>
@@ -41,7 +39,7 @@ internal sealed class ScriptForwarder(ScriptServices services, Action<ScriptCall
         }
 
         _call.ResetWrittenCount();
-        bool isSent = program.TryWriteCall(_call, withSource) && _call.WrittenCount <= MaxCallBytes;
+        bool isSent = program.TryWriteCall(_call, withSource) && _call.WrittenCount <= IPortableProgram.MaxCallBytes;
         if (isSent)
         {
             var request = new Request { Operation = Operation.Script, Partition = home, Value = _call.WrittenSpan };
