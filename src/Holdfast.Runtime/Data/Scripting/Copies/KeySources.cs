@@ -100,6 +100,7 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
     private readonly List<PartitionId> _inFlight = [];
     private Queue<FetchedCollection>? _unstored;
     private List<PartitionId>? _listing;
+    private HashSet<byte[]>? _lent;
     private ScratchSpace? _contents;
     private int _openQueries;
     private int _openDrafts;
@@ -156,10 +157,7 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
     public PartitionReplica? ReplicaOf(ReadOnlySpan<byte> key, Slot slot)
     {
         PartitionReplica? replica = Usable(services.PartitionOf(slot));
-        return replica is not { Serves: false } || !prefersLeaders
-            || (replica.Machine.State.TryGet(slot, key, out ValueView value) && value.CanBeLent)
-            ? replica
-            : null;
+        return replica is not { Serves: false } || !prefersLeaders || IsLent(key, slot, replica) ? replica : null;
     }
 
     /// <summary>A key that was fetched; null if it was not.</summary>
@@ -338,6 +336,14 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
         && (replica.Serves || !(replica.IsFilling || replica.IsLeftOut))
             ? replica
             : null;
+
+    // A key stays with the follower when it expires. Otherwise each run would miss the keys that have expired since the last one.
+    private bool IsLent(ReadOnlySpan<byte> key, Slot slot, PartitionReplica follower)
+    {
+        HashSet<byte[]>.AlternateLookup<ReadOnlySpan<byte>> lent =
+            (_lent ??= new(BytesComparer.Instance)).GetAlternateLookup<ReadOnlySpan<byte>>();
+        return lent.Contains(key) || (follower.Machine.State.TryGet(slot, key, out ValueView value) && value.CanBeLent && lent.Add(key));
+    }
 
     private FetchedKey Add(byte[] key, FetchDetail detail) =>
         _keys[key] = new FetchedKey(key, services.PartitionOf(services.SlotOf(key)), detail);
