@@ -54,8 +54,8 @@ public interface IKeyCopies
     /// <summary>Stays the same from one run to the next if the later run has only learned that further keys don't exist.</summary>
     ulong Version { get; }
 
-    /// <summary>The time at which the run takes effect, in ms since the Unix epoch, if that was set in advance; otherwise zero.</summary>
-    ulong ScheduledMs => 0;
+    /// <summary>When the running program takes effect, in µs since the Unix epoch, if that was set in advance; otherwise zero.</summary>
+    ulong ScheduledMicros => 0;
 
     /// <summary>
     /// A long program calls this often, between requests. It may pause while the engine and other programs run (docs/adr/0060).

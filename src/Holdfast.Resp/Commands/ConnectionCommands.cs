@@ -188,6 +188,13 @@ internal static class ConnectionCommands
     /// <summary>TIME: seconds and microseconds.</summary>
     public static void Time(RespSession session, in RespCommand command)
     {
+        if (session.QueuingInto is { Queue.FollowsScript: true })
+        {
+            // The time of EXEC would be earlier than the one that the script sees.
+            ScriptCommands.QueueAsScript(session, command, isReadOnly: true);
+            return;
+        }
+
         (long seconds, long microseconds) = Math.DivRem(session.Server.Clock.UnixTimeMicroseconds, 1_000_000);
         session.Writer.Array(2);
         session.Writer.Bulk(seconds.ToString(CultureInfo.InvariantCulture));

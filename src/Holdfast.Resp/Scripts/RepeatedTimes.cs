@@ -14,27 +14,27 @@ internal sealed class RepeatedTimes
 
     private readonly List<(byte[] Seconds, byte[] Micros)> _replies = [];
     private ulong _version;
-    private ulong _scheduledMs;
+    private ulong _scheduledMicros;
     private int _next;
 
     /// <summary>A run begins on data of a version. Its time is not before the moment for which it is scheduled, if any.</summary>
-    public void Begin(ulong version, ulong scheduledMs)
+    public void Begin(ulong version, ulong scheduledMicros)
     {
         if (version != _version)
         {
             _replies.Clear();
         }
 
-        (_version, _scheduledMs, _next) = (version, scheduledMs, 0);
+        (_version, _scheduledMicros, _next) = (version, scheduledMicros, 0);
     }
 
     /// <summary>Changes a reply to TIME into the one that the same call got in the run before, if there was one.</summary>
     public void Repeat(LuaTable reply)
     {
-        if (_scheduledMs > 0 && (NumberOf(reply[1]) * 1_000) + (NumberOf(reply[2]) / 1_000) < _scheduledMs)
+        if (_scheduledMicros > 0 && (NumberOf(reply[1]) * 1_000_000) + NumberOf(reply[2]) < _scheduledMicros)
         {
-            reply.Set(1, TextOf(_scheduledMs / 1_000));
-            reply.Set(2, TextOf(_scheduledMs % 1_000 * 1_000));
+            reply.Set(1, TextOf(_scheduledMicros / 1_000_000));
+            reply.Set(2, TextOf(_scheduledMicros % 1_000_000));
         }
 
         if (_next == _replies.Count && _next < MaxReplies)

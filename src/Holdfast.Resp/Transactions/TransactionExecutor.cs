@@ -302,7 +302,7 @@ internal sealed class TransactionExecutor(
                 (Current.Queue!.Trials ??= []).Enqueue(kept);
             }
         }
-        else if (spec.InTransaction == TransactionRule.Late)
+        else if (spec.InTransaction == TransactionRule.Late && !(Current.Queue.FollowsScript && spec.Handler == ConnectionCommands.Time))
         {
             Current.TakeLate(new KeptCommand(spec, command));
         }

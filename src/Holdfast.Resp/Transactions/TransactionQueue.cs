@@ -36,6 +36,9 @@ internal sealed class TransactionQueue(int checks)
     /// <summary>Its scripts, in their order.</summary>
     public IReadOnlyList<QueuedScript> Scripts => _scripts;
 
+    /// <summary>Whether the command that is being queued comes after a script.</summary>
+    public bool FollowsScript => _scripts.Count > 0 && !_answersLate;
+
     /// <summary>The scripts and functions that queued commands see; null until a command needs them.</summary>
     public QueuedCode? Code { get; set; }
 

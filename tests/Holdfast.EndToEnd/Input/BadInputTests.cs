@@ -1,5 +1,7 @@
+using System.Buffers;
 using System.Net;
 using System.Security.Cryptography;
+using Holdfast.Api;
 using Holdfast.EndToEnd.Harness;
 
 namespace Holdfast.EndToEnd.Input;
@@ -62,6 +64,23 @@ public sealed class BadInputTests(SteadyCluster steady)
         }
 
         await ServesAsync();
+    }
+
+    [Fact]
+    public async Task A_client_cannot_choose_the_time_of_its_write()
+    {
+        var batch = new BatchBuilder();
+        batch.Add(new Request { Operation = Operation.Put, Key = "backdated"u8, Value = "value"u8 });
+        var bytes = new ArrayBufferWriter<byte>();
+        bytes.Write([.. NativeProtocol.Magic, NativeProtocol.ClientRole]);
+        (batch.ToRequest("backdated"u8) with { Id = 1, TimeMs = 1 }).Write(bytes);
+        using RawConnection connection = await RawConnection.OpenAsync(Cluster.PortOf(0));
+
+        await connection.SendAsync(bytes.WrittenMemory);
+        connection.EndOutput();
+
+        Assert.Contains("only nodes can set the time", await connection.ReadToEndAsync());
+        Assert.Null(await Cluster.Clients[0].GetAsync("backdated"));
     }
 
     [Fact]

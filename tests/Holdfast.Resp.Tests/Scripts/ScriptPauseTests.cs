@@ -54,9 +54,21 @@ public sealed class ScriptPauseTests : IDisposable
     [Fact]
     public void A_scheduled_script_does_not_see_a_time_before_its_commit()
     {
-        _node.Gate.ChangeProgram = program => new Observed(program, [], between: null) { ScheduledMs = 4_102_444_800_123 };
+        _node.Gate.ChangeProgram = program => new Observed(program, [], between: null) { ScheduledMicros = 4_102_444_800_123_001 };
 
-        Assert.Equal("*2\r\n$10\r\n4102444800\r\n$6\r\n123000\r\n", _client.Call("EVAL", "return redis.call('time')", "0"));
+        Assert.Equal("*2\r\n$10\r\n4102444800\r\n$6\r\n123001\r\n", _client.Call("EVAL", "return redis.call('time')", "0"));
+    }
+
+    [Fact]
+    public void Time_does_not_go_back_after_a_script_in_a_transaction()
+    {
+        _node.Gate.ChangeProgram = program => new Observed(program, [], between: null) { ScheduledMicros = 4_102_444_800_123_001 };
+        const string Start = "*2\r\n$10\r\n1700000000\r\n$6\r\n123456\r\n";
+        const string Later = "*2\r\n$10\r\n4102444800\r\n$6\r\n123001\r\n";
+
+        _client.Send("MULTI\r\nTIME\r\nEVAL \"return redis.call('time')\" 0\r\nTIME\r\n");
+
+        Assert.Equal($"*3\r\n{Start}{Later}{Later}", _client.Call("EXEC"));
     }
 
     [Fact]
@@ -131,7 +143,7 @@ public sealed class ScriptPauseTests : IDisposable
 
         public ulong Version => _copies.Version;
 
-        public ulong ScheduledMs { get; init; }
+        public ulong ScheduledMicros { get; init; }
 
         public void Run(IKeyCopies copies)
         {

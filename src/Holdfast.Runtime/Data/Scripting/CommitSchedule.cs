@@ -12,6 +12,10 @@ internal sealed class CommitSchedule(ScriptServices services)
     private const ulong MarginMs = 10;
     private const ulong MaxDoubledMs = 500;
 
+    // A quick attempt mostly passes when it is simply repeated, and then waits for no time.
+    private const int PlainAttempts = 2;
+    private const ulong MaxPlainRetryMs = 40;
+
     private ulong _runStartMs;
     private ulong _firstDeadlineMs = ulong.MaxValue;
     private ulong _delayMs;
@@ -27,12 +31,11 @@ internal sealed class CommitSchedule(ScriptServices services)
     public bool IsPending => TimeMs > services.Clock.UnixMs;
 
     /// <summary>Schedules an attempt if expiry may have failed the previous one.</summary>
-    /// <param name="maySchedule">False while a plain retry is likely to be faster.</param>
-    /// <param name="leftMicros">The time until the request times out.</param>
-    public void BeginAttempt(bool maySchedule, long leftMicros)
+    public void BeginAttempt(int attempt, long deadlineMicros)
     {
-        bool isNeeded = maySchedule && _firstDeadlineMs <= services.Clock.UnixMs
+        bool isNeeded = _firstDeadlineMs <= services.Clock.UnixMs && (attempt > PlainAttempts || _nextDelayMs > MaxPlainRetryMs)
             && services.FeatureLevel() >= FeatureLevels.ScheduledCommits;
+        long leftMicros = services.Table.Deadlines.Extend(deadlineMicros, services.Table.Deadlines.Leaderless) - services.NowMicros;
         _delayMs = isNeeded ? Math.Min(_nextDelayMs, (ulong)Math.Max(0, leftMicros / 1_000) * 3 / 4) : 0;
         (TimeMs, _runStartMs) = (0, 0);
     }

@@ -70,7 +70,7 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
         && (HasEffects || NeedsAge || TimeMs != 0 || _acceptedRanges > 0 || OnDatabases is not null
             || OperationCount > Limits.MaxSmallBatchOperations);
 
-    /// <inheritdoc cref="IKeyCopies.ScheduledMs"/>
+    /// <inheritdoc cref="CommitSchedule.TimeMs"/>
     public ulong TimeMs => workspace.ScheduledMs;
 
     /// <summary>Whether the batch carries its round's age even if it only reads. Only a nested batch can.</summary>

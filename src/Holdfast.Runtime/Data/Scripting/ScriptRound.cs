@@ -141,12 +141,7 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
             && _long?.TryClaim() != false)
         {
             (_phase, _attemptMicros) = (Phase.Waiting, services.NowMicros);
-            _attempts++;
-
-            // A short script mostly passes in its second attempt. A long one can afford only few.
-            _schedule.BeginAttempt(
-                maySchedule: _job?.TimeMs is null && _attempts >= (_long is null ? PromptAttempts : 2),
-                leftMicros: services.Table.Deadlines.Extend(_deadlineMicros, services.Table.Deadlines.Leaderless) - services.NowMicros);
+            _schedule.BeginAttempt(++_attempts, _deadlineMicros);
             Keys.BeginAttempt(_attempts, _deadlineMicros);
         }
 

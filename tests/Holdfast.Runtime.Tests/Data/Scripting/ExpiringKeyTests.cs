@@ -268,7 +268,7 @@ public sealed class ExpiringKeyTests : IDisposable
 
         public void Run(IKeyCopies copies)
         {
-            (ScheduledMs, long? startMs) = (copies.ScheduledMs, Cluster?.NowMs);
+            (ScheduledMs, long? startMs) = (copies.ScheduledMicros / 1_000, Cluster?.NowMs);
             if (StopsWhenScheduled && ScheduledMs > 0)
             {
                 return;

@@ -137,8 +137,12 @@ internal sealed class Workspace : IKeyCopies, IDisposable
     /// <inheritdoc/>
     public ulong Version { get; }
 
-    /// <inheritdoc/>
+    /// <inheritdoc cref="CommitSchedule.TimeMs"/>
     public ulong ScheduledMs { get; init; }
+
+    /// <inheritdoc/>
+    /// <remarks>Each script of a round gets its own time, because applications use it as a unique name.</remarks>
+    public ulong ScheduledMicros => ScheduledMs == 0 ? 0 : (ScheduledMs * 1_000) + ScriptNumber;
 
     /// <summary>The earliest deadline of the keys and fields that the run has seen; the maximum if there is none.</summary>
     public ulong FirstDeadlineMs { get; private set; } = ulong.MaxValue;
