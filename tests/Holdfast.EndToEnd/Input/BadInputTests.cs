@@ -1,7 +1,5 @@
-using System.Buffers;
 using System.Net;
 using System.Security.Cryptography;
-using Holdfast.Api;
 using Holdfast.EndToEnd.Harness;
 
 namespace Holdfast.EndToEnd.Input;
@@ -69,17 +67,16 @@ public sealed class BadInputTests(SteadyCluster steady)
     [Fact]
     public async Task A_client_cannot_choose_the_time_of_its_write()
     {
-        var batch = new BatchBuilder();
-        batch.Add(new Request { Operation = Operation.Put, Key = "backdated"u8, Value = "value"u8 });
-        var bytes = new ArrayBufferWriter<byte>();
-        bytes.Write([.. NativeProtocol.Magic, NativeProtocol.ClientRole]);
-        (batch.ToRequest("backdated"u8) with { Id = 1, TimeMs = 1 }).Write(bytes);
+        // A put of the key "backdated" in the native protocol, with field 133.
+        const string Put = "40000000 01 03 0000 0100000000000000 00000000 00000000 0000000000000000 0000000000000000 0900 0b00 00000000"
+            + "85 0800 0100000000000000 6261636b6461746564";
         using RawConnection connection = await RawConnection.OpenAsync(Cluster.PortOf(0));
 
-        await connection.SendAsync(bytes.WrittenMemory);
+        await connection.SendAsync("HFP1C");
+        await connection.SendAsync(Convert.FromHexString(Put.Replace(" ", "", StringComparison.Ordinal)));
         connection.EndOutput();
 
-        Assert.Contains("only nodes can set the time", await connection.ReadToEndAsync());
+        Assert.Contains("only nodes can set the time", await connection.ReadToEndAsync(), StringComparison.Ordinal);
         Assert.Null(await Cluster.Clients[0].GetAsync("backdated"));
     }
 
