@@ -24,7 +24,7 @@ internal abstract class DraftJob : IKeyProgram
     /// <summary>How many earlier jobs have failed to commit the same request.</summary>
     public int EarlierAttempts { get; init; }
 
-    /// <summary>What those jobs have learned about the expiry of its keys, if there can be any.</summary>
+    /// <summary>The schedule that it shares with those jobs, if there can be any.</summary>
     public CommitSchedule? Schedule { get; init; }
 
     /// <summary>If set, takes the commit instead of the round. It is called outside the runner's exception boundary.</summary>
