@@ -26,7 +26,7 @@ internal sealed class ListEdit : CollectionEdit
             Bytes += StoredBytesOf(element);
         }
 
-        Items.Insert(index, element);
+        InsertItem(index, element);
         Grow();
     }
 
@@ -42,7 +42,7 @@ internal sealed class ListEdit : CollectionEdit
             Bytes += StoredBytesOf(element) - StoredBytesOf(old);
         }
 
-        Items.Replace(index, element);
+        ReplaceItem(index, element);
         Grow();
     }
 

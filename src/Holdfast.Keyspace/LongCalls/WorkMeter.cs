@@ -16,6 +16,8 @@ internal sealed class WorkMeter
     /// <summary>How many bytes a step copies to new memory.</summary>
     public const int BytesPerStep = 32;
 
+    private const int ChunkBytes = 1 << 20;
+
     private long _limit = long.MaxValue;
 
     /// <summary>The steps so far.</summary>
@@ -41,6 +43,16 @@ internal sealed class WorkMeter
 
     /// <summary>Adds the steps of copying so many bytes.</summary>
     public void AddCopy(int bytes) => Add(bytes / BytesPerStep);
+
+    /// <summary>Takes the page faults of new memory in slices, if it is large. They cost far more than the copy that fills it.</summary>
+    public void Prefault(Span<byte> unused)
+    {
+        for (bool isLarge = unused.Length >= LargeCopies.MinBytes; isLarge && unused.Length >= ChunkBytes; unused = unused[ChunkBytes..])
+        {
+            AddCopy(ChunkBytes);
+            LargeCopies.Prefault(unused[..ChunkBytes]);
+        }
+    }
 
     private void ReachLimit() => (AtLimit ?? throw new CallAbortedException()).Invoke();
 }

@@ -1,12 +1,13 @@
 namespace Holdfast.Keyspace;
 
 /// <summary>
-/// Memory for the large result that one command is about to store. The first touch of new memory can cost ten times as much as a copy,
-/// so it is done in slices beforehand. A wrong expectation only costs time.
+/// Memory for the large result or element that one command is about to store. The first touch of new memory can cost ten times
+/// as much as a copy, so it is done in slices beforehand. A wrong expectation only costs time.
 /// </summary>
 internal sealed unsafe class PrefaultedMemory(KeyspaceArena arena)
 {
     private const int SliceBytes = 4 << 20;
+    private const int MinBytes = 2 * LargeCopies.MinBytes;
 
     // A block is larger than expected by this fraction, for the record's own header.
     private const int SlackDivisor = 128;
@@ -19,10 +20,14 @@ internal sealed unsafe class PrefaultedMemory(KeyspaceArena arena)
     /// <summary>Whether <see cref="Step"/> has nothing to do.</summary>
     public bool IsReady => _expected.Count == 0 && _untouchedBytes == 0;
 
+    /// <summary>Makes a block ready if it is huge. The running call may pause or be aborted meanwhile.</summary>
+    public static Scope Prepare(KeyspaceArena arena, long bytes, WorkMeter meter) =>
+        bytes < MinBytes ? default : new PrefaultedMemory(arena).Fill(bytes, meter);
+
     /// <summary>Announces a record of about this size.</summary>
     public void Expect(long bytes)
     {
-        if (!_isTakenOver && bytes is >= 2 * LargeCopies.MinBytes and <= int.MaxValue / 2)
+        if (!_isTakenOver && bytes is >= MinBytes and <= int.MaxValue / 2)
         {
             _expected.Enqueue((int)(bytes + (bytes / SlackDivisor)));
         }
@@ -86,5 +91,30 @@ internal sealed unsafe class PrefaultedMemory(KeyspaceArena arena)
         _expected.Clear();
         (_untouchedBytes, _isTakenOver) = (0, false);
         arena.Prefaulted = arena.Prefaulted == this ? null : arena.Prefaulted;
+    }
+
+    private Scope Fill(long bytes, WorkMeter meter)
+    {
+        try
+        {
+            Expect(bytes);
+            do
+            {
+                meter.AddCopy(SliceBytes);
+            }
+            while (!Step());
+            return new Scope(this);
+        }
+        catch
+        {
+            Clear();
+            throw;
+        }
+    }
+
+    /// <summary>Frees the memory from <see cref="Prepare"/>, unless it was taken.</summary>
+    public readonly struct Scope(PrefaultedMemory? memory) : IDisposable
+    {
+        public void Dispose() => memory?.Clear();
     }
 }

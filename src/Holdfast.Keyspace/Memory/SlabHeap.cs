@@ -50,6 +50,9 @@ internal sealed unsafe class SlabHeap(KeyspaceArena arena)
         return piece;
     }
 
+    /// <summary>Where its memory comes from.</summary>
+    public KeyspaceArena Arena => arena;
+
     /// <summary>The arena's clock, for new records.</summary>
     public UseClock Uses => arena.Uses;
 

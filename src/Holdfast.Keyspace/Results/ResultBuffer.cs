@@ -122,6 +122,7 @@ public sealed class ResultBuffer : IBufferWriter<byte>
         int room = size <= MaxCopiedBytes ? 0 : RoomBytes;
         byte[] larger = GC.AllocateUninitializedArray<byte>((int)Math.Min(size + (2 * room), Array.MaxLength));
         LargeCopies.Prepare(larger);
+        meter?.Prefault(larger.AsSpan(room + WrittenCount, bytes));
         for (int copied = 0; copied < WrittenCount; copied += CopyChunkBytes)
         {
             ReadOnlySpan<byte> next = WrittenSpan.Slice(copied, Math.Min(CopyChunkBytes, WrittenCount - copied));
