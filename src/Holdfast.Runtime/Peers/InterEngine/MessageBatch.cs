@@ -79,6 +79,11 @@ internal sealed class MessageBatch : EngineMessage
         MemoryMarshal.Write(free, head with { Length = bytes.Length });
         bytes.CopyTo(free[HeadBytes..]);
         Length += HeadBytes + bytes.Length;
+        if (bytes.Length >= SharedArrays.MinBytes)
+        {
+            // The receiver can keep this copy, instead of making another one.
+            SharedArrays.Add(new ArraySegment<byte>(_rented!, HeadBytes, bytes.Length));
+        }
     }
 
     /// <summary>Takes the first item off <see cref="Items"/>, and returns its bytes.</summary>
@@ -93,7 +98,7 @@ internal sealed class MessageBatch : EngineMessage
     /// <summary>Empties it.</summary>
     public void Clear()
     {
-        if (_rented is not null)
+        if (_rented is not null && Length - HeadBytes < SharedArrays.MinBytes)
         {
             BufferPool.Return(_rented);
         }
