@@ -67,7 +67,9 @@ internal sealed class CopiesGate(IRequestGate store) : IRequestGate, IRequestSes
             else
             {
                 Budget?.BeforeCopy(consumed);
+                long repliedBytes = _replies.Length;
                 Copies.CarryOut(requests[..consumed], _replies);
+                Budget?.BeforeCopy(_replies.Length - repliedBytes);
                 AllowPause(_replies);
             }
 

@@ -78,7 +78,7 @@ internal sealed class ScriptRunner : IDisposable
     public void BeginTurn()
     {
         (_mayPostpone, IsPostponed) = (!IsPostponed, false);
-        Lane.BeginTurn();
+        Lane.BeginTurn(_services.NowMicros);
     }
 
     /// <summary>Takes a call. One of this engine's clients goes to a leader of its keys, if there is one.</summary>

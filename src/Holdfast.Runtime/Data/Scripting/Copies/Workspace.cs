@@ -223,6 +223,9 @@ internal sealed class Workspace : IKeyCopies, IDisposable
     public bool TryHold(long bytes) =>
         !(IsInterrupted |= !_sources.TryHoldRun(bytes, isLong: Slices is not null || MaxScriptCost == long.MaxValue));
 
+    /// <summary>Pauses a long run, and interrupts a short one. The caller must hold no span of a replica's memory.</summary>
+    public bool TryPause() => !(IsInterrupted |= !(Slices?.Pause() ?? MaxScriptCost == long.MaxValue));
+
     /// <summary>So many bytes were copied for the commit. A long run may pause here.</summary>
     public void CountCopied(int bytes) => IsInterrupted |= Slices?.MayContinueCommit(bytes) == false;
 

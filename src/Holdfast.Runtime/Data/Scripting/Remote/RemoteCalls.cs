@@ -1,5 +1,6 @@
 using System.Buffers;
 using Holdfast.Api;
+using Holdfast.Buffers;
 using Holdfast.Keyspace;
 using Holdfast.Runtime.Data.Scripting.Copies;
 using Holdfast.Runtime.Data.Transactions;
@@ -183,6 +184,7 @@ internal sealed class RemoteCalls(ScriptServices services, Workspace workspace)
         hasReply = hasReply || (!isWrite && workspace.Waits is { } waits && waits.TryFetchGuess(key, out reply));
         workspace.FetchMisses += hasReply ? 0 : 1;
         workspace.AddCost(reply.Payload.Length);
+        hasReply = hasReply && (reply.Payload.Length < SharedArrays.MinBytes || workspace.TryPause());
 
         // Without a better guess, the run continues as if the key were absent.
         return hasReply ? reply : workspace.ExecuteOnCopies(request);
