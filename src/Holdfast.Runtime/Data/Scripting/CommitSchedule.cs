@@ -16,7 +16,10 @@ internal sealed class CommitSchedule(ScriptServices services)
     private const int PlainAttempts = 2;
     private const ulong MaxPlainRetryMs = 40;
 
+    private const ulong MaxPlainCommitMs = 50;
+
     private ulong _runStartMs;
+    private ulong _runMs;
     private ulong _firstDeadlineMs = ulong.MaxValue;
     private ulong _delayMs;
     private ulong _nextDelayMs;
@@ -29,6 +32,8 @@ internal sealed class CommitSchedule(ScriptServices services)
 
     /// <summary>Whether <see cref="TimeMs"/> is still in the future.</summary>
     public bool IsPending => TimeMs > services.Clock.UnixMs;
+
+    private ulong ElapsedMs => Math.Max(services.Clock.UnixMs, _runStartMs) - _runStartMs;
 
     /// <summary>Schedules an attempt if expiry may have failed the previous one.</summary>
     public void BeginAttempt(int attempt, long deadlineMicros)
@@ -48,7 +53,8 @@ internal sealed class CommitSchedule(ScriptServices services)
     {
         if (_runStartMs != 0)
         {
-            ulong tookMs = Math.Max(services.Clock.UnixMs, _runStartMs) - _runStartMs;
+            // The commit of an attempt that was not scheduled may have waited for any number of older holders.
+            ulong tookMs = IsActive ? ElapsedMs : Math.Min(ElapsedMs, (2 * _runMs) + MaxPlainCommitMs);
             _nextDelayMs = Math.Max((tookMs * 5 / 4) + MarginMs, _delayMs + Math.Min(_delayMs, MaxDoubledMs));
             _runStartMs = 0;
         }
@@ -67,5 +73,5 @@ internal sealed class CommitSchedule(ScriptServices services)
     }
 
     /// <summary>Takes the earliest deadline that a run has seen.</summary>
-    public void EndRun(ulong firstDeadlineMs) => _firstDeadlineMs = firstDeadlineMs;
+    public void EndRun(ulong firstDeadlineMs) => (_firstDeadlineMs, _runMs) = (firstDeadlineMs, ElapsedMs);
 }

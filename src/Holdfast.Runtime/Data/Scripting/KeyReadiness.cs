@@ -26,6 +26,9 @@ internal sealed class KeyReadiness(ScriptServices services, TransactionAge age, 
     /// <summary>The key that was last found locked, and since when some key has been; null if the wait has met no lock.</summary>
     public (byte[] Key, long SinceMicros)? Locked { get; private set; }
 
+    /// <summary>Whether the last check waited for a key that an older round has reserved.</summary>
+    public bool IsBehindOlder { get; private set; }
+
     /// <summary>The keys that it waits for.</summary>
     public IEnumerable<byte[]> Keys => _keys.Select(static key => key.Key);
 
@@ -115,6 +118,7 @@ internal sealed class KeyReadiness(ScriptServices services, TransactionAge age, 
     /// <summary>Whether the wait is over. Called in every turn of the engine until then.</summary>
     public bool IsReady()
     {
+        IsBehindOlder = false;
         if (_requests > 0)
         {
             return false;
@@ -164,7 +168,8 @@ internal sealed class KeyReadiness(ScriptServices services, TransactionAge age, 
     {
         if (replica.Machine.State.IsReadable(key))
         {
-            return !services.Reservations.IsReservedByOlder(age, key);
+            IsBehindOlder = services.Reservations.IsReservedByOlder(age, key);
+            return !IsBehindOlder;
         }
 
         Locked = (key, Locked?.SinceMicros ?? services.NowMicros);

@@ -28,6 +28,7 @@ internal sealed class RoundKeys(
     private KeyReadiness? _readiness;
     private LeaderReservations? _remote;
     private bool _isRepeated;
+    private bool _hasRun;
     private bool _isPrepared;
     private bool _wereReplicasReady;
     private uint _epoch;
@@ -45,8 +46,10 @@ internal sealed class RoundKeys(
     /// <inheritdoc cref="KeySources.LacksMemory"/>
     public bool LacksMemory => _sources!.LacksMemory;
 
-    /// <inheritdoc cref="KeySources.AwaitsDraft"/>
-    public bool AwaitsDraft => _sources is { AwaitsDraft: true };
+    /// <summary>When the attempt last came closer to a run, or waited for its turn. The search for further keys doesn't count.</summary>
+    public long LastProgressMicros => _sources is { AwaitsDraft: true } ? services.NowMicros
+        : _hasRun ? 0
+        : Math.Max(_sources?.LastReplyMicros ?? 0, _remote?.LastQueuedMicros ?? 0);
 
     /// <inheritdoc cref="KeySources.HasFetchedData"/>
     public bool HasFetchedData => _sources!.HasFetchedData;
@@ -58,6 +61,10 @@ internal sealed class RoundKeys(
     public IEnumerable<PartitionId> AwaitedPartitions => _readiness!.Partitions.Concat(_sources!.AwaitedPartitions);
 
     private TransactionAge WaitingAge => _job is { IgnoresReservations: true } ? KeyReservations.Oldest : age;
+
+    // An attempt that has not run, or was locked out, may be stuck. If those took turns, their other keys would never be free.
+    private ReservationFlags RemoteFlags => (schedule.IsActive ? ReservationFlags.KeepsFields : ReservationFlags.None)
+        | (_hasRun && _job is not { IgnoresReservations: true } ? ReservationFlags.WaitsForOlder : ReservationFlags.None);
 
     /// <summary>Starts to wait for the known keys, or to fetch them. A repeated attempt reserves them first.</summary>
     public void BeginAttempt(int attempt, long deadlineMicros)
@@ -86,9 +93,10 @@ internal sealed class RoundKeys(
 
         (_isRepeated, _isPrepared, _wereReplicasReady) = (attempt > 1, false, false);
         _remote = _isRepeated && services.FeatureLevel() >= FeatureLevels.RemoteKeys
-            ? new LeaderReservations(services, age, schedule.IsActive)
+            ? new LeaderReservations(services, age, RemoteFlags)
             : null;
         _remote?.Reserve(_known.Keys, _ranges);
+        _hasRun = false;
         TryPrepare();
     }
 
@@ -142,6 +150,7 @@ internal sealed class RoundKeys(
     /// <summary>Makes the next attempt reserve the undeclared keys that this one waits for.</summary>
     public void LearnAwaited()
     {
+        _hasRun = false;
         foreach (byte[] key in _readiness!.Keys)
         {
             _known.TryAdd(key, true);
@@ -158,6 +167,7 @@ internal sealed class RoundKeys(
 
     public Workspace NewWorkspace()
     {
+        _hasRun = true;
         ulong version = (round << 40) + ((ulong)_epoch << 24) + (ulong)_sources!.FoundCount;
         var workspace = new Workspace(services, _sources, version, _requestsAfterMiss, _job?.TimeMs ?? schedule.BeginRun())
         {

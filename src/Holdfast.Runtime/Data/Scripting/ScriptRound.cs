@@ -37,7 +37,7 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
     private Phase _phase;
     private long _deadlineMicros = calls.Min(static call => call.DeadlineMicros);
     private long _attemptMicros;
-    private long _draftMicros;
+    private long _progressMicros;
     private int _attempts = calls[0].Job?.EarlierAttempts ?? 0;
     private int _conflicts = calls[0].Job?.EarlierAttempts ?? 0;
     private int _discards;
@@ -158,10 +158,10 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
         bool hasRun = _phase == Phase.Waiting && TryRun();
         hasRun |= _phase == Phase.Running && TryFinishSlices();
 
-        // The reservations must outlast the work that a leader does for a remote key, and the wait for a scheduled time.
-        _draftMicros = Keys.AwaitsDraft || _schedule.IsPending ? services.NowMicros : _draftMicros;
+        // The reservations end only if the attempt is stuck. Otherwise the next holder would start, and one of them run in vain.
+        _progressMicros = Math.Max(_progressMicros, _schedule.IsPending ? services.NowMicros : Keys.LastProgressMicros);
         if (services.NowMicros - _attemptMicros >= HoldMicros && _long?.OnSlow() != false
-            && services.NowMicros - _draftMicros >= HoldMicros)
+            && services.NowMicros - _progressMicros >= HoldMicros)
         {
             Keys.ReleaseReservations();
         }

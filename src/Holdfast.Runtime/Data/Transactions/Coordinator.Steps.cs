@@ -234,6 +234,7 @@ internal sealed partial class Coordinator
 
     private void Prepared(Transaction transaction, SpreadBatch.Part part, Reply reply)
     {
+        const int MinRerunBytes = 32 << 10;
         if (reply.Fault == FaultCode.None && transaction.Batch.WouldExceed(_options.ResultLimit, part, reply.Payload.Length))
         {
             reply = TransactionReplies.OverBudget(_options.ResultLimit);
@@ -259,6 +260,13 @@ internal sealed partial class Coordinator
             // The partition's results are too long. It has only prepared, and the transaction will abort.
             reply.Outcome = Outcome.NotApplied;
             reply.Payload = Encoding.UTF8.GetBytes(LimitErrors.ReplyTooLong);
+        }
+
+        if (PartitionLocks.IsReserved(reply) && transaction.Batch.OperationBytes >= MinRerunBytes
+            && RequestCheck.IsOfScripts(transaction.Request.Decode()))
+        {
+            // The holder will probably change the key. Waiting for it costs the script less than repeating such large prepares.
+            reply = new Reply { Fault = FaultCode.ConditionFailed, Outcome = Outcome.NotApplied, Number = -1 };
         }
 
         bool hasStaleCopies = reply.Fault == FaultCode.ConditionFailed && transaction is { IsComputed: true, IsPlanned: false };

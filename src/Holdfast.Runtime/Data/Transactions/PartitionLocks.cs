@@ -1,3 +1,4 @@
+using System.Text;
 using Holdfast.Api;
 using Holdfast.Consensus;
 using Holdfast.Keyspace;
@@ -40,6 +41,9 @@ internal enum LockClaim : byte
 /// </summary>
 internal sealed class PartitionLocks(PartitionReplica replica)
 {
+    /// <summary>The error of a transaction that gives way to a reservation.</summary>
+    public const string ReservedError = "a key is reserved by an older script";
+
     private const long PatienceMicros = 20_000;
 
     private readonly ProposedLocks _proposed = new();
@@ -94,6 +98,9 @@ internal sealed class PartitionLocks(PartitionReplica replica)
 
     /// <summary>Whether a transaction waits that is to give way soon.</summary>
     public bool HasImpatient => _patience.Count > 0;
+
+    /// <summary>Whether a step was refused with <see cref="ReservedError"/>.</summary>
+    public static bool IsReserved(in Reply reply) => reply.Fault == FaultCode.Overloaded && Ascii.Equals(reply.Payload, ReservedError);
 
     /// <summary>What becomes of a request that would be proposed, or take its place among the reads, now.</summary>
     /// <param name="request">The request.</param>

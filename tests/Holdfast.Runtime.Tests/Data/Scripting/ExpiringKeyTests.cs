@@ -102,6 +102,21 @@ public sealed class ExpiringKeyTests : IDisposable
     }
 
     [Fact]
+    public void Scripts_that_write_the_same_key_from_many_proxies_all_commit_while_keys_still_expire()
+    {
+        List<TestProxy> proxies = [.. Enumerable.Range(2, 6).Select(port => _cluster.StartProxy($"proxy:{port}", join: 0))];
+        _cluster.Until(() => proxies.TrueForAll(static proxy => proxy.WaitingFor is null));
+        Fill(Layout.SpreadKeys);
+
+        proxies.ForEach(proxy => Assert.True(
+            proxy.Engine.Open(_sink).TryRun(++_lastId, new Census(Layout.SpreadKeys) { Writes = true }, [], timeoutMs: 0)));
+        _cluster.Until(() => _sink.Replies.Count > proxies.Count);
+
+        Assert.All(_sink.Replies, static reply => Assert.True(reply.IsDone, reply.Payload));
+        Assert.InRange(LeftAt(NowMs), 1, Items);
+    }
+
+    [Fact]
     public void A_commit_in_pieces_waits_for_its_time_too()
     {
         Fill(Layout.KeysOfOnePartition);

@@ -97,6 +97,28 @@ public sealed class FairnessTests : IDisposable
         Assert.Equal(_started + 3, LengthOf("{a}"));
     }
 
+    [Fact]
+    public void Scripts_on_many_keys_take_turns_at_a_shared_counter_with_about_two_attempts_each()
+    {
+        const int Scripts = 12;
+        string text = string.Join(' ', Enumerable.Range(0, 1_000).Select(static key => $"?key{key}")) + " >{a} >{b}";
+        _cluster.Network.DelayMs = static (_, _) => 5;
+        var loader = new CountingLoader();
+        _cluster.Network.Sent.Clear();
+        _cluster.Until(Script(place: 3, text, loader));
+        long aloneBytes = _cluster.Network.Sent.Sum(static frame => (long)frame.Length);
+
+        // Scripts at the same place would share a round.
+        List<TestProxy> proxies = [.. Enumerable.Range(2, Scripts).Select(port => _cluster.StartProxy($"proxy:{port}", join: 0))];
+        _cluster.Until(() => proxies.TrueForAll(static proxy => proxy.WaitingFor is null));
+        _cluster.Network.Sent.Clear();
+        List<Func<bool>> scripts = proxies.ConvertAll(proxy => Script(proxy.Engine, text, loader));
+        _cluster.Until(() => scripts.TrueForAll(static hasEnded => hasEnded()));
+
+        Assert.Equal(Scripts + 1, LengthOf("{a}"));
+        Assert.InRange(_cluster.Network.Sent.Sum(static frame => (long)frame.Length), aloneBytes, Scripts * aloneBytes * 5 / 2);
+    }
+
     /// <summary>Keeps twelve clients busy until one more request has succeeded. All their requests must succeed too.</summary>
     private void RunBeside(Func<int, Func<bool>> beginBusy, Func<Func<bool>> begin)
     {
@@ -124,14 +146,16 @@ public sealed class FairnessTests : IDisposable
     }
 
     /// <summary>The script declares no key, so it runs at this node, or at the proxy for place 3.</summary>
-    private Func<bool> Script(int place, string text, CountingLoader loader)
+    private Func<bool> Script(int place, string text, CountingLoader loader) =>
+        Script(place == 3 ? _proxy.Engine : _cluster[(uint)place].Engine, text, loader);
+
+    private static Func<bool> Script(IEngine engine, string text, CountingLoader loader)
     {
         var sink = new RecordingSink();
-        IEngine engine = place == 3 ? _proxy.Engine : _cluster[(uint)place].Engine;
         Assert.True(engine.Open(sink).TryRun(1, CountingScript.Parse(loader, [text]), [], timeoutMs: 0));
         return () =>
         {
-            Assert.All(sink.Replies, reply => Assert.True(reply.IsDone, $"at place {place}: {reply.Payload}"));
+            Assert.All(sink.Replies, reply => Assert.True(reply.IsDone, reply.Payload));
             return sink.Replies.Count > 0;
         };
     }

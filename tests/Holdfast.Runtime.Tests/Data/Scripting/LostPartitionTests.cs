@@ -262,6 +262,29 @@ public sealed class LostPartitionTests : IDisposable
         }
     }
 
+    [Fact]
+    public void Scripts_that_wait_for_a_locked_key_do_not_take_turns_at_blocking_their_other_key()
+    {
+        Choose(leaderSurvives: true, whereLed: null);
+        new CommandClient(_cluster).Begin(_survivor, "", $"Put {_lost} 1", $"Put {_a} 1");
+        _cluster.Until(() => _cluster.Nodes.Any(static node => node.Engine.OpenTransactions > 0));
+        CrashChosen();
+        _cluster.Steps(DetectionSteps);
+
+        for (int wave = 0; wave < 8; wave++)
+        {
+            Assert.All(LiveNodes, node => Begin(node, $"+{_b} +{_a}"));
+            _cluster.Steps(300);
+            long sentMs = _cluster.NowMs;
+
+            BatchSink write = new CommandClient(_cluster).Begin(_survivor, "", $"Put {_b} 1");
+            _cluster.Until(() => write.Reply is not null);
+
+            Assert.Equal(Outcome.Done, write.Reply!.Outcome);
+            Assert.InRange(_cluster.NowMs - sentMs, 0, MaxDelaySteps);
+        }
+    }
+
     private void Crash(bool leaderSurvives, Predicate<uint>? whereLed = null)
     {
         Choose(leaderSurvives, whereLed);

@@ -65,8 +65,8 @@ internal sealed class LockWaits(EngineOptions options, KeyReservations reservati
             case LockVerdict.Passes:
                 return false;
             case LockVerdict.GivesWay:
-                call.Session.Refuse(
-                    options.Self, call.Request.Id, FaultCode.Overloaded, Outcome.NotApplied, "a key is locked by an older transaction");
+                string detail = isReserved ? PartitionLocks.ReservedError : "a key is locked by an older transaction";
+                call.Session.Refuse(options.Self, call.Request.Id, FaultCode.Overloaded, Outcome.NotApplied, detail);
                 return true;
             default:
                 HasTimedWaiters |= call.Replica.Locks.HasImpatient;

@@ -138,6 +138,9 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
     /// <summary>How many of the fetched keys exist.</summary>
     public int FoundCount { get; private set; }
 
+    /// <summary>When a leader last replied to a fetch; zero if none has.</summary>
+    public long LastReplyMicros { get; private set; }
+
     /// <summary>Holds the contents of fetched keys; null while there are none.</summary>
     public KeyspaceState? Contents => _contents?.State;
 
@@ -416,6 +419,7 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
 
             if (!_isDisposed && !HasFailed)
             {
+                LastReplyMicros = services.NowMicros;
                 Take(key, operation, reply);
                 SendQueued();
             }

@@ -10,7 +10,7 @@ namespace Holdfast.Runtime.Data.Scripting.Remote;
 /// The keys that one attempt has reserved at the leaders on other engines (<see cref="ReservationServer"/>). A request that fails is
 /// ignored, because reservations only make the commit more likely to pass.
 /// </summary>
-internal sealed class LeaderReservations(ScriptServices services, TransactionAge age, bool isScheduled)
+internal sealed class LeaderReservations(ScriptServices services, TransactionAge age, ReservationFlags flags)
 {
     private const long RenewMicros = ReservationServer.HoldMicros / 2;
 
@@ -25,6 +25,9 @@ internal sealed class LeaderReservations(ScriptServices services, TransactionAge
     /// <summary>Whether this partition's leader is one of those.</summary>
     public bool WaitsFor(PartitionId partition) => _inFlight.Contains(partition);
 
+    /// <summary>Until when it is known to have waited for older holders; zero if it has not.</summary>
+    public long LastQueuedMicros { get; private set; }
+
     /// <summary>Reserves those of the keys and ranges that are not led here.</summary>
     public void Reserve(IEnumerable<byte[]> keys, List<ListedRange> ranges)
     {
@@ -34,8 +37,9 @@ internal sealed class LeaderReservations(ScriptServices services, TransactionAge
             Add(services.PartitionOf(services.SlotOf(key)), key);
         }
 
+        _sentMicros = services.NowMicros;
         _inFlight.AddRange(_keys.Keys);
-        Send(withKeys: true);
+        _inFlight.ForEach(AwaitLeader);
     }
 
     /// <summary>Keeps the reservations from expiring during a long run.</summary>
@@ -81,7 +85,7 @@ internal sealed class LeaderReservations(ScriptServices services, TransactionAge
         var writer = new ByteWriter(value.GetSpan((2 * sizeof(ulong)) + 1));
         writer.UInt64(age.Ms);
         writer.UInt64(age.Tie);
-        writer.Byte(isScheduled ? (byte)1 : (byte)0);
+        writer.Byte((byte)flags);
         value.Advance(writer.Written);
         return value;
     }
@@ -91,9 +95,26 @@ internal sealed class LeaderReservations(ScriptServices services, TransactionAge
         _sentMicros = services.NowMicros;
         foreach ((PartitionId partition, ArrayBufferWriter<byte> names) in _keys)
         {
-            var request = new Request { Operation = Operation.Reserve, Partition = partition, Argument = _holder };
-            request.Value = withKeys ? names.WrittenSpan : default;
-            services.Send(request, _sentMicros + RenewMicros, (in Reply _) => _inFlight.Remove(partition));
+            Send(partition, withKeys ? names.WrittenSpan : default, static (in Reply _) => { });
         }
     }
+
+    private void AwaitLeader(PartitionId partition) => Send(partition, _keys[partition].WrittenSpan, (in Reply reply) =>
+    {
+        if (reply is { Fault: FaultCode.None, Number: ReservationServer.Queued } && _keys.ContainsKey(partition))
+        {
+            LastQueuedMicros = services.NowMicros;
+            AwaitLeader(partition);
+        }
+        else
+        {
+            // The attempt's time starts when its turn has come.
+            LastQueuedMicros = LastQueuedMicros > 0 && reply.Fault == FaultCode.None ? services.NowMicros : LastQueuedMicros;
+            _inFlight.Remove(partition);
+        }
+    });
+
+    private void Send(PartitionId partition, ReadOnlySpan<byte> value, ReplyHandler onReply) => services.Send(
+        new Request { Operation = Operation.Reserve, Partition = partition, Argument = _holder, Value = value },
+        services.NowMicros + RenewMicros, onReply);
 }

@@ -6,17 +6,23 @@ using Holdfast.Runtime.Data.Requests;
 namespace Holdfast.Runtime.Data.Scripting.Remote;
 
 /// <summary>
-/// Serves <see cref="Operation.Reserve"/>, whose value is the holder's age (two u64), whether its attempt is scheduled (u8), and its keys
+/// Serves <see cref="Operation.Reserve"/>, whose value is the holder's age (two u64), its <see cref="ReservationFlags"/>, and its keys
 /// (u32+bytes each). An empty key announces the start and end of a range. A holder on another engine gets its reply once the earlier
-/// writes to its keys are applied. It doesn't wait for other holders, so holders can't deadlock.
+/// writes to its keys are applied. It never waits for younger holders, so holders can't deadlock.
 /// </summary>
 internal sealed class ReservationServer(ScriptServices services)
 {
     /// <summary>A reservation ends after this time, in case its holder has failed.</summary>
     public const long HoldMicros = 400_000;
 
+    /// <summary>The number in the reply to a holder that is still behind an older one. It repeats its request.</summary>
+    public const long Queued = 1;
+
+    // Such a reply comes before the request times out, so that the holder can distinguish a queue from a failed leader.
+    private const long MaxQueuedMicros = HoldMicros / 4;
+
     private readonly Dictionary<long, (ulong Round, long UntilMicros, int Bytes)> _holders = [];
-    private readonly List<(EngineSession Session, ulong Id, long DeadlineMicros, KeyReadiness Keys)> _waiting = [];
+    private readonly List<(EngineSession Session, ulong Id, long DeadlineMicros, long QueuedMicros, KeyReadiness Keys)> _waiting = [];
 
     /// <summary>Whether a reservation or a request is open.</summary>
     public bool IsBusy => _holders.Count + _waiting.Count > 0;
@@ -36,10 +42,10 @@ internal sealed class ReservationServer(ScriptServices services)
 
         _holders.Add(request.Argument, (round, services.NowMicros + HoldMicros, request.Value.Length));
         services.LeaderMemory.Add(request.Value.Length);
-        var keys = new KeyReadiness(services, KeyReservations.Oldest, deadlineMicros);
         var names = new ByteReader(request.Value);
         var age = new TransactionAge(names.UInt64(), names.UInt64());
-        bool isScheduled = names.Byte() != 0;
+        var flags = (ReservationFlags)names.Byte();
+        var keys = new KeyReadiness(services, flags.HasFlag(ReservationFlags.WaitsForOlder) ? age : KeyReservations.Oldest, deadlineMicros);
         while (!names.IsAtEnd && !names.Failed)
         {
             byte[] key = names.Bytes32().ToArray();
@@ -58,13 +64,13 @@ internal sealed class ReservationServer(ScriptServices services)
             }
         }
 
-        if (isScheduled)
+        if (flags.HasFlag(ReservationFlags.KeepsFields))
         {
             keys.KeepFields(round);
         }
 
         keys.AwaitProposed();
-        _waiting.Add((session, request.Id, deadlineMicros, keys));
+        _waiting.Add((session, request.Id, deadlineMicros, services.NowMicros + MaxQueuedMicros, keys));
     }
 
     /// <summary>Replies to the requests whose keys are ready, and ends the reservations that have expired.</summary>
@@ -72,11 +78,11 @@ internal sealed class ReservationServer(ScriptServices services)
     {
         for (int i = _waiting.Count - 1; i >= 0; i--)
         {
-            (EngineSession session, ulong id, long deadlineMicros, KeyReadiness keys) = _waiting[i];
-            if (deadlineMicros <= services.NowMicros || keys.IsReady())
+            (EngineSession session, ulong id, long deadlineMicros, long queuedMicros, KeyReadiness keys) = _waiting[i];
+            if (keys.IsReady() || (keys.IsBehindOlder ? Math.Min(queuedMicros, deadlineMicros) : deadlineMicros) <= services.NowMicros)
             {
                 _waiting.RemoveAt(i);
-                session.Reply(new Reply { Id = id, ServedBy = services.Self });
+                session.Reply(new Reply { Id = id, ServedBy = services.Self, Number = keys.IsBehindOlder ? Queued : 0 });
             }
         }
 
