@@ -16,10 +16,12 @@ internal sealed class CommitSchedule(ScriptServices services)
     private const int PlainAttempts = 2;
     private const ulong MaxPlainRetryMs = 40;
 
-    private const ulong MaxPlainCommitMs = 50;
+    // An estimate of a commit that waits for nobody. If it is too low, one scheduled attempt fails.
+    private const ulong SmallCommitMs = 4;
+    private const ulong KeysPerMs = 32;
 
     private ulong _runStartMs;
-    private ulong _runMs;
+    private ulong _unhinderedMs;
     private ulong _firstDeadlineMs = ulong.MaxValue;
     private ulong _delayMs;
     private ulong _nextDelayMs;
@@ -54,7 +56,7 @@ internal sealed class CommitSchedule(ScriptServices services)
         if (_runStartMs != 0)
         {
             // The commit of an attempt that was not scheduled may have waited for any number of older holders.
-            ulong tookMs = IsActive ? ElapsedMs : Math.Min(ElapsedMs, (2 * _runMs) + MaxPlainCommitMs);
+            ulong tookMs = IsActive ? ElapsedMs : Math.Min(ElapsedMs, _unhinderedMs);
             _nextDelayMs = Math.Max((tookMs * 5 / 4) + MarginMs, _delayMs + Math.Min(_delayMs, MaxDoubledMs));
             _runStartMs = 0;
         }
@@ -72,6 +74,7 @@ internal sealed class CommitSchedule(ScriptServices services)
         return Math.Max(TimeMs, _runStartMs);
     }
 
-    /// <summary>Takes the earliest deadline that a run has seen.</summary>
-    public void EndRun(ulong firstDeadlineMs) => (_firstDeadlineMs, _runMs) = (firstDeadlineMs, ElapsedMs);
+    /// <summary>Takes the earliest deadline that a run has seen, and the number of its keys.</summary>
+    public void EndRun(ulong firstDeadlineMs, int keys) =>
+        (_firstDeadlineMs, _unhinderedMs) = (firstDeadlineMs, (2 * ElapsedMs) + SmallCommitMs + ((ulong)keys / KeysPerMs));
 }

@@ -271,7 +271,7 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
         (_phase, _attemptMicros) = (Phase.Waiting, services.NowMicros);
         if (mustRestart)
         {
-            _schedule.EndRun(ended.Workspace.FirstDeadlineMs);
+            _schedule.EndRun(ended.Workspace.FirstDeadlineMs, ended.Workspace.Keys.Count);
             Keys.Learn(ended.Workspace.Keys, ended.Workspace.Listings.Ranges);
             Rest();
         }
@@ -301,7 +301,7 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
     private void Finish(RoundRun run, Workspace workspace)
     {
         _memory.ReleaseRun();
-        _schedule.EndRun(workspace.FirstDeadlineMs);
+        _schedule.EndRun(workspace.FirstDeadlineMs, workspace.Keys.Count);
         if (Keys.LacksMemory)
         {
             AwaitMemory();
@@ -337,7 +337,7 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
         if (_schedule.IsPending && run.Commit.IsEmpty)
         {
             // No leader would wait for the time that the run has seen.
-            _schedule.EndRun(firstDeadlineMs: ulong.MaxValue);
+            _schedule.EndRun(firstDeadlineMs: ulong.MaxValue, keys: 0);
             Rest();
             return;
         }

@@ -119,6 +119,35 @@ public sealed class FairnessTests : IDisposable
         Assert.InRange(_cluster.Network.Sent.Sum(static frame => (long)frame.Length), aloneBytes, Scripts * aloneBytes * 5 / 2);
     }
 
+    [Fact]
+    public void A_key_with_a_short_lifetime_hardly_slows_contending_scripts()
+    {
+        List<TestProxy> proxies = [.. Enumerable.Range(2, 12).Select(port => _cluster.StartProxy($"proxy:{port}", join: 0))];
+        _cluster.Until(() => proxies.TrueForAll(static proxy => proxy.WaitingFor is null));
+        _cluster.Network.DelayMs = static (_, _) => 1;
+
+        long Run(string key, long lifetimeMs)
+        {
+            var put = new Request { Id = 1, Operation = Operation.Put, Key = Encoding.UTF8.GetBytes(key), Value = "0"u8 };
+            byte[] renewal = Fakes.Requests.Encode(put with { Expiry = Expiry.After(lifetimeMs) });
+            IRequestSession renewer = _cluster[0].Engine.Open(new RecordingSink());
+            long startMs = _cluster.NowMs;
+            for (int wave = 0; wave < 5; wave++)
+            {
+                renewer.Submit(renewal);
+                _cluster.Steps(10);
+                List<Func<bool>> scripts = proxies.ConvertAll(proxy => Script(proxy.Engine, $"?{key} >{{a}} >{{b}}", new CountingLoader()));
+                _cluster.Until(() => scripts.TrueForAll(static hasEnded => hasEnded()));
+            }
+
+            return _cluster.NowMs - startMs;
+        }
+
+        long lastingMs = Run("lasting", lifetimeMs: 600_000);
+
+        Assert.InRange(Run("brief", lifetimeMs: 40), 0, lastingMs * 3 / 2);
+    }
+
     /// <summary>Keeps twelve clients busy until one more request has succeeded. All their requests must succeed too.</summary>
     private void RunBeside(Func<int, Func<bool>> beginBusy, Func<Func<bool>> begin)
     {
