@@ -211,13 +211,14 @@ internal sealed class ClusterClock
     }
 
     /// <summary>
-    /// Whether a majority has this time, or the earlier half of an even split. Two nodes are no such split: one delayed report would
-    /// look like it.
+    /// Whether most of the known times are this one, or it is the earlier half of an even split. A majority of the nodes must be known, but
+    /// not all: the split would last as long as one is down. A single node never prevails, because its report may be delayed.
     /// </summary>
     private bool Prevails(long offsetMs)
     {
         int near = CountNear(offsetMs);
-        return near * 2 > Others + 1 || (near > 1 && near * 2 == Others + 1 && _offsets.Count == Others + 1 && offsetMs < _offsetMs);
+        int known = _offsets.Count;
+        return near > 1 && known * 2 > Others + 1 && (near * 2 > known || (near * 2 == known && offsetMs < _offsetMs));
     }
 
     private int CountNear(long offsetMs)

@@ -94,22 +94,17 @@ public class ClusterClockTests
     [InlineData(new long[] { 0, 40_000, 40_000 }, 0)]
     [InlineData(new long[] { 0, 0, -40_000 }, 0)]
     [InlineData(new long[] { -40_000 }, 0)]
-    public void Four_nodes_split_evenly_between_two_times_adopt_the_earlier_one(long[] others, long expected)
-    {
-        var clock = new ClusterClock { Others = others.Length };
-        clock.Advance(_micros, Epoch);
-        foreach (long[] times in (long[][])[new long[others.Length], others])
-        {
-            for (uint node = 0; node < times.Length; node++)
-            {
-                clock.Heard(new NodeId(node + 1), Epoch - 3_600_000, clusterMs: Epoch + times[node]);
-            }
+    public void Four_nodes_split_evenly_between_two_times_adopt_the_earlier_one(long[] others, long expected) =>
+        Assert.Equal(expected, TimeAfterSplit(others, nodesDown: 0));
 
-            clock.Advance(_micros, Epoch - 3_600_000);
-        }
-
-        Assert.Equal(Epoch + expected, (long)clock.UnixMs);
-    }
+    [Theory]
+    [InlineData(new long[] { 0, 0, -40_000, -40_000, -40_000 }, 1, -40_000)]
+    [InlineData(new long[] { 0, 0, 40_000, 40_000, 40_000 }, 1, 0)]
+    [InlineData(new long[] { 40_000, 40_000 }, 2, 40_000)]
+    [InlineData(new long[] { 0, -40_000 }, 2, 0)]
+    [InlineData(new long[] { -40_000 }, 1, 0)]
+    public void A_split_of_the_time_ends_although_nodes_are_down(long[] others, int nodesDown, long expected) =>
+        Assert.Equal(expected, TimeAfterSplit(others, nodesDown));
 
     [Fact]
     public void After_a_jump_back_time_goes_on_a_tenth_slower()
@@ -316,5 +311,22 @@ public class ClusterClockTests
     {
         _micros += millis * 1_000;
         _clock.Advance(_micros, Epoch + own);
+    }
+
+    private long TimeAfterSplit(long[] others, int nodesDown)
+    {
+        var clock = new ClusterClock { Others = others.Length + nodesDown };
+        clock.Advance(_micros, Epoch);
+        foreach (long[] times in (long[][])[new long[others.Length], others])
+        {
+            for (uint node = 0; node < times.Length; node++)
+            {
+                clock.Heard(new NodeId(node + 1), Epoch - 3_600_000, clusterMs: Epoch + times[node]);
+            }
+
+            clock.Advance(_micros, Epoch - 3_600_000);
+        }
+
+        return (long)clock.UnixMs - Epoch;
     }
 }
