@@ -23,6 +23,8 @@ public sealed partial class EventLoop : IDisposable
     // Further rounds of large reads would only delay the log write and the replies.
     private const long MaxRepeatedRoundMicros = 2_000;
 
+    private const long MaxTimeLagMicros = 1_000;
+
     private readonly PostedWork _posted;
     private readonly TimerQueue _timers = new();
     private readonly IdlePolling _polling;
@@ -201,6 +203,12 @@ public sealed partial class EventLoop : IDisposable
                 Poller.Dispatch(i);
                 endMicros = ReadClock();
                 CheckForStall(endMicros);
+                if (endMicros - NowMicros >= MaxTimeLagMicros)
+                {
+                    // The next socket may have requests that were sent meanwhile. Their TTLs must not start before that.
+                    NowMicros = endMicros;
+                    _task?.Begin(NowMicros);
+                }
             }
 
             ready = ready > 1 && ++round < MaxRounds && endMicros - startMicros < MaxRepeatedRoundMicros ? Poller.Wait(0) : 0;

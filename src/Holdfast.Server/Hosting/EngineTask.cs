@@ -40,6 +40,9 @@ internal sealed class EngineTask(Strangers strangers, ShortSlices? slices) : ILo
     public void Run(long nowMicros)
     {
         _failure?.Throw();
+
+        // This dates the clock reports that have just arrived, and gives scripts a time after their arrival.
+        Begin(nowMicros);
         _engine?.Tick(nowMicros);
         _engine?.Flush();
     }

@@ -18,14 +18,14 @@ internal sealed class ClusterClock
     public const long ToleranceMs = 1_000;
 
     private const ulong MaxGroupLagMs = 1_000;
-    private const long FreshMicros = 10_000_000;
     private const long SlewDivisor = 10;
 
     /// <summary>How long a node that starts waits for the last clocks once it has heard most, in case one of those is wrong.</summary>
     private const long GraceMicros = 2_000_000;
 
     // Read in any order: only their median counts.
-    private readonly Dictionary<NodeId, Told> _told = [];
+    private readonly Dictionary<NodeId, PeerClock> _peers = [];
+    private readonly Queue<(NodeId Node, long UnixMs, long ClusterMs)> _reports = new();
     private readonly List<long> _offsets = [];
     private long? _ownOffsetMs;
     private long _offsetMs;
@@ -79,22 +79,11 @@ internal sealed class ClusterClock
     /// </summary>
     public bool IsStampDue(ulong groupMs) => IsSettled && UnixMs > groupMs + MaxGroupLagMs;
 
-    /// <summary>Another node said what time it has.</summary>
+    /// <summary>Takes a report. It is dated by the next reading of the clock, because the process may have paused since the last.</summary>
     /// <param name="node">The node.</param>
     /// <param name="unixMs">What its wall clock says.</param>
     /// <param name="clusterMs">Its time of the cluster; zero while it does not know.</param>
-    public void Heard(NodeId node, long unixMs, long clusterMs)
-    {
-        if (_nowMicros == 0)
-        {
-            // There is no time yet to put it down at.
-            return;
-        }
-
-        long nowMs = _nowMicros / 1_000;
-        _hasNews = true;
-        _told[node] = new Told(unixMs - nowMs, clusterMs == 0 ? null : clusterMs - nowMs, _nowMicros);
-    }
+    public void Heard(NodeId node, long unixMs, long clusterMs) => _reports.Enqueue((node, unixMs, clusterMs));
 
     /// <summary>A group has been stamped with a time, in ms since the Unix epoch: it was that late already for some leader.</summary>
     public void Stamped(ulong unixMs) => _stampedMs = Math.Max(_stampedMs, (long)Math.Min(unixMs, long.MaxValue));
@@ -117,6 +106,7 @@ internal sealed class ClusterClock
     {
         long elapsedMicros = Math.Max(0, nowMicros - _nowMicros);
         bool isSameMs = nowMicros / 1_000 == _nowMicros / 1_000 && unixMs == OwnMs;
+        DateReports(nowMicros);
         _nowMicros = nowMicros;
         if (isSameMs && IsSettled && !IsSlewing && !_hasNews)
         {
@@ -125,7 +115,7 @@ internal sealed class ClusterClock
         }
 
         _ownOffsetMs = unixMs - (nowMicros / 1_000);
-        Gather(static told => told.OffsetMs, _ownOffsetMs.Value);
+        Gather(static peer => peer.WallOffsetMs, _ownOffsetMs.Value);
         int heard = _offsets.Count;
         long median = Median();
         SkewMs = _ownOffsetMs.Value - median;
@@ -165,13 +155,26 @@ internal sealed class ClusterClock
     public void FollowNodes(long nowMicros)
     {
         long elapsedMicros = Math.Max(0, nowMicros - _nowMicros);
+        DateReports(nowMicros);
         _nowMicros = nowMicros;
-        Gather(static told => told.ClusterOffsetMs, own: null);
+        Gather(static peer => peer.ClusterOffsetMs, own: null);
         if (_offsets.Count * 2 > Others)
         {
             long median = Median();
             _offsetMs = IsSettled ? Math.Max(median, _offsetMs - NextStep(elapsedMicros)) : median;
             IsSettled = true;
+        }
+    }
+
+    private void DateReports(long nowMicros)
+    {
+        // They arrived between the last two readings, and may seem early by no more than their own resolution.
+        long arrivedMs = Math.Max(_nowMicros, nowMicros - 1_000) / 1_000;
+        while (_reports.TryDequeue(out (NodeId Node, long UnixMs, long ClusterMs) report))
+        {
+            PeerClock peer = _peers.GetValueOrDefault(report.Node) ?? (_peers[report.Node] = new PeerClock());
+            peer.Add(report.UnixMs, report.ClusterMs, arrivedMs);
+            _hasNews = true;
         }
     }
 
@@ -185,7 +188,7 @@ internal sealed class ClusterClock
         }
 
         _heardMostMicros ??= _nowMicros;
-        Gather(static told => told.ClusterOffsetMs, own: null);
+        Gather(static peer => peer.ClusterOffsetMs, own: null);
         if (_offsets.Count > 0)
         {
             _offsetMs = Median();
@@ -202,7 +205,7 @@ internal sealed class ClusterClock
     private void Agree()
     {
         _hasNews = false;
-        Gather(static told => told.ClusterOffsetMs, _offsetMs);
+        Gather(static peer => peer.ClusterOffsetMs, _offsetMs);
         long common = Median();
         if (Math.Abs(common - _offsetMs) > ToleranceMs && Prevails(common))
         {
@@ -261,7 +264,7 @@ internal sealed class ClusterClock
         return step;
     }
 
-    private void Gather(Func<Told, long?> offsetOf, long? own)
+    private void Gather(Func<PeerClock, long?> offsetOf, long? own)
     {
         _offsets.Clear();
         if (own is { } offset)
@@ -269,9 +272,9 @@ internal sealed class ClusterClock
             _offsets.Add(offset);
         }
 
-        foreach (Told told in _told.Values)
+        foreach (PeerClock peer in _peers.Values)
         {
-            if (_nowMicros - told.AtMicros <= FreshMicros && offsetOf(told) is { } other)
+            if (peer.IsFresh(_nowMicros / 1_000) && offsetOf(peer) is { } other)
             {
                 _offsets.Add(other);
             }
@@ -286,7 +289,4 @@ internal sealed class ClusterClock
     }
 
     private long At(long offsetMs) => (_nowMicros / 1_000) + offsetMs;
-
-    /// <summary>What another node last said.</summary>
-    private readonly record struct Told(long OffsetMs, long? ClusterOffsetMs, long AtMicros);
 }

@@ -270,6 +270,7 @@ public class ClusterClockTests
 
         clock.Heard(new NodeId(1), unixMs: 1, Epoch + 3_600_000);
         clock.Heard(new NodeId(2), unixMs: 1, Epoch + 5);
+        clock.FollowNodes(5_000_000);
         clock.FollowNodes(6_000_000);
         Assert.True(clock.IsSettled);
         Assert.Equal((ulong)Epoch + 1_005, clock.UnixMs);
