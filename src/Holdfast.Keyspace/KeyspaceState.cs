@@ -286,6 +286,10 @@ public sealed class KeyspaceState : IDisposable
     /// <summary>Whether a key can be read now: no transaction that has locked it may already have committed another value.</summary>
     public bool IsReadable(ReadOnlySpan<byte> key) => _locks.IsReadable(key);
 
+    /// <summary>Whether a key may exist or expire after a time. Replicas may differ in it.</summary>
+    public bool MayExistAfter(Slot slot, ReadOnlySpan<byte> key, ulong timeMs) =>
+        KeyView.Shows(Store.Table.Find(slot, key), timeMs) || Expired.Recent.LatestOf(key) > timeMs;
+
     /// <summary>The stored state of a transaction. Valid until the next command.</summary>
     public bool TryFind(TransactionId id, out TransactionNote note) => Sessions.TryFind(id, out note);
 

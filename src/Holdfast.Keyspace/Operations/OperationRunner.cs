@@ -127,6 +127,7 @@ internal sealed class OperationRunner(
             if ((command.Flags & CommandFlags.Transient) != CommandFlags.None)
             {
                 store.Marks.NoteCreated(target.Place);
+                store.Expired.Recent.Add(target.Key, command.Lifetime.DeadlineAt(_clock.ActingMs, present: 0));
             }
 
             return ApplyStatus.Applied;

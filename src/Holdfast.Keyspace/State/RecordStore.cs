@@ -24,6 +24,7 @@ internal sealed class RecordStore
         Tables = new TableSet(arena, options.Hasher, history.Chains, table);
         Cuts = new CutSet(arena, Tables, Clock);
         Elements = new ElementHasher(options.Hasher);
+        Expired = new ExpiryCounter(new RecentExpiries(options.Hasher, timeMs));
     }
 
     public KeyspaceOptions Options { get; }
@@ -49,7 +50,7 @@ internal sealed class RecordStore
 
     public ElementHasher Elements { get; }
 
-    public ExpiryCounter Expired { get; } = new();
+    public ExpiryCounter Expired { get; }
 
     /// <summary>The records that are being filled for commands that are not applied yet.</summary>
     public List<StagedRecords> Staged { get; } = [];

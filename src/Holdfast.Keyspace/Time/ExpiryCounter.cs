@@ -5,8 +5,13 @@ namespace Holdfast.Keyspace;
 /// <summary>Counts the keys and hash fields that expire in a keyspace. Not replicated.</summary>
 public sealed class ExpiryCounter
 {
+    internal ExpiryCounter(RecentExpiries recent) => Recent = recent;
+
     /// <summary>The counts so far.</summary>
     public ExpiryTally Tally { get; internal set; }
+
+    /// <summary>The keys that were counted last.</summary>
+    internal RecentExpiries Recent { get; }
 
     /// <summary>Whether the sweep is what removes them.</summary>
     internal bool IsSweeping { get; set; }
@@ -17,10 +22,12 @@ public sealed class ExpiryCounter
         if (record.HasFieldDeadlines && record.FieldTimes.LastMs - 1 < record.DeadlineMs - 1)
         {
             CountFields(record.Collection.Count);
+            Recent.Add(record.Key, record.FieldTimes.LastMs);
         }
         else
         {
             Tally = Tally.Plus(new(1, IsSweeping ? 1 : 0, 0, 0));
+            Recent.Add(record.Key, record.DeadlineMs);
         }
     }
 
