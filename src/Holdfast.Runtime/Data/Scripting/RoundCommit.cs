@@ -315,6 +315,11 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
         part.Operations.WriteWhole(effects.Payload);
         Bytes += effects.Payload.Length;
         OperationCount += (int)effects.Number;
+        workspace.Demand = workspace.Demand with
+        {
+            AddedBytes = workspace.Demand.AddedBytes + (long)effects.Revision.Value,
+            RemovedBytes = workspace.Demand.RemovedBytes + (long)effects.TimeToLiveMs,
+        };
         DependsOnDeadlines |= effects.Flags.HasFlag(ReplyFlags.More);
         (part.PendingWritten, key.IsWritten, hasWritten) = (key.Name, true, true);
     }

@@ -1,4 +1,4 @@
-using Holdfast.Keyspace;
+using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Redis;
 using Holdfast.Runtime.Data.Scripting.Copies;
@@ -32,18 +32,18 @@ internal sealed class DraftChanges
         {
             if (KeyDatabase.Of(key.Name) == query.Database && query.Covers(key.Partition))
             {
-                changes.Add(workspace.State!, key, query.Kind == ListingKind.Count ? null : filter);
+                changes.Add(workspace, key, query.Kind == ListingKind.Count ? null : filter);
             }
         }
 
         return changes;
     }
 
-    private void Add(KeyspaceState copies, ScriptKey key, ListingFilter? filter)
+    private void Add(Workspace workspace, ScriptKey key, ListingFilter? filter)
     {
         bool wasStored = key.Revision != Revision.None && !IsFlushed;
-        bool exists = copies.TryGet(key.Slot, key.Name, out ValueView value);
-        Difference += (exists ? 1 : 0) - (wasStored ? 1 : 0);
+        KeyType? type = workspace.TypeOfChanged(key);
+        Difference += (type is null ? 0 : 1) - (wasStored ? 1 : 0);
         if (filter is null || !filter.Matches(KeyDatabase.NameOf(key.Name)))
         {
             return;
@@ -55,9 +55,9 @@ internal sealed class DraftChanges
             Replaced.Add(name);
         }
 
-        if (exists && filter.Accepts(value.Type))
+        if (type is not null && filter.Accepts(type.Value))
         {
-            Shown.Add((name, (long)copies.PositionOf(key.Slot, key.Name).Value));
+            Shown.Add((name, (long)workspace.CreateState().PositionOf(key.Slot, key.Name).Value));
         }
     }
 }

@@ -10,13 +10,14 @@ namespace Holdfast.Runtime.Durability.Space;
 internal sealed class MemoryReserve
 {
     private const int PartsOfLimit = 4;
+    private const int MovedPartsOfLimit = 8;
     private const long MinBytes = 2 << 20;
 
     private readonly Dictionary<NodeId, (long MaxBytes, long Ceiling)> _nodes = [];
 
     /// <summary>Whether a full node can take a write.</summary>
     /// <param name="node">The fullest node that holds the partition.</param>
-    /// <param name="growthBytes">The net growth that the write causes in the cluster.</param>
+    /// <param name="growthBytes">The net growth that the write causes in the cluster; zero if it mostly moves data.</param>
     /// <param name="engines">How many engines of the cluster admit writes. Each has its own reserve, so they divide the amount.</param>
     public bool Admits(FullestNode node, long growthBytes, int engines)
     {
@@ -25,8 +26,9 @@ internal sealed class MemoryReserve
             _nodes[node.Id] = known = (node.MaxBytes, node.UsedBytes + Math.Max(MinBytes, node.MaxBytes / PartsOfLimit / engines));
         }
 
-        // Data that moves between partitions is counted twice until its transaction has finished.
-        return node.UsedBytes + growthBytes <= known.Ceiling + (growthBytes == 0 ? Limits.MaxSmallBatchBytes : 0);
+        // Moved data may come from other nodes, and is counted twice until its transaction has finished.
+        long movedBytes = growthBytes == 0 ? Math.Max(Limits.MaxSmallBatchBytes, node.MaxBytes / MovedPartsOfLimit) : 0;
+        return node.UsedBytes + growthBytes <= known.Ceiling + movedBytes;
     }
 
     /// <summary>Called when no node is full.</summary>

@@ -112,6 +112,56 @@ public sealed class RemoteKeyTests : IDisposable
         Assert.Equal(content, RunAll(_cluster[0].Engine, [[read]], "{b}to", asBatch: false));
     }
 
+    [Theory]
+    [InlineData("ZRem {a}x member0", "List {a {b", "1")]
+    [InlineData("ZRem {a}x member0", "List {c {d", "0")]
+    [InlineData("ZRemRangeByRank {a}x 0 -1", "List {a {b", "0")]
+    [InlineData("ZAdd {a}x 1 stranger", "ZInterStore {c}out {a}x {b}few", "2")]
+    [InlineData("ZRem {a}x member0", "ZDiffStore {c}out {b}few {a}x", "2")]
+    public void A_listing_or_intersection_after_a_write_does_not_copy_the_collection(string write, string next, string count)
+    {
+        Start();
+        Fill("ZAdd {a}x", static i => $"1 member{i}");
+        _client.Run("SAdd {b}few member0 stranger");
+        _cluster.Steps(1_000);
+        _cluster.Network.Sent.Clear();
+
+        Assert.Equal(count, RunAll(_proxy.Engine, [[write], [next]], "", asBatch: false)[1]);
+
+        Assert.InRange(_cluster.Network.Sent.Sum(frame => frame.Length), 1, Large);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void At_the_memory_limit_a_script_moves_a_backlog_but_does_not_copy_it(bool isRemote)
+    {
+        Start();
+        string[] jobs = [.. Enumerable.Range(0, 200).Select(static i => $"{i}".PadRight(20_000, 'x'))];
+        _client.Run($"ZAdd {{a}}due 1 {string.Join(" 1 ", jobs)}");
+        foreach (TestNode node in _cluster.Nodes)
+        {
+            node.Engine.MemorySettings = node.Engine.MemorySettings with { MaxBytes = 1 << 20 };
+        }
+
+        _cluster.Steps(1_100);
+        IEngine engine = isRemote ? _proxy.Engine : _cluster[0].Engine;
+        Program Migration(int lastRemoved) => new(send =>
+        {
+            send($"ZRemRangeByRank {{a}}due 0 {lastRemoved}");
+            send($"RPush {{b}}ready {string.Join(' ', jobs)}");
+            send($"RPush {{c}}notify {jobs[0]}");
+        })
+        { Rule = FullMemoryRule.JudgesFirstWrite };
+
+        Assert.True(engine.Open(_sink).TryRun(++_lastId, Migration(lastRemoved: 0), [], timeoutMs: 0));
+        _cluster.Until(() => _sink.Find(_lastId) is not null);
+        Assert.Equal(FaultCode.MemoryFull, _sink.Find(_lastId)!.Fault);
+
+        Run(engine, Migration(lastRemoved: -1));
+        Assert.Equal(["0", "200"], _client.Run("ZCard {a}due", "LLen {b}ready"));
+    }
+
     [Fact]
     public void Field_deadlines_survive_a_fetch_in_parts()
     {
@@ -603,6 +653,8 @@ public sealed class RemoteKeyTests : IDisposable
         /// <summary>The expiry of each command.</summary>
         public Expiry Expiry { get; init; }
 
+        public FullMemoryRule Rule { get; init; }
+
         public int Runs { get; private set; }
 
         /// <summary>The cost of the last run's work on its copies.</summary>
@@ -613,9 +665,19 @@ public sealed class RemoteKeyTests : IDisposable
         public void Run(IKeyCopies copies)
         {
             Runs++;
+            copies.SetFullMemoryRule(Rule);
             Results.Clear();
-            body(text => copies.LacksKey ? "Null" : Send(copies, text));
+            body(text => copies.LacksKey ? "Null" : text.Split(' ', 2)[0] == "List" ? Count(copies, text) : Send(copies, text));
             WorkCost = copies.Cost;
+        }
+
+        private string Count(IKeyCopies copies, string listing)
+        {
+            var replies = new ArrayBufferWriter<byte>();
+            copies.CarryOut(Fakes.Requests.Encode(CommandClient.Parse(listing.Split(' '))), replies);
+            _ = Reply.TryRead(replies.WrittenSpan, out Reply reply, out _);
+            Results.Add($"{reply.Number}");
+            return Results[^1];
         }
 
         private string Send(IKeyCopies copies, string text)

@@ -39,6 +39,7 @@ internal sealed class KeyListings(ScriptServices services, KeySources sources, W
     private const int NameCost = 300;
 
     private ArrayBufferWriter<byte>? _page;
+    private List<ScriptKey>? _writtenRemotely;
     private int _maxNames;
     private int _remotePageKeys = FirstRemotePageKeys;
     private int _names;
@@ -66,7 +67,7 @@ internal sealed class KeyListings(ScriptServices services, KeySources sources, W
             return Refuse("scripts can use KEYS and SCAN only after all nodes have been upgraded"u8);
         }
 
-        (_page, _names, _shown) = (_page ?? new(), 0, 0);
+        (_page, _writtenRemotely, _names, _shown) = (_page ?? new(), null, 0, 0);
         _page.ResetWrittenCount();
         long? number = request.Operation == Operation.Scan ? Scan(request) : List(request);
         Cost += (long)_names * NameCost;
@@ -118,6 +119,7 @@ internal sealed class KeyListings(ScriptServices services, KeySources sources, W
             Add(range);
         }
 
+        ShowWrittenRemotely();
         var changed = new ChangedNameVisitor(this, workspace);
         workspace.State?.List(query, ref changed);
         return _shown;
@@ -164,6 +166,7 @@ internal sealed class KeyListings(ScriptServices services, KeySources sources, W
 
         range.To = next == ScanCursor.Zero ? end : next;
         Add(range);
+        ShowWrittenRemotely();
         var changed = new ChangedNameVisitor(this, workspace);
         workspace.State?.Scan(from, range.To, int.MaxValue, ref changed);
         return range.To == ScanCursor.End ? 0 : (long)range.To.Value;
@@ -215,9 +218,25 @@ internal sealed class KeyListings(ScriptServices services, KeySources sources, W
         }
 
         range.Digest += (range.Replica?.Machine.State ?? workspace.CreateState()).Effects.HashOf(name);
-        if (!workspace.HasChanged(name) && !workspace.IsFlushed(name))
+        if (workspace.Find(name) is { Remote.HasWritten: true } key)
+        {
+            (_writtenRemotely ??= []).Add(key);
+        }
+        else if (!workspace.HasChanged(name) && !workspace.IsFlushed(name))
         {
             Show(name, type);
+        }
+    }
+
+    // A request to a leader may pause the run, so it can't be sent while a replica is being listed.
+    private void ShowWrittenRemotely()
+    {
+        foreach (ScriptKey key in _writtenRemotely ?? [])
+        {
+            if (workspace.TypeOfChanged(key) is { } type)
+            {
+                Show(key.Name, type);
+            }
         }
     }
 

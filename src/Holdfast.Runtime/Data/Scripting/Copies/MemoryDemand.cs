@@ -9,12 +9,17 @@ namespace Holdfast.Runtime.Data.Scripting.Copies;
 internal struct MemoryDemand
 {
     private WriteNeed _need;
-    private long _growthBytes;
     private bool _movesData;
     private bool _breaksRule;
 
     /// <summary>The rule for the running script's next write.</summary>
     public FullMemoryRule Rule { get; set; }
+
+    /// <summary>The bytes that the writes have added.</summary>
+    public long AddedBytes { get; set; }
+
+    /// <summary>The bytes that they have removed.</summary>
+    public long RemovedBytes { get; set; }
 
     /// <summary>Counts a request that was executed on the copies, and the bytes that it added. They are negative for a removal.</summary>
     public void Add(in Request request, long addedBytes)
@@ -33,13 +38,15 @@ internal struct MemoryDemand
         Rule = Rule == FullMemoryRule.JudgesFirstWrite ? FullMemoryRule.AllowsGrowth : Rule;
         _need = need > _need ? need : _need;
         _movesData |= movesData;
-        _growthBytes += addedBytes;
+        AddedBytes += Math.Max(0, addedBytes);
+        RemovedBytes += Math.Max(0, -addedBytes);
     }
 
     /// <summary>The claim for a commit of all writes so far. Across partitions, one node can grow although the total doesn't.</summary>
+    /// <remarks>Queues add a little to the jobs that they move. That still counts as a move, or a full queue could not drain.</remarks>
     public readonly MemoryClaim ToClaim(bool isSpread) =>
         _breaksRule ? default
         : _need != WriteNeed.Value && !_movesData ? MemoryClaim.For(_need)
-        : _growthBytes <= 0 && !isSpread ? MemoryClaim.For(WriteNeed.NoValue)
-        : MemoryClaim.OnReserve(_growthBytes);
+        : AddedBytes <= RemovedBytes && !isSpread ? MemoryClaim.For(WriteNeed.NoValue)
+        : MemoryClaim.OnReserve(AddedBytes <= 2 * RemovedBytes ? 0 : AddedBytes - RemovedBytes);
 }

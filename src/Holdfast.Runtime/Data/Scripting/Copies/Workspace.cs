@@ -261,12 +261,13 @@ internal sealed class Workspace : IKeyCopies, IDisposable
     /// <summary>Whether the run has lacked a key.</summary>
     public bool HasMissed(byte[] name) => _byName.GetValueOrDefault(name) is { IsMissed: true };
 
-    /// <summary>The keys that the run has created, changed or deleted. One that has changed at its leader is fetched.</summary>
-    public IEnumerable<ScriptKey> FindChanged()
-    {
-        _remote?.BeforeListing();
-        return Keys.Where(HasChanged);
-    }
+    /// <summary>The keys that the run has created, changed or deleted, here or at their leaders.</summary>
+    public IEnumerable<ScriptKey> FindChanged() => Keys.Where(key => key.Remote is { HasWritten: true } || HasChanged(key));
+
+    /// <summary>The type that such a key has now; null if it is deleted. A remote key stays at its leader.</summary>
+    public KeyType? TypeOfChanged(ScriptKey key) => key.Remote is { HasWritten: true } ? this.Measure(key.Name).Type
+        : State!.TryGet(key.Slot, key.Name, out ValueView value) ? value.Type
+        : null;
 
     /// <summary>Whether a key with this deadline has expired for the run.</summary>
     public bool IsPast(ulong deadlineMs) => deadlineMs != 0 && deadlineMs <= _nowMs;
@@ -316,7 +317,6 @@ internal sealed class Workspace : IKeyCopies, IDisposable
             case Operation.Listeners:
                 return TryQuery(request, out Reply listeners) ? listeners : default;
             case Operation.List or Operation.Scan:
-                _remote?.BeforeListing();
                 return Listings.Execute(request);
             case Operation.Flush or Operation.Listing when ScriptNumber > 1:
                 Problem ??= "a transaction on a whole database runs alone";

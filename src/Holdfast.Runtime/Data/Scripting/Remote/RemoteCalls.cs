@@ -74,8 +74,8 @@ internal sealed class RemoteCalls(ScriptServices services, Workspace workspace)
         MemoryDemand demand = workspace.Demand;
         if (SplitCalls.TryExecute(workspace, operation, services.Options.ResultLimit, out Reply split))
         {
-            demand.Add(operation, addedBytes: KeyRoles.FunctionOf(operation) == Function.JsonMSet ? operation.Value.Length : 0);
-            workspace.Demand = demand;
+            demand.Add(operation, addedBytes: 0);
+            workspace.Demand = demand with { AddedBytes = workspace.Demand.AddedBytes, RemovedBytes = workspace.Demand.RemovedBytes };
             return request.Operation == Operation.Batch
                 ? AsBatchReply(split, request.Flags.HasFlag(RequestFlags.Sequential), operation.Operation.IsWrite())
                 : split;
@@ -96,9 +96,6 @@ internal sealed class RemoteCalls(ScriptServices services, Workspace workspace)
             calls.WholeCounts = null;
         }
     }
-
-    /// <summary>A listing must show which keys the run has deleted, and only the leader knows that of a remote key.</summary>
-    public void BeforeListing() => Keys.ForEach(key => FetchWholeIf(key, key.Remote is { HasWritten: true }));
 
     // The name of an edit's event holds only within its batch, so the two stay together.
     private static bool IsNamedEdit(ReadOnlySpan<byte> operations, out Request edit)
@@ -173,8 +170,9 @@ internal sealed class RemoteCalls(ScriptServices services, Workspace workspace)
         bool isWrite = operation.Operation.IsWrite();
         if (isWrite)
         {
+            // The leader reports the bytes with the script's effects.
             MemoryDemand demand = workspace.Demand;
-            demand.Add(operation, operation.Row().Needs == WriteNeed.Value ? operation.Value.Length : 0);
+            demand.Add(operation, addedBytes: 0);
             workspace.Demand = demand;
             workspace.MarkWritten(key);
         }
@@ -185,6 +183,10 @@ internal sealed class RemoteCalls(ScriptServices services, Workspace workspace)
         workspace.FetchMisses += hasReply ? 0 : 1;
         workspace.AddCost(reply.Payload.Length);
         hasReply = hasReply && (reply.Payload.Length < SharedArrays.MinBytes || workspace.TryPause());
+
+        // A large key that seemed empty would be taken for the smallest source of an intersection, and fetched.
+        hasReply = hasReply
+            || (request.Operation == Operation.Measure && Reply.TryRead(key.Fetched!.Measure, out reply, out _) == OperationStatus.Done);
 
         // Without a better guess, the run continues as if the key were absent.
         return hasReply ? reply : workspace.ExecuteOnCopies(request);

@@ -13,6 +13,7 @@ namespace Holdfast.Runtime.Data.Scripting.Remote;
 /// The leader's side of a <see cref="RemoteKey"/>: serves one <see cref="Operation.Draft"/> and keeps nothing. Consecutive requests with
 /// the same id belong to one script. The payload holds a reply to each request, and one more after each script. That one has the script's
 /// commit operations as its payload, their count as its number, and <see cref="ReplyFlags.More"/> if they depend on the key's deadline.
+/// Its revision and TTL are the bytes that the script has added and removed.
 /// </summary>
 internal sealed class RemoteDraft : DraftJob
 {
@@ -105,7 +106,10 @@ internal sealed class RemoteDraft : DraftJob
             Flags = commit.DependsOnDeadlines ? ReplyFlags.More : ReplyFlags.None,
             Payload = commit.ToOperations(),
             Number = commit.OperationCount,
+            Revision = new Revision((ulong)workspace.Demand.AddedBytes),
+            TimeToLiveMs = (ulong)workspace.Demand.RemovedBytes,
         }.Write(_replies);
+        workspace.Demand = default;
         workspace.BeginScript();
     }
 }
