@@ -29,6 +29,9 @@ internal sealed class CommandTranslator(PlantedBugs bugs)
     /// <summary>The result limit of the partition's smallest replica; zero for that of this node.</summary>
     public int ReplicaResultLimit { get; set; }
 
+    /// <summary>Set by a leader. Without it, an <see cref="AbsentSince"/> requires only that its key is absent.</summary>
+    public AbsentSince? Absences { get; init; }
+
     /// <summary>Encodes the command that a write asks for.</summary>
     /// <param name="request">The write.</param>
     /// <param name="slot">Its key's slot.</param>
@@ -163,6 +166,7 @@ internal sealed class CommandTranslator(PlantedBugs bugs)
         _batch.Reset(batch.Mode);
         for (; Request.TryRead(rest, out Request operation, out int consumed) == OperationStatus.Done; rest = rest[consumed..])
         {
+            Absences?.Resolve(ref operation);
             Command command = operation.Operation == Operation.Effects
                 ? Command.Effects(default)
                 : CommandOf(operation, SlotOf(operation, partitionBy), partitionBy);
@@ -202,6 +206,7 @@ internal sealed class CommandTranslator(PlantedBugs bugs)
         ReadOnlySpan<byte> rest = effects.Operations;
         for (; Request.TryRead(rest, out Request operation, out int consumed) == OperationStatus.Done; rest = rest[consumed..])
         {
+            Absences?.Resolve(ref operation);
             StoredBatch.Write(CommandOf(operation, SlotOf(operation, partitionBy), partitionBy), output);
         }
 

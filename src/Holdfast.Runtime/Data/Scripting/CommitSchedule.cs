@@ -29,7 +29,7 @@ internal sealed class CommitSchedule(ScriptServices services)
     /// <summary>Whether the current attempt is scheduled.</summary>
     public bool IsActive => _delayMs > 0;
 
-    /// <summary>The time of the attempt's runs and commit, in Unix ms; zero if it is not scheduled, or has not run yet.</summary>
+    /// <summary>The time of the attempt's runs and commit, in Unix ms; zero unless its last run was scheduled and in time.</summary>
     public ulong TimeMs { get; private set; }
 
     /// <summary>Whether <see cref="TimeMs"/> is still in the future.</summary>
@@ -65,13 +65,15 @@ internal sealed class CommitSchedule(ScriptServices services)
     /// <summary>Returns the time of a run that starts now.</summary>
     public ulong BeginRun()
     {
-        if (TimeMs == 0)
+        ulong nowMs = services.Clock.UnixMs;
+        if (!IsActive || _runStartMs == 0)
         {
-            _runStartMs = services.Clock.UnixMs;
-            TimeMs = IsActive ? _runStartMs + _delayMs : 0;
+            (_runStartMs, TimeMs) = (nowMs, IsActive ? nowMs + _delayMs : 0);
         }
 
-        return Math.Max(TimeMs, _runStartMs);
+        // A run at a time that has passed could read keys that were written later.
+        TimeMs = TimeMs < nowMs ? 0 : TimeMs;
+        return Math.Max(TimeMs, nowMs);
     }
 
     /// <summary>Takes the earliest deadline that a run has seen, and the number of its keys.</summary>

@@ -1,5 +1,4 @@
 using Holdfast.Api;
-using Holdfast.Consensus;
 using Holdfast.Keyspace;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Groups;
@@ -64,22 +63,13 @@ internal sealed class KeyReadiness(ScriptServices services, TransactionAge age, 
         var search = new WriteSearch(keys.GetAlternateLookup<ReadOnlySpan<byte>>());
         foreach (PartitionReplica replica in _replicas.Keys)
         {
-            bool hasPending = replica.Serves && replica.StateIndex < replica.Raft.LastIndex;
-            foreach (ref readonly Entry entry in hasPending ? replica.Raft.EntriesFrom(replica.StateIndex.Next).Span : default)
+            if (replica.Serves && (!PendingNames.TryVisit(replica, ref search) || search.IsFound))
             {
-                if (entry.CompletesCommand())
-                {
-                    return true;
-                }
-
-                if (entry.Kind == EntryKind.Command && !search.IsFound)
-                {
-                    StoredNames.VisitEntry(entry.Data.Span, ref search);
-                }
+                return true;
             }
         }
 
-        return search.IsFound;
+        return false;
     }
 
     /// <summary>Holds back younger writes to the keys that are led here, and waits for those that are proposed already.</summary>

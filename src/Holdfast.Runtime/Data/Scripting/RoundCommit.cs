@@ -7,6 +7,7 @@ using Holdfast.Buffers;
 using Holdfast.Keyspace;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Control.Time;
+using Holdfast.Runtime.Data.Groups;
 using Holdfast.Runtime.Data.Scripting.Copies;
 using Holdfast.Runtime.Data.Transactions;
 
@@ -78,6 +79,9 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
 
     /// <summary>Whether the batch fails if a key that one script wrote expires before the next script's change is applied.</summary>
     public bool DependsOnDeadlines { get; private set; }
+
+    /// <summary>Whether it has an <see cref="AbsentSince"/>, which also fails if very many other keys expire before it.</summary>
+    public bool ChecksExpiries { get; private set; }
 
     /// <summary>Whether the batch is a transaction over several partitions.</summary>
     public bool IsSpread => _used.Count > 1 || OnDatabases is not null;
@@ -299,6 +303,7 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
             AddNotify(copy.Destination, NotifyCall.Of(copy.Destination.Name, noEvent, operations: 1));
             Add(copy.Source, new Request { Operation = Operation.Copy, Key = copy.Source.Name, Value = copy.Destination.Name });
             DependsOnDeadlines |= copy.Source.IsWritten;
+            copy.Destination.IsWritten = true;
         }
     }
 
@@ -350,6 +355,12 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
         ulong deadlineMs = DeadlineInPartition(key, now.DeadlineMs);
         var change = new Request { Operation = exists ? Operation.Put : Operation.Delete, Key = key.Name };
         change.Argument = isTransient ? AbsenceMark.Argument : 0;
+        if (key is { IsWritten: false, IsFlushed: false } && key.Revision == Revision.None && exists && IsShortLived(now))
+        {
+            (key.IsChecked, key.AbsentSinceMs) = (false, Math.Max(workspace.NowMs, key.PartitionMs));
+            ChecksExpiries = true;
+        }
+
         key.IsWritten = true;
         if (exists && now.Type == KeyType.String && _mayNest && now.Value.Length > MaxWholeStringBytes)
         {
@@ -403,6 +414,9 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
         (key.Committed, key.MayExpire, hasWritten) = (now.Revision, deadlineMs != 0, true);
         return true;
     }
+
+    // A longer lifetime can't begin and end while a commit is in flight.
+    private bool IsShortLived(in ValueView value) => _mayNest && value.EndMs != 0 && value.EndMs <= workspace.NowMs + MaxRunAgeMs;
 
     // False if the string has to be logged whole.
     private bool TryAddOverwrites(ScriptKey key, [DisallowNull] CollectionLogs? logs, int length, ulong deadlineMs)
@@ -483,7 +497,7 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
 
         key.IsChecked = true;
         operation.Flags = key.Revision == Revision.None ? RequestFlags.IfAbsent : RequestFlags.IfRevision;
-        operation.Revision = key.Revision;
+        operation.Revision = key.AbsentSinceMs is { } sinceMs ? AbsentSince.Encode(sinceMs) : key.Revision;
         return true;
     }
 

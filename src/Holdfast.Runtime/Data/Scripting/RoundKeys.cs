@@ -51,6 +51,9 @@ internal sealed class RoundKeys(
         : _hasRun ? 0
         : Math.Max(_sources?.LastReplyMicros ?? 0, _remote?.LastQueuedMicros ?? 0);
 
+    /// <summary>Whether the attempt waits for an older round that has reserved its keys.</summary>
+    public bool IsQueued => _readiness!.IsBehindOlder || _remote is { IsWaiting: true, LastQueuedMicros: > 0 };
+
     /// <inheritdoc cref="KeySources.HasFetchedData"/>
     public bool HasFetchedData => _sources!.HasFetchedData;
 

@@ -13,17 +13,17 @@ namespace Holdfast.Runtime.Data.Scripting;
 /// <param name="calls">The calls, in the order of their arrival.</param>
 /// <param name="number">Rises from one round to the next.</param>
 /// <param name="putBack">Takes calls that have had no effect, for the next round of their line.</param>
-internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> calls, ulong number, Action<List<ScriptCall>> putBack)
-    : IDisposable
+/// <param name="timer">Starts with the round.</param>
+internal sealed class ScriptRound(
+    ScriptServices services, List<ScriptCall> calls, ulong number, Action<List<ScriptCall>> putBack, RoundTimer timer) : IDisposable
 {
-    /// <summary>After this time a round no longer holds up its line.</summary>
-    private const long SlowMicros = 250_000;
     private const int MaxRestMicros = 20_000;
     private const int MaxScripts = 1_024;
     private const int PromptAttempts = 3;
 
     /// <summary>Finding undeclared keys and fetching the large ones takes two discarded runs, and as many again after a wait.</summary>
     private const int MaxSharedDiscards = 4;
+    private const int MaxAdvancingDiscards = 4 * MaxSharedDiscards;
 
     /// <summary>In estimated nanoseconds. A script that costs more starts again in slices (docs/adr/0060).</summary>
     private const long MaxShortScriptCost = 20_000_000;
@@ -33,7 +33,7 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
     private readonly DraftJob? _job = calls[0].Job;
     private readonly TransactionAge _age = calls[0].Job?.Age ?? services.Ages.Next();
     private readonly CommitSchedule _schedule = calls[0].Job?.Schedule ?? new(services);
-    private long _slowMicros = services.NowMicros + SlowMicros;
+    private long _settledMicros;
     private Phase _phase;
     private long _deadlineMicros = calls.Min(static call => call.DeadlineMicros);
     private long _attemptMicros;
@@ -77,6 +77,9 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
     public bool HoldsLine => _phase is not (Phase.Confirming or Phase.Done) && !IsSlow && !_memory.IsWaiting
         && (_long is null || _phase == Phase.Settling);
 
+    /// <inheritdoc cref="RoundTimer.TookLong"/>
+    public bool TookLong => _long is null && timer.TookLong;
+
     private RoundKeys Keys => field ??= new RoundKeys(services, number, _age, calls, _memory, _schedule);
 
     private bool HasForwardedCall => calls.Exists(static call => !call.Origin.IsNone);
@@ -84,10 +87,10 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
     /// <summary>Whether another node's queue may be stuck behind this round, which must then not wait for queued commits.</summary>
     private bool MayBlockQueue => HasForwardedCall || _job is { TakeCommit: not null };
 
-    private bool IsSlow => services.NowMicros >= _slowMicros;
+    private bool IsSlow => _phase == Phase.Settling ? services.NowMicros >= _settledMicros : timer.IsSlow;
 
     /// <summary>How long an attempt holds up writes. Repeated conflicts show that commits take longer here, so it grows.</summary>
-    private long HoldMicros => SlowMicros << Math.Clamp(_conflicts - PromptAttempts, 0, 3);
+    private long HoldMicros => RoundTimer.SlowMicros << Math.Clamp(_conflicts - PromptAttempts, 0, 3);
 
     /// <summary>Takes the next steps that are possible. Returns whether it has run scripts or ended.</summary>
     public bool Advance()
@@ -157,6 +160,11 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
 
         bool hasRun = _phase == Phase.Waiting && TryRun();
         hasRun |= _phase == Phase.Running && TryFinishSlices();
+        bool awaitsTurn = _phase == Phase.Waiting && (timer.IsCongested || _attempts > 1) && Keys.IsQueued;
+        if ((hasRun && _discards <= MaxAdvancingDiscards) || awaitsTurn || _phase == Phase.Committing)
+        {
+            timer.NoteProgress();
+        }
 
         // The reservations end only if the attempt is stuck. Otherwise the next holder would start, and one of them run in vain.
         _progressMicros = Math.Max(_progressMicros, _schedule.IsPending ? services.NowMicros : Keys.LastProgressMicros);
@@ -301,7 +309,7 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
     private void Finish(RoundRun run, Workspace workspace)
     {
         _memory.ReleaseRun();
-        _schedule.EndRun(workspace.FirstDeadlineMs, workspace.Keys.Count);
+        _schedule.EndRun(run.Commit.ChecksExpiries && _conflicts > 1 ? 0 : workspace.FirstDeadlineMs, workspace.Keys.Count);
         if (Keys.LacksMemory)
         {
             AwaitMemory();
@@ -324,6 +332,7 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
             return;
         }
 
+        _discards = 0;
         if (run.Failure is var (failed, fault, detail) && TryRemoveFailed(failed, fault, detail, workspace))
         {
             return;
@@ -588,8 +597,8 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
         {
             if (services.Table.LocalReplica(services.PartitionOf(services.SlotOf(key))) is { } replica)
             {
-                (_phase, _slowMicros) = (Phase.Settling, services.NowMicros + SlowMicros);
-                (_settling ??= new KeyReadiness(services, _age, _slowMicros)).Add(key, replica);
+                (_phase, _settledMicros) = (Phase.Settling, services.NowMicros + RoundTimer.SlowMicros);
+                (_settling ??= new KeyReadiness(services, _age, _settledMicros)).Add(key, replica);
             }
         }
     }
@@ -638,7 +647,7 @@ internal sealed class ScriptRound(ScriptServices services, List<ScriptCall> call
     // A partition that is slow, or has a stuck lock, must not stall the scripts that don't use it.
     private void ReleaseBystanders()
     {
-        if (IsSlow && !_hasSplit)
+        if (timer.IsStuck && !_hasSplit)
         {
             _hasSplit = true;
             SplitByPartition();

@@ -273,7 +273,9 @@ internal sealed class ScriptRunner : IDisposable
 
     private ScriptRound StartRound(Line line)
     {
-        line.Round = new ScriptRound(_services, line.TakeRound(), _services.NextRound(), line.PutBack);
+        var timer = new RoundTimer(_services, isCongested: line.Round is { TookLong: true });
+        List<ScriptCall> calls = line.TakeRound(timer.IsCongested ? RoundTimer.MaxMicros : MaxDeadlineSpreadMicros);
+        line.Round = new ScriptRound(_services, calls, _services.NextRound(), line.PutBack, timer);
         _rounds.Add(line.Round);
         return line.Round;
     }
@@ -321,12 +323,12 @@ internal sealed class ScriptRunner : IDisposable
         }
 
         /// <summary>Takes the calls of the next round.</summary>
-        public List<ScriptCall> TakeRound()
+        public List<ScriptCall> TakeRound(long maxSpreadMicros)
         {
             int count = 1;
             _origins.Clear();
             _origins.Add((Calls[0].Origin.Session, Calls[0].Origin.Sequence));
-            while (count < Math.Min(Calls.Count, MaxCallsPerRound) && MayJoin(Calls[count]))
+            while (count < Math.Min(Calls.Count, MaxCallsPerRound) && MayJoin(Calls[count], maxSpreadMicros))
             {
                 count++;
             }
@@ -337,8 +339,8 @@ internal sealed class ScriptRunner : IDisposable
         }
 
         // A round's commit has the earliest of its deadlines, and would fail with two receipts for one call.
-        private bool MayJoin(ScriptCall call) => !Calls[0].RunsAlone && !call.RunsAlone
-            && Math.Abs(call.DeadlineMicros - Calls[0].DeadlineMicros) <= MaxDeadlineSpreadMicros
+        private bool MayJoin(ScriptCall call, long maxSpreadMicros) => !Calls[0].RunsAlone && !call.RunsAlone
+            && Math.Abs(call.DeadlineMicros - Calls[0].DeadlineMicros) <= maxSpreadMicros
             && (call.Origin.IsNone || _origins.Add((call.Origin.Session, call.Origin.Sequence)));
 
         private void Enlist()

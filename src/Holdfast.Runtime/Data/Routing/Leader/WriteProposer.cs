@@ -20,7 +20,7 @@ internal sealed class WriteProposer(RequestPathSetup setup, ReplyRoom replyRoom,
     private const int CommandSlackBytes = 512;
 
     private readonly PooledBuffer _command = new(leastBytes: 1024, keptBytes: 64 * 1024);
-    private readonly CommandTranslator _translator = new(setup.Options.Bugs);
+    private readonly CommandTranslator _translator = new(setup.Options.Bugs) { Absences = new(setup.WallClock) };
     private readonly int _maxEntryBytes = setup.Options.MaxEntryBytes;
 
     /// <summary>
@@ -217,7 +217,9 @@ internal sealed class WriteProposer(RequestPathSetup setup, ReplyRoom replyRoom,
         _translator.AheadMs = replica.AheadMs;
         _translator.ReplicaResultLimit = setup.Admission.Buffers.ResultLimitOf(replica);
         ulong stampMs = request.TimeMs != 0 ? request.TimeMs : isStamped ? setup.WallClock.UnixMs : 0;
+        _translator.Absences!.Begin(replica);
         _translator.Translate(request, write.Slot, setup.Table.PartitionBy, stampMs, replica.Machine.State, output, start);
+        _translator.Absences.End();
     }
 
 #if !SHIPPING

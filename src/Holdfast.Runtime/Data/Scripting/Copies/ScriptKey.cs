@@ -74,6 +74,9 @@ internal sealed class ScriptKey(byte[] name, Slot slot, PartitionId partition)
     /// <summary>Whether the commit has a condition on <see cref="Revision"/>.</summary>
     public bool IsChecked { get; set; }
 
+    /// <summary>The time of that condition, if it is an <see cref="AbsentSince"/>.</summary>
+    public ulong? AbsentSinceMs { get; set; }
+
     /// <summary>Whether the commit changes it, or at least ends its mark.</summary>
     public bool IsWritten { get; set; }
 
