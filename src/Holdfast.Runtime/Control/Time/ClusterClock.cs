@@ -18,6 +18,7 @@ internal sealed class ClusterClock
     public const long ToleranceMs = 1_000;
 
     private const ulong MaxGroupLagMs = 1_000;
+    private const long MinStepMs = 100;
     private const long SlewDivisor = 10;
 
     /// <summary>How long a node that starts waits for the last clocks once it has heard most, in case one of those is wrong.</summary>
@@ -112,6 +113,14 @@ internal sealed class ClusterClock
         {
             // A busy node gets here many times per ms.
             return;
+        }
+
+        if (unixMs <= OwnMs - MinStepMs)
+        {
+            foreach (PeerClock peer in _peers.Values)
+            {
+                peer.ExpectStepBack(nowMicros / 1_000);
+            }
         }
 
         _ownOffsetMs = unixMs - (nowMicros / 1_000);

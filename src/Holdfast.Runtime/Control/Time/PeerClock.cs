@@ -16,6 +16,7 @@ internal sealed class PeerClock
     private long _sentMs;
     private long _arrivedMs;
     private long _countedMs;
+    private long _uncorrectedUntilMs;
     private long _minDelayMs = long.MaxValue;
     private int _arrivals;
 
@@ -26,10 +27,14 @@ internal sealed class PeerClock
 
     public bool IsFresh(long nowMs) => nowMs - _arrivedMs <= FreshMs;
 
+    /// <summary>This node's clock was set back. The other's may follow, which would look like a delay.</summary>
+    public void ExpectStepBack(long nowMs) => _uncorrectedUntilMs = nowMs + FreshMs;
+
     /// <summary>Takes a report, with a monotonic time that is not before its arrival.</summary>
     public void Add(long unixMs, long clusterMs, long nowMs)
     {
         long delayMs = clusterMs != 0 && ClusterOffsetMs is { } clusterOffsetMs && Math.Abs(unixMs - _sentMs) <= FreshMs
+            && nowMs >= _uncorrectedUntilMs
             ? Math.Max(0, Math.Min(nowMs + WallOffsetMs - unixMs, nowMs + clusterOffsetMs - clusterMs))
             : 0;
         delayMs -= TakeDrift(delayMs, nowMs);

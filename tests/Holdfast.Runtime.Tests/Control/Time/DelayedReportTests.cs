@@ -40,6 +40,20 @@ public sealed class DelayedReportTests
     }
 
     [Fact]
+    public void All_nodes_follow_when_their_clocks_are_set_back_one_after_another()
+    {
+        using var cluster = TestCluster.Formed(nodes: 3, partitions: 1);
+        cluster.Steps(3_000);
+
+        cluster[0].ClockSetByMs = -800;
+        cluster.Steps(1_100);
+        cluster[1].ClockSetByMs = cluster[2].ClockSetByMs = -800;
+        cluster.Steps(1_100);
+
+        Assert.All(cluster.Nodes, node => Assert.InRange(node.Engine.ClusterMs - Epoch - cluster.NowMs, -803, -800));
+    }
+
+    [Fact]
     public void A_clock_that_runs_slower_is_followed()
     {
         var peer = new PeerClock();
