@@ -15,16 +15,17 @@ internal sealed class AbsentSince(ClusterClock clock)
     private const ulong Marker = 1UL << 63;
 
     private PartitionReplica? _leader;
-    private HashSet<byte[]>? _pendingKeys;
+    private HashSet<int>? _pendingHashes;
     private bool _hasUnknownPending;
+    private bool _isScheduled;
 
     /// <summary>The revision that adds a time to <see cref="RequestFlags.IfAbsent"/>. Older nodes ignore it.</summary>
     public static Revision Encode(ulong timeMs) => new(Marker | timeMs);
 
     /// <summary>Starts a command of this replica.</summary>
-    public void Begin(PartitionReplica leader) => _leader = leader;
+    public void Begin(PartitionReplica leader, bool isScheduled) => (_leader, _isScheduled) = (leader, isScheduled);
 
-    public void End() => (_leader, _pendingKeys) = (null, null);
+    public void End() => (_leader, _pendingHashes) = (null, null);
 
     /// <summary>
     /// If an operation has this condition and it may not hold, replaces it with one that fails on every replica. The command is still
@@ -48,23 +49,24 @@ internal sealed class AbsentSince(ClusterClock clock)
 
     private bool MayHavePendingWrite(PartitionReplica leader, ReadOnlySpan<byte> key)
     {
-        if (_pendingKeys is null)
+        if (_pendingHashes is null)
         {
-            var collector = new WrittenKeys(_pendingKeys = new(BytesComparer.Instance));
+            var collector = new WrittenKeys(_pendingHashes = []);
             _hasUnknownPending = !PendingNames.TryVisit(leader, ref collector);
         }
 
-        return _hasUnknownPending || _pendingKeys.GetAlternateLookup<ReadOnlySpan<byte>>().Contains(key)
+        // A scheduled commit has the time of its run. It is the last resort, and large writes of other keys must not starve it.
+        return (_hasUnknownPending && !_isScheduled) || _pendingHashes.Contains(BytesComparer.Instance.GetHashCode(key))
             || leader.Machine.State.Locks.OldestInTheWay(key, writes: false) is not null;
     }
 
-    private readonly struct WrittenKeys(HashSet<byte[]> keys) : INameVisitor
+    private readonly struct WrittenKeys(HashSet<int> hashes) : INameVisitor
     {
         public void Visit(ReadOnlySpan<byte> name, bool isWritten)
         {
             if (isWritten)
             {
-                keys.Add(name.ToArray());
+                hashes.Add(BytesComparer.Instance.GetHashCode(name));
             }
         }
 

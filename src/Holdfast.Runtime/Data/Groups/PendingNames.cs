@@ -11,19 +11,16 @@ internal static class PendingNames
         where TVisitor : INameVisitor
     {
         bool hasPending = leader.StateIndex < leader.Raft.LastIndex;
+        bool knowsAll = true;
         foreach (ref readonly Entry entry in hasPending ? leader.Raft.EntriesFrom(leader.StateIndex.Next).Span : default)
         {
-            if (entry.CompletesCommand())
-            {
-                return false;
-            }
-
+            knowsAll &= !entry.CompletesCommand();
             if (entry.Kind == EntryKind.Command)
             {
                 StoredNames.VisitEntry(entry.Data.Span, ref visitor);
             }
         }
 
-        return true;
+        return knowsAll;
     }
 }

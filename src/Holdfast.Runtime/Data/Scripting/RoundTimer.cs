@@ -10,23 +10,25 @@ internal sealed class RoundTimer(ScriptServices services, bool isCongested)
 {
     public const long SlowMicros = 250_000;
 
-    /// <summary>Progress counts for at most this long.</summary>
+    /// <summary>The longest time for which a round holds a congested line.</summary>
     public const long MaxMicros = 2_000_000;
 
     private readonly long _startMicros = services.NowMicros;
+    private long _activeMicros = services.NowMicros;
     private long _progressMicros = services.NowMicros;
 
     public bool IsCongested => isCongested;
 
     /// <summary>Whether the next round of the line may start. A single slow round must not delay the scripts behind it.</summary>
-    public bool IsSlow => isCongested ? IsStuck : services.NowMicros - _startMicros >= SlowMicros;
+    public bool IsSlow => IsStuck || services.NowMicros - _startMicros >= (isCongested ? MaxMicros : SlowMicros);
 
     /// <summary>Whether the round should release the scripts that don't need what it waits for.</summary>
     public bool IsStuck => services.NowMicros - _progressMicros >= SlowMicros;
 
-    /// <summary>Whether the round was still advancing after half of <see cref="SlowMicros"/>.</summary>
-    public bool TookLong => _progressMicros - _startMicros >= SlowMicros / 2;
+    /// <summary>Whether the round has lately been active for half of <see cref="SlowMicros"/> or more.</summary>
+    public bool TookLong => _activeMicros - _startMicros >= SlowMicros / 2 && services.NowMicros - _activeMicros < MaxMicros;
 
-    /// <summary>The round has run, is committing, or is waiting for its turn.</summary>
-    public void NoteProgress() => _progressMicros = Math.Min(services.NowMicros, _startMicros + MaxMicros);
+    /// <summary>Called in each turn of the round. It makes progress when it runs, commits, or waits for older rounds.</summary>
+    public void Advance(bool hasProgress) =>
+        (_activeMicros, _progressMicros) = (services.NowMicros, hasProgress ? services.NowMicros : _progressMicros);
 }

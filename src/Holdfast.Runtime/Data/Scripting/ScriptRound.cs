@@ -161,10 +161,7 @@ internal sealed class ScriptRound(
         bool hasRun = _phase == Phase.Waiting && TryRun();
         hasRun |= _phase == Phase.Running && TryFinishSlices();
         bool awaitsTurn = _phase == Phase.Waiting && (timer.IsCongested || _attempts > 1) && Keys.IsQueued;
-        if ((hasRun && _discards <= MaxAdvancingDiscards) || awaitsTurn || _phase == Phase.Committing)
-        {
-            timer.NoteProgress();
-        }
+        timer.Advance(hasProgress: (hasRun && _discards <= MaxAdvancingDiscards) || awaitsTurn || _phase == Phase.Committing);
 
         // The reservations end only if the attempt is stuck. Otherwise the next holder would start, and one of them run in vain.
         _progressMicros = Math.Max(_progressMicros, _schedule.IsPending ? services.NowMicros : Keys.LastProgressMicros);

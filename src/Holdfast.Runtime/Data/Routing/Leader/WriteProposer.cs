@@ -217,7 +217,7 @@ internal sealed class WriteProposer(RequestPathSetup setup, ReplyRoom replyRoom,
         _translator.AheadMs = replica.AheadMs;
         _translator.ReplicaResultLimit = setup.Admission.Buffers.ResultLimitOf(replica);
         ulong stampMs = request.TimeMs != 0 ? request.TimeMs : isStamped ? setup.WallClock.UnixMs : 0;
-        _translator.Absences!.Begin(replica);
+        _translator.Absences!.Begin(replica, isScheduled: request.TimeMs != 0);
         _translator.Translate(request, write.Slot, setup.Table.PartitionBy, stampMs, replica.Machine.State, output, start);
         _translator.Absences.End();
     }
