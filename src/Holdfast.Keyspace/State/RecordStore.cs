@@ -369,6 +369,7 @@ internal sealed class RecordStore
         Cuts.EndAll();
         Tables.Close();
         History.Dispose();
+        Expired.Recent.Close();
         _shown = Record.None;
     }
 

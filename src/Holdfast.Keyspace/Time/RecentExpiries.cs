@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Holdfast.Primitives;
 
 namespace Holdfast.Keyspace;
@@ -6,41 +7,44 @@ namespace Holdfast.Keyspace;
 /// The deadlines of the keys that have expired last, which are no longer stored. Not replicated: an answer may be too late, but is never
 /// too early.
 /// </summary>
-internal sealed class RecentExpiries(SipHash13 hasher, ulong startMs)
+internal sealed unsafe class RecentExpiries(SipHash13 hasher, ulong startMs)
 {
-    /// <summary>At least so many keys are remembered, unless they expired more than <see cref="KeptMs"/> ago.</summary>
-    public const int KeptKeys = 1_900;
+    public const int KeptKeys = 2_048;
 
-    public const ulong KeptMs = 10_000;
-
-    // Two generations, by the hashes of their keys.
-    private Dictionary<ulong, ulong> _newer = [];
-    private Dictionary<ulong, ulong> _older = [];
-
-    // The latest deadline so far, before the newer generation, and before the older one.
-    private ulong _latestMs = startMs;
-    private ulong _olderMs = startMs;
+    // A ring of key hashes, followed by their deadlines. Null until a key expires.
+    private ulong* _ring;
+    private int _next;
     private ulong _forgottenMs = startMs;
+
+    private Span<ulong> Hashes => _ring is null ? default : new(_ring, KeptKeys);
+
+    private Span<ulong> Deadlines => new(_ring + KeptKeys, KeptKeys);
 
     public void Add(ReadOnlySpan<byte> key, ulong deadlineMs)
     {
-        if (_newer.Count >= KeptKeys || _latestMs - _olderMs >= KeptMs)
-        {
-            (_newer, _older, _forgottenMs, _olderMs) = (_older, _newer, _olderMs, _latestMs);
-            _newer.Clear();
-            _newer.TrimExcess(2 * _older.Count);
-        }
-
-        ulong hash = HashOf(key);
-        _newer[hash] = Math.Max(deadlineMs, _newer.GetValueOrDefault(hash));
-        _latestMs = Math.Max(_latestMs, deadlineMs);
+        _ring = _ring is null ? (ulong*)NativeMemory.AllocZeroed(2 * KeptKeys, sizeof(ulong)) : _ring;
+        _forgottenMs = Math.Max(_forgottenMs, Deadlines[_next]);
+        (Hashes[_next], Deadlines[_next]) = (HashOf(key), deadlineMs);
+        _next = (_next + 1) % KeptKeys;
     }
 
     /// <summary>The latest time at which a key may have expired.</summary>
     public ulong LatestOf(ReadOnlySpan<byte> key)
     {
-        ulong hash = HashOf(key);
-        return Math.Max(_forgottenMs, Math.Max(_newer.GetValueOrDefault(hash), _older.GetValueOrDefault(hash)));
+        (ulong hash, ulong latestMs) = (HashOf(key), _forgottenMs);
+        for (int i = Hashes.LastIndexOf(hash); i >= 0; i = Hashes[..i].LastIndexOf(hash))
+        {
+            latestMs = Math.Max(latestMs, Deadlines[i]);
+        }
+
+        return latestMs;
+    }
+
+    /// <summary>Frees its memory when the keyspace closes.</summary>
+    public void Close()
+    {
+        NativeMemory.Free(_ring);
+        _ring = null;
     }
 
     private ulong HashOf(ReadOnlySpan<byte> key) => KeyPlace.Of(hasher, default, key).Hash;
