@@ -164,13 +164,27 @@ public sealed partial class EventLoop : IDisposable
         Invariant.Require(thread == NotStarted || thread == Environment.CurrentManagedThreadId, "the loop's own thread alone touches what is on it");
     }
 
+    /// <summary>
+    /// Called between taking an input and handling it. The input may have been sent after the last reading of the clock, for example
+    /// while the process was paused, and its TTLs must not start before that.
+    /// </summary>
+    internal void RefreshTime()
+    {
+        long nowMicros = ReadClock();
+        if (nowMicros - NowMicros >= MaxTimeLagMicros)
+        {
+            NowMicros = nowMicros;
+            _task?.Begin(nowMicros);
+        }
+    }
+
     private static long ReadClock() => System.Diagnostics.Stopwatch.GetTimestamp() / (System.Diagnostics.Stopwatch.Frequency / 1_000_000);
 
     private void Iterate()
     {
         DispatchAll(Wait());
         RedeliverResumed();
-        _posted.Run();
+        _posted.Run(this);
         _timers.RunDue(NowMicros);
         if (_task is not null)
         {
@@ -203,12 +217,6 @@ public sealed partial class EventLoop : IDisposable
                 Poller.Dispatch(i);
                 endMicros = ReadClock();
                 CheckForStall(endMicros);
-                if (endMicros - NowMicros >= MaxTimeLagMicros)
-                {
-                    // The next socket may have requests that were sent meanwhile. Their TTLs must not start before that.
-                    NowMicros = endMicros;
-                    _task?.Begin(NowMicros);
-                }
             }
 
             ready = ready > 1 && ++round < MaxRounds && endMicros - startMicros < MaxRepeatedRoundMicros ? Poller.Wait(0) : 0;

@@ -145,13 +145,9 @@ public sealed partial class LoopConnection
 
     private int Receive(Memory<byte> buffer)
     {
-        if (_channel is null)
-        {
-            return TcpSocket.Receive(_fd, buffer.Span);
-        }
-
-        int received = _channel.Receive(_fd, buffer);
-        if (_channel.HasOutput && _state == State.Open)
+        int received = _channel is null ? TcpSocket.Receive(_fd, buffer.Span) : _channel.Receive(_fd, buffer);
+        Loop.RefreshTime();
+        if (_channel is { HasOutput: true } && _state == State.Open)
         {
             // Its own answer, as in a handshake.
             MarkDirty();
@@ -174,7 +170,7 @@ public sealed partial class LoopConnection
         Span<byte> buffer = shared.Span;
         _input.Bytes.CopyTo(buffer);
         ReadOnlySpan<byte> all = buffer[..(held + received)];
-        int consumed = all.Length >= _awaited ? Deliver(all) : 0;
+        int consumed = all.Length >= _awaited && WantsDelivery ? Deliver(all) : 0;
         if (_state == State.Open)
         {
             _input.Replace(all[consumed..]);

@@ -43,10 +43,11 @@ internal sealed class PostedWork(Poller poller)
 
     internal void Awake() => Volatile.Write(ref _sleeping, 0);
 
-    internal void Run()
+    internal void Run(EventLoop loop)
     {
         for (int i = 0; i < MaxPerIteration && _queue.TryDequeue(out ILoopWork? work); i++)
         {
+            loop.RefreshTime();
             work.Execute();
         }
     }

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Diagnostics;
 using System.Net.Sockets;
 using Holdfast.Net.Listening;
 using Holdfast.Net.Loop;
@@ -60,6 +61,29 @@ public sealed class WorkTests
         test.OnLoop(() => test.Loop.SetTask(task));
         Eventually.True(() => task.Runs >= 50, "the task runs by itself");
         Assert.False(task.WentBack);
+    }
+
+    [Fact]
+    public void Work_that_is_posted_during_a_pause_sees_a_time_after_the_pause()
+    {
+        using var test = new TestLoop();
+        using var hasRun = new ManualResetEventSlim();
+        long elapsedMicros = 0;
+
+        test.OnLoop(() =>
+        {
+            long startMicros = test.Loop.NowMicros;
+            long start = Stopwatch.GetTimestamp();
+            SpinWait.SpinUntil(() => Stopwatch.GetElapsedTime(start).TotalMicroseconds > 5_000);
+            test.Loop.Post(new ActionWork(() =>
+            {
+                elapsedMicros = test.Loop.NowMicros - startMicros;
+                hasRun.Set();
+            }));
+        });
+
+        Eventually.Set(hasRun, "the work runs");
+        Assert.InRange(elapsedMicros, 5_000, long.MaxValue);
     }
 
     [Fact]
