@@ -19,7 +19,9 @@ internal sealed class AbsentSince(ClusterClock clock)
     private bool _hasUnknownPending;
     private bool _isScheduled;
 
-    /// <summary>The revision that adds a time to <see cref="RequestFlags.IfAbsent"/>. Older nodes ignore it.</summary>
+    /// <summary>
+    /// The revision that adds a time to <see cref="RequestFlags.IfAbsent"/>, or to a plain check that follows it. Older nodes ignore it.
+    /// </summary>
     public static Revision Encode(ulong timeMs) => new(Marker | timeMs);
 
     /// <summary>Starts a command of this replica.</summary>
@@ -33,7 +35,9 @@ internal sealed class AbsentSince(ClusterClock clock)
     /// </summary>
     public void Resolve(ref Request operation)
     {
-        if (operation is { Revision.Value: >= Marker, Flags: RequestFlags.IfAbsent } && MayFail(_leader!, operation))
+        if (operation.Revision.Value >= Marker
+            && operation is { Flags: RequestFlags.IfAbsent } or { Flags: RequestFlags.None, Operation: Operation.Check }
+            && MayFail(_leader!, operation))
         {
             operation.Flags = RequestFlags.IfRevision;
         }
@@ -53,10 +57,15 @@ internal sealed class AbsentSince(ClusterClock clock)
         {
             var collector = new WrittenKeys(_pendingHashes = []);
             _hasUnknownPending = !PendingNames.TryVisit(leader, ref collector);
+            if (_hasUnknownPending && _isScheduled)
+            {
+                // This is expensive, but a scheduled commit is the last resort, and large writes of other keys must not starve it.
+                leader.LongWork.Large.VisitUnapplied(ref collector);
+                _hasUnknownPending = false;
+            }
         }
 
-        // A scheduled commit has the time of its run. It is the last resort, and large writes of other keys must not starve it.
-        return (_hasUnknownPending && !_isScheduled) || _pendingHashes.Contains(BytesComparer.Instance.GetHashCode(key))
+        return _hasUnknownPending || _pendingHashes.Contains(BytesComparer.Instance.GetHashCode(key))
             || leader.Machine.State.Locks.OldestInTheWay(key, writes: false) is not null;
     }
 

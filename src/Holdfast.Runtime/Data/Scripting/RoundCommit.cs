@@ -355,10 +355,9 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
         ulong deadlineMs = DeadlineInPartition(key, now.DeadlineMs);
         var change = new Request { Operation = exists ? Operation.Put : Operation.Delete, Key = key.Name };
         change.Argument = isTransient ? AbsenceMark.Argument : 0;
-        if (key is { IsWritten: false, IsFlushed: false } && key.Revision == Revision.None && exists && IsShortLived(now))
+        if (key is { AbsentSinceMs: null, IsFlushed: false } && key.Revision == Revision.None && exists && IsShortLived(now))
         {
-            (key.IsChecked, key.AbsentSinceMs) = (false, Math.Max(workspace.NowMs, key.PartitionMs));
-            ChecksExpiries = true;
+            RequireNoExpirySinceRun(key);
         }
 
         key.IsWritten = true;
@@ -417,6 +416,17 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
 
     // A longer lifetime can't begin and end while a commit is in flight.
     private bool IsShortLived(in ValueView value) => _mayNest && value.EndMs != 0 && value.EndMs <= workspace.NowMs + MaxRunAgeMs;
+
+    private void RequireNoExpirySinceRun(ScriptKey key)
+    {
+        ulong sinceMs = Math.Max(workspace.NowMs, key.PartitionMs);
+        (key.AbsentSinceMs, ChecksExpiries) = (sinceMs, true);
+        if (key.IsChecked)
+        {
+            // The key's first operation lacks the time, and may have created the key.
+            Add(key, new Request { Operation = Operation.Check, Key = key.Name, Revision = AbsentSince.Encode(sinceMs) });
+        }
+    }
 
     // False if the string has to be logged whole.
     private bool TryAddOverwrites(ScriptKey key, [DisallowNull] CollectionLogs? logs, int length, ulong deadlineMs)
