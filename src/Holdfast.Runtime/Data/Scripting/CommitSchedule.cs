@@ -55,11 +55,18 @@ internal sealed class CommitSchedule(ScriptServices services)
     {
         if (_runStartMs != 0)
         {
-            // The commit of an attempt that was not scheduled may have waited for any number of older holders.
-            ulong tookMs = IsActive ? ElapsedMs : Math.Min(ElapsedMs, _unhinderedMs);
+            // The commit may have waited for any number of older holders.
+            ulong tookMs = Math.Min(ElapsedMs, IsActive ? Math.Max(2 * _delayMs, _unhinderedMs) : _unhinderedMs);
             _nextDelayMs = Math.Max((tookMs * 5 / 4) + MarginMs, _delayMs + Math.Min(_delayMs, MaxDoubledMs));
             _runStartMs = 0;
         }
+    }
+
+    /// <summary>Makes the next attempt also suit the scripts of another round.</summary>
+    public void Absorb(CommitSchedule other)
+    {
+        _firstDeadlineMs = Math.Min(_firstDeadlineMs, other._firstDeadlineMs);
+        _nextDelayMs = Math.Max(_nextDelayMs, other._nextDelayMs);
     }
 
     /// <summary>Returns the time of a run that starts now.</summary>

@@ -23,6 +23,9 @@ internal sealed class RoundKeys(
     private readonly Dictionary<byte[], bool> _known = new(BytesComparer.Instance);
     private readonly DraftJob? _job = calls.Count > 0 ? calls[0].Job : null;
     private List<ListedRange> _ranges = [];
+
+    // The keys that the attempt has reserved besides the known ones; null if it reserves no more.
+    private HashSet<byte[]>? _found;
     private KeySearch? _search;
     private KeySources? _sources;
     private KeyReadiness? _readiness;
@@ -53,6 +56,9 @@ internal sealed class RoundKeys(
 
     /// <summary>Whether the attempt waits for an older round that has reserved its keys.</summary>
     public bool IsQueued => _readiness!.IsBehindOlder || _remote is { IsWaiting: true, LastQueuedMicros: > 0 };
+
+    /// <summary>Whether the last attempt has run its scripts.</summary>
+    public bool HasRun => _hasRun;
 
     /// <inheritdoc cref="KeySources.HasFetchedData"/>
     public bool HasFetchedData => _sources!.HasFetchedData;
@@ -99,6 +105,7 @@ internal sealed class RoundKeys(
             ? new LeaderReservations(services, age, RemoteFlags)
             : null;
         _remote?.Reserve(_known.Keys, _ranges);
+        _found = _isRepeated && _job is null ? new(BytesComparer.Instance) : null;
         _hasRun = false;
         TryPrepare();
     }
@@ -122,6 +129,7 @@ internal sealed class RoundKeys(
     {
         services.Reservations.Release(round);
         _remote?.Release();
+        _found = null;
     }
 
     /// <inheritdoc cref="LeaderReservations.Renew"/>
@@ -186,6 +194,7 @@ internal sealed class RoundKeys(
     /// </summary>
     public bool MustRunAgain(Workspace workspace)
     {
+        ReserveFound(workspace);
         bool mustRunAgain = workspace.HasMisses;
         if (!mustRunAgain && services.Reservations.IsEmpty)
         {
@@ -207,6 +216,7 @@ internal sealed class RoundKeys(
         // Runs on large values are expensive. They come last, when it is known how much each script wants.
         bool defersWhole = _deferrals < MaxDeferrals && workspace.WantedBytes <= services.Limits.FetchedBytes
             && workspace.Keys.Exists(static key => key is { IsMissed: true, NeedsWhole: false });
+        bool isQueued = false;
         foreach (ScriptKey key in workspace.Keys)
         {
             if (key.NeedsWhole)
@@ -223,6 +233,7 @@ internal sealed class RoundKeys(
             if (key.IsMissed || isReserved)
             {
                 mustRunAgain = true;
+                isQueued |= isReserved;
                 _epoch += key.Replica is null ? 0U : 1;
                 Prepare(key.Name, key.NeedsWhole ? FetchDetail.Whole : DetailOf(key.NeedsContent));
             }
@@ -231,6 +242,12 @@ internal sealed class RoundKeys(
                 _known[key.Name] = true;
                 _sources!.FetchReplies(fetched);
             }
+        }
+
+        if (isQueued && !_isRepeated)
+        {
+            // Rounds that wait for the same undeclared key can then be merged.
+            Learn(workspace.Keys, _ranges);
         }
 
         _sources!.SendQueued();
@@ -248,6 +265,22 @@ internal sealed class RoundKeys(
         _ranges = ranges;
     }
 
+    public bool IncludesChanged(List<ScriptKey> keys) => keys.Exists(key => key.IsWritten && _known.ContainsKey(key.Name));
+
+    public bool Overlaps(RoundKeys other) =>
+        _known.Count > other._known.Count ? other.Overlaps(this) : _known.Keys.Any(other._known.ContainsKey);
+
+    /// <summary>Makes the next attempt also reserve the keys of another round, and wait for its turn.</summary>
+    public void Absorb(RoundKeys other)
+    {
+        foreach ((byte[] key, bool needsContent) in other._known)
+        {
+            _known[key] = needsContent || _known.GetValueOrDefault(key);
+        }
+
+        (_ranges, _hasRun) = ([.. _ranges, .. other._ranges], true);
+    }
+
     /// <summary>Makes the next attempt start with only the keys that the calls declare.</summary>
     public void Forget() => _known.Clear();
 
@@ -258,6 +291,23 @@ internal sealed class RoundKeys(
 
     private bool MayPrepare(ScriptCall call, byte[] key) =>
         call.Declined is null && (!call.FetchesOnDemand || _sources!.ReplicaOf(key, services.SlotOf(key)) is { Serves: true });
+
+    // If a script derives names from TIME, each attempt uses other keys. Younger writers of those could starve it.
+    private void ReserveFound(Workspace workspace)
+    {
+        if (_found is null)
+        {
+            return;
+        }
+
+        List<ScriptKey> keys = workspace.Keys.FindAll(key => !_known.ContainsKey(key.Name) && _found.Add(key.Name));
+        foreach (ScriptKey key in keys.Where(static key => key.Replica is { Serves: true }))
+        {
+            services.Reservations.Reserve(round, age, key.Name);
+        }
+
+        _remote?.Extend(keys);
+    }
 
     // Their number grows whenever a run lacks a later one. So a script that does use all its declared keys needs only a few more runs.
     private void PrepareMoreDeclared(Workspace workspace)

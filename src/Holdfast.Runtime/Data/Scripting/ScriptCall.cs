@@ -75,6 +75,9 @@ internal sealed class ScriptCall(EngineSession? session, ulong id, IKeyProgram? 
     /// </summary>
     public bool FetchesOnDemand { get; set; }
 
+    /// <summary>Whether it shares rounds only with the calls of its line, because a merged round got stuck.</summary>
+    public bool StaysInLine { get; set; }
+
     /// <summary>Whether its first script runs in slices. It then also <see cref="RunsAlone"/>.</summary>
     public bool IsLong { get; set; }
 

@@ -13,13 +13,21 @@ namespace Holdfast.Runtime.Data.Scripting;
 /// <param name="calls">The calls, in the order of their arrival.</param>
 /// <param name="number">Rises from one round to the next.</param>
 /// <param name="putBack">Takes calls that have had no effect, for the next round of their line.</param>
-/// <param name="timer">Starts with the round.</param>
+/// <param name="merger">Knows the other rounds of the engine.</param>
 internal sealed class ScriptRound(
-    ScriptServices services, List<ScriptCall> calls, ulong number, Action<List<ScriptCall>> putBack, RoundTimer timer) : IDisposable
+    ScriptServices services, List<ScriptCall> calls, ulong number, Action<List<ScriptCall>> putBack, RoundMerger merger) : IDisposable
 {
+    /// <summary>After this time, a round no longer holds up the next one of its line.</summary>
+    private const long SlowMicros = 250_000;
+
+    /// <summary>A merge restarts the attempt, which must not happen for each arriving call.</summary>
+    private const long MinQueuedMicros = 20_000;
     private const int MaxRestMicros = 20_000;
     private const int MaxScripts = 1_024;
     private const int PromptAttempts = 3;
+
+    /// <summary>A round that rests loses its turn, so it does that only after this many commits have failed.</summary>
+    private const int PromptCommits = 2 * PromptAttempts;
 
     /// <summary>Finding undeclared keys and fetching the large ones takes two discarded runs, and as many again after a wait.</summary>
     private const int MaxSharedDiscards = 4;
@@ -33,7 +41,8 @@ internal sealed class ScriptRound(
     private readonly DraftJob? _job = calls[0].Job;
     private readonly TransactionAge _age = calls[0].Job?.Age ?? services.Ages.Next();
     private readonly CommitSchedule _schedule = calls[0].Job?.Schedule ?? new(services);
-    private long _settledMicros;
+    private long _slowMicros = services.NowMicros + SlowMicros;
+    private long _stuckMicros = services.NowMicros + SlowMicros;
     private Phase _phase;
     private long _deadlineMicros = calls.Min(static call => call.DeadlineMicros);
     private long _attemptMicros;
@@ -44,6 +53,7 @@ internal sealed class ScriptRound(
     private int _spanning;
     private int _maxScripts = calls[0].RunsAlone ? 1 : MaxScripts;
     private bool _hasSplit;
+    private bool _isMerged;
 
     // Whether a commit has outlasted its reservations and conflicted. It may have waited behind a request that waited for them.
     private bool _wasDelayed;
@@ -52,6 +62,9 @@ internal sealed class ScriptRound(
 
     // The last commit, if it has no effects or is not sent yet. The round need not wait for its outcome.
     private RoundCommit? _abandonable;
+
+    // The commit in flight, until its keys are needed. Most commits pass before that.
+    private SentCommit? _unlearned;
 
     // Sends the commit whose home has just confirmed its quorum.
     private Action? _sendConfirmed;
@@ -77,20 +90,31 @@ internal sealed class ScriptRound(
     public bool HoldsLine => _phase is not (Phase.Confirming or Phase.Done) && !IsSlow && !_memory.IsWaiting
         && (_long is null || _phase == Phase.Settling);
 
-    /// <inheritdoc cref="RoundTimer.TookLong"/>
-    public bool TookLong => _long is null && timer.TookLong;
+    /// <summary>Whether it is about to retry after a conflict, or waits for its turn, and could share its next attempt.</summary>
+    public bool IsContending => _phase switch
+    {
+        Phase.Waiting => Keys.IsQueued && services.NowMicros - _attemptMicros >= MinQueuedMicros && MayShare,
+        Phase.Resting => _conflicts > 0 && Keys.HasRun && MayShare,
+        _ => false,
+    };
+
+    /// <summary>The calls that have no reply yet.</summary>
+    public IReadOnlyList<ScriptCall> Calls => calls;
 
     private RoundKeys Keys => field ??= new RoundKeys(services, number, _age, calls, _memory, _schedule);
+
+    private bool MayShare =>
+        _job is null && _maxScripts > 1 && !_memory.NeedsClaim && !calls.Exists(static call => call.RunsAlone || call.StaysInLine);
 
     private bool HasForwardedCall => calls.Exists(static call => !call.Origin.IsNone);
 
     /// <summary>Whether another node's queue may be stuck behind this round, which must then not wait for queued commits.</summary>
     private bool MayBlockQueue => HasForwardedCall || _job is { TakeCommit: not null };
 
-    private bool IsSlow => _phase == Phase.Settling ? services.NowMicros >= _settledMicros : timer.IsSlow;
+    private bool IsSlow => services.NowMicros >= _slowMicros;
 
     /// <summary>How long an attempt holds up writes. Repeated conflicts show that commits take longer here, so it grows.</summary>
-    private long HoldMicros => RoundTimer.SlowMicros << Math.Clamp(_conflicts - PromptAttempts, 0, 3);
+    private long HoldMicros => SlowMicros << Math.Clamp(_conflicts - PromptAttempts, 0, 3);
 
     /// <summary>Takes the next steps that are possible. Returns whether it has run scripts or ended.</summary>
     public bool Advance()
@@ -160,8 +184,11 @@ internal sealed class ScriptRound(
 
         bool hasRun = _phase == Phase.Waiting && TryRun();
         hasRun |= _phase == Phase.Running && TryFinishSlices();
-        bool awaitsTurn = _phase == Phase.Waiting && (timer.IsCongested || _attempts > 1) && Keys.IsQueued;
-        timer.Advance(hasProgress: (hasRun && _discards <= MaxAdvancingDiscards) || awaitsTurn || _phase == Phase.Committing);
+        bool awaitsTurn = _phase == Phase.Waiting && _attempts > 1 && Keys.IsQueued;
+        if ((hasRun && _discards <= MaxAdvancingDiscards) || awaitsTurn || _phase == Phase.Committing)
+        {
+            _stuckMicros = services.NowMicros + SlowMicros;
+        }
 
         // The reservations end only if the attempt is stuck. Otherwise the next holder would start, and one of them run in vain.
         _progressMicros = Math.Max(_progressMicros, _schedule.IsPending ? services.NowMicros : Keys.LastProgressMicros);
@@ -176,6 +203,42 @@ internal sealed class ScriptRound(
         }
 
         return hasRun || IsDone;
+    }
+
+    /// <summary>Whether both rounds are known to use the same key.</summary>
+    public bool SharesKeyWith(ScriptRound other) => Keys.Overlaps(other.Keys);
+
+    /// <summary>Whether it is retried, or its commit is slow, and it uses one of the keys that another run has changed.</summary>
+    public bool WaitsForChangedKey(List<ScriptKey> keys)
+    {
+        bool isDelayed = _phase == Phase.Committing ? IsSlow : _phase is Phase.Resting or Phase.Waiting && _conflicts > 0;
+        if (!isDelayed || !MayShare)
+        {
+            return false;
+        }
+
+        if (_unlearned is { } sent)
+        {
+            _unlearned = null;
+            Keys.Learn(sent.Keys, sent.Ranges);
+        }
+
+        return Keys.IncludesChanged(keys);
+    }
+
+    /// <summary>Takes over the calls of a younger round, which ends. The next attempt reserves the keys of both.</summary>
+    public void Absorb(ScriptRound younger)
+    {
+        // If the round gets full, the calls that have waited longest are in it.
+        List<ScriptCall> all = [.. calls.Concat(younger.Calls).OrderBy(static call => call.DeadlineMicros)];
+        calls.Clear();
+        calls.AddRange(all);
+        UpdateDeadline();
+        Rest();
+        Keys.Absorb(younger.Keys);
+        _schedule.Absorb(younger._schedule);
+        (_attemptMicros, _stuckMicros, _isMerged) = (services.NowMicros, services.NowMicros + SlowMicros, true);
+        younger.End();
     }
 
     /// <summary>Fails all calls after an exception in <see cref="Advance"/>.</summary>
@@ -476,7 +539,13 @@ internal sealed class ScriptRound(
         var sent = new SentCommit(
             commit.IsSpread ? [.. commit.WrittenKeys] : [], run.Scripts, commit.IsNested, commit.DependsOnDeadlines, workspace.Keys,
             workspace.Listings.Ranges, commit.Messages, commit.OnDatabases);
-        (_phase, _abandonable) = (Phase.Committing, commit);
+        if (_attempts == 1 && merger.IsBehindOlder(this, workspace.Keys) && MayShare)
+        {
+            OnConflict(sent);
+            return;
+        }
+
+        (_phase, _abandonable, _unlearned) = (Phase.Committing, commit, sent);
         if (!commit.NeedsQuorumFirst)
         {
             Send(commit, sent);
@@ -582,7 +651,7 @@ internal sealed class ScriptRound(
         _conflicts++;
         Keys.Learn(sent.Keys, sent.Ranges);
         _long?.OnConflict(isLocal: sent.Ranges.Exists(static range => range.Replica is { Serves: true }));
-        _maxScripts = sent.DependsOnDeadlines && _attempts >= PromptAttempts ? 1 : _maxScripts;
+        _maxScripts = sent.DependsOnDeadlines && _conflicts >= PromptCommits ? 1 : _maxScripts;
         Rest(isAfterConflict: true);
     }
 
@@ -594,8 +663,8 @@ internal sealed class ScriptRound(
         {
             if (services.Table.LocalReplica(services.PartitionOf(services.SlotOf(key))) is { } replica)
             {
-                (_phase, _settledMicros) = (Phase.Settling, services.NowMicros + RoundTimer.SlowMicros);
-                (_settling ??= new KeyReadiness(services, _age, _settledMicros)).Add(key, replica);
+                (_phase, _slowMicros) = (Phase.Settling, services.NowMicros + SlowMicros);
+                (_settling ??= new KeyReadiness(services, _age, _slowMicros)).Add(key, replica);
             }
         }
     }
@@ -604,8 +673,9 @@ internal sealed class ScriptRound(
     {
         Keys.EndAttempt();
         _schedule.EndAttempt();
+        _unlearned = null;
         _memory.ReleaseOutput();
-        bool isPrompt = isAfterConflict && _attempts < PromptAttempts;
+        bool isPrompt = isAfterConflict && (_attempts < PromptAttempts || (_phase == Phase.Committing && _conflicts < PromptCommits));
         (_phase, _attemptMicros) = (Phase.Resting, services.NowMicros + (isPrompt ? 0 : services.Random.Next(MaxRestMicros)));
     }
 
@@ -644,7 +714,11 @@ internal sealed class ScriptRound(
     // A partition that is slow, or has a stuck lock, must not stall the scripts that don't use it.
     private void ReleaseBystanders()
     {
-        if (timer.IsStuck && !_hasSplit)
+        if (_isMerged)
+        {
+            UnmergeIfStuck();
+        }
+        else if (services.NowMicros >= _stuckMicros && !_hasSplit)
         {
             _hasSplit = true;
             SplitByPartition();
@@ -657,6 +731,17 @@ internal sealed class ScriptRound(
             PutBack(probes.IsFree);
             Keys.Forget();
             Rest(isAfterConflict: true);
+        }
+    }
+
+    // The calls lose their turn, so this waits twice as long as a split.
+    private void UnmergeIfStuck()
+    {
+        if (services.NowMicros >= _stuckMicros + SlowMicros)
+        {
+            calls.ForEach(static call => call.StaysInLine = true);
+            PutBack(static _ => true);
+            End();
         }
     }
 
@@ -726,7 +811,7 @@ internal sealed class ScriptRound(
     private void End()
     {
         calls.Clear();
-        _phase = Phase.Done;
+        (_phase, _unlearned) = (Phase.Done, null);
         _long?.Dispose();
         Keys.EndAttempt();
         _memory.ReleaseOutput();

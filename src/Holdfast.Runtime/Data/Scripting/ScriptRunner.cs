@@ -15,9 +15,10 @@ internal sealed class ScriptRunner : IDisposable
     /// <summary>The error of a script that has met a bug.</summary>
     public const string InternalError = "the script failed because of an internal error; see the server's log";
 
+    public const int MaxCallsPerRound = 1_024;
+
     private const int SpanningLine = -1;
     private const int KeylessLine = -2;
-    private const int MaxCallsPerRound = 1_024;
     private const long MaxDeadlineSpreadMicros = 500_000;
 
     /// <summary>A forwarded call ends this much early, so that its sender learns that it was not applied.</summary>
@@ -32,6 +33,7 @@ internal sealed class ScriptRunner : IDisposable
     private readonly List<Line> _waiting = [];
     private readonly List<ScriptCall> _largeForwarded = [];
     private readonly List<ScriptRound> _rounds = [];
+    private readonly RoundMerger _merger;
     private Action<ScriptCall>? _resumeStalled;
     private bool _hasNewCalls;
     private bool _mayPostpone;
@@ -44,6 +46,7 @@ internal sealed class ScriptRunner : IDisposable
     {
         (_services, _forwarder, _routeAgain, _resume) = (services, new ScriptForwarder(services, Enqueue), routeAgain, resume);
         _reservationServer = new ReservationServer(services);
+        _merger = new RoundMerger(services, _rounds);
     }
 
     /// <summary>What its parts share.</summary>
@@ -150,6 +153,7 @@ internal sealed class ScriptRunner : IDisposable
         bool hasProgressed = false;
         _hasNewCalls = false;
         _reservationServer.Advance();
+        _merger.Merge();
         for (int i = 0; i < _rounds.Count; i++)
         {
             hasProgressed |= Advance(_rounds[i]);
@@ -241,7 +245,7 @@ internal sealed class ScriptRunner : IDisposable
         }
     }
 
-    private int LineOf(ScriptCall call)
+    private Line LineOf(ScriptCall call)
     {
         int line = KeylessLine;
         for (int i = 0; i < call.Keys.Count && line != SpanningLine; i++)
@@ -250,19 +254,19 @@ internal sealed class ScriptRunner : IDisposable
             line = i == 0 || partition == line ? partition : SpanningLine;
         }
 
-        return line;
+        return _lines.GetValueOrDefault(line) ?? (_lines[line] = new Line(_waiting));
     }
 
-    private void Enqueue(ScriptCall call)
+    // A merged round has calls of several lines.
+    private void PutBack(List<ScriptCall> calls)
     {
-        int number = LineOf(call);
-        if (!_lines.TryGetValue(number, out Line? line))
+        foreach (IGrouping<Line, ScriptCall> ofLine in calls.GroupBy(LineOf))
         {
-            _lines.Add(number, line = new Line(_waiting));
+            ofLine.Key.PutBack([.. ofLine]);
         }
-
-        Enqueue(call, line);
     }
+
+    private void Enqueue(ScriptCall call) => Enqueue(call, LineOf(call));
 
     private void Enqueue(ScriptCall call, Line line)
     {
@@ -273,9 +277,8 @@ internal sealed class ScriptRunner : IDisposable
 
     private ScriptRound StartRound(Line line)
     {
-        var timer = new RoundTimer(_services, isCongested: line.Round is { TookLong: true });
-        List<ScriptCall> calls = line.TakeRound(timer.IsCongested ? RoundTimer.MaxMicros : MaxDeadlineSpreadMicros);
-        line.Round = new ScriptRound(_services, calls, _services.NextRound(), line.PutBack, timer);
+        List<ScriptCall> calls = line.TakeRound();
+        line.Round = new ScriptRound(_services, calls, _services.NextRound(), calls[0].Job is null ? PutBack : line.PutBack, _merger);
         _rounds.Add(line.Round);
         return line.Round;
     }
@@ -323,12 +326,12 @@ internal sealed class ScriptRunner : IDisposable
         }
 
         /// <summary>Takes the calls of the next round.</summary>
-        public List<ScriptCall> TakeRound(long maxSpreadMicros)
+        public List<ScriptCall> TakeRound()
         {
             int count = 1;
             _origins.Clear();
             _origins.Add((Calls[0].Origin.Session, Calls[0].Origin.Sequence));
-            while (count < Math.Min(Calls.Count, MaxCallsPerRound) && MayJoin(Calls[count], maxSpreadMicros))
+            while (count < Math.Min(Calls.Count, MaxCallsPerRound) && MayJoin(Calls[count]))
             {
                 count++;
             }
@@ -339,8 +342,8 @@ internal sealed class ScriptRunner : IDisposable
         }
 
         // A round's commit has the earliest of its deadlines, and would fail with two receipts for one call.
-        private bool MayJoin(ScriptCall call, long maxSpreadMicros) => !Calls[0].RunsAlone && !call.RunsAlone
-            && Math.Abs(call.DeadlineMicros - Calls[0].DeadlineMicros) <= maxSpreadMicros
+        private bool MayJoin(ScriptCall call) => !Calls[0].RunsAlone && !call.RunsAlone
+            && Math.Abs(call.DeadlineMicros - Calls[0].DeadlineMicros) <= MaxDeadlineSpreadMicros
             && (call.Origin.IsNone || _origins.Add((call.Origin.Session, call.Origin.Sequence)));
 
         private void Enlist()

@@ -18,6 +18,12 @@ internal sealed partial class Coordinator
     /// <summary>Listing this many keys may take longer than a first attempt.</summary>
     private const long ManyKeys = 1 << 20;
 
+    private static Reply ScriptConflict => new() { Fault = FaultCode.ConditionFailed, Outcome = Outcome.NotApplied, Number = -1 };
+
+    /// <summary>An older round will probably change the key, so scripts wait for their turn and don't repeat a stale commit.</summary>
+    private static bool MustRerunScripts(Transaction transaction, in Reply refusal) =>
+        PartitionLocks.IsReserved(refusal) && RequestCheck.IsOfScripts(transaction.Request.Decode());
+
     private void NameAttempt(Transaction transaction)
     {
         (transaction.Failure, transaction.SkipsPrepares) = (default, false);
@@ -234,7 +240,6 @@ internal sealed partial class Coordinator
 
     private void Prepared(Transaction transaction, SpreadBatch.Part part, Reply reply)
     {
-        const int MinRerunBytes = 32 << 10;
         if (reply.Fault == FaultCode.None && transaction.Batch.WouldExceed(_options.ResultLimit, part, reply.Payload.Length))
         {
             reply = TransactionReplies.OverBudget(_options.ResultLimit);
@@ -262,13 +267,7 @@ internal sealed partial class Coordinator
             reply.Payload = Encoding.UTF8.GetBytes(LimitErrors.ReplyTooLong);
         }
 
-        if (PartitionLocks.IsReserved(reply) && transaction.Batch.OperationBytes >= MinRerunBytes
-            && RequestCheck.IsOfScripts(transaction.Request.Decode()))
-        {
-            // The holder will probably change the key. Waiting for it costs the script less than repeating such large prepares.
-            reply = new Reply { Fault = FaultCode.ConditionFailed, Outcome = Outcome.NotApplied, Number = -1 };
-        }
-
+        reply = MustRerunScripts(transaction, reply) ? ScriptConflict : reply;
         bool hasStaleCopies = reply.Fault == FaultCode.ConditionFailed && transaction is { IsComputed: true, IsPlanned: false };
         if ((reply.Fault.Row().IsPassing && reply.Fault != FaultCode.Stopping) || hasStaleCopies)
         {
@@ -462,6 +461,10 @@ internal sealed partial class Coordinator
         else if (transaction.Round is not null)
         {
             RoundRefused(transaction, transaction.Batch.Parts[0], reply);
+        }
+        else if (transaction.Failure.IsEmpty && MustRerunScripts(transaction, reply))
+        {
+            Fail(transaction, FailureOf(transaction, transaction.Batch.Parts[0], ScriptConflict));
         }
         else if (reply.Fault.Row().IsPassing && (reply.Flags & ReplyFlags.NotKept) == ReplyFlags.None && reply.Fault is not (FaultCode.Stopping or FaultCode.Timeout))
         {

@@ -285,6 +285,29 @@ public sealed class LostPartitionTests : IDisposable
         }
     }
 
+    [Fact]
+    public void Contending_scripts_leave_a_merged_round_that_waits_for_a_locked_key()
+    {
+        Choose(leaderSurvives: true, whereLed: null);
+        new CommandClient(_cluster).Begin(_survivor, "", $"Put {_lost} 1", $"Put {_a} 1");
+        _cluster.Until(() => _cluster.Nodes.Any(static node => node.Engine.OpenTransactions > 0));
+        CrashChosen();
+        _cluster.Steps(DetectionSteps);
+        List<RecordingSink> healthy = [];
+
+        for (int wave = 0; wave < 6; wave++)
+        {
+            Assert.All(LiveNodes, node => Begin(node, $"!{_b} +{_b} +{_a}"));
+            _cluster.Steps(50);
+            healthy.AddRange(LiveNodes.Select(node => Begin(node, $"+{_b}").Sink));
+            _cluster.Steps(250);
+        }
+
+        _cluster.Until(() => healthy.TrueForAll(static sink => sink.Replies.Count > 0));
+        Assert.All(healthy, static sink => Assert.True(sink.Replies[0].IsDone, sink.Replies[0].Payload));
+        Assert.Equal(healthy.Count, Call(_survivor, $"?{_b}"));
+    }
+
     private void Crash(bool leaderSurvives, Predicate<uint>? whereLed = null)
     {
         Choose(leaderSurvives, whereLed);

@@ -14,7 +14,9 @@ public sealed class ShortLeaseTests
     [InlineData(1, 15, true)]
     [InlineData(3, 2, true)]
     [InlineData(3, 25, false)]
-    public void The_lifetimes_of_a_key_do_not_overlap(int keys, int ttlMs, bool isHash)
+    [InlineData(1, 2, false, true)]
+    [InlineData(1, 15, true, true)]
+    public void The_lifetimes_of_a_key_do_not_overlap(int keys, int ttlMs, bool isHash, bool isWrittenBefore = false)
     {
         using var cluster = TestCluster.Formed(nodes: 3, partitions: 4);
         IEngine[] engines = StartEngines(cluster);
@@ -27,7 +29,8 @@ public sealed class ShortLeaseTests
             foreach (IEngine engine in engines)
             {
                 leases.Add(new Lease(keys, ttlMs, isHash));
-                Assert.True(engine.Open(sink).TryRun((ulong)leases.Count, leases[^1], [], timeoutMs: 0));
+                IKeyProgram first = isWrittenBefore ? new CreateAndDelete(leases[^1]) : leases[^1];
+                Assert.True(engine.Open(sink).TryRun((ulong)leases.Count, first, [], timeoutMs: 0));
                 cluster.Steps(gapMs);
             }
 
@@ -65,12 +68,57 @@ public sealed class ShortLeaseTests
         Assert.InRange(sink.Replies.Count, 800, sent);
     }
 
+    [Fact]
+    public void Scripts_that_declare_different_keys_share_commits_when_they_contend()
+    {
+        using var cluster = TestCluster.Formed(nodes: 3, partitions: 16);
+        IEngine[] engines = StartEngines(cluster);
+        cluster.Network.DelayMs = static (_, _) => 10;
+        var sink = new RecordingSink();
+        int sent = 0;
+
+        for (int step = 0; step < 8_000; step++, cluster.Step())
+        {
+            for (; sent < sink.Replies.Count + 200; sent++)
+            {
+                byte[] declared = Encoding.UTF8.GetBytes($"job:{sent}");
+                var lease = new Lease(keys: 3, ttlMs: 10, isHash: false);
+                Assert.True(engines[sent % engines.Length].Open(sink).TryRun((ulong)sent + 1, lease, [declared], timeoutMs: 0));
+            }
+        }
+
+        Assert.All(sink.Replies, static reply => Assert.True(reply.IsDone, reply.Payload));
+        Assert.InRange(sink.Replies.Count, 500, sent);
+    }
+
     private static IEngine[] StartEngines(TestCluster cluster)
     {
         List<TestProxy> proxies = [.. Enumerable.Range(1, 3).Select(port => cluster.StartProxy($"proxy:{port}", join: 0))];
         cluster.Until(() => proxies.TrueForAll(static proxy => proxy.WaitingFor is null));
         cluster.Steps(1_100);
         return [.. proxies.Select(static proxy => proxy.Engine), .. cluster.Nodes.Select(static node => node.Engine)];
+    }
+
+    private static Reply Send(IKeyCopies copies, scoped in Request request)
+    {
+        var replies = new ArrayBufferWriter<byte>();
+        copies.CarryOut(Fakes.Requests.Encode(request), replies);
+        _ = Reply.TryRead(replies.WrittenSpan, out Reply reply, out _);
+        return reply;
+    }
+
+    private sealed class CreateAndDelete(IKeyProgram following) : IKeyProgram
+    {
+        public IKeyProgram Following => following;
+
+        public void Run(IKeyCopies copies)
+        {
+            if (!Send(copies, new Request { Operation = Operation.Deadline, Key = "{0}"u8 }).Flags.HasFlag(ReplyFlags.Found))
+            {
+                _ = Send(copies, new Request { Operation = Operation.Put, Key = "{0}"u8 });
+                _ = Send(copies, new Request { Operation = Operation.Delete, Key = "{0}"u8 });
+            }
+        }
     }
 
     private sealed class Lease(int keys, int ttlMs, bool isHash) : IKeyProgram
@@ -96,14 +144,6 @@ public sealed class ShortLeaseTests
             }
 
             DeadlineMs = Send(copies, read).Number;
-        }
-
-        private static Reply Send(IKeyCopies copies, scoped in Request request)
-        {
-            var replies = new ArrayBufferWriter<byte>();
-            copies.CarryOut(Fakes.Requests.Encode(request), replies);
-            _ = Reply.TryRead(replies.WrittenSpan, out Reply reply, out _);
-            return reply;
         }
     }
 }

@@ -42,6 +42,16 @@ internal sealed class LeaderReservations(ScriptServices services, TransactionAge
         _inFlight.ForEach(AwaitLeader);
     }
 
+    /// <summary>Reserves further keys, without waiting for their leaders.</summary>
+    public void Extend(List<ScriptKey> keys)
+    {
+        keys.ForEach(key => Add(key.Partition, key.Name));
+        foreach (PartitionId partition in keys.Select(static key => key.Partition).Distinct().Where(_keys.ContainsKey))
+        {
+            Send(partition, _keys[partition].WrittenSpan, static (in Reply _) => { });
+        }
+    }
+
     /// <summary>Keeps the reservations from expiring during a long run.</summary>
     public void Renew()
     {
