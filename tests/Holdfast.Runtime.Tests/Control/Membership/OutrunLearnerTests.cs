@@ -76,6 +76,7 @@ public sealed class OutrunLearnerTests : IDisposable
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Tier", "Extended")]
     public void A_long_stop_refuses_writes_so_that_reads_do_not_wait_behind_them(bool isForwarded)
     {
         uint node = isForwarded ? _target : Leader.Raft.Id.Node.Value;
@@ -98,6 +99,7 @@ public sealed class OutrunLearnerTests : IDisposable
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Tier", "Extended")]
     public void A_write_waits_for_a_copy_that_ends_before_its_deadline_and_other_clients_read_meanwhile(bool isForwarded)
     {
         uint node = isForwarded ? _target : Leader.Raft.Id.Node.Value;
@@ -133,6 +135,7 @@ public sealed class OutrunLearnerTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Extended")]
     public void Writes_resume_if_the_copy_stalls()
     {
         StartMove(writerNode: Leader.Raft.Id.Node.Value);

@@ -13,6 +13,7 @@ public sealed class DelayedReportTests
     [InlineData(4_300, false)]
     [InlineData(4_300, true)]
     [InlineData(15_600, false)]
+    [Trait("Tier", "Extended")]
     public void A_node_has_the_right_time_after_a_pause(int pauseMs, bool hasReadClock)
     {
         using var cluster = TestCluster.Formed(nodes: 3, partitions: 1);

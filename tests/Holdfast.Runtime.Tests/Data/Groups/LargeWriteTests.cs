@@ -625,6 +625,7 @@ public sealed class LargeWriteTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Extended")]
     public void A_reply_that_was_lost_with_its_leader_is_repeated_whatever_its_size()
     {
         const int Reads = 66;

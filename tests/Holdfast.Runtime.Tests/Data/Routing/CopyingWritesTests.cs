@@ -18,6 +18,7 @@ public sealed class CopyingWritesTests : IDisposable
     [Theory]
     [InlineData(0)]
     [InlineData(1)]
+    [Trait("Tier", "Extended")]
     public void A_burst_of_them_takes_turns_and_all_take_effect_in_order(uint fromLeader)
     {
         using IRequestSession session = _cluster[(_cluster.LeaderOf(0)!.Value + fromLeader) % 3].Engine.Open(_sink);

@@ -79,6 +79,7 @@ public sealed class RemoteKeyTests : IDisposable
     [InlineData("ZInterCard", 1, 10, "10", 20_000)]
     [InlineData("SInterCard", 20, 10, "10", 100_000)]
     [InlineData("ZInterCard", 5_000, 10, "4", 4_000_000)]
+    [Trait("Tier", "Extended")]
     public void A_count_with_a_limit_reads_only_until_it_has_enough_matches(string count, int step, int limit, string result, int maxBytes)
     {
         const int Members = 20_000;
@@ -100,6 +101,7 @@ public sealed class RemoteKeyTests : IDisposable
     [InlineData("SAdd", "", "SMembers #")]
     [InlineData("ZAdd", "7 ", "ZRange # 0 -1 WITHSCORES")]
     [InlineData("HSet", "field# ", "HGetAll #")]
+    [Trait("Tier", "Extended")]
     public void A_collection_that_is_fetched_in_parts_moves_whole(string add, string before, string read)
     {
         Start();
@@ -118,6 +120,7 @@ public sealed class RemoteKeyTests : IDisposable
     [InlineData("ZRemRangeByRank {a}x 0 -1", "List {a {b", "0")]
     [InlineData("ZAdd {a}x 1 stranger", "ZInterStore {c}out {a}x {b}few", "2")]
     [InlineData("ZRem {a}x member0", "ZDiffStore {c}out {b}few {a}x", "2")]
+    [Trait("Tier", "Extended")]
     public void A_listing_or_intersection_after_a_write_does_not_copy_the_collection(string write, string next, string count)
     {
         Start();

@@ -72,6 +72,7 @@ public sealed class ScriptMemoryTests : IDisposable
     [Theory]
     [InlineData(6, 1, "the data that the script needs from other nodes exceeds the 1048576 bytes")]
     [InlineData(0, 600_000, "the size of the script's keys and changes exceeds the 589824 bytes")]
+    [Trait("Tier", "Extended")]
     public void A_script_that_can_never_fit_fails_without_effect(int keys, int writtenBytes, string error)
     {
         Start(reads: Keys(0, keys), writes: ["out"], writtenBytes);

@@ -56,6 +56,7 @@ public sealed class UndeclaredKeyTests : IDisposable
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Tier", "Extended")]
     public void Jobs_in_one_large_hash_are_read_only_a_few_times_each_and_without_a_copy(bool deletesThem)
     {
         const int Others = 60_000;

@@ -54,6 +54,7 @@ public sealed class LargeTransactionTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Extended")]
     public void A_short_timeout_ends_the_pacing_and_not_the_transaction()
     {
         Assert.Equal(FaultCode.None, _client.Wait(BeginWritingAll(timeoutMs: 200)).Fault);
@@ -80,6 +81,7 @@ public sealed class LargeTransactionTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Extended")]
     public void A_huge_transaction_stays_in_waves_beyond_its_timeout()
     {
         string value = new('v', Limits.MaxSmallBatchBytes / Partitions);

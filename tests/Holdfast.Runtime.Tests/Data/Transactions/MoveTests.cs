@@ -93,6 +93,7 @@ public sealed partial class MoveTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Extended")]
     public void A_read_of_several_long_streams_allocates_what_its_entries_need()
     {
         Form(nodes: 1);
@@ -169,6 +170,7 @@ public sealed partial class MoveTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Extended")]
     public void A_move_that_is_retried_after_its_coordinator_crashed_at_any_step_takes_one_element()
     {
         Form(nodes: 3);
@@ -226,6 +228,7 @@ public sealed partial class MoveTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Extended")]
     public void Results_that_exceed_one_reply_name_that_limit_and_apply_nothing()
     {
         Form(nodes: 1, LevelWithSmallLimits);
