@@ -74,6 +74,9 @@ public sealed record EngineOptions
     /// <summary>The most memory that keyspaces may take before keys are evicted or writes are refused, in bytes; zero is no bound.</summary>
     public long MaxMemoryBytes { get; init; }
 
+    /// <summary>The size of the keys that the node's machine or container can hold, whatever its limit is; zero if unknown.</summary>
+    public long KeyCapacityBytes { get; init; }
+
     /// <summary>Replaces <see cref="MaxMemoryBytes"/> in a cluster that was founded by nodes of 0.3.0 or earlier.</summary>
     public long? OlderClusterMaxMemoryBytes { get; init; }
 

@@ -29,6 +29,9 @@ internal static class NodeBudget
         return Math.Clamp(left / 9 * 8 >> 20 << 20, containerBytes / 8, containerBytes / 2);
     }
 
+    /// <summary>The size of the keys that a node can hold beside its heap and its program.</summary>
+    public static long KeyCapacityOf(FrontOptions options) => KeyBytesOf(FindProcessLimit() ?? FindMachineBytes()) / options.NodesInProcess;
+
     /// <summary>The budget of a node or proxy.</summary>
     public static BufferBudget Of(FrontOptions options) => new(BytesOf(options));
 

@@ -66,6 +66,7 @@ internal static class NodeSettings
             Engines = EnginesOf(options),
             Given = options.Given,
             MaxMemoryBytes = options.MaxMemoryBytes ?? 0,
+            KeyCapacityBytes = NodeBudget.KeyCapacityOf(options),
             OlderClusterMaxMemoryBytes = options.OlderClusterMaxMemoryBytes,
             MaxLoadingBytes = budget.Bytes,
             EvictionPolicy = options.EvictionPolicy,

@@ -196,6 +196,7 @@ public class ControlFormatTests
         NodeReport.eviction_policy=32 UInt32
         NodeReport.fsync_p99_us=4 Int64
         NodeReport.is_disk_behind=30 Bool
+        NodeReport.key_capacity_bytes=72 Int64
         NodeReport.known=14 Message DirectoryMark repeated
         NodeReport.led=7 Message GroupReport repeated
         NodeReport.level=17 Message NodeLevel

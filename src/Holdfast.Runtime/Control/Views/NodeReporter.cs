@@ -103,6 +103,7 @@ internal sealed class NodeReporter(EngineParts parts, DirectoryMarks marks, Leve
             Version = options.Version,
             MemoryBytes = _memory.Budget.UsedBytes,
             MaxMemoryBytes = _memory.Budget.MaxBytes,
+            KeyCapacityBytes = options.KeyCapacityBytes,
             BufferBudgetBytes = options.ReportedBudgetBytes,
             SpareHistoryBytes = _memory.Budget.SpareBytes,
             EvictionPolicy = (uint)_memory.Evictor.Policy,

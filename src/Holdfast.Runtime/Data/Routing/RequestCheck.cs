@@ -133,7 +133,7 @@ internal static class RequestCheck
     }
 
     /// <summary>Whether a request that was checked is a forwarded script, works for one, or commits scripts.</summary>
-    public static bool IsOfScripts(in Request request) =>
+    public static bool IsScriptRequest(in Request request) =>
         request.Operation is Operation.Script or Operation.Draft or Operation.Reserve
         || (request.Operation == Operation.Batch && BatchCheck.HasEffects(request));
 

@@ -542,7 +542,7 @@ internal sealed class Router : IRequestRouter
             return false;
         }
 
-        if (!session.IsOfCluster && RequestCheck.IsOfScripts(request))
+        if (!session.IsOfCluster && RequestCheck.IsScriptRequest(request))
         {
             // They name the user that they are for, and nobody has checked their keys against the sender's rights.
             session.Refuse(_options.Self, request.Id, FaultCode.BadRequest, Outcome.NotApplied, "only nodes can forward scripts");

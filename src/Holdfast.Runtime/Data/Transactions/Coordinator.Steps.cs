@@ -21,8 +21,8 @@ internal sealed partial class Coordinator
     private static Reply ScriptConflict => new() { Fault = FaultCode.ConditionFailed, Outcome = Outcome.NotApplied, Number = -1 };
 
     /// <summary>An older round will probably change the key, so scripts wait for their turn and don't repeat a stale commit.</summary>
-    private static bool MustRerunScripts(Transaction transaction, in Reply refusal) =>
-        PartitionLocks.IsReserved(refusal) && RequestCheck.IsOfScripts(transaction.Request.Decode());
+    private static bool MustRerunScripts(Transaction transaction, in Reply reply) =>
+        PartitionLocks.IsReserved(reply) && RequestCheck.IsScriptRequest(transaction.Request.Decode());
 
     private void NameAttempt(Transaction transaction)
     {

@@ -32,7 +32,6 @@ internal sealed class MemoryBudget(NodeId self, IReadOnlyList<PartitionReplica> 
 
     // Of those that hold the same partitions: what they last told, and by how much that was more than these took here.
     private readonly Dictionary<NodeId, (long Told, long Surplus)> _twins = [];
-    private readonly MemoryReserve _reserve = new();
     private long _least = long.MaxValue;
     private Share[] _shares = [];
     private long _bytes;
@@ -50,6 +49,8 @@ internal sealed class MemoryBudget(NodeId self, IReadOnlyList<PartitionReplica> 
             FindLeast();
         }
     }
+
+    public MemoryReserve Reserve { get; } = new();
 
     /// <summary>The bytes that keys and values take on this node.</summary>
     public long UsedBytes => OwnBytes + _siblings.Bytes;
@@ -124,9 +125,20 @@ internal sealed class MemoryBudget(NodeId self, IReadOnlyList<PartitionReplica> 
     /// <summary>As <see cref="TryTake"/>, for a write that may use the <see cref="MemoryReserve"/>.</summary>
     public bool TryTakeReserve(PartitionReplica replica, long growthBytes, int engines)
     {
-        if (FindFullest(replica) is { } node && !_reserve.Admits(node, growthBytes, engines * (_others.Count + 1)))
+        // The nodes' reserves differ, so the fullest node isn't always the first to run out.
+        CountAll();
+        int clusterEngines = engines * (_others.Count + 1);
+        if (MaxBytes > 0 && !Reserve.Admits(new FullestNode(self, _bytes - MaxBytes, MaxBytes), growthBytes, clusterEngines))
         {
             return false;
+        }
+
+        foreach ((NodeId node, (long room, long maxBytes, _)) in _others)
+        {
+            if (Holds(node, replica) && !Reserve.Admits(new FullestNode(node, _bytes - room, maxBytes), growthBytes, clusterEngines))
+            {
+                return false;
+            }
         }
 
         Take(ref Count(replica), growthBytes);
@@ -180,7 +192,7 @@ internal sealed class MemoryBudget(NodeId self, IReadOnlyList<PartitionReplica> 
 
         if (_bytes < _least)
         {
-            _reserve.Reset();
+            Reserve.Reset();
         }
     }
 

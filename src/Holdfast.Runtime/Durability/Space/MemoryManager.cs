@@ -29,6 +29,7 @@ internal sealed class MemoryManager
     {
         (_options, _groups, _arena, _clock, _startedMicros) = (options, groups, arena, clock, clock.Micros);
         Budget = new MemoryBudget(options.Self, groups.Partitions);
+        Budget.Reserve.SetCapacity(options.Self, options.KeyCapacityBytes);
         Buffers = new ReplicaBudgets(options.Self, options.ReportedBudgetBytes);
         Evictor = new Evictor(options.Self, groups, Budget);
         Watches = new WatchInterest((long)options.HistoryMs);
@@ -158,6 +159,7 @@ internal sealed class MemoryManager
     {
         // A peer's headroom is estimated from how this node's keys grow. During a load that is misleading, and would evict keys.
         Budget.Heard(peer, report.MemoryBytes, isLoading ? 0 : report.MaxMemoryBytes, report.Replicas, report.SpareHistoryBytes);
+        Budget.Reserve.SetCapacity(peer, report.KeyCapacityBytes);
         Buffers.Heard(peer, report.BufferBudgetBytes);
         Evictor.Heard(peer, EvictionPolicies.OfNumber(report.EvictionPolicy));
         Watches.Heard(report.HasWatchedAgoMs ? report.WatchedAgoMs : 0, _clock.Micros);

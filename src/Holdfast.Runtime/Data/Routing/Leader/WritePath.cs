@@ -269,7 +269,7 @@ internal sealed class WritePath(
         batch.Session.BeginSteps(batch.Request.Id, nowMicros);
 
         // The runner counts scripts one by one.
-        bool isOfScripts = batch.Session is { IsOfCluster: true, IsForwarder: false } || RequestCheck.IsOfScripts(batch.Request);
+        bool isOfScripts = batch.Session is { IsOfCluster: true, IsForwarder: false } || RequestCheck.IsScriptRequest(batch.Request);
         setup.Counts.AddSpanning(isCut || isOfScripts ? 0 : 1);
         transactions.Begin(batch.Keep(), batch.Replica, parts);
         return Disposition.Taken;
