@@ -87,6 +87,20 @@ public sealed class FullMemoryTests : IDisposable
     }
 
     [Fact]
+    public void Small_jobs_can_be_taken_after_other_scripts_have_used_up_the_reserve()
+    {
+        const string Grow = "redis.call('DEL', '{a}none') return redis.call('RPUSH', '{a}log', string.rep('x', 1500000))";
+        const string Double = "return redis.call('RPUSH', '{a}log', string.rep(redis.call('LPOP', '{a}log'), 2))";
+        const string Take = "EVAL redis.call('SET','{a}job'..redis.call('LPOP','{a}list'),string.rep('x',500)) 1 {a}list";
+        Assert.Equal(["1", "1"], [_redis.Eval(Grow), _redis.Eval(Double)]);
+        AssertRefused(_redis.Eval("redis.call('DEL', '{a}none') return redis.call('SET', '{a}new', 1)"));
+
+        Assert.All(_redis.Pipeline([.. Enumerable.Repeat(Take, 6)]), static reply => Assert.Equal("", reply));
+        Assert.Equal("1", _redis.Eval("return redis.call('ZADD', '{b}reserved', 1, redis.call('LPOP', '{a}list'))"));
+        Assert.Equal("OK", _redis.Eval("return redis.call('SET', '{a}job', redis.call('RPOPLPUSH', '{a}list', '{a}active'))"));
+    }
+
+    [Fact]
     public void Libraries_can_be_deleted_but_not_loaded()
     {
         AssertRefused(_redis.Call("FUNCTION LOAD REPLACE", Library));

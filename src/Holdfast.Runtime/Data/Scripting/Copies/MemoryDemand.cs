@@ -8,6 +8,9 @@ namespace Holdfast.Runtime.Data.Scripting.Copies;
 [StructLayout(LayoutKind.Auto)]
 internal struct MemoryDemand
 {
+    /// <summary>Covers the new keys, such as a lease, that a queue writes for a job however small it is.</summary>
+    private const int MoveOverheadBytes = 1024;
+
     private WriteNeed _need;
     private bool _movesData;
     private bool _breaksRule;
@@ -20,6 +23,9 @@ internal struct MemoryDemand
 
     /// <summary>The bytes that they have removed.</summary>
     public long RemovedBytes { get; set; }
+
+    /// <summary>Queues add a little to the jobs that they move. That still counts as a move, or a full queue could not drain.</summary>
+    private readonly bool IsMove => (RemovedBytes > 0 || _movesData) && AddedBytes <= (2 * RemovedBytes) + MoveOverheadBytes;
 
     /// <summary>Counts a request that was executed on the copies, and the bytes that it added. They are negative for a removal.</summary>
     public void Add(in Request request, long addedBytes)
@@ -43,10 +49,9 @@ internal struct MemoryDemand
     }
 
     /// <summary>The claim for a commit of all writes so far. Across partitions, one node can grow although the total doesn't.</summary>
-    /// <remarks>Queues add a little to the jobs that they move. That still counts as a move, or a full queue could not drain.</remarks>
     public readonly MemoryClaim ToClaim(bool isSpread) =>
         _breaksRule ? default
         : _need != WriteNeed.Value && !_movesData ? MemoryClaim.For(_need)
         : AddedBytes <= RemovedBytes && !isSpread ? MemoryClaim.For(WriteNeed.NoValue)
-        : MemoryClaim.OnReserve(AddedBytes <= 2 * RemovedBytes ? 0 : AddedBytes - RemovedBytes);
+        : MemoryClaim.OnReserve(IsMove ? 0 : AddedBytes - RemovedBytes);
 }
