@@ -118,6 +118,7 @@ public sealed class ScriptLimitTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Extended")]
     public void A_script_visits_100000_undeclared_keys_in_one_run_after_an_interrupted_one()
     {
         int runs = 0;

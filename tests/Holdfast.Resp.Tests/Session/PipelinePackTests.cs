@@ -78,6 +78,7 @@ public sealed class PipelinePackTests : IDisposable
     [Theory]
     [InlineData("MSET", "+OK\r\n")]
     [InlineData("MSETNX", ":1\r\n")]
+    [Trait("Tier", "Extended")]
     public void A_huge_mset_waits_while_its_memory_is_touched_in_slices(string name, string reply)
     {
         const int ValueBytes = 1 << 20;

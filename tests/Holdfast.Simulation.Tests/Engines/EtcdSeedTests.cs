@@ -15,6 +15,7 @@ public class EtcdSeedTests(ITestOutputHelper output)
     };
 
     [Fact]
+    [Trait("Tier", "Extended")]
     public void Seeds_hold_every_rule_of_etcd_and_do_enough() =>
         SeedSeries.AssertCovers(Options, WorkKind.EtcdRevision, WorkKind.EtcdWatchCompacted, maxSeeds: 2);
 

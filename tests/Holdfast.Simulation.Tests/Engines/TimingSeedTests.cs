@@ -4,6 +4,7 @@ namespace Holdfast.Simulation.Tests;
 public class TimingSeedTests
 {
     [Fact]
+    [Trait("Tier", "Extended")]
     public void All_rules_hold_on_slow_links_while_nodes_restart_with_other_timeouts()
     {
         SeedResult result = SeedRunner.Run(seed: 7, new SimulationOptions().MixingTiming(), new EngineFactory());

@@ -42,6 +42,7 @@ public class OldLeaderTests
     [InlineData(true, Contact.CutOff, Contact.CutOff)]
     [InlineData(true, Contact.OnlySends, Contact.OnlySends)]
     [InlineData(false, Contact.CutOff, Contact.CutOff)]
+    [Trait("Tier", "Extended")]
     public void The_same_scenario_finds_stale_reads_when_reads_are_granted_without_a_round(bool paused, Contact before, Contact after)
     {
         bool found = false;

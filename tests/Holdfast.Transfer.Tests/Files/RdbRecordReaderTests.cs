@@ -64,6 +64,7 @@ public sealed class RdbRecordReaderTests
     [InlineData("redis-7.0.15.rdb")]
     [InlineData("redis-8.8.0.rdb")]
     [InlineData("valkey-9.1.0.rdb")]
+    [Trait("Tier", "Extended")]
     public async Task A_file_that_was_cut_off_or_damaged_anywhere_gives_nothing(string name)
     {
         byte[] file = Read(name);

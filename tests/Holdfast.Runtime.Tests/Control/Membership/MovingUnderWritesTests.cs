@@ -75,6 +75,7 @@ public sealed class MovingUnderWritesTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Extended")]
     public void Writers_do_not_wait_for_a_copy_that_stands_still_which_begins_again_later()
     {
         int before = CountWrites(seconds: 1);

@@ -124,6 +124,7 @@ public sealed class OutrunLearnerTests : IDisposable
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
+    [Trait("Tier", "Extended")]
     public void A_stop_holds_back_the_pieces_of_a_write_but_not_those_of_a_decision(bool isDecision)
     {
         StartMove(writerNode: Leader.Raft.Id.Node.Value);

@@ -17,6 +17,7 @@ public sealed class MissingReplicasTests : IDisposable
     public void Dispose() => _cluster.Dispose();
 
     [Fact]
+    [Trait("Tier", "Extended")]
     public void Replicas_that_were_lost_with_a_disk_are_a_problem_at_every_node_until_they_are_copied()
     {
         Place(PlacementChangeKind.Pause);

@@ -130,6 +130,7 @@ public sealed class DeadlineTests : IDisposable
     [InlineData("transaction")]
     [InlineData("move")]
     [InlineData("script")]
+    [Trait("Tier", "Extended")]
     public void A_request_to_an_unavailable_partition_fails_in_time_while_large_work_goes_on_elsewhere(string kind)
     {
         Form(replicas: 1, pieceBytes: 100);

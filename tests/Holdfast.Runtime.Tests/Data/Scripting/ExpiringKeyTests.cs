@@ -64,6 +64,7 @@ public sealed class ExpiringKeyTests : IDisposable
 
     [Theory]
     [MemberData(nameof(Scripts))]
+    [Trait("Tier", "Extended")]
     public void A_script_commits_what_exists_at_one_moment(Layout layout, int node, bool writes)
     {
         Fill(layout);

@@ -98,6 +98,7 @@ public sealed class FairnessTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Extended")]
     public void Scripts_on_many_keys_take_turns_at_a_shared_counter_with_about_two_attempts_each()
     {
         const int Scripts = 12;
@@ -120,6 +121,7 @@ public sealed class FairnessTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Extended")]
     public void A_key_with_a_short_lifetime_hardly_slows_contending_scripts()
     {
         List<TestProxy> proxies = [.. Enumerable.Range(2, 12).Select(port => _cluster.StartProxy($"proxy:{port}", join: 0))];

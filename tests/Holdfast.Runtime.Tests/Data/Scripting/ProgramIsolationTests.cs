@@ -32,6 +32,7 @@ public sealed class ProgramIsolationTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Extended")]
     public void At_a_proxy_a_program_that_names_a_new_key_in_each_run_ends_at_its_deadline_and_does_not_hold_up_the_next()
     {
         TestProxy proxy = _cluster.StartProxy("proxy:1", join: 0);

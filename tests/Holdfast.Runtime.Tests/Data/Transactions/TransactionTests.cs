@@ -89,6 +89,7 @@ public sealed class TransactionTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Extended")]
     public void An_operation_that_fails_never_commits_whenever_the_leader_that_prepares_it_dies()
     {
         _client.Put(_keys[1], "no number");
@@ -365,6 +366,7 @@ public sealed class TransactionTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Extended")]
     public void What_a_dead_home_leader_left_behind_is_finished_by_others()
     {
         uint home = (uint)_cluster.LeaderOf(0)!;

@@ -90,6 +90,7 @@ public sealed class DamageTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Extended")]
     public void A_node_without_others_refuses_a_damaged_directory_and_leaves_it_as_it_is()
     {
         using TestCluster lone = TestCluster.Formed(nodes: 1, partitions: 2);
@@ -102,6 +103,7 @@ public sealed class DamageTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Extended")]
     public void Nodes_that_all_find_their_directories_damaged_form_no_new_cluster_and_keep_what_is_left()
     {
         Put("key", "value");
