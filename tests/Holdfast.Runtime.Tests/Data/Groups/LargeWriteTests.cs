@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Json;
 using Holdfast.Api;
 using Holdfast.Buffers;
+using Holdfast.Consensus;
 using Holdfast.Keyspace;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Groups;
@@ -685,6 +686,31 @@ public sealed class LargeWriteTests : IDisposable
         string half = new('v', Limits.MaxSmallBatchBytes / 2);
         BatchReply reply = _client.Add(Operation.Put, Key, half).Add(Operation.Put, Neighbor, half).Send(Follower, Key);
         Assert.Equal((Outcome.NotApplied, LimitErrors.TooLargeForLevel), (reply.Outcome, reply.Payload));
+    }
+
+    [Theory]
+    [InlineData(true, FaultCode.ConditionFailed)]
+    [InlineData(false, FaultCode.None)]
+    public void A_scheduled_commit_conflicts_with_a_pending_short_lived_write_only_of_its_own_key(bool isSameKey, FaultCode fault)
+    {
+        Form(static options => options with { PieceBytes = 1_000 }, partitions: 1);
+        _cluster.Network.DelayMs = static (_, _) => 20;
+        PartitionReplica leader = ReplicaAt(Leader);
+        var batch = new BatchBuilder();
+        Revision sinceRun = AbsentSince.Encode(NowMs());
+        batch.Add(new Request { Operation = Operation.Put, Key = Bytes(Key), Flags = RequestFlags.IfAbsent, Revision = sinceRun });
+        string written = isSameKey ? Key : Neighbor;
+        BatchSink large = _client.Add(Operation.Put, written, Large, argument: 0, expiry: Expiry.After(2)).Begin(Leader, written);
+        _cluster.Until(() => leader.StateIndex < leader.Raft.LastIndex
+            && leader.Raft.EntriesFrom(leader.Raft.LastIndex).Span[0].CompletesCommand());
+
+        // At that time the large value has expired, but its entry is not applied yet.
+        Request commit = batch.ToRequest(Bytes(Key)) with { Id = 1, TimeMs = NowMs() + 10 };
+
+        Assert.Equal(fault, _client.Exchange(Leader, Fakes.Requests.Encode(commit)).Fault);
+        Assert.Equal(FaultCode.None, _client.Wait(large).Fault);
+
+        ulong NowMs() => (ulong)(TestNode.WallClockOrigin + _cluster.NowMs);
     }
 
     private static byte[] Bytes(string text) => Encoding.UTF8.GetBytes(text);
