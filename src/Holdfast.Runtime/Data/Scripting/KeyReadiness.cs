@@ -11,6 +11,8 @@ namespace Holdfast.Runtime.Data.Scripting;
 /// </summary>
 internal sealed class KeyReadiness(ScriptServices services, TransactionAge age, long deadlineMicros)
 {
+    private const long StuckLockMs = 1_000;
+
     private readonly List<(byte[] Key, PartitionReplica Replica)> _keys = [];
     private readonly List<(byte[] Start, byte[] End, PartitionReplica Replica)> _ranges = [];
 
@@ -27,6 +29,11 @@ internal sealed class KeyReadiness(ScriptServices services, TransactionAge age, 
 
     /// <summary>Whether the last check waited for a key that an older round has reserved.</summary>
     public bool IsBehindOlder { get; private set; }
+
+    /// <summary>Whether the locked key is held by an older transaction that should have ended long ago.</summary>
+    public bool IsLockStuck => Locked is not null && _keys[_lastBlocked] is var (key, replica) && IsUsable(replica)
+        && replica.Machine.State.Locks.OldestInTheWay(key, writes: false) is { } holder
+        && holder.Ms < age.Ms && holder.Ms + StuckLockMs <= services.Clock.UnixMs;
 
     /// <summary>The keys that it waits for.</summary>
     public IEnumerable<byte[]> Keys => _keys.Select(static key => key.Key);

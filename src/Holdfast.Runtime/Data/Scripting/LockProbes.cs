@@ -5,7 +5,7 @@ namespace Holdfast.Runtime.Data.Scripting;
 
 /// <summary>
 /// Finds out which calls of a slow round wait for a locked key. The round reads a partition's keys together, so one lock blocks them all.
-/// Here each declared key gets a read of its own.
+/// Here each needed key gets a read of its own.
 /// </summary>
 internal sealed class LockProbes
 {
@@ -16,19 +16,24 @@ internal sealed class LockProbes
 
     private readonly HashSet<byte[]> _free = new(BytesComparer.Instance);
     private readonly long _dueMicros;
+    private readonly int _count;
     private bool _hasNewReplies;
 
     public LockProbes(ScriptServices services, List<ScriptCall> calls, long deadlineMicros)
     {
         _dueMicros = services.NowMicros + TimeoutMicros;
-        foreach (byte[] key in calls.SelectMany(static call => call.Keys).Distinct<byte[]>(BytesComparer.Instance).Take(MaxKeys))
+        foreach (byte[] key in calls.SelectMany(static call => call.NeededKeys).Distinct<byte[]>(BytesComparer.Instance).Take(MaxKeys))
         {
+            _count++;
             services.Send(
                 new Request { Operation = Operation.Deadline, Key = key },
                 deadlineMicros,
                 (in Reply reply) => _hasNewReplies |= reply.Fault == FaultCode.None && _free.Add(key));
         }
     }
+
+    /// <summary>Whether some key was not found free.</summary>
+    public bool HasLockedKey => _free.Count < _count;
 
     /// <summary>Whether the reads have had their time, and more keys were found free since the last call.</summary>
     public bool TakeResult(long nowMicros)
@@ -38,6 +43,6 @@ internal sealed class LockProbes
         return hasResult;
     }
 
-    /// <summary>Whether a call's declared keys were found free, and no run has waited for other keys of it.</summary>
-    public bool IsFree(ScriptCall call) => !call.HasMissedKeys && call.Keys.All(_free.Contains);
+    /// <summary>Whether a call's keys were found free. If no key is locked, a call that waits for missed keys stays.</summary>
+    public bool IsFree(ScriptCall call) => (HasLockedKey || !call.HasMissedKeys) && call.NeededKeys.All(_free.Contains);
 }

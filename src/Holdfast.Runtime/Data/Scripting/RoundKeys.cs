@@ -57,6 +57,9 @@ internal sealed class RoundKeys(
     /// <summary>Whether the attempt waits for an older round that has reserved its keys.</summary>
     public bool IsQueued => _readiness!.IsBehindOlder || _remote is { IsWaiting: true, LastQueuedMicros: > 0 };
 
+    /// <inheritdoc cref="KeyReadiness.IsLockStuck"/>
+    public bool IsLockStuck => _readiness!.IsLockStuck;
+
     /// <summary>Whether the last attempt has run its scripts.</summary>
     public bool HasRun => _hasRun;
 
@@ -153,10 +156,12 @@ internal sealed class RoundKeys(
 
     /// <summary>
     /// Whether the attempt should start again and reserve its keys, because a stream of transactions could keep one locked for good.
+    /// That can't help against a stuck lock, and would only delay the writers of the other keys.
     /// </summary>
     /// <param name="reservedMicros">How long to wait for a key that this attempt did reserve.</param>
     public bool IsLockedOut(long reservedMicros) => _readiness!.Locked is var (key, sinceMicros) && !_sources!.IsFetching
-        && services.NowMicros - sinceMicros >= (_isRepeated && _known.ContainsKey(key) ? reservedMicros : MaxLockWaitMicros);
+        && services.NowMicros - sinceMicros >= (_isRepeated && _known.ContainsKey(key) ? reservedMicros : MaxLockWaitMicros)
+        && !IsLockStuck;
 
     /// <summary>Makes the next attempt reserve the undeclared keys that this one waits for.</summary>
     public void LearnAwaited()
@@ -168,8 +173,8 @@ internal sealed class RoundKeys(
         }
     }
 
-    /// <summary>Whether the attempt waits for a partition in which a call has declared a key.</summary>
-    public bool WaitsForKeyOf(ScriptCall call) => call.Keys
+    /// <summary>Whether the attempt waits for the partition of one of these keys.</summary>
+    public bool WaitsForAny(IEnumerable<byte[]> keys) => keys
         .Select(key => services.PartitionOf(services.SlotOf(key)))
         .Any(partition => partition == _readiness!.Obstacle || _sources!.WaitsFor(partition) || _remote?.WaitsFor(partition) == true);
 
@@ -280,9 +285,6 @@ internal sealed class RoundKeys(
 
         (_ranges, _hasRun) = ([.. _ranges, .. other._ranges], true);
     }
-
-    /// <summary>Makes the next attempt start with only the keys that the calls declare.</summary>
-    public void Forget() => _known.Clear();
 
     /// <inheritdoc/>
     public void Dispose() => _sources?.Dispose();

@@ -98,6 +98,7 @@ internal sealed class RoundRun(ScriptServices services, Workspace workspace, int
                 call.CountMiss(script);
             }
 
+            call.AddMissedKeys(workspace.MissedByScript);
             call.HasMissedKeys |= !hadMisses;
             call.WantedBytes = script == call.Program ? workspace.WantedBytes : call.WantedBytes;
             return hasReturned && !workspace.LacksKey && !workspace.IsGivenUp;

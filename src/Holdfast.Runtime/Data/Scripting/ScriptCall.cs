@@ -39,6 +39,7 @@ internal sealed class ScriptCall(EngineSession? session, ulong id, IKeyProgram? 
     private ArrayBufferWriter<byte>? _reply;
     private int _acceptedBytes;
     private int _completed;
+    private List<byte[]>? _missedKeys;
 
     public IKeyProgram? Program => program;
 
@@ -93,6 +94,11 @@ internal sealed class ScriptCall(EngineSession? session, ulong id, IKeyProgram? 
     /// <summary>Whether a run of it was discarded because it lacked keys that it did not declare.</summary>
     public bool HasMissedKeys { get; set; }
 
+    /// <summary>Its declared keys, and the undeclared ones that its last run lacked.</summary>
+    public IEnumerable<byte[]> NeededKeys => _missedKeys is null ? Keys : Keys.Concat(_missedKeys);
+
+    public SplitSide Side { get; set; }
+
     /// <summary>The partition without a leader at which its last run stopped, if any.</summary>
     public PartitionId? MissingPartition { get; set; }
 
@@ -108,6 +114,15 @@ internal sealed class ScriptCall(EngineSession? session, ulong id, IKeyProgram? 
     /// <summary>The payload of the reply to a forwarded call.</summary>
     public ReadOnlySpan<byte> Payload => _reply is null ? default : _reply.WrittenSpan[.._acceptedBytes];
 
+    /// <summary>Adds to <see cref="NeededKeys"/>, until the next run.</summary>
+    public void AddMissedKeys(HashSet<byte[]>? keys)
+    {
+        if (keys is not null)
+        {
+            (_missedKeys ??= []).AddRange(keys);
+        }
+    }
+
     /// <summary>A run of one of its scripts has lacked data that has to be fetched.</summary>
     public void CountMiss(IKeyProgram script) => _misses = (script, _misses.Script == script ? _misses.Runs + 1 : 1);
 
@@ -115,7 +130,11 @@ internal sealed class ScriptCall(EngineSession? session, ulong id, IKeyProgram? 
     public bool KeepsMissingKeys(IKeyProgram script) => _misses.Script == script && _misses.Runs >= MaxRunsWithMisses && Job is null;
 
     /// <summary>Forgets the last run.</summary>
-    public void BeginRun() => Restart(ScriptStatus.Done);
+    public void BeginRun()
+    {
+        _missedKeys = null;
+        Restart(ScriptStatus.Done);
+    }
 
     /// <summary>Ends a forwarded call without running any script.</summary>
     public void Decline(ScriptStatus status)

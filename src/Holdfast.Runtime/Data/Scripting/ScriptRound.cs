@@ -41,7 +41,7 @@ internal sealed class ScriptRound(
     private readonly DraftJob? _job = calls[0].Job;
     private readonly TransactionAge _age = calls[0].Job?.Age ?? services.Ages.Next();
     private readonly CommitSchedule _schedule = calls[0].Job?.Schedule ?? new(services);
-    private long _slowMicros = services.NowMicros + SlowMicros;
+    private long _slowMicros = services.NowMicros + (calls[0].Side == SplitSide.Stuck ? 0 : SlowMicros);
     private long _stuckMicros = services.NowMicros + SlowMicros;
     private Phase _phase;
     private long _deadlineMicros = calls.Min(static call => call.DeadlineMicros);
@@ -192,8 +192,9 @@ internal sealed class ScriptRound(
 
         // The reservations end only if the attempt is stuck. Otherwise the next holder would start, and one of them run in vain.
         _progressMicros = Math.Max(_progressMicros, _schedule.IsPending ? services.NowMicros : Keys.LastProgressMicros);
-        if (services.NowMicros - _attemptMicros >= HoldMicros && _long?.OnSlow() != false
-            && services.NowMicros - _progressMicros >= HoldMicros)
+        bool hasHeldTooLong = services.NowMicros - _attemptMicros >= HoldMicros && _long?.OnSlow() != false
+            && services.NowMicros - _progressMicros >= HoldMicros;
+        if (hasHeldTooLong || (_phase == Phase.Waiting && Keys.IsLockStuck))
         {
             Keys.ReleaseReservations();
         }
@@ -726,11 +727,14 @@ internal sealed class ScriptRound(
         else if (_probes is { } probes && probes.TakeResult(services.NowMicros) && calls.Exists(probes.IsFree)
             && !calls.TrueForAll(probes.IsFree))
         {
-            // Further attempts must not reserve the keys of the calls that leave.
             _probes = null;
-            PutBack(probes.IsFree);
-            Keys.Forget();
-            Rest(isAfterConflict: true);
+            Release(probes.IsFree);
+            if (probes.HasLockedKey)
+            {
+                // Further attempts must not reserve the keys of the calls that leave.
+                PutBack(static _ => true);
+                End();
+            }
         }
     }
 
@@ -747,7 +751,7 @@ internal sealed class ScriptRound(
 
     private void SplitByPartition()
     {
-        List<ScriptCall> stalled = calls.FindAll(Keys.WaitsForKeyOf);
+        List<ScriptCall> stalled = calls.FindAll(call => Keys.WaitsForAny(call.Keys));
 
         // The awaited key of a pipeline may belong to one of its later scripts.
         List<ScriptCall> pipelines = stalled.FindAll(static call => call is { Program.Following: not null, FetchesOnDemand: false });
@@ -759,9 +763,15 @@ internal sealed class ScriptRound(
         }
         else if (stalled.Count > 0 || calls.Exists(static call => call.HasMissedKeys))
         {
-            PutBack(call => !call.HasMissedKeys && !Keys.WaitsForKeyOf(call));
+            Release(call => !call.HasMissedKeys && !Keys.WaitsForAny(call.NeededKeys));
             _probes = calls.Count > 1 ? new LockProbes(services, calls, _deadlineMicros) : null;
         }
+    }
+
+    private void Release(Predicate<ScriptCall> isBystander)
+    {
+        calls.ForEach(call => call.Side = isBystander(call) ? SplitSide.Released : SplitSide.Stuck);
+        PutBack(isBystander);
     }
 
     private void RemoveEnded()

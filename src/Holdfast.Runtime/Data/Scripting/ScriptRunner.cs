@@ -342,7 +342,7 @@ internal sealed class ScriptRunner : IDisposable
         }
 
         // A round's commit has the earliest of its deadlines, and would fail with two receipts for one call.
-        private bool MayJoin(ScriptCall call) => !Calls[0].RunsAlone && !call.RunsAlone
+        private bool MayJoin(ScriptCall call) => !Calls[0].RunsAlone && !call.RunsAlone && call.Side == Calls[0].Side
             && Math.Abs(call.DeadlineMicros - Calls[0].DeadlineMicros) <= MaxDeadlineSpreadMicros
             && (call.Origin.IsNone || _origins.Add((call.Origin.Session, call.Origin.Sequence)));
 

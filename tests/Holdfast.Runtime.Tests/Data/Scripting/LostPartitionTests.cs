@@ -285,27 +285,42 @@ public sealed class LostPartitionTests : IDisposable
         }
     }
 
-    [Fact]
-    public void Contending_scripts_leave_a_merged_round_that_waits_for_a_locked_key()
+    [Theory]
+    [InlineData("+B +A", "+B", 300, false)]
+    [InlineData("+B +A", "!B +B", 300, false)]
+    [InlineData("!B +B +A", "+B", 300, false)]
+    [InlineData("!B +B +A", "!B +B", 20, false)]
+    [InlineData("!B +B +A", "!B +B", 28, true)]
+    [InlineData("!B !A +B +A", "!B +B", 28, true)]
+    [Trait("Tier", "Extended")]
+    public void Scripts_on_a_free_key_pass_a_stream_of_scripts_that_also_need_a_locked_key(
+        string stuck, string free, int intervalMs, bool isOnePartition)
     {
         Choose(leaderSurvives: true, whereLed: null);
+        _b = isOnePartition ? $"{_a}other" : _b;
         new CommandClient(_cluster).Begin(_survivor, "", $"Put {_lost} 1", $"Put {_a} 1");
         _cluster.Until(() => _cluster.Nodes.Any(static node => node.Engine.OpenTransactions > 0));
         CrashChosen();
         _cluster.Steps(DetectionSteps);
-        List<RecordingSink> healthy = [];
+        List<(RecordingSink Sink, int SentMs)> healthy = [];
+        int longestWaitMs = 0;
 
-        for (int wave = 0; wave < 6; wave++)
+        for (int ms = 0; ms < 8_000; ms += intervalMs)
         {
-            Assert.All(LiveNodes, node => Begin(node, $"!{_b} +{_b} +{_a}"));
-            _cluster.Steps(50);
-            healthy.AddRange(LiveNodes.Select(node => Begin(node, $"+{_b}").Sink));
-            _cluster.Steps(250);
+            Assert.All(LiveNodes, node => Start(node, stuck));
+            _cluster.Steps(intervalMs / 4);
+            healthy.AddRange(LiveNodes.Select(node => (Start(node, free), ms)));
+            _cluster.Steps(intervalMs - (intervalMs / 4));
+            longestWaitMs = Math.Max(longestWaitMs, healthy.Max(call => call.Sink.Replies.Count == 0 ? ms - call.SentMs : 0));
         }
 
-        _cluster.Until(() => healthy.TrueForAll(static sink => sink.Replies.Count > 0));
-        Assert.All(healthy, static sink => Assert.True(sink.Replies[0].IsDone, sink.Replies[0].Payload));
+        _cluster.Until(() => healthy.TrueForAll(static call => call.Sink.Replies.Count > 0));
+        Assert.InRange(longestWaitMs, 0, 1_000);
+        Assert.All(healthy, static call => Assert.True(call.Sink.Replies[0].IsDone, call.Sink.Replies[0].Payload));
         Assert.Equal(healthy.Count, Call(_survivor, $"?{_b}"));
+
+        RecordingSink Start(uint node, string shape) =>
+            Begin(node, shape.Replace("A", _a, StringComparison.Ordinal).Replace("B", _b, StringComparison.Ordinal)).Sink;
     }
 
     private void Crash(bool leaderSurvives, Predicate<uint>? whereLed = null)

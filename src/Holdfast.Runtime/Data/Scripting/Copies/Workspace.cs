@@ -87,6 +87,9 @@ internal sealed class Workspace : IKeyCopies, IDisposable
     /// <summary>Whether the run lacked data, so that it is to be discarded.</summary>
     public bool HasMisses { get; set; }
 
+    /// <summary>The missed keys that the running script has used, even if an earlier script missed them first; null if none.</summary>
+    public HashSet<byte[]>? MissedByScript { get; private set; }
+
     /// <summary>How often the run has continued as if a key were absent, because its data has to be fetched.</summary>
     public int FetchMisses { get; set; }
 
@@ -184,7 +187,7 @@ internal sealed class Workspace : IKeyCopies, IDisposable
         _demand.Rule = FullMemoryRule.RefusesGrowth;
         CheckedMarks.Clear();
         ScriptNumber++;
-        WantedBytes = 0;
+        (WantedBytes, MissedByScript) = (0, null);
         (IsGivenUp, IsSpanning, _firstPartition, ScriptStart) = (false, false, null, State?.Revision ?? Revision.None);
     }
 
@@ -643,6 +646,10 @@ internal sealed class Workspace : IKeyCopies, IDisposable
             key.NeedsContent |= needsContent;
             key.IsUsed |= isUse;
             IsSpanning |= (_firstPartition ??= key.Partition) != key.Partition;
+            if (key.IsMissed)
+            {
+                (MissedByScript ??= []).Add(key.Name);
+            }
         }
 
         // Once a SORT has started without slices, it may be unable to stop.
