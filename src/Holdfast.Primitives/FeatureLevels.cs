@@ -21,6 +21,9 @@ public static class FeatureLevels
     /// <summary>The first level at which a node can ask another whether it still has a forwarded request.</summary>
     public const uint Probes = 18;
 
+    /// <summary>The first level at which leaders report the keys that slow requests hold, and ages show which requests are large.</summary>
+    public const uint BlockedKeys = 18;
+
     /// <summary>The first level at which SORT, LCS, XREADGROUP and XAUTOCLAIM have their higher limits.</summary>
     public const uint LargerCalls = 18;
 

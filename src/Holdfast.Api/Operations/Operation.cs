@@ -256,6 +256,9 @@ public enum Operation : byte
     /// reply says <c>Found</c> unless the index definitions have changed. Without a value, it returns those definitions.
     /// </summary>
     Search = 55,
+
+    /// <summary>Between nodes: the leader reports which of the keys in <see cref="Request.Value"/> are held by slow requests.</summary>
+    FindBlocked = 56,
 }
 
 /// <summary>How an operation is to be done. The numbers are on the wire: never change or reuse one.</summary>

@@ -91,6 +91,7 @@ public static class OperationTable
         {
             Command = "ft.search", Access = KeyAccess.Read, IsAdmin = true, Refuses = ~RequestFlags.None, Level = FeatureLevels.Indexes,
         },
+        OfDrafts("find-blocked"),
     }];
 
     private static OperationRow OfScripts(string name, OperationPlace place, KeyUse keys) =>

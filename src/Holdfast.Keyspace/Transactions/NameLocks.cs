@@ -34,6 +34,9 @@ public sealed class NameLocks
     /// <summary>How many hold something.</summary>
     public int Count => _holders.Count;
 
+    /// <summary>The age of each holder.</summary>
+    public IEnumerable<TransactionAge> Ages => _holders.Values.Select(static holder => holder.Oldest);
+
     /// <summary>Whether somebody is among those who hold something.</summary>
     public bool IsHolder(TransactionId id) => _holders.ContainsKey(id);
 

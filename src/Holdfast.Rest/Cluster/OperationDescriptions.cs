@@ -32,6 +32,7 @@ internal static class OperationDescriptions
         Operation.Script or Operation.Effects => "script (EVAL, FCALL)",
         Operation.Draft => "use a large key for a script or command on another node",
         Operation.Reserve => "reserve keys for a script or command on another node",
+        Operation.FindBlocked => "find the keys that slow requests hold",
         Operation.Search => "query an index (FT.SEARCH)",
         Operation.Probe => "look for lost requests of another node",
         Operation.Prepare => "transaction: lock the keys",

@@ -94,7 +94,7 @@ internal static class RequestCheck
             return CallCheck.Refuse(request, row);
         }
 
-        if (request.Operation is Operation.Script or Operation.Draft or Operation.Reserve)
+        if (request.Operation is Operation.Script or Operation.Draft or Operation.Reserve or Operation.FindBlocked)
         {
             // The sending node has limited the size of the value.
             return null;
@@ -134,7 +134,7 @@ internal static class RequestCheck
 
     /// <summary>Whether a request that was checked is a forwarded script, works for one, or commits scripts.</summary>
     public static bool IsScriptRequest(in Request request) =>
-        request.Operation is Operation.Script or Operation.Draft or Operation.Reserve
+        request.Operation is Operation.Script or Operation.Draft or Operation.Reserve or Operation.FindBlocked
         || (request.Operation == Operation.Batch && BatchCheck.HasEffects(request));
 
     /// <summary>A fault of a request that was not carried out.</summary>

@@ -46,6 +46,7 @@ internal sealed class Router : IRequestRouter
     private readonly Deferrals _deferrals;
     private readonly ReadPath _reads;
     private readonly WritePath _writes;
+    private readonly BlockedKeyServer _blockedKeys;
     private readonly MemoryWaits _memoryWaits;
     private readonly WriteProposer _proposer;
     private Action<PendingRequest>? _routeAgain;
@@ -72,7 +73,8 @@ internal sealed class Router : IRequestRouter
         _publisher = new CommitPublisher(this);
         _availability = new PartitionAvailability(_options.Self, _table, setup.Peers, setup.Clock, this);
         var services = ScriptServices.Of(setup, this, _publisher, _availability);
-        var locks = new LockWaits(_options, services.Reservations, setup.WallClock);
+        var slowHolders = new SlowHolders(setup.WallClock, _availability);
+        var locks = new LockWaits(_options, services.Reservations, setup.WallClock, slowHolders);
         _deferrals = new Deferrals(_options, _table, _held);
         Waiters = new ReplicaWaiters(_options, _table, _held, _deferrals, locks, Postponed, Again, Release);
         Scripts = new ScriptRunner(services, Again, Waiters.Resume);
@@ -82,6 +84,7 @@ internal sealed class Router : IRequestRouter
             _options, _table, Counts, _spreadReads, Scripts, partition => _otherEngines?.Owns(partition) ?? true, Again);
         _proposer = new WriteProposer(setup, _replyRoom, _publisher, Postponed);
         _reads = new ReadPath(_table, locks);
+        _blockedKeys = new BlockedKeyServer(_options.Self, slowHolders, services.Reservations, Transactions.Claims);
         _memoryWaits = new MemoryWaits(setup, _deferrals, _proposer, Transactions, Scripts);
         _writes = new WritePath(setup, _deferrals, locks, _memoryWaits, _proposer, Transactions, Scripts);
     }
@@ -444,6 +447,10 @@ internal sealed class Router : IRequestRouter
         {
             Scripts.Serve(call.Session, call.Replica, call.Request, call.DeadlineMicros);
         }
+        else if (call.Request.Operation == Operation.FindBlocked)
+        {
+            _blockedKeys.Serve(call);
+        }
         else
         {
             _reads.Execute(call, _nowMicros);
@@ -480,7 +487,8 @@ internal sealed class Router : IRequestRouter
             : ForwardKind.Plain;
         if (kind == ForwardKind.InSession && Forwarder.LaneOf(partition) is { Session.Last: 0 } lane)
         {
-            (_sessionOpener ??= new SessionOpener(this, _table)).OpenIfLong(pending, request, isSpread, lane, leader);
+            _sessionOpener ??= new SessionOpener(this, _table, _availability);
+            _sessionOpener.OpenIfLong(pending, request, isSpread, lane, leader, _nowMicros);
         }
 
         if (!Forwarder.TryForward(leader, partition, pending, kind, pending.Session.IsOrdered && !isSpread && ClientKey.IsOrdered(request)))

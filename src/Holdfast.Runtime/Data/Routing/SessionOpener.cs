@@ -9,18 +9,21 @@ namespace Holdfast.Runtime.Data.Routing;
 /// Nothing is forwarded to a partition while the first write of a session has no reply (docs/adr/0009). So a write that may take seconds
 /// doesn't go first: a batch that changes nothing does.
 /// </summary>
-internal sealed class SessionOpener(Router router, RoutingTable table) : IReplySink
+internal sealed class SessionOpener(Router router, RoutingTable table, PartitionAvailability availability) : IReplySink
 {
     private ulong _lastId;
 
     private EngineSession Session => field ??= new EngineSession(router, this, isForwarder: false) { IsCounted = false };
 
     /// <summary>Called before a write is forwarded in a session that the partition doesn't know yet.</summary>
-    public void OpenIfLong(in PendingRequest pending, in Request write, bool isSpread, ForwardLane lane, NodeId leader)
+    public void OpenIfLong(in PendingRequest pending, in Request write, bool isSpread, ForwardLane lane, NodeId leader, long nowMicros)
     {
         bool mayBeLong = isSpread || write.Operation == Operation.Script || write.Value.Length > Limits.MaxSmallValueBytes
             || (EarlyRuns.MayBeLong(write, replica: null) && !GuardedPop.IsGuarded(write));
-        if (mayBeLong && lane.TryOpenSession())
+
+        // A lost partition or large work can block any key.
+        bool mayBeBlocked = availability.HasDoubts || table.Deadlines.MayExtend(nowMicros);
+        if ((mayBeLong || mayBeBlocked) && lane.TryOpenSession())
         {
             byte[] key = table.KeyIn(lane.Partition);
             BatchBuilder batch = new();

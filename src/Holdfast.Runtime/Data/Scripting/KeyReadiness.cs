@@ -11,8 +11,6 @@ namespace Holdfast.Runtime.Data.Scripting;
 /// </summary>
 internal sealed class KeyReadiness(ScriptServices services, TransactionAge age, long deadlineMicros)
 {
-    private const long StuckLockMs = 1_000;
-
     private readonly List<(byte[] Key, PartitionReplica Replica)> _keys = [];
     private readonly List<(byte[] Start, byte[] End, PartitionReplica Replica)> _ranges = [];
 
@@ -20,6 +18,12 @@ internal sealed class KeyReadiness(ScriptServices services, TransactionAge age, 
     private readonly Dictionary<PartitionReplica, LogIndex> _replicas = [];
     private int _requests;
     private int _lastBlocked;
+
+    // The key whose leader will reply when it is unlocked.
+    private byte[]? _awaitedUnlock;
+
+    /// <summary>It doesn't wait for the keys that are blocked for this age. By default it waits for all.</summary>
+    public TransactionAge YieldingAge { get; init; }
 
     /// <summary>The partition that the last check waited for, if that is known.</summary>
     public PartitionId? Obstacle { get; private set; }
@@ -29,11 +33,6 @@ internal sealed class KeyReadiness(ScriptServices services, TransactionAge age, 
 
     /// <summary>Whether the last check waited for a key that an older round has reserved.</summary>
     public bool IsBehindOlder { get; private set; }
-
-    /// <summary>Whether the locked key is held by an older transaction that should have ended long ago.</summary>
-    public bool IsLockStuck => Locked is not null && _keys[_lastBlocked] is var (key, replica) && IsUsable(replica)
-        && replica.Machine.State.Locks.OldestInTheWay(key, writes: false) is { } holder
-        && holder.Ms < age.Ms && holder.Ms + StuckLockMs <= services.Clock.UnixMs;
 
     /// <summary>The keys that it waits for.</summary>
     public IEnumerable<byte[]> Keys => _keys.Select(static key => key.Key);
@@ -116,7 +115,7 @@ internal sealed class KeyReadiness(ScriptServices services, TransactionAge age, 
     public bool IsReady()
     {
         IsBehindOlder = false;
-        if (_requests > 0)
+        if (_requests > 0 || (_awaitedUnlock is not null && !IsBlocked(_awaitedUnlock, writes: false)))
         {
             return false;
         }
@@ -161,11 +160,13 @@ internal sealed class KeyReadiness(ScriptServices services, TransactionAge age, 
         ? replica.AppliedTerm == replica.Raft.Term && replica.StateIndex >= goal
         : replica.Raft.Leader is not null || replica.IsLeftOut;
 
+    private bool IsBlocked(byte[] key, bool writes) => services.Blocked.Blocks(key, writes, YieldingAge);
+
     private bool IsFree(byte[] key, PartitionReplica replica)
     {
-        if (replica.Machine.State.IsReadable(key))
+        if (replica.Machine.State.IsReadable(key) || IsBlocked(key, writes: false))
         {
-            IsBehindOlder = services.Reservations.IsReservedByOlder(age, key);
+            IsBehindOlder = services.Reservations.IsReservedByOlder(age, key) && !IsBlocked(key, writes: true);
             return !IsBehindOlder;
         }
 
@@ -174,10 +175,10 @@ internal sealed class KeyReadiness(ScriptServices services, TransactionAge age, 
         // A follower may learn only with the next tick that the lock is gone. The leader replies as soon as it is.
         if (!replica.Serves)
         {
-            _requests++;
+            _awaitedUnlock = key;
             services.Send(new Request { Operation = Operation.Deadline, Key = key }, deadlineMicros, (in Reply reply) =>
             {
-                _requests--;
+                _awaitedUnlock = _awaitedUnlock == key ? null : _awaitedUnlock;
                 if (reply.Fault == FaultCode.None)
                 {
                     CatchUp(replica);

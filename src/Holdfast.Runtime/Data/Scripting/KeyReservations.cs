@@ -20,6 +20,9 @@ internal sealed class KeyReservations
 
     public bool IsEmpty => _names.IsEmpty;
 
+    /// <inheritdoc cref="NameLocks.Ages"/>
+    public IEnumerable<TransactionAge> Ages => _names.Ages;
+
     /// <summary>Whether writes wait for a reservation that may have ended.</summary>
     public bool HasReleased { get; private set; }
 
@@ -43,12 +46,15 @@ internal sealed class KeyReservations
     public bool IsReservedByOlder(TransactionAge age, ReadOnlySpan<byte> key) =>
         !IsEmpty && _names.HasOlderConflict(key, writes: true, age);
 
-    /// <summary>Whether a request of this age would change a key that an older round has reserved.</summary>
-    public bool IsReservedByOlder(TransactionAge age, in Request write)
+    /// <summary>The age of the oldest round that has reserved a key; null if none has.</summary>
+    public TransactionAge? OldestOn(ReadOnlySpan<byte> key) => _names.OldestInTheWay(key, writes: true);
+
+    /// <summary>The same for all keys that a request would change.</summary>
+    public TransactionAge? OldestOn(in Request write)
     {
-        var search = new Search(_names, age);
+        var search = new Search(_names);
         RequestNames.Visit(write, ref search);
-        return search.IsReserved;
+        return search.Found;
     }
 
     /// <summary>A write waits at this replica for a reservation to end.</summary>
@@ -91,13 +97,15 @@ internal sealed class KeyReservations
 
     private static TransactionId IdOf(ulong round) => new(round, 0);
 
-    private struct Search(NameLocks names, TransactionAge age) : INameVisitor
+    private struct Search(NameLocks names) : INameVisitor
     {
-        public bool IsReserved { get; private set; }
+        public TransactionAge? Found { get; private set; }
 
-        public void Visit(ReadOnlySpan<byte> name, bool isWritten) => IsReserved |= names.HasOlderConflict(name, isWritten, age);
+        public void Visit(ReadOnlySpan<byte> name, bool isWritten) => Add(isWritten ? names.OldestInTheWay(name, writes: true) : null);
 
         public void VisitRange(ReadOnlySpan<byte> start, ReadOnlySpan<byte> end, bool isWritten) =>
-            IsReserved |= names.HasOlderConflict(start, end, isWritten, age);
+            Add(isWritten ? names.OldestInTheWay(start, end, writes: true) : null);
+
+        private void Add(TransactionAge? age) => Found = Found is null || age < Found ? age : Found;
     }
 }

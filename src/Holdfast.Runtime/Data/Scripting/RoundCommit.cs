@@ -48,6 +48,9 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
     /// <summary>How many operations it has, without those that only describe events.</summary>
     public int OperationCount { get; private set; }
 
+    /// <summary>How much longer than a small commit it may take to lock its keys on busy nodes: 0.1 s per MB or 1,000 operations.</summary>
+    public long TransferMicros => (Bytes / 10) + (100L * OperationCount);
+
     /// <summary>The error for a script that exceeds the limits of a commit on its own.</summary>
     public string TooLarge => _mayNest
         || (MaxBytes < services.Limits.FixedCommitBytes && OperationCount <= Limits.MaxSmallBatchOperations)
@@ -85,6 +88,9 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
 
     /// <summary>Whether the batch is a transaction over several partitions.</summary>
     public bool IsSpread => _used.Count > 1 || OnDatabases is not null;
+
+    /// <summary>The keys that the run has used.</summary>
+    public List<ScriptKey> Keys => workspace.Keys;
 
     /// <summary>One changed key of each partition that has any.</summary>
     public IEnumerable<byte[]> WrittenKeys => _used.Select(static part => part.Written).OfType<byte[]>();

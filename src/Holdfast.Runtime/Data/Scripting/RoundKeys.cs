@@ -22,7 +22,13 @@ internal sealed class RoundKeys(
     // With whether the value is needed, and not only the revision.
     private readonly Dictionary<byte[], bool> _known = new(BytesComparer.Instance);
     private readonly DraftJob? _job = calls.Count > 0 ? calls[0].Job : null;
+
+    // A job or a long script shares its round with nobody, and would lose its work. So it waits for a blocked key in its round.
+    private readonly TransactionAge _yieldingAge = calls is [{ Job: null, IsLong: false }, ..] ? age : KeyReservations.Oldest;
     private List<ListedRange> _ranges = [];
+    private List<byte[]>? _reserved;
+    private long _probedMicros = services.NowMicros;
+    private ulong _checkedVersion;
 
     // The keys that the attempt has reserved besides the known ones; null if it reserves no more.
     private HashSet<byte[]>? _found;
@@ -57,8 +63,11 @@ internal sealed class RoundKeys(
     /// <summary>Whether the attempt waits for an older round that has reserved its keys.</summary>
     public bool IsQueued => _readiness!.IsBehindOlder || _remote is { IsWaiting: true, LastQueuedMicros: > 0 };
 
-    /// <inheritdoc cref="KeyReadiness.IsLockStuck"/>
-    public bool IsLockStuck => _readiness!.IsLockStuck;
+    /// <summary>Whether the attempt waits for the lock of a slow holder.</summary>
+    public bool IsLockStuck => _readiness!.Locked is var (key, _) && services.Blocked.Blocks(key, writes: false, age);
+
+    /// <summary>The home of the last commit over several partitions, whose coordinator may have made it wait.</summary>
+    public PartitionId? LastHome { get; set; }
 
     /// <summary>Whether the last attempt has run its scripts.</summary>
     public bool HasRun => _hasRun;
@@ -85,8 +94,9 @@ internal sealed class RoundKeys(
         _sources = new KeySources(services, memory, deadlineMicros, prefersLeaders: attempt >= LeaderAttempt)
         {
             AvoidsLeaderless = _job is null,
+            YieldingAge = _yieldingAge,
         };
-        _readiness = new KeyReadiness(services, WaitingAge, deadlineMicros);
+        _readiness = new KeyReadiness(services, WaitingAge, deadlineMicros) { YieldingAge = _yieldingAge };
         foreach (ScriptCall call in calls)
         {
             for (int i = 0; i < Math.Min(call.Keys.Count, call.PreparedKeys); i++)
@@ -107,7 +117,7 @@ internal sealed class RoundKeys(
         _remote = _isRepeated && services.FeatureLevel() >= FeatureLevels.RemoteKeys
             ? new LeaderReservations(services, age, RemoteFlags)
             : null;
-        _remote?.Reserve(_known.Keys, _ranges);
+        _remote?.Reserve(_reserved = [.. _known.Keys.Where(key => !IsBlocked(key, writes: true))], _ranges);
         _found = _isRepeated && _job is null ? new(BytesComparer.Instance) : null;
         _hasRun = false;
         TryPrepare();
@@ -162,6 +172,45 @@ internal sealed class RoundKeys(
     public bool IsLockedOut(long reservedMicros) => _readiness!.Locked is var (key, sinceMicros) && !_sources!.IsFetching
         && services.NowMicros - sinceMicros >= (_isRepeated && _known.ContainsKey(key) ? reservedMicros : MaxLockWaitMicros)
         && !IsLockStuck;
+
+    /// <summary>Probes the keys that the round may be waiting for, if it has waited long enough since the last time.</summary>
+    /// <param name="committed">The keys of the commit that it waits for, if any.</param>
+    public void ProbeIfDue(List<ScriptKey>? committed)
+    {
+        int keys = _known.Count + (committed?.Count ?? 0);
+        if (_sources is null || services.NowMicros - _probedMicros < BlockedKeys.IntervalMicros(keys + _sources.Keys.Count))
+        {
+            return;
+        }
+
+        _probedMicros = services.NowMicros;
+        if (_yieldingAge != KeyReservations.Oldest)
+        {
+            services.Blocked.Probe(
+                committed?.Select(static key => key.Name) ?? _known.Keys.Concat(_readiness!.Keys).Concat(_sources.Keys), LastHome);
+        }
+        else if (_readiness!.Locked is var (key, _))
+        {
+            services.Blocked.Probe([key], home: null);
+        }
+    }
+
+    /// <summary>Whether a key has become blocked that the attempt fetches, reserves at another leader, or checks in its commit.</summary>
+    public bool AwaitsBlockedKey(List<ScriptKey>? committed)
+    {
+        if (services.Blocked.IsEmpty || _checkedVersion == services.Blocked.Version || _yieldingAge == KeyReservations.Oldest)
+        {
+            return false;
+        }
+
+        _checkedVersion = services.Blocked.Version;
+        return committed is not null ? committed.Exists(key => IsBlocked(key.Name, writes: false))
+            : _remote is { IsWaiting: true } ? _reserved!.Exists(key => IsBlocked(key, writes: true))
+            : _sources!.Keys.Any(key => IsBlocked(key, writes: false));
+    }
+
+    /// <summary>The scripts that list keys have left the round.</summary>
+    public void ForgetRanges() => _ranges = [];
 
     /// <summary>Makes the next attempt reserve the undeclared keys that this one waits for.</summary>
     public void LearnAwaited()
@@ -290,6 +339,8 @@ internal sealed class RoundKeys(
     public void Dispose() => _sources?.Dispose();
 
     private static FetchDetail DetailOf(bool needsContent) => needsContent ? FetchDetail.Content : FetchDetail.Measure;
+
+    private bool IsBlocked(byte[] key, bool writes) => services.Blocked.Blocks(key, writes, _yieldingAge);
 
     private bool MayPrepare(ScriptCall call, byte[] key) =>
         call.Declined is null && (!call.FetchesOnDemand || _sources!.ReplicaOf(key, services.SlotOf(key)) is { Serves: true });

@@ -32,8 +32,8 @@ internal sealed class RoundRun(ScriptServices services, Workspace workspace, int
     /// <summary>The call whose first script has failed without effect, if that was the first script of the run.</summary>
     public (ScriptCall Call, FaultCode Fault, string Detail)? Failure { get; private set; }
 
-    /// <summary>The call whose first script has stopped the run, because it needs this partition, which has no leader.</summary>
-    public (ScriptCall Call, PartitionId Partition)? Stalled { get; private set; }
+    /// <summary>The call whose first script has stopped the run at an obstacle.</summary>
+    public (ScriptCall Call, Obstacle Obstacle)? Stalled { get; private set; }
 
     /// <summary>Runs the calls. Those that it reaches have <see cref="ScriptCall.HasRun"/>, unless the workspace has misses.</summary>
     public void Execute(List<ScriptCall> calls)
@@ -89,6 +89,7 @@ internal sealed class RoundRun(ScriptServices services, Workspace workspace, int
 
         bool hasReturned = TryInvoke(script);
         workspace.EndScript();
+        call.HasListed |= workspace.HasListed;
         ResultBytes += script.ResultBytes;
         services.Pace.Add(workspace.Slices is null ? script.Cost : 0, workspace.IsInterrupted);
         if (workspace.HasMisses)
@@ -98,13 +99,12 @@ internal sealed class RoundRun(ScriptServices services, Workspace workspace, int
                 call.CountMiss(script);
             }
 
-            call.AddMissedKeys(workspace.MissedByScript);
             call.HasMissedKeys |= !hadMisses;
             call.WantedBytes = script == call.Program ? workspace.WantedBytes : call.WantedBytes;
             return hasReturned && !workspace.LacksKey && !workspace.IsGivenUp;
         }
 
-        if (workspace.IsInterrupted || workspace.MissingPartition is not null)
+        if (workspace.IsInterrupted || workspace.Obstacle is not null)
         {
             OnInterrupted(call, script);
             return false;
@@ -142,7 +142,7 @@ internal sealed class RoundRun(ScriptServices services, Workspace workspace, int
 
     private void OnInterrupted(ScriptCall call, IKeyProgram script)
     {
-        if (script != call.Program || (call.IsLong && workspace.MissingPartition is null))
+        if (script != call.Program || (call.IsLong && workspace.Obstacle is null))
         {
             return;
         }
@@ -152,9 +152,9 @@ internal sealed class RoundRun(ScriptServices services, Workspace workspace, int
             // The call starts its node's session, and that node forwards no other write until it has the reply. It sends the call again.
             call.Decline(ScriptStatus.NotLoaded);
         }
-        else if (workspace.MissingPartition is { } partition)
+        else if (workspace.Obstacle is { } obstacle)
         {
-            Stalled = (call, partition);
+            Stalled = (call, obstacle);
         }
         else
         {

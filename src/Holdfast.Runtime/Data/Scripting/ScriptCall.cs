@@ -39,7 +39,6 @@ internal sealed class ScriptCall(EngineSession? session, ulong id, IKeyProgram? 
     private ArrayBufferWriter<byte>? _reply;
     private int _acceptedBytes;
     private int _completed;
-    private List<byte[]>? _missedKeys;
 
     public IKeyProgram? Program => program;
 
@@ -71,13 +70,13 @@ internal sealed class ScriptCall(EngineSession? session, ulong id, IKeyProgram? 
     public bool RunsAlone { get; set; }
 
     /// <summary>
-    /// Whether it waits only for the keys that its first script uses, because the declared keys were too large together, or some are
-    /// slow to read. It then also <see cref="RunsAlone"/>.
+    /// Whether it waits only for the keys that its first script uses, because the declared keys were too large together. It then also
+    /// <see cref="RunsAlone"/>.
     /// </summary>
     public bool FetchesOnDemand { get; set; }
 
-    /// <summary>Whether it shares rounds only with the calls of its line, because a merged round got stuck.</summary>
-    public bool StaysInLine { get; set; }
+    /// <summary>The age of the round in which it first met a blocked key. It keeps that age, so that it can't starve.</summary>
+    public ulong? BlockedAgeMs { get; set; }
 
     /// <summary>Whether its first script runs in slices. It then also <see cref="RunsAlone"/>.</summary>
     public bool IsLong { get; set; }
@@ -94,13 +93,11 @@ internal sealed class ScriptCall(EngineSession? session, ulong id, IKeyProgram? 
     /// <summary>Whether a run of it was discarded because it lacked keys that it did not declare.</summary>
     public bool HasMissedKeys { get; set; }
 
-    /// <summary>Its declared keys, and the undeclared ones that its last run lacked.</summary>
-    public IEnumerable<byte[]> NeededKeys => _missedKeys is null ? Keys : Keys.Concat(_missedKeys);
+    /// <summary>Whether one of its runs has used KEYS or SCAN.</summary>
+    public bool HasListed { get; set; }
 
-    public SplitSide Side { get; set; }
-
-    /// <summary>The partition without a leader at which its last run stopped, if any.</summary>
-    public PartitionId? MissingPartition { get; set; }
+    /// <summary>What its last run stopped at, if anything.</summary>
+    public Obstacle? Obstacle { get; set; }
 
     /// <summary>The size of the large keys that its first script lacked in the last run.</summary>
     public long WantedBytes { get; set; }
@@ -114,15 +111,6 @@ internal sealed class ScriptCall(EngineSession? session, ulong id, IKeyProgram? 
     /// <summary>The payload of the reply to a forwarded call.</summary>
     public ReadOnlySpan<byte> Payload => _reply is null ? default : _reply.WrittenSpan[.._acceptedBytes];
 
-    /// <summary>Adds to <see cref="NeededKeys"/>, until the next run.</summary>
-    public void AddMissedKeys(HashSet<byte[]>? keys)
-    {
-        if (keys is not null)
-        {
-            (_missedKeys ??= []).AddRange(keys);
-        }
-    }
-
     /// <summary>A run of one of its scripts has lacked data that has to be fetched.</summary>
     public void CountMiss(IKeyProgram script) => _misses = (script, _misses.Script == script ? _misses.Runs + 1 : 1);
 
@@ -130,11 +118,7 @@ internal sealed class ScriptCall(EngineSession? session, ulong id, IKeyProgram? 
     public bool KeepsMissingKeys(IKeyProgram script) => _misses.Script == script && _misses.Runs >= MaxRunsWithMisses && Job is null;
 
     /// <summary>Forgets the last run.</summary>
-    public void BeginRun()
-    {
-        _missedKeys = null;
-        Restart(ScriptStatus.Done);
-    }
+    public void BeginRun() => Restart(ScriptStatus.Done);
 
     /// <summary>Ends a forwarded call without running any script.</summary>
     public void Decline(ScriptStatus status)
@@ -217,7 +201,7 @@ internal sealed class ScriptCall(EngineSession? session, ulong id, IKeyProgram? 
     /// <summary>Fails the call because its deadline has passed before it was committed.</summary>
     public void RefuseLate(NodeId self)
     {
-        if (MissingPartition is { } partition)
+        if (Obstacle?.Partition is { } partition)
         {
             // A forwarding node would take NoLeader to be about the home, and send the call again.
             FaultCode fault = Forwarded is null ? FaultCode.NoLeader : FaultCode.Timeout;
@@ -225,15 +209,16 @@ internal sealed class ScriptCall(EngineSession? session, ulong id, IKeyProgram? 
             return;
         }
 
-        Refuse(self, FaultCode.Timeout, Outcome.NotApplied, HasMissedKeys
-            ? "the script timed out while reading keys that it did not declare; pass them in KEYS"
+        Refuse(self, FaultCode.Timeout, Outcome.NotApplied, Obstacle is not null
+            ? "the script timed out while one of its keys was locked by another request"
+            : HasMissedKeys ? "the script timed out while reading keys that it did not declare; pass them in KEYS"
             : IsLong ? "the long-running script timed out: either it had to wait for other long-running scripts, or its keys kept changing"
             : "the script timed out; possible causes: its keys were unavailable, its keys kept changing, or it used too many keys");
     }
 
     private void Restart(ScriptStatus status)
     {
-        (HasRun, HasWritten, WantedBytes, MissingPartition, _completed) = (false, false, 0, null, 0);
+        (HasRun, HasWritten, WantedBytes, Obstacle, _completed) = (false, false, 0, null, 0);
         if (Forwarded is not null)
         {
             _reply ??= new ArrayBufferWriter<byte>(64);

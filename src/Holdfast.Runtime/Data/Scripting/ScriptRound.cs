@@ -2,6 +2,7 @@ using System.Text;
 using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Scripting.Copies;
+using Holdfast.Runtime.Data.Transactions;
 
 namespace Holdfast.Runtime.Data.Scripting;
 
@@ -33,15 +34,18 @@ internal sealed class ScriptRound(
     private const int MaxSharedDiscards = 4;
     private const int MaxAdvancingDiscards = 4 * MaxSharedDiscards;
 
+    /// <summary>A run that stalls within so many scripts is repeated without that call, so that the later calls share its commit.</summary>
+    private const int MaxRepeatedScripts = 64;
+
     /// <summary>In estimated nanoseconds. A script that costs more starts again in slices (docs/adr/0060).</summary>
     private const long MaxShortScriptCost = 20_000_000;
 
     private readonly RoundMemory _memory = new(services);
     private readonly LongScript? _long = calls[0].IsLong ? new(services, number, isJob: calls[0].Job is not null) : null;
     private readonly DraftJob? _job = calls[0].Job;
-    private readonly TransactionAge _age = calls[0].Job?.Age ?? services.Ages.Next();
+    private readonly TransactionAge _age = calls[0].Job?.Age ?? NewAge(services, calls);
     private readonly CommitSchedule _schedule = calls[0].Job?.Schedule ?? new(services);
-    private long _slowMicros = services.NowMicros + (calls[0].Side == SplitSide.Stuck ? 0 : SlowMicros);
+    private long _slowMicros = services.NowMicros + SlowMicros;
     private long _stuckMicros = services.NowMicros + SlowMicros;
     private Phase _phase;
     private long _deadlineMicros = calls.Min(static call => call.DeadlineMicros);
@@ -53,11 +57,9 @@ internal sealed class ScriptRound(
     private int _spanning;
     private int _maxScripts = calls[0].RunsAlone ? 1 : MaxScripts;
     private bool _hasSplit;
-    private bool _isMerged;
 
     // Whether a commit has outlasted its reservations and conflicted. It may have waited behind a request that waited for them.
     private bool _wasDelayed;
-    private LockProbes? _probes;
     private KeyReadiness? _settling;
 
     // The last commit, if it has no effects or is not sent yet. The round need not wait for its outcome.
@@ -103,8 +105,7 @@ internal sealed class ScriptRound(
 
     private RoundKeys Keys => field ??= new RoundKeys(services, number, _age, calls, _memory, _schedule);
 
-    private bool MayShare =>
-        _job is null && _maxScripts > 1 && !_memory.NeedsClaim && !calls.Exists(static call => call.RunsAlone || call.StaysInLine);
+    private bool MayShare => _job is null && _maxScripts > 1 && !_memory.NeedsClaim && !calls.Exists(static call => call.RunsAlone);
 
     private bool HasForwardedCall => calls.Exists(static call => !call.Origin.IsNone);
 
@@ -136,9 +137,9 @@ internal sealed class ScriptRound(
             send();
         }
 
-        if (WaitsForUnavailable())
+        if (WaitsForUnavailable() || WaitsForBlockedKey() || TrySeparateListings())
         {
-            // The next run finds out which scripts need that partition.
+            // The next run finds out which scripts have to wait.
             Rest();
         }
         else if (_phase == Phase.Waiting && Keys.LacksMemory)
@@ -177,7 +178,7 @@ internal sealed class ScriptRound(
             _long?.Dispose();
         }
 
-        if (_phase == Phase.Settling && (IsSlow || _settling!.IsReady()))
+        if (_phase == Phase.Settling && HasSettled())
         {
             _phase = Phase.Done;
         }
@@ -238,7 +239,7 @@ internal sealed class ScriptRound(
         Rest();
         Keys.Absorb(younger.Keys);
         _schedule.Absorb(younger._schedule);
-        (_attemptMicros, _stuckMicros, _isMerged) = (services.NowMicros, services.NowMicros + SlowMicros, true);
+        (_attemptMicros, _stuckMicros) = (services.NowMicros, services.NowMicros + SlowMicros);
         younger.End();
     }
 
@@ -256,6 +257,40 @@ internal sealed class ScriptRound(
         _long?.Dispose();
         Keys.Dispose();
         _memory.Dispose();
+    }
+
+    private static TransactionAge NewAge(ScriptServices services, List<ScriptCall> calls)
+    {
+        TransactionAge age = services.Ages.Next(isLarge: calls[0].IsLong);
+        return calls[0].BlockedAgeMs is { } ms ? age with { Ms = ms } : age;
+    }
+
+    // A commit with effects can't be abandoned. Its leader or coordinator refuses it instead.
+    private bool WaitsForBlockedKey()
+    {
+        List<ScriptKey>? committed = _phase == Phase.Committing ? _abandonable?.Keys : null;
+        if (committed is null && _phase is not (Phase.Resting or Phase.Waiting))
+        {
+            return false;
+        }
+
+        Keys.ProbeIfDue(committed);
+        return _phase != Phase.Resting && Keys.AwaitsBlockedKey(committed);
+    }
+
+    // A listing waits for every lock in its range, and probes can't find those. As long scripts, such calls wait in rounds of their own.
+    private bool TrySeparateListings()
+    {
+        bool mayRestart = _phase is Phase.Resting or Phase.Waiting || (_phase == Phase.Committing && _abandonable is not null);
+        if (!mayRestart || !IsSlow || !calls.Exists(static call => call.HasListed) || calls.TrueForAll(static call => call.HasListed))
+        {
+            return false;
+        }
+
+        calls.FindAll(static call => call.HasListed).ForEach(static call => (call.IsLong, call.RunsAlone) = (true, true));
+        PutBack(static call => call.HasListed);
+        Keys.ForgetRanges();
+        return true;
     }
 
     private bool WaitsForUnavailable() => services.Availability.HasDoubts && _job is null && _phase switch
@@ -399,7 +434,7 @@ internal sealed class ScriptRound(
             return;
         }
 
-        if (run.Stalled is var (stalled, partition) && TryRemoveStalled(stalled, partition))
+        if (run.Stalled is var (stalled, obstacle) && TryRemoveStalled(stalled, obstacle, run.Scripts))
         {
             return;
         }
@@ -418,6 +453,7 @@ internal sealed class ScriptRound(
         if (calls is [{ Job.TakeCommit: { } takeCommit }])
         {
             _phase = Phase.HandedOver;
+            HoldDuringTransfer(run.Commit);
             _long?.Dispose();
             services.Callbacks.Enqueue(() => takeCommit(run.Commit));
         }
@@ -470,18 +506,18 @@ internal sealed class ScriptRound(
         return isOverLimit || calls.Count == 0;
     }
 
-    // Returns whether the run is discarded, because no call has run before this one.
-    private bool TryRemoveStalled(ScriptCall stalled, PartitionId partition)
+    // Returns whether the run is discarded.
+    private bool TryRemoveStalled(ScriptCall stalled, Obstacle obstacle, int scripts)
     {
         calls.Remove(stalled);
-        services.Stalled.Add(stalled, partition);
+        services.Stalled.Add(stalled, obstacle);
         UpdateDeadline();
         if (calls.Count == 0)
         {
             End();
         }
 
-        return !calls.Exists(static call => call.HasRun);
+        return calls.Count == 0 || (scripts <= MaxRepeatedScripts && !calls[^1].HasRun);
     }
 
     // The node that forwarded a call may have the replicas or the memory to run it.
@@ -537,6 +573,7 @@ internal sealed class ScriptRound(
         RoundCommit commit = run.Commit;
         commit.NeedsAge = _wasDelayed && commit.IsSpread;
         commit.Close();
+        Keys.LastHome = commit.IsSpread ? commit.Home : null;
         var sent = new SentCommit(
             commit.IsSpread ? [.. commit.WrittenKeys] : [], run.Scripts, commit.IsNested, commit.DependsOnDeadlines, workspace.Keys,
             workspace.Listings.Ranges, commit.Messages, commit.OnDatabases);
@@ -581,8 +618,15 @@ internal sealed class ScriptRound(
             _memory.QueueOutput();
         }
 
+        TransactionAge age = commit.Bytes >= RoundLimits.MaxSharedCommitBytes ? RequestAges.AsLarge(_age) : _age;
+        if (RequestAges.IsLarge(age) && (!isQueued || _conflicts >= PromptAttempts))
+        {
+            // A queued commit may be behind the writes that wait for its reservations.
+            HoldDuringTransfer(commit);
+        }
+
         services.Send(
-            commit.ToRequest(), _deadlineMicros, HandlerOf(_attempts, sent), isQueued, value => commit.WriteOperations(_age, value));
+            commit.ToRequest(), _deadlineMicros, HandlerOf(_attempts, sent), isQueued, value => commit.WriteOperations(age, value));
         if (isQueued)
         {
             // The commit is encoded now, and may end up behind a forwarded script that waits for this memory.
@@ -595,6 +639,10 @@ internal sealed class ScriptRound(
             services.Reservations.Release(number);
         }
     }
+
+    // The reservations must last until all keys are locked. Repeated conflicts show that transfers take longer here.
+    private void HoldDuringTransfer(RoundCommit commit) =>
+        _progressMicros = services.NowMicros + (commit.TransferMicros << Math.Clamp(_conflicts - 1, 0, 4));
 
     // A closure in Send would keep the commit's memory until the reply.
     private ReplyHandler HandlerOf(int attempt, SentCommit sent) => (in Reply reply) => OnCommitReply(attempt, sent, reply);
@@ -624,7 +672,7 @@ internal sealed class ScriptRound(
             PutBack(static call => !call.HasWritten);
             Refuse(reply);
         }
-        else if (reply.Fault == FaultCode.ConditionFailed)
+        else if (reply.Fault == FaultCode.ConditionFailed || PartitionLocks.HasGivenWay(reply))
         {
             OnConflict(sent);
         }
@@ -665,16 +713,27 @@ internal sealed class ScriptRound(
             if (services.Table.LocalReplica(services.PartitionOf(services.SlotOf(key))) is { } replica)
             {
                 (_phase, _slowMicros) = (Phase.Settling, services.NowMicros + SlowMicros);
-                (_settling ??= new KeyReadiness(services, _age, _slowMicros)).Add(key, replica);
+                (_settling ??= new KeyReadiness(services, _age, _slowMicros) { YieldingAge = _age }).Add(key, replica);
             }
         }
+    }
+
+    private bool HasSettled()
+    {
+        if (services.NowMicros - (_slowMicros - SlowMicros) >= BlockedKeys.IntervalMicros(keys: 0))
+        {
+            // A slow request may have taken the keys since.
+            services.Blocked.Probe(_settling!.Keys, home: null);
+        }
+
+        return IsSlow || _settling!.IsReady();
     }
 
     private void Rest(bool isAfterConflict = false)
     {
         Keys.EndAttempt();
         _schedule.EndAttempt();
-        _unlearned = null;
+        (_unlearned, _progressMicros) = (null, 0);
         _memory.ReleaseOutput();
         bool isPrompt = isAfterConflict && (_attempts < PromptAttempts || (_phase == Phase.Committing && _conflicts < PromptCommits));
         (_phase, _attemptMicros) = (Phase.Resting, services.NowMicros + (isPrompt ? 0 : services.Random.Next(MaxRestMicros)));
@@ -712,66 +771,20 @@ internal sealed class ScriptRound(
         return true;
     }
 
-    // A partition that is slow, or has a stuck lock, must not stall the scripts that don't use it.
+    // A partition that is slow must not stall the scripts that don't use it.
     private void ReleaseBystanders()
     {
-        if (_isMerged)
+        if (services.NowMicros < _stuckMicros || _hasSplit)
         {
-            UnmergeIfStuck();
+            return;
         }
-        else if (services.NowMicros >= _stuckMicros && !_hasSplit)
-        {
-            _hasSplit = true;
-            SplitByPartition();
-        }
-        else if (_probes is { } probes && probes.TakeResult(services.NowMicros) && calls.Exists(probes.IsFree)
-            && !calls.TrueForAll(probes.IsFree))
-        {
-            _probes = null;
-            Release(probes.IsFree);
-            if (probes.HasLockedKey)
-            {
-                // Further attempts must not reserve the keys of the calls that leave.
-                PutBack(static _ => true);
-                End();
-            }
-        }
-    }
 
-    // The calls lose their turn, so this waits twice as long as a split.
-    private void UnmergeIfStuck()
-    {
-        if (services.NowMicros >= _stuckMicros + SlowMicros)
+        _hasSplit = true;
+        Predicate<ScriptCall> isBystander = call => !call.HasMissedKeys && !Keys.WaitsForAny(call.Keys);
+        if (!calls.TrueForAll(isBystander))
         {
-            calls.ForEach(static call => call.StaysInLine = true);
-            PutBack(static _ => true);
-            End();
+            PutBack(isBystander);
         }
-    }
-
-    private void SplitByPartition()
-    {
-        List<ScriptCall> stalled = calls.FindAll(call => Keys.WaitsForAny(call.Keys));
-
-        // The awaited key of a pipeline may belong to one of its later scripts.
-        List<ScriptCall> pipelines = stalled.FindAll(static call => call is { Program.Following: not null, FetchesOnDemand: false });
-        pipelines.ForEach(static call => (call.FetchesOnDemand, call.RunsAlone) = (true, true));
-        if (pipelines.Count > 0)
-        {
-            PutBack(static _ => true);
-            End();
-        }
-        else if (stalled.Count > 0 || calls.Exists(static call => call.HasMissedKeys))
-        {
-            Release(call => !call.HasMissedKeys && !Keys.WaitsForAny(call.NeededKeys));
-            _probes = calls.Count > 1 ? new LockProbes(services, calls, _deadlineMicros) : null;
-        }
-    }
-
-    private void Release(Predicate<ScriptCall> isBystander)
-    {
-        calls.ForEach(call => call.Side = isBystander(call) ? SplitSide.Released : SplitSide.Stuck);
-        PutBack(isBystander);
     }
 
     private void RemoveEnded()

@@ -19,6 +19,9 @@ internal sealed class ScriptRunner : IDisposable
 
     private const int SpanningLine = -1;
     private const int KeylessLine = -2;
+
+    /// <summary>The calls that were blocked have an older age, for which they may wait behind the next slow holder.</summary>
+    private const int ResumedLine = -3;
     private const long MaxDeadlineSpreadMicros = 500_000;
 
     /// <summary>A forwarded call ends this much early, so that its sender learns that it was not applied.</summary>
@@ -63,7 +66,7 @@ internal sealed class ScriptRunner : IDisposable
 
     /// <summary>Whether the next tick matters.</summary>
     public bool IsBusy => _rounds.Count + _waiting.Count + _services.Stalled.Count > 0 || !_services.Pace.HasRoom
-        || _reservationServer.IsBusy;
+        || _reservationServer.IsBusy || _services.Blocked.IsBusy;
 
     /// <summary>Whether <see cref="Run"/> has something to do that waits for no input.</summary>
     public bool HasWork => _hasNewCalls || _services.Requests.HasUnsent || Reservations.HasReleased || _services.Callbacks.Count > 0;
@@ -184,6 +187,7 @@ internal sealed class ScriptRunner : IDisposable
     {
         _services.Pace.Tick(_services.NowMicros);
         _services.Scratch.Tick(_services.NowMicros);
+        _services.Blocked.Tick();
         _hasNewCalls |= _services.Stalled.Count > 0 && _services.Stalled.Tick(_resumeStalled ??= Begin);
         for (int i = 0; i < _waiting.Count; i++)
         {
@@ -247,8 +251,8 @@ internal sealed class ScriptRunner : IDisposable
 
     private Line LineOf(ScriptCall call)
     {
-        int line = KeylessLine;
-        for (int i = 0; i < call.Keys.Count && line != SpanningLine; i++)
+        int line = call.BlockedAgeMs is null ? KeylessLine : ResumedLine;
+        for (int i = 0; i < call.Keys.Count && line is not (SpanningLine or ResumedLine); i++)
         {
             int partition = (int)_services.PartitionOf(_services.SlotOf(call.Keys[i])).Value;
             line = i == 0 || partition == line ? partition : SpanningLine;
@@ -342,7 +346,7 @@ internal sealed class ScriptRunner : IDisposable
         }
 
         // A round's commit has the earliest of its deadlines, and would fail with two receipts for one call.
-        private bool MayJoin(ScriptCall call) => !Calls[0].RunsAlone && !call.RunsAlone && call.Side == Calls[0].Side
+        private bool MayJoin(ScriptCall call) => !Calls[0].RunsAlone && !call.RunsAlone
             && Math.Abs(call.DeadlineMicros - Calls[0].DeadlineMicros) <= MaxDeadlineSpreadMicros
             && (call.Origin.IsNone || _origins.Add((call.Origin.Session, call.Origin.Sequence)));
 

@@ -61,6 +61,9 @@ internal sealed class ScriptServices
     /// <summary>The rounds that need most of the scripts' memory, in order. Only the first may claim it.</summary>
     public LinkedList<RoundMemory> LargeClaims { get; } = new();
 
+    /// <summary>Shared with the transaction coordinator.</summary>
+    public BlockedKeys Blocked => field ??= new BlockedKeys(this);
+
     public StalledCalls Stalled => field ??= new StalledCalls(this);
 
     public OversizedScripts Oversized => field ??= new OversizedScripts(this);

@@ -1,39 +1,50 @@
-using Holdfast.Primitives;
-
 namespace Holdfast.Runtime.Data.Scripting;
 
-/// <summary>The calls whose first script needs a partition without a leader. They wait outside the rounds, and hold nothing.</summary>
+/// <summary>The calls whose first script has met an <see cref="Obstacle"/>. They wait outside the rounds, and hold nothing.</summary>
 internal sealed class StalledCalls(ScriptServices services)
 {
-    /// <summary>A call runs again after this time, because the data that led it to that partition may have been stale.</summary>
+    /// <summary>A call runs again after this time, because the data that led it to the obstacle may have been stale.</summary>
     private const long RetryMicros = 1_000_000;
 
-    private readonly List<(ScriptCall Call, PartitionId Partition, long RetryMicros)> _calls = [];
+    private readonly List<(ScriptCall Call, long RetryMicros)> _calls = [];
 
     public int Count => _calls.Count;
 
     /// <summary>Takes a call that has had no effect.</summary>
-    public void Add(ScriptCall call, PartitionId partition)
+    public void Add(ScriptCall call, Obstacle obstacle)
     {
         // A long script would move its own deadline with each run.
-        _calls.Add((call, partition, call.IsLong ? long.MaxValue : services.NowMicros + RetryMicros));
-        call.MissingPartition = partition;
+        _calls.Add((call, call.IsLong ? long.MaxValue : services.NowMicros + RetryMicros));
+        call.Obstacle = obstacle;
+        call.BlockedAgeMs ??= obstacle.Blocked?.Age.Ms;
     }
 
     /// <summary>Ends the calls that are late, and resumes those that may get further. Returns whether any call has left.</summary>
-    public bool Tick(Action<ScriptCall> resume) => _calls.RemoveAll(stalled =>
+    public bool Tick(Action<ScriptCall> resume)
     {
-        if (CallScreening.TryEnd(services, stalled.Call))
+        List<ScriptCall> due = [];
+        int removed = _calls.RemoveAll(stalled =>
         {
-            return true;
+            if (CallScreening.TryEnd(services, stalled.Call))
+            {
+                return true;
+            }
+
+            bool isDue = services.NowMicros >= stalled.RetryMicros || !stalled.Call.Obstacle!.Remains(services);
+            if (isDue)
+            {
+                due.Add(stalled.Call);
+            }
+
+            return isDue;
+        });
+
+        // Only neighbors with similar deadlines share a round.
+        foreach (ScriptCall call in due.OrderBy(static call => call.DeadlineMicros))
+        {
+            resume(call);
         }
 
-        bool isDue = services.NowMicros >= stalled.RetryMicros || !services.Availability.IsInDoubt(stalled.Partition);
-        if (isDue)
-        {
-            resume(stalled.Call);
-        }
-
-        return isDue;
-    }) > 0;
+        return removed > 0;
+    }
 }

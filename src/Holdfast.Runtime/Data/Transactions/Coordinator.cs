@@ -3,6 +3,7 @@ using Holdfast.Access;
 using Holdfast.Api;
 using Holdfast.Buffers;
 using Holdfast.Consensus;
+using Holdfast.Keyspace;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Control.Membership;
 using Holdfast.Runtime.Control.Time;
@@ -74,6 +75,9 @@ internal sealed partial class Coordinator : IReplySink
     /// <summary>The session that sends the steps.</summary>
     public EngineSession Session { get; }
 
+    /// <inheritdoc cref="TransactionQueue.Claims"/>
+    public NameLocks Claims => _queue.Claims;
+
     /// <summary>How many are not answered yet.</summary>
     public int Count => _replies.Unanswered;
 
@@ -91,14 +95,16 @@ internal sealed partial class Coordinator : IReplySink
     /// <param name="batch">Its operations; null where one has keys in several partitions.</param>
     public void Begin(in PendingRequest request, PartitionReplica home, SpreadBatch? batch)
     {
+        BatchPlan? plan = batch is null && home.Machine.State.FeatureLevel >= FeatureLevels.PreparedHome
+            ? BatchPlan.TryCreate(request.Decode(), _drafts.Services)
+            : null;
+        bool mayBeLarge = request.Bytes.Length >= WorkProgress.LargeBytes
+            || (batch is null ? plan is not { CopiesKeys: false } : batch.Flush is not null || batch.WalksKeys);
+
         // A script's commit is as old as the script, unless it was resent and its first copy is still here.
-        TransactionAge age = RequestAges.Of(request.Decode()) is { } carried && !_queue.Has(carried) ? carried : NewAge();
-        var transaction = new Transaction(request, home, batch, age);
-        if (batch is null && home.Machine.State.FeatureLevel >= FeatureLevels.PreparedHome)
-        {
-            transaction.Plan = BatchPlan.TryCreate(request.Decode(), _drafts.Services);
-        }
-        else if (batch is not null && home.Machine.State.FeatureLevel >= FeatureLevels.MergedRounds
+        TransactionAge age = RequestAges.Of(request.Decode()) is { } carried && !_queue.Has(carried) ? carried : NewAge(mayBeLarge);
+        var transaction = new Transaction(request, home, batch, age) { Plan = plan };
+        if (batch is not null && home.Machine.State.FeatureLevel >= FeatureLevels.MergedRounds
             && transaction.TimeMs == 0 && MergeRules.CanMerge(request.Decode()))
         {
             transaction.Cohort = Transaction.Newcomers;
@@ -189,7 +195,7 @@ internal sealed partial class Coordinator : IReplySink
 
     private static PooledBuffer NewSteps() => new(leastBytes: 4 << 10, keptBytes: 64 << 10);
 
-    private TransactionAge NewAge() => _drafts.Services.Ages.Next();
+    private TransactionAge NewAge(bool isLarge = false) => _drafts.Services.Ages.Next(isLarge);
 
     /// <summary>Starts a transaction by itself, or a merged round as a transaction that has no client.</summary>
     private void Start(List<Transaction> members)
@@ -306,8 +312,8 @@ internal sealed partial class Coordinator : IReplySink
     }
 
     /// <summary>
-    /// A transaction that needs an unavailable partition waits without locks or claims, so that it delays no other. A pack and a commit
-    /// of scripts hold several requests, of which some may not need that partition, so they are refused instead.
+    /// A transaction that needs an unavailable partition or a blocked key waits without locks or claims, so that it delays no other. A pack
+    /// and a commit of scripts hold several requests, of which some may not need to wait, so they are refused instead.
     /// </summary>
     private void FollowAvailability(Transaction transaction)
     {
@@ -322,7 +328,7 @@ internal sealed partial class Coordinator : IReplySink
             return;
         }
 
-        if (RequestAges.Of(transaction.Request.Decode()) is null)
+        if (RequestAges.Of(transaction.Request.Decode()) is not { } age || (RequestAges.IsLarge(age) && !LacksPartition(transaction)))
         {
             Abort(transaction);
             _queue.Stall(transaction);
@@ -336,8 +342,12 @@ internal sealed partial class Coordinator : IReplySink
         }
     }
 
-    private bool NeedsUnavailable(Transaction transaction) => _drafts.Services.Availability is { HasDoubts: true } availability
-        && transaction.Partitions.Any(availability.IsUnavailable) && !NeedsOnlyStoredReply(transaction);
+    private bool NeedsUnavailable(Transaction transaction) =>
+        (LacksPartition(transaction) || transaction.NeedsBlockedKey(_drafts.Services.Blocked, _nowMicros))
+        && !NeedsOnlyStoredReply(transaction);
+
+    private bool LacksPartition(Transaction transaction) =>
+        _drafts.Services.Availability is { HasDoubts: true } availability && transaction.Partitions.Any(availability.IsUnavailable);
 
     private long DeadlineOf(Transaction transaction) => Math.Min(
         transaction.LatestMicros,

@@ -30,9 +30,12 @@ internal enum LockClaim : byte
     /// <summary>Only writes.</summary>
     Shared,
 
-    /// <summary>Only those of its own client. It waits for a reservation, whose holder must still read the keys and commit.</summary>
+    /// <summary>Only those of its own client. It waits for a slow holder, or for a reservation whose holder must still commit.</summary>
     None,
 }
+
+/// <summary>The ages of the oldest lock holder and of the oldest waiting request that are in a request's way.</summary>
+internal readonly record struct LockConflicts(TransactionAge? Holder, TransactionAge? Waiter);
 
 /// <summary>
 /// The locks of a partition as its leader sees them: a name counts as held from when the step is proposed that prepares it, so that no write gets between the
@@ -43,6 +46,9 @@ internal sealed class PartitionLocks(PartitionReplica replica)
 {
     /// <summary>The error of a transaction that gives way to a reservation.</summary>
     public const string ReservedError = "a key is reserved by an older script";
+
+    /// <summary>The error of a transaction or a commit of scripts that gives way to a lock.</summary>
+    public const string LockedError = "a key is locked by an older transaction";
 
     private const long PatienceMicros = 20_000;
 
@@ -72,6 +78,9 @@ internal sealed class PartitionLocks(PartitionReplica replica)
     private ulong _lastWaiter;
     private bool _waitsForFlush;
 
+    /// <summary>Whether the waiting requests are judged again in <see cref="TakeLate"/>, because their holders may become slow.</summary>
+    public bool NeedsReview { get; set; }
+
     /// <summary>How many requests wait.</summary>
     public int Waiting => _waiters.Count;
 
@@ -96,18 +105,39 @@ internal sealed class PartitionLocks(PartitionReplica replica)
     /// <summary>Whether a transaction holds locks here, or its prepare is in the log.</summary>
     public bool HasPrepared => !IsIdle && !(_unknownUntil is null && _proposed.Names.IsEmpty && State.IsEmpty);
 
+    /// <summary>The ages of all requests that lock or claim keys.</summary>
+    public IEnumerable<TransactionAge> Ages => IsIdle ? [] : State.Ages.Concat(_proposed.Names.Ages).Concat(_waitedFor.Ages);
+
     /// <summary>Whether a transaction waits that is to give way soon.</summary>
     public bool HasImpatient => _patience.Count > 0;
 
     /// <summary>Whether a step was refused with <see cref="ReservedError"/>.</summary>
     public static bool IsReserved(in Reply reply) => reply.Fault == FaultCode.Overloaded && Ascii.Equals(reply.Payload, ReservedError);
 
+    /// <summary>Whether a request was refused with that error, or with <see cref="LockedError"/>.</summary>
+    public static bool HasGivenWay(in Reply reply) =>
+        IsReserved(reply) || (reply.Fault == FaultCode.Overloaded && Ascii.Equals(reply.Payload, LockedError));
+
+    /// <summary>Who is in the way of reading or writing a key.</summary>
+    public LockConflicts FindConflicts(ReadOnlySpan<byte> key, bool writes)
+    {
+        var search = new Search(this, self: default, gone: null);
+        if (!IsIdle)
+        {
+            search.Visit(key, writes);
+        }
+
+        return new(search.Holder, search.Waiter);
+    }
+
     /// <summary>What becomes of a request that would be proposed, or take its place among the reads, now.</summary>
     /// <param name="request">The request.</param>
     /// <param name="isReserved">Whether an older script has reserved a key that it writes. That counts like an older lock.</param>
     /// <param name="nowMicros">The engine's time.</param>
-    public LockVerdict Judge(in Request request, bool isReserved, long nowMicros)
+    /// <param name="conflicts">Who is in its way, as far as that is known.</param>
+    public LockVerdict Judge(in Request request, bool isReserved, long nowMicros, out LockConflicts conflicts)
     {
+        conflicts = default;
         if (request.IsOnSpace())
         {
             // No transaction reads or changes a space, not even one over all keys. Only earlier calls on the space can be in the way.
@@ -133,6 +163,7 @@ internal sealed class PartitionLocks(PartitionReplica replica)
             RequestNames.Visit(request, ref search);
         }
 
+        conflicts = new(search.Holder, search.Waiter);
         if (!isStep)
         {
             return !isReserved && search.Holder is null && search.Waiter is null ? LockVerdict.Passes : LockVerdict.Waits;
@@ -152,7 +183,8 @@ internal sealed class PartitionLocks(PartitionReplica replica)
     private bool PassesWaiters(in Request step) =>
         step.Operation != Operation.Prepare && replica.LongWork is { Early.IsEmpty: true, Large.IsEmpty: true };
 
-    private LockVerdict GiveWay(TransactionId id)
+    /// <summary>A step is refused, and no longer waits.</summary>
+    public LockVerdict GiveWay(TransactionId id)
     {
         _patience.Remove(id);
         return LockVerdict.GivesWay;
@@ -175,7 +207,9 @@ internal sealed class PartitionLocks(PartitionReplica replica)
         var id = new TransactionId(0, ++_lastWaiter);
 
         // A write that meets a reservation is younger than its holder, even within the same millisecond.
-        TransactionAge age = AgeOf(request.Session, decoded) ?? new(unixMs, claim == LockClaim.None ? ulong.MaxValue : _lastWaiter);
+        ulong tie = RequestAges.TieOf(claim == LockClaim.None ? ulong.MaxValue : _lastWaiter, isLarge: claim == LockClaim.Shared);
+        TransactionAge age = AgeOf(request.Session, decoded) ?? new(unixMs, tie);
+        NeedsReview |= claim == LockClaim.Full && request.Bytes.Length < WorkProgress.LargeBytes;
         if (claim != LockClaim.None)
         {
             var claimer = new RequestNameHolder(_waitedFor, id, age, claim == LockClaim.Shared);
@@ -297,13 +331,14 @@ internal sealed class PartitionLocks(PartitionReplica replica)
         _waiters.Clear();
         _waitingClients.Clear();
         staying.ForEach(Add);
-        HasFreed = false;
+        (HasFreed, NeedsReview) = (false, false);
         return waiting;
     }
 
     /// <summary>Takes all whose deadline passed.</summary>
     public void TakeLate(long nowMicros, List<PendingRequest> late)
     {
+        HasFreed |= NeedsReview && _waiters.Count > 0;
         int before = late.Count;
         foreach (Waiter waiter in _waiters)
         {

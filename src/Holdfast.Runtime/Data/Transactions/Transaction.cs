@@ -43,6 +43,8 @@ internal sealed class Transaction(PendingRequest request, PartitionReplica home,
     /// <summary>The <see cref="Cohort"/> of transactions that were not in a failed round.</summary>
     public const long Newcomers = 0;
 
+    private BlockedKeyCheck _blockedKeys;
+
     /// <summary>Who asked, and for what.</summary>
     public PendingRequest Request { get; } = request;
 
@@ -192,7 +194,7 @@ internal sealed class Transaction(PendingRequest request, PartitionReplica home,
     /// <summary>Whether it claims its keys in the <see cref="TransactionQueue"/>.</summary>
     public bool IsQueued { get; set; }
 
-    /// <summary>Whether it waits outside that queue, because a partition that it needs is unavailable.</summary>
+    /// <summary>Whether it waits outside that queue, because it needs an unavailable partition or a blocked key.</summary>
     public bool IsStalled { get; set; }
 
     /// <summary>The partitions that its draft reads, once it has run on one.</summary>
@@ -231,6 +233,9 @@ internal sealed class Transaction(PendingRequest request, PartitionReplica home,
 
     /// <summary>The <see cref="Ticket"/> of the transaction with this age.</summary>
     public static TransactionId TicketOf(TransactionAge age) => new(age.Ms, age.Tie);
+
+    /// <summary>Whether it holds no locks, and needs a blocked key.</summary>
+    public bool NeedsBlockedKey(BlockedKeys keys, long nowMicros) => _blockedKeys.IsBlocked(this, keys, nowMicros);
 
     /// <summary>The operations of the present attempt were computed, with what it does to all keys and the reply to the whole.</summary>
     public void Compute(SpreadBatch operations, TransactionFlags scope, ReadOnlyMemory<byte> reply, FlushScope? flush = null) =>

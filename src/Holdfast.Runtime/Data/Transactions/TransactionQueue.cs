@@ -35,6 +35,9 @@ internal sealed class TransactionQueue
     /// <summary>Whether <see cref="TakeReady"/> may find something.</summary>
     public bool HasUnchecked => _checked < _queued.Count;
 
+    /// <summary>The keys of the transactions that wait or run. For queries only.</summary>
+    public NameLocks Claims => _names;
+
     /// <summary>Whether a transaction of this age claims its keys.</summary>
     public bool Has(TransactionAge age) => _names.IsHolder(Transaction.TicketOf(age));
 
@@ -43,8 +46,11 @@ internal sealed class TransactionQueue
     {
         var claimer = new RequestNameHolder(_names, transaction.Ticket, transaction.Age);
         RequestNames.Visit(transaction.Request.Decode(), ref claimer);
-        (transaction.IsQueued, transaction.IsStalled) = (true, false);
-        _queued.Add(transaction);
+
+        // A transaction joins a round only after the older ones on its keys, so a stalled one returns to its place.
+        int place = transaction.IsStalled ? CountOlder(transaction.Age) : _queued.Count;
+        (transaction.IsQueued, transaction.IsStalled, _checked) = (true, false, Math.Min(_checked, place));
+        _queued.Insert(place, transaction);
         Wait(transaction);
         if (transaction.Cohort is not null && _gathering.TryGetValue(transaction.Home, out var gathering))
         {
@@ -166,6 +172,8 @@ internal sealed class TransactionQueue
         transaction.Phase = TransactionPhase.Waits;
         transaction.NextMicros = Math.Min(transaction.Request.DeadlineMicros, transaction.LatestMicros);
     }
+
+    private int CountOlder(TransactionAge age) => _queued.TakeWhile(other => other.Age < age).Count();
 
     private bool IsBusy(PartitionReplica home, long nowMicros)
     {

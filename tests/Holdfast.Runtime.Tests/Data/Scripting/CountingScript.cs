@@ -21,7 +21,7 @@ internal sealed class CountingLoader : IProgramLoader
 /// A portable program of words: <c>+key</c> increments a key, <c>?key</c> reads it, <c>-key</c> deletes it, <c>*prefix</c> counts keys,
 /// <c>&gt;key</c> appends a byte, <c>~key</c> reads its idle time, and <c>!key</c> only declares it. Its result is the sum of the numbers.
 /// <c>@channel</c> publishes the sum so far, <c>#</c> counts all keys by a scan, and <c>.</c> ends the script if the last key was absent.
-/// <c>=key</c> stores a value of 5 MiB.
+/// <c>=key</c> stores a value of 5 MiB, and <c>%</c> computes for 1,500 slices.
 /// </summary>
 internal sealed class CountingScript(CountingLoader loader, string text, CountingScript? next) : IPortableProgram
 {
@@ -52,6 +52,16 @@ internal sealed class CountingScript(CountingLoader loader, string text, Countin
                 if (!wasFound)
                 {
                     return;
+                }
+
+                continue;
+            }
+
+            if (word == "%")
+            {
+                for (long cost = 0; cost < 6_000_000_000 && copies.MayContinue(cost);)
+                {
+                    cost += 1_000_000;
                 }
 
                 continue;

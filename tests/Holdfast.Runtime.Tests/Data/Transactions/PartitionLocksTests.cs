@@ -29,7 +29,7 @@ public sealed class PartitionLocksTests : IDisposable
         Assert.Equal([3UL, 2UL, 1UL], resumed.Select(static prepare => prepare.Id));
         Assert.Equal(
             [LockVerdict.Passes, LockVerdict.Passes, LockVerdict.GivesWay],
-            resumed.Select(prepare => locks.Judge(prepare.Decode(), isReserved: false, nowMicros: 0)));
+            resumed.Select(prepare => locks.Judge(prepare.Decode(), isReserved: false, nowMicros: 0, out _)));
         Assert.True(locks.IsIdle);
     }
 

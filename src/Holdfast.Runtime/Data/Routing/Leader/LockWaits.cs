@@ -11,10 +11,8 @@ namespace Holdfast.Runtime.Data.Routing.Leader;
 /// Queues the reads and writes that need a key which a transaction has locked or a script has reserved (docs/adr/0033, docs/adr/0049),
 /// and the writes whose time has not come yet.
 /// </summary>
-internal sealed class LockWaits(EngineOptions options, KeyReservations reservations, ClusterClock clock)
+internal sealed class LockWaits(EngineOptions options, KeyReservations reservations, ClusterClock clock, SlowHolders slowHolders)
 {
-    private static readonly TransactionAge Youngest = new(ulong.MaxValue, ulong.MaxValue);
-
     private ulong _firstScheduledMs = ulong.MaxValue;
 
     /// <summary>Whether a transaction waits for an older one, and has to give way if the lock isn't released soon.</summary>
@@ -56,38 +54,60 @@ internal sealed class LockWaits(EngineOptions options, KeyReservations reservati
         return waits;
     }
 
-    /// <summary>Queues a request if a key is locked or reserved. A transaction that must give way is refused instead.</summary>
+    /// <summary>Queues a request if a key is locked or reserved. A request that must give way is refused instead.</summary>
     public bool TryQueueForLocks(in LeaderRequest call, long nowMicros)
     {
-        bool isReserved = !reservations.IsEmpty && IsReserved(call);
-        switch (call.Replica.Locks.Judge(call.Request, isReserved, nowMicros))
+        PartitionLocks locks = call.Replica.Locks;
+        TransactionAge? reserver = reservations.IsEmpty ? null : FindOlderReserver(call);
+        bool isReserved = reserver is not null;
+        LockVerdict verdict = locks.Judge(call.Request, isReserved, nowMicros, out LockConflicts conflicts);
+        if (verdict == LockVerdict.Passes)
         {
-            case LockVerdict.Passes:
-                return false;
-            case LockVerdict.GivesWay:
-                string detail = isReserved ? PartitionLocks.ReservedError : "a key is locked by an older transaction";
-                call.Session.Refuse(options.Self, call.Request.Id, FaultCode.Overloaded, Outcome.NotApplied, detail);
-                return true;
-            default:
-                HasTimedWaiters |= call.Replica.Locks.HasImpatient;
-                call.Replica.Wait(call.Keep(), isReserved ? LockClaim.None : LockClaim.Full);
-                if (isReserved)
-                {
-                    reservations.AddWaiter(call.Replica);
-                }
-
-                return true;
+            return false;
         }
+
+        bool isBlocked = slowHolders.Find(call.Replica, conflicts.Holder, conflicts.Waiter, reserver) is { } slow
+            && SlowHolders.Blocks(slow, locks.AgeOf(call.Session, call.Request) ?? RequestAges.Youngest);
+        bool delaysOthers = DelaysOthers(call);
+        if (isBlocked && delaysOthers)
+        {
+            verdict = call.Request.Row().IsStep ? locks.GiveWay(StepRequest.BodyOf(call.Request).Id) : LockVerdict.GivesWay;
+        }
+
+        if (verdict == LockVerdict.GivesWay)
+        {
+            string detail = isReserved ? PartitionLocks.ReservedError : PartitionLocks.LockedError;
+            call.Session.Refuse(options.Self, call.Request.Id, FaultCode.Overloaded, Outcome.NotApplied, detail);
+            return true;
+        }
+
+        HasTimedWaiters |= locks.HasImpatient;
+        locks.NeedsReview |= delaysOthers;
+        call.Replica.Wait(call.Keep(), isReserved || (isBlocked && !NeedsClaimForOrder(call)) ? LockClaim.None : LockClaim.Full);
+        if (isReserved)
+        {
+            reservations.AddWaiter(call.Replica);
+        }
+
+        return true;
     }
 
-    private bool IsReserved(in LeaderRequest call)
+    // A step's transaction has locks in other partitions, and a commit may hold scripts on other keys.
+    private static bool DelaysOthers(in LeaderRequest call) => call.Request.Row().IsStep
+        ? call.Encoded.Length < RoundLimits.MaxSharedCommitBytes
+        : RoundLimits.MayBeShared(call.Request) && !call.Replica.Machine.IsRetry(call.Request);
+
+    // If a write's client is unknown, only the claim keeps that client's next write from overtaking it.
+    private static bool NeedsClaimForOrder(in LeaderRequest call) =>
+        call.Request.Operation.IsWrite() && RequestAges.Of(call.Request) is null && ClientKey.Of(call.Session, call.Request) is null;
+
+    private TransactionAge? FindOlderReserver(in LeaderRequest call)
     {
-        // Below that level, a script's own commit has no age and would wait for the script. A write whose client is unknown can't wait
-        // without claiming its keys, because the client's next write would overtake it.
+        // Below that level, a script's own commit has no age and would wait for the script.
         bool mayWait = RequestAges.Of(call.Request) is not null
             ? call.Replica.Machine.State.FeatureLevel >= FeatureLevels.LeaderScripts
-            : call.Request.Operation.IsWrite() && !call.Request.IsOnSpace() && ClientKey.Of(call.Session, call.Request) is not null;
-        return mayWait
-            && reservations.IsReservedByOlder(call.Replica.Locks.AgeOf(call.Session, call.Request) ?? Youngest, call.Request);
+            : call.Request.Operation.IsWrite() && !call.Request.IsOnSpace() && !NeedsClaimForOrder(call);
+        return mayWait && reservations.OldestOn(call.Request) is { } oldest
+            && oldest < (call.Replica.Locks.AgeOf(call.Session, call.Request) ?? RequestAges.Youngest) ? oldest : null;
     }
 }

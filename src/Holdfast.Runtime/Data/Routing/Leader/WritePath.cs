@@ -290,7 +290,8 @@ internal sealed class WritePath(
             return;
         }
 
-        if (client is null && !write.IsSpread)
+        // No write can overtake the first one of a session, because none is sent before its reply.
+        if (client is null && !write.IsSpread && write.Request is not { IsInOrder: true, Session.Sequence: 1 })
         {
             Defer(write);
             return;

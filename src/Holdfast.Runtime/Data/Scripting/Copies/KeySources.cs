@@ -129,6 +129,12 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
     /// <summary>Whether it takes nothing from partitions without a leader, instead of waiting for them.</summary>
     public bool AvoidsLeaderless { get; init; }
 
+    /// <summary>It doesn't fetch the keys that are blocked for this age. By default it waits for all.</summary>
+    public TransactionAge YieldingAge { get; init; }
+
+    /// <summary>The keys that it has requested.</summary>
+    public IReadOnlyCollection<byte[]> Keys => _keys.Keys;
+
     /// <summary>The partitions whose replies are outstanding.</summary>
     public IEnumerable<PartitionId> AwaitedPartitions => _inFlight.Concat(_listing ?? []);
 
@@ -166,12 +172,13 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
     /// <summary>A key that was fetched; null if it was not.</summary>
     public FetchedKey? Find(byte[] key) => _keys.GetValueOrDefault(key) is { Revision: not null } fetched ? fetched : null;
 
-    /// <summary>Queues a read of a key at its leader, unless that was done, the key is known not to fit, or it has no leader.</summary>
+    /// <summary>Queues a read of a key at its leader, unless that was done, or the key is too large, blocked or without a leader.</summary>
     /// <returns>Whether it was queued.</returns>
     public bool Fetch(byte[] name, FetchDetail detail)
     {
         FetchedKey? known = _keys.GetValueOrDefault(name);
-        if (detail <= known?.Detail || (services.Availability.HasDoubts && Avoids(services.PartitionOf(services.SlotOf(name)))))
+        if (detail <= known?.Detail || (services.Availability.HasDoubts && Avoids(services.PartitionOf(services.SlotOf(name))))
+            || services.Blocked.Blocks(name, writes: false, YieldingAge))
         {
             return false;
         }

@@ -87,8 +87,8 @@ internal sealed class Workspace : IKeyCopies, IDisposable
     /// <summary>Whether the run lacked data, so that it is to be discarded.</summary>
     public bool HasMisses { get; set; }
 
-    /// <summary>The missed keys that the running script has used, even if an earlier script missed them first; null if none.</summary>
-    public HashSet<byte[]>? MissedByScript { get; private set; }
+    /// <summary>Whether the running script has used KEYS or SCAN.</summary>
+    public bool HasListed { get; private set; }
 
     /// <summary>How often the run has continued as if a key were absent, because its data has to be fetched.</summary>
     public int FetchMisses { get; set; }
@@ -96,8 +96,8 @@ internal sealed class Workspace : IKeyCopies, IDisposable
     /// <summary>Pauses the run for missing data; null if it only guesses.</summary>
     public KeyWaits? Waits { get; set; }
 
-    /// <summary>The partition without a leader that the running script needs, if any. The run stops there.</summary>
-    public PartitionId? MissingPartition { get; private set; }
+    /// <summary>What the running script has to wait for, if anything. The run stops there.</summary>
+    public Obstacle? Obstacle { get; private set; }
 
     /// <summary>The least size of the large keys that the running script has needed whole, and lacked.</summary>
     public long WantedBytes { get; private set; }
@@ -126,7 +126,7 @@ internal sealed class Workspace : IKeyCopies, IDisposable
     public bool IsInterrupted { get; private set; }
 
     /// <inheritdoc/>
-    public bool LacksKey => _requestsAfterMiss < 0 || Problem is not null || IsInterrupted || MissingPartition is not null;
+    public bool LacksKey => _requestsAfterMiss < 0 || Problem is not null || IsInterrupted || Obstacle is not null;
 
     /// <inheritdoc/>
     public bool IsGivenUp { get; private set; }
@@ -187,7 +187,7 @@ internal sealed class Workspace : IKeyCopies, IDisposable
         _demand.Rule = FullMemoryRule.RefusesGrowth;
         CheckedMarks.Clear();
         ScriptNumber++;
-        (WantedBytes, MissedByScript) = (0, null);
+        (WantedBytes, HasListed) = (0, false);
         (IsGivenUp, IsSpanning, _firstPartition, ScriptStart) = (false, false, null, State?.Revision ?? Revision.None);
     }
 
@@ -299,7 +299,7 @@ internal sealed class Workspace : IKeyCopies, IDisposable
         for (; Request.TryRead(requests, out Request request, out int consumed) == OperationStatus.Done; requests = requests[consumed..])
         {
             _requestsAfterMiss -= HasMisses ? 1 : 0;
-            Reply reply = Waits?.TryWait(request) == false ? Unsupported() : Execute(request);
+            Reply reply = StopsAtBlockedKey(request) || Waits?.TryWait(request) == false ? Unsupported() : Execute(request);
             reply.Id = request.Id;
             if (reply.Payload.Length >= SharedArrays.MinBytes && replies is ChunkedBuffer chunks)
             {
@@ -320,6 +320,7 @@ internal sealed class Workspace : IKeyCopies, IDisposable
             case Operation.Listeners:
                 return TryQuery(request, out Reply listeners) ? listeners : default;
             case Operation.List or Operation.Scan:
+                HasListed = true;
                 return Listings.Execute(request);
             case Operation.Flush or Operation.Listing when ScriptNumber > 1:
                 Problem ??= "a transaction on a whole database runs alone";
@@ -646,10 +647,6 @@ internal sealed class Workspace : IKeyCopies, IDisposable
             key.NeedsContent |= needsContent;
             key.IsUsed |= isUse;
             IsSpanning |= (_firstPartition ??= key.Partition) != key.Partition;
-            if (key.IsMissed)
-            {
-                (MissedByScript ??= []).Add(key.Name);
-            }
         }
 
         // Once a SORT has started without slices, it may be unable to stop.
@@ -718,8 +715,18 @@ internal sealed class Workspace : IKeyCopies, IDisposable
     private bool TryReach(PartitionId partition)
     {
         bool isReachable = !_sources.Avoids(partition);
-        MissingPartition ??= isReachable || HasMisses ? null : partition;
+        Obstacle ??= isReachable || HasMisses ? null : new Obstacle(partition, Blocked: null);
         return isReachable;
+    }
+
+    private bool StopsAtBlockedKey(in Request request)
+    {
+        if (!_services.Blocked.IsEmpty && !HasMisses && _services.Blocked.FindIn(request, _sources.YieldingAge) is { } access)
+        {
+            Obstacle ??= new Obstacle(Partition: null, access);
+        }
+
+        return Obstacle is { Blocked: not null };
     }
 
     private void Miss(ScriptKey key, bool isMissed)

@@ -14,10 +14,14 @@ internal sealed class LeaderReservations(ScriptServices services, TransactionAge
 {
     private const long RenewMicros = ReservationServer.HoldMicros / 2;
 
+    /// <summary>More keys are not repeated in a renewal, unless a leader no longer knows their holder.</summary>
+    private const int MaxRepeatedBytes = 4 << 10;
+
     private readonly Dictionary<PartitionId, ArrayBufferWriter<byte>> _keys = [];
     private readonly List<PartitionId> _inFlight = [];
     private readonly long _holder = (long)services.Random.NextUInt64();
     private long _sentMicros;
+    private bool _hasExpired;
 
     /// <summary>Whether some leader has not yet confirmed that it applied the earlier writes to its keys.</summary>
     public bool IsWaiting => _inFlight.Count > 0;
@@ -55,16 +59,29 @@ internal sealed class LeaderReservations(ScriptServices services, TransactionAge
     /// <summary>Keeps the reservations from expiring during a long run.</summary>
     public void Renew()
     {
-        if (services.NowMicros - _sentMicros >= RenewMicros)
+        if (services.NowMicros - _sentMicros < RenewMicros && !_hasExpired)
         {
-            Send(withKeys: true);
+            return;
         }
+
+        foreach ((PartitionId partition, ArrayBufferWriter<byte> names) in _keys)
+        {
+            bool hasKeys = _hasExpired || names.WrittenCount <= MaxRepeatedBytes;
+            Send(partition, hasKeys ? names.WrittenSpan : names.WrittenSpan[..ReservationServer.HeaderBytes], (in Reply reply) =>
+                _hasExpired |= !hasKeys && reply is { Fault: FaultCode.None, Number: ReservationServer.Unknown });
+        }
+
+        (_sentMicros, _hasExpired) = (services.NowMicros, false);
     }
 
     /// <summary>Ends the reservations, if there are any.</summary>
     public void Release()
     {
-        Send(withKeys: false);
+        foreach (PartitionId partition in _keys.Keys)
+        {
+            Send(partition, value: default, static (in Reply _) => { });
+        }
+
         _keys.Clear();
     }
 
@@ -92,21 +109,12 @@ internal sealed class LeaderReservations(ScriptServices services, TransactionAge
     private ArrayBufferWriter<byte> BeginRequest()
     {
         var value = new ArrayBufferWriter<byte>();
-        var writer = new ByteWriter(value.GetSpan((2 * sizeof(ulong)) + 1));
+        var writer = new ByteWriter(value.GetSpan(ReservationServer.HeaderBytes));
         writer.UInt64(age.Ms);
         writer.UInt64(age.Tie);
         writer.Byte((byte)flags);
         value.Advance(writer.Written);
         return value;
-    }
-
-    private void Send(bool withKeys)
-    {
-        _sentMicros = services.NowMicros;
-        foreach ((PartitionId partition, ArrayBufferWriter<byte> names) in _keys)
-        {
-            Send(partition, withKeys ? names.WrittenSpan : default, static (in Reply _) => { });
-        }
     }
 
     private void AwaitLeader(PartitionId partition) => Send(partition, _keys[partition].WrittenSpan, (in Reply reply) =>

@@ -15,13 +15,19 @@ internal sealed class ReservationServer(ScriptServices services)
     /// <summary>A reservation ends after this time, in case its holder has failed.</summary>
     public const long HoldMicros = 400_000;
 
+    /// <summary>A request with only the age and the flags renews the earlier reservations.</summary>
+    public const int HeaderBytes = (2 * sizeof(ulong)) + 1;
+
     /// <summary>The number in the reply to a holder that is still behind an older one. It repeats its request.</summary>
     public const long Queued = 1;
 
-    // Such a reply comes before the request times out, so that the holder can distinguish a queue from a failed leader.
+    /// <summary>The number in the reply to a renewal without keys, if the holder has reserved nothing in that partition.</summary>
+    public const long Unknown = 2;
+
+    // A queued reply comes before the request times out, so that the holder can distinguish a queue from a failed leader.
     private const long MaxQueuedMicros = HoldMicros / 4;
 
-    private readonly Dictionary<long, (ulong Round, long UntilMicros, int Bytes)> _holders = [];
+    private readonly Dictionary<(long Id, PartitionId Partition), (ulong Round, long UntilMicros, int Bytes)> _holders = [];
     private readonly List<(EngineSession Session, ulong Id, long DeadlineMicros, long QueuedMicros, KeyReadiness Keys)> _waiting = [];
 
     /// <summary>Whether a reservation or a request is open.</summary>
@@ -30,7 +36,19 @@ internal sealed class ReservationServer(ScriptServices services)
     /// <summary>Takes a request for a partition that this replica leads.</summary>
     public void Accept(EngineSession session, PartitionReplica replica, in Request request, long deadlineMicros)
     {
-        bool isKnown = _holders.Remove(request.Argument, out (ulong Round, long UntilMicros, int Bytes) holder);
+        (long, PartitionId) id = (request.Argument, request.Partition);
+        bool isKnown = _holders.Remove(id, out (ulong Round, long UntilMicros, int Bytes) holder);
+        if (request.Value.Length == HeaderBytes)
+        {
+            if (isKnown)
+            {
+                _holders.Add(id, holder with { UntilMicros = services.NowMicros + HoldMicros });
+            }
+
+            session.Reply(new Reply { Id = request.Id, ServedBy = services.Self, Number = isKnown ? 0 : Unknown });
+            return;
+        }
+
         services.LeaderMemory.Remove(holder.Bytes);
         ulong round = isKnown ? holder.Round : services.NextRound();
         if (request.Value.IsEmpty)
@@ -40,7 +58,7 @@ internal sealed class ReservationServer(ScriptServices services)
             return;
         }
 
-        _holders.Add(request.Argument, (round, services.NowMicros + HoldMicros, request.Value.Length));
+        _holders.Add(id, (round, services.NowMicros + HoldMicros, request.Value.Length));
         services.LeaderMemory.Add(request.Value.Length);
         var names = new ByteReader(request.Value);
         var age = new TransactionAge(names.UInt64(), names.UInt64());
@@ -86,7 +104,7 @@ internal sealed class ReservationServer(ScriptServices services)
             }
         }
 
-        foreach ((long holder, (ulong round, long untilMicros, int bytes)) in _holders)
+        foreach (((long, PartitionId) holder, (ulong round, long untilMicros, int bytes)) in _holders)
         {
             if (untilMicros <= services.NowMicros)
             {
