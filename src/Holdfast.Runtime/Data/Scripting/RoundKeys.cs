@@ -3,6 +3,7 @@ using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Groups;
 using Holdfast.Runtime.Data.Scripting.Copies;
 using Holdfast.Runtime.Data.Scripting.Remote;
+using Holdfast.Runtime.Data.Transactions;
 
 namespace Holdfast.Runtime.Data.Scripting;
 
@@ -22,9 +23,6 @@ internal sealed class RoundKeys(
     // With whether the value is needed, and not only the revision.
     private readonly Dictionary<byte[], bool> _known = new(BytesComparer.Instance);
     private readonly DraftJob? _job = calls.Count > 0 ? calls[0].Job : null;
-
-    // A job or a long script shares its round with nobody, and would lose its work. So it waits for a blocked key in its round.
-    private readonly TransactionAge _yieldingAge = calls is [{ Job: null, IsLong: false }, ..] ? age : KeyReservations.Oldest;
     private List<ListedRange> _ranges = [];
     private List<byte[]>? _reserved;
     private long _probedMicros = services.NowMicros;
@@ -45,6 +43,9 @@ internal sealed class RoundKeys(
 
     // A run on missing keys may never end, so it is cut short. The allowance grows, which keeps the sum of all runs linear.
     private long _requestsAfterMiss = 1_024;
+
+    /// <summary>The age of the round's reservations and commits.</summary>
+    public TransactionAge Age => age;
 
     /// <summary>Whether the attempt could not read a key.</summary>
     public bool HasFailed => _sources!.HasFailed;
@@ -81,6 +82,9 @@ internal sealed class RoundKeys(
     /// <summary>The partitions that the attempt may be waiting for.</summary>
     public IEnumerable<PartitionId> AwaitedPartitions => _readiness!.Partitions.Concat(_sources!.AwaitedPartitions);
 
+    // A job or a large script has its round to itself, and would lose its work. So it waits for a blocked key in that round.
+    private TransactionAge YieldingAge => _job is null && !RequestAges.IsLarge(age) ? age : KeyReservations.Oldest;
+
     private TransactionAge WaitingAge => _job is { IgnoresReservations: true } ? KeyReservations.Oldest : age;
 
     // An attempt that has not run, or was locked out, may be stuck. If those took turns, their other keys would never be free.
@@ -94,9 +98,9 @@ internal sealed class RoundKeys(
         _sources = new KeySources(services, memory, deadlineMicros, prefersLeaders: attempt >= LeaderAttempt)
         {
             AvoidsLeaderless = _job is null,
-            YieldingAge = _yieldingAge,
+            YieldingAge = YieldingAge,
         };
-        _readiness = new KeyReadiness(services, WaitingAge, deadlineMicros) { YieldingAge = _yieldingAge };
+        _readiness = new KeyReadiness(services, WaitingAge, deadlineMicros) { YieldingAge = YieldingAge };
         foreach (ScriptCall call in calls)
         {
             for (int i = 0; i < Math.Min(call.Keys.Count, call.PreparedKeys); i++)
@@ -184,7 +188,7 @@ internal sealed class RoundKeys(
         }
 
         _probedMicros = services.NowMicros;
-        if (_yieldingAge != KeyReservations.Oldest)
+        if (YieldingAge != KeyReservations.Oldest)
         {
             services.Blocked.Probe(
                 committed?.Select(static key => key.Name) ?? _known.Keys.Concat(_readiness!.Keys).Concat(_sources.Keys), LastHome);
@@ -198,7 +202,7 @@ internal sealed class RoundKeys(
     /// <summary>Whether a key has become blocked that the attempt fetches, reserves at another leader, or checks in its commit.</summary>
     public bool AwaitsBlockedKey(List<ScriptKey>? committed)
     {
-        if (services.Blocked.IsEmpty || _checkedVersion == services.Blocked.Version || _yieldingAge == KeyReservations.Oldest)
+        if (services.Blocked.IsEmpty || _checkedVersion == services.Blocked.Version || YieldingAge == KeyReservations.Oldest)
         {
             return false;
         }
@@ -208,6 +212,9 @@ internal sealed class RoundKeys(
             : _remote is { IsWaiting: true } ? _reserved!.Exists(key => IsBlocked(key, writes: true))
             : _sources!.Keys.Any(key => IsBlocked(key, writes: false));
     }
+
+    /// <summary>A short script has turned out to have a large commit.</summary>
+    public void MarkLarge() => age = RequestAges.AsLarge(age);
 
     /// <summary>The scripts that list keys have left the round.</summary>
     public void ForgetRanges() => _ranges = [];
@@ -283,7 +290,7 @@ internal sealed class RoundKeys(
             }
 
             bool isReserved = key is { MayBeChanged: true, Replica: not null }
-                && services.Reservations.IsReservedByOlder(WaitingAge, key.Name);
+                && services.Reservations.IsReservedByOlder(WaitingAge, key.Name) && !IsBlocked(key.Name, writes: true);
             if (key.IsMissed || isReserved)
             {
                 mustRunAgain = true;
@@ -340,7 +347,7 @@ internal sealed class RoundKeys(
 
     private static FetchDetail DetailOf(bool needsContent) => needsContent ? FetchDetail.Content : FetchDetail.Measure;
 
-    private bool IsBlocked(byte[] key, bool writes) => services.Blocked.Blocks(key, writes, _yieldingAge);
+    private bool IsBlocked(byte[] key, bool writes) => services.Blocked.Blocks(key, writes, YieldingAge);
 
     private bool MayPrepare(ScriptCall call, byte[] key) =>
         call.Declined is null && (!call.FetchesOnDemand || _sources!.ReplicaOf(key, services.SlotOf(key)) is { Serves: true });

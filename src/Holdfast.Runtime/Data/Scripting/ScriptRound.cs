@@ -34,8 +34,8 @@ internal sealed class ScriptRound(
     private const int MaxSharedDiscards = 4;
     private const int MaxAdvancingDiscards = 4 * MaxSharedDiscards;
 
-    /// <summary>A run that stalls within so many scripts is repeated without that call, so that the later calls share its commit.</summary>
-    private const int MaxRepeatedScripts = 64;
+    /// <summary>A run that stalls is repeated without that call, so that the later calls share its commit. This limits the cost.</summary>
+    private const int MaxRepeatedScripts = 256;
 
     /// <summary>In estimated nanoseconds. A script that costs more starts again in slices (docs/adr/0060).</summary>
     private const long MaxShortScriptCost = 20_000_000;
@@ -55,6 +55,7 @@ internal sealed class ScriptRound(
     private int _conflicts = calls[0].Job?.EarlierAttempts ?? 0;
     private int _discards;
     private int _spanning;
+    private int _repeatedScripts;
     private int _maxScripts = calls[0].RunsAlone ? 1 : MaxScripts;
     private bool _hasSplit;
 
@@ -105,7 +106,8 @@ internal sealed class ScriptRound(
 
     private RoundKeys Keys => field ??= new RoundKeys(services, number, _age, calls, _memory, _schedule);
 
-    private bool MayShare => _job is null && _maxScripts > 1 && !_memory.NeedsClaim && !calls.Exists(static call => call.RunsAlone);
+    private bool MayShare => _job is null && _maxScripts > 1 && !_memory.NeedsClaim && !RequestAges.IsLarge(Keys.Age)
+        && !calls.Exists(static call => call.RunsAlone);
 
     private bool HasForwardedCall => calls.Exists(static call => !call.Origin.IsNone);
 
@@ -517,7 +519,8 @@ internal sealed class ScriptRound(
             End();
         }
 
-        return calls.Count == 0 || (scripts <= MaxRepeatedScripts && !calls[^1].HasRun);
+        _repeatedScripts += scripts - 1;
+        return !calls.Exists(static call => call.HasRun) || (_repeatedScripts <= MaxRepeatedScripts && !calls[^1].HasRun);
     }
 
     // The node that forwarded a call may have the replicas or the memory to run it.
@@ -618,7 +621,12 @@ internal sealed class ScriptRound(
             _memory.QueueOutput();
         }
 
-        TransactionAge age = commit.Bytes >= RoundLimits.MaxSharedCommitBytes ? RequestAges.AsLarge(_age) : _age;
+        if (commit.Bytes >= RoundLimits.MaxSharedCommitBytes)
+        {
+            Keys.MarkLarge();
+        }
+
+        TransactionAge age = Keys.Age;
         if (RequestAges.IsLarge(age) && (!isQueued || _conflicts >= PromptAttempts))
         {
             // A queued commit may be behind the writes that wait for its reservations.
@@ -672,9 +680,16 @@ internal sealed class ScriptRound(
             PutBack(static call => !call.HasWritten);
             Refuse(reply);
         }
-        else if (reply.Fault == FaultCode.ConditionFailed || PartitionLocks.HasGivenWay(reply))
+        else if (reply.Fault == FaultCode.ConditionFailed)
         {
             OnConflict(sent);
+        }
+        else if (PartitionLocks.HasGivenWay(reply))
+        {
+            // Another run helps only once the blocked key is known.
+            services.Blocked.Probe(sent.Keys.Select(static key => key.Name), home: null);
+            Keys.Learn(sent.Keys, sent.Ranges);
+            Rest();
         }
         else if ((reply.Fault.Row().IsPassing && reply.Fault != FaultCode.Stopping)
             || (reply.Fault == FaultCode.Unsupported && sent.IsNested))

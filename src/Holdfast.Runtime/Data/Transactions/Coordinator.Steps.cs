@@ -156,6 +156,11 @@ internal sealed partial class Coordinator
             _table.Deadlines.Progress.Note();
         }
 
+        if ((isLarge && transaction.IsComputed) || walksManyKeys || transaction.Flush is not null)
+        {
+            _queue.MarkLarge(transaction);
+        }
+
         // A transaction on all keys locks whole partitions, so pacing would only make other clients wait longer.
         bool mayPace = transaction is { Round: null, Scope: TransactionFlags.None, Batch.HasListings: false };
         transaction.Pacer = mayPace ? StepPacer.For(transaction.Batch, _options.WaveKeys) : null;

@@ -95,16 +95,16 @@ internal sealed partial class Coordinator : IReplySink
     /// <param name="batch">Its operations; null where one has keys in several partitions.</param>
     public void Begin(in PendingRequest request, PartitionReplica home, SpreadBatch? batch)
     {
-        BatchPlan? plan = batch is null && home.Machine.State.FeatureLevel >= FeatureLevels.PreparedHome
-            ? BatchPlan.TryCreate(request.Decode(), _drafts.Services)
-            : null;
-        bool mayBeLarge = request.Bytes.Length >= WorkProgress.LargeBytes
-            || (batch is null ? plan is not { CopiesKeys: false } : batch.Flush is not null || batch.WalksKeys);
-
         // A script's commit is as old as the script, unless it was resent and its first copy is still here.
-        TransactionAge age = RequestAges.Of(request.Decode()) is { } carried && !_queue.Has(carried) ? carried : NewAge(mayBeLarge);
-        var transaction = new Transaction(request, home, batch, age) { Plan = plan };
-        if (batch is not null && home.Machine.State.FeatureLevel >= FeatureLevels.MergedRounds
+        TransactionAge age = RequestAges.Of(request.Decode()) is { } carried && !_queue.Has(carried)
+            ? carried
+            : NewAge(isLarge: request.Bytes.Length >= WorkProgress.LargeBytes);
+        var transaction = new Transaction(request, home, batch, age);
+        if (batch is null && home.Machine.State.FeatureLevel >= FeatureLevels.PreparedHome)
+        {
+            transaction.Plan = BatchPlan.TryCreate(request.Decode(), _drafts.Services);
+        }
+        else if (batch is not null && home.Machine.State.FeatureLevel >= FeatureLevels.MergedRounds
             && transaction.TimeMs == 0 && MergeRules.CanMerge(request.Decode()))
         {
             transaction.Cohort = Transaction.Newcomers;
@@ -153,6 +153,11 @@ internal sealed partial class Coordinator : IReplySink
             else if (_nowMicros >= transaction.NextMicros)
             {
                 GoOn(transaction);
+            }
+
+            if (transaction.Phase == TransactionPhase.Computes && _nowMicros - transaction.StartedMicros >= SlowHolders.MinAgeMs * 1_000)
+            {
+                _queue.MarkLarge(transaction);
             }
 
             if (transaction.HasUnsentSteps && transaction.Pacer!.TakeDue(_nowMicros) is { Count: > 0 } wave)

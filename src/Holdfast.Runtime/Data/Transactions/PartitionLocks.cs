@@ -207,8 +207,11 @@ internal sealed class PartitionLocks(PartitionReplica replica)
         var id = new TransactionId(0, ++_lastWaiter);
 
         // A write that meets a reservation is younger than its holder, even within the same millisecond.
-        ulong tie = RequestAges.TieOf(claim == LockClaim.None ? ulong.MaxValue : _lastWaiter, isLarge: claim == LockClaim.Shared);
+        ulong tie = RequestAges.TieOf(claim == LockClaim.None ? ulong.MaxValue : _lastWaiter, isLarge: false);
         TransactionAge age = AgeOf(request.Session, decoded) ?? new(unixMs, tie);
+
+        // A shared claim is for a write's pieces, its long calls, or its scheduled time.
+        age = claim == LockClaim.Shared && RequestAges.Of(decoded) is null ? RequestAges.AsLarge(age) : age;
         NeedsReview |= claim == LockClaim.Full && request.Bytes.Length < WorkProgress.LargeBytes;
         if (claim != LockClaim.None)
         {

@@ -15,17 +15,21 @@ namespace Holdfast.Runtime.Data.Transactions;
 internal sealed class SlowHolders(ClusterClock clock, PartitionAvailability availability)
 {
     /// <summary>No request is slow before it has this age.</summary>
-    private const ulong MinAgeMs = 100;
+    public const uint MinAgeMs = 100;
 
     /// <summary>A small transaction that has kept its locks for this long has probably lost its coordinator.</summary>
     private const ulong MaxLockMs = 1_000;
+
+    // Thousands of waiting requests can be judged in one turn.
+    private readonly Dictionary<(PartitionId Partition, TransactionAge Holder), TransactionAge?> _stuck = [];
+    private ulong _stuckMs;
 
     /// <summary>
     /// Whether a slow holder blocks a request. One that is clearly older keeps its place instead, so that it can't starve. A slightly older
     /// one has only lost the race for the key.
     /// </summary>
-    public static bool Blocks(TransactionAge holder, TransactionAge request) =>
-        holder < request || (!RequestAges.IsLarge(request) && holder != request && holder.Ms - request.Ms < MinAgeMs);
+    public static bool Blocks(TransactionAge holder, TransactionAge request) => RequestAges.AsLarge(holder) != RequestAges.AsLarge(request)
+        && (holder < request || (!RequestAges.IsLarge(request) && holder.Ms - request.Ms < MinAgeMs));
 
     /// <summary>The age of the oldest slow request among those in the way. A lock that can't end has the oldest possible age.</summary>
     /// <param name="replica">The leader.</param>
@@ -38,7 +42,7 @@ internal sealed class SlowHolders(ClusterClock clock, PartitionAvailability avai
             return null;
         }
 
-        TransactionAge? oldest = FindStuck(replica.Machine.State, holder) ?? (IsLargeAndSlow(holder) ? holder : null);
+        TransactionAge? oldest = FindStuck(replica, holder) ?? (IsLargeAndSlow(holder) ? holder : null);
         foreach (TransactionAge? other in others)
         {
             oldest = IsLargeAndSlow(other) && !(oldest < other) ? other : oldest;
@@ -51,9 +55,26 @@ internal sealed class SlowHolders(ClusterClock clock, PartitionAvailability avai
 
     private bool IsLargeAndSlow(TransactionAge? age) => IsOlderThan(age, MinAgeMs) && RequestAges.IsLarge(age!.Value);
 
-    private TransactionAge? FindStuck(KeyspaceState state, TransactionAge? holder)
+    private TransactionAge? FindStuck(PartitionReplica replica, TransactionAge? holder)
     {
-        foreach (TransactionId id in IsOlderThan(holder, availability.HasDoubts ? MinAgeMs : MaxLockMs) ? state.OpenTransactions : [])
+        if (holder is not { } age || !IsOlderThan(age, availability.HasDoubts ? MinAgeMs : MaxLockMs))
+        {
+            return null;
+        }
+
+        if (_stuckMs != clock.UnixMs)
+        {
+            _stuckMs = clock.UnixMs;
+            _stuck.Clear();
+        }
+
+        (PartitionId, TransactionAge) key = (replica.Group.Partition, age);
+        return _stuck.TryGetValue(key, out TransactionAge? known) ? known : _stuck[key] = Inspect(replica.Machine.State, age);
+    }
+
+    private TransactionAge? Inspect(KeyspaceState state, TransactionAge holder)
+    {
+        foreach (TransactionId id in state.OpenTransactions)
         {
             if (state.Locks.IsHolder(id) && state.TryFind(id, out TransactionNote note) && note.Body.Age == holder)
             {

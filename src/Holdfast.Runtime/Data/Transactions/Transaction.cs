@@ -113,10 +113,10 @@ internal sealed class Transaction(PendingRequest request, PartitionReplica home,
     public long Removed { get; set; }
 
     /// <summary>When it was first asked for.</summary>
-    public TransactionAge Age => age;
+    public TransactionAge Age { get; set; } = age;
 
     /// <summary>By what it is known among those under way here, through all attempts.</summary>
-    public TransactionId Ticket => TicketOf(age);
+    public TransactionId Ticket { get; } = TicketOf(age);
 
     /// <summary>The present attempt.</summary>
     public TransactionId Id { get; set; }
@@ -244,7 +244,7 @@ internal sealed class Transaction(PendingRequest request, PartitionReplica home,
     /// <summary>What each step of the present attempt says of it.</summary>
     public TransactionBody Describe(TransactionFlags flags = TransactionFlags.None)
     {
-        var step = new TransactionBody { Id = Id, EndMs = EndMs, Home = home.Group.Partition, Age = age, Flags = flags };
+        var step = new TransactionBody { Id = Id, EndMs = EndMs, Home = home.Group.Partition, Age = Age, Flags = flags };
         if (step.Is(TransactionFlags.Flushes))
         {
             Flush!.Value.Describe(ref step);

@@ -26,6 +26,7 @@ internal sealed class TransactionQueue
     private readonly Dictionary<PartitionReplica, (Transaction Round, int Missing, long UntilMicros)> _gathering = [];
     private readonly NameLocks _names = new();
     private readonly List<Transaction> _queued = [];
+    private readonly HashSet<TransactionId> _stalled = [];
 
     // The transactions before this index can't start unless another leaves or time passes.
     private int _checked;
@@ -38,14 +39,14 @@ internal sealed class TransactionQueue
     /// <summary>The keys of the transactions that wait or run. For queries only.</summary>
     public NameLocks Claims => _names;
 
-    /// <summary>Whether a transaction of this age claims its keys.</summary>
-    public bool Has(TransactionAge age) => _names.IsHolder(Transaction.TicketOf(age));
+    /// <summary>Whether a transaction of this age claims its keys, or is stalled.</summary>
+    public bool Has(TransactionAge age) => _names.IsHolder(Transaction.TicketOf(age)) || _stalled.Contains(Transaction.TicketOf(age));
 
     /// <summary>Adds a new transaction, which claims its keys until it leaves.</summary>
     public void Add(Transaction transaction)
     {
-        var claimer = new RequestNameHolder(_names, transaction.Ticket, transaction.Age);
-        RequestNames.Visit(transaction.Request.Decode(), ref claimer);
+        Claim(transaction);
+        _stalled.Remove(transaction.Ticket);
 
         // A transaction joins a round only after the older ones on its keys, so a stalled one returns to its place.
         int place = transaction.IsStalled ? CountOlder(transaction.Age) : _queued.Count;
@@ -94,6 +95,7 @@ internal sealed class TransactionQueue
     /// <summary>A transaction is decided or over, so those behind it may start.</summary>
     public void Leave(Transaction transaction)
     {
+        _stalled.Remove(transaction.Ticket);
         if (transaction.IsQueued)
         {
             transaction.IsQueued = false;
@@ -108,6 +110,18 @@ internal sealed class TransactionQueue
         Leave(transaction);
         Wait(transaction);
         transaction.IsStalled = true;
+        _stalled.Add(transaction.Ticket);
+    }
+
+    /// <summary>A short request has turned out to be much work. Its claims and its next locks then show that.</summary>
+    public void MarkLarge(Transaction transaction)
+    {
+        if (transaction.IsQueued && !RequestAges.IsLarge(transaction.Age))
+        {
+            transaction.Age = RequestAges.AsLarge(transaction.Age);
+            _names.Release(transaction.Ticket);
+            Claim(transaction);
+        }
     }
 
     /// <summary>Time has passed.</summary>
@@ -171,6 +185,12 @@ internal sealed class TransactionQueue
     {
         transaction.Phase = TransactionPhase.Waits;
         transaction.NextMicros = Math.Min(transaction.Request.DeadlineMicros, transaction.LatestMicros);
+    }
+
+    private void Claim(Transaction transaction)
+    {
+        var claimer = new RequestNameHolder(_names, transaction.Ticket, transaction.Age);
+        RequestNames.Visit(transaction.Request.Decode(), ref claimer);
     }
 
     private int CountOlder(TransactionAge age) => _queued.TakeWhile(other => other.Age < age).Count();

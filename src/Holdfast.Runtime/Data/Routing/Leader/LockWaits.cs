@@ -77,7 +77,10 @@ internal sealed class LockWaits(EngineOptions options, KeyReservations reservati
         if (verdict == LockVerdict.GivesWay)
         {
             string detail = isReserved ? PartitionLocks.ReservedError : PartitionLocks.LockedError;
-            call.Session.Refuse(options.Self, call.Request.Id, FaultCode.Overloaded, Outcome.NotApplied, detail);
+
+            // Its coordinator may not find the blocked key, and each retry is much work for the other partitions.
+            uint retryAfterMs = isBlocked && RequestAges.Of(call.Request) is { } age && RequestAges.IsLarge(age) ? 100U : 0;
+            call.Session.Refuse(options.Self, call.Request.Id, FaultCode.Overloaded, Outcome.NotApplied, detail, retryAfterMs);
             return true;
         }
 
