@@ -45,7 +45,7 @@ internal sealed class RoundKeys(
     private long _requestsAfterMiss = 1_024;
 
     /// <summary>The age of the round's reservations and commits.</summary>
-    public TransactionAge Age => age;
+    public TransactionAge Age { get; private set; } = age;
 
     /// <summary>Whether the attempt could not read a key.</summary>
     public bool HasFailed => _sources!.HasFailed;
@@ -65,7 +65,7 @@ internal sealed class RoundKeys(
     public bool IsQueued => _readiness!.IsBehindOlder || _remote is { IsWaiting: true, LastQueuedMicros: > 0 };
 
     /// <summary>Whether the attempt waits for the lock of a slow holder.</summary>
-    public bool IsLockStuck => _readiness!.Locked is var (key, _) && services.Blocked.Blocks(key, writes: false, age);
+    public bool IsLockStuck => _readiness!.Locked is var (key, _) && services.Blocked.Blocks(key, writes: false, Age);
 
     /// <summary>The home of the last commit over several partitions, whose coordinator may have made it wait.</summary>
     public PartitionId? LastHome { get; set; }
@@ -83,9 +83,9 @@ internal sealed class RoundKeys(
     public IEnumerable<PartitionId> AwaitedPartitions => _readiness!.Partitions.Concat(_sources!.AwaitedPartitions);
 
     // A job or a large script has its round to itself, and would lose its work. So it waits for a blocked key in that round.
-    private TransactionAge YieldingAge => _job is null && !RequestAges.IsLarge(age) ? age : KeyReservations.Oldest;
+    private TransactionAge YieldingAge => _job is null && !RequestAges.IsLarge(Age) ? Age : KeyReservations.Oldest;
 
-    private TransactionAge WaitingAge => _job is { IgnoresReservations: true } ? KeyReservations.Oldest : age;
+    private TransactionAge WaitingAge => _job is { IgnoresReservations: true } ? KeyReservations.Oldest : Age;
 
     // An attempt that has not run, or was locked out, may be stuck. If those took turns, their other keys would never be free.
     private ReservationFlags RemoteFlags => (schedule.IsActive ? ReservationFlags.KeepsFields : ReservationFlags.None)
@@ -119,7 +119,7 @@ internal sealed class RoundKeys(
 
         (_isRepeated, _isPrepared, _wereReplicasReady) = (attempt > 1, false, false);
         _remote = _isRepeated && services.FeatureLevel() >= FeatureLevels.RemoteKeys
-            ? new LeaderReservations(services, age, RemoteFlags)
+            ? new LeaderReservations(services, Age, RemoteFlags)
             : null;
         _remote?.Reserve(_reserved = [.. _known.Keys.Where(key => !IsBlocked(key, writes: true))], _ranges);
         _found = _isRepeated && _job is null ? new(BytesComparer.Instance) : null;
@@ -214,7 +214,7 @@ internal sealed class RoundKeys(
     }
 
     /// <summary>A short script has turned out to have a large commit.</summary>
-    public void MarkLarge() => age = RequestAges.AsLarge(age);
+    public void MarkLarge() => Age = RequestAges.AsLarge(Age);
 
     /// <summary>The scripts that list keys have left the round.</summary>
     public void ForgetRanges() => _ranges = [];
@@ -363,7 +363,7 @@ internal sealed class RoundKeys(
         List<ScriptKey> keys = workspace.Keys.FindAll(key => !_known.ContainsKey(key.Name) && _found.Add(key.Name));
         foreach (ScriptKey key in keys.Where(static key => key.Replica is { Serves: true }))
         {
-            services.Reservations.Reserve(round, age, key.Name);
+            services.Reservations.Reserve(round, Age, key.Name);
         }
 
         _remote?.Extend(keys);
@@ -410,7 +410,7 @@ internal sealed class RoundKeys(
         _ranges.ForEach(PrepareRange);
         if (!services.Options.Bugs.ScriptsIgnorePendingWrites && (_isRepeated || _readiness!.HasPendingWrite(_known)))
         {
-            _readiness!.Reserve(round, age);
+            _readiness!.Reserve(round, Age);
         }
 
         if (schedule.IsActive)
@@ -439,7 +439,7 @@ internal sealed class RoundKeys(
         if (replica is { Serves: true })
         {
             _readiness!.Add(range.Start, range.End, replica);
-            services.Reservations.Reserve(round, age, range.Start, range.End);
+            services.Reservations.Reserve(round, Age, range.Start, range.End);
         }
         else if (replica is not null)
         {
