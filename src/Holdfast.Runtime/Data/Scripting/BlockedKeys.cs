@@ -17,6 +17,10 @@ internal sealed class BlockedKeys(ScriptServices services)
 {
     private const long ProbeTimeoutMicros = 1_000_000;
     private const long InterestMicros = 5_000_000;
+
+    // A request waits for only one of its blocked keys. Reports on thousands of others would slow down the probes of that one.
+    private const long FirstInterestMicros = 500_000;
+    private const int MaxKeys = 4_096;
     private const int MaxProbeBytes = 256 << 10;
 
     /// <summary>Most leaders have no slow holder at all, which the reply to a short probe shows.</summary>
@@ -52,7 +56,7 @@ internal sealed class BlockedKeys(ScriptServices services)
         {
             if (SlowHolders.Blocks(writes ? report.Holders.OfWrites : report.Holders.OfReads, age))
             {
-                report.NeededMicros = services.NowMicros;
+                report.UntilMicros = services.NowMicros + InterestMicros;
                 return true;
             }
         }
@@ -106,7 +110,7 @@ internal sealed class BlockedKeys(ScriptServices services)
     {
         foreach ((byte[] key, List<Report> reports) in _reports)
         {
-            reports.RemoveAll(report => services.NowMicros - report.NeededMicros > InterestMicros);
+            reports.RemoveAll(report => report.UntilMicros < services.NowMicros);
             reports.ForEach(report => Enqueue(report.Source, key));
             if (reports.Count == 0)
             {
@@ -170,10 +174,10 @@ internal sealed class BlockedKeys(ScriptServices services)
                 reports!.Remove(known);
             }
 
-            if (isBlocked)
+            if (isBlocked && (reports is not null || _reports.Count < MaxKeys))
             {
-                long neededMicros = known?.NeededMicros ?? services.NowMicros;
-                (reports ?? (_reports[keys[i]] = [])).Add(new Report(source, holders) { NeededMicros = neededMicros });
+                long untilMicros = known?.UntilMicros ?? services.NowMicros + FirstInterestMicros;
+                (reports ?? (_reports[keys[i]] = [])).Add(new Report(source, holders) { UntilMicros = untilMicros });
                 Version++;
             }
         }
@@ -183,8 +187,8 @@ internal sealed class BlockedKeys(ScriptServices services)
 
     private sealed record Report(PartitionId Source, Holders Holders)
     {
-        /// <summary>When it last blocked a request.</summary>
-        public long NeededMicros { get; set; }
+        /// <summary>When it is dropped, unless it blocks a request before that.</summary>
+        public long UntilMicros { get; set; }
     }
 
     private struct Search(BlockedKeys keys, TransactionAge age) : INameVisitor

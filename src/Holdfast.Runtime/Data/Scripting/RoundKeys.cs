@@ -47,6 +47,9 @@ internal sealed class RoundKeys(
     /// <summary>The age of the round's reservations and commits.</summary>
     public TransactionAge Age { get; private set; } = age;
 
+    /// <summary>How many keys are known.</summary>
+    public int Count => _known.Count;
+
     /// <summary>Whether the attempt could not read a key.</summary>
     public bool HasFailed => _sources!.HasFailed;
 

@@ -21,6 +21,9 @@ internal sealed class ScriptRound(
     /// <summary>After this time, a round no longer holds up the next one of its line.</summary>
     private const long SlowMicros = 250_000;
 
+    /// <summary>Reserving very many keys takes longer than that.</summary>
+    private const long HoldMicrosPerKey = 20;
+
     /// <summary>A merge restarts the attempt, which must not happen for each arriving call.</summary>
     private const long MinQueuedMicros = 20_000;
     private const int MaxRestMicros = 20_000;
@@ -117,7 +120,8 @@ internal sealed class ScriptRound(
     private bool IsSlow => services.NowMicros >= _slowMicros;
 
     /// <summary>How long an attempt holds up writes. Repeated conflicts show that commits take longer here, so it grows.</summary>
-    private long HoldMicros => SlowMicros << Math.Clamp(_conflicts - PromptAttempts, 0, 3);
+    private long HoldMicros => (SlowMicros + (_long is null ? 0 : HoldMicrosPerKey * Keys.Count))
+        << Math.Clamp(Math.Max(_conflicts, _long?.Conflicts ?? 0) - PromptAttempts, 0, 3);
 
     /// <summary>Takes the next steps that are possible. Returns whether it has run scripts or ended.</summary>
     public bool Advance()

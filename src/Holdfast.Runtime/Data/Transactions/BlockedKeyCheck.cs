@@ -1,3 +1,4 @@
+using Holdfast.Keyspace;
 using Holdfast.Runtime.Data.Scripting;
 
 namespace Holdfast.Runtime.Data.Transactions;
@@ -5,34 +6,39 @@ namespace Holdfast.Runtime.Data.Transactions;
 /// <summary>Finds out whether a waiting transaction needs one of the <see cref="BlockedKeys"/>. It is called with every tick.</summary>
 internal struct BlockedKeyCheck
 {
-    private const int MinOperationBytes = 32;
+    // Keeps the checks of a transaction with very many keys to a small share of the CPU time.
+    private const long PauseMicrosPerKey = 2;
 
     private BlockedAccess? _blocked;
     private ulong _checkedVersion;
+    private long _nextCheckMicros;
     private long _probedMicros;
 
-    public bool IsBlocked(Transaction transaction, BlockedKeys keys, long nowMicros)
+    public bool IsBlocked(Transaction transaction, BlockedKeys blocked, NameLocks claims, long nowMicros)
     {
-        // Going through the keys of a larger one would hold up the engine.
-        int bytes = transaction.Request.Bytes.Length;
-        if (transaction.Phase >= TransactionPhase.Prepares || bytes >= RoundLimits.MaxSharedCommitBytes)
+        if (transaction.Phase >= TransactionPhase.Prepares)
         {
             return false;
         }
 
-        if (_blocked is null ? !keys.IsEmpty && _checkedVersion != keys.Version : !keys.Blocks(_blocked))
+        IReadOnlyList<byte[]> keys = claims.NamesOf(transaction.Ticket);
+        bool mayHaveChanged = _blocked is null
+            ? !blocked.IsEmpty && _checkedVersion != blocked.Version && nowMicros >= _nextCheckMicros
+            : !blocked.Blocks(_blocked);
+        if (mayHaveChanged)
         {
-            (_blocked, _checkedVersion) = (keys.FindIn(transaction.Request.Decode(), transaction.Age), keys.Version);
+            _blocked = blocked.FindIn(transaction.Request.Decode(), transaction.Age);
+            (_checkedVersion, _nextCheckMicros) = (blocked.Version, nowMicros + (PauseMicrosPerKey * keys.Count));
         }
 
         if (_probedMicros == 0 || _blocked is not null)
         {
             _probedMicros = nowMicros;
         }
-        else if (nowMicros - _probedMicros >= 2 * BlockedKeys.IntervalMicros(bytes / MinOperationBytes))
+        else if (nowMicros - _probedMicros >= BlockedKeys.IntervalMicros(keys.Count) + BlockedKeys.IntervalMicros(keys: 0))
         {
             _probedMicros = nowMicros;
-            keys.Probe(RequestNames.KeysOf(transaction.Request.Decode()), transaction.Home.Group.Partition);
+            blocked.Probe(keys, transaction.Home.Group.Partition);
         }
 
         return _blocked is not null;

@@ -348,7 +348,7 @@ internal sealed partial class Coordinator : IReplySink
     }
 
     private bool NeedsUnavailable(Transaction transaction) =>
-        (LacksPartition(transaction) || transaction.NeedsBlockedKey(_drafts.Services.Blocked, _nowMicros))
+        (LacksPartition(transaction) || transaction.NeedsBlockedKey(_drafts.Services.Blocked, Claims, _nowMicros))
         && !NeedsOnlyStoredReply(transaction);
 
     private bool LacksPartition(Transaction transaction) =>

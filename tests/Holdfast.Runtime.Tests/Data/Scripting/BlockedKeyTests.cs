@@ -83,6 +83,18 @@ public sealed class BlockedKeyTests : IDisposable
     }
 
     [Fact]
+    public void A_blocked_large_transaction_leaves_its_other_keys_free_and_times_out()
+    {
+        LeaveLocks();
+
+        Call large = Begin(_coordinator, $"Put E 1,Put A {new string('v', 5 << 20)}");
+        Stream("!A +A", "!E +E", ForMs(1_000), maxDelayMs: 250);
+        _cluster.Steps(Limits.DefaultTimeoutMs + 1_000);
+
+        Assert.Equal(FaultCode.Timeout, large.Reply()?.Fault);
+    }
+
+    [Fact]
     public void A_blocked_script_times_out_without_effect_and_names_the_lock()
     {
         LeaveLocks();

@@ -2,6 +2,7 @@ using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Groups;
 using Holdfast.Runtime.Data.Requests;
+using Holdfast.Runtime.Data.Transactions;
 
 namespace Holdfast.Runtime.Data.Scripting.Remote;
 
@@ -24,6 +25,9 @@ internal sealed class ReservationServer(ScriptServices services)
     /// <summary>The number in the reply to a renewal without keys, if the holder has reserved nothing in that partition.</summary>
     public const long Unknown = 2;
 
+    // The engine of a large holder can't renew while it runs a script without pauses, or encodes very many keys.
+    private const long LargeHoldMicros = 3_000_000;
+
     // A queued reply comes before the request times out, so that the holder can distinguish a queue from a failed leader.
     private const long MaxQueuedMicros = HoldMicros / 4;
 
@@ -36,13 +40,16 @@ internal sealed class ReservationServer(ScriptServices services)
     /// <summary>Takes a request for a partition that this replica leads.</summary>
     public void Accept(EngineSession session, PartitionReplica replica, in Request request, long deadlineMicros)
     {
+        var names = new ByteReader(request.Value);
+        var age = new TransactionAge(names.UInt64(), names.UInt64());
+        long untilMicros = services.NowMicros + (RequestAges.IsLarge(age) ? LargeHoldMicros : HoldMicros);
         (long, PartitionId) id = (request.Argument, request.Partition);
         bool isKnown = _holders.Remove(id, out (ulong Round, long UntilMicros, int Bytes) holder);
         if (request.Value.Length == HeaderBytes)
         {
             if (isKnown)
             {
-                _holders.Add(id, holder with { UntilMicros = services.NowMicros + HoldMicros });
+                _holders.Add(id, holder with { UntilMicros = untilMicros });
             }
 
             session.Reply(new Reply { Id = request.Id, ServedBy = services.Self, Number = isKnown ? 0 : Unknown });
@@ -58,10 +65,8 @@ internal sealed class ReservationServer(ScriptServices services)
             return;
         }
 
-        _holders.Add(id, (round, services.NowMicros + HoldMicros, request.Value.Length));
+        _holders.Add(id, (round, untilMicros, request.Value.Length));
         services.LeaderMemory.Add(request.Value.Length);
-        var names = new ByteReader(request.Value);
-        var age = new TransactionAge(names.UInt64(), names.UInt64());
         var flags = (ReservationFlags)names.Byte();
         var keys = new KeyReadiness(services, flags.HasFlag(ReservationFlags.WaitsForOlder) ? age : KeyReservations.Oldest, deadlineMicros);
         while (!names.IsAtEnd && !names.Failed)
