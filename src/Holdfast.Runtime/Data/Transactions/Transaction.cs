@@ -236,7 +236,8 @@ internal sealed class Transaction(PendingRequest request, PartitionReplica home,
     public static TransactionId TicketOf(TransactionAge age) => new(age.Ms, age.Tie);
 
     /// <summary>Whether it holds no locks, and needs a blocked key.</summary>
-    public bool NeedsBlockedKey(BlockedKeys keys, NameLocks claims, long nowMicros) => _blockedKeys.IsBlocked(this, keys, claims, nowMicros);
+    public bool NeedsBlockedKey(BlockedKeys keys, NameLocks claims, long nowMicros) =>
+        _blockedKeys.IsBlocked(this, keys, claims, nowMicros);
 
     /// <summary>The operations of the present attempt were computed, with what it does to all keys and the reply to the whole.</summary>
     public void Compute(SpreadBatch operations, TransactionFlags scope, ReadOnlyMemory<byte> reply, FlushScope? flush = null) =>
