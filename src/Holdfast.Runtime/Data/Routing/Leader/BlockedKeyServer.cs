@@ -33,7 +33,10 @@ internal sealed class BlockedKeyServer(NodeId self, SlowHolders holders, KeyRese
         {
             ReadOnlySpan<byte> key = keys.Bytes32();
             TransactionAge? ofReads = FindSlowHolder(replica, key, writes: !replica.Machine.State.IsReadable(key));
-            if ((FindSlowHolder(replica, key, writes: true) ?? ofReads) is { } ofWrites)
+            TransactionAge? found = FindSlowHolder(replica, key, writes: true);
+
+            // A script that may not read a key must not write it either, or it would run again and again without fetching it.
+            if ((found is null || ofReads < found ? ofReads : found) is { } ofWrites)
             {
                 var item = new ByteWriter(items.GetSpan(ItemBytes));
                 item.UInt32(index);
