@@ -232,9 +232,9 @@ internal sealed class RoundKeys(
         }
     }
 
-    /// <summary>Whether the attempt waits for the partition of one of these keys.</summary>
-    public bool WaitsForAny(IEnumerable<byte[]> keys) => keys
-        .Select(key => services.PartitionOf(services.SlotOf(key)))
+    /// <summary>Whether the attempt waits for a partition in which a call has declared or needed a key.</summary>
+    public bool WaitsForPartitionOf(ScriptCall call) => call.Keys
+        .Select(key => services.PartitionOf(services.SlotOf(key))).Concat(call.NeededPartitions)
         .Any(partition => partition == _readiness!.Obstacle || _sources!.WaitsFor(partition) || _remote?.WaitsFor(partition) == true);
 
     /// <inheritdoc cref="KeySources.AreOverLimit"/>

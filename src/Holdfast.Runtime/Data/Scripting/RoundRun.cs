@@ -99,6 +99,7 @@ internal sealed class RoundRun(ScriptServices services, Workspace workspace, int
                 call.CountMiss(script);
             }
 
+            call.AddNeededPartitions(workspace.NeededPartitions);
             call.HasMissedKeys |= !hadMisses;
             call.WantedBytes = script == call.Program ? workspace.WantedBytes : call.WantedBytes;
             return hasReturned && !workspace.LacksKey && !workspace.IsGivenUp;

@@ -39,6 +39,7 @@ internal sealed class ScriptCall(EngineSession? session, ulong id, IKeyProgram? 
     private ArrayBufferWriter<byte>? _reply;
     private int _acceptedBytes;
     private int _completed;
+    private HashSet<PartitionId>? _neededPartitions;
 
     public IKeyProgram? Program => program;
 
@@ -93,6 +94,9 @@ internal sealed class ScriptCall(EngineSession? session, ulong id, IKeyProgram? 
     /// <summary>Whether a run of it was discarded because it lacked keys that it did not declare.</summary>
     public bool HasMissedKeys { get; set; }
 
+    /// <summary>The partitions for which its discarded runs had to wait, even if an earlier script missed their keys first.</summary>
+    public IEnumerable<PartitionId> NeededPartitions => _neededPartitions ?? [];
+
     /// <summary>Whether one of its runs has used KEYS or SCAN.</summary>
     public bool HasListed { get; set; }
 
@@ -110,6 +114,16 @@ internal sealed class ScriptCall(EngineSession? session, ulong id, IKeyProgram? 
 
     /// <summary>The payload of the reply to a forwarded call.</summary>
     public ReadOnlySpan<byte> Payload => _reply is null ? default : _reply.WrittenSpan[.._acceptedBytes];
+
+    /// <summary>Adds to <see cref="NeededPartitions"/>, and may keep the set.</summary>
+    public void AddNeededPartitions(HashSet<PartitionId>? partitions)
+    {
+        if (partitions is not null)
+        {
+            _neededPartitions?.UnionWith(partitions);
+            _neededPartitions ??= partitions;
+        }
+    }
 
     /// <summary>A run of one of its scripts has lacked data that has to be fetched.</summary>
     public void CountMiss(IKeyProgram script) => _misses = (script, _misses.Script == script ? _misses.Runs + 1 : 1);

@@ -799,7 +799,7 @@ internal sealed class ScriptRound(
         }
 
         _hasSplit = true;
-        Predicate<ScriptCall> isBystander = call => !call.HasMissedKeys && !Keys.WaitsForAny(call.Keys);
+        Predicate<ScriptCall> isBystander = call => !call.HasMissedKeys && !Keys.WaitsForPartitionOf(call);
         if (!calls.TrueForAll(isBystander))
         {
             PutBack(isBystander);

@@ -132,6 +132,20 @@ public sealed class UndeclaredKeyTests : IDisposable
         Assert.All(scripts, script => Assert.InRange(script.Reads, Depth, Depth * Depth));
     }
 
+    [Theory]
+    [InlineData(null)]
+    [InlineData("{jobs}")]
+    public void Scripts_that_wait_for_the_same_slow_partition_stay_in_one_round(string? hash)
+    {
+        _client.Run($"HSet {{jobs}} {string.Join(' ', Enumerable.Range(-2_000, 2_000 + Jobs).Select(job => $"{job} {job + 1}"))}");
+        _cluster.Network.DelayMs = static (_, to) => to == ProxyAddress ? 300 : 0;
+
+        ulong[] ids = [.. Enumerable.Range(0, 15).Select(_ => Begin(new Chain { First = Jobs - 1, Hash = hash }))];
+
+        Assert.True(Await(ids[0]).IsDone);
+        Assert.All(ids, id => Assert.True(_sink.Find(id)?.IsDone));
+    }
+
     [Fact]
     public void The_script_does_not_time_out_while_it_finds_keys_and_does_not_hold_up_the_next()
     {

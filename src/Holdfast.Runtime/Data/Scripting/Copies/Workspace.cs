@@ -87,6 +87,9 @@ internal sealed class Workspace : IKeyCopies, IDisposable
     /// <summary>Whether the run lacked data, so that it is to be discarded.</summary>
     public bool HasMisses { get; set; }
 
+    /// <summary>The partitions of the missed and remote keys that the running script has used; null if it has used none.</summary>
+    public HashSet<PartitionId>? NeededPartitions { get; private set; }
+
     /// <summary>Whether the running script has used KEYS or SCAN.</summary>
     public bool HasListed { get; private set; }
 
@@ -187,7 +190,7 @@ internal sealed class Workspace : IKeyCopies, IDisposable
         _demand.Rule = FullMemoryRule.RefusesGrowth;
         CheckedMarks.Clear();
         ScriptNumber++;
-        (WantedBytes, HasListed) = (0, false);
+        (WantedBytes, NeededPartitions, HasListed) = (0, null, false);
         (IsGivenUp, IsSpanning, _firstPartition, ScriptStart) = (false, false, null, State?.Revision ?? Revision.None);
     }
 
@@ -647,6 +650,10 @@ internal sealed class Workspace : IKeyCopies, IDisposable
             key.NeedsContent |= needsContent;
             key.IsUsed |= isUse;
             IsSpanning |= (_firstPartition ??= key.Partition) != key.Partition;
+            if (key.IsMissed || key.Remote is not null)
+            {
+                (NeededPartitions ??= []).Add(key.Partition);
+            }
         }
 
         // Once a SORT has started without slices, it may be unable to stop.
