@@ -40,6 +40,7 @@ public sealed class RoleTests : IAccessClock, IAccessLog
         exists: reader writer admin
         expire: writer admin
         fence: reader writer admin
+        find-blocked: admin
         finish: admin
         flush: writer admin
         geoadd: writer admin
