@@ -98,7 +98,16 @@ internal static class DiskFaults
     }
 
     /// <summary>Whether some node lacks data, or may find out that it does: then a partition may need each of the others.</summary>
-    private static bool IsAnyNeeded(World world) => Membership.Missing(world) is not null || world.Hosts.Any(host => host.Disk.IsDamaged);
+    private static bool IsAnyNeeded(World world) =>
+        Membership.Missing(world) is not null || world.Hosts.Any(host => host.Disk.IsDamaged || HasPendingMembers(host));
+
+    // A deposed leader may hold a change to two voters that the new leader never saw. It can still win, and then needs both.
+    private static bool HasPendingMembers(SimHost host)
+    {
+        List<GroupFacts> groups = [];
+        host.Node?.ReadGroups(groups);
+        return groups.Exists(static facts => facts.Members is null);
+    }
 
     // One at a time: of two disks that a partition needs, the second is beyond what replication bears.
     private static Action? Wipe(World world, SeededRandom random)
