@@ -101,9 +101,9 @@ internal sealed class ForwardLane(PartitionId partition, SeededRandom random, Ra
     private long DrainMicros => clock.Timing.Extend(LocalDrainMicros, roundTrips: 2);
 
     /// <summary>Whether a request must wait which would now be carried out by <paramref name="leader"/>.</summary>
-    public bool HoldsBack(NodeId? leader, NodeId self)
+    public bool HoldsBack(NodeId? leader)
     {
-        if (_returned.Count > 0 || (InFlight > 0 && (Target != leader || leader == self)))
+        if (_returned.Count > 0 || (InFlight > 0 && Target != leader))
         {
             _wait = Wait.Drained;
             return true;

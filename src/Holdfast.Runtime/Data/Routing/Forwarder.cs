@@ -84,15 +84,32 @@ internal sealed partial class Forwarder(
     /// <param name="leader">Who would carry it out.</param>
     /// <param name="bytes">How long it is: a large one also waits while much is to be sent to the leader's node.</param>
     public bool HoldsBack(PartitionId partition, NodeId? leader, int bytes) =>
-        (partition.Value < (uint)_lanes.Length && _lanes[partition.Value]?.HoldsBack(leader, options.Self) == true)
+        (partition.Value < (uint)_lanes.Length && _lanes[partition.Value]?.HoldsBack(leader) == true)
         || (bytes >= LargeBytes && leader is { } node && peers.Find(node) is { HasRoomForRequests: false });
 
     /// <summary>Sends a request to a node; false when it has to wait, or the node is unknown.</summary>
     public bool TryForward(NodeId to, PartitionId partition, in PendingRequest request, ForwardKind kind, bool isOrdered) =>
         TrySend(Track(request, kind, partition), to, isOrdered);
 
-    /// <summary>This node now leads a partition to which it has forwarded requests of a client, and is about to execute the next one.</summary>
-    public void BeforeLocal(ClientLine line) => Guard.BeforeLocal(line);
+    /// <summary>
+    /// This node now leads a partition to which it may have forwarded requests of a client. False if they may be among the retries that it
+    /// is executing: the next request must then be forwarded too, to keep its place. Other clients don't wait for those retries.
+    /// </summary>
+    public bool TryEndForwarding(EngineSession client, PartitionId partition)
+    {
+        if (client.OpenLineOf(partition) is not { } line)
+        {
+            return true;
+        }
+
+        if (LaneOf(partition).InFlight > 0)
+        {
+            return false;
+        }
+
+        Guard.BeforeLocal(line);
+        return true;
+    }
 
     /// <summary>Takes replies from a node, or from this one.</summary>
     public void OnReplies(ReadOnlySpan<byte> replies)

@@ -308,7 +308,7 @@ internal sealed class Router : IRequestRouter
     }
 
     /// <summary>
-    /// A new leader holds its clients' requests until those that it had forwarded are done. A script's commit has no place in their
+    /// A new leader holds its clients' requests until it has retried those that it had forwarded. A script's commit has no place in their
     /// order, and they may be waiting for its memory.
     /// </summary>
     private static bool PassesHeld(EngineSession session, PartitionReplica? replica) => session.IsOfCluster && replica is { Serves: true };
@@ -411,13 +411,8 @@ internal sealed class Router : IRequestRouter
         {
             replica.Retries.AddLater(call.Keep());
         }
-        else if (replica is { Serves: true })
+        else if (replica is { Serves: true } && Forwarder.TryEndForwarding(session, partition))
         {
-            if (session.OpenLineOf(partition) is { } line)
-            {
-                Forwarder.BeforeLocal(line);
-            }
-
             Execute(ref call, replica, slot, isSpread);
         }
         else if (server is { } leader)

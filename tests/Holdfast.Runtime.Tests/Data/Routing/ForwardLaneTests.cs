@@ -17,15 +17,15 @@ public class ForwardLaneTests
     [Fact]
     public void While_the_first_write_is_not_answered_others_wait()
     {
-        Assert.False(_lane.HoldsBack(Leader, Self));
+        Assert.False(_lane.HoldsBack(Leader));
         Forwarded first = Sent();
-        Assert.True(_lane.HoldsBack(Leader, Self));
+        Assert.True(_lane.HoldsBack(Leader));
         Assert.False(_lane.MayGoOn);
 
         Assert.Equal(ForwardVerdict.Answer, Judge(first, FaultCode.None));
         Assert.True(_lane.MayGoOn);
         _lane.GoOn();
-        Assert.False(_lane.HoldsBack(Leader, Self));
+        Assert.False(_lane.HoldsBack(Leader));
         Assert.Equal(2UL, Sent().Sequence);
         Assert.Equal(3UL, Sent().Sequence);
     }
@@ -37,11 +37,11 @@ public class ForwardLaneTests
         Forwarded[] quarters = [.. Enumerable.Range(0, 4).Select(_ => New(value: new string('v', 1 << 18)))];
         foreach (Forwarded quarter in quarters)
         {
-            Assert.False(_lane.HoldsBack(Leader, Self));
+            Assert.False(_lane.HoldsBack(Leader));
             Enter(quarter, Leader);
         }
 
-        Assert.True(_lane.HoldsBack(Leader, Self));
+        Assert.True(_lane.HoldsBack(Leader));
         _lane.Leave(quarters[0]);
         _lane.Leave(quarters[1]);
         Assert.False(_lane.MayGoOn);
@@ -56,18 +56,18 @@ public class ForwardLaneTests
         Forwarded lost = New(ForwardKind.Plain, value: new string('v', 1 << 20));
         Enter(lost, Leader);
         Enter(New(ForwardKind.Plain, value: new string('v', 1 << 20)), Leader);
-        Assert.True(_lane.HoldsBack(Leader, Self));
+        Assert.True(_lane.HoldsBack(Leader));
         var next = new NodeId(2);
-        Assert.False(_lane.HoldsBack(next, Self));
+        Assert.False(_lane.HoldsBack(next));
         Forwarded small = New();
         Enter(small, next);
         _lane.Leave(lost);
-        Assert.False(_lane.HoldsBack(next, Self));
+        Assert.False(_lane.HoldsBack(next));
         Forwarded large = New(value: new string('v', 1 << 20));
         Enter(large, next);
-        Assert.False(_lane.HoldsBack(next, Self));
+        Assert.False(_lane.HoldsBack(next));
         Enter(New(value: new string('v', 1 << 20)), next);
-        Assert.True(_lane.HoldsBack(next, Self));
+        Assert.True(_lane.HoldsBack(next));
     }
 
     [Theory]
@@ -184,7 +184,7 @@ public class ForwardLaneTests
             _lane.Return(write, atOnce: true, nowMicros: 0);
         }
 
-        Assert.True(_lane.HoldsBack(Leader, Self));
+        Assert.True(_lane.HoldsBack(Leader));
         Assert.False(_lane.MayGoOn);
         _lane.Leave(inFlight);
         Assert.True(_lane.MayGoOn);

@@ -153,7 +153,7 @@ public sealed class QueuedCommitTests : IDisposable
         Assert.True(former.Engine.TryTransfer(ReplicaOf(former), ReplicaOf(next).Raft.Id));
         _cluster.Until(() => ReplicaOf(next).IsLeader);
 
-        // This write is held until both scripts are done.
+        // This write competes with both commits for room in the log.
         Put(next, Keys[0], "1");
 
         AssertAllSucceed();
