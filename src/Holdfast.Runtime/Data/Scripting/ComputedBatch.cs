@@ -89,6 +89,7 @@ internal sealed class ComputedBatch : DraftJob
             return;
         }
 
+        workspace.IsEstimated = true;
         _items.ResetWrittenCount();
         Listings.Clear();
         (_done, Scope, Flush) = (0, TransactionFlags.None, null);

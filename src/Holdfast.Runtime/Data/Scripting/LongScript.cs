@@ -1,3 +1,4 @@
+using Holdfast.Api;
 using Holdfast.Runtime.Data.Scripting.Copies;
 
 namespace Holdfast.Runtime.Data.Scripting;
@@ -7,7 +8,7 @@ namespace Holdfast.Runtime.Data.Scripting;
 /// can't starve: first it holds back the writes to its keys, and then it runs without pauses (docs/adr/0060). A job has no limit
 /// on its time, so it always pauses.
 /// </summary>
-internal sealed class LongScript(ScriptServices services, ulong round, bool isJob) : IDisposable
+internal sealed class LongScript(ScriptServices services, ulong round, TransactionAge age, ScriptCall call) : IDisposable
 {
     private const int MaxSlicedConflicts = 2;
 
@@ -15,13 +16,13 @@ internal sealed class LongScript(ScriptServices services, ulong round, bool isJo
     private int _localConflicts;
 
     /// <summary>Whether the next run has pauses.</summary>
-    public bool IsSliced => isJob || _localConflicts < MaxSlicedConflicts;
+    public bool IsSliced => call.Job is not null || _localConflicts < MaxSlicedConflicts;
 
     /// <summary>How many attempts have ended in a conflict.</summary>
-    public int Conflicts { get; private set; }
+    public int Conflicts { get; private set; } = call.WasHandedBack ? 1 : 0;
 
     /// <summary>Whether it is this script's turn.</summary>
-    public bool TryClaim() => services.Lane.TryClaim(round);
+    public bool TryClaim() => services.Lane.TryClaim(round, age, call.UsedKeys);
 
     /// <summary>Prepares a run in slices.</summary>
     public void Start(Workspace workspace, List<ScriptCall> calls) => _run = new SlicedRun(services, workspace, calls);

@@ -1,3 +1,6 @@
+using Holdfast.Api;
+using Holdfast.Runtime.Data.Transactions;
+
 namespace Holdfast.Runtime.Data.Scripting;
 
 /// <summary>
@@ -12,6 +15,8 @@ internal sealed class LongScriptLane
     private const long MaxRestMicros = 50_000;
 
     private ulong _owner;
+    private TransactionAge _ownerAge;
+    private HashSet<byte[]>? _ownerKeys;
     private long _turnMicros;
     private long _resumeMicros;
     private bool _isReleased;
@@ -37,14 +42,36 @@ internal sealed class LongScriptLane
     }
 
     /// <summary>Whether the round with this number owns the lane now.</summary>
-    public bool TryClaim(ulong round)
+    public bool TryClaim(ulong round, TransactionAge age, HashSet<byte[]>? keys)
     {
-        _owner = _owner == Free ? round : _owner;
+        if (_owner == Free)
+        {
+            (_owner, _ownerAge, _ownerKeys) = (round, age, keys);
+        }
+
         return _owner == round && !_isReleased;
     }
 
     /// <summary>Gives up the lane, if the round owns it.</summary>
-    public void Release(ulong round) => _isReleased |= _owner == round;
+    public void Release(ulong round)
+    {
+        if (_owner == round)
+        {
+            (_isReleased, _ownerKeys) = (true, null);
+        }
+    }
+
+    /// <summary>
+    /// Whether a short script of this age must wait for the owner before it uses a key. It would probably repeat the owner's work, or
+    /// conflict with it.
+    /// </summary>
+    public bool Blocks(byte[] key, TransactionAge age) => _ownerKeys?.Contains(key) == true && SlowHolders.Blocks(_ownerAge, age);
+
+    /// <summary>The first access of a request that has to wait for the owner; null if there is none.</summary>
+    public BlockedAccess? FindIn(in Request request, TransactionAge age) =>
+        _ownerKeys is not null && SlowHolders.Blocks(_ownerAge, age) && RequestNames.KeysOf(request).Find(_ownerKeys.Contains) is { } key
+            ? new BlockedAccess(key, Writes: false, age)
+            : null;
 
     /// <summary>Whether a slice may still run in this turn.</summary>
     public bool TryTakeSlice()

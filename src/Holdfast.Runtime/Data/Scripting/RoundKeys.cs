@@ -101,6 +101,7 @@ internal sealed class RoundKeys(
         _sources = new KeySources(services, memory, deadlineMicros, prefersLeaders: attempt >= LeaderAttempt)
         {
             AvoidsLeaderless = _job is null,
+            IsShared = _job is null && !calls[0].IsLong,
             YieldingAge = YieldingAge,
         };
         _readiness = new KeyReadiness(services, WaitingAge, deadlineMicros) { YieldingAge = YieldingAge };

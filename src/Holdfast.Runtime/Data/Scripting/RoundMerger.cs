@@ -56,7 +56,7 @@ internal sealed class RoundMerger(ScriptServices services, List<ScriptRound> rou
     // Calls that were blocked may wait for the next slow holder, and must not take others along.
     private bool FitInOneRound(ScriptCall[] calls) => calls.Length <= ScriptRunner.MaxCallsPerRound
         && calls.Max(TimeLeft) <= 2 * calls.Min(TimeLeft)
-        && Array.TrueForAll(calls, call => call.BlockedAgeMs.HasValue == calls[0].BlockedAgeMs.HasValue)
+        && Array.TrueForAll(calls, call => call.KeptAgeMs.HasValue == calls[0].KeptAgeMs.HasValue)
         && calls.Where(static call => !call.Origin.IsNone)
             .CountBy(static call => (call.Origin.Session, call.Origin.Sequence)).All(static origin => origin.Value == 1);
 

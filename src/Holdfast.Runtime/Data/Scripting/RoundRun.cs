@@ -116,15 +116,16 @@ internal sealed class RoundRun(ScriptServices services, Workspace workspace, int
             return Fail(call, FaultCode.InvalidArgument, ScriptRunner.InternalError);
         }
 
-        if (workspace.Slices?.TryValidate() == false)
+        // A script whose result must go another way is handed back at once. After a conflict it would run again in vain.
+        int messageBytes = Commit.Messages.Take(script);
+        bool hasResult = call.TryWriteResult(script, _result);
+        if (hasResult && workspace.Slices?.TryValidate() == false)
         {
             return false;
         }
 
-        int messageBytes = Commit.Messages.Take(script);
         bool hasWritten = false;
-        bool fits = workspace.Problem is null && call.TryWriteResult(script, _result)
-            && Commit.TryAddScript(_result.WrittenCount + messageBytes, out hasWritten);
+        bool fits = workspace.Problem is null && hasResult && Commit.TryAddScript(_result.WrittenCount + messageBytes, out hasWritten);
         if (workspace.Slices is { HasPausedInCommit: true } slices && (slices.IsClosed || !slices.TryValidate()))
         {
             return false;
@@ -159,7 +160,7 @@ internal sealed class RoundRun(ScriptServices services, Workspace workspace, int
         }
         else
         {
-            (call.IsLong, call.RunsAlone) = (true, true);
+            (call.IsLong, call.RunsAlone, call.UsedKeys) = (true, true, call.Job is null ? workspace.FindKeysOfScript() : null);
         }
     }
 

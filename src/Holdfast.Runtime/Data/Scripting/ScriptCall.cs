@@ -4,6 +4,7 @@ using System.Text;
 using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Requests;
+using Holdfast.Runtime.Data.Transactions;
 
 namespace Holdfast.Runtime.Data.Scripting;
 
@@ -18,7 +19,7 @@ internal enum ScriptStatus : byte
     /// <summary>Nothing has run, because the leader could not load the programs.</summary>
     NotLoaded = 1,
 
-    /// <summary>Nothing has taken effect, and the sender must run the first program itself.</summary>
+    /// <summary>Nothing has taken effect, and the sender must run the first program. If that is long, its age (u64 ms) follows.</summary>
     Declined = 2,
 }
 
@@ -76,11 +77,20 @@ internal sealed class ScriptCall(EngineSession? session, ulong id, IKeyProgram? 
     /// </summary>
     public bool FetchesOnDemand { get; set; }
 
-    /// <summary>The age of the round in which it first met a blocked key. It keeps that age, so that it can't starve.</summary>
-    public ulong? BlockedAgeMs { get; set; }
+    /// <summary>The age of the round in which it first met a blocked key or was long. It keeps that age, so that it can't starve.</summary>
+    public ulong? KeptAgeMs { get; set; }
 
     /// <summary>Whether its first script runs in slices. It then also <see cref="RunsAlone"/>.</summary>
     public bool IsLong { get; set; }
+
+    /// <summary>The keys that its first script had used when it turned out to be long; null if that is not known.</summary>
+    public HashSet<byte[]>? UsedKeys { get; set; }
+
+    /// <summary>Whether it has already run as a long script at a leader, which could not send the result.</summary>
+    public bool WasHandedBack { get; private set; }
+
+    /// <summary>How many attempts it had before its round. After the first, each attempt reserves its keys.</summary>
+    public int EarlierAttempts => Job?.EarlierAttempts ?? (WasHandedBack ? 1 : 0);
 
     /// <summary>Whether the last run has reached it, so that it has a reply once that run is committed.</summary>
     public bool HasRun { get; private set; }
@@ -139,6 +149,14 @@ internal sealed class ScriptCall(EngineSession? session, ulong id, IKeyProgram? 
     {
         Restart(status);
         HasRun = true;
+    }
+
+    /// <summary>Continues a long script that a leader has declined, ahead of the scripts that waited for it there.</summary>
+    /// <remarks>Those can be slightly older (<see cref="SlowHolders.Blocks"/>).</remarks>
+    public void ResumeAsLong(ulong ageMs)
+    {
+        (IsLong, RunsAlone, WasHandedBack) = (true, true, true);
+        KeptAgeMs = ageMs > SlowHolders.MinAgeMs ? ageMs - SlowHolders.MinAgeMs : ageMs;
     }
 
     /// <summary>Sets <see cref="Declined"/>.</summary>
@@ -238,7 +256,13 @@ internal sealed class ScriptCall(EngineSession? session, ulong id, IKeyProgram? 
             _reply ??= new ArrayBufferWriter<byte>(64);
             _reply.ResetWrittenCount();
             _reply.Write([(byte)status]);
-            _acceptedBytes = 1;
+            if (status == ScriptStatus.Declined && IsLong && KeptAgeMs is { } ageMs)
+            {
+                BinaryPrimitives.WriteUInt64LittleEndian(_reply.GetSpan(sizeof(ulong)), ageMs);
+                _reply.Advance(sizeof(ulong));
+            }
+
+            _acceptedBytes = _reply.WrittenCount;
         }
     }
 }

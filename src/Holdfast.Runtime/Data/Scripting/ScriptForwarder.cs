@@ -77,6 +77,11 @@ internal sealed class ScriptForwarder(ScriptServices services, Action<ScriptCall
         }
         else if (status != ScriptStatus.NotLoaded || hadSource || !TrySend(call, home, withSource: true))
         {
+            if (reply.Payload.Length > sizeof(ulong))
+            {
+                call.ResumeAsLong(ageMs: new ByteReader(reply.Payload[1..]).UInt64());
+            }
+
             runHere(call);
         }
     }

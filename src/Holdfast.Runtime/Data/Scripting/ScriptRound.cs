@@ -13,10 +13,12 @@ namespace Holdfast.Runtime.Data.Scripting;
 /// <param name="services">The runner's services.</param>
 /// <param name="calls">The calls, in the order of their arrival.</param>
 /// <param name="number">Rises from one round to the next.</param>
+/// <param name="age">The age of its reservations and commits.</param>
 /// <param name="putBack">Takes calls that have had no effect, for the next round of their line.</param>
 /// <param name="merger">Knows the other rounds of the engine.</param>
 internal sealed class ScriptRound(
-    ScriptServices services, List<ScriptCall> calls, ulong number, Action<List<ScriptCall>> putBack, RoundMerger merger) : IDisposable
+    ScriptServices services, List<ScriptCall> calls, ulong number, TransactionAge age, Action<List<ScriptCall>> putBack, RoundMerger merger)
+    : IDisposable
 {
     /// <summary>After this time, a round no longer holds up the next one of its line.</summary>
     private const long SlowMicros = 250_000;
@@ -44,9 +46,8 @@ internal sealed class ScriptRound(
     private const long MaxShortScriptCost = 20_000_000;
 
     private readonly RoundMemory _memory = new(services);
-    private readonly LongScript? _long = calls[0].IsLong ? new(services, number, isJob: calls[0].Job is not null) : null;
+    private readonly LongScript? _long = calls[0].IsLong ? new(services, number, age, calls[0]) : null;
     private readonly DraftJob? _job = calls[0].Job;
-    private readonly TransactionAge _age = calls[0].Job?.Age ?? NewAge(services, calls);
     private readonly CommitSchedule _schedule = calls[0].Job?.Schedule ?? new(services);
     private long _slowMicros = services.NowMicros + SlowMicros;
     private long _stuckMicros = services.NowMicros + SlowMicros;
@@ -54,8 +55,8 @@ internal sealed class ScriptRound(
     private long _deadlineMicros = calls.Min(static call => call.DeadlineMicros);
     private long _attemptMicros;
     private long _progressMicros;
-    private int _attempts = calls[0].Job?.EarlierAttempts ?? 0;
-    private int _conflicts = calls[0].Job?.EarlierAttempts ?? 0;
+    private int _attempts = calls[0].EarlierAttempts;
+    private int _conflicts = calls[0].EarlierAttempts;
     private int _discards;
     private int _spanning;
     private int _repeatedScripts;
@@ -107,7 +108,7 @@ internal sealed class ScriptRound(
     /// <summary>The calls that have no reply yet.</summary>
     public IReadOnlyList<ScriptCall> Calls => calls;
 
-    private RoundKeys Keys => field ??= new RoundKeys(services, number, _age, calls, _memory, _schedule);
+    private RoundKeys Keys => field ??= new RoundKeys(services, number, age, calls, _memory, _schedule);
 
     private bool MayShare => _job is null && _maxScripts > 1 && !_memory.NeedsClaim && !RequestAges.IsLarge(Keys.Age)
         && !calls.Exists(static call => call.RunsAlone);
@@ -263,12 +264,6 @@ internal sealed class ScriptRound(
         _long?.Dispose();
         Keys.Dispose();
         _memory.Dispose();
-    }
-
-    private static TransactionAge NewAge(ScriptServices services, List<ScriptCall> calls)
-    {
-        TransactionAge age = services.Ages.Next(isLarge: calls[0].IsLong);
-        return calls[0].BlockedAgeMs is { } ms ? age with { Ms = ms } : age;
     }
 
     // A commit with effects can't be abandoned. Its leader or coordinator refuses it instead.
@@ -630,15 +625,15 @@ internal sealed class ScriptRound(
             Keys.MarkLarge();
         }
 
-        TransactionAge age = Keys.Age;
-        if (RequestAges.IsLarge(age) && (!isQueued || _conflicts >= PromptAttempts))
+        TransactionAge commitAge = Keys.Age;
+        if (RequestAges.IsLarge(commitAge) && (!isQueued || _conflicts >= PromptAttempts))
         {
             // A queued commit may be behind the writes that wait for its reservations.
             HoldDuringTransfer(commit);
         }
 
         services.Send(
-            commit.ToRequest(), _deadlineMicros, HandlerOf(_attempts, sent), isQueued, value => commit.WriteOperations(age, value));
+            commit.ToRequest(), _deadlineMicros, HandlerOf(_attempts, sent), isQueued, value => commit.WriteOperations(commitAge, value));
         if (isQueued)
         {
             // The commit is encoded now, and may end up behind a forwarded script that waits for this memory.
@@ -732,7 +727,7 @@ internal sealed class ScriptRound(
             if (services.Table.LocalReplica(services.PartitionOf(services.SlotOf(key))) is { } replica)
             {
                 (_phase, _slowMicros) = (Phase.Settling, services.NowMicros + SlowMicros);
-                (_settling ??= new KeyReadiness(services, _age, _slowMicros) { YieldingAge = _age }).Add(key, replica);
+                (_settling ??= new KeyReadiness(services, age, _slowMicros) { YieldingAge = age }).Add(key, replica);
             }
         }
     }

@@ -251,7 +251,7 @@ internal sealed class ScriptRunner : IDisposable
 
     private Line LineOf(ScriptCall call)
     {
-        int line = call.BlockedAgeMs is null ? KeylessLine : ResumedLine;
+        int line = call.KeptAgeMs is null ? KeylessLine : ResumedLine;
         for (int i = 0; i < call.Keys.Count && line is not (SpanningLine or ResumedLine); i++)
         {
             int partition = (int)_services.PartitionOf(_services.SlotOf(call.Keys[i])).Value;
@@ -282,9 +282,17 @@ internal sealed class ScriptRunner : IDisposable
     private ScriptRound StartRound(Line line)
     {
         List<ScriptCall> calls = line.TakeRound();
-        line.Round = new ScriptRound(_services, calls, _services.NextRound(), calls[0].Job is null ? PutBack : line.PutBack, _merger);
+        Action<List<ScriptCall>> putBack = calls[0].Job is null ? PutBack : line.PutBack;
+        line.Round = new ScriptRound(_services, calls, _services.NextRound(), calls[0].Job?.Age ?? NewAge(calls[0]), putBack, _merger);
         _rounds.Add(line.Round);
         return line.Round;
+    }
+
+    private TransactionAge NewAge(ScriptCall first)
+    {
+        TransactionAge age = _services.Ages.Next(isLarge: first.IsLong);
+        first.KeptAgeMs ??= first.IsLong ? age.Ms : null;
+        return age with { Ms = first.KeptAgeMs ?? age.Ms };
     }
 
     private bool Advance(ScriptRound round)

@@ -132,6 +132,9 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
     /// <summary>It doesn't fetch the keys that are blocked for this age. By default it waits for all.</summary>
     public TransactionAge YieldingAge { get; init; }
 
+    /// <summary>Whether it serves short scripts, which must not wait for a long query of one of them.</summary>
+    public bool IsShared { get; init; }
+
     /// <summary>The keys that it has requested.</summary>
     public IReadOnlyCollection<byte[]> Keys => _keys.Keys;
 
@@ -218,7 +221,7 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
             return;
         }
 
-        if (key.Remote.EncodeRequests(services.Limits.CommitBytes) is not { } requests)
+        if (key.Remote.EncodeRequests(services.Limits.CommitBytes, allowsLongQueries: !IsShared) is not { } requests)
         {
             Fetch(key.Name, FetchDetail.Whole);
             return;
@@ -508,6 +511,12 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
         if (key.Remote!.AwaitsGuess)
         {
             TakeGuess(key, reply);
+            return;
+        }
+
+        if (reply is { Fault: FaultCode.None, Number: > 0 })
+        {
+            key.Remote.LongScript = (ulong)reply.Number;
             return;
         }
 

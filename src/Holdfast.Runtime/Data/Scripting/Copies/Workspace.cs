@@ -120,6 +120,9 @@ internal sealed class Workspace : IKeyCopies, IDisposable
     /// <summary>Whether the program is a <see cref="DraftJob"/>.</summary>
     public bool RunsJob { get; set; }
 
+    /// <summary>Whether the program has estimated its work beforehand, and can't be interrupted in a query.</summary>
+    public bool IsEstimated { get; set; }
+
     /// <summary>Pauses the run, if it is long.</summary>
     public SlicedRun? Slices { get; set; }
 
@@ -166,8 +169,9 @@ internal sealed class Workspace : IKeyCopies, IDisposable
 
     private Action? Pause => Slices is not null ? field ??= () => IsInterrupted |= !Slices.Pause() : null;
 
-    // Jobs estimate their work beforehand, and a command on a remote key needs the results of all its parts.
-    private bool RestartsAtLongQuery => Slices is null && MaxScriptCost < long.MaxValue && !RunsJob && _remote is null;
+    // A command on a remote key needs the results of all its parts.
+    private bool RestartsAtLongQuery =>
+        Slices is null && MaxScriptCost < long.MaxValue && !IsEstimated && _remote is not { IsExecuting: true };
 
     /// <summary>Whether a revision belongs to a change of the run, so that no key has it outside.</summary>
     public static bool IsOwn(Revision revision) => (revision.Value & OfRun) != 0;
@@ -212,6 +216,13 @@ internal sealed class Workspace : IKeyCopies, IDisposable
 
     /// <summary>Ends the run, so that it starts again, with slices if it had none.</summary>
     public void Interrupt() => IsInterrupted = true;
+
+    /// <summary>Lets an interrupted run end normally, without the effects of its running script.</summary>
+    public void DiscardInterruptedScript()
+    {
+        BeginScript();
+        IsInterrupted = false;
+    }
 
     /// <summary>Counts a reply with this many bytes that took no work on the copies.</summary>
     public void AddCost(int bytes) => _cost += KeyCost + bytes;
@@ -269,6 +280,10 @@ internal sealed class Workspace : IKeyCopies, IDisposable
 
     /// <summary>The keys that the run has created, changed or deleted, here or at their leaders.</summary>
     public IEnumerable<ScriptKey> FindChanged() => Keys.Where(key => key.Remote is { HasWritten: true } || HasChanged(key));
+
+    /// <summary>The keys that the running script has used.</summary>
+    public HashSet<byte[]> FindKeysOfScript() =>
+        Keys.Where(key => key.NamedBy == ScriptNumber).Select(static key => key.Name).ToHashSet(BytesComparer.Instance);
 
     /// <summary>The type that such a key has now; null if it is deleted. A remote key stays at its leader.</summary>
     public KeyType? TypeOfChanged(ScriptKey key) => key.Remote is { HasWritten: true } ? this.Measure(key.Name).Type
@@ -647,6 +662,7 @@ internal sealed class Workspace : IKeyCopies, IDisposable
         };
         foreach ((ScriptKey key, _) in _named)
         {
+            key.NamedBy = ScriptNumber;
             key.NeedsContent |= needsContent;
             key.IsUsed |= isUse;
             IsSpanning |= (_firstPartition ??= key.Partition) != key.Partition;
@@ -728,7 +744,10 @@ internal sealed class Workspace : IKeyCopies, IDisposable
 
     private bool StopsAtBlockedKey(in Request request)
     {
-        if (!_services.Blocked.IsEmpty && !HasMisses && _services.Blocked.FindIn(request, _sources.YieldingAge) is { } access)
+        BlockedAccess? access = HasMisses ? null
+            : (_services.Blocked.IsEmpty ? null : _services.Blocked.FindIn(request, _sources.YieldingAge))
+                ?? _services.Lane.FindIn(request, _sources.YieldingAge);
+        if (access is not null)
         {
             Obstacle ??= new Obstacle(Partition: null, access);
         }

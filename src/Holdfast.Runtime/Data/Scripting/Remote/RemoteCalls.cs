@@ -13,8 +13,13 @@ namespace Holdfast.Runtime.Data.Scripting.Remote;
 /// </summary>
 internal sealed class RemoteCalls(ScriptServices services, Workspace workspace)
 {
+    private int _depth;
+
     /// <summary>The large keys that the run has opened.</summary>
     public List<ScriptKey> Keys { get; } = [];
+
+    /// <summary>Whether the workspace's current request is a part of an operation on a remote key.</summary>
+    public bool IsExecuting => _depth > 0;
 
     /// <summary>Executes the operations of a batch one by one.</summary>
     public Reply ExecuteBatch(scoped in Request batch)
@@ -59,42 +64,10 @@ internal sealed class RemoteCalls(ScriptServices services, Workspace workspace)
     /// <summary>Executes an operation. The request is either the operation itself, or a batch with only its effect.</summary>
     public Reply Execute(scoped in Request operation, scoped in Request request)
     {
-        ScriptKey[] keys = workspace.KeysOf(operation);
-        if (!Array.Exists(keys, workspace.IsRemote))
-        {
-            return workspace.ExecuteLocally(request);
-        }
-
-        if (Array.TrueForAll(keys, key => key == keys[0]))
-        {
-            return NeedsLeader(keys[0], operation, request) ? Send(keys[0], operation, request) : workspace.ExecuteLocally(request);
-        }
-
-        // The steps of a move must not count as writes that only add data.
-        MemoryDemand demand = workspace.Demand;
-        if (SplitCalls.TryExecute(workspace, operation, services.Options.ResultLimit, out Reply split))
-        {
-            demand.Add(operation, addedBytes: 0);
-            workspace.Demand = demand with { AddedBytes = workspace.Demand.AddedBytes, RemovedBytes = workspace.Demand.RemovedBytes };
-            return request.Operation == Operation.Batch
-                ? AsBatchReply(split, request.Flags.HasFlag(RequestFlags.Sequential), operation.Operation.IsWrite())
-                : split;
-        }
-
-        List<ScriptKey> projected = Projection.Begin(workspace, operation, keys, out byte[]? call, out Dictionary<byte[], long>? counts);
-        CallRunner calls = workspace.CreateState().Calls;
-        calls.WholeCounts = counts;
-        try
-        {
-            Reply reply = workspace.ExecuteLocally(call is null ? request : WithCall(operation, request, call));
-            reply.Payload = reply.Payload.ToArray();
-            projected.ForEach(workspace.EndProjection);
-            return reply;
-        }
-        finally
-        {
-            calls.WholeCounts = null;
-        }
+        _depth++;
+        Reply reply = ExecuteOnKeys(operation, request);
+        _depth--;
+        return reply;
     }
 
     // The name of an edit's event holds only within its batch, so the two stay together.
@@ -157,6 +130,46 @@ internal sealed class RemoteCalls(ScriptServices services, Workspace workspace)
         return new Reply { Number = -1, Payload = item.WrittenSpan };
     }
 
+    private Reply ExecuteOnKeys(scoped in Request operation, scoped in Request request)
+    {
+        ScriptKey[] keys = workspace.KeysOf(operation);
+        if (!Array.Exists(keys, workspace.IsRemote))
+        {
+            return workspace.ExecuteLocally(request);
+        }
+
+        if (Array.TrueForAll(keys, key => key == keys[0]))
+        {
+            return NeedsLeader(keys[0], operation, request) ? Send(keys[0], operation, request) : workspace.ExecuteLocally(request);
+        }
+
+        // The steps of a move must not count as writes that only add data.
+        MemoryDemand demand = workspace.Demand;
+        if (SplitCalls.TryExecute(workspace, operation, services.Options.ResultLimit, out Reply split))
+        {
+            demand.Add(operation, addedBytes: 0);
+            workspace.Demand = demand with { AddedBytes = workspace.Demand.AddedBytes, RemovedBytes = workspace.Demand.RemovedBytes };
+            return request.Operation == Operation.Batch
+                ? AsBatchReply(split, request.Flags.HasFlag(RequestFlags.Sequential), operation.Operation.IsWrite())
+                : split;
+        }
+
+        List<ScriptKey> projected = Projection.Begin(workspace, operation, keys, out byte[]? call, out Dictionary<byte[], long>? counts);
+        CallRunner calls = workspace.CreateState().Calls;
+        calls.WholeCounts = counts;
+        try
+        {
+            Reply reply = workspace.ExecuteLocally(call is null ? request : WithCall(operation, request, call));
+            reply.Payload = reply.Payload.ToArray();
+            projected.ForEach(workspace.EndProjection);
+            return reply;
+        }
+        finally
+        {
+            calls.WholeCounts = null;
+        }
+    }
+
     private void FetchWholeIf(ScriptKey key, bool isNeeded)
     {
         if (isNeeded)
@@ -177,7 +190,14 @@ internal sealed class RemoteCalls(ScriptServices services, Workspace workspace)
             workspace.MarkWritten(key);
         }
 
-        bool hasReply = key.Remote!.TryReply(workspace.ScriptNumber, request, isWrite, out Reply reply);
+        if (key.Remote!.LongScript == workspace.ScriptNumber)
+        {
+            workspace.Interrupt();
+        }
+
+        Reply reply = default;
+        bool hasReply = key.Remote.LongScript != workspace.ScriptNumber
+            && key.Remote.TryReply(workspace.ScriptNumber, request, isWrite, out reply);
         workspace.HasMisses |= key.Remote.IsMissed;
         hasReply = hasReply || (!isWrite && workspace.Waits is { } waits && waits.TryFetchGuess(key, out reply));
         workspace.FetchMisses += hasReply ? 0 : 1;

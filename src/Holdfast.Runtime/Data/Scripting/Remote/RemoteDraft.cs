@@ -15,6 +15,9 @@ namespace Holdfast.Runtime.Data.Scripting.Remote;
 /// commit operations as its payload, their count as its number, and <see cref="ReplyFlags.More"/> if they depend on the key's deadline.
 /// Its revision and TTL are the bytes that the script has added and removed.
 /// </summary>
+/// <remarks>
+/// A byte before the requests says whether a query may be long. If one is that may not, the reply has only its script's id as its number.
+/// </remarks>
 internal sealed class RemoteDraft : DraftJob
 {
     /// <summary>In estimated nanoseconds, for decoding a request and describing its effects.</summary>
@@ -27,6 +30,7 @@ internal sealed class RemoteDraft : DraftJob
     private readonly byte[] _requests;
     private readonly ResultBuffer _replies = new();
     private bool _hasChanged;
+    private ulong _longScript;
 
     public RemoteDraft(ScriptServices services, EngineSession session, in Request draft)
     {
@@ -43,6 +47,8 @@ internal sealed class RemoteDraft : DraftJob
     /// <inheritdoc/>
     public override bool HasRoomForResult => _session.HasRoom;
 
+    private bool AllowsLongQueries => _requests is [not 0, ..];
+
     /// <inheritdoc/>
     public override void End(in Reply outcome)
     {
@@ -50,23 +56,32 @@ internal sealed class RemoteDraft : DraftJob
         _session.Reply(outcome.Fault != FaultCode.None ? outcome with { Id = _id }
             : _hasChanged
                 ? new Reply { Id = _id, Fault = FaultCode.ConditionFailed, Outcome = Outcome.NotApplied, ServedBy = _services.Self }
-            : new Reply { Id = _id, ServedBy = _services.Self, Payload = _replies.WrittenSpan });
+            : new Reply { Id = _id, ServedBy = _services.Self, Number = (long)_longScript, Payload = _replies.WrittenSpan });
     }
 
     /// <inheritdoc/>
     protected override void Run(Workspace workspace)
     {
         _replies.ResetWrittenCount();
+        _longScript = 0;
         ScriptKey key = workspace.Open(Keys[0]);
 
         // The sender's commit checks the revision, so this run needs no commit of its own.
         key.IsChecked = true;
         _hasChanged = key.Replica is null || key.Revision != _revision;
         long maxSharedBytes = (2 * Math.Max(key.Bytes, key.Elements * KeyContent.ElementCost)) + (4L * _requests.Length);
-        ReadOnlySpan<byte> rest = _hasChanged ? default : _requests;
+        ReadOnlySpan<byte> rest = _hasChanged || _requests.Length == 0 ? default : _requests.AsSpan(1);
         for (long count = 1; Request.TryRead(rest, out Request request, out int consumed) == OperationStatus.Done; count++)
         {
             workspace.CarryOut(rest[..consumed], _replies);
+            if (workspace is { IsInterrupted: true, Slices: null } && !AllowsLongQueries)
+            {
+                _longScript = request.Id;
+                _replies.ResetWrittenCount();
+                workspace.DiscardInterruptedScript();
+                return;
+            }
+
             rest = rest[consumed..];
             if (Request.TryRead(rest, out Request next, out _) != OperationStatus.Done || next.Id != request.Id)
             {

@@ -50,6 +50,9 @@ internal sealed class RemoteKey(long copyCost)
     /// <summary>Whether the key has to be fetched after all: the requests or replies are too large, or the reruns cost too much.</summary>
     public bool IsAbandoned { get; set; }
 
+    /// <summary>The script for which the leader has refused a long query, so that it must restart in slices; zero if none.</summary>
+    public ulong LongScript { get; set; }
+
     /// <summary>A run with this <see cref="IKeyCopies.Version"/> and time uses the key.</summary>
     public void BeginRun(ulong version, ulong nowMs)
     {
@@ -89,7 +92,7 @@ internal sealed class RemoteKey(long copyCost)
     }
 
     /// <summary>Encodes the requests of the last run for the leader; null if the key <see cref="IsAbandoned"/> instead.</summary>
-    public ArrayBufferWriter<byte>? EncodeRequests(int maxBytes)
+    public ArrayBufferWriter<byte>? EncodeRequests(int maxBytes, bool allowsLongQueries)
     {
         _wastedCost += _answered.Count == 0 ? 0 : RoundTripCost + ((long)_answered.Count * KeyContent.ElementCost);
         long bytes = _requests.Sum(static sent => (long)sent.Request.Length);
@@ -99,7 +102,7 @@ internal sealed class RemoteKey(long copyCost)
             return null;
         }
 
-        return Encode(_requests, (int)bytes);
+        return Encode(_requests, (int)bytes, allowsLongQueries);
     }
 
     /// <summary>
@@ -110,7 +113,7 @@ internal sealed class RemoteKey(long copyCost)
     {
         AwaitsGuess = _guessCost < copyCost;
         _guessCost += AwaitsGuess ? RoundTripCost : 0;
-        return AwaitsGuess ? Encode([_requests[^1]], _requests[^1].Request.Length) : null;
+        return AwaitsGuess ? Encode([_requests[^1]], _requests[^1].Request.Length, allowsLongQueries: true) : null;
     }
 
     /// <summary>Takes the leader's reply to <see cref="EncodeLastRequest"/>; null if it is useless.</summary>
@@ -155,9 +158,10 @@ internal sealed class RemoteKey(long copyCost)
         (_guesses, _fetchedGuess) = (null, null);
     }
 
-    private static ArrayBufferWriter<byte> Encode(List<(ulong Script, byte[] Request)> requests, int bytes)
+    private static ArrayBufferWriter<byte> Encode(List<(ulong Script, byte[] Request)> requests, int bytes, bool allowsLongQueries)
     {
         var output = new ArrayBufferWriter<byte>(bytes + 1);
+        output.Write([(byte)(allowsLongQueries ? 1 : 0)]);
         foreach ((ulong script, byte[] encoded) in requests)
         {
             _ = Request.TryRead(encoded, out Request request, out _);
