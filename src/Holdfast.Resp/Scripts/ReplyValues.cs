@@ -6,9 +6,12 @@ using Holdfast.Resp.Protocol;
 namespace Holdfast.Resp.Scripts;
 
 /// <summary>Builds the Lua value that a script receives, while a command writes its reply.</summary>
-internal sealed class ReplyValues(LuaState lua) : IReplyBuilder
+/// <param name="lua">The interpreter.</param>
+/// <param name="allowPause">Called between the elements of a large reply.</param>
+internal sealed class ReplyValues(LuaState lua, Action allowPause) : IReplyBuilder
 {
     private const int PartBytes = 8;
+    private const int BytesPerPause = 64 << 10;
 
     // Makes an incomplete reply reachable, so that it counts when the script's memory is measured.
     private readonly LuaTable _roots = lua.NewStrings("reply", []);
@@ -16,6 +19,7 @@ internal sealed class ReplyValues(LuaState lua) : IReplyBuilder
     // The aggregates that still lack elements, the innermost last.
     private Aggregate[] _open = new Aggregate[4];
     private int _depth;
+    private long _pauseAtBytes = BytesPerPause;
 
     /// <summary>The reply; null until it is complete.</summary>
     public LuaValue? Value { get; private set; }
@@ -27,7 +31,7 @@ internal sealed class ReplyValues(LuaState lua) : IReplyBuilder
     public void Clear()
     {
         Array.Clear(_open, 0, _depth);
-        (_depth, Value, Bytes) = (0, null, 0);
+        (_depth, Value, Bytes, _pauseAtBytes) = (0, null, 0, BytesPerPause);
     }
 
     /// <inheritdoc/>
@@ -110,6 +114,7 @@ internal sealed class ReplyValues(LuaState lua) : IReplyBuilder
             parent.Add(value);
             if (parent.Count < parent.Length)
             {
+                PauseIfDue();
                 return;
             }
 
@@ -119,6 +124,15 @@ internal sealed class ReplyValues(LuaState lua) : IReplyBuilder
         }
 
         Value = value;
+    }
+
+    private void PauseIfDue()
+    {
+        if (Bytes >= _pauseAtBytes)
+        {
+            _pauseAtBytes = Bytes + BytesPerPause;
+            allowPause();
+        }
     }
 
     private LuaValue Finish(in Aggregate aggregate) => aggregate.Type switch

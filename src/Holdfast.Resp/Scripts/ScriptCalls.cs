@@ -27,7 +27,7 @@ internal sealed class ScriptCalls : IRespOutput
     /// <summary>The calls of one front end's scripts.</summary>
     public ScriptCalls(RespOptions options, RespServer server, LuaState lua)
     {
-        _reply = new ReplyValues(lua);
+        _reply = new ReplyValues(lua, allowPause: () => CountSteps(StepsPerCheck));
         Writer = new ValueOutput(_reply, CountSteps);
         _options = options.ForCalls();
         _gate = new CopiesGate(server.Gate);

@@ -128,6 +128,18 @@ public sealed class ScriptPauseTests : IDisposable
         Assert.InRange(reports[^1], 15, 100);
     }
 
+    [Fact]
+    public void A_script_pauses_while_a_large_reply_becomes_a_table()
+    {
+        _client.Call("EVAL", "local job = string.rep('x', 1000) for i = 1, 2000 do redis.call('rpush', 'k', job) end", "0");
+        List<int> reports = [];
+        _node.Gate.ChangeProgram = program => new Observed(program, reports, between: null);
+        (_node.Clock.MeasuresCpuTime, _node.Clock.MsPerLook) = (true, 5);
+
+        Assert.Equal(":2000\r\n", _client.Call("EVAL", "return #redis.call('lrange', 'k', 0, -1)", "0"));
+        Assert.InRange(reports[^1], 10, 100);
+    }
+
     /// <summary>Counts how often each run reports its cost, and runs another program each time.</summary>
     private sealed class Observed(IKeyProgram program, List<int> reports, IKeyProgram? between) : IKeyProgram, IKeyCopies
     {
