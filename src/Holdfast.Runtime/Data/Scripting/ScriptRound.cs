@@ -626,9 +626,8 @@ internal sealed class ScriptRound(
         }
 
         TransactionAge commitAge = Keys.Age;
-        if (RequestAges.IsLarge(commitAge) && (!isQueued || _conflicts >= PromptAttempts))
+        if (RequestAges.IsLarge(commitAge))
         {
-            // A queued commit may be behind the writes that wait for its reservations.
             HoldDuringTransfer(commit);
         }
 

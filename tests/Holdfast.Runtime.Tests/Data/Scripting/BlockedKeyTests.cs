@@ -178,6 +178,22 @@ public sealed class BlockedKeyTests : IDisposable
         Assert.InRange(_loader.Runs, 2, 4);
     }
 
+    [Fact]
+    public void A_large_commit_keeps_its_reservations_while_it_is_forwarded_to_its_home()
+    {
+        _cluster.Network.BytesPerStep = 30_000;
+        TestProxy proxy = _cluster.StartProxy("proxy:1", join: 0);
+        _cluster.Until(() => proxy.WaitingFor is null);
+        var sink = new RecordingSink();
+        var script = CountingScript.Parse(_loader, [$"+{_keys['A']} ={_keys['E']} ={_keys['H']}"]);
+        Assert.True(proxy.Engine.Open(sink).TryRun(1, script, [], timeoutMs: 0));
+
+        AwaitSuccess(Stream("Put A 1", "Get F", () => sink.Find(1) is not null, maxDelayMs: 1_000));
+
+        Assert.True(sink.Find(1)!.IsDone, sink.Find(1)!.Payload);
+        Assert.InRange(_loader.Runs, 2, 3);
+    }
+
     private static string TagOf(int partition) => Enumerable.Range(0, 1_000).Select(static i => $"{{k{i}}}")
         .First(key => new SlotRanges(Partitions).PartitionOf(SlotHash.Of(Encoding.UTF8.GetBytes(key))).Value == partition);
 
