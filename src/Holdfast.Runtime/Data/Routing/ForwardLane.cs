@@ -40,6 +40,7 @@ internal sealed class ForwardLane(PartitionId partition, SeededRandom random, Ra
     private ulong _lastSent;
     private long _inFlightBytes; // Only of what was sent since the target is what it is: a node that stands still must not hold back what another takes.
     private int _turn;
+    private int _retriesInFlight;
     private Peer? _piecesTo;
     private bool _wasOpening;
 
@@ -101,9 +102,10 @@ internal sealed class ForwardLane(PartitionId partition, SeededRandom random, Ra
     private long DrainMicros => clock.Timing.Extend(LocalDrainMicros, roundTrips: 2);
 
     /// <summary>Whether a request must wait which would now be carried out by <paramref name="leader"/>.</summary>
-    public bool HoldsBack(NodeId? leader)
+    public bool HoldsBack(NodeId? leader, NodeId self)
     {
-        if (_returned.Count > 0 || (InFlight > 0 && Target != leader))
+        // A leader forwards to itself only behind its retries. After those, a busy client must pause once, or it would never stop.
+        if (_returned.Count > 0 || (InFlight > 0 && (Target != leader || (leader == self && _retriesInFlight == 0))))
         {
             _wait = Wait.Drained;
             return true;
@@ -199,6 +201,7 @@ internal sealed class ForwardLane(PartitionId partition, SeededRandom random, Ra
         forwarded.Turn = _turn;
         forwarded.IsAwaited = forwarded.IsRepeatable || forwarded.Line is not null;
         InFlight += forwarded.IsAwaited ? 1 : 0;
+        _retriesInFlight += forwarded is { IsAwaited: true, Retry: > 0 } ? 1 : 0;
         _inFlightBytes += WindowBytesOf(forwarded);
     }
 
@@ -213,6 +216,7 @@ internal sealed class ForwardLane(PartitionId partition, SeededRandom random, Ra
     public void StopAwaiting(Forwarded forwarded)
     {
         InFlight -= forwarded.IsAwaited ? 1 : 0;
+        _retriesInFlight -= forwarded is { IsAwaited: true, Retry: > 0 } ? 1 : 0;
         forwarded.IsAwaited = false;
     }
 

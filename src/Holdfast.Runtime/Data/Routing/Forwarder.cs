@@ -84,7 +84,7 @@ internal sealed partial class Forwarder(
     /// <param name="leader">Who would carry it out.</param>
     /// <param name="bytes">How long it is: a large one also waits while much is to be sent to the leader's node.</param>
     public bool HoldsBack(PartitionId partition, NodeId? leader, int bytes) =>
-        (partition.Value < (uint)_lanes.Length && _lanes[partition.Value]?.HoldsBack(leader) == true)
+        (partition.Value < (uint)_lanes.Length && _lanes[partition.Value]?.HoldsBack(leader, options.Self) == true)
         || (bytes >= LargeBytes && leader is { } node && peers.Find(node) is { HasRoomForRequests: false });
 
     /// <summary>Sends a request to a node; false when it has to wait, or the node is unknown.</summary>

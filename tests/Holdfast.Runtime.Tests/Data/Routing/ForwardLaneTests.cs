@@ -17,17 +17,35 @@ public class ForwardLaneTests
     [Fact]
     public void While_the_first_write_is_not_answered_others_wait()
     {
-        Assert.False(_lane.HoldsBack(Leader));
+        Assert.False(_lane.HoldsBack(Leader, Self));
         Forwarded first = Sent();
-        Assert.True(_lane.HoldsBack(Leader));
+        Assert.True(_lane.HoldsBack(Leader, Self));
         Assert.False(_lane.MayGoOn);
 
         Assert.Equal(ForwardVerdict.Answer, Judge(first, FaultCode.None));
         Assert.True(_lane.MayGoOn);
         _lane.GoOn();
-        Assert.False(_lane.HoldsBack(Leader));
+        Assert.False(_lane.HoldsBack(Leader, Self));
         Assert.Equal(2UL, Sent().Sequence);
         Assert.Equal(3UL, Sent().Sequence);
+    }
+
+    [Fact]
+    public void A_leader_drains_the_requests_that_it_has_forwarded_to_itself_only_after_its_retries()
+    {
+        Begin();
+        (Forwarded retry, Forwarded following) = (New(), New());
+        retry.Retry = 1;
+        Enter(retry, Self);
+        Enter(following, Self);
+        Assert.False(_lane.HoldsBack(Self, Self));
+
+        _lane.Leave(retry);
+        Assert.True(_lane.HoldsBack(Self, Self));
+
+        _lane.Leave(following);
+        Assert.True(_lane.MayGoOn);
+        Assert.False(_lane.HoldsBack(Self, Self));
     }
 
     [Fact]
@@ -37,11 +55,11 @@ public class ForwardLaneTests
         Forwarded[] quarters = [.. Enumerable.Range(0, 4).Select(_ => New(value: new string('v', 1 << 18)))];
         foreach (Forwarded quarter in quarters)
         {
-            Assert.False(_lane.HoldsBack(Leader));
+            Assert.False(_lane.HoldsBack(Leader, Self));
             Enter(quarter, Leader);
         }
 
-        Assert.True(_lane.HoldsBack(Leader));
+        Assert.True(_lane.HoldsBack(Leader, Self));
         _lane.Leave(quarters[0]);
         _lane.Leave(quarters[1]);
         Assert.False(_lane.MayGoOn);
@@ -56,18 +74,18 @@ public class ForwardLaneTests
         Forwarded lost = New(ForwardKind.Plain, value: new string('v', 1 << 20));
         Enter(lost, Leader);
         Enter(New(ForwardKind.Plain, value: new string('v', 1 << 20)), Leader);
-        Assert.True(_lane.HoldsBack(Leader));
+        Assert.True(_lane.HoldsBack(Leader, Self));
         var next = new NodeId(2);
-        Assert.False(_lane.HoldsBack(next));
+        Assert.False(_lane.HoldsBack(next, Self));
         Forwarded small = New();
         Enter(small, next);
         _lane.Leave(lost);
-        Assert.False(_lane.HoldsBack(next));
+        Assert.False(_lane.HoldsBack(next, Self));
         Forwarded large = New(value: new string('v', 1 << 20));
         Enter(large, next);
-        Assert.False(_lane.HoldsBack(next));
+        Assert.False(_lane.HoldsBack(next, Self));
         Enter(New(value: new string('v', 1 << 20)), next);
-        Assert.True(_lane.HoldsBack(next));
+        Assert.True(_lane.HoldsBack(next, Self));
     }
 
     [Theory]
@@ -184,7 +202,7 @@ public class ForwardLaneTests
             _lane.Return(write, atOnce: true, nowMicros: 0);
         }
 
-        Assert.True(_lane.HoldsBack(Leader));
+        Assert.True(_lane.HoldsBack(Leader, Self));
         Assert.False(_lane.MayGoOn);
         _lane.Leave(inFlight);
         Assert.True(_lane.MayGoOn);

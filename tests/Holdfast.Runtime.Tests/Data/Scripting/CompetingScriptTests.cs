@@ -133,6 +133,29 @@ public sealed class CompetingScriptTests : IDisposable
         Assert.Equal(Jobs, worker.Taken);
     }
 
+    [Fact]
+    public void A_new_leader_keeps_the_order_of_a_pipeline_whose_earlier_requests_it_retries()
+    {
+        (TestNode former, TestNode next) = (Leader, Follower);
+        _loader.SlicesPerJob = 100;
+        Begin(next.Engine, "list");
+        _cluster.Until(() => _loader.InterruptedQueries == 1);
+        var sink = new RecordingSink();
+        IRequestSession pipeline = next.Engine.Open(sink);
+        Assert.True(former.Engine.TryTransfer(ReplicaOf(former), ReplicaOf(next).Raft.Id));
+
+        ulong sent = 0;
+        _cluster.Until(() =>
+        {
+            pipeline.Submit(Encode(new Request { Id = ++sent, Operation = Operation.Increment, Key = "count"u8, Argument = 1 }));
+            return _sink.Replies.Count > 0;
+        });
+
+        Assert.InRange((ulong)sink.Replies.Count, sent - 50, sent);
+        _cluster.Until(() => sink.Replies.Count == (int)sent);
+        Assert.All(sink.Replies, static reply => Assert.Equal((long)reply.Id, reply.Number));
+    }
+
     private static EngineOptions WithShortSlices(EngineOptions options) => options with { SliceSteps = 5_000 };
 
     private static PartitionReplica ReplicaOf(TestNode node) => (PartitionReplica)node.Engine.FindReplica(new PartitionId(0).Group)!;
