@@ -72,7 +72,8 @@ internal sealed class Router : IRequestRouter
         Forwarder = new Forwarder(_options, setup.Peers, _table, setup.Random, this, setup.Outbox, setup.Clock, _systemGroup);
         _publisher = new CommitPublisher(this);
         _availability = new PartitionAvailability(_options.Self, _table, setup.Peers, setup.Clock, this);
-        var services = ScriptServices.Of(setup, this, _publisher, _availability);
+        var services = ScriptServices.Of(
+            setup, this, _publisher, _availability, isQueueHeldBack: partition => HoldsBack(partition, ServerOf(partition), bytes: 0));
         var slowHolders = new SlowHolders(setup.WallClock, _availability);
         var locks = new LockWaits(_options, services.Reservations, setup.WallClock, slowHolders);
         _deferrals = new Deferrals(_options, _table, _held);
@@ -401,8 +402,7 @@ internal sealed class Router : IRequestRouter
             Forwarder.ForwardAside(server, partition, PendingRequest.Keep(session, encoded, request, deadlineMicros), isLargeStep);
         }
         else if (replica is { HasLeftovers: true }
-            || (!session.IsForwarder && (_held.HasBefore(partition) || Forwarder.HoldsBack(partition, server, encoded.Length))
-                && !PassesHeld(session, replica)))
+            || (!session.IsForwarder && HoldsBack(partition, server, encoded.Length) && !PassesHeld(session, replica)))
         {
             // Others wait already, perhaps of this session: they go first, even if a leader is known by now.
             _deferrals.Defer(session, encoded, request, partition, deadlineMicros);
@@ -430,6 +430,9 @@ internal sealed class Router : IRequestRouter
             _deferrals.Defer(session, encoded, request, partition, deadlineMicros);
         }
     }
+
+    private bool HoldsBack(PartitionId partition, NodeId? server, int bytes) =>
+        _held.HasBefore(partition) || Forwarder.HoldsBack(partition, server, bytes);
 
     private void Execute(ref LeaderRequest call, PartitionReplica replica, Slot slot, bool isSpread)
     {

@@ -1,4 +1,5 @@
 using Holdfast.Api;
+using Holdfast.Keyspace;
 using Holdfast.Runtime.Data.Transactions;
 
 namespace Holdfast.Runtime.Data.Scripting;
@@ -68,10 +69,17 @@ internal sealed class LongScriptLane
     public bool Blocks(byte[] key, TransactionAge age) => _ownerKeys?.Contains(key) == true && SlowHolders.Blocks(_ownerAge, age);
 
     /// <summary>The first access of a request that has to wait for the owner; null if there is none.</summary>
-    public BlockedAccess? FindIn(in Request request, TransactionAge age) =>
-        _ownerKeys is not null && SlowHolders.Blocks(_ownerAge, age) && RequestNames.KeysOf(request).Find(_ownerKeys.Contains) is { } key
-            ? new BlockedAccess(key, Writes: false, age)
-            : null;
+    public BlockedAccess? FindIn(in Request request, TransactionAge age)
+    {
+        if (_ownerKeys is null || !SlowHolders.Blocks(_ownerAge, age))
+        {
+            return null;
+        }
+
+        var search = new Search(_ownerKeys.GetAlternateLookup<ReadOnlySpan<byte>>());
+        RequestNames.Visit(request, ref search);
+        return search.Found is { } key ? new BlockedAccess(key, Writes: false, age) : null;
+    }
 
     /// <summary>Whether a slice may still run in this turn.</summary>
     public bool TryTakeSlice()
@@ -87,5 +95,17 @@ internal sealed class LongScriptLane
         bool isAllowed = !_hasStored;
         _hasStored = true;
         return isAllowed;
+    }
+
+    private struct Search(HashSet<byte[]>.AlternateLookup<ReadOnlySpan<byte>> keys) : INameVisitor
+    {
+        public byte[]? Found { get; private set; }
+
+        public void Visit(ReadOnlySpan<byte> name, bool isWritten) => Found ??= keys.TryGetValue(name, out byte[]? key) ? key : null;
+
+        public readonly void VisitRange(ReadOnlySpan<byte> start, ReadOnlySpan<byte> end, bool isWritten)
+        {
+            // A listing reads no value.
+        }
     }
 }

@@ -626,8 +626,9 @@ internal sealed class ScriptRound(
         }
 
         TransactionAge commitAge = Keys.Age;
-        if (RequestAges.IsLarge(commitAge))
+        if (RequestAges.IsLarge(commitAge) && (!isQueued || _conflicts >= PromptAttempts || !services.IsQueueHeldBack(commit.Home)))
         {
+            // A commit that is held back may be behind the writes that wait for its reservations.
             HoldDuringTransfer(commit);
         }
 

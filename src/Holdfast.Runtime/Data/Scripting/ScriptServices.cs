@@ -44,6 +44,9 @@ internal sealed class ScriptServices
 
     public required CommitPublisher Publisher { get; init; }
 
+    /// <summary>Whether a queued request for a partition would have to wait on this engine.</summary>
+    public required Predicate<PartitionId> IsQueueHeldBack { get; init; }
+
     /// <summary>Forwarded scripts to be routed again, because this engine no longer leads their partition.</summary>
     public Queue<PendingRequest> Misplaced { get; } = new();
 
@@ -86,7 +89,8 @@ internal sealed class ScriptServices
     public NodeId Self => Options.Self;
 
     public static ScriptServices Of(
-        RequestPathSetup setup, IRequestRouter router, CommitPublisher publisher, PartitionAvailability availability) => new()
+        RequestPathSetup setup, IRequestRouter router, CommitPublisher publisher, PartitionAvailability availability,
+        Predicate<PartitionId> isQueueHeldBack) => new()
         {
             Options = setup.Options,
             Table = setup.Table,
@@ -99,6 +103,7 @@ internal sealed class ScriptServices
             NewScratch = setup.NewScratch,
             Requests = new ScriptRequests(router),
             Publisher = publisher,
+            IsQueueHeldBack = isQueueHeldBack,
         };
 
     /// <summary>The number of a round that starts now.</summary>
