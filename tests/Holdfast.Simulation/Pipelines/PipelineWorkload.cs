@@ -10,6 +10,7 @@ internal sealed class PipelineWorkload(SeededRandom random)
 
     private const int Keys = 10;
     private const int MaxSteps = 8;
+    private const int ValuesPerLongScript = 20;
 
     private int _values;
     private string _lastKey = "pipe0";
@@ -90,13 +91,16 @@ internal sealed class PipelineWorkload(SeededRandom random)
         _ => ScriptSwap(),
     };
 
-    /// <summary>Sets one key or two and returns the first one's old value. It declares all, some or none of them.</summary>
+    /// <summary>Sets one key or two and returns the first one's old value. It declares all, some or none of them, and may be long.</summary>
     private PipelinedCommand ScriptSwap()
     {
-        const string Text = "local old = redis.call('get', ARGV[2]) for i = 2, #ARGV do redis.call('set', ARGV[i], ARGV[1]) end return old";
+        const string Read = "local old = redis.call('get', ARGV[2]) ";
+        const string Spin = "for i = 1, 5e6 do end ";
+        const string Write = "for i = 2, #ARGV do redis.call('set', ARGV[i], ARGV[1]) end return old";
         (string[] keys, string value) = (random.Chance(0.6) ? [Key()] : TwoKeys(), NextValue());
         string[] declared = random.Chance(0.6) ? keys : random.Chance(0.7) ? [Key()] : [];
-        return new(["EVAL", Text, $"{declared.Length}", .. declared, value, .. keys])
+        string text = _values % ValuesPerLongScript == 0 ? Read + Spin + Write : Read + Write;
+        return new(["EVAL", text, $"{declared.Length}", .. declared, value, .. keys])
         {
             Reads = keys[0],
             Writes = keys,
