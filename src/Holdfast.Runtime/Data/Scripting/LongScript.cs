@@ -22,7 +22,7 @@ internal sealed class LongScript(ScriptServices services, ulong round, Transacti
     public int Conflicts { get; private set; } = call.WasHandedBack ? 1 : 0;
 
     /// <summary>Whether it is this script's turn.</summary>
-    public bool TryClaim() => services.Lane.TryClaim(round, age, call.UsedKeys);
+    public bool TryClaim() => services.Lane.TryClaim(round, age, call);
 
     /// <summary>Prepares a run in slices.</summary>
     public void Start(Workspace workspace, List<ScriptCall> calls) => _run = new SlicedRun(services, workspace, calls);

@@ -18,6 +18,7 @@ internal sealed class LongScriptLane
     private ulong _owner;
     private TransactionAge _ownerAge;
     private HashSet<byte[]>? _ownerKeys;
+    private string? _ownerScript;
     private long _turnMicros;
     private long _resumeMicros;
     private bool _isReleased;
@@ -43,11 +44,11 @@ internal sealed class LongScriptLane
     }
 
     /// <summary>Whether the round with this number owns the lane now.</summary>
-    public bool TryClaim(ulong round, TransactionAge age, HashSet<byte[]>? keys)
+    public bool TryClaim(ulong round, TransactionAge age, ScriptCall call)
     {
         if (_owner == Free)
         {
-            (_owner, _ownerAge, _ownerKeys) = (round, age, keys);
+            (_owner, _ownerAge, _ownerKeys, _ownerScript) = (round, age, call.UsedKeys, call.Program?.Name);
         }
 
         return _owner == round && !_isReleased;
@@ -63,22 +64,22 @@ internal sealed class LongScriptLane
     }
 
     /// <summary>
-    /// Whether a short script of this age must wait for the owner before it uses a key. It would probably repeat the owner's work, or
-    /// conflict with it.
+    /// Whether a call that is not known to be long must wait for the owner, because it runs the same script on one of its keys. It would
+    /// probably repeat the owner's work.
     /// </summary>
-    public bool Blocks(byte[] key, TransactionAge age) => _ownerKeys?.Contains(key) == true && SlowHolders.Blocks(_ownerAge, age);
+    public bool Blocks(string script, BlockedAccess access) => _ownerKeys?.Contains(access.Key) == true && IsAheadOf(script, access.Age);
 
-    /// <summary>The first access of a request that has to wait for the owner; null if there is none.</summary>
-    public BlockedAccess? FindIn(in Request request, TransactionAge age)
+    /// <summary>Finds the first key of a script's request that <see cref="Blocks"/> it; null if there is none.</summary>
+    public Obstacle? FindObstacle(IKeyProgram? program, in Request request, TransactionAge age)
     {
-        if (_ownerKeys is null || !SlowHolders.Blocks(_ownerAge, age))
+        if (_ownerKeys is null || program?.Name is not { } script || !IsAheadOf(script, age))
         {
             return null;
         }
 
         var search = new Search(_ownerKeys.GetAlternateLookup<ReadOnlySpan<byte>>());
         RequestNames.Visit(request, ref search);
-        return search.Found is { } key ? new BlockedAccess(key, Writes: false, age) : null;
+        return search.Found is { } key ? new Obstacle(Partition: null, new BlockedAccess(key, Writes: false, age), script) : null;
     }
 
     /// <summary>Whether a slice may still run in this turn.</summary>
@@ -96,6 +97,8 @@ internal sealed class LongScriptLane
         _hasStored = true;
         return isAllowed;
     }
+
+    private bool IsAheadOf(string script, TransactionAge age) => script == _ownerScript && SlowHolders.Blocks(_ownerAge, age);
 
     private struct Search(HashSet<byte[]>.AlternateLookup<ReadOnlySpan<byte>> keys) : INameVisitor
     {

@@ -2,10 +2,13 @@ using Holdfast.Primitives;
 
 namespace Holdfast.Runtime.Data.Scripting;
 
-/// <summary>What has stopped a script: a partition without a leader, or a key that is blocked or used by a long script.</summary>
-internal sealed record Obstacle(PartitionId? Partition, BlockedAccess? Blocked)
+/// <summary>What has stopped a script: either a partition without a leader, or a key.</summary>
+/// <param name="Partition">The partition.</param>
+/// <param name="Blocked">The access to the key.</param>
+/// <param name="Script">The script's name if the key is not blocked, but used by a long call of the same script.</param>
+internal sealed record Obstacle(PartitionId? Partition, BlockedAccess? Blocked, string? Script = null)
 {
-    public bool Remains(ScriptServices services) => Partition is { } partition
-        ? services.Availability.IsInDoubt(partition)
-        : services.Blocked.Blocks(Blocked!) || services.Lane.Blocks(Blocked!.Key, Blocked.Age);
+    public bool Remains(ScriptServices services) => Partition is { } partition ? services.Availability.IsInDoubt(partition)
+        : Script is not null ? services.Lane.Blocks(Script, Blocked!)
+        : services.Blocked.Blocks(Blocked!);
 }

@@ -87,7 +87,9 @@ internal sealed class RoundRun(ScriptServices services, Workspace workspace, int
             return false;
         }
 
+        workspace.Script = script;
         bool hasReturned = TryInvoke(script);
+        workspace.Script = null;
         workspace.EndScript();
         call.HasListed |= workspace.HasListed;
         ResultBytes += script.ResultBytes;

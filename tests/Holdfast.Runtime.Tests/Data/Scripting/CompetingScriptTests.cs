@@ -46,7 +46,7 @@ public sealed class CompetingScriptTests : IDisposable
     public void Dispose() => _cluster.Dispose();
 
     [Fact]
-    public void Scripts_wait_for_a_long_script_on_their_key_without_running_its_query()
+    public void Calls_of_the_same_script_wait_for_a_long_one_without_running_its_query()
     {
         Drain[] workers = [.. Enumerable.Range(0, Workers).Select(_ => Begin(Leader.Engine, "list"))];
         AssertAllSucceed();
@@ -89,14 +89,29 @@ public sealed class CompetingScriptTests : IDisposable
     }
 
     [Fact]
-    public void Long_scripts_that_follow_each_other_do_not_starve_a_short_script_on_their_key()
+    public void Another_script_on_the_same_key_does_not_wait_for_long_calls()
+    {
+        Begin(Leader.Engine, "list", keepsJobs: true);
+        Begin(Leader.Engine, "list", keepsJobs: true);
+        _cluster.Until(() => _loader.InterruptedQueries == 1);
+        _cluster.Steps(5);
+        var sink = new RecordingSink();
+
+        Assert.True(Leader.Engine.Open(sink).TryRun(1, CountingScript.Parse(new CountingLoader(), ["-list"]), [], timeoutMs: 0));
+        _cluster.Until(() => sink.Find(1) is not null);
+
+        Assert.True(sink.Find(1)!.IsDone);
+        Assert.Empty(_sink.Replies);
+    }
+
+    [Fact]
+    public void Long_calls_that_follow_each_other_do_not_starve_a_waiting_call()
     {
         Begin(Leader.Engine, "list", keepsJobs: true);
         _cluster.Until(() => _loader.InterruptedQueries == 1);
         _cluster.Steps(5);
         var sink = new RecordingSink();
-        var pop = CountingScript.Parse(new CountingLoader(), ["-list"]);
-        Assert.True(Leader.Engine.Open(sink).TryRun(1, pop, [], timeoutMs: 0));
+        Assert.True(Leader.Engine.Open(sink).TryRun(1, new Drain(_loader, keepsJobs: false), [], timeoutMs: 0));
 
         while (sink.Find(1) is null)
         {
@@ -194,6 +209,8 @@ public sealed class CompetingScriptTests : IDisposable
     private sealed class Drain(DrainLoader loader, bool keepsJobs) : IPortableProgram
     {
         private const long SliceCost = 4_000_000;
+
+        public string Name => "drain";
 
         public long Taken { get; private set; }
 

@@ -117,6 +117,9 @@ internal sealed class Workspace : IKeyCopies, IDisposable
     /// <summary>Counts the scripts of the run, from one.</summary>
     public ulong ScriptNumber { get; private set; }
 
+    /// <summary>The running script; null between scripts.</summary>
+    public IKeyProgram? Script { get; set; }
+
     /// <summary>Whether the program is a <see cref="DraftJob"/>.</summary>
     public bool RunsJob { get; set; }
 
@@ -744,12 +747,11 @@ internal sealed class Workspace : IKeyCopies, IDisposable
 
     private bool StopsAtBlockedKey(in Request request)
     {
-        BlockedAccess? access = HasMisses ? null
-            : (_services.Blocked.IsEmpty ? null : _services.Blocked.FindIn(request, _sources.YieldingAge))
-                ?? _services.Lane.FindIn(request, _sources.YieldingAge);
-        if (access is not null)
+        if (!HasMisses)
         {
-            Obstacle ??= new Obstacle(Partition: null, access);
+            Obstacle ??= !_services.Blocked.IsEmpty && _services.Blocked.FindIn(request, _sources.YieldingAge) is { } access
+                ? new Obstacle(Partition: null, access)
+                : _services.Lane.FindObstacle(Script, request, _sources.YieldingAge);
         }
 
         return Obstacle is { Blocked: not null };
