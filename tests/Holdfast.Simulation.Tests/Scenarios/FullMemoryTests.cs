@@ -79,9 +79,10 @@ public sealed class FullMemoryTests : IDisposable
     {
         const string Grow = "redis.call('DEL', '{a}none') return redis.call('RPUSH', '{a}list', string.rep('x', 500000))";
 
-        string[] replies = [.. Enumerable.Range(0, 6).Select(_ => _redis.Eval(Grow))];
+        string[] replies = [.. Enumerable.Range(0, 12).Select(_ => _redis.Eval(Grow))];
 
-        Assert.Equal("10", replies[0]);
+        // Four fit into the reserve of 2 MiB. While another node's report is outdated, one of them can be refused at first.
+        Assert.Equal(["10", "11", "12", "13"], replies.Where(static reply => !reply.StartsWith("OOM ", StringComparison.Ordinal)));
         AssertRefused(replies[^1]);
         Assert.Equal("OK", _redis.Eval("return redis.call('SET', '{a}job', #redis.call('RPOP', '{a}list'))"));
     }
