@@ -11,6 +11,10 @@ namespace Holdfast.Consensus;
 /// not do: entries of term 1 may be overwritten by term 2 and then be written again by a leader that holds those of term 1,
 /// and the completion of the first write would speak for bytes that the second is about to overwrite. So truncation
 /// shortens what the writes under way stand for.
+/// <para>
+/// A new vote is written twice, and counts only after the second write. If a disk silently loses the last write before a crash, recovery
+/// takes that for a torn write, and the replica could vote again in the same term.
+/// </para>
 /// </remarks>
 internal sealed class WriteLedger
 {
@@ -18,6 +22,10 @@ internal sealed class WriteLedger
     private HardState _given;
     private ulong _issued;
     private bool _restarts;
+
+    // The first write of a vote. Nothing follows it until it is durable, so that the second one gets its own sync.
+    private ulong? _firstVoteWrite;
+    private bool _repeatsVote;
 
     /// <summary>Starts with what the disk holds.</summary>
     public WriteLedger(HardState state, LogIndex last)
@@ -36,14 +44,15 @@ internal sealed class WriteLedger
     public HardState DurableState { get; private set; }
 
     /// <summary>Whether something waits to be given out.</summary>
-    public bool HasUnwritten(HardState state, LogIndex last) => _restarts || last > Given || state != _given;
+    public bool HasUnwritten(HardState state, LogIndex last) =>
+        _firstVoteWrite is null && (_restarts || _repeatsVote || last > Given || state != _given);
 
     /// <summary>The write that makes all of the present durable: perhaps one not yet given out; null when all is durable.</summary>
     public PersistToken? Covering(HardState state, LogIndex last)
     {
-        if (HasUnwritten(state, last))
+        if (_firstVoteWrite is not null || HasUnwritten(state, last))
         {
-            return new PersistToken(_issued + 1);
+            return new PersistToken(_issued + (IsNewVote(state) ? 2UL : 1UL));
         }
 
         return _underway.Count > 0 ? new PersistToken(_issued) : null;
@@ -58,12 +67,13 @@ internal sealed class WriteLedger
         }
 
         ready.Token = new PersistToken(++_issued);
-        ready.HardState = state != _given ? state : null;
+        ready.HardState = state != _given || _repeatsVote ? state : null;
         ready.Entries = log.Slice(Given.Next, log.Last.Index, int.MaxValue, out _);
+        _firstVoteWrite = IsNewVote(state) ? _issued : null;
         _given = state;
         Given = log.Last.Index;
-        _restarts = false;
-        _underway.Add(new Write(_issued, Given, state));
+        (_restarts, _repeatsVote) = (false, false);
+        _underway.Add(new Write(_issued, Given, _firstVoteWrite is null ? state : state with { Vote = null }));
     }
 
     /// <summary>The write named and all before it are durable.</summary>
@@ -84,6 +94,10 @@ internal sealed class WriteLedger
         }
 
         _underway.RemoveRange(0, done);
+        if (_firstVoteWrite <= token.Value)
+        {
+            (_firstVoteWrite, _repeatsVote) = (null, true);
+        }
     }
 
     /// <summary>Entries from <paramref name="index"/> on are no longer those that were written.</summary>
@@ -105,6 +119,8 @@ internal sealed class WriteLedger
         Given = Durable = index;
         _restarts = true;
     }
+
+    private bool IsNewVote(HardState state) => state != _given && state.Vote is not null;
 
     private record struct Write(ulong Token, LogIndex Through, HardState State);
 }

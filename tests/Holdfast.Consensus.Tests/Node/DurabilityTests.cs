@@ -8,10 +8,14 @@ namespace Holdfast.Consensus.Tests.Node;
 public sealed class DurabilityTests
 {
     [Fact]
-    public void A_vote_is_told_when_it_is_durable()
+    public void A_vote_is_sent_after_two_writes_so_that_a_disk_can_lose_the_last_one()
     {
         var node = new LoneNode();
         node.Node.Step(Message.Vote(Id(2), Id(1), new(2), default, transfer: false));
+        node.Take();
+        Assert.Equal(new HardState(new(2), Id(2)), node.Written);
+        Assert.Empty(node.Sent);
+        node.CompleteWrite();
         node.Take();
         Assert.Equal(new HardState(new(2), Id(2)), node.Written);
         Assert.Empty(node.Sent);
@@ -26,6 +30,9 @@ public sealed class DurabilityTests
         var node = new LoneNode();
         node.TickUntil(RoleKind.PreCandidate);
         node.Node.Step(Message.PreVoteResponse(Id(2), Id(1), new(2), reject: false));
+        node.Take();
+        Assert.Empty(node.SentOf(MessageKind.Vote));
+        node.CompleteWrite();
         node.Take();
         Assert.Empty(node.SentOf(MessageKind.Vote));
         node.CompleteWrite();
@@ -53,6 +60,9 @@ public sealed class DurabilityTests
     {
         var node = new LoneNode(voters: 1);
         node.Node.Tick(node.Clock);
+        Assert.Equal(RoleKind.Candidate, node.Node.Role);
+        node.Take();
+        node.CompleteWrite();
         Assert.Equal(RoleKind.Candidate, node.Node.Role);
         node.Take();
         node.CompleteWrite();

@@ -9,7 +9,7 @@ internal sealed class ElectionTimeoutPolicy(int configuredMs)
     /// <summary>Timers then run for up to 4 s, which is still less than the default timeout of a request.</summary>
     private const int DefaultLimitMs = 2_400;
 
-    /// <summary>An election takes two round trips and two syncs. The rest allows for jitter and for a retransmitted packet.</summary>
+    /// <summary>A candidate waits for two round trips and two syncs. The rest allows for jitter and for a retransmitted packet.</summary>
     private const int RoundTrips = 5;
 
     private const int Syncs = 3;
