@@ -2,7 +2,7 @@ using Holdfast.Primitives;
 
 namespace Holdfast.Runtime.Data.Scripting;
 
-/// <summary>What has stopped a script: either a partition without a leader, or a key.</summary>
+/// <summary>The reason why a script has to wait: a partition without a leader, or a key that is in use.</summary>
 /// <param name="Partition">The partition.</param>
 /// <param name="Blocked">The access to the key.</param>
 /// <param name="Script">The script's name if the key is not blocked, but used by a long call of the same script.</param>

@@ -118,7 +118,7 @@ internal sealed class RoundRun(ScriptServices services, Workspace workspace, int
             return Fail(call, FaultCode.InvalidArgument, ScriptRunner.InternalError);
         }
 
-        // A script whose result must go another way is handed back at once. After a conflict it would run again in vain.
+        // A result that can't be forwarded needs no validation, because the sender runs the script again.
         int messageBytes = Commit.Messages.Take(script);
         bool hasResult = call.TryWriteResult(script, _result);
         if (hasResult && workspace.Slices?.TryValidate() == false)

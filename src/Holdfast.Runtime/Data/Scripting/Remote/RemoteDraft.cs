@@ -16,7 +16,8 @@ namespace Holdfast.Runtime.Data.Scripting.Remote;
 /// Its revision and TTL are the bytes that the script has added and removed.
 /// </summary>
 /// <remarks>
-/// A byte before the requests says whether a query may be long. If one is that may not, the reply has only its script's id as its number.
+/// A byte before the requests says whether long queries are allowed. If not, the first long query ends the draft. The reply then has no
+/// payload, and its number is the id of that query's script.
 /// </remarks>
 internal sealed class RemoteDraft : DraftJob
 {
