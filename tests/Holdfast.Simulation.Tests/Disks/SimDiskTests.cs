@@ -41,6 +41,20 @@ public class SimDiskTests
     }
 
     [Fact]
+    public void A_misdirected_write_does_not_overwrite_a_later_one() => EachCrash(
+        disk =>
+        {
+            using IDiskFile file = disk.Create("file", allocate: 1024);
+            disk.SyncFolder("");
+            disk.MisplaceNextWrite(FaultKind.MisdirectedWrite);
+            Write(file, 0, new string('a', 512));
+            file.Sync();
+            Write(file, 512, new string('b', 512));
+            file.Sync();
+        },
+        disk => Assert.EndsWith(new string('b', 512), Read(disk, "file"), StringComparison.Ordinal));
+
+    [Fact]
     public void A_sector_is_never_torn() => EachCrash(
         disk =>
         {

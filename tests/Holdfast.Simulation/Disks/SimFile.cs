@@ -58,16 +58,19 @@ internal sealed class SimFile
 
     public void Sync()
     {
+        if (_lie is { WasFollowed: true })
+        {
+            // The later writes reach the medium after the misdirected one, and so show that something is missing.
+            _lie.Wrong?.ApplyTo(_durable);
+            _lie = null;
+        }
+
         foreach (Change change in _unsynced)
         {
             change.ApplyTo(_durable);
         }
 
         _unsynced.Clear();
-        if (_lie is not null)
-        {
-            _lie.IsNoticeable = _lie.WasFollowed;
-        }
     }
 
     /// <summary>The bytes that are on the medium.</summary>
@@ -97,7 +100,7 @@ internal sealed class SimFile
     public CrashLoss LosePower(SeededRandom random)
     {
         // Nobody can tell a last write that was lost from one that was never made, so no disk lies about that here.
-        (_lie is { IsNoticeable: false } ? _lie.Right : _lie?.Wrong)?.ApplyTo(_durable);
+        _lie?.Right.ApplyTo(_durable);
         _lie = null;
         CrashLoss loss = default;
         if (HasUnsynced)
@@ -154,15 +157,12 @@ internal sealed class SimFile
     /// <summary>A write that went wrong, as it should have been made, and as it was.</summary>
     private sealed class Lie(Change right, Change? wrong)
     {
-        public Change? Right => right;
+        public Change Right => right;
 
         public Change? Wrong => wrong;
 
         /// <summary>The process wrote more after it.</summary>
         public bool WasFollowed { get; set; }
-
-        /// <summary>That is durable, and shows that something is missing before it.</summary>
-        public bool IsNoticeable { get; set; }
     }
 
     /// <summary>A write at an offset or, without data, a new length.</summary>
