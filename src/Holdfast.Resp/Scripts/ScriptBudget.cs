@@ -22,7 +22,10 @@ internal sealed class ScriptBudget(ScriptLimits limits, IRespClock? clock, IKeyC
     public const int CopiesInTransit = 2;
 
     // Reading the CPU time is a system call, which short scripts never make.
-    private const long CpuCheckMicros = 10_000;
+    private const long FirstCpuCheckMicros = 10_000;
+
+    // Shorter than a time slice, so that a slice also ends in time if the estimated cost is too low.
+    private const long CpuCheckMicros = 1_000;
 
     private const int ReportedCost = 500_000;
     private const int CommandCost = 300;
@@ -34,7 +37,7 @@ internal sealed class ScriptBudget(ScriptLimits limits, IRespClock? clock, IKeyC
 
     private readonly long _maxNanos = limits.CpuTime.Ticks * TimeSpan.NanosecondsPerTick;
     private readonly IRespClock? _cpuClock = clock is { MeasuresCpuTime: true } ? clock : null;
-    private long _nextCheckMicros = (clock?.MonotonicMicros ?? 0) + CpuCheckMicros;
+    private long _nextCheckMicros = (clock?.MonotonicMicros ?? 0) + FirstCpuCheckMicros;
     private long? _cpuStartMicros;
     private long _cpuNanos;
     private long _costAtCheck;
