@@ -19,7 +19,7 @@ internal sealed class ForwardLane(PartitionId partition, SeededRandom random, Ra
     /// </summary>
     private const int LocalInFlightBytes = 1 << 20;
 
-    /// <summary>Writes in pieces fill that window once they take this fraction of their leader's budget.</summary>
+    /// <summary>Requests that their leader has queued fill that window once they take this fraction of its budget.</summary>
     private const int BudgetDivisor = 16;
 
     /// <summary>How long what came back waits for the answers to the rest before that is sent again too: it may be lost.</summary>
@@ -85,13 +85,16 @@ internal sealed class ForwardLane(PartitionId partition, SeededRandom random, Ra
     /// <summary>Whether the lane is on the list of those that may go on.</summary>
     public bool IsListed { get; set; }
 
+    /// <summary>Whether so many bytes are in flight that requests held back by the window can't resume.</summary>
+    public bool IsWindowOverHalf => _inFlightBytes > MaxInFlightBytes / 2;
+
     /// <summary>Whether what was held back may go on, or what came back may be sent again.</summary>
     public bool MayGoOn => _returned.Count > 0
         ? _mayGoAtOnce && InFlight == 0
         : _wait switch
         {
             Wait.Room => Session.HasRoom,
-            Wait.Bytes => _inFlightBytes <= MaxInFlightBytes / 2,
+            Wait.Bytes => !IsWindowOverHalf,
             Wait.Drained => InFlight == 0,
             _ => false,
         };
@@ -210,6 +213,23 @@ internal sealed class ForwardLane(PartitionId partition, SeededRandom random, Ra
     {
         StopAwaiting(forwarded);
         _inFlightBytes -= forwarded.Turn == _turn ? WindowBytesOf(forwarded) : 0;
+    }
+
+    /// <summary>
+    /// Counts a request in flight only by its share of the leader's budget, because the leader has queued it. False if that frees no bytes.
+    /// </summary>
+    public bool TryCountAsQueued(Forwarded forwarded, long leaderBudgetBytes)
+    {
+        if (forwarded.Turn != _turn || forwarded.LeaderBudgetBytes > 0)
+        {
+            return false;
+        }
+
+        long before = WindowBytesOf(forwarded);
+        forwarded.LeaderBudgetBytes = leaderBudgetBytes;
+        long freed = before - WindowBytesOf(forwarded);
+        _inFlightBytes -= freed;
+        return freed > 0;
     }
 
     /// <summary>Stops waiting for a request's reply, which may still arrive.</summary>

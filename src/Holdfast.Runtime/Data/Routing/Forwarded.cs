@@ -116,7 +116,9 @@ internal sealed class Forwarded
     /// </summary>
     public bool IsLargeStep { get; set; }
 
-    /// <summary>If its leader proposes it in pieces, that node's budget for data in flight; otherwise zero. Set for each attempt.</summary>
+    /// <summary>
+    /// If its leader has queued it or proposes it in pieces, that node's budget for data in flight; otherwise zero. Set for each attempt.
+    /// </summary>
     public long LeaderBudgetBytes { get; set; }
 
     /// <summary>Whether it is too large for an ordinary frame.</summary>

@@ -50,6 +50,7 @@ internal sealed partial class Forwarder(
     private readonly Stack<Forwarded> _spare = new();
     private ForwardLane?[] _lanes = [];
     private PipelineGuard? _guard;
+    private WindowCheck? _windowCheck;
     private ushort _lastTag;
     private int _returnedCount;
     private ulong _lastNumber = random.NextUInt64() >> (65 - ClientKey.TagShift);
@@ -159,6 +160,32 @@ internal sealed partial class Forwarder(
             {
                 look(lane.Partition);
             }
+
+            if (lane is not null)
+            {
+                CheckWindow(lane);
+            }
+        }
+    }
+
+    /// <summary>A <see cref="WindowCheck"/> has overtaken the requests up to <paramref name="order"/> that are still in flight.</summary>
+    public void CountAsQueued(ForwardLane lane, ulong order)
+    {
+        long budgetBytes = lane.Target == options.Self ? options.Budget.Bytes : BudgetOf(peers.Find(lane.Target));
+        bool hasFreed = false;
+        foreach (Forwarded sent in _inFlight.Values)
+        {
+            if (sent.Lane == lane && sent.Order <= order && sent.Kind is not (ForwardKind.Aside or ForwardKind.Spread))
+            {
+                hasFreed |= lane.TryCountAsQueued(sent, budgetBytes);
+            }
+        }
+
+        if (hasFreed)
+        {
+            // The requests that follow may be queued too, so the next check doesn't wait for the timer.
+            router.Release(lane.Partition);
+            CheckWindow(lane);
         }
     }
 
@@ -390,7 +417,7 @@ internal sealed partial class Forwarder(
         forwarded.Order = forwarded.Order == 0 ? _lastNumber : forwarded.Order;
         forwarded.SentMicros = forwarded.SentMicros == 0 ? _nowMicros : forwarded.SentMicros;
         forwarded.To = to;
-        forwarded.LeaderBudgetBytes = forwarded.Request.Length > options.MaxEntryBytes ? BudgetForPieces(peer) : 0;
+        forwarded.LeaderBudgetBytes = forwarded.Request.Length > options.MaxEntryBytes ? BudgetOf(peer) : 0;
         Entered(forwarded);
         if (peer is null)
         {
@@ -471,7 +498,16 @@ internal sealed partial class Forwarder(
         return default;
     }
 
-    private long BudgetForPieces(Peer? leader) =>
+    private void CheckWindow(ForwardLane lane)
+    {
+        if (lane is { IsWindowOverHalf: true, ReturnedCount: 0 } && router.ServerOf(lane.Partition) == lane.Target
+            && systemGroup.FeatureLevel >= FeatureLevels.Pieces)
+        {
+            (_windowCheck ??= new WindowCheck(router, table)).Send(lane, _lastNumber, _nowMicros);
+        }
+    }
+
+    private long BudgetOf(Peer? leader) =>
         leader?.Report is not { } report || systemGroup.FeatureLevel < FeatureLevels.Pieces ? 0
         : report.BufferBudgetBytes > 0 ? report.BufferBudgetBytes
         : BufferBudget.AmpleBytes;

@@ -577,7 +577,7 @@ internal sealed class Router : IRequestRouter
     }
 
     /// <summary>Who would carry a request out now, as far as is known.</summary>
-    private NodeId? ServerOf(PartitionId partition) =>
+    public NodeId? ServerOf(PartitionId partition) =>
         _table.LocalReplica(partition) is { Serves: true } ? _options.Self
         : _table.NodeToAsk(partition) is { } leader && leader != _options.Self ? leader
         : null;

@@ -25,12 +25,7 @@ internal sealed class SessionOpener(Router router, RoutingTable table, Partition
         bool mayBeBlocked = availability.HasDoubts || table.Deadlines.MayExtend(nowMicros);
         if ((mayBeLong || mayBeBlocked) && lane.TryOpenSession())
         {
-            byte[] key = table.KeyIn(lane.Partition);
-            BatchBuilder batch = new();
-            batch.Add(new Request { Operation = Operation.Measure, Key = key });
-            Request opening = batch.ToRequest(key);
-            opening.Id = ++_lastId;
-            var request = PendingRequest.Of(Session, opening, pending.DeadlineMicros);
+            var request = PendingRequest.Of(Session, NoOpWrite.For(++_lastId, table.KeyIn(lane.Partition)), pending.DeadlineMicros);
             if (!router.Forwarder.TryForward(leader, lane.Partition, request, ForwardKind.InSession, isOrdered: false))
             {
                 request.Release();

@@ -148,6 +148,38 @@ public sealed class CompetingScriptTests : IDisposable
         Assert.Equal(Jobs, worker.Taken);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Large_calls_that_wait_at_the_leader_do_not_hold_back_other_keys(bool becomesLeader)
+    {
+        (TestNode former, TestNode entry) = (Leader, Follower);
+        _loader.SlicesPerJob = 100;
+        Begin(entry.Engine, "list");
+        _cluster.Until(() => _loader.InterruptedQueries == 1);
+        for (int i = 0; i < Workers; i++)
+        {
+            Begin(entry.Engine, "list", argumentBytes: 400_000);
+            _cluster.Step();
+        }
+
+        if (becomesLeader)
+        {
+            Assert.True(former.Engine.TryTransfer(ReplicaOf(former), ReplicaOf(entry).Raft.Id));
+            _cluster.Until(() => ReplicaOf(entry).Serves && _loader.InterruptedQueries == 2);
+        }
+
+        var sink = new RecordingSink();
+        long sentMs = _cluster.NowMs;
+        entry.Engine.Open(sink).Submit([.. Put(1, "other", "value"), .. Get(2, "other")]);
+        _cluster.Until(() => sink.Find(2) is not null);
+
+        Assert.Equal("value", sink.Find(2)!.Payload);
+        Assert.InRange(_cluster.NowMs - sentMs, 0, 100);
+        Assert.Empty(_sink.Replies);
+        AssertAllSucceed();
+    }
+
     [Fact]
     public void A_new_leader_keeps_the_order_of_a_pipeline_whose_earlier_requests_it_retries()
     {
@@ -175,9 +207,9 @@ public sealed class CompetingScriptTests : IDisposable
 
     private static PartitionReplica ReplicaOf(TestNode node) => (PartitionReplica)node.Engine.FindReplica(new PartitionId(0).Group)!;
 
-    private Drain Begin(IEngine engine, string? declared = null, bool keepsJobs = false)
+    private Drain Begin(IEngine engine, string? declared = null, bool keepsJobs = false, int argumentBytes = 0)
     {
-        var script = new Drain(_loader, keepsJobs);
+        var script = new Drain(_loader, keepsJobs) { ArgumentBytes = argumentBytes };
         Assert.True(engine.Open(_sink).TryRun(++_lastId, script, declared is null ? [] : [Encoding.UTF8.GetBytes(declared)], timeoutMs: 0));
         return script;
     }
@@ -212,6 +244,8 @@ public sealed class CompetingScriptTests : IDisposable
 
         public string Name => "drain";
 
+        public int ArgumentBytes { get; init; }
+
         public long Taken { get; private set; }
 
         public void Run(IKeyCopies copies)
@@ -242,7 +276,11 @@ public sealed class CompetingScriptTests : IDisposable
             }
         }
 
-        public bool TryWriteCall(IBufferWriter<byte> output, bool withSource) => true;
+        public bool TryWriteCall(IBufferWriter<byte> output, bool withSource)
+        {
+            output.Write(new byte[ArgumentBytes]);
+            return true;
+        }
 
         public bool TryWriteResult(IBufferWriter<byte> output)
         {
