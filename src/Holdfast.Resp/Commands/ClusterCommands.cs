@@ -208,7 +208,10 @@ internal static class ClusterCommands
     {
         RespServer server = session.Server;
         self = server.Nodes.Self!;
-        if (server.Routes is null || self is { Port: 0 })
+
+        // A proxy has no cluster port. Unlike a node that is joining, it will never be among the nodes.
+        bool isProxy = self is null && server.Nodes.All.Count > 0 && server.Identity.Memory is null;
+        if (server.Routes is null || self is { Port: 0 } || isProxy)
         {
             session.Writer.Error(Disabled);
             return false;

@@ -224,6 +224,18 @@ public sealed class ClusterCommandTests : IDisposable
         Assert.Equal(Disabled, elsewhere.Call("READWRITE"));
     }
 
+    [Theory]
+    [InlineData("CLUSTER SLOTS")]
+    [InlineData("CLUSTER SHARDS")]
+    [InlineData("CLUSTER MYID")]
+    [InlineData("CLUSTER KEYSLOT a")]
+    [InlineData("ASKING")]
+    public void A_proxy_replies_as_a_standalone_Redis(string command)
+    {
+        _shards.Current = _shards.Current with { Self = uint.MaxValue };
+        Assert.Equal(Disabled, _client.Call(command.Split(' ')));
+    }
+
     [Fact]
     public void Before_the_cluster_is_formed_there_is_nothing_to_tell()
     {
