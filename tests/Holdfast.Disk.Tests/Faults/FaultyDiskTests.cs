@@ -142,7 +142,7 @@ public sealed class FaultyDiskTests : IDisposable
         Assert.Contains("'slow 5' is not 'slow N ms', 'hang', 'full' or 'volatile'", refusal.Message, StringComparison.Ordinal);
 
         using FaultyDisk disk = Open("full");
-        File.WriteAllText(FaultFile, "fuller");
+        Replace("fuller");
         WaitFor("can't apply the disk faults in");
         Assert.Equal(0, disk.FreeBytes);
     }
@@ -156,9 +156,15 @@ public sealed class FaultyDiskTests : IDisposable
     private void Become(string faults)
     {
         _said.Clear();
+        Replace(faults);
+        WaitFor("the injected disk faults changed");
+    }
+
+    // A write in place would show the disk an empty file first, which means no faults.
+    private void Replace(string faults)
+    {
         File.WriteAllText(FaultFile + ".new", faults);
         File.Move(FaultFile + ".new", FaultFile, overwrite: true);
-        WaitFor("the injected disk faults changed");
     }
 
     private void WaitFor(string words) => Assert.True(
