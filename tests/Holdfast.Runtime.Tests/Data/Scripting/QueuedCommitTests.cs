@@ -159,10 +159,13 @@ public sealed class QueuedCommitTests : IDisposable
         AssertAllSucceed();
     }
 
-    [Fact]
-    public void A_commit_does_not_keep_waiting_behind_writes_that_wait_for_its_reservations()
+    // With a small budget, the waiting writes fill the window, and the script must run again. Otherwise its third run commits.
+    [Theory]
+    [InlineData(16 << 20, 4, 8)]
+    [InlineData(1 << 30, 3, 3)]
+    public void A_commit_does_not_keep_waiting_behind_writes_that_wait_for_its_reservations(int budgetBytes, int minRuns, int maxRuns)
     {
-        Form(options => options);
+        Form(options => options with { Budget = new BufferBudget(budgetBytes) });
         TestProxy proxy = _cluster.StartProxy("proxy:1", join: 0);
         _cluster.Until(() => proxy.WaitingFor is null);
         Put(proxy, Keys[0], "0");
@@ -182,7 +185,7 @@ public sealed class QueuedCommitTests : IDisposable
         Assert.True(proxy.Engine.Open(_sink).TryRun(++_lastId, script, [Encoding.UTF8.GetBytes(Keys[0])], 0));
 
         AssertAllSucceed();
-        Assert.InRange(runs, 4, 8);
+        Assert.InRange(runs, minRuns, maxRuns);
     }
 
     [Fact]
