@@ -21,6 +21,7 @@ public sealed class RequestAllocationTests
     }
 
     [Fact]
+    [Trait("Tier", "Extended")]
     public void Commands_allocate_nothing_on_three_nodes_whether_forwarded_or_not()
     {
         using var cluster = new MemoryCluster(nodes: 3, partitions: 16, stepMicros: 1);

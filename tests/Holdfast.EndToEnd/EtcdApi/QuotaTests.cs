@@ -8,6 +8,7 @@ namespace Holdfast.EndToEnd.EtcdApi;
 public sealed class QuotaTests
 {
     [Fact]
+    [Trait("Tier", "Extended")]
     public async Task A_keyspace_over_its_quota_has_an_alarm_that_a_deletion_clears()
     {
         using var http = new HttpClient();

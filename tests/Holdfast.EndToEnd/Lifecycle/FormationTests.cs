@@ -80,6 +80,7 @@ public sealed class FormationTests(ITestOutputHelper output)
     }
 
     [Fact]
+    [Trait("Tier", "Extended")]
     public async Task A_second_process_on_a_directory_in_use_is_refused_and_the_first_goes_on()
     {
         await using Cluster cluster = await Cluster.StartAsync(output, nodes: 1, FewPartitions);
@@ -91,6 +92,7 @@ public sealed class FormationTests(ITestOutputHelper output)
     }
 
     [Fact]
+    [Trait("Tier", "Extended")]
     public async Task A_port_in_use_is_refused_in_one_line_that_names_it()
     {
         await using Cluster cluster = await Cluster.StartAsync(output, nodes: 1, FewPartitions);
@@ -103,6 +105,7 @@ public sealed class FormationTests(ITestOutputHelper output)
     }
 
     [Fact]
+    [Trait("Tier", "Extended")]
     public async Task Two_nodes_with_one_id_form_nothing_and_the_error_names_both_addresses()
     {
         using var folder = new TemporaryFolder();

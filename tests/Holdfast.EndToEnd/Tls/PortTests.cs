@@ -89,6 +89,7 @@ public sealed class PortTests(ITestOutputHelper output) : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Extended")]
     public async Task A_client_with_tls_is_told_that_the_node_has_no_certificate()
     {
         await using Cluster cluster = await Cluster.StartAsync(output, nodes: 1);

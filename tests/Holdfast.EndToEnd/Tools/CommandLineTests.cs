@@ -25,6 +25,7 @@ public sealed class CommandLineTests(SteadyCluster steady)
     }
 
     [Fact]
+    [Trait("Tier", "Extended")]
     public async Task A_failure_is_one_line_on_standard_error_and_an_exit_status()
     {
         Assert.Contains("does not exist", await FailsAsync(1, "get", "cli-none"), StringComparison.Ordinal);

@@ -41,6 +41,7 @@ public sealed class IndexModelTests
     [Theory]
     [InlineData(4, KeyType.Hash)]
     [InlineData(5, KeyType.Json)]
+    [Trait("Tier", "Extended")]
     public void A_query_in_slices_sees_one_state_while_keys_change(ulong seed, KeyType type)
     {
         using var world = new IndexWorld(seed, type, keys: 12, partitions: 1, sliceSteps: 200);
@@ -90,6 +91,7 @@ public sealed class IndexModelTests
     [InlineData("drop")]
     [InlineData("flush")]
     [InlineData("dispose")]
+    [Trait("Tier", "Extended")]
     public void A_build_or_query_can_be_abandoned_after_any_slice(string cause)
     {
         bool isDone = false;

@@ -58,6 +58,7 @@ public class EngineSeedTests(ITestOutputHelper output)
     }
 
     [Fact]
+    [Trait("Tier", "Extended")]
     public void A_seed_of_the_engine_gives_the_same_events_to_the_byte_each_time()
     {
         SeedResult first = SeedRunner.Run(11, new SimulationOptions(), new EngineFactory());

@@ -58,6 +58,7 @@ public class ExpiryTests
     [Theory]
     [InlineData(DayMs)]
     [InlineData(-DayMs)]
+    [Trait("Tier", "Extended")]
     public void A_leader_whose_clock_was_wrong_when_the_cluster_was_formed_stamps_right(long error)
     {
         for (ulong seed = 1; seed <= Seeds; seed++)

@@ -7,6 +7,7 @@ using Holdfast.Wire.Frames;
 namespace Holdfast.Runtime.Tests.Data.Routing;
 
 /// <summary>Requests that take longer than their timeout, because of their size or because of an outage.</summary>
+[Trait("Tier", "Extended")]
 public sealed class DeadlineTests : IDisposable
 {
     private const int Partitions = 4;
@@ -67,7 +68,6 @@ public sealed class DeadlineTests : IDisposable
     [InlineData("transaction")]
     [InlineData("move")]
     [InlineData("script")]
-    [Trait("Tier", "Extended")]
     public void A_write_across_partitions_may_take_longer_than_a_small_transaction_lives(string kind)
     {
         Form(replicas: 3, pieceBytes: 100);
@@ -130,7 +130,6 @@ public sealed class DeadlineTests : IDisposable
     [InlineData("transaction")]
     [InlineData("move")]
     [InlineData("script")]
-    [Trait("Tier", "Extended")]
     public void A_request_to_an_unavailable_partition_fails_in_time_while_large_work_goes_on_elsewhere(string kind)
     {
         Form(replicas: 1, pieceBytes: 100);

@@ -10,6 +10,7 @@ using Holdfast.Runtime.Tests.Fakes;
 namespace Holdfast.Runtime.Tests.Data.Routing;
 
 /// <summary>Forwarded writes whose replies are lost, and whose retries find the memory or the disk full.</summary>
+[Trait("Tier", "Extended")]
 public sealed class RefusedRetryTests : IDisposable
 {
     private const int MaxBytes = 1 << 20;

@@ -10,6 +10,7 @@ namespace Holdfast.Runtime.Tests.Data.Scripting;
 /// Key A stays held for seconds, and requests keep arriving that need it. They must not delay the requests on other keys: B and F are in
 /// A's partition, and E and H are in another. A request is a script, a pipeline of scripts (;), or a transaction (,).
 /// </summary>
+[Trait("Tier", "Extended")]
 public sealed class BlockedKeyTests : IDisposable
 {
     private const int Nodes = 5;

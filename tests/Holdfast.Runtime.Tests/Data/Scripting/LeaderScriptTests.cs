@@ -245,6 +245,7 @@ public sealed class LeaderScriptTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Extended")]
     public void Keys_without_a_replica_at_the_leader_are_fetched_together()
     {
         Start(nodes: 5);

@@ -8,6 +8,7 @@ using static Holdfast.Runtime.Tests.Fakes.Requests;
 namespace Holdfast.Runtime.Tests.Data.Scripting;
 
 /// <summary>A long script runs in slices, and still takes effect atomically.</summary>
+[Trait("Tier", "Extended")]
 public sealed class LongScriptTests : IDisposable
 {
     private const long Millisecond = 1_000_000;
@@ -72,7 +73,6 @@ public sealed class LongScriptTests : IDisposable
     }
 
     [Fact]
-    [Trait("Tier", "Extended")]
     public void Endless_scripts_time_out_in_the_end_whether_they_run_or_wait()
     {
         _cluster.StepMicros = 50_000;
@@ -169,7 +169,6 @@ public sealed class LongScriptTests : IDisposable
     [Theory]
     [InlineData(Operation.Call)]
     [InlineData(Operation.Flush)]
-    [Trait("Tier", "Extended")]
     public void A_script_runs_again_if_its_key_changes_while_its_large_commit_is_built(Operation change)
     {
         Await(Submit(id => Call(id, Function.RPush, ["list", .. Enumerable.Range(0, 5_000).Select(i => $"{i}")])));

@@ -6,6 +6,7 @@ using Holdfast.Runtime.Tests.Fakes;
 namespace Holdfast.Runtime.Tests.Data.Scripting;
 
 /// <summary>Scripts on several machines create the same keys, with a TTL that is about as long as a commit takes.</summary>
+[Trait("Tier", "Extended")]
 public sealed class ShortLeaseTests
 {
     [Theory]

@@ -6,6 +6,7 @@ using Holdfast.Runtime.Tests.Fakes;
 namespace Holdfast.Runtime.Tests.Peers.Liveness;
 
 /// <summary>Whole nodes on slow links, with slow disks and with pauses.</summary>
+[Trait("Tier", "Extended")]
 public sealed class TimingTests : IDisposable
 {
     private const int StepMs = 5;
@@ -161,7 +162,6 @@ public sealed class TimingTests : IDisposable
     [Theory]
     [InlineData(1u)]
     [InlineData(2u)]
-    [Trait("Tier", "Extended")]
     public void Occasional_writes_go_to_the_nearer_follower_first(uint distant)
     {
         Form(options => options with { Raft = new RaftOptions { MaxTrailingBytes = 64 * 1024 } });
