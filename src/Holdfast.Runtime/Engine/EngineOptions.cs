@@ -246,6 +246,9 @@ public sealed record EngineOptions
     /// <summary>How much log a partition may keep for a replica that is copying it.</summary>
     internal long MaxLogBytesForCopies => Math.Min(MaxLogBytes, LogBudgetOf(groups: 4) / 2);
 
+    /// <summary>Requests of this size wait for room apart from smaller ones (docs/adr/0016).</summary>
+    internal int LargeRequestBytes => Math.Min(64 << 10, MaxEntryBytes / 4);
+
     /// <summary>One engine's share of the budget for log entries. Each of its groups needs at least two blocks.</summary>
     internal long LogBudgetOf(int groups) => Math.Max(ReplicationBytes, groups * 2L * LogBlockBytes);
 

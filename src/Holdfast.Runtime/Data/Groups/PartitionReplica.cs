@@ -78,6 +78,9 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
     /// <summary>The bytes that applying short entries such as a BITOP will copy. Below 64 KiB, they take as long as any other.</summary>
     public EntryBytes Copying { get; } = new(minBytes: 64 << 10);
 
+    /// <summary>The proposals that came from other nodes.</summary>
+    public ForwardedWrites Forwarded { get; } = new();
+
     /// <summary>The expected replies of the proposals.</summary>
     public WriteReplies WriteReplies { get; }
 

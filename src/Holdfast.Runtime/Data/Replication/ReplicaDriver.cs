@@ -308,6 +308,7 @@ internal sealed class ReplicaDriver(
         {
             // Its proposals may be replaced by fewer entries, and would then still count as in flight when it leads again.
             follower.Copying.Clear();
+            follower.Forwarded.Clear();
             _router.Waiters.RerouteBlockedClients(follower);
         }
 

@@ -13,6 +13,9 @@ internal sealed class Deferrals(EngineOptions options, RoutingTable table, HeldR
     /// <summary>The replica whose waiting requests are being routed again; null if there is none.</summary>
     public PartitionReplica? Resuming { get; set; }
 
+    /// <summary>Whether requests of this node's clients wait for a replica's partition.</summary>
+    public bool HasHeld(PartitionReplica replica) => held.Count > 0 && held.Has(replica.Group.Partition);
+
     public void Defer(EngineSession session, ReadOnlySpan<byte> encoded, in Request request, PartitionId partition, long deadlineMicros)
     {
         if (session.IsForwarder && Resuming is { Serves: true } replica && ClientKey.Of(session, request) is { } client)
@@ -24,7 +27,7 @@ internal sealed class Deferrals(EngineOptions options, RoutingTable table, HeldR
         {
             RefuseNotLeader(session, request.Id, partition);
         }
-        else if (held.Bytes >= options.MaxHeldBytes && !held.IsReleased(partition))
+        else if (held.Bytes >= options.MaxHeldBytes && !held.HasWaited(partition))
         {
             session.Refuse(options.Self, request.Id, FaultCode.Overloaded, Outcome.NotApplied, Router.TooManyBytesWaiting, 100);
         }

@@ -10,17 +10,18 @@ namespace Holdfast.Runtime.Data.Routing;
 /// <summary>
 /// What is forwarded to one partition. It goes to one node at a time, in order. What comes back is sent again once nothing else is in
 /// flight, in its old order and before anything that came later. Polls for changes go beside that order.
+/// Requests from <paramref name="largeBytes"/> on have a window of their own, so that they don't hold back smaller ones.
 /// </summary>
-internal sealed class ForwardLane(PartitionId partition, SeededRandom random, RaftClock clock)
+internal sealed class ForwardLane(PartitionId partition, SeededRandom random, RaftClock clock, int largeBytes)
 {
+    /// <summary>Requests that their leader has queued fill a window once they take this fraction of its budget.</summary>
+    public const int BudgetDivisor = 16;
+
     /// <summary>
     /// How many bytes are in flight when more has to wait. It is far more than small requests need, and bounds what large ones put before the
     /// entries on the same connection, and what they make the leader refuse and them bring again.
     /// </summary>
     private const int LocalInFlightBytes = 1 << 20;
-
-    /// <summary>Requests that their leader has queued fill that window once they take this fraction of its budget.</summary>
-    private const int BudgetDivisor = 16;
 
     /// <summary>How long what came back waits for the answers to the rest before that is sent again too: it may be lost.</summary>
     private const long LocalDrainMicros = 200_000;
@@ -38,7 +39,8 @@ internal sealed class ForwardLane(PartitionId partition, SeededRandom random, Ra
     private bool _mayGoAtOnce;
     private long _plainUntilMicros;
     private ulong _lastSent;
-    private long _inFlightBytes; // Only of what was sent since the target is what it is: a node that stands still must not hold back what another takes.
+    private Window _small;
+    private Window _large;
     private int _turn;
     private int _retriesInFlight;
     private Peer? _piecesTo;
@@ -48,7 +50,6 @@ internal sealed class ForwardLane(PartitionId partition, SeededRandom random, Ra
     {
         None,
         Room,
-        Bytes,
         Drained,
     }
 
@@ -85,8 +86,8 @@ internal sealed class ForwardLane(PartitionId partition, SeededRandom random, Ra
     /// <summary>Whether the lane is on the list of those that may go on.</summary>
     public bool IsListed { get; set; }
 
-    /// <summary>Whether so many bytes are in flight that requests held back by the window can't resume.</summary>
-    public bool IsWindowOverHalf => _inFlightBytes > MaxInFlightBytes / 2;
+    /// <summary>Whether so many bytes are in flight that requests held back by a window can't resume.</summary>
+    public bool IsWindowOverHalf => Math.Max(_small.Bytes, _large.Bytes) > MaxInFlightBytes / 2;
 
     /// <summary>Whether what was held back may go on, or what came back may be sent again.</summary>
     public bool MayGoOn => _returned.Count > 0
@@ -94,9 +95,8 @@ internal sealed class ForwardLane(PartitionId partition, SeededRandom random, Ra
         : _wait switch
         {
             Wait.Room => Session.HasRoom,
-            Wait.Bytes => !IsWindowOverHalf,
             Wait.Drained => InFlight == 0,
-            _ => false,
+            _ => MayResume(_small) || MayResume(_large),
         };
 
     private int MaxInFlightBytes => LocalInFlightBytes * clock.Timing.WindowScale;
@@ -104,8 +104,8 @@ internal sealed class ForwardLane(PartitionId partition, SeededRandom random, Ra
     /// <summary>A forwarded write takes one round trip to the leader, and one from there to a follower.</summary>
     private long DrainMicros => clock.Timing.Extend(LocalDrainMicros, roundTrips: 2);
 
-    /// <summary>Whether a request must wait which would now be carried out by <paramref name="leader"/>.</summary>
-    public bool HoldsBack(NodeId? leader, NodeId self)
+    /// <summary>Whether a request of this size must wait, if <paramref name="leader"/> would execute it now.</summary>
+    public bool HoldsBack(NodeId? leader, NodeId self, long bytes)
     {
         // A leader forwards to itself only behind its retries. After those, a busy client must pause once, or it would never stop.
         if (_returned.Count > 0 || (InFlight > 0 && (Target != leader || (leader == self && _retriesInFlight == 0))))
@@ -121,9 +121,10 @@ internal sealed class ForwardLane(PartitionId partition, SeededRandom random, Ra
             return true;
         }
 
-        if (_inFlightBytes >= MaxInFlightBytes && Target == leader)
+        ref Window window = ref WindowOf(bytes);
+        if (window.Bytes >= MaxInFlightBytes && Target == leader)
         {
-            _wait = Wait.Bytes;
+            window.HasWaiters = true;
             return true;
         }
 
@@ -196,7 +197,7 @@ internal sealed class ForwardLane(PartitionId partition, SeededRandom random, Ra
         if (forwarded.To != Target)
         {
             Target = forwarded.To;
-            _inFlightBytes = 0;
+            (_small.Bytes, _large.Bytes) = (0, 0);
             _leaderChangedMicros = null;
             _turn++;
         }
@@ -205,14 +206,14 @@ internal sealed class ForwardLane(PartitionId partition, SeededRandom random, Ra
         forwarded.IsAwaited = forwarded.IsRepeatable || forwarded.Line is not null;
         InFlight += forwarded.IsAwaited ? 1 : 0;
         _retriesInFlight += forwarded is { IsAwaited: true, Retry: > 0 } ? 1 : 0;
-        _inFlightBytes += WindowBytesOf(forwarded);
+        WindowOf(forwarded.Request.Length).Bytes += WindowBytesOf(forwarded);
     }
 
     /// <summary>A request that is not a poll was answered, or is not waited for any more.</summary>
     public void Leave(Forwarded forwarded)
     {
         StopAwaiting(forwarded);
-        _inFlightBytes -= forwarded.Turn == _turn ? WindowBytesOf(forwarded) : 0;
+        WindowOf(forwarded.Request.Length).Bytes -= forwarded.Turn == _turn ? WindowBytesOf(forwarded) : 0;
     }
 
     /// <summary>
@@ -228,7 +229,7 @@ internal sealed class ForwardLane(PartitionId partition, SeededRandom random, Ra
         long before = WindowBytesOf(forwarded);
         forwarded.LeaderBudgetBytes = leaderBudgetBytes;
         long freed = before - WindowBytesOf(forwarded);
-        _inFlightBytes -= freed;
+        WindowOf(forwarded.Request.Length).Bytes -= freed;
         return freed > 0;
     }
 
@@ -244,6 +245,7 @@ internal sealed class ForwardLane(PartitionId partition, SeededRandom random, Ra
     public void GoOn()
     {
         _wait = Wait.None;
+        (_small.HasWaiters, _large.HasWaiters) = (false, false);
         _mayGoAtOnce = false;
     }
 
@@ -351,6 +353,10 @@ internal sealed class ForwardLane(PartitionId partition, SeededRandom random, Ra
         return forwarded.NeedsPieces ? 0 : Math.Min(Math.Min(bytes, weight), LocalInFlightBytes / 2);
     }
 
+    private ref Window WindowOf(long requestBytes) => ref requestBytes >= largeBytes ? ref _large : ref _small;
+
+    private bool MayResume(in Window window) => window.HasWaiters && window.Bytes <= MaxInFlightBytes / 2;
+
     private ForwardVerdict JudgeWrite(Forwarded forwarded, in Reply reply, long nowMicros)
     {
         if (reply.Outcome == Outcome.Unknown)
@@ -425,6 +431,14 @@ internal sealed class ForwardLane(PartitionId partition, SeededRandom random, Ra
 
         forwarded.Kind = ForwardKind.Plain;
         return ForwardVerdict.AgainAtOnce;
+    }
+
+    private struct Window
+    {
+        // Only requests to the current target count, so that a stalled node doesn't hold back those for its successor.
+        public long Bytes { get; set; }
+
+        public bool HasWaiters { get; set; }
     }
 }
 

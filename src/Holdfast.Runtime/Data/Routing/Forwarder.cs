@@ -84,8 +84,8 @@ internal sealed partial class Forwarder(
     /// <param name="partition">The partition.</param>
     /// <param name="leader">Who would carry it out.</param>
     /// <param name="bytes">How long it is: a large one also waits while much is to be sent to the leader's node.</param>
-    public bool HoldsBack(PartitionId partition, NodeId? leader, int bytes) =>
-        (partition.Value < (uint)_lanes.Length && _lanes[partition.Value]?.HoldsBack(leader, options.Self) == true)
+    public bool HoldsBack(PartitionId partition, NodeId? leader, long bytes) =>
+        (partition.Value < (uint)_lanes.Length && _lanes[partition.Value]?.HoldsBack(leader, options.Self, bytes) == true)
         || (bytes >= LargeBytes && leader is { } node && peers.Find(node) is { HasRoomForRequests: false });
 
     /// <summary>Sends a request to a node; false when it has to wait, or the node is unknown.</summary>
@@ -197,7 +197,7 @@ internal sealed partial class Forwarder(
             Array.Resize(ref _lanes, Math.Max((int)partition.Value + 1, table.Ranges?.Partitions ?? 0));
         }
 
-        return _lanes[partition.Value] ??= new ForwardLane(partition, random, clock);
+        return _lanes[partition.Value] ??= new ForwardLane(partition, random, clock, options.LargeRequestBytes);
     }
 
     /// <inheritdoc/>

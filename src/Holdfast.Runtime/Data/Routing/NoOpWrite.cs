@@ -1,3 +1,4 @@
+using System.Buffers;
 using Holdfast.Api;
 
 namespace Holdfast.Runtime.Data.Routing;
@@ -12,4 +13,9 @@ internal static class NoOpWrite
         batch.Add(new Request { Operation = Operation.Measure, Key = key });
         return batch.ToRequest(key) with { Id = id };
     }
+
+    /// <summary>Whether a write is such a batch.</summary>
+    public static bool Is(in Request write) => write.Operation == Operation.Batch
+        && Request.TryRead(write.Value, out Request first, out int consumed) == OperationStatus.Done
+        && first.Operation == Operation.Measure && consumed == write.Value.Length;
 }

@@ -156,10 +156,8 @@ internal sealed class ReplicaWaiters(
         }
     }
 
-    private void RouteFirst(PartitionReplica replica, IReadOnlyList<PendingRequest> first)
-    {
-        PendingRequest[] later = held.TakeAll(replica.Group.Partition);
-        foreach (PendingRequest request in first)
+    private void RouteFirst(PartitionReplica replica, IReadOnlyList<PendingRequest> first) =>
+        held.RouteAhead(replica.Group.Partition, first, request =>
         {
             // A long pipeline behind one lock is not copied each time that some other lock is released.
             if (replica.Serves && !options.Bugs.OvertakesLockWaiters && KeepsItsPlace(replica, request))
@@ -170,13 +168,7 @@ internal sealed class ReplicaWaiters(
             {
                 route(request);
             }
-        }
-
-        foreach (PendingRequest request in later)
-        {
-            held.Add(replica.Group.Partition, request);
-        }
-    }
+        });
 
     /// <summary>
     /// Whether a waiting request stays behind an earlier one of its client. A write that was forwarded in an earlier term may have to be

@@ -40,7 +40,7 @@ internal sealed class Router : IRequestRouter
     private readonly ReadOnlyTransactions _spreadReads;
     private readonly ReplyRoom _replyRoom;
     private readonly PartitionAvailability _availability;
-    private readonly HeldRequests _held = new();
+    private readonly HeldRequests _held;
     private readonly List<EngineSession> _withReplies = [];
     private readonly List<EngineSession> _delivering = [];
     private readonly Deferrals _deferrals;
@@ -60,6 +60,7 @@ internal sealed class Router : IRequestRouter
     {
         (_options, _table, _admission, Counts) = (setup.Options, setup.Table, setup.Admission, setup.Counts);
         (_systemGroup, _systemRequests, _messages) = (setup.SystemGroup, systemRequests, messages);
+        _held = new HeldRequests(_options.LargeRequestBytes);
         Postponed = new PostponedReads(_options.Budget.Replies.LimitBytes / _options.Engines);
         Pacers = new ReplyPacers(_options.Budget.Replies, _table, this);
         _replyRoom = new ReplyRoom(_options, _table);
@@ -72,8 +73,7 @@ internal sealed class Router : IRequestRouter
         Forwarder = new Forwarder(_options, setup.Peers, _table, setup.Random, this, setup.Outbox, setup.Clock, _systemGroup);
         _publisher = new CommitPublisher(this);
         _availability = new PartitionAvailability(_options.Self, _table, setup.Peers, setup.Clock, this);
-        var services = ScriptServices.Of(
-            setup, this, _publisher, _availability, isQueueHeldBack: partition => HoldsBack(partition, ServerOf(partition), bytes: 0));
+        var services = ScriptServices.Of(setup, this, _publisher, _availability, IsCommitHeldBack);
         var slowHolders = new SlowHolders(setup.WallClock, _availability);
         var locks = new LockWaits(_options, services.Reservations, setup.WallClock, slowHolders);
         _deferrals = new Deferrals(_options, _table, _held);
@@ -402,7 +402,7 @@ internal sealed class Router : IRequestRouter
             Forwarder.ForwardAside(server, partition, PendingRequest.Keep(session, encoded, request, deadlineMicros), isLargeStep);
         }
         else if (replica is { HasLeftovers: true }
-            || (!session.IsForwarder && HoldsBack(partition, server, encoded.Length) && !PassesHeld(session, replica)))
+            || (!session.IsForwarder && HoldsBack(call, partition, server) && !PassesHeld(session, replica)))
         {
             // Others wait already, perhaps of this session: they go first, even if a leader is known by now.
             _deferrals.Defer(session, encoded, request, partition, deadlineMicros);
@@ -431,8 +431,12 @@ internal sealed class Router : IRequestRouter
         }
     }
 
-    private bool HoldsBack(PartitionId partition, NodeId? server, int bytes) =>
-        _held.HasBefore(partition) || Forwarder.HoldsBack(partition, server, bytes);
+    private bool HoldsBack(in LeaderRequest call, PartitionId partition, NodeId? server) =>
+        (_held.Count > 0 && _held.HasBefore(partition, HeldRequests.ClientOf(call.Session, call.Request), call.Encoded.Length))
+        || Forwarder.HoldsBack(partition, server, call.Encoded.Length);
+
+    private bool IsCommitHeldBack(PartitionId partition, long bytes) =>
+        _held.HasBefore(partition, client: null, bytes) || Forwarder.HoldsBack(partition, ServerOf(partition), bytes);
 
     private void Execute(ref LeaderRequest call, PartitionReplica replica, Slot slot, bool isSpread)
     {

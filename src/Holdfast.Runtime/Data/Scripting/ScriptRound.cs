@@ -626,7 +626,8 @@ internal sealed class ScriptRound(
         }
 
         TransactionAge commitAge = Keys.Age;
-        if (RequestAges.IsLarge(commitAge) && (!isQueued || _conflicts >= PromptAttempts || !services.IsQueueHeldBack(commit.Home)))
+        if (RequestAges.IsLarge(commitAge)
+            && (!isQueued || _conflicts >= PromptAttempts || !services.IsQueueHeldBack(commit.Home, commit.Bytes)))
         {
             // A commit that is held back may be behind the writes that wait for its reservations.
             HoldDuringTransfer(commit);

@@ -44,8 +44,8 @@ internal sealed class ScriptServices
 
     public required CommitPublisher Publisher { get; init; }
 
-    /// <summary>Whether a queued request for a partition would have to wait on this engine.</summary>
-    public required Predicate<PartitionId> IsQueueHeldBack { get; init; }
+    /// <summary>Whether a queued commit of this size for a partition would have to wait on this engine.</summary>
+    public required Func<PartitionId, long, bool> IsQueueHeldBack { get; init; }
 
     /// <summary>Forwarded scripts to be routed again, because this engine no longer leads their partition.</summary>
     public Queue<PendingRequest> Misplaced { get; } = new();
@@ -90,7 +90,7 @@ internal sealed class ScriptServices
 
     public static ScriptServices Of(
         RequestPathSetup setup, IRequestRouter router, CommitPublisher publisher, PartitionAvailability availability,
-        Predicate<PartitionId> isQueueHeldBack) => new()
+        Func<PartitionId, long, bool> isQueueHeldBack) => new()
         {
             Options = setup.Options,
             Table = setup.Table,

@@ -84,6 +84,9 @@ internal sealed class PartitionLocks(PartitionReplica replica)
     /// <summary>How many requests wait.</summary>
     public int Waiting => _waiters.Count;
 
+    /// <summary>The size of the writes that were queued with <see cref="WaitForLog"/> since <see cref="TakeFreed"/>.</summary>
+    public long BytesWaitingForLog { get; private set; }
+
     /// <summary>Whether something was unlocked since <see cref="TakeFreed"/>, and somebody waits.</summary>
     public bool HasFreed { get; private set; }
 
@@ -248,6 +251,13 @@ internal sealed class PartitionLocks(PartitionReplica replica)
         }
     }
 
+    /// <summary><see cref="WaitForRoom"/> for a forwarded write whose kind has used up its part of the log.</summary>
+    public void WaitForLog(in PendingRequest write, ClientKey? client)
+    {
+        WaitForRoom(write, client);
+        BytesWaitingForLog += write.Length;
+    }
+
     /// <summary>Something other than a lock that a request waited for has happened.</summary>
     public void Wake() => HasFreed = _waiters.Count > 0;
 
@@ -334,7 +344,7 @@ internal sealed class PartitionLocks(PartitionReplica replica)
         _waiters.Clear();
         _waitingClients.Clear();
         staying.ForEach(Add);
-        (HasFreed, NeedsReview) = (false, false);
+        (HasFreed, NeedsReview, BytesWaitingForLog) = (false, false, 0);
         return waiting;
     }
 
@@ -359,6 +369,7 @@ internal sealed class PartitionLocks(PartitionReplica replica)
             if (!HasFreed)
             {
                 _waitingClients.Clear();
+                BytesWaitingForLog = 0;
             }
         }
     }

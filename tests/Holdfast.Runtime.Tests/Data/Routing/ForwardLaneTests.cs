@@ -10,22 +10,24 @@ namespace Holdfast.Runtime.Tests.Data.Routing;
 
 public class ForwardLaneTests
 {
+    private const int Large = 64 << 10;
+
     private static readonly NodeId Self = new(0);
     private static readonly NodeId Leader = new(1);
-    private readonly ForwardLane _lane = new(new PartitionId(3), new SeededRandom(1), new RaftClock());
+    private readonly ForwardLane _lane = new(new PartitionId(3), new SeededRandom(1), new RaftClock(), Large);
 
     [Fact]
     public void While_the_first_write_is_not_answered_others_wait()
     {
-        Assert.False(_lane.HoldsBack(Leader, Self));
+        Assert.False(_lane.HoldsBack(Leader, Self, Large));
         Forwarded first = Sent();
-        Assert.True(_lane.HoldsBack(Leader, Self));
+        Assert.True(_lane.HoldsBack(Leader, Self, Large));
         Assert.False(_lane.MayGoOn);
 
         Assert.Equal(ForwardVerdict.Answer, Judge(first, FaultCode.None));
         Assert.True(_lane.MayGoOn);
         _lane.GoOn();
-        Assert.False(_lane.HoldsBack(Leader, Self));
+        Assert.False(_lane.HoldsBack(Leader, Self, Large));
         Assert.Equal(2UL, Sent().Sequence);
         Assert.Equal(3UL, Sent().Sequence);
     }
@@ -38,14 +40,14 @@ public class ForwardLaneTests
         retry.Retry = 1;
         Enter(retry, Self);
         Enter(following, Self);
-        Assert.False(_lane.HoldsBack(Self, Self));
+        Assert.False(_lane.HoldsBack(Self, Self, Large));
 
         _lane.Leave(retry);
-        Assert.True(_lane.HoldsBack(Self, Self));
+        Assert.True(_lane.HoldsBack(Self, Self, Large));
 
         _lane.Leave(following);
         Assert.True(_lane.MayGoOn);
-        Assert.False(_lane.HoldsBack(Self, Self));
+        Assert.False(_lane.HoldsBack(Self, Self, Large));
     }
 
     [Fact]
@@ -55,11 +57,12 @@ public class ForwardLaneTests
         Forwarded[] quarters = [.. Enumerable.Range(0, 4).Select(_ => New(value: new string('v', 1 << 18)))];
         foreach (Forwarded quarter in quarters)
         {
-            Assert.False(_lane.HoldsBack(Leader, Self));
+            Assert.False(_lane.HoldsBack(Leader, Self, Large));
             Enter(quarter, Leader);
         }
 
-        Assert.True(_lane.HoldsBack(Leader, Self));
+        Assert.True(_lane.HoldsBack(Leader, Self, Large));
+        Assert.False(_lane.HoldsBack(Leader, Self, Large - 1));
         _lane.Leave(quarters[0]);
         _lane.Leave(quarters[1]);
         Assert.False(_lane.MayGoOn);
@@ -74,18 +77,18 @@ public class ForwardLaneTests
         Forwarded lost = New(ForwardKind.Plain, value: new string('v', 1 << 20));
         Enter(lost, Leader);
         Enter(New(ForwardKind.Plain, value: new string('v', 1 << 20)), Leader);
-        Assert.True(_lane.HoldsBack(Leader, Self));
+        Assert.True(_lane.HoldsBack(Leader, Self, Large));
         var next = new NodeId(2);
-        Assert.False(_lane.HoldsBack(next, Self));
+        Assert.False(_lane.HoldsBack(next, Self, Large));
         Forwarded small = New();
         Enter(small, next);
         _lane.Leave(lost);
-        Assert.False(_lane.HoldsBack(next, Self));
+        Assert.False(_lane.HoldsBack(next, Self, Large));
         Forwarded large = New(value: new string('v', 1 << 20));
         Enter(large, next);
-        Assert.False(_lane.HoldsBack(next, Self));
+        Assert.False(_lane.HoldsBack(next, Self, Large));
         Enter(New(value: new string('v', 1 << 20)), next);
-        Assert.True(_lane.HoldsBack(next, Self));
+        Assert.True(_lane.HoldsBack(next, Self, Large));
     }
 
     [Theory]
@@ -202,7 +205,7 @@ public class ForwardLaneTests
             _lane.Return(write, atOnce: true, nowMicros: 0);
         }
 
-        Assert.True(_lane.HoldsBack(Leader, Self));
+        Assert.True(_lane.HoldsBack(Leader, Self, Large));
         Assert.False(_lane.MayGoOn);
         _lane.Leave(inFlight);
         Assert.True(_lane.MayGoOn);

@@ -159,11 +159,14 @@ public sealed class QueuedCommitTests : IDisposable
         AssertAllSucceed();
     }
 
-    // With a small budget, the waiting writes fill the window, and the script must run again. Otherwise its third run commits.
+    // With a small budget, the waiting writes fill the window of a large commit, and its script must run again. Otherwise the third run
+    // commits.
     [Theory]
-    [InlineData(16 << 20, 4, 8)]
-    [InlineData(1 << 30, 3, 3)]
-    public void A_commit_does_not_keep_waiting_behind_writes_that_wait_for_its_reservations(int budgetBytes, int minRuns, int maxRuns)
+    [InlineData(16 << 20, 100_000, 4, 8)]
+    [InlineData(16 << 20, 1, 3, 3)]
+    [InlineData(1 << 30, 100_000, 3, 3)]
+    public void A_commit_does_not_keep_waiting_behind_writes_that_wait_for_its_reservations(
+        int budgetBytes, int valueBytes, int minRuns, int maxRuns)
     {
         Form(options => options with { Budget = new BufferBudget(budgetBytes) });
         TestProxy proxy = _cluster.StartProxy("proxy:1", join: 0);
@@ -171,7 +174,7 @@ public sealed class QueuedCommitTests : IDisposable
         Put(proxy, Keys[0], "0");
         AssertAllSucceed();
         int runs = 0;
-        var script = new Script(Fakes.Requests.Get(1, Keys[0]), Fakes.Requests.Put(1, $"{Keys[0]}out", "1"))
+        var script = new Script(Fakes.Requests.Get(1, Keys[0]), Fakes.Requests.Put(1, $"{Keys[0]}out", Large[..valueBytes]))
         {
             OnRun = () =>
             {

@@ -91,6 +91,7 @@ internal sealed class WritePath(
             ?? Precompute(write, nowMicros)
             ?? ProposePieces(write, nowMicros)
             ?? WaitForTime(write)
+            ?? WaitForLog(write)
             ?? Propose(write, nowMicros);
     }
 
@@ -224,6 +225,47 @@ internal sealed class WritePath(
 
     private Disposition? WaitForTime(in LeaderRequest write) =>
         write.Request.TimeMs != 0 && locks.TryQueueForTime(write) ? Disposition.Taken : null;
+
+    /// <summary>
+    /// A forwarded write waits here for room in the log, if memory allows. Sending it back would stop all clients of its node until that
+    /// node's other requests have their replies, and one of those may be a long script.
+    /// </summary>
+    private Disposition? WaitForLog(in LeaderRequest write)
+    {
+        if (!write.Session.IsForwarder || HasLogRoom(write))
+        {
+            return null;
+        }
+
+        if (proposer.Room.IsLarge(write.Encoded.Length) && setup.Table.LocalReplicas.Sum(static replica => replica.Locks.BytesWaitingForLog)
+            >= _options.Budget.Bytes / ForwardLane.BudgetDivisor / _options.Engines)
+        {
+            return Defer(write);
+        }
+
+        write.Replica.Locks.WaitForLog(write.Keep(), ClientKey.Of(write.Session, write.Request));
+        return Disposition.Taken;
+    }
+
+    private bool HasLogRoom(in LeaderRequest write)
+    {
+        (PartitionReplica replica, LogRoom room) = (write.Replica, proposer.Room);
+        if (!write.Request.IsInOrder)
+        {
+            // A WindowCheck must not pass the writes that wait for room, or its node would count them as blocked and send more.
+            return replica.Locks.BytesWaitingForLog == 0 || !NoOpWrite.Is(write.Request);
+        }
+
+        if (room.AdmitsForwarded(replica, write.Encoded.Length, localsWait: deferrals.HasHeld(replica))
+            || !write.KeepsOrderAtReplica || proposer.NeedsPieces(write))
+        {
+            return true;
+        }
+
+        // A write that waits for room claims no keys. These would lose their turn, their time or their computed result.
+        return !room.IsFull(replica) && (replica.Locks.AgeOf(write.Session, write.Request) is not null || write.Request.TimeMs != 0
+            || replica.LongWork.Early.Has(write.Session, write.Request));
+    }
 
     private Disposition Propose(in LeaderRequest write, long nowMicros, bool isApplied = false) =>
         proposer.Propose(write, nowMicros, isApplied) is var result && result == ProposeResult.Accepted

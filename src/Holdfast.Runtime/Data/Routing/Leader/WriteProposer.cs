@@ -23,17 +23,16 @@ internal sealed class WriteProposer(RequestPathSetup setup, ReplyRoom replyRoom,
     private readonly CommandTranslator _translator = new(setup.Options.Bugs) { Absences = new(setup.WallClock) };
     private readonly int _maxEntryBytes = setup.Options.MaxEntryBytes;
 
-    /// <summary>
-    /// Whether a write of this node's own clients may be proposed. They get only half of the room. Otherwise the retries of forwarded
-    /// writes would hardly ever come between those that wait here.
-    /// </summary>
-    public bool HasRoomForLocal(PartitionReplica replica) => !replica.Pace.IsFull && IsBelowLocalLimits(replica);
+    public LogRoom Room { get; } = new(setup.Options);
+
+    /// <summary>Whether a small write of this node's own clients may be proposed.</summary>
+    public bool HasRoomForLocal(PartitionReplica replica) => !replica.Pace.IsFull && IsBelowLocalLimits(replica, bytes: 0);
 
     /// <summary>Whether a write may go on now. A forwarded write that can't be retried in its old order always may.</summary>
     public bool HasRoomFor(in LeaderRequest write) =>
         write.Session.IsForwarder
             ? !(write.Replica.Pace.IsFull && write.Request.IsInOrder && IsPaced(write))
-            : !(write.Replica.Pace.IsFull && IsPaced(write)) && IsBelowLocalLimits(write.Replica);
+            : !(write.Replica.Pace.IsFull && IsPaced(write)) && IsBelowLocalLimits(write.Replica, EntryBytesOf(write));
 
     /// <summary>
     /// Whether a write waits for a replica's copy. A transaction's last steps don't, or its keys would stay locked. A fence doesn't, or
@@ -72,6 +71,9 @@ internal sealed class WriteProposer(RequestPathSetup setup, ReplyRoom replyRoom,
 
     /// <summary>An upper bound for the size of a write's command in the log.</summary>
     public static int CommandBytesOf(in LeaderRequest write) => write.Encoded.Length + CommandSlackBytes;
+
+    /// <summary>About the size of a write's entry. The last entry of a write in pieces is small.</summary>
+    public int EntryBytesOf(in LeaderRequest write) => NeedsPieces(write) ? 0 : write.Encoded.Length;
 
     /// <summary>Whether a write is being proposed in pieces already.</summary>
     public bool HasPieces(in LeaderRequest write) => NeedsPieces(write) && write.Replica.LongWork.Large.Has(write.Key);
@@ -132,6 +134,8 @@ internal sealed class WriteProposer(RequestPathSetup setup, ReplyRoom replyRoom,
         {
             replica.Copying.Add(id.Index, replica.Machine.EstimateCopying(request));
             replica.WriteReplies.Add(id, reply);
+            int forwardedBytes = request.IsInOrder && !isApplied ? EntryBytesOf(write) : 0;
+            replica.Forwarded.Add(id.Index, forwardedBytes, Room.IsLarge(forwardedBytes));
             setup.Admission.Proposed(request);
             session.Proposed(write.Partition, id, setup.Table.Ranges!.Partitions);
             replica.LongWork.Early.Proposed(session, request, id);
@@ -168,9 +172,8 @@ internal sealed class WriteProposer(RequestPathSetup setup, ReplyRoom replyRoom,
         return isAdded;
     }
 
-    private bool IsBelowLocalLimits(PartitionReplica replica) =>
-        replica.Raft.UncommittedBytes < setup.Options.Raft.MaxUncommittedBytes / 2
-        && replica.Copying.BytesAfter(replica.Raft.Applied) < MaxCopiedBytes / 2;
+    private bool IsBelowLocalLimits(PartitionReplica replica, int bytes) =>
+        Room.AdmitsLocal(replica, bytes) && replica.Copying.BytesAfter(replica.Raft.Applied) < MaxCopiedBytes / 2;
 
     /// <summary>Proposes a small batch with a retry's session number or token. It is not executed, and returns the stored result.</summary>
     private ProposeResult AppendStandIn(in LeaderRequest retry, out EntryId id)
