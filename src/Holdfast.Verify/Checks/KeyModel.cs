@@ -24,18 +24,24 @@ internal static class KeyModel
         };
     }
 
+    private static bool TryBind(in KeyState state, ClientOperation operation, out KeyState bound)
+    {
+        bound = state;
+        return operation.LacksRevision ? state.Exists : state.TryBind(operation.Revision, out bound);
+    }
+
     private static bool TryGet(in KeyState state, ClientOperation get, out KeyState next)
     {
         next = state;
         return get.Found
-            ? get.Read == state.Value && get.TimeToLiveMs != 0 == state.Deadline.IsSet && state.TryBind(get.Revision, out next)
+            ? get.Read == state.Value && get.TimeToLiveMs != 0 == state.Deadline.IsSet && TryBind(state, get, out next)
             : !state.Exists;
     }
 
     private static bool TryReadDeadline(in KeyState state, ClientOperation read, out KeyState next)
     {
         next = state;
-        if (!read.Found || !state.TryBind(read.Revision, out next))
+        if (!read.Found || !TryBind(state, read, out next))
         {
             return !read.Found && !state.Exists;
         }
@@ -58,7 +64,7 @@ internal static class KeyModel
         return deadline.IsSet || state.Deadline.IsSet
             ? expire.Number == 1 && state.Deadline.CanMeet(expire.Flags, deadline)
                 && TryChange(state, state.Value, deadline, expire, out next)
-            : expire.Number == 0 && state.TryBind(expire.Revision, out next);
+            : expire.Number == 0 && TryBind(state, expire, out next);
     }
 
     private static bool TryWrite(in KeyState state, ClientOperation write, out KeyState next)

@@ -32,7 +32,9 @@ internal static class BatchParts
         Created = told.Created,
         Read = part.Operation == Operation.Get ? told.Value : "",
         Revision = told.Revision,
-        LacksRevision = told is { Changed: true, Revision: 0 },
+
+        // The stored reply of a merged round also lacks the revision of a key that another member has changed.
+        LacksRevision = told.Revision == 0 && (told.Changed || (told.Found && batch.Attempts > 1)),
         Number = part.Operation switch
         {
             Operation.Append => told.Length,

@@ -107,7 +107,7 @@ public sealed record ClientOperation
     /// <summary>The revision in the answer.</summary>
     public ulong Revision { get; init; }
 
-    /// <summary>It changed the key, and the answer does not say at which revision: of a batch over several partitions it need not.</summary>
+    /// <summary>The reply lacks the key's revision, as that to a batch across partitions may.</summary>
     public bool LacksRevision { get; init; }
 
     /// <summary>The number in the answer: a length, a sum, how many keys were deleted or got a deadline, or a deadline.</summary>

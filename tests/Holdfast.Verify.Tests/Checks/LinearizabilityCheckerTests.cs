@@ -79,6 +79,24 @@ public class LinearizabilityCheckerTests
         Assert.DoesNotContain("'c'", broken);
     }
 
+    [Theory]
+    [InlineData(Operation.Get)]
+    [InlineData(Operation.Expire)]
+    public void Only_a_retried_batch_may_lack_the_revision_of_a_key_that_it_did_not_change(Operation operation)
+    {
+        ClientOperation batch = Get(3, 4, "", 0) with
+        {
+            Operation = Operation.Batch,
+            Parts = [new ClientOperation { Invoked = 0, Key = First.Key, Operation = operation }],
+            Told = [new KeyAnswer(First.Key, Found: true, "a", 0, 0, Revision: 0)],
+        };
+        IEnumerable<ClientOperation> retried = (batch with { Attempts = 2 }).TakenApart();
+
+        Assert.Null(LinearizabilityChecker.Check([First, .. retried]).Broken);
+        Assert.NotNull(LinearizabilityChecker.Check(retried).Broken);
+        Assert.NotNull(LinearizabilityChecker.Check([First, .. (batch with { Attempts = 1 }).TakenApart()]).Broken);
+    }
+
     [Fact]
     public void Keys_are_independent()
     {
