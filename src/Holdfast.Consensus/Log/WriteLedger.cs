@@ -13,7 +13,7 @@ namespace Holdfast.Consensus;
 /// shortens what the writes under way stand for.
 /// <para>
 /// A new vote is written twice, and counts only after the second write. If a disk silently loses the last write before a crash, recovery
-/// takes that for a torn write, and the replica could vote again in the same term.
+/// takes that for a torn write, and the replica could vote again in the same term. Other writes go on meanwhile, but count only with it.
 /// </para>
 /// </remarks>
 internal sealed class WriteLedger
@@ -23,7 +23,7 @@ internal sealed class WriteLedger
     private ulong _issued;
     private bool _restarts;
 
-    // The first write of a vote. Nothing follows it until it is durable, so that the second one gets its own sync.
+    // The first write of a vote. The second starts after this one is durable, so that it gets its own sync.
     private ulong? _firstVoteWrite;
     private bool _repeatsVote;
 
@@ -43,16 +43,18 @@ internal sealed class WriteLedger
     /// <summary>Term and vote on disk.</summary>
     public HardState DurableState { get; private set; }
 
+    /// <summary>The last durable write that no longer depends on the second write of a vote. Messages that it covers may be sent.</summary>
+    public PersistToken Confirmed { get; private set; }
+
     /// <summary>Whether something waits to be given out.</summary>
-    public bool HasUnwritten(HardState state, LogIndex last) =>
-        _firstVoteWrite is null && (_restarts || _repeatsVote || last > Given || state != _given);
+    public bool HasUnwritten(HardState state, LogIndex last) => _restarts || _repeatsVote || last > Given || state != _given;
 
     /// <summary>The write that makes all of the present durable: perhaps one not yet given out; null when all is durable.</summary>
     public PersistToken? Covering(HardState state, LogIndex last)
     {
-        if (_firstVoteWrite is not null || HasUnwritten(state, last))
+        if (HasUnwritten(state, last))
         {
-            return new PersistToken(_issued + (IsNewVote(state) ? 2UL : 1UL));
+            return new PersistToken(_issued + 1);
         }
 
         return _underway.Count > 0 ? new PersistToken(_issued) : null;
@@ -69,11 +71,11 @@ internal sealed class WriteLedger
         ready.Token = new PersistToken(++_issued);
         ready.HardState = state != _given || _repeatsVote ? state : null;
         ready.Entries = log.Slice(Given.Next, log.Last.Index, int.MaxValue, out _);
-        _firstVoteWrite = IsNewVote(state) ? _issued : null;
+        _firstVoteWrite = state != _given && state.Vote is not null ? _issued : _firstVoteWrite;
         _given = state;
         Given = log.Last.Index;
         (_restarts, _repeatsVote) = (false, false);
-        _underway.Add(new Write(_issued, Given, _firstVoteWrite is null ? state : state with { Vote = null }));
+        _underway.Add(new Write(_issued, Given, state, AwaitsRepeat: _firstVoteWrite is not null));
     }
 
     /// <summary>The write named and all before it are durable.</summary>
@@ -89,7 +91,8 @@ internal sealed class WriteLedger
             }
 
             Durable = LogIndex.Max(Durable, write.Through);
-            DurableState = write.State;
+            DurableState = write.AwaitsRepeat ? write.State with { Vote = null } : write.State;
+            Confirmed = write.AwaitsRepeat ? Confirmed : new PersistToken(write.Token);
             done++;
         }
 
@@ -120,7 +123,5 @@ internal sealed class WriteLedger
         _restarts = true;
     }
 
-    private bool IsNewVote(HardState state) => state != _given && state.Vote is not null;
-
-    private record struct Write(ulong Token, LogIndex Through, HardState State);
+    private record struct Write(ulong Token, LogIndex Through, HardState State, bool AwaitsRepeat);
 }

@@ -251,7 +251,7 @@ internal sealed class RaftReplica
     public void Persisted(PersistToken token)
     {
         Writes.Complete(token);
-        _held.Release(token, Effects.MessageList);
+        _held.Release(Writes.Confirmed, Effects.MessageList);
         Role.OnPersisted();
     }
 

@@ -18,6 +18,7 @@ internal sealed class SimulatedDisk(Configuration initial)
 
     public void Begin(Ready ready)
     {
+        Assert.True(ready.Token is not null || !ready.RestartsLog, "a restart of the log is written");
         if (ready.Token is { } token)
         {
             Entry[] entries = [.. ready.Entries.ToArray().Select(Copies.Of)];

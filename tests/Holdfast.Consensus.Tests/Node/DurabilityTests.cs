@@ -8,6 +8,27 @@ namespace Holdfast.Consensus.Tests.Node;
 public sealed class DurabilityTests
 {
     [Fact]
+    public void Entries_that_arrive_during_the_first_write_of_a_vote_are_written_before_they_are_applied()
+    {
+        var node = new LoneNode();
+        node.Node.Step(Message.Vote(Id(2), Id(1), new(2), default, transfer: false));
+        node.Take();
+
+        node.Node.Step(Message.Append(Id(2), Id(1), new(2), default, commit: new(2), new[] { Command(2, 1), Command(2, 2) }));
+        node.Take();
+        node.Node.Compact(node.Node.Applied);
+
+        Assert.Equal(2, node.Applied.Count);
+        node.CompleteWrite();
+        node.CompleteWrite();
+        node.Take();
+        Assert.Empty(node.Sent);
+        node.CompleteWrite();
+        node.Take();
+        Assert.Equal([MessageKind.VoteResponse, MessageKind.AppendResponse], node.Sent.Select(static message => message.Kind));
+    }
+
+    [Fact]
     public void A_vote_is_sent_after_two_writes_so_that_a_disk_can_lose_the_last_one()
     {
         var node = new LoneNode();

@@ -13,6 +13,7 @@ internal sealed class RandomRun
     private readonly SeededRandom _random;
     private readonly Dictionary<ulong, LogIndex> _reads = [];
     private readonly (int Weight, Action Act)[] _actions;
+    private SimulatedReplica? _stalled;
     private ulong _context;
     private int _nextReplica;
 
@@ -40,7 +41,7 @@ internal sealed class RandomRun
         [
             (340, Deliver), (260, Tick), (200, CompleteWrite), (30, Propose), (60, Read), (10, Drop),
             (10, Duplicate), (3, Crash), (9, Restart), (8, Transfer), (16, ChangeMembers), (6, Snapshot), (30, AnswerReads),
-            (3, Unreachable), (2, Partition), (6, Spoil), (60, OfferStates),
+            (3, Unreachable), (2, Partition), (6, Spoil), (60, OfferStates), (3, StallDisk),
         ];
     }
 
@@ -157,9 +158,12 @@ internal sealed class RandomRun
         }
     }
 
+    /// <summary>One disk completes no write for a while, so that the group moves on during a single write.</summary>
+    private void StallDisk() => _stalled = _random.Chance(0.5) ? Any() : null;
+
     private void CompleteWrite()
     {
-        SimulatedReplica[] writing = [.. Cluster.Up.Where(replica => replica.Disk.Underway > 0)];
+        SimulatedReplica[] writing = [.. Cluster.Up.Where(replica => replica.Disk.Underway > 0 && replica != _stalled)];
         if (writing.Length > 0)
         {
             SimulatedReplica replica = writing[_random.Next(writing.Length)];
