@@ -16,12 +16,7 @@ internal readonly record struct WriteKey(EngineSession Session, ulong Id, long D
 /// </summary>
 internal sealed class LargeWrites(PartitionReplica replica)
 {
-    // A window of pieces delays small writes about as long as the largest entry does.
-    private const int MaxUncommittedPieces = 12;
-
-    // A write of this many entries also delays them with its copies, so it gets a smaller window.
-    private const int HugeEntries = 6;
-    private const int MaxUncommittedPiecesOfHuge = 3;
+    private const int MaxUncommittedPieces = 3;
     private const int PrefaultedPiecesPerSlice = 4;
     private const int MaxPieceDivisor = 8;
 
@@ -99,7 +94,6 @@ internal sealed class LargeWrites(PartitionReplica replica)
             RunKey = runKey,
             IsInOrder = isInOrder,
             IsPaced = isPaced,
-            WindowPieces = commandBytes / HugeEntries < options.MaxEntryBytes ? MaxUncommittedPieces : MaxUncommittedPiecesOfHuge,
         });
         replica.LongWork.Scheduler.Add(replica.LongWork);
     }
@@ -173,7 +167,7 @@ internal sealed class LargeWrites(PartitionReplica replica)
         groups.MarkDirty(replica);
         _isTurnOfShortest = !_isTurnOfShortest;
         _proposedPieces.Add(entry.Index, length);
-        long windowBytes = Math.Min((long)write.WindowPieces * replica.Raft.BulkWindowScale * pieceBytes, _logRoomBytes);
+        long windowBytes = Math.Min((long)MaxUncommittedPieces * replica.Raft.BulkWindowScale * pieceBytes, _logRoomBytes);
         _maxBytesBeforePiece = Math.Max(0, windowBytes - pieceBytes);
         if (write.IsAbandoned)
         {
@@ -302,8 +296,6 @@ internal sealed class LargeWrites(PartitionReplica replica)
 
         /// <summary>Whether it waits while writes are stopped for a replica's copy.</summary>
         public bool IsPaced { get; init; }
-
-        public int WindowPieces { get; init; }
 
         public PooledBuffer Buffer { get; } = new(leastBytes: 0, keptBytes: 0);
 

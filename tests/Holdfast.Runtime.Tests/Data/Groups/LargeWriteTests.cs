@@ -39,7 +39,7 @@ public sealed class LargeWriteTests : IDisposable
     [InlineData(false)]
     public void Other_clients_write_between_the_pieces_and_see_nothing_until_the_last(bool isAtLeader)
     {
-        Form(static options => options with { MaxEntryBytes = 600 });
+        Form();
         uint node = isAtLeader ? Leader : Follower;
         _client.Put(Key, "old", node);
         BatchSink large = _client.Begin(node, Fakes.Requests.Put(1, Key, Large));
@@ -290,10 +290,9 @@ public sealed class LargeWriteTests : IDisposable
     }
 
     [Theory]
-    [InlineData(true, true, 12)]
-    [InlineData(true, false, 3)]
-    [InlineData(false, false, 12)]
-    public void A_huge_write_has_few_pieces_in_flight_if_a_recent_round_trip_was_short(bool isHuge, bool startsSlow, ulong pieces)
+    [InlineData(true, 12)]
+    [InlineData(false, 3)]
+    public void More_pieces_are_in_flight_only_if_no_recent_round_trip_was_short(bool startsSlow, ulong pieces)
     {
         Form(partitions: 1);
         _cluster.Steps(3_000);
@@ -305,7 +304,7 @@ public sealed class LargeWriteTests : IDisposable
         }
 
         _cluster.Steps(8_000);
-        BatchSink write = _client.Begin(Leader, Fakes.Requests.Put(1, Key, isHuge ? Large + Large : Large));
+        BatchSink write = _client.Begin(Leader, Fakes.Requests.Put(1, Key, Large));
         ulong inFlight = 0;
 
         _cluster.Until(() =>
@@ -578,7 +577,7 @@ public sealed class LargeWriteTests : IDisposable
     public void The_remaining_pieces_of_an_aborted_prepare_are_not_proposed()
     {
         const int PieceBytes = 10;
-        Form(static options => options with { MaxEntryBytes = 600, PieceBytes = PieceBytes });
+        Form(static options => options with { PieceBytes = PieceBytes });
         int remote = Enumerable.Range(0, Partitions).First(partition => _cluster.LeaderOf(partition) != Leader);
         PartitionReplica participant = Replicas.Single(replica => replica.IsLeader && replica.Group.Partition.Value == remote);
         LogIndex before = participant.Raft.LastIndex;
