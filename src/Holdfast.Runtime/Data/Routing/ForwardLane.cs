@@ -15,7 +15,7 @@ namespace Holdfast.Runtime.Data.Routing;
 internal sealed class ForwardLane(PartitionId partition, SeededRandom random, RaftClock clock, int largeBytes)
 {
     /// <summary>Requests that their leader has queued fill a window once they take this fraction of its budget.</summary>
-    public const int BudgetDivisor = 16;
+    public const int BudgetDivisor = 32;
 
     /// <summary>
     /// How many bytes are in flight when more has to wait. It is far more than small requests need, and bounds what large ones put before the
