@@ -12,8 +12,14 @@ public sealed class BufferBudget(long bytes)
     /// <summary>The budget of a machine with plenty of memory. The fixed limits are reached before it.</summary>
     public const long AmpleBytes = 4L << 30;
 
+    /// <summary>The most requests that may wait for their replies in one engine, however large the budget is.</summary>
+    public const int AmplePendingRequests = 200_000;
+
     /// <summary>Room for a key and headers, so that a value with a round size fits.</summary>
     private const int RequestSlackBytes = 64 << 10;
+
+    /// <summary>About what an engine keeps for a small request until its reply.</summary>
+    private const int PendingRequestBytes = 512;
 
     /// <summary>The whole budget.</summary>
     public long Bytes => bytes;
@@ -35,6 +41,9 @@ public sealed class BufferBudget(long bytes)
 
     /// <summary>The largest request. It is copied several times on its way to the log and to the other nodes.</summary>
     public long MaxRequestBytes => (bytes / 8) + RequestSlackBytes;
+
+    /// <summary>The most requests that may wait for their replies in one engine.</summary>
+    public int MaxPendingRequests => (int)Math.Min(AmplePendingRequests, bytes / PendingRequestBytes);
 
     /// <summary>The largest reply that is put together from several values.</summary>
     public long MaxReplyBytes => Math.Max(bytes / 4, RequestSlackBytes);

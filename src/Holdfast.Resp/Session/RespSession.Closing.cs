@@ -121,6 +121,7 @@ public sealed partial class RespSession
         }
 
         Replies.Clear();
+        CountPendingCommands();
         _unread.TryHold(0);
         _requests.Clear();
     }

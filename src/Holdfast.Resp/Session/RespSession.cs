@@ -23,6 +23,7 @@ public sealed partial class RespSession : IClientSink, IBudgetedSink, IDisposabl
     private readonly RequestSender _requests;
     private readonly CommandMetrics _metrics;
     private readonly UnreadReplies _unread;
+    private int _countedCommands;
     private NamedKeys? _qualifiedKeys;
     private FlushWait? _flushWait;
     private DumpEncoder? _dumps;
@@ -140,6 +141,7 @@ public sealed partial class RespSession : IClientSink, IBudgetedSink, IDisposabl
         {
             long maxUnsentBytes = MaxUnsentBytes;
             return Context.IsOpen && NextEngine is null && !Client.IsPaused
+                && (Context.IsCall || Server.PipelineLoad.Accepts(Replies.Count))
                 && Replies.AcceptsCommand(maxUnsentBytes) && _output.UnsentBytes < maxUnsentBytes;
         }
     }
@@ -274,6 +276,7 @@ public sealed partial class RespSession : IClientSink, IBudgetedSink, IDisposabl
             _unread.Count(Replies.ExpectedBytes);
         }
 
+        CountPendingCommands();
         if (!_unread.TryHold(Replies.HeldBytes + (_dumps?.PendingBytes ?? 0)) && Context.IsOpen)
         {
             Abort(DisconnectReason.UnreadReplies);
@@ -286,6 +289,16 @@ public sealed partial class RespSession : IClientSink, IBudgetedSink, IDisposabl
         _requests.Packer?.IsPaused = !HasRoom;
         _requests.Flush();
         _output.Changed();
+    }
+
+    // A session moves to another engine only without pending commands, so it never leaves a count behind.
+    private void CountPendingCommands()
+    {
+        if (_countedCommands != Replies.Count && !Context.IsCall)
+        {
+            Server.PipelineLoad.Update(_countedCommands, Replies.Count);
+            _countedCommands = Replies.Count;
+        }
     }
 
     /// <summary>Handles what the parser found; false if it must wait for earlier commands or for a move to another engine.</summary>

@@ -14,12 +14,6 @@ public sealed record EngineOptions
     /// <summary>The length of a tick in µs: what <see cref="RaftOptions"/> counts in.</summary>
     public const long TickMicros = RaftOptions.TickMicros;
 
-    /// <summary>The default of <see cref="MaxPendingRequests"/>.</summary>
-    public const int DefaultMaxPendingRequests = 200_000;
-
-    /// <summary>The default of <see cref="MaxHeldBytes"/>.</summary>
-    public const long DefaultMaxHeldBytes = 128L * 1024 * 1024;
-
     /// <summary>This node.</summary>
     public required NodeId Self { get; init; }
 
@@ -172,13 +166,13 @@ public sealed record EngineOptions
     public int MaxFetchCost { get; init; } = 256 << 10;
 
     /// <summary>The most requests that may wait for an answer at once.</summary>
-    public int MaxPendingRequests { get; init; } = DefaultMaxPendingRequests;
+    public int MaxPendingRequests { get; init; } = BufferBudget.AmplePendingRequests;
 
     /// <summary>
     /// How many bytes of requests may wait until a leader is known or has room; what would have to wait beyond is refused. It is exceeded by one
     /// request a partition at most (docs/adr/0016).
     /// </summary>
-    public long MaxHeldBytes { get; init; } = DefaultMaxHeldBytes;
+    public long MaxHeldBytes { get; init; } = 128L * 1024 * 1024;
 
     /// <summary>
     /// Whether this node forwards writes in sessions of its own, so that it can send them again: without, the outcome of those in flight is

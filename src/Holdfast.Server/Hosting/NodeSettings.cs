@@ -40,9 +40,6 @@ internal static class NodeSettings
     /// <summary>A read buffer holds an eighth of a segment, or a whole batch if that is larger.</summary>
     private const long ReadBufferBytes = MaxSegmentBytes / 4;
 
-    /// <summary>About what the engine keeps for a small request until its reply.</summary>
-    private const int PendingRequestBytes = 512;
-
     /// <summary>The program's version.</summary>
     public static string Version { get; } =
         typeof(NodeSettings).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion.Split('+')[0] ?? "0.0.0";
@@ -131,8 +128,10 @@ internal static class NodeSettings
     {
         Self = default,
         Budget = budget,
-        MaxHeldBytes = Math.Min(EngineOptions.DefaultMaxHeldBytes, budget.Bytes / 2),
-        MaxPendingRequests = (int)Math.Min(EngineOptions.DefaultMaxPendingRequests, budget.Bytes / PendingRequestBytes),
+
+        // Four times the share for requests, which makes clients wait before a queue has to refuse them.
+        MaxHeldBytes = budget.Bytes / 2,
+        MaxPendingRequests = budget.MaxPendingRequests,
         Address = address.ToString(),
         Peers = [.. options.Peers.Select(peer => peer.ToString())],
         ProvesPeers = options.ProvesPeers,

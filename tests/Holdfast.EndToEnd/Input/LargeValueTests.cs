@@ -1,3 +1,4 @@
+using System.Text;
 using Holdfast.EndToEnd.Harness;
 
 namespace Holdfast.EndToEnd.Input;
@@ -33,6 +34,23 @@ public sealed class LargeValueTests(SteadyCluster steady)
         {
             using HttpResponseMessage deleted = await Cluster.Clients[0].DeleteAsync($"{prefix}{i}");
         }
+    }
+
+    [Fact]
+    public async Task Hundreds_of_clients_that_write_large_values_at_once_wait_instead_of_being_refused()
+    {
+        await using Cluster cluster = await Cluster.StartAsync(nodes: 3, extra: ["--max-buffer-memory", "3GiB"]);
+        await cluster.PutAsync(0, "k", "ready");
+        byte[] command = Encoding.ASCII.GetBytes($"*3\r\n$3\r\nSET\r\n$1\r\nk\r\n${1 << 20}\r\n{new string('x', 1 << 20)}\r\n");
+
+        string[] replies = await Task.WhenAll(Enumerable.Range(0, 300).Select(async _ =>
+        {
+            using RawConnection client = await RawConnection.OpenAsync(cluster.PortOf(0));
+            await client.SendAsync(command);
+            return await client.ReadUntilAsync("\r\n");
+        }));
+
+        Assert.All(replies, reply => Assert.Equal("+OK\r\n", reply));
     }
 
     [Fact]

@@ -24,6 +24,33 @@ public sealed class BackPressureTests
     }
 
     [Fact]
+    public void The_pipelines_of_many_clients_stay_far_below_the_limit_of_the_engine()
+    {
+        FakeNode node = new();
+        FakeConnection[] clients = ConnectAndFlood(node, 300);
+
+        Assert.InRange(node.Gate.Waiting, 10_000, node.Server.Budget.MaxPendingRequests / 4);
+        foreach (FakeConnection client in clients)
+        {
+            Assert.Equal(string.Concat(Enumerable.Repeat("$-1\r\n", 1000)), client.Send(""));
+            client.Dispose();
+        }
+    }
+
+    [Fact]
+    public void Clients_that_disconnect_give_their_room_to_other_pipelines()
+    {
+        FakeNode node = new();
+        FakeConnection[] clients = ConnectAndFlood(node, 100);
+        Assert.NotEqual(0, clients[^1].Unconsumed);
+
+        Array.ForEach(clients, client => client.Dispose());
+
+        using FakeConnection next = ConnectAndFlood(node, 1)[0];
+        Assert.Equal(0, next.Unconsumed);
+    }
+
+    [Fact]
     public void Input_is_paused_while_too_many_bytes_of_requests_are_pending()
     {
         FakeNode node = new();
@@ -159,5 +186,14 @@ public sealed class BackPressureTests
         client.Feed("PING\r\n");
         client.UnsentBytes = bytes;
         client.Session.OnReplies([]);
+    }
+
+    private static FakeConnection[] ConnectAndFlood(FakeNode node, int count)
+    {
+        // A connection's pipeline reaches its full length only after short replies.
+        FakeConnection[] clients = [.. Enumerable.Range(0, count).Select(_ => node.Connect())];
+        Array.ForEach(clients, client => client.Send(string.Concat(Enumerable.Repeat("GET k\r\n", 20))));
+        Array.ForEach(clients, client => client.Feed(string.Concat(Enumerable.Repeat("GET k\r\n", 1000))));
+        return clients;
     }
 }
