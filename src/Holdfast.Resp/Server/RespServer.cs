@@ -92,7 +92,7 @@ public sealed class RespServer(IRequestGate gate, IClusterViewSource cluster, IR
     /// <summary>The open sessions.</summary>
     internal ClientList Clients { get; private init; } = new(identity.ClientIdBase);
 
-    /// <summary>The pipelined commands of this engine's sessions.</summary>
+    /// <summary>Limits the pipelines of this engine's sessions.</summary>
     internal PipelineLoad PipelineLoad => field ??= new(Budget, Engines.Count);
 
     /// <summary>Serves the requests of other nodes' front ends.</summary>

@@ -121,7 +121,7 @@ public sealed partial class RespSession
         }
 
         Replies.Clear();
-        CountPendingCommands();
+        UpdatePipelineLoad();
         _unread.TryHold(0);
         _requests.Clear();
     }

@@ -23,11 +23,11 @@ public sealed partial class RespSession : IClientSink, IBudgetedSink, IDisposabl
     private readonly RequestSender _requests;
     private readonly CommandMetrics _metrics;
     private readonly UnreadReplies _unread;
-    private int _countedCommands;
     private NamedKeys? _qualifiedKeys;
     private FlushWait? _flushWait;
     private DumpEncoder? _dumps;
     private bool _waitsForPending;
+    private bool _isPipelining;
 
     /// <summary>Opens a session and adds it to CLIENT LIST. A <paramref name="login"/> makes it a call from HTTP or a script.</summary>
     public RespSession(RespOptions options, RespServer server, IRespOutput output, Caller caller, string localAddress, Login? login = null)
@@ -276,7 +276,7 @@ public sealed partial class RespSession : IClientSink, IBudgetedSink, IDisposabl
             _unread.Count(Replies.ExpectedBytes);
         }
 
-        CountPendingCommands();
+        UpdatePipelineLoad();
         if (!_unread.TryHold(Replies.HeldBytes + (_dumps?.PendingBytes ?? 0)) && Context.IsOpen)
         {
             Abort(DisconnectReason.UnreadReplies);
@@ -292,12 +292,13 @@ public sealed partial class RespSession : IClientSink, IBudgetedSink, IDisposabl
     }
 
     // A session moves to another engine only without pending commands, so it never leaves a count behind.
-    private void CountPendingCommands()
+    private void UpdatePipelineLoad()
     {
-        if (_countedCommands != Replies.Count && !Context.IsCall)
+        bool isPipelining = Replies.Count > 1 && !Context.IsCall;
+        if (isPipelining != _isPipelining)
         {
-            Server.PipelineLoad.Update(_countedCommands, Replies.Count);
-            _countedCommands = Replies.Count;
+            _isPipelining = isPipelining;
+            Server.PipelineLoad.Update(isPipelining);
         }
     }
 

@@ -40,6 +40,9 @@ internal static class NodeSettings
     /// <summary>A read buffer holds an eighth of a segment, or a whole batch if that is larger.</summary>
     private const long ReadBufferBytes = MaxSegmentBytes / 4;
 
+    /// <summary>Room for the small requests of all clients, which don't count toward the share for requests.</summary>
+    private const long UncountedRequestBytes = 128L << 20;
+
     /// <summary>The program's version.</summary>
     public static string Version { get; } =
         typeof(NodeSettings).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion.Split('+')[0] ?? "0.0.0";
@@ -129,8 +132,8 @@ internal static class NodeSettings
         Self = default,
         Budget = budget,
 
-        // Four times the share for requests, which makes clients wait before a queue has to refuse them.
-        MaxHeldBytes = budget.Bytes / 2,
+        // Above the share for requests, which makes clients wait before a queue has to refuse them.
+        MaxHeldBytes = Math.Min(budget.Bytes / 2, budget.Requests.LimitBytes + UncountedRequestBytes),
         MaxPendingRequests = budget.MaxPendingRequests,
         Address = address.ToString(),
         Peers = [.. options.Peers.Select(peer => peer.ToString())],

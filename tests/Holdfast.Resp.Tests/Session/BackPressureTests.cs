@@ -29,12 +29,22 @@ public sealed class BackPressureTests
         FakeNode node = new();
         FakeConnection[] clients = ConnectAndFlood(node, 300);
 
-        Assert.InRange(node.Gate.Waiting, 10_000, node.Server.Budget.MaxPendingRequests / 4);
+        Assert.InRange(node.Gate.Waiting, 10_000, node.Server.Budget.MaxPendingRequests / 3);
         foreach (FakeConnection client in clients)
         {
             Assert.Equal(string.Concat(Enumerable.Repeat("$-1\r\n", 1000)), client.Send(""));
             client.Dispose();
         }
+    }
+
+    [Fact]
+    public void A_client_can_pipeline_while_the_commands_of_many_others_are_stuck()
+    {
+        FakeNode node = new();
+        FakeConnection[] clients = ConnectAndFlood(node, 200);
+
+        Assert.InRange(1000 - (clients[^1].Unconsumed / "GET k\r\n".Length), 50, 100);
+        Array.ForEach(clients, client => client.Dispose());
     }
 
     [Fact]
