@@ -74,6 +74,10 @@ internal sealed class Replayer(EvictionGuard target, PostponedDeadlines later, S
     private static IEnumerable<ReplayCommand> Deletions(IEnumerable<SourceKey> keys) =>
         keys.Where(key => key.Problem is null).Select(key => new ReplayCommand([Word("DEL"), key.Bytes], key.Database));
 
+    /// <summary>FUNCTION runs outside a transaction, so it runs again if the connection is lost before the position is stored.</summary>
+    private static bool IsRepeatedLibraryDeletion(ReplayCommand step, string error) =>
+        step.Name == "FUNCTION" && error == "ERR Library not found";
+
     /// <summary>Tries a write that changes nothing, because only writes are checked against the feature level.</summary>
     private async Task<bool> HasFieldExpiryAsync(CancellationToken cancellationToken)
     {
@@ -252,7 +256,7 @@ internal sealed class Replayer(EvictionGuard target, PostponedDeadlines later, S
             : isPropagated && step.Name is "MOVE" or "COPY" && reply?.Bytes is [(byte)'0']
                 ? "ERR no such key, or the destination key already exists"
             : null;
-        if (error is null || IndexCommands.IsRepeated(step, error))
+        if (error is null || IndexCommands.IsRepeated(step, error) || IsRepeatedLibraryDeletion(step, error))
         {
             return null;
         }

@@ -132,6 +132,24 @@ public sealed class FollowEdgeTests
     }
 
     [SourceFact(SourceKind.Redis7)]
+    public async Task Deleting_a_library_that_is_already_gone_is_not_reported_as_skipped()
+    {
+        using var source = new SourceServer(SourceKind.Redis7);
+        await using var node = new HostedNode();
+        await using ServerKeys cluster = await ServerKeys.OpenAsync(node.Endpoint);
+        await using ServerKeys old = await source.OpenAsync();
+        await old.AskAsync("FUNCTION", "LOAD", Library);
+        await using var follower = new RunningFollower(source.Address, node);
+        await follower.SaysAsync("follows");
+        Assert.Equal("OK", await cluster.AskAsync("FUNCTION", "DELETE", "shop"));
+
+        await old.GiveAsync("FUNCTION DELETE shop", "SET end 1");
+        await UntilAsync(cluster, "1", "GET", "end");
+
+        Assert.DoesNotContain("skipped", follower.Output, StringComparison.Ordinal);
+    }
+
+    [SourceFact(SourceKind.Redis7)]
     public async Task The_rights_of_a_replica_suffice_and_an_emptied_server_does_not_empty_the_cluster()
     {
         using var source = new SourceServer(SourceKind.Redis7, "--user", "replica", "on", ">dummy", "+psync", "+replconf", "+ping");
