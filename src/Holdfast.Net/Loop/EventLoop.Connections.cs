@@ -24,9 +24,12 @@ public sealed partial class EventLoop
 
     internal OutputChunkPool Chunks { get; }
 
+    internal LargeReads LargeReads { get; }
+
     internal Memory<byte> SharedInput => _sharedInput;
 
-    private bool HasWork => _dirty.Count > 0 || _resumed.Count > 0 || _closed.Count > 0 || _afterOutput.Count > 0 || _leaving.Count > 0;
+    private bool HasWork => _dirty.Count > 0 || _resumed.Count > 0 || _closed.Count > 0 || _afterOutput.Count > 0 || _leaving.Count > 0
+        || LargeReads.HasWaiting;
 
     /// <summary>Takes over a connected socket, which must not have been used asynchronously; the object is of no use afterwards.</summary>
     public LoopConnection Attach(Socket socket, IConnectionHandler handler)
@@ -102,6 +105,7 @@ public sealed partial class EventLoop
     {
         _dirty.Remove(connection);
         _resumed.Remove(connection);
+        LargeReads.Remove(connection);
     }
 
     private void LetLeave()

@@ -42,6 +42,7 @@ public sealed partial class EventLoop : IDisposable
     {
         Options = options;
         Chunks = new OutputChunkPool(options.IdleChunkBytes);
+        LargeReads = new LargeReads(options.LargeReadBytes);
         _sharedInput = GC.AllocateUninitializedArray<byte>(SharedInputHeadroom + options.ReadBytes, pinned: true);
         Poller = Poller.Create();
         _posted = new PostedWork(Poller);
@@ -183,6 +184,7 @@ public sealed partial class EventLoop : IDisposable
     private void Iterate()
     {
         DispatchAll(Wait());
+        LargeReads.Run();
         RedeliverResumed();
         _posted.Run(this);
         _timers.RunDue(NowMicros);

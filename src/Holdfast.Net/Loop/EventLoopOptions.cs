@@ -21,6 +21,9 @@ public sealed record EventLoopOptions
     /// <summary>The most bytes read from one connection in one iteration, so that a busy one can't starve others.</summary>
     public int ReadBytes { get; init; } = 64 * 1024;
 
+    /// <summary>After this many bytes of its clients' large requests in one iteration, further ones wait for their turn.</summary>
+    public int LargeReadBytes { get; init; } = 4 << 20;
+
     /// <summary>The most bytes written to one connection in one iteration.</summary>
     public int WriteBytes { get; init; } = 1024 * 1024;
 

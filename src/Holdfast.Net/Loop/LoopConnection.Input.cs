@@ -22,6 +22,7 @@ public sealed partial class LoopConnection
     private bool _isInputEnded;
     private bool _isEndTold;
     private bool _isRedeliveryQueued;
+    private bool _awaitsTurn;
 
     /// <summary>
     /// Set while the handler receives long frames. Each iteration then reads several. Otherwise they would fill the kernel's buffers
@@ -68,6 +69,16 @@ public sealed partial class LoopConnection
         }
     }
 
+    /// <summary>Reads the next part of a large request, when <see cref="LargeReads"/> has room for it.</summary>
+    internal void ReceiveInTurn()
+    {
+        _awaitsTurn = false;
+        if (WantsInput)
+        {
+            ReceiveAll();
+        }
+    }
+
     /// <inheritdoc cref="TcpSocket.DelayAcks"/>
     internal void DelayAcks() => TcpSocket.DelayAcks(_fd);
 
@@ -82,10 +93,31 @@ public sealed partial class LoopConnection
 
     private bool WantsDelivery => _state == State.Open && !_isPaused && !_isOutputBlocking && _destination is null;
 
-    private int ReadBytes => Math.Min(Loop.Options.ReadBytes, _budget?.MaxReadBytes ?? int.MaxValue);
+    private int ReadBytes => Math.Min(
+        IsClient && !Loop.LargeReads.HasRoom ? LargeReads.ShortReadBytes : Loop.Options.ReadBytes, _budget?.MaxReadBytes ?? int.MaxValue);
+
+    private bool IsReceivingLargeRequest => IsClient && _awaited > Loop.Options.ReadBytes;
 
     private void Receive()
     {
+        if (_awaitsTurn)
+        {
+            return;
+        }
+
+        if (IsReceivingLargeRequest && !Loop.LargeReads.HasRoom)
+        {
+            _awaitsTurn = true;
+            Loop.LargeReads.Add(this);
+            return;
+        }
+
+        ReceiveAll();
+    }
+
+    private void ReceiveAll()
+    {
+        bool isLarge = IsReceivingLargeRequest;
         long start = _receivedBytes;
         long before;
         do
@@ -94,6 +126,8 @@ public sealed partial class LoopConnection
             ReceiveOnce();
         }
         while (IsReceivingBulk && _receivedBytes > before && _receivedBytes - start < MaxBulkReadBytes && WantsDelivery);
+
+        Loop.LargeReads.Count(isLarge || IsReceivingLargeRequest ? (int)(_receivedBytes - start) : 0);
     }
 
     private void ReceiveOnce()

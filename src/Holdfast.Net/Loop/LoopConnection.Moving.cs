@@ -45,7 +45,7 @@ public sealed partial class LoopConnection
 
         Loop.Poller.Remove(_registration, _fd);
         Loop.Unqueue(this);
-        (_isDirty, _isRedeliveryQueued, _isUnderWay) = (false, false, true);
+        (_isDirty, _isRedeliveryQueued, _awaitsTurn, _isUnderWay) = (false, false, false, true);
         _loop = destination;
         destination.Post(new Arrival(this));
     }

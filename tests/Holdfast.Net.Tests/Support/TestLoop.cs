@@ -10,7 +10,7 @@ namespace Holdfast.Net.Tests.Support;
 /// <summary>A running loop, and clients for it. Its end checks that nothing broke.</summary>
 internal sealed class TestLoop : IDisposable
 {
-    internal TestLoop(long handshakeMicros = 60_000_000, long stallMicros = 60_000_000)
+    internal TestLoop(long handshakeMicros = 60_000_000, long stallMicros = 60_000_000, int largeReadBytes = 4 << 20)
     {
         Loop = new EventLoop(new EventLoopOptions
         {
@@ -18,6 +18,7 @@ internal sealed class TestLoop : IDisposable
             CloseTimeoutMicros = 30_000_000,
             HandshakeMicros = handshakeMicros,
             StallMicros = stallMicros,
+            LargeReadBytes = largeReadBytes,
         });
         Loop.Start();
     }
