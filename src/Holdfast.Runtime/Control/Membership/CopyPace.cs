@@ -12,7 +12,8 @@ namespace Holdfast.Runtime.Control.Membership;
 /// </summary>
 /// <param name="clock">The time.</param>
 /// <param name="maxLogBytes">The most log that is kept for copies.</param>
-internal sealed class CopyPace(RaftClock clock, long maxLogBytes)
+/// <param name="largeBytes">The size from which a write is large. Small writes get the allowed rate first.</param>
+internal sealed class CopyPace(RaftClock clock, long maxLogBytes, int largeBytes)
 {
     /// <summary>Above so many seconds of writes whose answers are held back, others are not taken yet. Most requests have a deadline of five.</summary>
     private const double MostOwedSeconds = 4;
@@ -24,17 +25,13 @@ internal sealed class CopyPace(RaftClock clock, long maxLogBytes)
     private const long MaxQueuingMicros = 1_000_000;
 
     private readonly Dictionary<ReplicaId, CopySpeed> _speeds = [];
-    private double? _bytesPerSecond;
-    private double _owedBytes;
-    private long _settledMicros;
+    private readonly WriteDebt _allWrites = new(clock);
+    private readonly WriteDebt _smallWrites = new(clock);
     private long _stoppedMicros;
     private long? _heldBackMicros;
 
     /// <summary>Whether writers had to wait lately.</summary>
     public bool SlowsWriters => StopsWrites || clock.Micros - _heldBackMicros < ToldMicros;
-
-    /// <summary>Whether writes that can be queued have to wait before they are proposed.</summary>
-    public bool IsFull => StopsWrites || (_bytesPerSecond is { } rate && OwedBytes(rate) > rate * MostOwedSeconds);
 
     /// <summary>Whether the log for an outrun replica has exceeded its limit, so that no write may start until it has caught up.</summary>
     public bool StopsWrites { get; private set; }
@@ -57,6 +54,9 @@ internal sealed class CopyPace(RaftClock clock, long maxLogBytes)
     /// <summary>Shortens the delay of a reply so that it arrives well before its request times out.</summary>
     public static uint LimitDelay(double delayMs, long remainingMicros) =>
         (uint)Math.Min(delayMs, Math.Max(0, remainingMicros) / 1e3 * 3 / 4);
+
+    /// <summary>Whether a write of this size has to wait before it is proposed, if it can be queued.</summary>
+    public bool IsFullFor(int bytes) => StopsWrites || DebtFor(bytes).Seconds > MostOwedSeconds;
 
     /// <summary>Looks how far the copies are. Several times a second.</summary>
     public void Look(PartitionReplica replica, SnapshotTaker taker)
@@ -99,13 +99,11 @@ internal sealed class CopyPace(RaftClock clock, long maxLogBytes)
                 }
             }
 
-            double? left = speed.LeftToWriters(maxLogBytes, _bytesPerSecond is not null, clock.Micros);
+            double? left = speed.LeftToWriters(maxLogBytes, _allWrites.BytesPerSecond is not null, clock.Micros);
             least = least < left ? least : left ?? least;
         }
 
-        _owedBytes = _bytesPerSecond is { } before && least is not null ? OwedBytes(before) : 0;
-        _settledMicros = clock.Micros;
-        _bytesPerSecond = least;
+        SetRate(least);
     }
 
     /// <summary>Updates <see cref="KeepsLogAfter"/> before a full log is trimmed: a copy may have started since the last look.</summary>
@@ -122,14 +120,14 @@ internal sealed class CopyPace(RaftClock clock, long maxLogBytes)
     /// <param name="deadlineMicros">When it must be answered; it is well before.</param>
     public uint Charge(int bytes, long deadlineMicros)
     {
-        if (_bytesPerSecond is not { } rate)
+        if (_allWrites.BytesPerSecond is null)
         {
             return 0;
         }
 
-        _owedBytes = OwedBytes(rate) + bytes;
-        _settledMicros = clock.Micros;
-        uint delayMs = LimitDelay(1e3 * _owedBytes / rate, deadlineMicros - clock.Micros);
+        _allWrites.Add(bytes);
+        _smallWrites.Add(bytes < largeBytes ? bytes : 0);
+        uint delayMs = LimitDelay(1e3 * DebtFor(bytes).Seconds, deadlineMicros - clock.Micros);
         _heldBackMicros = delayMs > 0 ? clock.Micros : _heldBackMicros;
         return delayMs;
     }
@@ -155,9 +153,15 @@ internal sealed class CopyPace(RaftClock clock, long maxLogBytes)
         if (_speeds.Count > 0)
         {
             _speeds.Clear();
-            _bytesPerSecond = null;
+            SetRate(null);
         }
     }
 
-    private double OwedBytes(double rate) => Math.Max(0, _owedBytes - (rate * (clock.Micros - _settledMicros) / 1e6));
+    private void SetRate(double? bytesPerSecond)
+    {
+        _allWrites.SetRate(bytesPerSecond);
+        _smallWrites.SetRate(bytesPerSecond);
+    }
+
+    private WriteDebt DebtFor(int bytes) => bytes < largeBytes ? _smallWrites : _allWrites;
 }

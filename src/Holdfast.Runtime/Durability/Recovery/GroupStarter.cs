@@ -55,7 +55,7 @@ internal sealed class GroupStarter(
         {
             PartitionBy = table.PartitionBy,
             SpaceMemory = { IsCompactionOff = options.SpaceHistoryMs == 0, Quotas = options.SpaceQuotas },
-            Pace = new CopyPace(clock, options.MaxLogBytesForCopies),
+            Pace = new CopyPace(clock, options.MaxLogBytesForCopies, options.LargeRequestBytes),
             Machine = { Bugs = options.Bugs, MaxReadBytes = options.Budget.Replies.MaxClientBytes },
             HasRoomForPieces = HasRoomForPieces,
             Cuts = { MaxBytes = options.MaxCutBytesOf(table.Ranges!.Partitions) },

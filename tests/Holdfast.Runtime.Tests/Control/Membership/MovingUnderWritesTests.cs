@@ -15,6 +15,7 @@ public sealed class MovingUnderWritesTests : IDisposable
     private const int Writers = 16;
     private const int KeysOfOne = 40;
     private const int LogBytes = 512 * 1024;
+    private const int LargeBytes = 4096;
     private const int StepsASecond = 1000;
 
     // The first of the two partitions has the lower half of the slots.
@@ -24,6 +25,7 @@ public sealed class MovingUnderWritesTests : IDisposable
     private readonly TestCluster _cluster = TestCluster.Formed(Nodes, partitions: 2, options => options with
     {
         MaxLogBytes = LogBytes,
+        MaxEntryBytes = 4 * LargeBytes,
         SnapshotLogBytes = LogBytes,
         MaxHistoryBytes = LogBytes / 8,
         Raft = options.Raft with { MaxLogBytes = LogBytes / 8, SnapshotChunkBytes = 512 },
@@ -134,6 +136,26 @@ public sealed class MovingUnderWritesTests : IDisposable
             Array.ForEach(keys, key => batch.Add(new Request { Operation = Operation.Put, Key = Encoding.UTF8.GetBytes(key) }));
             session.Submit(Fakes.Requests.Encode(batch.ToRequest(Encoding.UTF8.GetBytes(keys[0]))));
             return sink;
+        }
+    }
+
+    [Fact]
+    public void Small_writes_do_not_wait_for_throttled_large_ones()
+    {
+        Move();
+        Until(() => Leader().Pace.SlowsWriters);
+        _valueBytes = 2 * LargeBytes;
+        Until(() => _longestWrite > StepsASecond / 2);
+
+        for (uint node = 0; node < Nodes; node++)
+        {
+            var sink = new RecordingSink();
+            int start = _now;
+            _cluster[node].Engine.Open(sink).Submit(Fakes.Requests.Put(1, $"{{{Tag}}}small", "value"));
+            Until(() => sink.Replies.Count > 0);
+
+            Assert.True(sink.Replies[0].IsDone && Leader().Pace.SlowsWriters);
+            Assert.InRange(_now - start, 0, 100);
         }
     }
 

@@ -170,9 +170,15 @@ internal sealed class WritePath(
         // A timestamp can't be taken back. Most nodes have just elected this one, so their clocks are about to be known.
         bool needsClock = !setup.WallClock.IsSettled && CommandTranslator.SpeaksOfTime(write.Request);
         return write.Replica.Pace.StopsWrites && WriteProposer.IsPaced(write) ? WaitForCopy(write)
-            : needsClock || !proposer.HasRoomFor(write) ? Defer(write)
-            : null;
+            : needsClock ? Defer(write)
+            : proposer.HasRoomFor(write) ? null
+            : CanWaitForThrottle(write) ? QueueForLog(write)
+            : Defer(write);
     }
+
+    /// <summary>Sending a large write back would also stop its node's small writes, which the throttle lets pass.</summary>
+    private bool CanWaitForThrottle(in LeaderRequest write) =>
+        write.Session.IsForwarder && proposer.Room.IsLarge(write.Encoded.Length) && write.KeepsOrderAtReplica && !write.Request.Row().IsStep;
 
     /// <summary>A write waits at the replica, where it delays no other client, if that can help. A step would hold locks.</summary>
     private Disposition WaitForCopy(in LeaderRequest write)
@@ -230,13 +236,10 @@ internal sealed class WritePath(
     /// A forwarded write waits here for room in the log, if memory allows. Sending it back would stop all clients of its node until that
     /// node's other requests have their replies, and one of those may be a long script.
     /// </summary>
-    private Disposition? WaitForLog(in LeaderRequest write)
-    {
-        if (!write.Session.IsForwarder || HasLogRoom(write))
-        {
-            return null;
-        }
+    private Disposition? WaitForLog(in LeaderRequest write) => !write.Session.IsForwarder || HasLogRoom(write) ? null : QueueForLog(write);
 
+    private Disposition QueueForLog(in LeaderRequest write)
+    {
         if (proposer.Room.IsLarge(write.Encoded.Length) && setup.Table.LocalReplicas.Sum(static replica => replica.Locks.BytesWaitingForLog)
             >= _options.Budget.Bytes / ForwardLane.BudgetDivisor / _options.Engines)
         {

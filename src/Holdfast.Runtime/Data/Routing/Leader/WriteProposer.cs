@@ -26,13 +26,13 @@ internal sealed class WriteProposer(RequestPathSetup setup, ReplyRoom replyRoom,
     public LogRoom Room { get; } = new(setup.Options);
 
     /// <summary>Whether a small write of this node's own clients may be proposed.</summary>
-    public bool HasRoomForLocal(PartitionReplica replica) => !replica.Pace.IsFull && IsBelowLocalLimits(replica, bytes: 0);
+    public bool HasRoomForLocal(PartitionReplica replica) => !replica.Pace.IsFullFor(bytes: 0) && IsBelowLocalLimits(replica, bytes: 0);
 
     /// <summary>Whether a write may go on now. A forwarded write that can't be retried in its old order always may.</summary>
     public bool HasRoomFor(in LeaderRequest write) =>
         write.Session.IsForwarder
-            ? !(write.Replica.Pace.IsFull && write.Request.IsInOrder && IsPaced(write))
-            : !(write.Replica.Pace.IsFull && IsPaced(write)) && IsBelowLocalLimits(write.Replica, EntryBytesOf(write));
+            ? !(IsThrottled(write) && write.Request.IsInOrder)
+            : !IsThrottled(write) && IsBelowLocalLimits(write.Replica, EntryBytesOf(write));
 
     /// <summary>
     /// Whether a write waits for a replica's copy. A transaction's last steps don't, or its keys would stay locked. A fence doesn't, or
@@ -157,6 +157,8 @@ internal sealed class WriteProposer(RequestPathSetup setup, ReplyRoom replyRoom,
 
         return result;
     }
+
+    private static bool IsThrottled(in LeaderRequest write) => write.Replica.Pace.IsFullFor(write.Encoded.Length) && IsPaced(write);
 
     private bool TryAddRun(in LeaderRequest write)
     {
