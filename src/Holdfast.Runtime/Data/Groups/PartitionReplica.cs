@@ -197,12 +197,12 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
         if (mine)
         {
             write.Retry?.Release();
-            write.Session.AnswerBeforeWrite(this);
+            write.Session.AnswerBeforeWrite(write.Id, this);
         }
 
         if (Reads.Count > 0)
         {
-            AnswerReadsBefore(entry.Id, mine ? write.Session : null);
+            AnswerReadsBefore(entry.Id, mine ? write.Session : null, write.Id);
         }
 
         if (entry.Kind == EntryKind.Command)
@@ -243,11 +243,11 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
         }
     }
 
-    private void AnswerReadsBefore(EntryId entry, EngineSession? writer)
+    private void AnswerReadsBefore(EntryId entry, EngineSession? writer, ulong writeId)
     {
         while (Reads.TryTakeBefore(entry, out PendingRequest read))
         {
-            if (read.Session == writer)
+            if (read.Session == writer && ClientKey.TagOf(writer, read.Id) == ClientKey.TagOf(writer, writeId))
             {
                 Answer(read);
             }
@@ -393,6 +393,9 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
 
     /// <inheritdoc/>
     public bool IsBlocked(in PendingRequest read) => !Machine.State.Locks.IsEmpty && read.Session.IsOrdered && WaitsForLock(read);
+
+    /// <inheritdoc/>
+    public bool HasShortReply(in PendingRequest read) => WriteReplies.IsShortRead(read.Decode());
 
     private bool WaitsForLock(in PendingRequest read) =>
         read.Decode() is var request && ClientKey.IsOrdered(request) && !Machine.IsReadable(request);
@@ -552,7 +555,7 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
         foreach (PendingWrite write in _taken)
         {
             write.Retry?.Release();
-            write.Session.AnswerBeforeWrite(this);
+            write.Session.AnswerBeforeWrite(write.Id, this);
             write.Session.Refuse(_self, write.Id, FaultCode.Timeout, Outcome.Unknown, why);
         }
 

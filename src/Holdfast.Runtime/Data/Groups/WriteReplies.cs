@@ -58,6 +58,15 @@ internal sealed class WriteReplies(PartitionMachine machine)
             : estimate;
     }
 
+    /// <summary>Whether a read names only a few keys, which hold little data.</summary>
+    public bool IsShortRead(in Request read) => read.Value.Length <= MaxDecodedBytes && read.Cut.IsNone && read.Operation switch
+    {
+        Operation.Get => Measure(read).Bytes == 0,
+        Operation.Query => CallBody.TryRead(read.Value, out CallBody call) && !call.Function.IsOnSpace() && MeasureOnKeys(call).Bytes == 0,
+        Operation.ReadBatch => AreShortReads(read.Value) && MeasureAll(read.Value).Bytes == 0,
+        _ => false,
+    };
+
     /// <summary>Adds a write that was proposed.</summary>
     public void Add(EntryId entry, in ReplyEstimate estimate)
     {
@@ -102,6 +111,16 @@ internal sealed class WriteReplies(PartitionMachine machine)
 
     private static ReplyEstimate OfCall(Function function, long dataBytes, int shape) =>
         dataBytes < LargeBytes ? default : new(0, dataBytes, ((int)function << 16) | (ScaleOf(dataBytes) << 8) | shape);
+
+    private bool AreShortReads(ReadOnlySpan<byte> reads)
+    {
+        while (Request.TryRead(reads, out Request read, out int consumed) == OperationStatus.Done && IsShortRead(read))
+        {
+            reads = reads[consumed..];
+        }
+
+        return reads.IsEmpty;
+    }
 
     private void Learn(int kind, long bytes)
     {

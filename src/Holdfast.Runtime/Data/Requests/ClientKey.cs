@@ -14,9 +14,12 @@ internal readonly record struct ClientKey(EngineSession Session, ushort Tag)
     /// <summary>The client of a request that must keep its place in the connection's order; null for any other request.</summary>
     public static ClientKey? Of(EngineSession session, in Request request)
     {
-        ushort tag = session.IsForwarder ? (ushort)(request.Id >> TagShift) : default;
+        ushort tag = TagOf(session, request.Id);
         return (session.IsOrdered || tag != 0) && IsOrdered(request) ? new ClientKey(session, tag) : null;
     }
+
+    /// <summary>Distinguishes the clients of one session.</summary>
+    public static ushort TagOf(EngineSession session, ulong requestId) => session.IsForwarder ? (ushort)(requestId >> TagShift) : default;
 
     /// <summary>False for stale reads, reads of an earlier snapshot, long polls and the cluster's own requests.</summary>
     public static bool IsOrdered(in Request request) =>

@@ -16,6 +16,8 @@ internal sealed class EngineSession(IRequestRouter router, IReplySink sink, bool
 {
     private const int PieceBytes = 1 << 20;
 
+    private const int MaxShortReplyBytes = 16 << 10;
+
     // Each may end in the longest reply, whether or not the caller takes it.
     private const int MaxLongReads = 2;
 
@@ -63,6 +65,9 @@ internal sealed class EngineSession(IRequestRouter router, IReplySink sink, bool
     /// <summary>Whether it has replies that its caller was not given yet.</summary>
     public bool HasUndelivered => _hasReplies;
 
+    /// <summary>Whether those replies are so short that they may pass the long ones of other sessions.</summary>
+    public bool HasOnlyShortReplies => _whole is null or { Count: 0 } && _replies.Written.Length <= MaxShortReplyBytes;
+
     /// <summary>When the request that is answered next left this node's queues, as far as that is known.</summary>
     public Handover Handover { get; set; }
 
@@ -70,7 +75,7 @@ internal sealed class EngineSession(IRequestRouter router, IReplySink sink, bool
     public int OrderedReads { get; set; }
 
     /// <summary>The reads that wait for room, in order: <see cref="PostponedReads"/> keeps them. Null as long as none ever did.</summary>
-    public Queue<PostponedRead>? Postponed { get; set; }
+    public SessionReads? Postponed { get; set; }
 
     /// <summary>How many of its reads are running in slices.</summary>
     public int LongReads { get; set; }
@@ -346,24 +351,25 @@ internal sealed class EngineSession(IRequestRouter router, IReplySink sink, bool
     /// <summary>Answers a read that may be answered, or lets it wait until there is room: then it is answered by <paramref name="source"/> too.</summary>
     public void Answer(IReadSource source, in PendingRequest read)
     {
-        if (MayAnswer && !source.IsBlocked(read))
+        bool isBlocked = source.IsBlocked(read);
+        if (!isBlocked && MayAnswer)
         {
             source.Answer(read);
         }
-        else
+        else if (isBlocked || !_postponedReads.TryPass(this, source, read))
         {
             _postponedReads.Add(this, source, read);
         }
     }
 
     /// <summary>
-    /// A write of this session is about to be applied: answers what waits for room and came before it, whether there is room or not.
+    /// A write of this session is about to be applied: answers its client's earlier reads, whether there is room or not.
     /// </summary>
-    public void AnswerBeforeWrite(IReadSource source)
+    public void AnswerBeforeWrite(ulong writeId, IReadSource source)
     {
         if (Postponed is { Count: > 0 })
         {
-            _postponedReads.AnswerBeforeWrite(this, source);
+            _postponedReads.AnswerBeforeWrite(this, writeId, source);
         }
     }
 

@@ -5,8 +5,8 @@ namespace Holdfast.Runtime.Data.Requests;
 /// <summary>
 /// Reads that wait for nothing but room for what they show: in a session whose other side takes replies more slowly than it asks for them, or in a
 /// turn of the engine, which copies so much at most, so that no heartbeat waits behind large values. They are answered from the state as it is
-/// when there is room, those of a session in order, and of several sessions in turns. Only the parts of a read across partitions, which
-/// have no order, let other reads pass.
+/// when there is room, those of a session in order, and of several sessions in turns. A read with a short reply passes those of other
+/// clients. The parts of a read across partitions have no order, and let all other reads pass.
 /// </summary>
 /// <param name="budgetBytes">The engine's share of the budget for replies.</param>
 internal sealed class PostponedReads(long budgetBytes)
@@ -23,6 +23,7 @@ internal sealed class PostponedReads(long budgetBytes)
     private readonly Queue<EngineSession> _sessions = new();
     private readonly Queue<EngineSession> _yielding = new();
     private long _work;
+    private long _passedBytes;
 
     /// <summary>How many wait.</summary>
     public int Count { get; private set; }
@@ -33,11 +34,14 @@ internal sealed class PostponedReads(long budgetBytes)
     /// <summary>Reads also wait while this many bytes of replies are undelivered.</summary>
     public long MaxUndeliveredBytes { get; } = Math.Clamp(budgetBytes / 4, 1, TurnBytes);
 
+    /// <summary>How many bytes of short replies may pass long ones in one turn, or be added to a forwarding node's full connection.</summary>
+    public long MaxPassedBytes { get; } = Math.Min(budgetBytes / 16, 256 << 10);
+
     /// <summary>The bytes of the replies that the engine's sessions have not passed to their sinks yet.</summary>
     public long UndeliveredBytes { get; set; }
 
-    /// <summary>Whether writes should wait too, since they can have large results.</summary>
-    public bool HasBacklog => UndeliveredBytes >= 2 * MaxUndeliveredBytes;
+    /// <summary>Whether writes should wait too, since they can have large results. Each turn applies some, or reads could starve them.</summary>
+    public bool HasBacklog => UndeliveredBytes >= 2 * MaxUndeliveredBytes && _work >= MaxPassedBytes;
 
     /// <summary>Whether the undelivered replies use up the budget, together with this many in a sink's own queue.</summary>
     public bool IsSaturated(long queuedBytes) => UndeliveredBytes + queuedBytes >= Math.Max(budgetBytes, 1 << 20);
@@ -61,6 +65,25 @@ internal sealed class PostponedReads(long budgetBytes)
     public static void NoteReply(EngineSession session, in Request read, int bytes) =>
         session.PartYields = bytes >= LongPartBytes && IsPart(session, read) ? YieldsAfterLongPart : session.PartYields;
 
+    /// <summary>Answers a read that has no room or is not next, if its reply is short and no read of its own client waits.</summary>
+    public bool TryPass(EngineSession session, IReadSource source, in PendingRequest read)
+    {
+        SessionReads waiting = session.Postponed ??= new();
+        bool hasRoom = session.TakesReplies;
+        if (_passedBytes >= MaxPassedBytes || !(hasRoom || (session.IsForwarder && waiting.PassedBytes < MaxPassedBytes))
+            || waiting.Has(ClientKey.TagOf(session, read.Id)) || session.IsSaturated || !source.HasShortReply(read))
+        {
+            return false;
+        }
+
+        long before = _work;
+        source.Answer(read);
+        long bytes = Math.Max(_work - before, Reply.HeaderBytes);
+        _passedBytes += bytes;
+        waiting.PassedBytes = hasRoom ? 0 : waiting.PassedBytes + bytes;
+        return true;
+    }
+
     /// <summary>Lets a read of a session wait behind the others of it.</summary>
     public void Add(EngineSession session, IReadSource source, in PendingRequest read)
     {
@@ -70,14 +93,14 @@ internal sealed class PostponedReads(long budgetBytes)
             _sessions.Enqueue(session);
         }
 
-        (session.Postponed ??= new()).Enqueue(new PostponedRead(source, read));
+        (session.Postponed ??= new()).Add(new PostponedRead(source, read));
         Count++;
     }
 
     /// <summary>A turn of the engine begins: answers those for which there is room.</summary>
     public void BeginTurn()
     {
-        _work = 0;
+        (_work, _passedBytes) = (0, 0);
         WaitForTurn = false;
         int blocked = 0;
         while (blocked < _sessions.Count && !WaitForTurn)
@@ -116,38 +139,31 @@ internal sealed class PostponedReads(long budgetBytes)
         }
     }
 
-    /// <summary>Whether a session has one that is to be answered from a source.</summary>
-    public static bool Has(EngineSession session, IReadSource source)
+    /// <summary>Whether the client of a write has a read that waits to be answered from a source.</summary>
+    public static bool Has(EngineSession session, ulong writeId, IReadSource source) =>
+        session.Postponed is { Count: > 0 } reads && reads.Has(ClientKey.TagOf(session, writeId), source);
+
+    /// <summary>Answers the reads of a write's client that wait for one source, because they must not see that write.</summary>
+    public void AnswerBeforeWrite(EngineSession session, ulong writeId, IReadSource source)
     {
-        if (session.Postponed is { Count: > 0 } reads)
+        if (!Has(session, writeId, source))
         {
-            foreach (PostponedRead read in reads)
-            {
-                if (read.Source == source)
-                {
-                    return true;
-                }
-            }
+            return;
         }
 
-        return false;
-    }
-
-    /// <summary>Answers those of a session that would be answered from one source: a later write of the session must not show in them.</summary>
-    public void AnswerBeforeWrite(EngineSession session, IReadSource source)
-    {
-        Queue<PostponedRead> reads = session.Postponed!;
+        SessionReads reads = session.Postponed!;
+        ushort client = ClientKey.TagOf(session, writeId);
         for (int remaining = reads.Count; remaining > 0; remaining--)
         {
-            PostponedRead read = reads.Dequeue();
-            if (read.Source == source)
+            PostponedRead read = reads.Take();
+            if (read.IsOf(client, source))
             {
                 Count--;
                 source.Answer(read.Request);
             }
             else
             {
-                reads.Enqueue(read);
+                reads.Add(read);
             }
         }
     }
@@ -163,10 +179,10 @@ internal sealed class PostponedReads(long budgetBytes)
     {
         foreach (EngineSession session in _sessions)
         {
-            Queue<PostponedRead> reads = session.Postponed!;
+            SessionReads reads = session.Postponed!;
             for (int remaining = reads.Count; remaining > 0; remaining--)
             {
-                PostponedRead read = reads.Dequeue();
+                PostponedRead read = reads.Take();
                 if (match(read))
                 {
                     Count--;
@@ -174,7 +190,7 @@ internal sealed class PostponedReads(long budgetBytes)
                 }
                 else
                 {
-                    reads.Enqueue(read);
+                    reads.Add(read);
                 }
             }
         }
@@ -186,7 +202,7 @@ internal sealed class PostponedReads(long budgetBytes)
         && (session.IsForwarder ? ClientKey.Of(session, read) is null : session.IsOfTransactions);
 
     private static bool StartsWithPart(EngineSession session) =>
-        session.Postponed!.TryPeek(out PostponedRead first) && IsPart(session, first.Request.Decode());
+        session.Postponed!.Count > 0 && IsPart(session, session.Postponed.First.Request.Decode());
 
     // All clients of a forwarding node share its session, so their reads pass the parts. True if the session has only parts.
     private static bool YieldsTurn(EngineSession session)
@@ -197,10 +213,10 @@ internal sealed class PostponedReads(long budgetBytes)
         }
 
         session.PartYields--;
-        Queue<PostponedRead> reads = session.Postponed!;
+        SessionReads reads = session.Postponed!;
         for (int remaining = reads.Count; remaining > 0 && StartsWithPart(session); remaining--)
         {
-            reads.Enqueue(reads.Dequeue());
+            reads.Add(reads.Take());
         }
 
         return StartsWithPart(session);
@@ -214,12 +230,13 @@ internal sealed class PostponedReads(long budgetBytes)
             return false;
         }
 
-        if (!session.IsClosed && IsBlocked(session.Postponed.Peek()))
+        if (!session.IsClosed && IsBlocked(session.Postponed.First))
         {
             return false;
         }
 
-        PostponedRead read = session.Postponed.Dequeue();
+        PostponedRead read = session.Postponed.Take();
+        session.Postponed.PassedBytes = 0;
         Count--;
         if (session.IsClosed)
         {
@@ -235,7 +252,12 @@ internal sealed class PostponedReads(long budgetBytes)
 }
 
 /// <summary>A read that waits for room.</summary>
-internal readonly record struct PostponedRead(IReadSource Source, PendingRequest Request);
+internal readonly record struct PostponedRead(IReadSource Source, PendingRequest Request)
+{
+    public ushort Client => ClientKey.TagOf(Request.Session, Request.Id);
+
+    public bool IsOf(ushort client, IReadSource source) => Client == client && Source == source;
+}
 
 /// <summary>What reads are answered from.</summary>
 internal interface IReadSource
@@ -245,4 +267,7 @@ internal interface IReadSource
 
     /// <summary>Whether a transaction has locked a key of the read since it arrived. It then waits ahead of its client's later reads.</summary>
     bool IsBlocked(in PendingRequest read) => false;
+
+    /// <summary>Whether the read's keys hold so little data that its reply is expected to be short.</summary>
+    bool HasShortReply(in PendingRequest read) => false;
 }

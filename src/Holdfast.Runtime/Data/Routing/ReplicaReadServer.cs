@@ -93,7 +93,7 @@ internal sealed class ReplicaReadServer(EngineOptions options, RoutingTable tabl
         }
         else
         {
-            router.Postponed.Add(session, replica, PendingRequest.Keep(session, encoded, request, deadlineMicros));
+            session.Answer(replica, PendingRequest.Keep(session, encoded, request, deadlineMicros));
         }
 
         return true;

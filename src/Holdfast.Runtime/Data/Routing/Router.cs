@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Runtime.InteropServices;
 using Holdfast.Api;
 using Holdfast.Placement;
 using Holdfast.Primitives;
@@ -24,6 +25,9 @@ internal sealed class Router : IRequestRouter
 
     /// <summary>How many bytes of replies one turn of the engine gives to front ends, and no more than a piece above it: they may take longer with them than the engine.</summary>
     private const long TurnBytes = 1 << 20;
+
+    /// <summary>A turn delivers up to this much to clear a backlog. Other nodes can send replies faster than <see cref="TurnBytes"/>.</summary>
+    private const long MaxTurnBytes = 16 << 20;
 
     private readonly EngineOptions _options;
     private readonly RoutingTable _table;
@@ -52,6 +56,7 @@ internal sealed class Router : IRequestRouter
     private Action<PendingRequest>? _routeAgain;
     private SessionOpener? _sessionOpener;
     private long _nowMicros;
+    private long _shortToDeliver;
     private long _toDeliver;
     private bool _wasUsed;
 
@@ -217,7 +222,8 @@ internal sealed class Router : IRequestRouter
     /// <summary>A turn of the engine begins: reads and replies that waited for it have room.</summary>
     public void BeginTurn()
     {
-        _toDeliver = TurnBytes;
+        _toDeliver = Math.Clamp(Postponed.UndeliveredBytes - Postponed.MaxUndeliveredBytes, TurnBytes, MaxTurnBytes);
+        _shortToDeliver = Postponed.MaxPassedBytes;
         Postponed.BeginTurn();
         Pacers.Resume();
         Scripts.BeginTurn();
@@ -238,20 +244,23 @@ internal sealed class Router : IRequestRouter
         // A sink may submit again, which may gather more replies: those go out with the next call.
         _delivering.AddRange(_withReplies);
         _withReplies.Clear();
-        int answered = 0;
-        while (answered < _delivering.Count && _toDeliver > 0)
+        int waiting = 0;
+        for (int i = 0; i < _delivering.Count; i++)
         {
-            EngineSession session = _delivering[answered++];
-            if (!session.Deliver(ref _toDeliver))
+            EngineSession session = _delivering[i];
+            ref long budget = ref _toDeliver <= 0 && session.HasOnlyShortReplies ? ref _shortToDeliver : ref _toDeliver;
+            if (budget <= 0)
+            {
+                _delivering[waiting++] = session;
+            }
+            else if (!session.Deliver(ref budget))
             {
                 _withReplies.Add(session);
             }
         }
 
-        if (answered < _delivering.Count)
-        {
-            _withReplies.InsertRange(0, _delivering[answered..]);
-        }
+        _withReplies.InsertRange(0, CollectionsMarshal.AsSpan(_delivering)[..waiting]);
+        int answered = _delivering.Count - waiting;
 
         // Scripts run last, so that those which the replies have released share a round.
         _delivering.Clear();
@@ -420,7 +429,7 @@ internal sealed class Router : IRequestRouter
             // Reads that wait here for room must not see what the leader does next.
             if (replica is not null)
             {
-                session.AnswerBeforeWrite(replica);
+                session.AnswerBeforeWrite(request.Id, replica);
             }
 
             Forward(PendingRequest.Keep(session, encoded, request, deadlineMicros), request, partition, leader, isSpread);
