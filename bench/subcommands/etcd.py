@@ -2,6 +2,7 @@
 
 import argparse
 import json
+import shutil
 import subprocess
 import time
 from dataclasses import dataclass
@@ -45,7 +46,7 @@ def add_options(parser: argparse.ArgumentParser) -> None:
     add("--only", nargs="+", choices=LOADS, default=list(LOADS), metavar="LOAD", help=f"some of: {', '.join(LOADS)}")
     add("--keys", type=positive, nargs="+", default=[100_000], help="all loads run at each of these numbers of keys (default: 100000)")
     add("--value-size", type=positive, default=256, help="bytes per value (default: %(default)s)")
-    add("--etcd", default="etcd", metavar="PATH", help="etcd 3.5 (default: %(default)s)")
+    add("--etcd", default=shutil.which("etcd-3.5") or "etcd", metavar="PATH", help="etcd 3.5 (default: etcd-3.5 or etcd on the PATH)")
     add_client(parser)
     add_rounds(parser, rounds=4, run_seconds=2)
     add_cluster(parser)

@@ -18,6 +18,9 @@ internal sealed class CopyPace(RaftClock clock, long maxLogBytes, int largeBytes
     /// <summary>Above so many seconds of writes whose answers are held back, others are not taken yet. Most requests have a deadline of five.</summary>
     private const double MostOwedSeconds = 4;
 
+    /// <summary>The part of the rate that small writes can take from large ones, which must not starve.</summary>
+    private const double SmallShare = 0.5;
+
     /// <summary>For so long after an answer was held back, people are told.</summary>
     private const long ToldMicros = 2_000_000;
 
@@ -159,8 +162,9 @@ internal sealed class CopyPace(RaftClock clock, long maxLogBytes, int largeBytes
 
     private void SetRate(double? bytesPerSecond)
     {
+        bool hasLargeWrites = _allWrites.Bytes > _smallWrites.Bytes;
         _allWrites.SetRate(bytesPerSecond);
-        _smallWrites.SetRate(bytesPerSecond);
+        _smallWrites.SetRate(hasLargeWrites ? SmallShare * bytesPerSecond : bytesPerSecond);
     }
 
     private WriteDebt DebtFor(int bytes) => bytes < largeBytes ? _smallWrites : _allWrites;

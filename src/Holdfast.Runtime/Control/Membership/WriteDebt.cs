@@ -14,7 +14,7 @@ internal sealed class WriteDebt(RaftClock clock)
     /// <summary>How long the debt takes to pay at the current rate.</summary>
     public double Seconds => BytesPerSecond is { } rate ? Bytes / rate : 0;
 
-    private double Bytes => BytesPerSecond is { } rate ? Math.Max(0, _bytes - (rate * (clock.Micros - _updatedMicros) / 1e6)) : 0;
+    public double Bytes => BytesPerSecond is { } rate ? Math.Max(0, _bytes - (rate * (clock.Micros - _updatedMicros) / 1e6)) : 0;
 
     /// <summary>Changes the rate from now on. Null cancels the debt.</summary>
     public void SetRate(double? bytesPerSecond) => (_bytes, _updatedMicros, BytesPerSecond) = (Bytes, clock.Micros, bytesPerSecond);

@@ -62,7 +62,9 @@ internal sealed class WriteReplies(PartitionMachine machine)
     public bool IsShortRead(in Request read) => read.Value.Length <= MaxDecodedBytes && read.Cut.IsNone && read.Operation switch
     {
         Operation.Get => Measure(read).Bytes == 0,
-        Operation.Query => CallBody.TryRead(read.Value, out CallBody call) && !call.Function.IsOnSpace() && MeasureOnKeys(call).Bytes == 0,
+        // Random picks can repeat elements, and SORT reads keys that it doesn't name.
+        Operation.Query => CallBody.TryRead(read.Value, out CallBody call) && !call.Function.IsOnSpace()
+            && !call.Function.Signature().Seeded && MeasureOnKeys(call).Bytes == 0 && !machine.MayTakeLong(read),
         Operation.ReadBatch => AreShortReads(read.Value) && MeasureAll(read.Value).Bytes == 0,
         _ => false,
     };

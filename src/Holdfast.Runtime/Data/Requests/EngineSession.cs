@@ -87,9 +87,10 @@ internal sealed class EngineSession(IRequestRouter router, IReplySink sink, bool
     public bool IsInLine { get; set; }
 
     /// <summary>Whether there is room for what another read shows. A caller that is gone takes none, and must not be asked.</summary>
-    public bool HasRoom =>
-        IsClosed || (_whole is null or { Count: 0 } && LongReads < (isForwarder ? 4 * MaxLongReads : MaxLongReads)
-            && _postponedReads.HasRoom(sink));
+    public bool HasRoom => IsClosed || (_whole is null or { Count: 0 } && HasRoomForLongRead && _postponedReads.HasRoom(sink));
+
+    /// <summary>Whether another of its reads may run in slices.</summary>
+    public bool HasRoomForLongRead => LongReads < (isForwarder ? 4 * MaxLongReads : MaxLongReads);
 
     /// <summary>Whether the caller has taken enough of the replies before.</summary>
     public bool TakesReplies => IsClosed || sink.HasRoom;

@@ -71,7 +71,8 @@ internal sealed class PostponedReads(long budgetBytes)
         SessionReads waiting = session.Postponed ??= new();
         bool hasRoom = session.TakesReplies;
         if (_passedBytes >= MaxPassedBytes || !(hasRoom || (session.IsForwarder && waiting.PassedBytes < MaxPassedBytes))
-            || waiting.Has(ClientKey.TagOf(session, read.Id)) || session.IsSaturated || !source.HasShortReply(read))
+            || waiting.Has(ClientKey.TagOf(session, read.Id)) || session.IsSaturated || !session.HasRoomForLongRead
+            || !source.HasShortReply(read))
         {
             return false;
         }

@@ -159,6 +159,35 @@ public sealed class MovingUnderWritesTests : IDisposable
         }
     }
 
+    [Fact]
+    public void Busy_small_writers_leave_part_of_the_rate_to_large_ones()
+    {
+        Move();
+        Until(() => Leader().Pace.SlowsWriters);
+
+        int burstSteps = WriteLarge(count: 4);
+        int repaid = _now + (3 * burstSteps);
+        Until(() => _now == repaid);
+
+        Assert.InRange(WriteLarge(count: 1), 1, burstSteps);
+        Assert.True(Leader().Pace.SlowsWriters);
+
+        int WriteLarge(ulong count)
+        {
+            var sink = new RecordingSink();
+            using IRequestSession session = _cluster[Leader().Raft.Id.Node.Value].Engine.Open(sink);
+            int start = _now;
+            for (ulong id = 1; id <= count; id++)
+            {
+                session.Submit(Fakes.Requests.Put(id, $"{{{Tag}}}large", new string('v', 3 * LargeBytes)));
+            }
+
+            Until(() => sink.Replies.Count == (int)count);
+            Assert.All(sink.Replies, static reply => Assert.True(reply.IsDone, $"{reply}"));
+            return _now - start;
+        }
+    }
+
     public void Dispose() => _cluster.Dispose();
 
     private static string KeyOf(ulong writer, ulong number) => $"{{{Tag}}}{writer}/{number % KeysOfOne}";
