@@ -178,7 +178,8 @@ internal sealed class WritePath(
 
     /// <summary>Sending a large write back would also stop its node's small writes, which the throttle lets pass.</summary>
     private bool CanWaitForThrottle(in LeaderRequest write) =>
-        write.Session.IsForwarder && proposer.Room.IsLarge(write.Encoded.Length) && write.KeepsOrderAtReplica && !write.Request.Row().IsStep;
+        write.Session.IsForwarder && proposer.Room.IsLarge(write.Encoded.Length) && write.KeepsOrderAtReplica
+        && !write.Request.Row().IsStep;
 
     /// <summary>A write waits at the replica, where it delays no other client, if that can help. A step would hold locks.</summary>
     private Disposition WaitForCopy(in LeaderRequest write)
