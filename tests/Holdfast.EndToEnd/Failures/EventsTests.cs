@@ -34,7 +34,8 @@ public sealed class EventsTests
         cluster.Start(0);
         cluster.Start(1);
         await cluster.ReadyAsync(0, 1);
-        await cluster.UntilAsync("all is told as before", async () => before.All((await WhatAsync(cluster, 0)).Contains));
+        await cluster.UntilAsync("both nodes list the earlier events", async () =>
+            before.All((await WhatAsync(cluster, 0)).Contains) && before.All((await WhatAsync(cluster, 1)).Contains));
         Assert.Contains(Cleared, before);
         Assert.Contains(Cleared, (await cluster.HoldfastAsync(1, ["events", "--kind", "data"])).Succeeded().Out, StringComparison.Ordinal);
     }
