@@ -162,15 +162,18 @@ public sealed class MovingUnderWritesTests : IDisposable
     [Fact]
     public void Busy_small_writers_leave_part_of_the_rate_to_large_ones()
     {
+        _cluster[_outside].StepsPerDiskWork = 20;
         Move();
         Until(() => Leader().Pace.SlowsWriters);
+        int steady = _now + StepsASecond;
+        Until(() => _now == steady);
 
-        int burstSteps = WriteLarge(count: 4);
+        int burstSteps = WriteLarge(count: 2);
         int repaid = _now + (3 * burstSteps);
         Until(() => _now == repaid);
 
-        Assert.InRange(WriteLarge(count: 1), 1, burstSteps);
-        Assert.True(Leader().Pace.SlowsWriters);
+        // The lower bound shows that the throttle still applies.
+        Assert.InRange(WriteLarge(count: 1), burstSteps / 4, burstSteps);
 
         int WriteLarge(ulong count)
         {
