@@ -15,8 +15,8 @@ namespace Holdfast.Runtime.Control.Membership;
 /// <param name="largeBytes">The size from which a write is large. Small writes get the allowed rate first.</param>
 internal sealed class CopyPace(RaftClock clock, long maxLogBytes, int largeBytes)
 {
-    /// <summary>Above so many seconds of writes whose answers are held back, others are not taken yet. Most requests have a deadline of five.</summary>
-    private const double MostOwedSeconds = 4;
+    /// <summary>Beyond this debt, new writes queue before they are proposed. Most requests time out after five seconds.</summary>
+    private const double MaxDebtSeconds = 4;
 
     /// <summary>The part of the rate that small writes can take from large ones, which must not starve.</summary>
     private const double SmallShare = 0.5;
@@ -59,7 +59,7 @@ internal sealed class CopyPace(RaftClock clock, long maxLogBytes, int largeBytes
         (uint)Math.Min(delayMs, Math.Max(0, remainingMicros) / 1e3 * 3 / 4);
 
     /// <summary>Whether a write of this size has to wait before it is proposed, if it can be queued.</summary>
-    public bool IsFullFor(int bytes) => StopsWrites || DebtFor(bytes).Seconds > MostOwedSeconds;
+    public bool IsFullFor(int bytes) => StopsWrites || DebtFor(bytes).Seconds > MaxDebtSeconds;
 
     /// <summary>Looks how far the copies are. Several times a second.</summary>
     public void Look(PartitionReplica replica, SnapshotTaker taker)
