@@ -39,7 +39,7 @@ public enum ApplyStatus : byte
     TokenMismatch = 10,
 
     /// <summary>
-    /// No more sessions, results or tokens can be kept until some are closed or expire; or the command's number is 10,000 or more above the
+    /// No more sessions, results or tokens can be kept until some are closed or expire; or the command's number is too far above the
     /// session's lowest open one.
     /// </summary>
     SessionsFull = 11,

@@ -1,3 +1,4 @@
+using Holdfast.Primitives;
 
 namespace Holdfast.Keyspace;
 
@@ -37,7 +38,8 @@ internal sealed partial class SessionTable
     /// <summary>Decides whether a command that has no kept result may be carried out.</summary>
     public ApplyStatus Admit(in SessionCall call, bool addsResult, long payloadBytes, bool mayFree = true)
     {
-        if (call.Sequence - Math.Max(call.LowestKept, call.LowestOpen) >= MaxOpen)
+        ulong maxOpen = FeatureLevel < FeatureLevels.Pieces ? MaxOpen : MaxOpenWithPieces;
+        if (call.Sequence - Math.Max(call.LowestKept, call.LowestOpen) >= maxOpen)
         {
             return ApplyStatus.SessionsFull;
         }

@@ -36,6 +36,9 @@ internal sealed partial class SessionTable(RecordTable state, Revision changes)
     /// <summary>How far a command's number may be above the lowest open one: so many results may be open.</summary>
     public const ulong MaxOpen = 10_000;
 
+    /// <summary>Replaces <see cref="MaxOpen"/> from <see cref="FeatureLevels.Pieces"/> on, so that more writes pass a slow one.</summary>
+    public const ulong MaxOpenWithPieces = 2_000_000;
+
     /// <summary>How many blocks and results, and about how many of their bytes, one command of a session frees at most.</summary>
     public const int MaxFreed = 16;
     public const long MaxFreedBytes = 1 << 20;

@@ -65,6 +65,9 @@ public sealed record EngineOptions
     /// <summary>The size of those pieces. Other writes wait behind the few that are in flight.</summary>
     public int PieceBytes { get; init; } = 256 << 10;
 
+    /// <summary>A longer request is forwarded in pieces. A frame also needs room for its header, and for what forwarding adds.</summary>
+    public int MaxWholeRequestBytes { get; init; } = ITransport.MaxFrameBytes - Wire.Frames.PeerFrame.HeaderBytes - 256;
+
     /// <summary>The most memory that keyspaces may take before keys are evicted or writes are refused, in bytes; zero is no bound.</summary>
     public long MaxMemoryBytes { get; init; }
 

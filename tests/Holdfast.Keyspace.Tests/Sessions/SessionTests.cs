@@ -223,6 +223,16 @@ public sealed class SessionTests : IDisposable
     }
 
     [Fact]
+    public void With_pieces_a_number_may_be_two_million_above_the_lowest_open_one()
+    {
+        ApplyResult result = default;
+        _keyspace.Apply(Command.Level(FeatureLevels.Pieces), ref result);
+        Apply(Put("k"), 1);
+        Assert.Equal(ApplyStatus.Applied, Apply(Put("k"), 2_000_000).Outcome.Status);
+        Assert.Equal(ApplyStatus.SessionsFull, Apply(Put("k"), 2_000_001).Outcome.Status);
+    }
+
+    [Fact]
     public void A_number_10_000_above_the_lowest_open_one_is_refused()
     {
         Apply(Put("k"), 1);

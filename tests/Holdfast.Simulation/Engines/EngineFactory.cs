@@ -83,6 +83,11 @@ public sealed class EngineFactory : ISimNodeFactory
             options = options with { MaxEntryBytes = environment.Random.Next(128, 2_000), PieceBytes = environment.Random.Next(64, 1_000) };
         }
 
+        if (environment.Bug == PlantedBug.None && environment.Random.Chance(0.3))
+        {
+            options = options with { MaxWholeRequestBytes = environment.Random.Next(50, 150) };
+        }
+
         return new EngineNode(environment, Configure(options), SegmentBytes);
     }
 

@@ -93,6 +93,11 @@ internal sealed class EngineTeam : IDisposable
 
         public bool Send(PeerHandle peer, TransportLane lane, ReadOnlySpan<byte> frame) => transport.Send(peer, lane, frame);
 
+        public bool SendInPieces(PeerHandle peer, ReadOnlyMemory<byte> head, ReadOnlyMemory<byte> rest) =>
+            transport.SendInPieces(peer, head, rest);
+
+        public long UnsentPieces(PeerHandle peer) => transport.UnsentPieces(peer);
+
         public long Unsent(PeerHandle peer, TransportLane lane) => transport.Unsent(peer, lane);
 
         public void Keep(PeerHandle peer, LifeSign sign, ReadOnlySpan<byte> frame) => transport.Keep(peer, sign, frame);

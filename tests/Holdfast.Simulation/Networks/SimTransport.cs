@@ -5,6 +5,8 @@ namespace Holdfast.Simulation;
 /// <summary>One process's way to the others: it keeps a connection a lane to each peer, and sets up anew what breaks.</summary>
 internal sealed class SimTransport : ITransport
 {
+    private const int TypicalPiecesMicros = 3_000;
+
     private readonly World _world;
     private readonly SimHost _host;
     private readonly SeededRandom _random;
@@ -50,6 +52,28 @@ internal sealed class SimTransport : ITransport
         return true;
     }
 
+    /// <summary>The frame leaves after a while, and those from <see cref="Send"/> pass it meanwhile.</summary>
+    public bool SendInPieces(PeerHandle peer, ReadOnlyMemory<byte> head, ReadOnlyMemory<byte> rest)
+    {
+        Peer to = Find(peer);
+        if (to.Connections[(int)TransportLane.Requests] is not { } connection)
+        {
+            return false;
+        }
+
+        to.InPieces.Enqueue([.. head.Span, .. rest.Span]);
+        _world.After(_random.LongTailed(TypicalPiecesMicros), () =>
+        {
+            if (_host.Boot == _boot && to.Connections[(int)TransportLane.Requests] == connection)
+            {
+                _world.Network.Send(_host, connection, TransportLane.Requests, to.InPieces.Dequeue());
+            }
+        });
+        return true;
+    }
+
+    public long UnsentPieces(PeerHandle peer) => Find(peer).InPieces.Sum(static frame => (long)frame.Length);
+
     public long Unsent(PeerHandle peer, TransportLane lane) => Find(peer).Connections[(int)lane] is null ? long.MaxValue : 0;
 
     /// <summary>A real node repeats such a frame while its engine has no turn. Here that may happen at any time, so that it is seen to do no harm.</summary>
@@ -79,6 +103,11 @@ internal sealed class SimTransport : ITransport
                 {
                     connection.Break(_random);
                     peer.Connections[lane] = null;
+                    if (lane == (int)TransportLane.Requests)
+                    {
+                        peer.InPieces.Clear();
+                    }
+
                     Tell(peer, (TransportLane)lane, isUp: false);
                     _world.Network.TellEnded(_host, to, (TransportLane)lane);
                     ScheduleConnect(peer, (TransportLane)lane, _random.Next(5_000, 100_000));
@@ -137,5 +166,7 @@ internal sealed class SimTransport : ITransport
         public bool IsClosed { get; set; }
 
         public Connection?[] Connections { get; } = new Connection?[SimNetwork.Lanes];
+
+        public Queue<byte[]> InPieces { get; } = new();
     }
 }

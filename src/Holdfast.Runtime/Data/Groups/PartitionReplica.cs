@@ -31,7 +31,7 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
         _newLoader = newLoader;
         _self = raft.Id.Node;
         Machine = new PartitionMachine(state, group.Partition, slots, _self, clock);
-        WriteReplies = new WriteReplies(Machine);
+        ReplyEstimates = new ReplyEstimates(Machine);
         Retries = new WriteRetries(Writes, Reads);
         Locks = new PartitionLocks(this);
         Cuts = new HeldCuts(Machine);
@@ -82,7 +82,7 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
     public ForwardedWrites Forwarded { get; } = new();
 
     /// <summary>The expected replies of the proposals.</summary>
-    public WriteReplies WriteReplies { get; }
+    public ReplyEstimates ReplyEstimates { get; }
 
     /// <summary>The keys that are about to be evicted.</summary>
     public PendingEvictions Evictions { get; } = new();
@@ -230,10 +230,10 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
             }
         }
 
-        if (!WriteReplies.IsEmpty)
+        if (!ReplyEstimates.IsEmpty)
         {
             // Also for a write that has timed out.
-            WriteReplies.Applied(entry.Id, replyBytes: null);
+            ReplyEstimates.Applied(entry.Id, replyBytes: null);
         }
 
         Messages?.OnApplied(entry.Id);
@@ -287,7 +287,7 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
         }
 
         bool isDone = reply.Fault == FaultCode.None;
-        WriteReplies.Applied(entry.Id, isDone ? reply.Payload.Length : null);
+        ReplyEstimates.Applied(entry.Id, isDone ? reply.Payload.Length : null);
         uint delayMs = Pace.Charge(entry.Size, write.DeadlineMicros);
         reply.RetryAfterMs = reply.Fault == FaultCode.None ? delayMs : reply.RetryAfterMs;
         write.Session.Handover = new Handover(write.ProposedMicros, write.Operation);
@@ -395,7 +395,7 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
     public bool IsBlocked(in PendingRequest read) => !Machine.State.Locks.IsEmpty && read.Session.IsOrdered && WaitsForLock(read);
 
     /// <inheritdoc/>
-    public bool HasShortReply(in PendingRequest read) => WriteReplies.IsShortRead(read.Decode());
+    public int? KindOfShortRead(in PendingRequest read) => ReplyEstimates.KindOfShortRead(read.Decode());
 
     private bool WaitsForLock(in PendingRequest read) =>
         read.Decode() is var request && ClientKey.IsOrdered(request) && !Machine.IsReadable(request);

@@ -13,6 +13,9 @@ internal sealed class StoredReceivers
 
     private const int EntryBytes = 128;
 
+    /// <summary>Behind a slow write, a session's oldest commits are dropped, so that it doesn't cause all to be dropped.</summary>
+    private const int MaxCommitsPerSession = 4096;
+
     private readonly Dictionary<ulong, Queue<(ulong Sequence, byte[] Items)>> _sessions = [];
     private long _bytes;
 
@@ -32,7 +35,7 @@ internal sealed class StoredReceivers
 
         Queue<(ulong Sequence, byte[] Items)> commits =
             CollectionsMarshal.GetValueRefOrAddDefault(_sessions, number.Session, out _) ??= new();
-        while (commits.Count > 0 && commits.Peek().Sequence < number.LowestOpen)
+        while (commits.Count >= MaxCommitsPerSession || (commits.Count > 0 && commits.Peek().Sequence < number.LowestOpen))
         {
             _bytes -= EntryBytes + commits.Dequeue().Items.Length;
         }

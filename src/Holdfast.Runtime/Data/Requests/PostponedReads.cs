@@ -14,6 +14,11 @@ internal sealed class PostponedReads(long budgetBytes)
     /// <summary>How many bytes one turn copies to replies, or goes through for them, before reads wait for the next; one read may exceed it.</summary>
     private const long TurnBytes = 8L << 20;
 
+    /// <summary>A slow turn that has copied this much is followed by a rest, in which only short reads are answered.</summary>
+    private const long HugeTurnBytes = 2 * TurnBytes;
+
+    private const int ShortReplyBytes = 16 << 10;
+
     /// <summary>After a part with so long a reply, the next parts of its session yield to other reads.</summary>
     private const int LongPartBytes = 1 << 20;
 
@@ -22,6 +27,11 @@ internal sealed class PostponedReads(long budgetBytes)
 
     private readonly Queue<EngineSession> _sessions = new();
     private readonly Queue<EngineSession> _yielding = new();
+
+    // The kinds of reads on large data that have passed the current backlog, and had a long reply.
+    private readonly HashSet<int> _longKinds = [];
+    private bool _hasPassedLong;
+    private TurnRest _rest;
     private long _work;
     private long _passedBytes;
 
@@ -52,6 +62,11 @@ internal sealed class PostponedReads(long budgetBytes)
     /// <summary>Whether a session's next read has room.</summary>
     public bool HasRoom(IReplySink sink)
     {
+        if (_rest.IsResting)
+        {
+            return false;
+        }
+
         if (_work < TurnBytes && UndeliveredBytes < MaxUndeliveredBytes)
         {
             return sink.HasRoom;
@@ -72,7 +87,7 @@ internal sealed class PostponedReads(long budgetBytes)
         bool hasRoom = session.TakesReplies;
         if (_passedBytes >= MaxPassedBytes || !(hasRoom || (session.IsForwarder && waiting.PassedBytes < MaxPassedBytes))
             || waiting.Has(ClientKey.TagOf(session, read.Id)) || session.IsSaturated || !session.HasRoomForLongRead
-            || !source.HasShortReply(read))
+            || source.KindOfShortRead(read) is not { } kind || (kind != 0 && (_hasPassedLong || _longKinds.Contains(kind))))
         {
             return false;
         }
@@ -80,6 +95,13 @@ internal sealed class PostponedReads(long budgetBytes)
         long before = _work;
         source.Answer(read);
         long bytes = Math.Max(_work - before, Reply.HeaderBytes);
+        if (kind != 0 && bytes >= ShortReplyBytes)
+        {
+            // It doesn't take the room of short replies, whose reads would then wait for the whole backlog.
+            _hasPassedLong = _longKinds.Add(kind);
+            return true;
+        }
+
         _passedBytes += bytes;
         waiting.PassedBytes = hasRoom ? 0 : waiting.PassedBytes + bytes;
         return true;
@@ -99,10 +121,16 @@ internal sealed class PostponedReads(long budgetBytes)
     }
 
     /// <summary>A turn of the engine begins: answers those for which there is room.</summary>
-    public void BeginTurn()
+    public void BeginTurn(long nowMicros)
     {
-        (_work, _passedBytes) = (0, 0);
+        _rest.BeginTurn(nowMicros, wasBusy: WaitForTurn && _work >= HugeTurnBytes);
+        (_work, _passedBytes, _hasPassedLong) = (0, 0, false);
         WaitForTurn = false;
+        if (Count == 0)
+        {
+            _longKinds.Clear();
+        }
+
         int blocked = 0;
         while (blocked < _sessions.Count && !WaitForTurn)
         {
@@ -269,6 +297,9 @@ internal interface IReadSource
     /// <summary>Whether a transaction has locked a key of the read since it arrived. It then waits ahead of its client's later reads.</summary>
     bool IsBlocked(in PendingRequest read) => false;
 
-    /// <summary>Whether the read's keys hold so little data that its reply is expected to be short.</summary>
-    bool HasShortReply(in PendingRequest read) => false;
+    /// <summary>
+    /// Zero if the read's keys hold little data, and null if its reply is expected to be long. Any other number identifies similar calls
+    /// on large collections, whose replies may be short.
+    /// </summary>
+    int? KindOfShortRead(in PendingRequest read) => null;
 }

@@ -3,7 +3,6 @@ using Holdfast.Api;
 using Holdfast.Consensus;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Requests;
-using Holdfast.Runtime.Peers;
 
 namespace Holdfast.Runtime.Data.Routing;
 
@@ -12,7 +11,7 @@ namespace Holdfast.Runtime.Data.Routing;
 /// flight, in its old order and before anything that came later. Polls for changes go beside that order.
 /// Requests from <paramref name="largeBytes"/> on have a window of their own, so that they don't hold back smaller ones.
 /// </summary>
-internal sealed class ForwardLane(PartitionId partition, SeededRandom random, RaftClock clock, int largeBytes)
+internal sealed class ForwardLane(PartitionId partition, ForwarderSession session, RaftClock clock, int largeBytes)
 {
     /// <summary>Requests that their leader has queued fill a window once they take this fraction of its budget.</summary>
     public const int BudgetDivisor = 32;
@@ -32,18 +31,20 @@ internal sealed class ForwardLane(PartitionId partition, SeededRandom random, Ra
     /// <summary>The same after the leader has changed. A former leader may have a hung disk, and never reply.</summary>
     private const int FormerLeaderFactor = 5;
 
+    /// <summary>A partition keeps an unused session for ten minutes.</summary>
+    private const long MaxIdleMicros = 540_000_000;
+
     private readonly SortedDictionary<ulong, Forwarded> _returned = [];
     private readonly Dictionary<ulong, Forwarded> _writesAfterReads = [];
     private long? _leaderChangedMicros;
     private Wait _wait;
     private bool _mayGoAtOnce;
     private long _plainUntilMicros;
-    private ulong _lastSent;
+    private long _lastWriteMicros;
     private Window _small;
     private Window _large;
     private int _turn;
     private int _retriesInFlight;
-    private Peer? _piecesTo;
     private bool _wasOpening;
 
     private enum Wait : byte
@@ -57,7 +58,10 @@ internal sealed class ForwardLane(PartitionId partition, SeededRandom random, Ra
     public PartitionId Partition => partition;
 
     /// <summary>The numbers of the writes.</summary>
-    public ForwarderSession Session { get; } = new(random);
+    public ForwarderSession Session { get; } = session;
+
+    /// <summary>Which requests may pass which.</summary>
+    public LaneOrder Order { get; } = new(session);
 
     /// <summary>How many requests are in flight that retries and requests to another leader wait for.</summary>
     public int InFlight { get; private set; }
@@ -144,28 +148,6 @@ internal sealed class ForwardLane(PartitionId partition, SeededRandom random, Ra
         return InFlight > 0 && (hasLeftTarget || (_returned.Count > 0 && nowMicros - ReturnedSinceMicros >= drainMicros));
     }
 
-    /// <summary>The <see cref="Request.Follows"/> of a request that is being sent.</summary>
-    public ulong? NumberToFollow(Forwarded request)
-    {
-        if (request.Kind == ForwardKind.InSession && request.Session == Session.Id)
-        {
-            // A new leader never sees the writes that its predecessor has answered, so it must not wait for their numbers.
-            bool isNext = request.Sequence == _lastSent + 1;
-            _lastSent = request.Sequence;
-            return isNext ? null : Session.OpenBefore(request.Sequence);
-        }
-
-        if (request is not { Kind: ForwardKind.Plain, Line: not null })
-        {
-            return null;
-        }
-
-        // If the leader sends back the plain write before it, it must send back this one too.
-        ulong inherited = request.EarlierWrite is { Kind: ForwardKind.Plain, IsInFlight: true } earlier ? earlier.Follows : 0;
-        (ulong session, ulong sequence) = request.Predecessor;
-        return request.Follows = session == Session.Id && Session.IsOpen(sequence) ? sequence : inherited;
-    }
-
     /// <summary>Notes a write in the lane's session that directly follows a read of its client.</summary>
     public void AddWriteAfterRead(Forwarded write) => _writesAfterReads[write.Sequence] = write;
 
@@ -178,12 +160,18 @@ internal sealed class ForwardLane(PartitionId partition, SeededRandom random, Ra
         _writesAfterReads.GetValueOrDefault(number.Sequence) is { } write && write.Session == number.Session ? write : null;
 
     /// <summary>
-    /// Decides whether a request is sent in pieces. Later requests must not pass a large one, so they take the same way until it has left.
+    /// Whether the next write starts a session. One that may have expired is replaced first. Otherwise a quick write could find that out
+    /// while a slow one is in flight, and the retry of the slow one would have an unknown outcome.
     /// </summary>
-    public bool SendsInPieces(Forwarded forwarded, Peer to)
+    public bool StartsSession(long nowMicros)
     {
-        _piecesTo = forwarded.NeedsPieces ? to : _piecesTo is { UnsentPieces: > 0 } ? _piecesTo : null;
-        return _piecesTo == to;
+        if (nowMicros - _lastWriteMicros > MaxIdleMicros && Session.IsBegun && Session.LowestOpen > Session.Last)
+        {
+            Session.Renew();
+            _wasOpening = false;
+        }
+
+        return Session.Last == 0;
     }
 
     /// <summary>
@@ -278,8 +266,8 @@ internal sealed class ForwardLane(PartitionId partition, SeededRandom random, Ra
         }
 
         RemoveWriteAfterRead(forwarded);
-        forwarded.Session = Session.Id;
-        forwarded.Sequence = Session.Take();
+        Order.Number(forwarded);
+        _lastWriteMicros = nowMicros;
         return true;
     }
 
@@ -326,11 +314,11 @@ internal sealed class ForwardLane(PartitionId partition, SeededRandom random, Ra
     }
 
     /// <summary>A write is answered for good.</summary>
-    public void Close(Forwarded forwarded, bool wasApplied)
+    public void Close(Forwarded forwarded, bool wasApplied, int payloadBytes = 0)
     {
         if (forwarded is { Kind: ForwardKind.InSession, Sequence: > 0 })
         {
-            Session.Close(forwarded.Session, forwarded.Sequence, wasApplied);
+            Session.Close(forwarded.Session, forwarded.Sequence, wasApplied, payloadBytes);
         }
     }
 
@@ -373,7 +361,7 @@ internal sealed class ForwardLane(PartitionId partition, SeededRandom random, Ra
         if (IsResult(reply))
         {
             // Also a fault: had an earlier attempt been applied, its result would have been repeated.
-            Close(forwarded, wasApplied: true);
+            Close(forwarded, wasApplied: true, reply.Payload.Length);
             return ForwardVerdict.Answer;
         }
 

@@ -1,16 +1,11 @@
-using System.Runtime.CompilerServices;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Requests;
-using Holdfast.Runtime.Peers;
 
 namespace Holdfast.Runtime.Data.Routing;
 
 /// <summary>A forwarded request without a final reply: in flight, waiting for a retry, or parked. Instances are reused.</summary>
 internal sealed class Forwarded
 {
-    /// <summary>More than forwarding adds to a request.</summary>
-    private const int ExtensionBytes = 256;
-
     /// <summary>The request.</summary>
     public PendingRequest Request { get; private set; }
 
@@ -52,6 +47,9 @@ internal sealed class Forwarded
 
     /// <summary>The number of the last write in the node's session that its client had sent before it.</summary>
     public (ulong Session, ulong Sequence) Predecessor { get; set; }
+
+    /// <summary>Its place in a branch of <see cref="LaneOrder"/>; null for any other request.</summary>
+    public (LaneOrder.Branch Branch, LinkedListNode<Forwarded> Node)? InBranch { get; set; }
 
     /// <summary>The number that a plain write's last attempt named as the one before it; zero for none.</summary>
     public ulong Follows { get; set; }
@@ -121,12 +119,8 @@ internal sealed class Forwarded
     /// </summary>
     public long LeaderBudgetBytes { get; set; }
 
-    /// <summary>Whether it is too large for an ordinary frame.</summary>
-    public bool NeedsPieces
-    {
-        [MethodImpl(MethodImplOptions.AggressiveInlining)]
-        get => IsLargeStep || FrameBuilder.NeedsPieces(Request.Length + ExtensionBytes);
-    }
+    /// <summary>Whether it is too large for an ordinary frame. Set for each attempt.</summary>
+    public bool NeedsPieces { get; set; }
 
     /// <summary>Whether it can be sent again although an earlier attempt may be executed.</summary>
     public bool IsRepeatable => Kind is ForwardKind.Read or ForwardKind.InSession;
@@ -144,7 +138,7 @@ internal sealed class Forwarded
     {
         Request = default;
         (Kind, IsLargeStep, Predecessor, Follows, LastRetryInOrder) = (default, false, default, 0, null);
-        (RefusedRetry, Refusal) = (null, null);
+        (RefusedRetry, Refusal, InBranch) = (null, null, null);
         (Order, AttemptId, Retry, SentMicros, AppliedMicros, Frame, Session, Sequence) = (0, 0, 0, 0, null, 0, 0, 0);
         (MayBeApplied, IsOvertaken, ParkedReply, Line, Earlier, Later) = (false, false, null, null, null, null);
     }

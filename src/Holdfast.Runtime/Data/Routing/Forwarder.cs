@@ -197,7 +197,8 @@ internal sealed partial class Forwarder(
             Array.Resize(ref _lanes, Math.Max((int)partition.Value + 1, table.Ranges?.Partitions ?? 0));
         }
 
-        return _lanes[partition.Value] ??= new ForwardLane(partition, random, clock, options.LargeRequestBytes);
+        return _lanes[partition.Value] ??= new ForwardLane(
+            partition, new ForwarderSession(random, () => systemGroup.FeatureLevel), clock, options.LargeRequestBytes);
     }
 
     /// <inheritdoc/>
@@ -349,6 +350,7 @@ internal sealed partial class Forwarder(
     /// <summary>The client has the request's final reply. The object must not be used afterwards.</summary>
     private void Complete(Forwarded forwarded, WriteEffect effect, Revision revision = default)
     {
+        forwarded.Lane.Order.Remove(forwarded);
         if (forwarded.Line is not null)
         {
             if (forwarded is { IsWrite: true, Earlier: not null })
@@ -388,12 +390,14 @@ internal sealed partial class Forwarder(
     private bool TrySend(Forwarded forwarded, NodeId to, bool isOrdered = false)
     {
         Peer? peer = peers.Find(to);
+        forwarded.NeedsPieces = forwarded.IsLargeStep || forwarded.Request.Length > options.MaxWholeRequestBytes;
         if (peer is { TakesRequests: false } || (peer is null && to != options.Self) || !forwarded.Lane.TryNumber(forwarded, _nowMicros))
         {
             return false;
         }
 
-        bool isInPieces = peer is not null && forwarded.Lane.SendsInPieces(forwarded, peer);
+        forwarded.Lane.Order.BeforeSend(forwarded);
+        bool isInPieces = peer is not null && LaneOrder.SendsInPieces(forwarded, peer);
         if (isInPieces || forwarded.Request.Length >= LargeBytes)
         {
             // It gets a frame of its own.
@@ -470,7 +474,7 @@ internal sealed partial class Forwarder(
             MarkAsRetry(request);
         }
 
-        ulong? follows = forwarded.Lane.NumberToFollow(forwarded);
+        ulong? follows = forwarded.Lane.Order.NumberToFollow(forwarded);
         if (forwarded.Refusal is not null)
         {
             Request fence = WriteFence.For(request.Operation, session, table.KeyIn(forwarded.Lane.Partition));

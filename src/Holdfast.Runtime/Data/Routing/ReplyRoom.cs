@@ -21,7 +21,7 @@ internal sealed class ReplyRoom(EngineOptions options, RoutingTable table)
     /// </summary>
     public bool Admits(EngineSession session, PartitionReplica replica, in Request write, out ReplyEstimate estimate)
     {
-        estimate = _isPaced ? replica.WriteReplies.Estimate(write) : default;
+        estimate = _isPaced ? replica.ReplyEstimates.Estimate(write) : default;
 
         // These would fail instead of waiting, or keep their locks meanwhile. They still count.
         if (estimate.Bytes == 0 || session.IsOfTransactions || (session.IsForwarder && write is { IsInOrder: false, Follows: null })
@@ -48,5 +48,5 @@ internal sealed class ReplyRoom(EngineOptions options, RoutingTable table)
 
     // A leader without a quorum steps down, so its writes don't stop those of other partitions for long.
     private long CountBytes() =>
-        table.LocalReplicas.Sum(static replica => replica.IsLeader ? replica.WriteReplies.BytesIn(replica.Raft.Term) : 0);
+        table.LocalReplicas.Sum(static replica => replica.IsLeader ? replica.ReplyEstimates.BytesIn(replica.Raft.Term) : 0);
 }

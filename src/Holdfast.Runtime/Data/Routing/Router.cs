@@ -224,7 +224,7 @@ internal sealed class Router : IRequestRouter
     {
         _toDeliver = Math.Clamp(Postponed.UndeliveredBytes - Postponed.MaxUndeliveredBytes, TurnBytes, MaxTurnBytes);
         _shortToDeliver = Postponed.MaxPassedBytes;
-        Postponed.BeginTurn();
+        Postponed.BeginTurn(_nowMicros);
         Pacers.Resume();
         Scripts.BeginTurn();
         _spreadReads.BeginTurn();
@@ -496,7 +496,7 @@ internal sealed class Router : IRequestRouter
         ForwardKind kind = !request.Operation.IsWrite() ? ForwardKind.Read
             : _options.ForwardsInSessions && request.Session.IsNone && request.Token.IsEmpty ? ForwardKind.InSession
             : ForwardKind.Plain;
-        if (kind == ForwardKind.InSession && Forwarder.LaneOf(partition) is { Session.Last: 0 } lane)
+        if (kind == ForwardKind.InSession && Forwarder.LaneOf(partition) is var lane && lane.StartsSession(_nowMicros))
         {
             _sessionOpener ??= new SessionOpener(this, _table, _availability);
             _sessionOpener.OpenIfLong(pending, request, isSpread, lane, leader, _nowMicros);

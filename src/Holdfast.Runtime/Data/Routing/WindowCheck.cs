@@ -7,7 +7,8 @@ namespace Holdfast.Runtime.Data.Routing;
 /// <summary>
 /// Finds out whether a lane's window is filled by requests that wait at the leader, for example behind a long script (docs/adr/0016).
 /// It sends a write that changes nothing. The leader replies to that after all earlier writes that it has proposed, so any other earlier
-/// request is queued there. A timeout couldn't distinguish those from the writes of a slow disk, which the window must limit.
+/// request is queued there, or behind a request in pieces. A timeout couldn't distinguish those from the writes of a slow disk, which the
+/// window must limit.
 /// </summary>
 internal sealed class WindowCheck(Router router, RoutingTable table) : IReplySink
 {

@@ -1,5 +1,6 @@
 using Holdfast.Api;
 using Holdfast.Keyspace;
+using Holdfast.Runtime.Data.Requests;
 using Holdfast.Runtime.Data.Transactions;
 
 namespace Holdfast.Runtime.Data.Scripting;
@@ -11,16 +12,11 @@ internal sealed class LongScriptLane
 {
     private const ulong Free = 0;
 
-    // A request takes several turns. After a slow slice, such as the copy of a huge value, it gets them before the next slice.
-    private const long SlowSliceMicros = 30_000;
-    private const long MaxRestMicros = 50_000;
-
     private ulong _owner;
     private TransactionAge _ownerAge;
     private HashSet<byte[]>? _ownerKeys;
     private string? _ownerScript;
-    private long _turnMicros;
-    private long _resumeMicros;
+    private TurnRest _rest;
     private bool _isReleased;
     private bool _hasRunSlice;
     private bool _hasStored;
@@ -29,17 +25,12 @@ internal sealed class LongScriptLane
     public bool IsPaused { get; set; }
 
     /// <summary>Whether the next turn has something to do.</summary>
-    public bool HasWork => (IsPaused && !IsResting) || _isReleased || _hasStored;
-
-    private bool IsResting => _turnMicros < _resumeMicros;
+    public bool HasWork => (IsPaused && !_rest.IsResting) || _isReleased || _hasStored;
 
     /// <summary>The lane becomes free only here, so that the oldest waiting round gets it, and not the one after its last owner.</summary>
     public void BeginTurn(long nowMicros)
     {
-        // The engine doesn't sleep while a script is paused, so this is the duration of the last turn.
-        long tookMicros = _hasRunSlice && IsPaused ? nowMicros - _turnMicros : 0;
-        _resumeMicros = tookMicros < SlowSliceMicros ? _resumeMicros : nowMicros + Math.Min(tookMicros / 2, MaxRestMicros);
-        _turnMicros = nowMicros;
+        _rest.BeginTurn(nowMicros, wasBusy: _hasRunSlice && IsPaused);
         (_owner, _isReleased, _hasRunSlice, _hasStored) = (_isReleased ? Free : _owner, false, false, false);
     }
 
@@ -85,7 +76,7 @@ internal sealed class LongScriptLane
     /// <summary>Whether a slice may still run in this turn.</summary>
     public bool TryTakeSlice()
     {
-        bool isAllowed = !_hasRunSlice && !IsResting;
+        bool isAllowed = !_hasRunSlice && !_rest.IsResting;
         _hasRunSlice |= isAllowed;
         return isAllowed;
     }

@@ -89,7 +89,7 @@ internal sealed class ReplicaBudgets(NodeId self, long ownBytes)
         }
 
         // Every replica copies the old value, to keep it for a retry. Calls and batches carry a result limit instead.
-        long oldBytes = (write.Flags & RequestFlags.ReturnOld) == RequestFlags.None ? 0 : replica.WriteReplies.Estimate(write).KnownBytes;
+        long oldBytes = (write.Flags & RequestFlags.ReturnOld) == RequestFlags.None ? 0 : replica.ReplyEstimates.Estimate(write).KnownBytes;
         if ((BytesOf(write) <= MaxWriteBytesOf(_smallest) && oldBytes <= _smallest.Replies.MaxClientBytes)
             || FindSmallest(replica) is not ({ } node, { } budget))
         {

@@ -27,7 +27,7 @@ public sealed class PostponedReadsTests
 
         for (int turn = 0; turn < 20; turn++)
         {
-            _router.Postponed.BeginTurn();
+            _router.Postponed.BeginTurn(nowMicros: 0);
         }
 
         Assert.Equal(order, string.Join(' ', source.Answered));
@@ -44,18 +44,38 @@ public sealed class PostponedReadsTests
         parts.Answer(source, PendingRequest.Of(parts, new Request { Operation = Operation.ReadBatch, Id = 1 }, long.MaxValue));
         parts.Answer(source, PendingRequest.Of(parts, new Request { Operation = Operation.ReadBatch, Id = 2 }, long.MaxValue));
 
-        _router.Postponed.BeginTurn();
+        _router.Postponed.BeginTurn(nowMicros: 0);
         client.Answer(source, PendingRequest.Of(client, new Request { Operation = Operation.Get, Key = "key"u8, Id = 3 }, long.MaxValue));
-        _router.Postponed.BeginTurn();
+        _router.Postponed.BeginTurn(nowMicros: 0);
         Assert.Equal([1, 3], source.Answered);
 
         // The parts need no input to continue.
         while (_router.Postponed.WaitForTurn)
         {
-            _router.Postponed.BeginTurn();
+            _router.Postponed.BeginTurn(nowMicros: 0);
         }
 
         Assert.Equal([1, 3, 2], source.Answered);
+    }
+
+    [Theory]
+    [InlineData(10_000, 0)]
+    [InlineData(60_000, 30_000)]
+    [InlineData(400_000, 50_000)]
+    public void Long_reads_rest_after_a_slow_turn(long turnMicros, long restMicros)
+    {
+        var session = new EngineSession(_router, new RecordingSink(), isForwarder: true);
+        var source = new Source(60 << 20);
+        session.Answer(source, PendingRequest.Of(session, new Request { Operation = Operation.Get, Key = "k"u8, Id = 1 }, long.MaxValue));
+        session.Answer(source, PendingRequest.Of(session, new Request { Operation = Operation.Get, Key = "k"u8, Id = 2 }, long.MaxValue));
+
+        long nowMicros = turnMicros - 1_000;
+        while (source.Answered.Count < 2 && nowMicros < 1_000_000)
+        {
+            _router.Postponed.BeginTurn(nowMicros += 1_000);
+        }
+
+        Assert.Equal(turnMicros + restMicros, nowMicros);
     }
 
     /// <summary>Each read uses up a turn, or only each part.</summary>

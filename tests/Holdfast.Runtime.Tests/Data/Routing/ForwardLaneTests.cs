@@ -14,7 +14,8 @@ public class ForwardLaneTests
 
     private static readonly NodeId Self = new(0);
     private static readonly NodeId Leader = new(1);
-    private readonly ForwardLane _lane = new(new PartitionId(3), new SeededRandom(1), new RaftClock(), Large);
+    private readonly ForwardLane _lane =
+        new(new PartitionId(3), new ForwarderSession(new SeededRandom(1), () => 0), new RaftClock(), Large);
 
     [Fact]
     public void While_the_first_write_is_not_answered_others_wait()
@@ -254,12 +255,12 @@ public class ForwardLaneTests
     {
         Begin();
         Forwarded[] writes = [Sent(), Sent(), Sent(), Sent()];
-        Array.ForEach(writes, write => _lane.NumberToFollow(write));
+        Array.ForEach(writes, write => _lane.Order.NumberToFollow(write));
         Judge(writes[1], FaultCode.None);
 
-        Assert.Equal(0UL, _lane.NumberToFollow(writes[0]));
-        Assert.Equal(writes[0].Sequence, _lane.NumberToFollow(writes[2]));
-        Assert.Null(_lane.NumberToFollow(writes[3]));
+        Assert.Equal(0UL, _lane.Order.NumberToFollow(writes[0]));
+        Assert.Equal(writes[0].Sequence, _lane.Order.NumberToFollow(writes[2]));
+        Assert.Null(_lane.Order.NumberToFollow(writes[3]));
     }
 
     private void Begin()

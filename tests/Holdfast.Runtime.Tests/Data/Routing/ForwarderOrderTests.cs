@@ -78,6 +78,36 @@ public class ForwarderOrderTests
         Assert.False(_order.IsTurnOf(write, Second));
     }
 
+    [Fact]
+    public void A_write_that_was_passed_counts_only_once_it_has_arrived()
+    {
+        Assert.True(Takes(1, 1, First));
+        Assert.True(Takes(5, 1, First, follows: 1));
+        Assert.True(Takes(6, 1, First));
+        Assert.False(Takes(3, 1, First, follows: 2));
+        Assert.False(_order.IsTurnOf(new Request { Token = "t"u8, Follows = 2 }, First));
+
+        Assert.True(Takes(3, 1, First, follows: 1));
+        Assert.False(Takes(7, 1, First, follows: 2));
+        Assert.False(Takes(7, 1, First, follows: 4));
+        Assert.True(Takes(7, 1, First, follows: 3));
+        Assert.True(Takes(2, 1, First, follows: 1));
+        Assert.True(Takes(8, 1, First, follows: 2));
+    }
+
+    [Fact]
+    public void A_rewind_into_a_gap_leaves_its_earlier_numbers_missing()
+    {
+        Assert.True(Takes(1, 1, First));
+        Assert.True(Takes(5, 1, First, follows: 1));
+
+        _order.RewindTo(new SessionNumber(7, 4, 1));
+
+        Assert.False(Takes(6, 1, First));
+        Assert.False(Takes(4, 1, First, follows: 2));
+        Assert.True(Takes(4, 1, First, follows: 1));
+    }
+
     private static Request InOrder(SessionNumber number) => new() { Session = number, IsInOrder = true };
 
     private bool Takes(ulong sequence, ulong lowestOpen, Term term, ulong? follows = null)

@@ -6,7 +6,10 @@ namespace Holdfast.Runtime.Tests.Data.Routing;
 
 public class ForwarderSessionTests
 {
-    private readonly ForwarderSession _session = new(new SeededRandom(1));
+    private readonly ForwarderSession _session;
+    private uint _level = FeatureLevels.Pieces - 1;
+
+    public ForwarderSessionTests() => _session = new(new SeededRandom(1), () => _level);
 
     [Fact]
     public void The_second_number_is_taken_once_the_first_write_was_applied()
@@ -85,6 +88,59 @@ public class ForwarderSessionTests
         _session.Take();
         _session.Close(old, sequence, wasApplied: true);
         Assert.Equal((1UL, false), (_session.LowestOpen, _session.IsBegun));
+    }
+
+    [Theory]
+    [InlineData(0, 500_000, 550_000)]
+    [InlineData(200, 25_000, 30_000)]
+    [InlineData(100_000, ForwarderSession.MaxOpen - 1, ForwarderSession.MaxOpen)]
+    public void Writes_pass_a_slow_one_until_their_results_fill_the_limit(int payloadBytes, int least, int most)
+    {
+        _level = FeatureLevels.Pieces;
+        Begin();
+        ulong slow = _session.Take();
+        for (int round = 0; round < 3; round++)
+        {
+            int passed = 0;
+            for (; _session.CanTake && passed <= most; passed++)
+            {
+                _session.Close(_session.Id, _session.Take(), wasApplied: true, payloadBytes);
+            }
+
+            Assert.InRange(passed, least, most);
+            Assert.Equal((slow, false), (_session.LowestOpen, _session.HasRoom));
+            _session.Close(_session.Id, slow, wasApplied: true);
+            Assert.True(_session.HasRoom);
+            slow = _session.Take();
+        }
+    }
+
+    [Fact]
+    public void Open_numbers_match_a_plain_set_whatever_the_order_of_replies()
+    {
+        _level = FeatureLevels.Pieces;
+        Begin();
+        var random = new SeededRandom(2);
+        List<(ulong Sequence, bool IsPassable)> open = [];
+        for (int step = 0; step < 200_000; step++)
+        {
+            if (open.Count == 0 || random.Chance(step / 20_000 % 2 == 0 ? 0.505 : 0.49))
+            {
+                bool isPassable = random.Chance(0.3);
+                ulong before = open.FindLast(static number => !number.IsPassable).Sequence;
+                open.Add((_session.Take(isPassable), isPassable));
+                Assert.Equal(before, _session.OpenBefore(_session.Last));
+            }
+            else
+            {
+                int index = random.Chance(0.9) ? open.Count - 1 : random.Next(open.Count);
+                _session.Close(_session.Id, open[index].Sequence, wasApplied: true);
+                Assert.False(_session.IsOpen(open[index].Sequence));
+                open.RemoveAt(index);
+            }
+
+            Assert.Equal(open.Count == 0 ? _session.Last + 1 : open[0].Sequence, _session.LowestOpen);
+        }
     }
 
     private void Begin() => _session.Close(_session.Id, _session.Take(), wasApplied: true);

@@ -65,18 +65,34 @@ public sealed class ReadBacklogTests : IDisposable
         Assert.Equal([_value, "old", "", "new"], sink.Replies.OrderBy(static reply => reply.Id).Select(static reply => reply.Payload));
     }
 
-    private void StartReaders(uint node)
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_short_read_of_a_large_hash_passes_reads_of_the_whole_hash(bool isForwarded)
+    {
+        uint node = isForwarded ? Follower : _leader;
+        string[] fields = [.. Enumerable.Range(0, 128).SelectMany(i => new[] { $"{i}", _value[..(ValueBytes / 128)] })];
+        Assert.True(Call(node, Fakes.Requests.Call(1, Function.HSet, ["hash", "small", "short", .. fields])).IsDone);
+        StartReaders(node, Fakes.Requests.Call(1, Function.HVals, ["hash"]));
+
+        Assert.Contains("short", Call(node, Fakes.Requests.Call(1, Function.HGet, ["hash", "small"])).Payload, StringComparison.Ordinal);
+
+        Assert.InRange(_largeReplies, 1, Readers / 2);
+        _cluster.Until(() => _largeReplies == Readers);
+    }
+
+    private void StartReaders(uint node, byte[]? read = null)
     {
         for (int i = 0; i < Readers; i++)
         {
             var sink = new RecordingSink();
             sink.Then = reply =>
             {
-                Assert.Equal(ValueBytes, reply.Payload.Length);
+                Assert.InRange(reply.Payload.Length, ValueBytes, ValueBytes + (read is null ? 0 : 1_000));
                 _largeReplies++;
                 sink.Replies.Clear();
             };
-            _cluster[node].Engine.Open(sink).Submit(Fakes.Requests.Get(1, "large"));
+            _cluster[node].Engine.Open(sink).Submit(read ?? Fakes.Requests.Get(1, "large"));
         }
 
         _cluster.Until(() => _largeReplies > 0);

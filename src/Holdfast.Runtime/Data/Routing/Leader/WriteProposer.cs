@@ -133,7 +133,7 @@ internal sealed class WriteProposer(RequestPathSetup setup, ReplyRoom replyRoom,
         if (result == ProposeResult.Accepted)
         {
             replica.Copying.Add(id.Index, replica.Machine.EstimateCopying(request));
-            replica.WriteReplies.Add(id, reply);
+            replica.ReplyEstimates.Add(id, reply);
             int forwardedBytes = request.IsInOrder && !isApplied ? EntryBytesOf(write) : 0;
             replica.Forwarded.Add(id.Index, forwardedBytes, Room.IsLarge(forwardedBytes));
             setup.Admission.Proposed(request);

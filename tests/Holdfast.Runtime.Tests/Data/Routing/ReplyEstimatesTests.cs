@@ -7,7 +7,7 @@ using Holdfast.Runtime.Tests.Fakes;
 namespace Holdfast.Runtime.Tests.Data.Routing;
 
 /// <summary>Small writes with large replies, on nodes that have 256 KiB for replies.</summary>
-public sealed class WriteRepliesTests : IDisposable
+public sealed class ReplyEstimatesTests : IDisposable
 {
     private const int Writes = 12;
     private const int ValueBytes = 100_000;
@@ -17,7 +17,7 @@ public sealed class WriteRepliesTests : IDisposable
     private readonly TestCluster _cluster =
         TestCluster.Formed(nodes: 3, partitions: 1, static options => options with { Budget = new BufferBudget(1 << 20) });
 
-    public WriteRepliesTests() =>
+    public ReplyEstimatesTests() =>
         _cluster.Until(() => _cluster.Nodes.All(static node => node.Engine.BuildView().FeatureLevel?.Active == FeatureLevels.Newest));
 
     public void Dispose() => _cluster.Dispose();

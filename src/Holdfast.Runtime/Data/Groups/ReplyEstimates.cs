@@ -9,21 +9,21 @@ using Holdfast.Runtime.Data.Transactions;
 
 namespace Holdfast.Runtime.Data.Groups;
 
-/// <summary>The expected size of a write's reply.</summary>
+/// <summary>The expected size of a reply.</summary>
 /// <param name="KnownBytes">The strings that it returns.</param>
 /// <param name="GuessedBytes">The results of its calls.</param>
 /// <param name="Kind">Identifies calls with similar results; zero if it has no call on large data.</param>
 internal readonly record struct ReplyEstimate(long KnownBytes, long GuessedBytes, int Kind)
 {
     /// <summary>Zero if the reply is small.</summary>
-    public long Bytes => KnownBytes + GuessedBytes >= WriteReplies.LargeBytes ? KnownBytes + GuessedBytes : 0;
+    public long Bytes => KnownBytes + GuessedBytes >= ReplyEstimates.LargeBytes ? KnownBytes + GuessedBytes : 0;
 }
 
 /// <summary>
-/// Estimates the replies of a partition's writes in flight. A reply to a write can't be dropped and computed again, so it has to fit
-/// before the write is proposed. A call is expected to return about as much as the last calls of its kind, and at first all of its keys.
+/// Estimates a partition's replies, and counts those of its writes in flight. A write's reply can't be dropped and computed again, so it
+/// has to fit before the write is proposed. A write is expected to return as much as the last ones of its kind, and at first all its keys.
 /// </summary>
-internal sealed class WriteReplies(PartitionMachine machine)
+internal sealed class ReplyEstimates(PartitionMachine machine)
 {
     /// <summary>Smaller replies are not counted.</summary>
     public const int LargeBytes = 16 << 10;
@@ -58,16 +58,23 @@ internal sealed class WriteReplies(PartitionMachine machine)
             : estimate;
     }
 
-    /// <summary>Whether a read names only a few keys, which hold little data.</summary>
-    public bool IsShortRead(in Request read) => read.Value.Length <= MaxDecodedBytes && read.Cut.IsNone && read.Operation switch
+    /// <summary>As <see cref="Requests.IReadSource.KindOfShortRead"/>: the read must name a few keys with small elements.</summary>
+    public int? KindOfShortRead(in Request read)
     {
-        Operation.Get => Measure(read).Bytes == 0,
-        // Random picks can repeat elements, and SORT reads keys that it doesn't name.
-        Operation.Query => CallBody.TryRead(read.Value, out CallBody call) && !call.Function.IsOnSpace()
-            && !call.Function.Signature().Seeded && MeasureOnKeys(call).Bytes == 0 && !machine.MayTakeLong(read),
-        Operation.ReadBatch => AreShortReads(read.Value) && MeasureAll(read.Value).Bytes == 0,
-        _ => false,
-    };
+        if (!IsSimpleRead(read))
+        {
+            return null;
+        }
+
+        ReplyEstimate estimate = read.Operation switch
+        {
+            Operation.ReadBatch => MeasureAll(read.Value),
+            Operation.Query when CallBody.TryRead(read.Value, out CallBody call) => MeasureOnKeys(call),
+            _ => Measure(read),
+        };
+        int elementScale = (byte)Math.Abs(estimate.Kind);
+        return estimate.KnownBytes < LargeBytes && elementScale < ScaleOf(LargeBytes) ? estimate.Kind : null;
+    }
 
     /// <summary>Adds a write that was proposed.</summary>
     public void Add(EntryId entry, in ReplyEstimate estimate)
@@ -114,9 +121,19 @@ internal sealed class WriteReplies(PartitionMachine machine)
     private static ReplyEstimate OfCall(Function function, long dataBytes, int shape) =>
         dataBytes < LargeBytes ? default : new(0, dataBytes, ((int)function << 16) | (ScaleOf(dataBytes) << 8) | shape);
 
-    private bool AreShortReads(ReadOnlySpan<byte> reads)
+    private bool IsSimpleRead(in Request read) => read.Value.Length <= MaxDecodedBytes && read.Cut.IsNone && read.Operation switch
     {
-        while (Request.TryRead(reads, out Request read, out int consumed) == OperationStatus.Done && IsShortRead(read))
+        Operation.Get => true,
+        // Random picks can repeat elements, and SORT reads keys that it doesn't name.
+        Operation.Query => CallBody.TryRead(read.Value, out CallBody call) && !call.Function.IsOnSpace()
+            && !call.Function.Signature().Seeded && !machine.MayTakeLong(read),
+        Operation.ReadBatch => AreSimpleReads(read.Value),
+        _ => false,
+    };
+
+    private bool AreSimpleReads(ReadOnlySpan<byte> reads)
+    {
+        while (Request.TryRead(reads, out Request read, out int consumed) == OperationStatus.Done && IsSimpleRead(read))
         {
             reads = reads[consumed..];
         }
