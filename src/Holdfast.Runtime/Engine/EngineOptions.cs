@@ -65,8 +65,12 @@ public sealed record EngineOptions
     /// <summary>The size of those pieces. Other writes wait behind the few that are in flight.</summary>
     public int PieceBytes { get; init; } = 256 << 10;
 
-    /// <summary>A longer request is forwarded in pieces. A frame also needs room for its header, and for what forwarding adds.</summary>
-    public int MaxWholeRequestBytes { get; init; } = ITransport.MaxFrameBytes - Wire.Frames.PeerFrame.HeaderBytes - 256;
+    /// <summary>A longer request or reply travels between nodes in pieces. That costs a copy, but other frames can pass it.</summary>
+    public int MaxWholeBytes { get; init; } = 17 << 20;
+
+    /// <summary>Nodes of older versions can't receive pieces, and have no requests or replies that exceed a frame.</summary>
+    internal int MaxWholeBytesAt(uint featureLevel) =>
+        featureLevel >= FeatureLevels.Pieces ? MaxWholeBytes : ITransport.MaxFrameBytes - Wire.Frames.PeerFrame.HeaderBytes;
 
     /// <summary>The most memory that keyspaces may take before keys are evicted or writes are refused, in bytes; zero is no bound.</summary>
     public long MaxMemoryBytes { get; init; }

@@ -135,7 +135,7 @@ internal sealed class Peer
     public long LastBacklog { get; set; }
 
     /// <summary>Whether a large request may be added to what waits to be sent. Where there is no connection, it is known at once that it wasn't.</summary>
-    public bool HasRoomForRequests => QueuedBytes < Math.Min(RequestsBytes, _transport.PeerBytes);
+    public bool HasRoomForRequests => QueuedBytes < Math.Min(RequestsBytes, _transport.PeerBytes) && UnsentPieces < _transport.PeerBytes;
 
     /// <summary>The bytes that wait on the connection of messages and snapshots; the largest number if there is none.</summary>
     public long UnsentBulkBytes => _transport.Unsent(Handle, TransportLane.Bulk);

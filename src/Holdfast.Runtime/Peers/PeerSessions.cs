@@ -4,7 +4,7 @@ using Holdfast.Runtime.Data.Requests;
 namespace Holdfast.Runtime.Peers;
 
 /// <summary>The sessions in which the requests that other nodes and proxies forward are executed: one per sender.</summary>
-internal sealed class PeerSessions(IRequestRouter router)
+internal sealed class PeerSessions(IRequestRouter router, Func<int> maxWholeBytes)
 {
     private readonly Dictionary<NodeId, (Peer Sender, EngineSession Session)> _sessions = [];
 
@@ -13,7 +13,7 @@ internal sealed class PeerSessions(IRequestRouter router)
     {
         if (!_sessions.TryGetValue(peer.Id, out (Peer Sender, EngineSession Session) known))
         {
-            var sink = new PeerReplySink(peer);
+            var sink = new PeerReplySink(peer, maxWholeBytes);
             known = (peer, new EngineSession(router, sink, isForwarder: true) { IsCounted = isProxy, QueuedBytes = sink.CountQueuedBytes });
             _sessions.Add(peer.Id, known);
         }

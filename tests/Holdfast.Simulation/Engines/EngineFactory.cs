@@ -85,7 +85,7 @@ public sealed class EngineFactory : ISimNodeFactory
 
         if (environment.Bug == PlantedBug.None && environment.Random.Chance(0.3))
         {
-            options = options with { MaxWholeRequestBytes = environment.Random.Next(50, 150) };
+            options = options with { MaxWholeBytes = environment.Random.Next(50, 150) };
         }
 
         return new EngineNode(environment, Configure(options), SegmentBytes);

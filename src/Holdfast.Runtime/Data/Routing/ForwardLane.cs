@@ -338,7 +338,7 @@ internal sealed class ForwardLane(PartitionId partition, ForwarderSession sessio
     {
         long bytes = forwarded.Request.Length;
         long weight = forwarded.LeaderBudgetBytes == 0 ? bytes : bytes * BudgetDivisor * LocalInFlightBytes / forwarded.LeaderBudgetBytes;
-        return forwarded.NeedsPieces ? 0 : Math.Min(Math.Min(bytes, weight), LocalInFlightBytes / 2);
+        return bytes > ITransport.MaxFrameBytes ? 0 : Math.Min(Math.Min(bytes, weight), LocalInFlightBytes / 2);
     }
 
     private ref Window WindowOf(long requestBytes) => ref requestBytes >= largeBytes ? ref _large : ref _small;

@@ -119,7 +119,7 @@ internal sealed class Forwarded
     /// </summary>
     public long LeaderBudgetBytes { get; set; }
 
-    /// <summary>Whether it is too large for an ordinary frame. Set for each attempt.</summary>
+    /// <summary>Whether it is too large to be sent as one frame. Set for each attempt.</summary>
     public bool NeedsPieces { get; set; }
 
     /// <summary>Whether it can be sent again although an earlier attempt may be executed.</summary>

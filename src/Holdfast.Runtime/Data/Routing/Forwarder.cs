@@ -390,7 +390,7 @@ internal sealed partial class Forwarder(
     private bool TrySend(Forwarded forwarded, NodeId to, bool isOrdered = false)
     {
         Peer? peer = peers.Find(to);
-        forwarded.NeedsPieces = forwarded.IsLargeStep || forwarded.Request.Length > options.MaxWholeRequestBytes;
+        forwarded.NeedsPieces = forwarded.IsLargeStep || forwarded.Request.Length > options.MaxWholeBytesAt(systemGroup.FeatureLevel);
         if (peer is { TakesRequests: false } || (peer is null && to != options.Self) || !forwarded.Lane.TryNumber(forwarded, _nowMicros))
         {
             return false;

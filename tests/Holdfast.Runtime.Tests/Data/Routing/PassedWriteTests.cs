@@ -10,7 +10,7 @@ public sealed class PassedWriteTests : IDisposable
     private static readonly string Large = new('v', 200_000);
 
     private readonly TestCluster _cluster =
-        TestCluster.Formed(nodes: 3, partitions: 1, static options => options with { MaxWholeRequestBytes = 100_000 });
+        TestCluster.Formed(nodes: 3, partitions: 1, static options => options with { MaxWholeBytes = 100_000 });
 
     private readonly RecordingSink _sink = new();
     private readonly IRequestSession _client;
