@@ -21,7 +21,7 @@ public class OperationTests
             Operation.Put, Operation.Append, Operation.Delete, Operation.Increment, Operation.Clear, Operation.Flush, Operation.Expire,
             Operation.Batch, Operation.Copy, Operation.Rename, Operation.Call,
             Operation.Prepare, Operation.Decide, Operation.Finish, Operation.Resolve, Operation.Cut, Operation.RaiseRevision,
-            Operation.Script, Operation.Effects, Operation.MarkAbsent, Operation.Listing,
+            Operation.Script, Operation.Effects, Operation.MarkAbsent, Operation.Listing, Operation.ReleaseResults,
         ];
         Assert.Equal(writes, Enum.GetValues<Operation>().Where(operation => operation.IsWrite()));
     }

@@ -259,6 +259,9 @@ public enum Operation : byte
 
     /// <summary>Between nodes: the leader reports which of the keys in <see cref="Request.Value"/> are held by slow requests.</summary>
     FindBlocked = 56,
+
+    /// <summary>Between nodes: frees the results that the <see cref="SessionRelease"/> in <see cref="Request.Value"/> closes.</summary>
+    ReleaseResults = 57,
 }
 
 /// <summary>How an operation is to be done. The numbers are on the wire: never change or reuse one.</summary>

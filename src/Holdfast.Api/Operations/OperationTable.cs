@@ -92,6 +92,10 @@ public static class OperationTable
             Command = "ft.search", Access = KeyAccess.Read, IsAdmin = true, Refuses = ~RequestFlags.None, Level = FeatureLevels.Indexes,
         },
         OfDrafts("find-blocked"),
+        new("release-results", OperationPlace.Request, KeyUse.None)
+        {
+            IsAdmin = true, IsWrite = true, Refuses = ~RequestFlags.None, Level = FeatureLevels.Pieces,
+        },
     }];
 
     private static OperationRow OfScripts(string name, OperationPlace place, KeyUse keys) =>

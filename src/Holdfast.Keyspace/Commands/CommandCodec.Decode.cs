@@ -162,7 +162,7 @@ public static partial class CommandCodec
         bool known = inBatch
             ? BatchOperations.MayHold(command.Kind)
             : command.Kind is (>= CommandKind.Put and <= CommandKind.Batch) or (>= CommandKind.Touch and <= CommandKind.Evict)
-                or CommandKind.MarkAbsent or CommandKind.ValueLimit;
+                or CommandKind.MarkAbsent or CommandKind.ValueLimit or CommandKind.ReleaseResults;
         if (!known)
         {
             return CommandError.UnknownKind;
@@ -170,7 +170,8 @@ public static partial class CommandCodec
 
         bool isBare = command.Kind is CommandKind.Level or CommandKind.Compare or CommandKind.Evict or CommandKind.ValueLimit;
         CommandFlags blocks = inBatch || isBare ? CommandFlags.None
-            : command.Kind is CommandKind.Advance or CommandKind.Prepare or CommandKind.Finish or CommandKind.Resolve ? CommandFlags.HasStamp
+            : command.Kind is CommandKind.Advance or CommandKind.Prepare or CommandKind.Finish or CommandKind.Resolve
+                or CommandKind.ReleaseResults ? CommandFlags.HasStamp
             : CommandFlags.HasStamp | OriginFlags;
         blocks |= !inBatch && command.TakesResultLimit ? CommandFlags.HasResultLimit : CommandFlags.None;
         blocks |= !inBatch && command.RunsCalls ? CommandFlags.HasStart : CommandFlags.None;
@@ -274,6 +275,9 @@ public static partial class CommandCodec
             case CommandKind.Effects:
                 command.Value = reader.Bytes((uint)reader.Remaining);
                 return validatesContent ? EffectsRunner.Validate(command.Value) : CommandError.None;
+            case CommandKind.ReleaseResults:
+                command.Value = reader.Bytes((uint)reader.Remaining);
+                return SessionRelease.IsValid(command.Value) ? CommandError.None : CommandError.OutOfRange;
             case CommandKind.Listing:
                 command.Value = reader.Bytes((uint)reader.Remaining);
                 return ListingQuery.TryRead(command.Value, out _) ? CommandError.None : CommandError.OutOfRange;

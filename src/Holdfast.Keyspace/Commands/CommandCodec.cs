@@ -59,6 +59,7 @@ public enum CommandError
 /// skip       revision u64
 /// evict      u32+bytes: for each key slot u16, revision u64, key u16+bytes
 /// mark absent   slot u16, key u16+bytes
+/// release    body                                            see Api.SessionRelease; it may have block 8
 ///
 /// get        slot u16, key u16+bytes
 /// measure    slot u16, key u16+bytes
@@ -100,7 +101,8 @@ public static partial class CommandCodec
         CommandKind.Evict => sizeof(uint) + command.Value.Length,
         CommandKind.Batch => sizeof(byte) + StoredBatch.SizeOfCount(command.Limit) + sizeof(uint) + command.Value.Length,
         CommandKind.Call => command.Value.Length + command.Slots.Length,
-        (>= CommandKind.Prepare and <= CommandKind.Resolve) or CommandKind.Effects or CommandKind.Listing => command.Value.Length,
+        (>= CommandKind.Prepare and <= CommandKind.Resolve) or CommandKind.Effects or CommandKind.Listing or CommandKind.ReleaseResults =>
+            command.Value.Length,
         CommandKind.Get or CommandKind.Measure or CommandKind.MarkAbsent => sizeof(ushort) + SizeOfKey(command.Key),
         CommandKind.Copy or CommandKind.Rename => (2 * sizeof(ushort)) + SizeOfKey(command.Key) + SizeOfKey(command.End),
         _ => throw Invariant.Unreachable("a command is of a known kind"),
@@ -159,6 +161,7 @@ public static partial class CommandCodec
                 writer.Bytes(command.Slots);
                 break;
             case (>= CommandKind.Prepare and <= CommandKind.Resolve) or CommandKind.Effects or CommandKind.Listing:
+            case CommandKind.ReleaseResults:
                 writer.Bytes(command.Value);
                 break;
             default:

@@ -88,6 +88,10 @@ internal sealed class CommandRunner(
             case CommandKind.Compare:
                 result.Revision = before;
                 break;
+            case CommandKind.ReleaseResults:
+                ReleasedResults.Apply(sessions, command.Value, clock.TimeMs);
+                result.Revision = before;
+                break;
             case CommandKind.Level:
                 RaiseLevel(command.Limit);
                 result.Revision = before;

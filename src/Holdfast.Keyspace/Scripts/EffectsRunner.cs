@@ -140,7 +140,7 @@ public sealed class EffectsRunner
         }
     }
 
-    private static bool IsExpired(in SessionCall call) => call.IsLive ? call.Sequence < call.LowestKept : call.Sequence > 1;
+    private static bool IsExpired(in SessionCall call) => call.IsLive ? call.IsClosed : call.Sequence > 1;
 
     private SessionCall Find(SessionNumber number) =>
         _sessions.Find(CommandOrigin.OfSession(number.Session, number.Sequence, number.LowestOpen), _store.Clock.TimeMs);

@@ -1,3 +1,5 @@
+using Holdfast.Api;
+
 namespace Holdfast.Keyspace;
 
 /// <summary>
@@ -16,6 +18,8 @@ internal static class ResultBlock
 
     /// <summary>The longest result in a block: most have a revision, a length and flags alone.</summary>
     public const int MaxResultSize = 64;
+
+    public const int MaxSize = Numbers * (EntryHeadSize + MaxResultSize);
 
     public static ulong FirstOf(ulong sequence) => sequence & ~(ulong)(Numbers - 1);
 
@@ -38,6 +42,22 @@ internal static class ResultBlock
 
         result = default;
         return false;
+    }
+
+    /// <summary>Copies the entries that a release leaves open, and returns their size.</summary>
+    public static int CopyOpen(ReadOnlySpan<byte> block, ulong first, SessionRelease release, Span<byte> output)
+    {
+        int written = 0;
+        for (int at = 0; at < block.Length; at += EntryHeadSize + block[at + 1])
+        {
+            if (!release.Closes(first + block[at]))
+            {
+                block.Slice(at, EntryHeadSize + block[at + 1]).CopyTo(output[written..]);
+                written += EntryHeadSize + block[at + 1];
+            }
+        }
+
+        return written;
     }
 
     public static bool IsWellFormed(ReadOnlySpan<byte> block)

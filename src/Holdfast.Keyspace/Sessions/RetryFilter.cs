@@ -34,7 +34,7 @@ internal sealed class RetryFilter(SessionTable sessions, RecordStore store, Comm
         if (origin.Kind == CommandOriginKind.Session)
         {
             SessionCall call = sessions.Find(origin, untilMs);
-            return call.IsLive && (call.IsKept || call.Sequence < call.LowestKept);
+            return call.IsLive && (call.IsKept || call.IsClosed);
         }
 
         Span<byte> key = stackalloc byte[SessionKey.MaxTokenSize];
@@ -49,7 +49,7 @@ internal sealed class RetryFilter(SessionTable sessions, RecordStore store, Comm
         {
             result.Status = ApplyStatus.SessionUnknown;
         }
-        else if (call.Sequence < call.LowestKept)
+        else if (call.IsClosed)
         {
             result.Status = ApplyStatus.SequenceClosed;
         }

@@ -19,7 +19,7 @@ internal record struct SessionHead
     /// </summary>
     public Revision Birth;
 
-    /// <summary>The highest number with a kept result; 0 for none.</summary>
+    /// <summary>The highest number that has a kept result or is covered by a release; 0 for none.</summary>
     public ulong Highest;
 
     /// <summary>No block or result can be freed before the lowest open number is above this.</summary>

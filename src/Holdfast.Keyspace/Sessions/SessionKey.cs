@@ -10,6 +10,7 @@ namespace Holdfast.Keyspace;
 /// session  1 u8, id u64 big-endian
 /// block    1 u8, id u64 big-endian, first number u64 big-endian
 /// result   1 u8, id u64 big-endian, first number of its block u64 big-endian, place in the block u8
+/// release  1 u8, id u64 big-endian, nine bytes of 255
 /// token    2 u8, token
 /// transaction  3 u8, id u64 u64 big-endian
 /// absence mark  4 u8, hash of the absent key u64 big-endian
@@ -57,6 +58,13 @@ internal static class SessionKey
         WriteSession(key, id);
         BinaryPrimitives.WriteUInt64BigEndian(key[SessionSize..], ResultBlock.FirstOf(sequence));
         key[BlockSize] = ResultBlock.PlaceOf(sequence);
+    }
+
+    /// <summary>Writes the key of a session's last release. It is as long as a result's, and sorts after all of them.</summary>
+    public static void WriteRelease(Span<byte> key, ulong id)
+    {
+        WriteSession(key, id);
+        key[SessionSize..ResultSize].Fill(byte.MaxValue);
     }
 
     public static void WriteSession(Span<byte> key, ulong id)
@@ -114,6 +122,9 @@ internal static class SessionKey
     public static bool IsResult(ReadOnlySpan<byte> key) =>
         key.Length == ResultSize && IsBlock(key[..BlockSize]) && key[BlockSize] < ResultBlock.Numbers;
 
+    public static bool IsRelease(ReadOnlySpan<byte> key) =>
+        key.Length == ResultSize && key[0] == SessionMark && !key[SessionSize..].ContainsAnyExcept(byte.MaxValue);
+
     public static bool IsToken(ReadOnlySpan<byte> key) => key.Length is > 1 and <= MaxTokenSize && key[0] == TokenMark;
 
     /// <summary>Whether a well-formed key is of a session or what it keeps; then <see cref="IdOf"/> gives its id.</summary>
@@ -125,5 +136,6 @@ internal static class SessionKey
     public static ulong LastNumberOf(ReadOnlySpan<byte> key) =>
         key.Length == BlockSize ? ResultBlock.LastOf(FirstOf(key)) : FirstOf(key) | key[BlockSize];
 
-    private static ulong FirstOf(ReadOnlySpan<byte> key) => BinaryPrimitives.ReadUInt64BigEndian(key[SessionSize..]);
+    /// <summary>The first number of the block that a block or result belongs to.</summary>
+    public static ulong FirstOf(ReadOnlySpan<byte> key) => BinaryPrimitives.ReadUInt64BigEndian(key[SessionSize..]);
 }

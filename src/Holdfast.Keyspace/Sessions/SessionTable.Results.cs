@@ -129,7 +129,8 @@ internal sealed partial class SessionTable
         return 0;
     }
 
-    private Record NextOfSession(ReadOnlySpan<byte> sessionKey, ReadOnlySpan<byte> key)
+    /// <summary>The record of a session that follows a key, if there is one.</summary>
+    public Record NextOfSession(ReadOnlySpan<byte> sessionKey, ReadOnlySpan<byte> key)
     {
         Record next = State.Seek(key, exclusive: true).Current;
         return !next.IsNone && next.Key.StartsWith(sessionKey) ? next : Record.None;

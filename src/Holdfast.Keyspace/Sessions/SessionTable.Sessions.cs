@@ -27,9 +27,11 @@ internal sealed partial class SessionTable
         }
 
         // What comes in its turn is not looked for.
-        if (call.IsLive && call.Sequence >= call.LowestKept && call.Sequence <= call.Head.Highest)
+        call.IsClosed = call.Sequence < call.LowestKept;
+        if (call.IsLive && !call.IsClosed && call.Sequence <= call.Head.Highest)
         {
             FindResult(ref call);
+            call.IsClosed = !call.IsKept && ReleasedResults.IsClosed(this, call);
         }
 
         return call;
@@ -38,8 +40,7 @@ internal sealed partial class SessionTable
     /// <summary>Decides whether a command that has no kept result may be carried out.</summary>
     public ApplyStatus Admit(in SessionCall call, bool addsResult, long payloadBytes, bool mayFree = true)
     {
-        ulong maxOpen = FeatureLevel < FeatureLevels.Pieces ? MaxOpen : MaxOpenWithPieces;
-        if (call.Sequence - Math.Max(call.LowestKept, call.LowestOpen) >= maxOpen)
+        if (FeatureLevel < FeatureLevels.Pieces && call.Sequence - Math.Max(call.LowestKept, call.LowestOpen) >= MaxOpen)
         {
             return ApplyStatus.SessionsFull;
         }
@@ -59,7 +60,7 @@ internal sealed partial class SessionTable
     }
 
     /// <summary>Keeps a session alive and moves its lowest open number on; begins it when it is not there.</summary>
-    public void Touch(in SessionCall call, ulong timeMs) => Renew(call, timeMs, highest: 0, firstToFree: ulong.MaxValue);
+    public void Touch(in SessionCall call, ulong timeMs, ulong highest = 0) => Renew(call, timeMs, highest, firstToFree: ulong.MaxValue);
 
     /// <summary>As <see cref="Touch"/>, and keeps the result of a command that was carried out.</summary>
     public void Keep(in SessionCall call, ulong timeMs, in ApplyResult result, ReadOnlySpan<byte> batchResults)
@@ -178,6 +179,9 @@ internal ref struct SessionCall(ref RecentSession recent)
     /// <summary>What the session's record says, zeros if there is none; and whether its life goes on.</summary>
     public SessionHead Head;
     public bool IsLive;
+
+    /// <summary>Whether the session's node no longer waits for this number, so that the command must not be executed.</summary>
+    public bool IsClosed;
 
     /// <summary>Whether the command has a kept result, and that.</summary>
     public bool IsKept;

@@ -33,11 +33,8 @@ internal sealed partial class SessionTable(RecordTable state, Revision changes)
     /// <summary>How much longer a session may live, so that its deadline is not set anew by each command.</summary>
     public const ulong SlackMs = 60_000;
 
-    /// <summary>How far a command's number may be above the lowest open one: so many results may be open.</summary>
+    /// <summary>Below <see cref="FeatureLevels.Pieces"/>, how far a command's number may be above the lowest open one.</summary>
     public const ulong MaxOpen = 10_000;
-
-    /// <summary>Replaces <see cref="MaxOpen"/> from <see cref="FeatureLevels.Pieces"/> on, so that more writes pass a slow one.</summary>
-    public const ulong MaxOpenWithPieces = 2_000_000;
 
     /// <summary>How many blocks and results, and about how many of their bytes, one command of a session frees at most.</summary>
     public const int MaxFreed = 16;
@@ -148,6 +145,7 @@ internal sealed partial class SessionTable(RecordTable state, Revision changes)
             && (SessionKey.IsSession(key) ? record.HasDeadline && record.ValueLength == SessionHead.Size && SessionHead.Read(record.Value).LowestOpen > 0
                 : SessionKey.IsBlock(key) ? !record.HasDeadline && ResultBlock.IsWellFormed(record.Value)
                 : SessionKey.IsResult(key) ? !record.HasDeadline && KeptResult.TryRead(record.Value, ref result, out _)
+                : SessionKey.IsRelease(key) ? !record.HasDeadline && Api.SessionRelease.IsValid(record.Value)
                 : SessionKey.IsTransaction(key) ? TransactionNote.TryRead(record, out _)
                 : SessionKey.IsAbsence(key) ? record.HasDeadline && record.ValueLength == sizeof(ulong)
                 : SessionKey.IsPiece(key) ? !record.HasDeadline && record.ValueLength > 0

@@ -30,7 +30,7 @@ internal static class RoundResults
             {
                 SessionCall call = sessions.Find(OriginOf(number), timeMs);
                 ulong lowest = lowestOpen.GetValueOrDefault(number.Session, call.LowestKept);
-                if ((!call.IsLive && call.Sequence > 1) || call.Sequence < lowest || call.IsKept
+                if ((!call.IsLive && call.Sequence > 1) || call.Sequence < lowest || call.IsClosed || call.IsKept
                     || !seen.Add((number.Session, number.Sequence))
                     || sessions.Admit(call, addsResult: true, bytes) != ApplyStatus.Applied)
                 {

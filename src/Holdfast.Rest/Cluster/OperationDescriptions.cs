@@ -33,6 +33,7 @@ internal static class OperationDescriptions
         Operation.Draft => "use a large key for a script or command on another node",
         Operation.Reserve => "reserve keys for a script or command on another node",
         Operation.FindBlocked => "find the keys that slow requests hold",
+        Operation.ReleaseResults => "free the results of forwarded writes",
         Operation.Search => "query an index (FT.SEARCH)",
         Operation.Probe => "look for lost requests of another node",
         Operation.Prepare => "transaction: lock the keys",

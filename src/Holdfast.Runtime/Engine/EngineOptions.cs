@@ -68,6 +68,9 @@ public sealed record EngineOptions
     /// <summary>A longer request or reply travels between nodes in pieces. That costs a copy, but other frames can pass it.</summary>
     public int MaxWholeBytes { get; init; } = 17 << 20;
 
+    /// <summary>Once the results of the writes that have passed a slow forwarded one take this much, the partition may free them.</summary>
+    public int ReleaseBytes { get; init; } = 1 << 20;
+
     /// <summary>Nodes of older versions can't receive pieces, and have no requests or replies that exceed a frame.</summary>
     internal int MaxWholeBytesAt(uint featureLevel) =>
         featureLevel >= FeatureLevels.Pieces ? MaxWholeBytes : ITransport.MaxFrameBytes - Wire.Frames.PeerFrame.HeaderBytes;

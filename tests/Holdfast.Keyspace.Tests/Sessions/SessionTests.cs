@@ -223,13 +223,12 @@ public sealed class SessionTests : IDisposable
     }
 
     [Fact]
-    public void With_pieces_a_number_may_be_two_million_above_the_lowest_open_one()
+    public void With_pieces_a_number_may_be_at_any_distance_from_the_lowest_open_one()
     {
         ApplyResult result = default;
         _keyspace.Apply(Command.Level(FeatureLevels.Pieces), ref result);
         Apply(Put("k"), 1);
-        Assert.Equal(ApplyStatus.Applied, Apply(Put("k"), 2_000_000).Outcome.Status);
-        Assert.Equal(ApplyStatus.SessionsFull, Apply(Put("k"), 2_000_001).Outcome.Status);
+        Assert.Equal(ApplyStatus.Applied, Apply(Put("k"), 1UL << 40).Outcome.Status);
     }
 
     [Fact]

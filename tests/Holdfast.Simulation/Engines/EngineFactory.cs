@@ -88,6 +88,11 @@ public sealed class EngineFactory : ISimNodeFactory
             options = options with { MaxWholeBytes = environment.Random.Next(50, 150) };
         }
 
+        if (environment.Bug == PlantedBug.None && environment.Random.Chance(0.5))
+        {
+            options = options with { ReleaseBytes = environment.Random.Next(1, 200) };
+        }
+
         return new EngineNode(environment, Configure(options), SegmentBytes);
     }
 

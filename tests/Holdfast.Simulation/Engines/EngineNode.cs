@@ -260,7 +260,9 @@ public sealed class EngineNode : ISimNode
         TransactionId finishes = isStep && kind == CommandKind.Finish ? step.Id : default;
         level = step.Is(TransactionFlags.HomePrepared) ? FeatureLevels.PreparedHome : level;
         level = step.Members.IsEmpty ? level : FeatureLevels.MergedRounds;
-        level = found.Kind == EntryKind.Piece || kind == CommandKind.ValueLimit ? FeatureLevels.Pieces : level;
+        level = found.Kind == EntryKind.Piece || kind is CommandKind.ValueLimit or CommandKind.ReleaseResults
+            ? FeatureLevels.Pieces
+            : level;
         uint checksum = Crc32C.Compute(found.Data.Span, (uint)found.Kind);
         entry = new EntryFacts(found.Id.Term, checksum, level, kind == CommandKind.Decide, finishes, MergedRounds.CountMembers(step));
         return true;

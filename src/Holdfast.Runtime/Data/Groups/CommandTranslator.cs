@@ -225,6 +225,7 @@ internal sealed class CommandTranslator(PlantedBugs bugs)
         Operation.Clear => Command.Clear(request.Key, request.Value, ClearLimitOf(request), request.Revision),
         Operation.Flush => request.Argument > 0 ? Command.Flush((int)request.Argument - 1) : Command.Flush(),
         Operation.RaiseRevision => Command.Skip(request.Revision),
+        Operation.ReleaseResults => Command.ReleaseResults(request.Value),
         Operation.Listing => Command.Listing(request.Value),
         Operation.Get => Command.Get(slot, request.Key),
         Operation.Measure when request.Argument == (long)UseMeasure.Touch => Command.Measure(slot, request.Key, _touchFlags),

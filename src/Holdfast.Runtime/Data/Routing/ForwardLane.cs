@@ -22,6 +22,9 @@ internal sealed class ForwardLane(PartitionId partition, ForwarderSession sessio
     /// </summary>
     private const int LocalInFlightBytes = 1 << 20;
 
+    /// <summary>Even a queued request counts as this many bytes, so that one node's requests can't exhaust the leader's limit.</summary>
+    private const int MinWindowBytes = 32;
+
     /// <summary>How long what came back waits for the answers to the rest before that is sent again too: it may be lost.</summary>
     private const long LocalDrainMicros = 200_000;
 
@@ -87,7 +90,7 @@ internal sealed class ForwardLane(PartitionId partition, ForwarderSession sessio
     /// <summary>Whether a write is in flight that was sent while a read of its client had no reply yet.</summary>
     public bool HasWritesAfterReads => _writesAfterReads.Count > 0;
 
-    /// <summary>Whether the lane is on the list of those that may go on.</summary>
+    /// <summary>Whether the lane is on the list of those that may resume, or have results to release.</summary>
     public bool IsListed { get; set; }
 
     /// <summary>Whether so many bytes are in flight that requests held back by a window can't resume.</summary>
@@ -338,7 +341,7 @@ internal sealed class ForwardLane(PartitionId partition, ForwarderSession sessio
     {
         long bytes = forwarded.Request.Length;
         long weight = forwarded.LeaderBudgetBytes == 0 ? bytes : bytes * BudgetDivisor * LocalInFlightBytes / forwarded.LeaderBudgetBytes;
-        return bytes > ITransport.MaxFrameBytes ? 0 : Math.Min(Math.Min(bytes, weight), LocalInFlightBytes / 2);
+        return bytes > ITransport.MaxFrameBytes ? 0 : Math.Clamp(Math.Min(bytes, weight), MinWindowBytes, LocalInFlightBytes / 2);
     }
 
     private ref Window WindowOf(long requestBytes) => ref requestBytes >= largeBytes ? ref _large : ref _small;

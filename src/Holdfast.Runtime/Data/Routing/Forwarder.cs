@@ -48,6 +48,7 @@ internal sealed partial class Forwarder(
     private readonly List<Forwarded> _taken = [];
     private readonly List<ForwardLane> _mayGoOn = [];
     private readonly Stack<Forwarded> _spare = new();
+    private readonly ResultReleaser _results = new(router);
     private ForwardLane?[] _lanes = [];
     private PipelineGuard? _guard;
     private WindowCheck? _windowCheck;
@@ -164,6 +165,7 @@ internal sealed partial class Forwarder(
             if (lane is not null)
             {
                 CheckWindow(lane);
+                _results.SendIfNeeded(lane, _nowMicros);
             }
         }
     }
@@ -198,7 +200,7 @@ internal sealed partial class Forwarder(
         }
 
         return _lanes[partition.Value] ??= new ForwardLane(
-            partition, new ForwarderSession(random, () => systemGroup.FeatureLevel), clock, options.LargeRequestBytes);
+            partition, new(random, () => systemGroup.FeatureLevel, options.ReleaseBytes), clock, options.LargeRequestBytes);
     }
 
     /// <inheritdoc/>
@@ -567,7 +569,7 @@ internal sealed partial class Forwarder(
 
     private void List(ForwardLane lane)
     {
-        if (!lane.IsListed && lane.MayGoOn)
+        if (!lane.IsListed && (lane.MayGoOn || lane.Session.NeedsRelease))
         {
             lane.IsListed = true;
             _mayGoOn.Add(lane);
@@ -579,6 +581,7 @@ internal sealed partial class Forwarder(
         for (int i = 0; i < _mayGoOn.Count; i++)
         {
             _mayGoOn[i].IsListed = false;
+            _results.SendIfNeeded(_mayGoOn[i], _nowMicros);
             if (_mayGoOn[i].MayGoOn)
             {
                 router.Release(_mayGoOn[i].Partition);

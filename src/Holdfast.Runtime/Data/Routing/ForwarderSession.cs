@@ -1,4 +1,5 @@
 using System.Numerics;
+using System.Runtime.InteropServices;
 using Holdfast.Api;
 using Holdfast.Primitives;
 
@@ -9,28 +10,22 @@ namespace Holdfast.Runtime.Data.Routing;
 /// </summary>
 /// <param name="random">Gives each session its id.</param>
 /// <param name="featureLevel">Returns the cluster's feature level.</param>
-internal sealed class ForwarderSession(SeededRandom random, Func<uint> featureLevel)
+/// <param name="releaseBytes">How many bytes of results may pass an open number before the partition is notified.</param>
+internal sealed class ForwarderSession(SeededRandom random, Func<uint> featureLevel, int releaseBytes)
 {
-    /// <summary>How many writes may be open at once. A partition of any version keeps 10,000 results for a session.</summary>
+    /// <summary>Below <see cref="FeatureLevels.Pieces"/>, a partition keeps only 10,000 results from the lowest open number on.</summary>
     public const int MaxOpen = 8192;
 
-    /// <summary>
-    /// The partition keeps all results after the lowest open number. Writes pass a slow one until their results take this much, which
-    /// is an eighth of the partition's session table.
-    /// </summary>
-    public const int MaxKeptBytes = 8 << 20;
-
-    /// <summary>The estimated size of a result without a payload. It limits the numbers in use to well below two million.</summary>
-    public const int ResultBytes = 16;
-
-    // A result with a payload may get a record of its own.
+    // The estimated sizes of a stored result without a payload, and of the record that one with a payload may get.
+    private const int ResultBytes = 16;
     private const int RecordBytes = 96;
-    private const int BlockNumbers = 64;
 
-    // A ring that covers the numbers from the lowest open one on. Its length is a power of two.
-    private Block[] _blocks = new Block[2];
-    private int _openCount;
-    private long _keptBytes;
+    private const int BlockNumbers = SessionRelease.BlockNumbers;
+
+    // In ascending order. Blocks without open numbers are removed whenever the list has doubled.
+    private readonly List<Block> _blocks = [];
+    private int _compactAtCount;
+    private long _passedBytes;
 
     /// <summary>The session; never zero.</summary>
     public ulong Id { get; private set; } = NewId(random);
@@ -45,25 +40,27 @@ internal sealed class ForwarderSession(SeededRandom random, Func<uint> featureLe
     public bool IsBegun { get; private set; }
 
     /// <summary>Whether a number can be taken: the second one only once the partition knows the session.</summary>
-    public bool CanTake => IsBegun ? IsBelow(MaxOpen, MaxKeptBytes) : Last == 0;
+    public bool CanTake => IsBegun ? IsBelow(MaxOpen) : Last == 0;
 
     /// <summary>Whether enough numbers can be taken for the waiting writes to resume.</summary>
-    public bool HasRoom => IsBegun ? IsBelow((MaxOpen / 2) + 1, MaxKeptBytes - (MaxOpen * ResultBytes)) : Last == 0;
+    public bool HasRoom => IsBegun ? IsBelow((MaxOpen / 2) + 1) : Last == 0;
+
+    /// <summary>Whether the partition keeps enough closed results above the lowest open number to be worth a release.</summary>
+    public bool NeedsRelease => _passedBytes >= releaseBytes && featureLevel() >= FeatureLevels.Pieces;
 
     /// <summary>Takes the next number; <see cref="CanTake"/> must hold.</summary>
     /// <param name="isPassable">Whether <see cref="OpenBefore"/> skips the number, so that later writes don't wait for it.</param>
     public ulong Take(bool isPassable = false)
     {
         Invariant.Require(CanTake, "a number is taken only when there is room for its answer");
-        if (((Last + 1) / BlockNumbers) - (LowestOpen / BlockNumbers) == (ulong)_blocks.Length)
+        if (++Last == 1 || Last % BlockNumbers == 0)
         {
-            Grow();
+            AddBlock(FirstOfBlock(Last));
         }
 
-        ref Block block = ref BlockOf(++Last);
+        ref Block block = ref BlockAt(_blocks.Count - 1);
         block.Open |= Bit(Last);
         block.Passable |= isPassable ? Bit(Last) : 0;
-        _openCount++;
         return Last;
     }
 
@@ -74,18 +71,19 @@ internal sealed class ForwarderSession(SeededRandom random, Func<uint> featureLe
     public SessionNumber NumberOf(ulong id, ulong sequence) => new(id, sequence, id == Id ? LowestOpen : sequence);
 
     /// <summary>Whether a number that was taken is not closed.</summary>
-    public bool IsOpen(ulong sequence) => sequence >= LowestOpen && (BlockOf(sequence).Open & Bit(sequence)) != 0;
+    public bool IsOpen(ulong sequence) => IndexOf(sequence) is >= 0 and int index && (BlockAt(index).Open & Bit(sequence)) != 0;
 
-    /// <summary>The highest open, non-passable number below <paramref name="sequence"/>; zero if there is none.</summary>
+    /// <summary>The highest open, non-passable number below an open one; zero if there is none.</summary>
     public ulong OpenBefore(ulong sequence)
     {
         ulong mask = Bit(sequence) - 1;
-        for (ulong first = FirstOfBlock(sequence); ; first -= BlockNumbers, mask = ulong.MaxValue)
+        for (int index = IndexOf(sequence); ; index--, mask = ulong.MaxValue)
         {
-            ulong open = BlockOf(first).Open & ~BlockOf(first).Passable & mask;
-            if (open != 0 || first <= LowestOpen)
+            Block block = _blocks[index];
+            ulong open = block.Open & ~block.Passable & mask;
+            if (open != 0 || block.First <= LowestOpen)
             {
-                return open == 0 ? 0 : first + (ulong)BitOperations.Log2(open);
+                return open == 0 ? 0 : block.First + (ulong)BitOperations.Log2(open);
             }
         }
     }
@@ -108,25 +106,36 @@ internal sealed class ForwarderSession(SeededRandom random, Func<uint> featureLe
             return;
         }
 
-        Invariant.Require(sequence <= Last && IsOpen(sequence), "a number is closed once, after it was taken");
-        ref Block block = ref BlockOf(sequence);
-        long bytes = payloadBytes == 0 ? ResultBytes : (long)RecordBytes + payloadBytes;
-        block.Open &= ~Bit(sequence);
-        block.KeptBytes += bytes;
-        _keptBytes += bytes;
-        _openCount--;
-        if (sequence == LowestOpen)
+        int index = IndexOf(sequence);
+        Invariant.Require(index >= 0 && (BlockAt(index).Open & Bit(sequence)) != 0, "a number is closed once, after it was taken");
+        BlockAt(index).Open &= ~Bit(sequence);
+        if (sequence != LowestOpen)
         {
-            FindLowestOpen();
+            _passedBytes += payloadBytes == 0 ? ResultBytes : (long)RecordBytes + payloadBytes;
+            return;
         }
+
+        LowestOpen = FindLowestOpen(index);
+        _passedBytes = LowestOpen > Last ? 0 : _passedBytes;
     }
+
+    /// <summary>Encodes the closed numbers as a <see cref="SessionRelease"/>, and counts their results as freed.</summary>
+    public byte[] TakeRelease()
+    {
+        _passedBytes = 0;
+        return SessionRelease.Encode(
+            Id, Last + 1, [.. _blocks.Where(static block => block.Open != 0).Select(static block => (block.First, block.Open))]);
+    }
+
+    /// <summary>The last release may not have been applied, so another is needed unless all numbers are closed by now.</summary>
+    public void OnReleaseFailed() => _passedBytes += IsBegun && LowestOpen <= Last ? releaseBytes : 0;
 
     /// <summary>Goes on with another session: the partition does not know this one, or no more.</summary>
     public void Renew()
     {
         (Id, Last, LowestOpen, IsBegun) = (NewId(random), 0, 1, false);
-        (_openCount, _keptBytes) = (0, 0);
-        Array.Clear(_blocks);
+        _passedBytes = 0;
+        _blocks.Clear();
     }
 
     private static ulong NewId(SeededRandom random)
@@ -144,40 +153,48 @@ internal sealed class ForwarderSession(SeededRandom random, Func<uint> featureLe
 
     private static ulong FirstOfBlock(ulong sequence) => sequence - (sequence % BlockNumbers);
 
-    private ref Block BlockOf(ulong sequence) => ref _blocks[(sequence / BlockNumbers) & (ulong)(_blocks.Length - 1)];
+    private ref Block BlockAt(int index) => ref CollectionsMarshal.AsSpan(_blocks)[index];
 
-    private bool IsBelow(int open, int keptBytes) => Last - LowestOpen + 1 < (ulong)open
-        || (_openCount < open && _keptBytes < keptBytes && featureLevel() >= FeatureLevels.Pieces);
+    // Negative if the number's block was removed.
+    private int IndexOf(ulong sequence) => CollectionsMarshal.AsSpan(_blocks).BinarySearch(new BlockKey(FirstOfBlock(sequence)));
 
-    private void FindLowestOpen()
+    private bool IsBelow(int open) => Last - LowestOpen + 1 < (ulong)open || featureLevel() >= FeatureLevels.Pieces;
+
+    private void AddBlock(ulong first)
     {
-        ulong first = FirstOfBlock(LowestOpen);
-        for (; BlockOf(first).Open == 0 && first < FirstOfBlock(Last + 1); first += BlockNumbers)
+        if (_blocks.Count >= _compactAtCount)
         {
-            _keptBytes -= BlockOf(first).KeptBytes;
-            BlockOf(first) = default;
+            _blocks.RemoveAll(static block => block.Open == 0);
+            _compactAtCount = 2 * _blocks.Count;
         }
 
-        LowestOpen = _openCount == 0 ? Last + 1 : first + (ulong)BitOperations.TrailingZeroCount(BlockOf(first).Open);
+        _blocks.Add(new Block { First = first });
     }
 
-    private void Grow()
+    private ulong FindLowestOpen(int fromIndex)
     {
-        var larger = new Block[2 * _blocks.Length];
-        for (ulong first = FirstOfBlock(LowestOpen); first <= Last; first += BlockNumbers)
+        foreach (ref readonly Block block in CollectionsMarshal.AsSpan(_blocks)[fromIndex..])
         {
-            larger[(first / BlockNumbers) & (ulong)(larger.Length - 1)] = BlockOf(first);
+            if (block.Open != 0)
+            {
+                return block.First + (ulong)BitOperations.TrailingZeroCount(block.Open);
+            }
         }
 
-        _blocks = larger;
+        return Last + 1;
+    }
+
+    private readonly struct BlockKey(ulong first) : IComparable<Block>
+    {
+        public int CompareTo(Block other) => first.CompareTo(other.First);
     }
 
     private struct Block
     {
+        public ulong First { get; init; }
+
         public ulong Open { get; set; }
 
         public ulong Passable { get; set; }
-
-        public long KeptBytes { get; set; }
     }
 }

@@ -105,6 +105,13 @@ internal static class RequestCheck
             return ListingQuery.TryRead(request.Value, out _) ? null : Fault(FaultCode.BadRequest, "the query of a listing is malformed");
         }
 
+        if (request.Operation == Operation.ReleaseResults)
+        {
+            return SessionRelease.IsValid(request.Value) && request.Session.IsNone && request.Token.IsEmpty
+                ? null
+                : Fault(FaultCode.BadRequest, "a release of results is malformed, or has a session or an idempotency key");
+        }
+
         if (request.Operation == Operation.CountRange)
         {
             return CountedKeys.TryRead(request.Value, out _) && request.Key.Length <= Limits.MaxKeyBytes

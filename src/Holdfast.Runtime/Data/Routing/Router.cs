@@ -532,10 +532,11 @@ internal sealed class Router : IRequestRouter
             return false;
         }
 
-        if ((request.IsInOrder || request.Follows is not null) && !session.IsForwarder)
+        if ((request.IsInOrder || request.Follows is not null || request.Operation == Operation.ReleaseResults)
+            && !session.IsForwarder)
         {
             session.Refuse(_options.Self, request.Id, FaultCode.BadRequest, Outcome.NotApplied,
-                "only cluster nodes can set the in-order flag on a request");
+                "only cluster nodes can set the in-order flag on a request, or release results");
             return false;
         }
 

@@ -9,7 +9,7 @@ public class ForwarderSessionTests
     private readonly ForwarderSession _session;
     private uint _level = FeatureLevels.Pieces - 1;
 
-    public ForwarderSessionTests() => _session = new(new SeededRandom(1), () => _level);
+    public ForwarderSessionTests() => _session = new(new SeededRandom(1), () => _level, releaseBytes: 1 << 20);
 
     [Fact]
     public void The_second_number_is_taken_once_the_first_write_was_applied()
@@ -53,7 +53,7 @@ public class ForwarderSessionTests
     }
 
     [Fact]
-    public void So_many_numbers_are_open_at_most()
+    public void Below_the_level_of_releases_the_open_numbers_are_limited()
     {
         Begin();
         for (int i = 0; i < ForwarderSession.MaxOpen; i++)
@@ -91,28 +91,39 @@ public class ForwarderSessionTests
     }
 
     [Theory]
-    [InlineData(0, 500_000, 550_000)]
-    [InlineData(200, 25_000, 30_000)]
-    [InlineData(100_000, ForwarderSession.MaxOpen - 1, ForwarderSession.MaxOpen)]
-    public void Writes_pass_a_slow_one_until_their_results_fill_the_limit(int payloadBytes, int least, int most)
+    [InlineData(0, 65_536)]
+    [InlineData(928, 1_024)]
+    [InlineData(2_000_000, 1)]
+    public void Writes_that_pass_a_slow_one_are_released_whenever_their_results_reach_the_threshold(int payloadBytes, int expected)
     {
         _level = FeatureLevels.Pieces;
         Begin();
         ulong slow = _session.Take();
-        for (int round = 0; round < 3; round++)
+        for (int round = 0; round < 20; round++)
         {
             int passed = 0;
-            for (; _session.CanTake && passed <= most; passed++)
+            for (; !_session.NeedsRelease && passed <= expected; passed++)
             {
                 _session.Close(_session.Id, _session.Take(), wasApplied: true, payloadBytes);
             }
 
-            Assert.InRange(passed, least, most);
-            Assert.Equal((slow, false), (_session.LowestOpen, _session.HasRoom));
-            _session.Close(_session.Id, slow, wasApplied: true);
-            Assert.True(_session.HasRoom);
-            slow = _session.Take();
+            var release = new SessionRelease(_session.TakeRelease());
+            Assert.Equal((expected, false, true), (passed, release.Closes(slow), release.Closes(_session.Last)));
         }
+    }
+
+    [Fact]
+    public void A_failed_release_is_repeated_until_the_slow_write_is_answered()
+    {
+        _level = FeatureLevels.Pieces;
+        Begin();
+        ulong slow = _session.Take();
+        _session.OnReleaseFailed();
+        Assert.True(_session.NeedsRelease);
+
+        _session.Close(_session.Id, slow, wasApplied: true);
+        _session.OnReleaseFailed();
+        Assert.False(_session.NeedsRelease);
     }
 
     [Fact]
@@ -139,8 +150,21 @@ public class ForwarderSessionTests
                 open.RemoveAt(index);
             }
 
+            if (step % 10_000 == 0)
+            {
+                AssertReleaseLeavesOpen(open.Select(static number => number.Sequence));
+            }
+
             Assert.Equal(open.Count == 0 ? _session.Last + 1 : open[0].Sequence, _session.LowestOpen);
         }
+    }
+
+    private void AssertReleaseLeavesOpen(IEnumerable<ulong> open)
+    {
+        byte[] release = _session.TakeRelease();
+        Assert.True(SessionRelease.IsValid(release));
+        IEnumerable<ulong> used = Enumerable.Range(1, (int)_session.Last).Select(static number => (ulong)number);
+        Assert.Equal(open, used.Where(number => !new SessionRelease(release).Closes(number)));
     }
 
     private void Begin() => _session.Close(_session.Id, _session.Take(), wasApplied: true);

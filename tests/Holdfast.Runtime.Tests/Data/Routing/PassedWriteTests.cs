@@ -1,4 +1,6 @@
+using System.Text;
 using Holdfast.Api;
+using Holdfast.Runtime.Data.Groups;
 using Holdfast.Runtime.Data.Routing;
 using Holdfast.Runtime.Tests.Fakes;
 
@@ -66,24 +68,70 @@ public sealed class PassedWriteTests : IDisposable
         AssertPipelineEndsInOrder();
     }
 
-    [Fact]
-    public void More_writes_pass_it_than_can_be_open_at_once()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Any_number_of_writes_pass_it_and_the_partition_frees_their_results(bool leaderCrashes)
     {
         const int Writes = 3 * ForwarderSession.MaxOpen;
         SubmitPipeline();
         var sink = new RecordingSink();
         using IRequestSession busy = _cluster[Follower].Engine.Open(sink);
+        PartitionReplica replica = _cluster[Follower].Engine.Replicas.OfType<PartitionReplica>().Single();
         for (ulong id = 1; id <= Writes; id++)
         {
-            busy.Submit(Fakes.Requests.Put(id, "other", "value"));
-            _cluster.Steps(id % 100 == 0 ? 1 : 0);
+            busy.Submit(Fakes.Requests.Encode(new Request
+            {
+                Id = id,
+                Operation = Operation.Put,
+                Flags = RequestFlags.ReturnOld,
+                Key = "other"u8,
+                Value = Encoding.ASCII.GetBytes($"{id,1000}"),
+            }));
+            if (id % 32 == 0 && id < Writes)
+            {
+                _cluster.Until(() => sink.Replies.Count == (int)id);
+                Assert.InRange(replica.Machine.State.OverheadBytes.Results, 0, 4 << 20);
+            }
         }
 
-        _cluster.Until(() => sink.Replies.Count == Writes);
-
-        Assert.All(sink.Replies, static reply => Assert.True(reply.IsDone));
         Assert.Empty(_sink.Replies);
+        if (leaderCrashes)
+        {
+            // The last writes are replicated, but have no replies yet.
+            _cluster.Steps(2);
+            _cluster.Crash(_leader);
+        }
+
         AssertPipelineEndsInOrder();
+        _cluster.Until(() => sink.Replies.Count == Writes);
+        Assert.All(sink.Replies.Skip(1), static reply => Assert.Equal($"{reply.Id - 1,1000}", reply.Payload));
+    }
+
+    [Fact]
+    public void Other_clients_pass_it_however_many_writes_its_own_client_has_queued_behind_it()
+    {
+        const int Writes = ForwarderSession.MaxOpen + 2_000;
+        _client.Submit(Fakes.Requests.Put(0, "key", Large));
+        for (ulong id = 1; id <= Writes; id++)
+        {
+            _client.Submit(Fakes.Requests.Put(id, "key", "v"));
+        }
+
+        Assert.True(Call(Fakes.Requests.Put(1, "other", "value")).IsDone);
+
+        Assert.Empty(_sink.Replies);
+        _cluster.Network.Bandwidth = static (_, _) => long.MaxValue;
+        _cluster.Until(() => _sink.Replies.Count == Writes + 1);
+        Assert.All(_sink.Replies, static reply => Assert.True(reply.IsDone));
+    }
+
+    [Fact]
+    public void A_client_cannot_release_results()
+    {
+        var release = new Request { Id = 1, Operation = Operation.ReleaseResults, Value = SessionRelease.Encode(session: 1, end: 2, []) };
+
+        Assert.Equal(FaultCode.BadRequest, Call(Fakes.Requests.Encode(release)).Fault);
     }
 
     [Fact]
