@@ -260,7 +260,7 @@ public enum Operation : byte
     /// <summary>Between nodes: the leader reports which of the keys in <see cref="Request.Value"/> are held by slow requests.</summary>
     FindBlocked = 56,
 
-    /// <summary>Between nodes: frees the results that the <see cref="SessionRelease"/> in <see cref="Request.Value"/> closes.</summary>
+    /// <summary>Between nodes: frees the results of the session numbers that <see cref="Request.Value"/> lists as closed.</summary>
     ReleaseResults = 57,
 }
 

@@ -240,7 +240,7 @@ public ref partial struct Command
         return new Command { Kind = kind, Value = body };
     }
 
-    /// <summary>Frees results of a session. The body is a whole <see cref="Api.SessionRelease"/>.</summary>
+    /// <summary>Frees results of a session. The body is a whole <see cref="SessionRelease"/>.</summary>
     public static Command ReleaseResults(ReadOnlySpan<byte> body) => new() { Kind = CommandKind.ReleaseResults, Value = body };
 
     /// <summary>Asks all replicas to compare the states that they have after it.</summary>

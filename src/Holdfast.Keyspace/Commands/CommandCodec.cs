@@ -59,7 +59,7 @@ public enum CommandError
 /// skip       revision u64
 /// evict      u32+bytes: for each key slot u16, revision u64, key u16+bytes
 /// mark absent   slot u16, key u16+bytes
-/// release    body                                            see Api.SessionRelease; it may have block 8
+/// release    body                                            see SessionRelease; it may have block 8
 ///
 /// get        slot u16, key u16+bytes
 /// measure    slot u16, key u16+bytes

@@ -1,5 +1,3 @@
-using Holdfast.Api;
-
 namespace Holdfast.Keyspace;
 
 /// <summary>

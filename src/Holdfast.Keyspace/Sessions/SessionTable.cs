@@ -145,7 +145,7 @@ internal sealed partial class SessionTable(RecordTable state, Revision changes)
             && (SessionKey.IsSession(key) ? record.HasDeadline && record.ValueLength == SessionHead.Size && SessionHead.Read(record.Value).LowestOpen > 0
                 : SessionKey.IsBlock(key) ? !record.HasDeadline && ResultBlock.IsWellFormed(record.Value)
                 : SessionKey.IsResult(key) ? !record.HasDeadline && KeptResult.TryRead(record.Value, ref result, out _)
-                : SessionKey.IsRelease(key) ? !record.HasDeadline && Api.SessionRelease.IsValid(record.Value)
+                : SessionKey.IsRelease(key) ? !record.HasDeadline && SessionRelease.IsValid(record.Value)
                 : SessionKey.IsTransaction(key) ? TransactionNote.TryRead(record, out _)
                 : SessionKey.IsAbsence(key) ? record.HasDeadline && record.ValueLength == sizeof(ulong)
                 : SessionKey.IsPiece(key) ? !record.HasDeadline && record.ValueLength > 0

@@ -1,8 +1,6 @@
 using System.Buffers;
-using Holdfast.Api;
 using Holdfast.Keyspace.Tests.Support;
 using Holdfast.Primitives;
-using Outcome = Holdfast.Keyspace.Tests.Support.Outcome;
 
 namespace Holdfast.Keyspace.Tests.Sessions;
 

@@ -1,6 +1,7 @@
 using System.Numerics;
 using System.Runtime.InteropServices;
 using Holdfast.Api;
+using Holdfast.Keyspace;
 using Holdfast.Primitives;
 
 namespace Holdfast.Runtime.Data.Routing;

@@ -1,4 +1,5 @@
 using Holdfast.Api;
+using Holdfast.Keyspace;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Routing;
 

@@ -1,5 +1,6 @@
 using System.Text;
 using Holdfast.Api;
+using Holdfast.Keyspace;
 using Holdfast.Runtime.Data.Groups;
 using Holdfast.Runtime.Data.Routing;
 using Holdfast.Runtime.Tests.Fakes;

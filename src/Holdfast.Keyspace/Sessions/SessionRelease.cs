@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 using System.Numerics;
 using Holdfast.Primitives;
 
-namespace Holdfast.Api;
+namespace Holdfast.Keyspace;
 
 /// <summary>
 /// The numbers of a session that its node will never send again (docs/adr/0009). All numbers below the end are closed, except for those
@@ -15,7 +15,7 @@ namespace Holdfast.Api;
 public readonly ref struct SessionRelease
 {
     /// <summary>How many numbers a block covers. Its first number is a multiple of this.</summary>
-    public const int BlockNumbers = 64;
+    public const int BlockNumbers = ResultBlock.Numbers;
 
     private const int HeaderBytes = 2 * sizeof(ulong);
     private const int BlockBytes = 2 * sizeof(ulong);
