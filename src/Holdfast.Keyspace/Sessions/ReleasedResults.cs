@@ -6,7 +6,7 @@ namespace Holdfast.Keyspace;
 /// </summary>
 internal static class ReleasedResults
 {
-    /// <summary>Applies <see cref="CommandKind.ReleaseResults"/>. An outdated release, or one of an unknown session, changes nothing.</summary>
+    /// <summary>Applies <see cref="CommandKind.ReleaseResults"/>. It ignores an outdated release, or an unknown session.</summary>
     public static void Apply(SessionTable table, ReadOnlySpan<byte> body, ulong timeMs)
     {
         var release = new SessionRelease(body);

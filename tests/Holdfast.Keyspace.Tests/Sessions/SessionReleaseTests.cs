@@ -155,7 +155,8 @@ public sealed class SessionReleaseTests : IDisposable
         {
             _releases.Add((_last + 1, [.. _open]));
             (ulong end, ulong[] open) = _releases[Math.Max(0, _releases.Count - 1 - random.Next(3))];
-            _released.UnionWith(Enumerable.Range((int)_lowestOpen, (int)(end - Math.Min(end, _lowestOpen))).Select(n => (ulong)n).Except(open));
+            IEnumerable<int> covered = Enumerable.Range((int)_lowestOpen, (int)(end - Math.Min(end, _lowestOpen)));
+            _released.UnionWith(covered.Select(static number => (ulong)number).Except(open));
             byte[] command = Release(end, open);
             Outcome.Apply(test._keyspace, command);
             return command;
