@@ -151,6 +151,7 @@ public sealed class RoleTests : IAccessClock, IAccessLog
         raise-revision: admin
         read-batch: admin
         read-index: reader writer admin
+        release-results: admin
         rename: writer admin
         renew: writer admin
         reserve: admin
