@@ -286,6 +286,20 @@ public class ForwardLaneTests
         return write;
     }
 
+    [Fact]
+    public void Queued_requests_fill_the_window_even_at_a_leader_with_a_huge_budget()
+    {
+        int queued = 0;
+        for (; queued < 200_000 && !_lane.HoldsBack(Leader, Self, bytes: 100); queued++)
+        {
+            Forwarded write = New();
+            Enter(write, Leader);
+            Assert.True(_lane.TryCountAsQueued(write, leaderBudgetBytes: 64L << 30));
+        }
+
+        Assert.Equal(32_768, queued);
+    }
+
     private void Enter(Forwarded forwarded, NodeId to)
     {
         forwarded.To = to;
