@@ -90,7 +90,7 @@ public enum CommandKind : byte
     /// <summary>Lists or counts keys (<see cref="Redis.ListingQuery"/>), and locks their range. Only in the batch of a prepare.</summary>
     Listing = 29,
 
-    /// <summary>Frees the results that an <see cref="SessionRelease"/> closes. Never in a batch.</summary>
+    /// <summary>Frees the results that a <see cref="SessionRelease"/> closes. Never in a batch.</summary>
     ReleaseResults = 30,
 }
 
