@@ -100,7 +100,10 @@ class Run:
                     connection.socket.settimeout(None)
                     sessions[connection.socket.fileno()] = _Session(connection.socket, with_waitaof(client) if prompter else client)
                     poll.register(connection.socket, select.EPOLLIN)
-                return self._loop(poll, sessions, prompter)
+                elapsed = self._loop(poll, sessions, prompter)
+            for connection in connections:
+                connection.drain()
+            return elapsed
         finally:
             for connection in filter(None, [*connections, prompter]):
                 connection.close()

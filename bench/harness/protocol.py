@@ -1,5 +1,6 @@
 """A small RESP client."""
 
+import contextlib
 import itertools
 import re
 import socket
@@ -7,6 +8,8 @@ from collections.abc import Iterable
 from typing import Any
 
 Argument = bytes | str | int
+
+TIMEOUT_SECONDS = 120
 
 
 class BenchmarkError(Exception):
@@ -44,7 +47,7 @@ class Connection:
     """A blocking connection, for setting up and checking data."""
 
     def __init__(self, port: int) -> None:
-        self.socket = socket.create_connection(("127.0.0.1", port), timeout=120)
+        self.socket = socket.create_connection(("127.0.0.1", port), timeout=TIMEOUT_SECONDS)
         self.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         self._input = self.socket.makefile("rb")
 
@@ -72,6 +75,14 @@ class Connection:
         if kind == b"*":
             return None if int(rest) < 0 else [self.read() for _ in range(int(rest))]
         return int(rest) if kind == b":" else rest
+
+    def drain(self) -> None:
+        """Waits until the server has dropped the connection. Until then, a blocking pop in flight could take the next run's work."""
+        self.socket.settimeout(TIMEOUT_SECONDS)
+        self.socket.shutdown(socket.SHUT_WR)
+        with contextlib.suppress(ConnectionResetError):
+            while self.socket.recv(65536):
+                pass
 
     def close(self) -> None:
         self._input.close()

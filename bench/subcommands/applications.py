@@ -2,6 +2,7 @@
 
 import argparse
 import statistics
+import sys
 
 from harness import tables
 from harness.compare import CPU, ENTRIES, RATE, SYNCS, Comparison, Result
@@ -21,7 +22,14 @@ def add_options(parser: argparse.ArgumentParser) -> None:
 
 def measure(comparison: Comparison, servers: list[Server], kind: type[Workload]) -> list[float]:
     workloads = {server: kind(server) for server in servers}
-    ratios = comparison.print_row(kind.name, lambda server, seconds: Result(*workloads[server].run(seconds)), kind.__doc__ or "")
+
+    def send(server: Server, seconds: float) -> Result:
+        try:
+            return Result(*workloads[server].run(seconds))
+        except (BenchmarkError, OSError) as error:
+            raise BenchmarkError(f"{server.name}: {error}") from error
+
+    ratios = comparison.print_row(kind.name, send, kind.__doc__ or "")
     for workload in workloads.values():
         workload.finish()
     return ratios
@@ -49,11 +57,12 @@ def run(options: argparse.Namespace) -> None:
             try:
                 ratios[kind.name] = measure(comparison, servers, kind)
             except (BenchmarkError, OSError) as error:
-                failures.append(f"{kind.name} failed: {error}")
+                print(f"bench/run: {kind.name} failed: {error}", file=sys.stderr)
+                failures.append(kind.name)
                 for server in servers:
                     server.retry(server.connect)
         if failures:
-            raise BenchmarkError("\n".join(failures))
+            raise BenchmarkError(f"these workloads failed: {', '.join(failures)}")
         if len(ratios) > 1:
             ratios.pop(commands.Set.name, None)
         for number, other in enumerate(servers[1:]):
