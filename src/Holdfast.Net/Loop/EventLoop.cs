@@ -56,6 +56,9 @@ public sealed partial class EventLoop : IDisposable
     /// <summary>Monotonic time in microseconds, read when an iteration begins, and again before its task runs.</summary>
     public long NowMicros { get; private set; }
 
+    /// <summary>The number of the current iteration.</summary>
+    public long Iteration { get; private set; }
+
     /// <summary>Whether the caller is on the loop's thread. Any thread may ask.</summary>
     public bool IsLoopThread => Volatile.Read(ref _thread) == Environment.CurrentManagedThreadId;
 
@@ -183,6 +186,7 @@ public sealed partial class EventLoop : IDisposable
 
     private void Iterate()
     {
+        Iteration++;
         DispatchAll(Wait());
         LargeReads.Run();
         RedeliverResumed();

@@ -190,7 +190,7 @@ internal sealed class BlockingPop(AwaitedPop pop, bool isOverPartitions, User us
         }
 
         (call.Id, call.Argument) = (IdOf(PopPart), isGuarded ? GuardedPop.Mark : 0);
-        session.Send(call, waitMs: IsBatch && isMove ? MoveTimeoutMs : 0);
+        Send(session, call, waitMs: IsBatch && isMove ? MoveTimeoutMs : 0);
     }
 
     // A null reply says that all keys were empty at one moment. A wait that times out doesn't show that: the turn at another key may be
@@ -212,7 +212,7 @@ internal sealed class BlockingPop(AwaitedPop pop, bool isOverPartitions, User us
 
         Request read = batch.ToRequest(Keys[0]);
         read.Id = IdOf(CheckPart);
-        session.Send(read, mayBeStale: false);
+        Send(session, read);
     }
 
     private void TakeAbsence(RespSession session, in Reply reply)

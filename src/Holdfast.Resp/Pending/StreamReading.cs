@@ -151,7 +151,7 @@ internal sealed class StreamReading : WaitingReply
         request.Id = IdOf(0);
         request.Flags |= RequestFlags.WithoutRevisions;
         _unanswered++;
-        session.Send(request, mayBeStale: false);
+        Send(session, request);
     }
 
     private void TakeItems(RespSession session, ReadOnlySpan<byte> items)
@@ -228,7 +228,7 @@ internal sealed class StreamReading : WaitingReply
 
         for (int stream = 0; stream < _query.Keys.Length; stream++)
         {
-            Send(session, stream, _query.Peek(stream));
+            SendCall(session, stream, _query.Peek(stream));
         }
     }
 
@@ -287,15 +287,15 @@ internal sealed class StreamReading : WaitingReply
 
     private CallArguments ReadOf(int stream) => HasWaited ? _query.ReadAwaited(stream, _after[stream], CountOfWaiter) : _query.Read(stream);
 
-    private void Read(RespSession session, int stream) => Send(session, stream, ReadOf(stream));
+    private void Read(RespSession session, int stream) => SendCall(session, stream, ReadOf(stream));
 
-    private void Send(RespSession session, int stream, CallArguments call)
+    private void SendCall(RespSession session, int stream, CallArguments call)
     {
         Request request = call.ToRequest();
         request.Id = IdOf(stream);
         _unanswered++;
 
         // A replica may not have yet what the leader has woken it for.
-        session.Send(request, mayBeStale: !IsWrite && !_mayBlock);
+        Send(session, request, mayBeStale: !IsWrite && !_mayBlock);
     }
 }

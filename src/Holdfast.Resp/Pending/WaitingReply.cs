@@ -97,6 +97,24 @@ internal abstract class WaitingReply(IReadOnlyList<byte[]> keys, User user) : Ga
     /// <summary>The id for one of its own requests, whose reply goes to <see cref="TakeOwn"/>.</summary>
     protected ulong IdOf(int part) => RequestId.Of(Number, (2 * keys.Count) + part);
 
+    /// <summary>
+    /// Sends one of its own requests, unless that could take elements for a client that has disconnected. A turn may be handled before an
+    /// earlier close, so this checks the connection. As in Redis, a half-close ends only a command that has blocked.
+    /// </summary>
+    protected void Send(RespSession session, in Request request, bool mayBeStale = false, uint waitMs = 0)
+    {
+        IRespOutput host = session.Context.Output;
+        if (IsWrite && (host.IsClosedByHost || (HasWaited && host.IsClosedByClient)))
+        {
+            // Closing a blocked client passes its turn to the next one.
+            IsWaiting = true;
+            host.RequestClose();
+            return;
+        }
+
+        session.Send(request, mayBeStale, waitMs);
+    }
+
     /// <summary>Ends with the fault of a reply.</summary>
     protected void FailBy(RespSession session, in Reply reply) => End(session, FaultText.Of(reply.Fault, reply.Outcome, reply.Payload, IsWrite));
 

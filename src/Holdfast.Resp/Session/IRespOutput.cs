@@ -22,6 +22,12 @@ public interface IRespOutput
     /// <summary>Counts <see cref="UnsentBytes"/> in the node's budget; null if nothing does. The session adds the replies that it holds.</summary>
     Reservation? ReplyMemory => null;
 
+    /// <summary>Whether the host has closed the connection. It may dispose of the session only later.</summary>
+    bool IsClosedByHost => false;
+
+    /// <summary>Whether the client has closed or half-closed it, even if the host has yet to notice. It may cost a system call.</summary>
+    bool IsClosedByClient => false;
+
     /// <summary>
     /// Something was written, or <see cref="RespSession.WantsInput"/> or <see cref="RespSession.CloseAfterFlush"/> may have
     /// changed. It is the last thing that the session does in a call. Out of <see cref="RespSession.OnReplies"/> the host may

@@ -40,6 +40,7 @@ internal sealed class RespConnection(RespOptions options, IReadOnlyList<ClientLo
     private bool _paused;
     private bool _inputEnded;
     private bool _wasBlocked;
+    private long _commandIteration;
 
     // Whether the client has sent more than the session has consumed, and how much it has consumed since it last caught up.
     private bool _hasMoreInput;
@@ -67,6 +68,13 @@ internal sealed class RespConnection(RespOptions options, IReadOnlyList<ClientLo
 
     /// <inheritdoc/>
     public Reservation? ReplyMemory { get; private set; }
+
+    /// <inheritdoc/>
+    public bool IsClosedByHost => !Connection.IsOpen;
+
+    /// <inheritdoc/>
+    /// <remarks>A command that is served in the iteration that started it has not blocked, so a half-close doesn't end it.</remarks>
+    public bool IsClosedByClient => _commandIteration != Connection.Loop.Iteration && Connection.IsClosedByRemote;
 
     /// <inheritdoc/>
     public bool InvariantsAreFatal => false;
@@ -127,6 +135,7 @@ internal sealed class RespConnection(RespOptions options, IReadOnlyList<ClientLo
         _refusesInput |= _here.Clients.IsNodeDrained;
         EndPipelineIfReplied();
         int consumed = _skipsInput ? Session.Skip(data) : _refusesInput ? 0 : Session.Consume(data);
+        _commandIteration = consumed > 0 ? connection.Loop.Iteration : _commandIteration;
         _pieceBytes = (_hasMoreInput ? _pieceBytes : 0) + consumed;
         _isLongPipeline = _pieceBytes >= PipelinePieceBytes && Session.FollowsEffect;
 

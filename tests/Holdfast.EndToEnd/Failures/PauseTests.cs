@@ -40,6 +40,44 @@ public sealed class PauseTests(ITestOutputHelper output)
         }
     }
 
+    [Fact]
+    public async Task Workers_that_disconnect_from_a_paused_node_take_no_job_that_is_pushed_later()
+    {
+        const int Queues = 50;
+        await using Cluster cluster = await Cluster.StartAsync(output, extra: ["--partitions=4"]);
+        using RawConnection producer = await RawConnection.OpenAsync(cluster.PortOf(0));
+        using RawConnection observer = await RawConnection.OpenAsync(cluster.PortOf(1));
+        List<RawConnection> workers = [];
+        for (int queue = 0; queue < Queues; queue++)
+        {
+            workers.Add(await RawConnection.OpenAsync(cluster.PortOf(1)));
+            await workers[queue].SendAsync($"BRPOP jobs:{queue} 0\r\n");
+        }
+
+        await cluster.UntilAsync("all workers are blocked", async () =>
+            (await CallAsync(observer, "INFO clients")).Contains($"\nblocked_clients:{Queues}\r", StringComparison.Ordinal));
+
+        // When the node resumes, it finds the closed connections and the wake-ups at the same time.
+        await cluster[1].SignalAsync("STOP");
+        workers.ForEach(worker => worker.Dispose());
+        for (int queue = 0; queue < Queues; queue++)
+        {
+            Assert.StartsWith(":1\r\n", await CallAsync(producer, $"LPUSH jobs:{queue} job"), StringComparison.Ordinal);
+        }
+
+        await cluster[1].SignalAsync("CONT");
+        for (int queue = 0; queue < Queues; queue++)
+        {
+            Assert.StartsWith("$3\r\njob\r\n", await CallAsync(observer, $"RPOP jobs:{queue}"), StringComparison.Ordinal);
+        }
+    }
+
+    private static async Task<string> CallAsync(RawConnection connection, string command)
+    {
+        await connection.SendAsync($"{command}\r\nPING\r\n");
+        return await connection.ReadUntilAsync("+PONG\r\n");
+    }
+
     /// <summary>One linearizable read; null when the node gives an error instead, which is its right.</summary>
     private static async Task<string?> ReadAsync(NodeClient client)
     {

@@ -37,6 +37,10 @@ public sealed class FakeConnection : IRespOutput, IDisposable
 
     public bool CloseRequested { get; private set; }
 
+    public bool IsClosedByHost { get; set; }
+
+    public bool IsClosedByClient { get; set; }
+
     public int Changes { get; private set; }
 
     /// <summary>Input that the session has not used up.</summary>

@@ -24,6 +24,43 @@ public sealed class DisconnectTests
     }
 
     [Theory]
+    [InlineData("BLPOP jobs 0", "RPUSH jobs first")]
+    [InlineData("BLPOP other jobs 0", "RPUSH jobs first")]
+    [InlineData("BLMOVE jobs done LEFT RIGHT 0", "RPUSH jobs first")]
+    [InlineData("BZPOPMIN jobs 0", "ZADD jobs 1 first")]
+    [InlineData("XREADGROUP GROUP workers me BLOCK 0 STREAMS events >", "XADD events * job first")]
+    public void A_blocked_client_that_has_closed_its_connection_leaves_the_element_to_the_next_client(string take, string add)
+    {
+        using FakeConnection closed = _node.Connect(), next = _node.Connect(), producer = _node.Connect();
+        producer.Send("XGROUP CREATE events workers $ MKSTREAM\r\n");
+        closed.Send(take + "\r\n");
+        _node.Clock.UnixTimeMicroseconds++;
+        next.Send(take + "\r\n");
+
+        closed.IsClosedByClient = true;
+        producer.Send(add + "\r\n");
+
+        Assert.Equal("", closed.Send(""));
+        Assert.True(closed.CloseRequested);
+        closed.Dispose();
+        Assert.Contains("first", next.Send(""), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(false, 0)]
+    [InlineData(true, 1)]
+    public void A_read_that_has_not_blocked_is_ended_by_the_host_but_not_by_a_half_close(bool isClosedByHost, int undelivered)
+    {
+        using FakeConnection consumer = _node.Connect(), other = _node.Connect();
+        other.Send("XGROUP CREATE events workers $ MKSTREAM\r\nXADD events * job first\r\n");
+        consumer.Feed("XREADGROUP GROUP workers me BLOCK 0 STREAMS events >\r\n");
+        (consumer.IsClosedByClient, consumer.IsClosedByHost) = (true, isClosedByHost);
+
+        Assert.Equal(!isClosedByHost, consumer.Send("").Contains("first", StringComparison.Ordinal));
+        Assert.Contains($"lag\r\n:{undelivered}\r\n", other.Send("XINFO GROUPS events\r\n"), StringComparison.Ordinal);
+    }
+
+    [Theory]
     [InlineData("*1\r\n!\r\n")]
     [InlineData("POST / HTTP/1.1\r\n")]
     public void A_disconnect_for_a_protocol_error_is_counted(string input)
