@@ -109,6 +109,9 @@ internal sealed unsafe class ChangeBlocks(KeyspaceArena arena)
         FreeRingIfEmpty();
     }
 
+    /// <summary>As <see cref="Release"/>, but keeps the last page for the next changes.</summary>
+    public void ReleaseFullPages(long position) => Release(Math.Min(position, PositionOf(_next - 1, 0)));
+
     private static long PositionOf(long block, int offset) => (block * Page.Size) + offset;
 
     // Positions are never negative, and an unsigned division is a single shift.

@@ -83,6 +83,7 @@ internal sealed unsafe partial class ChangeHistory
             before = MemoryBytes;
         }
 
+        _blocks.Release(_oldest);
         return HasTooMany || _oldest < Releasable;
     }
 
@@ -154,7 +155,8 @@ internal sealed unsafe partial class ChangeHistory
             _oldest = _blocks.After(_oldest, size);
         }
 
-        _blocks.Release(_oldest);
+        // If a value is larger than the history, each of its changes empties the history, and would allocate a page.
+        _blocks.ReleaseFullPages(_oldest);
         return true;
     }
 

@@ -179,7 +179,27 @@ public sealed class HistoryLimitTests : IDisposable
         keyspace.Put(Slot, "key"u8, new byte[100_000]);
         Assert.Equal((keyspace.Revision, 0L), (keyspace.HistoryFloor, keyspace.HistoryBytes));
         keyspace.Delete(Slot, "key"u8);
+        keyspace.Reclaim(maxBytes: 0);
         Assert.Equal(0, keyspace.MemoryBytes);
+    }
+
+    [Fact]
+    public void Appends_to_a_value_that_is_larger_than_the_history_do_not_each_allocate_a_page()
+    {
+        using KeyspaceState keyspace = New(maxBytes: 1000);
+        keyspace.Put(Slot, "key"u8, new byte[100_000]);
+        ApplyResult result = default;
+        keyspace.Apply(Command.Append(Slot, "key"u8, "x"u8), ref result);
+        int mebibytes = 0;
+        _arena.BeforeGrowth = _ => mebibytes++;
+
+        for (int i = 0; i < 1000; i++)
+        {
+            keyspace.Apply(Command.Append(Slot, "key"u8, "x"u8), ref result);
+        }
+
+        Assert.Equal(keyspace.Revision, keyspace.HistoryFloor);
+        Assert.InRange(mebibytes, 0, 1);
     }
 
     [Fact]

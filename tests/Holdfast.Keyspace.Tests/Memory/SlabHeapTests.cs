@@ -28,6 +28,7 @@ public class SlabHeapTests
         long allocated = arena.AllocatedBytes;
         ApplyResult result = default;
         first.Apply(Command.Clear([], [], uint.MaxValue), ref result);
+        first.Reclaim(maxBytes: 0);
         Assert.Equal(0, first.MemoryBytes);
         Fill(second, valueLength: 20);
         Assert.InRange(arena.AllocatedBytes, 1, allocated);
