@@ -96,8 +96,8 @@ internal sealed class ForwardLane(PartitionId partition, ForwarderSession sessio
     /// <summary>Whether so many bytes are in flight that requests held back by a window can't resume.</summary>
     public bool IsWindowOverHalf => Math.Max(_small.Bytes, _large.Bytes) > MaxInFlightBytes / 2;
 
-    /// <summary>Whether what was held back may go on, or what came back may be sent again.</summary>
-    public bool MayGoOn => _returned.Count > 0
+    /// <summary>Whether held requests may be sent, or returned ones may be resent.</summary>
+    public bool CanResume => _returned.Count > 0
         ? _mayGoAtOnce && InFlight == 0
         : _wait switch
         {

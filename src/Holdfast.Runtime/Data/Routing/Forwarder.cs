@@ -46,7 +46,7 @@ internal sealed partial class Forwarder(
     private readonly Dictionary<ulong, Forwarded> _inFlight = [];
     private ArrayBufferWriter<byte> _own = new(256);
     private readonly List<Forwarded> _taken = [];
-    private readonly List<ForwardLane> _mayGoOn = [];
+    private readonly List<ForwardLane> _readyLanes = [];
     private readonly Stack<Forwarded> _spare = new();
     private readonly ResultReleaser _results = new(router);
     private ForwardLane?[] _lanes = [];
@@ -569,25 +569,25 @@ internal sealed partial class Forwarder(
 
     private void List(ForwardLane lane)
     {
-        if (!lane.IsListed && (lane.MayGoOn || lane.Session.NeedsRelease))
+        if (!lane.IsListed && (lane.CanResume || lane.Session.NeedsRelease))
         {
             lane.IsListed = true;
-            _mayGoOn.Add(lane);
+            _readyLanes.Add(lane);
         }
     }
 
     private void LetGoOn()
     {
-        for (int i = 0; i < _mayGoOn.Count; i++)
+        for (int i = 0; i < _readyLanes.Count; i++)
         {
-            _mayGoOn[i].IsListed = false;
-            _results.SendIfNeeded(_mayGoOn[i], _nowMicros);
-            if (_mayGoOn[i].MayGoOn)
+            _readyLanes[i].IsListed = false;
+            _results.SendIfNeeded(_readyLanes[i], _nowMicros);
+            if (_readyLanes[i].CanResume)
             {
-                router.Release(_mayGoOn[i].Partition);
+                router.Release(_readyLanes[i].Partition);
             }
         }
 
-        _mayGoOn.Clear();
+        _readyLanes.Clear();
     }
 }

@@ -23,10 +23,10 @@ public class ForwardLaneTests
         Assert.False(_lane.HoldsBack(Leader, Self, Large));
         Forwarded first = Sent();
         Assert.True(_lane.HoldsBack(Leader, Self, Large));
-        Assert.False(_lane.MayGoOn);
+        Assert.False(_lane.CanResume);
 
         Assert.Equal(ForwardVerdict.Answer, Judge(first, FaultCode.None));
-        Assert.True(_lane.MayGoOn);
+        Assert.True(_lane.CanResume);
         _lane.GoOn();
         Assert.False(_lane.HoldsBack(Leader, Self, Large));
         Assert.Equal(2UL, Sent().Sequence);
@@ -47,7 +47,7 @@ public class ForwardLaneTests
         Assert.True(_lane.HoldsBack(Self, Self, Large));
 
         _lane.Leave(following);
-        Assert.True(_lane.MayGoOn);
+        Assert.True(_lane.CanResume);
         Assert.False(_lane.HoldsBack(Self, Self, Large));
     }
 
@@ -66,9 +66,9 @@ public class ForwardLaneTests
         Assert.False(_lane.HoldsBack(Leader, Self, Large - 1));
         _lane.Leave(quarters[0]);
         _lane.Leave(quarters[1]);
-        Assert.False(_lane.MayGoOn);
+        Assert.False(_lane.CanResume);
         _lane.Leave(quarters[2]);
-        Assert.True(_lane.MayGoOn);
+        Assert.True(_lane.CanResume);
     }
 
     [Fact]
@@ -207,9 +207,9 @@ public class ForwardLaneTests
         }
 
         Assert.True(_lane.HoldsBack(Leader, Self, Large));
-        Assert.False(_lane.MayGoOn);
+        Assert.False(_lane.CanResume);
         _lane.Leave(inFlight);
-        Assert.True(_lane.MayGoOn);
+        Assert.True(_lane.CanResume);
 
         var taken = new List<ulong>();
         for (ulong after = 0; _lane.TryTakeReturned(after, out Forwarded? next); after = next.Order)
