@@ -37,7 +37,7 @@ public sealed partial class LoopConnection
     public bool HasMoreInput => _state == State.Open
         && (_input.Length > _deliveringBytes || _channel is { HasInput: true } || TcpSocket.PeekAt(_fd, stackalloc byte[1]) > 0);
 
-    /// <summary>Whether the other side has closed, shut down or reset it, even if the loop has yet to notice. May cost a system call.</summary>
+    /// <summary>Whether the other side has closed or half-closed it, even if the loop has yet to notice. Costs a system call.</summary>
     public bool IsClosedByRemote => _isInputEnded || IsReset || (IsOpen && TcpSocket.IsClosedByRemote(_fd));
 
     /// <summary>Gives the handler what it left, after a pause or after high output has drained.</summary>
