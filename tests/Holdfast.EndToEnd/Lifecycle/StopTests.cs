@@ -38,7 +38,9 @@ public sealed class StopTests(ITestOutputHelper output)
     {
         await using var cluster = new Cluster(output, nodes: 1);
         string command = string.Join(' ', Repository.Command.Concat(cluster.ArgumentsOf(0)).Select(word => $"'{word}'"));
-        await using var terminal = NodeProcess.Run(["script", "-qefc", $"echo $$; exec {command}", "/dev/null"]);
+
+        // If the tests run under nohup, the node would inherit an ignored SIGHUP.
+        await using var terminal = NodeProcess.Run(["script", "-qefc", $"echo $$; exec env --default-signal=HUP {command}", "/dev/null"]);
         await Patience.UntilAsync("the node is ready", cluster.Clients[0].IsReadyAsync, () => terminal.Log);
 
         await Tool.SignalAsync("HUP", int.Parse(terminal.Log.Split('\n')[0], CultureInfo.InvariantCulture));
