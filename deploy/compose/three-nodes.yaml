@@ -6,7 +6,7 @@
 name: holdfast-cluster
 
 x-node: &node
-  image: ${HOLDFAST_IMAGE:-holdfast:0.4.0}
+  image: ${HOLDFAST_IMAGE:-holdfast:0.5.0}
   # The password goes through standard input, because other users can see command lines. Each byte is escaped, so any text works.
   command:
     - sh

@@ -1,5 +1,5 @@
 # Holdfast for amd64 and arm64, built from the output of ./pack.sh:
-#   docker buildx build -f deploy/docker/Dockerfile --platform linux/amd64,linux/arm64 --build-arg VERSION=0.4.0 -t holdfast:0.4.0 packages
+#   docker buildx build -f deploy/docker/Dockerfile --platform linux/amd64,linux/arm64 --build-arg VERSION=0.5.0 -t holdfast:0.5.0 packages
 FROM --platform=$BUILDPLATFORM debian:trixie-slim AS unpacked
 ARG VERSION
 ARG TARGETARCH
