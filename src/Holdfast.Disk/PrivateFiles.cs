@@ -36,7 +36,14 @@ public static class PrivateFiles
         return new FileStream(path, options);
     }
 
-    /// <summary>The same, but a new file gets the permissions of the file that it is going to replace.</summary>
+    /// <summary>Creates or overwrites a small file. One that exists keeps its permissions.</summary>
+    public static void WriteAllBytes(string path, ReadOnlySpan<byte> content)
+    {
+        using FileStream file = Open(path, new FileStreamOptions { Mode = FileMode.Create, Access = FileAccess.Write });
+        file.Write(content);
+    }
+
+    /// <summary>Opens a file. A new one gets the permissions of the file that it is going to replace.</summary>
     public static FileStream OpenReplacement(string path, FileStreamOptions options, string replaced)
     {
         if (OperatingSystem.IsWindows())

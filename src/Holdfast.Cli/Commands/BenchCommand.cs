@@ -56,7 +56,7 @@ internal sealed class BenchCommand : ClientCommand
         BenchReport report = BenchReport.Of(plan, measured);
         if (path is not null)
         {
-            await using AtomicFile file = AtomicFile.Create(path);
+            await using AtomicFile file = AtomicFile.Create(path, keepsPermissions: true);
             byte[] image = Encoding.UTF8.GetBytes(SvgReport.Of(report, measured.Results.All).ToString());
             await file.Stream.WriteAsync(image, CancellationToken.None);
             file.Commit();

@@ -49,7 +49,7 @@ internal sealed class GetCommand : ClientCommand
         }
 
         string? file = call.Flags.GetValue(Switches.File);
-        await using AtomicFile? target = file is null or "-" ? null : AtomicFile.Create(file);
+        await using AtomicFile? target = file is null or "-" ? null : AtomicFile.Create(file, keepsPermissions: true);
         Stream output = target?.Stream ?? call.Host.Output;
         bool newline = !call.Flags.GetValue(Raw) && file is null;
         do

@@ -27,8 +27,11 @@ internal sealed class AtomicFile : IAsyncDisposable
     /// <summary>Where to write to.</summary>
     public FileStream Stream { get; }
 
+    /// <summary>Starts a file that only its owner can read, since it may hold keys, values or secrets.</summary>
+    /// <param name="path">Its place.</param>
+    /// <param name="keepsPermissions">Whether it gets the permissions of the file that it replaces instead, if there is one.</param>
     /// <exception cref="IOException">There can't be such a file; the message says why.</exception>
-    public static AtomicFile Create(string path)
+    public static AtomicFile Create(string path, bool keepsPermissions = false)
     {
         try
         {
@@ -40,7 +43,9 @@ internal sealed class AtomicFile : IAsyncDisposable
 
             return OpenDevice(full) is { } device
                 ? new AtomicFile(full, temporary: null, device)
-                : CreateBeside(new FileInfo(full).LinkTarget is null ? full : File.ResolveLinkTarget(full, returnFinalTarget: true)!.FullName);
+                : CreateBeside(
+                    new FileInfo(full).LinkTarget is null ? full : File.ResolveLinkTarget(full, returnFinalTarget: true)!.FullName,
+                    keepsPermissions);
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
@@ -96,19 +101,23 @@ internal sealed class AtomicFile : IAsyncDisposable
         return null;
     }
 
-    /// <summary>The file keeps the rights of the one that it replaces: it may hold the same secrets.</summary>
-    private static AtomicFile CreateBeside(string path)
+    private static AtomicFile CreateBeside(string path, bool keepsPermissions)
     {
         string temporary = Path.Combine(Path.GetDirectoryName(path)!, $".{Path.GetFileName(path)}.{Environment.ProcessId}.tmp");
         var options = new FileStreamOptions
         {
-            Mode = FileMode.Create,
+            Mode = FileMode.CreateNew,
             Access = FileAccess.Write,
             Share = FileShare.None,
             BufferSize = 64 * 1024,
             Options = FileOptions.Asynchronous,
         };
-        FileStream stream = File.Exists(path) ? PrivateFiles.OpenReplacement(temporary, options, path) : new FileStream(temporary, options);
+
+        // A file that was left there would keep its own permissions.
+        File.Delete(temporary);
+        FileStream stream = keepsPermissions && File.Exists(path)
+            ? PrivateFiles.OpenReplacement(temporary, options, path)
+            : PrivateFiles.Open(temporary, options);
         return new AtomicFile(path, temporary, stream);
     }
 }

@@ -19,7 +19,7 @@ public static class RecoverProgram
             Survivor[] here = [.. options.Data.Select(directory => Read(directory, disks))];
             if (options.Save is { } path)
             {
-                File.WriteAllBytes(path, SurvivingNodes.Encode(here[0]));
+                PrivateFiles.WriteAllBytes(path, SurvivingNodes.Encode(here[0]));
                 output.WriteLine(
                     $"saved node {here[0].Self.Id}'s recovery report to {path}: copy it to the machines of the other surviving nodes, "
                     + $"and don't start this node until the recovery is complete");

@@ -20,7 +20,7 @@ internal static class ResetFile
         string secret = SecretText.Of(RandomNumberGenerator.GetBytes(SecretText.RandomBytes));
         byte[] change = JsonSerializer.SerializeToUtf8Bytes(AdministratorOf(user, secret), UserJson.Default.UserChange);
         string path = Path.Combine(directory, Name);
-        File.WriteAllBytes(path + ".new", change);
+        PrivateFiles.WriteAllBytes(path + ".new", change);
         BusyFiles.Retry(() => File.Move(path + ".new", path, overwrite: true));
         return secret;
     }

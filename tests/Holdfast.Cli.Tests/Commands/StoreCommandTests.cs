@@ -207,6 +207,21 @@ public sealed class StoreCommandTests
     }
 
     [Fact]
+    [UnsupportedOSPlatform("windows")]
+    public async Task Only_the_owner_can_read_a_new_value_file_or_an_export_even_if_it_replaces_a_readable_file()
+    {
+        const UnixFileMode Private = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+        using var directory = new TemporaryDirectory();
+        string export = directory.Write("all.jsonl", "old");
+        File.SetUnixFileMode(export, Private | UnixFileMode.OtherRead);
+        await _cli.Client.PutAsync("k"u8.ToArray(), "secret"u8.ToArray());
+
+        Assert.Equal(0, await _cli.RunAsync("get", "k", "--file", directory.PathOf("value")));
+        Assert.True(await _cli.RunAsync("export", export) == 0, _cli.Error);
+        Assert.Equal((Private, Private), (File.GetUnixFileMode(directory.PathOf("value")), File.GetUnixFileMode(export)));
+    }
+
+    [Fact]
     public async Task A_named_pipe_is_written_to_and_not_replaced()
     {
         using var directory = new TemporaryDirectory();
