@@ -27,6 +27,10 @@ COPY --chmod=755 <<'END' /usr/local/bin/redis-server
 #!/bin/sh
 exec /usr/local/bin/holdfast redis-server "$@"
 END
+COPY --chmod=755 <<'END' /usr/local/bin/redis-stack-server
+#!/bin/sh
+exec /usr/local/bin/holdfast redis-stack-server "$@"
+END
 COPY --chmod=755 <<'END' /usr/local/bin/docker-entrypoint.sh
 #!/bin/sh
 # Runs a program of the image, such as sh or redis-cli. Anything else is a command line for holdfast, which has its own "clear".

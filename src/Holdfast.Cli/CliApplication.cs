@@ -85,7 +85,8 @@ internal static class CliApplication
             throw new UsageException(problem);
         }
 
-        ParseResult parsed = Parse(root, arguments is ["help", ..] ? [.. arguments.Skip(1), "--help"] : RedisFlags.Pack(arguments));
+        ParseResult parsed = Parse(
+            root, arguments is ["help", ..] ? [.. arguments.Skip(1), "--help"] : RedisFlags.Pack(arguments, new RedisStack(host.Variable)));
         if (MistypedFlag(parsed) is { } flag)
         {
             string? meant = Suggestions.For(

@@ -3,6 +3,7 @@ using Holdfast.Cli.Hosting;
 using Holdfast.Cli.Settings;
 using Holdfast.Cli.Settings.RedisServer;
 using Holdfast.Server;
+using Directive = Holdfast.Cli.Settings.RedisServer.Directive;
 
 namespace Holdfast.Cli.Commands;
 
@@ -19,6 +20,7 @@ internal sealed class ServerCommand : Command
 
         Option<string[]> redisFlags = RedisFlags.CreateOption();
         Option<bool> asRedis = RedisFlags.CreateSwitch();
+        Option<bool> asStack = RedisFlags.CreateStackSwitch();
         var redisFile = new Argument<string?>("redis.conf")
         {
             Description = "A Redis configuration file. You can also pass redis-server flags, such as --requirepass and --dir.",
@@ -26,13 +28,18 @@ internal sealed class ServerCommand : Command
         };
         Options.Add(redisFlags);
         Options.Add(asRedis);
+        Options.Add(asStack);
         Arguments.Add(redisFile);
         SetAction(async (flags, cancellationToken) =>
         {
             SettingSources sources = await SettingSources.OfAsync(flags, host.Variable, cancellationToken);
-            string[] packed = flags.GetValue(redisFlags) ?? [];
-            ServerOptions options = await RedisConfiguration.ReadAsync(
-                flags.GetValue(redisFile), packed.Select(RedisFlags.Unpack), flags.GetValue(asRedis), sources, cancellationToken);
+            var stack = new RedisStack(host.Variable);
+            Directive[] given = [.. (flags.GetValue(redisFlags) ?? []).Select(RedisFlags.Unpack)];
+            string? file = flags.GetValue(redisFile) ?? (flags.GetValue(asStack) ? stack.ConfigurationFile : null);
+            Directive[] directives = [.. stack.ReadDirectives(flags.GetValue(asStack), file, given), .. given];
+            ServerOptions options =
+                await RedisConfiguration.ReadAsync(file, directives, flags.GetValue(asRedis), sources, cancellationToken);
+            options = stack.Warnings.Any() ? options with { Warnings = [.. options.Warnings, .. stack.Warnings] } : options;
             return await host.Servers.RunServerAsync(options, cancellationToken);
         });
     }

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text;
 using Holdfast.Api;
+using Holdfast.Cli.Settings.RedisServer;
 using Holdfast.Cli.Tests.Support;
 using Holdfast.Primitives;
 using Holdfast.Server;
@@ -43,6 +44,44 @@ public sealed class RedisConfigurationTests : IDisposable
         Assert.False(server.Insecure);
         Assert.Matches("(?s)short password.*not encrypted", string.Concat(server.Warnings));
         Assert.DoesNotContain("a b", string.Concat(server.Warnings) + _cli.Error, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(7000, "server")]
+    [InlineData(7000, "redis-server")]
+    [InlineData(7001, "/opt/redis-stack/bin/redis-stack-server", "--port", "7001")]
+    [InlineData(7000, "redis-server", "--requirepass", "'a'", "--user", "ada", "on", "--port", "7000")]
+    public async Task REDIS_ARGS_applies_before_the_flags(int port, params string[] arguments)
+    {
+        _cli.Variables["REDIS_ARGS"] = " --requirepass 'a'\n--user ada on --port 7000";
+        _cli.Variables["REDISEARCH_ARGS"] = "MAXSEARCHRESULTS 10";
+
+        Assert.True(await _cli.RunAsync(arguments) == 0, _cli.Error);
+
+        Assert.Equal(port, _cli.Server!.Port);
+        Assert.Equal([IPAddress.IPv6Any], _cli.Server.Bind);
+        Assert.Equal(["ada", "default"], _cli.Server.Users.Select(user => user.Name));
+        Assert.Equal(">'a'", _cli.Server.Users[1].Rules[^1]);
+        Assert.Contains("REDISEARCH_ARGS has no effect", string.Concat(_cli.Server.Warnings), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_mistake_in_REDIS_ARGS_stops_the_start_with_the_variable_s_name()
+    {
+        _cli.Variables["REDIS_ARGS"] = "--requirepas hunter2";
+        Assert.Equal(2, await _cli.RunAsync("redis-stack-server"));
+        Assert.Contains("REDIS_ARGS: unknown directive", _cli.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_data_directory_and_the_file_of_Redis_Stack_apply_to_its_command()
+    {
+        _cli.Variables["REDIS_DATA_DIR"] = "/srv/stack";
+        Assert.Equal(0, await _cli.RunAsync("redis-stack-server"));
+        Assert.Equal((6379, "/srv/stack"), (_cli.Server!.Port, _cli.Server.Data));
+
+        var stack = new RedisStack(static _ => null, _directory.Write("redis-stack.conf", "requirepass secret"));
+        Assert.Equal(RedisFlags.Pack(["redis-stack-server"], stack), RedisFlags.Pack(["server"], stack));
     }
 
     [Fact]

@@ -31,6 +31,16 @@ public sealed class ImageTests(PackageFolder packages)
         ]);
 
     [FactNeeding("mmdebstrap", Needs.Containers)]
+    public async Task A_shell_can_start_redis_stack_server_with_the_password_of_REDIS_ARGS() => await RunAsync(
+        "command",
+        [
+            "--env", "REDIS_ARGS=--requirepass secret",
+            "--health", "redis-cli -a secret ping | grep PONG",
+            "--client", "redis-cli -h holdfast ping | grep NOAUTH",
+            "--", "sh", "-c", "redis-stack-server",
+        ]);
+
+    [FactNeeding("mmdebstrap", Needs.Containers)]
     public async Task No_program_of_the_image_hides_a_command_of_holdfast() => await RunAsync(
         "command",
         [

@@ -6,7 +6,7 @@ namespace Holdfast.Cli.Settings.RedisServer;
 /// <summary>A line of a redis.conf, or a flag of redis-server.</summary>
 /// <param name="Name">Its name in lower case.</param>
 /// <param name="Words">Its arguments. They may contain passwords, so messages don't show them.</param>
-/// <param name="Line">The file and line; null for a flag.</param>
+/// <param name="Line">The file and line, or the environment variable; null for a flag.</param>
 internal sealed record Directive(string Name, IReadOnlyList<string> Words, string? Line)
 {
     /// <summary>How a message refers to it.</summary>

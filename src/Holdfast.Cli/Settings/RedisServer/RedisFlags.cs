@@ -11,6 +11,8 @@ internal static class RedisFlags
 {
     private const string Packed = "--redis-directive";
     private const string AsRedis = "--as-redis-server";
+    private const string AsStack = "--as-redis-stack";
+    private const string StackServer = "redis-stack-server";
 
     // No argument of a process can contain it.
     private const char Separator = '\0';
@@ -21,12 +23,19 @@ internal static class RedisFlags
     /// <summary>Creates the switch that says that the command line was written for Redis.</summary>
     public static Option<bool> CreateSwitch() => new(AsRedis) { Hidden = true, Arity = ArgumentArity.Zero };
 
+    /// <summary>Creates the switch that says that it was written for Redis Stack.</summary>
+    public static Option<bool> CreateStackSwitch() => new(AsStack) { Hidden = true, Arity = ArgumentArity.Zero };
+
     /// <summary>Turns a command line that starts a node into one of <c>server</c>. Other commands are returned unchanged.</summary>
     /// <exception cref="UsageException">An argument that holds a flag and its values is malformed.</exception>
-    public static List<string> Pack(IReadOnlyList<string> arguments) => arguments switch
+    public static List<string> Pack(IReadOnlyList<string> arguments, RedisStack stack) => arguments switch
     {
+        // The default command of Holdfast's image.
+        ["server"] when stack.IsConfigured => ["server", AsRedis, AsStack],
         ["server", ..] => ["server", .. PackFlags([.. arguments.Skip(1)], asRedis: false)],
         [var program, "-v" or "--version"] when IsRedisServer(program) => ["--version"],
+        [var program, ..] when Path.GetFileName(program) == StackServer =>
+            ["server", AsRedis, AsStack, .. PackFlags([.. arguments.Skip(1)], asRedis: true)],
         [var program, ..] when IsRedisServer(program) => ["server", AsRedis, .. PackFlags([.. arguments.Skip(1)], asRedis: true)],
         [var first, ..] when ImpliesRedisServer(first) => ["server", AsRedis, .. PackFlags([.. arguments], asRedis: true)],
         _ => [.. arguments],
@@ -42,7 +51,14 @@ internal static class RedisFlags
         return new Directive(words[0], isQuoted ? ConfFile.Split(words[1], $"--{words[0]}") : words[1..], Line: null);
     }
 
-    private static bool IsRedisServer(string word) => Path.GetFileName(word) is "redis-server" or "valkey-server";
+    /// <summary>The directives of arguments that come from elsewhere than the command line. A leading file name is included.</summary>
+    public static IEnumerable<Directive> ReadDirectives(string[] arguments, string place) =>
+    [
+        .. arguments.TakeWhile(word => !IsFlag(word)).Select(file => new Directive("include", [file], place)),
+        .. ReadFlags([.. arguments.SkipWhile(word => !IsFlag(word))]).Select(flag => new Directive(flag.Name, flag.Words, place)),
+    ];
+
+    private static bool IsRedisServer(string word) => Path.GetFileName(word) is "redis-server" or "valkey-server" or StackServer;
 
     // The rule of Redis's image, except that other flags, such as --help and --config, keep their meaning.
     private static bool ImpliesRedisServer(string first) => IsFlag(first)
