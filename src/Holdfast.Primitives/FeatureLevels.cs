@@ -198,6 +198,9 @@ public static class FeatureLevels
     /// <summary>The first level at which keys may hold JSON documents.</summary>
     public const uint Documents = 18;
 
+    /// <summary>A selector may name a category that only Redis has, such as <c>@bloom</c>.</summary>
+    public const uint UnsupportedCategories = 19;
+
     /// <summary>The first level at which partitions store index definitions.</summary>
     public const uint Indexes = 18;
 

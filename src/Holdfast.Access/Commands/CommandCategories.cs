@@ -86,6 +86,9 @@ public static class CategoryNames
     /// <summary>The name of one category, without the <c>@</c>.</summary>
     public static string Name(this CommandCategories category) => category.ToString().ToLowerInvariant();
 
+    /// <summary>Whether a name in lower case is a category that only Redis or its modules have. It covers no command here.</summary>
+    public static bool IsUnsupported(string name) => name is "array" or "bloom" or "cms" or "cuckoo" or "tdigest" or "timeseries" or "topk";
+
     /// <summary>The category of a name without the <c>@</c>; null when there is none.</summary>
     public static CommandCategories? Find(string name)
     {

@@ -26,7 +26,8 @@ public sealed record CommandRule
     public bool IsOfAll => Subject == All;
 
     /// <summary>Whether it names a command that doesn't exist, and so has no effect.</summary>
-    public bool IsUnknown => !Subject.StartsWith('@') && !CommandNames.Contains(Subject);
+    public bool IsUnknown =>
+        !Subject.StartsWith('@') && !CommandNames.Contains(Subject) && !(Allows && CommandNames.HasFirstArgument(Subject));
 
     /// <summary>A rule for all commands.</summary>
     public static CommandRule OfAll(bool allows) => new(allows, All, CommandCategories.None);
@@ -36,18 +37,23 @@ public sealed record CommandRule
     {
         Invariant.Require(word[0] is '+' or '-', "a rule about commands begins with its sign");
         string subject = word[1..].ToLowerInvariant();
-        CommandCategories? category = subject == All || !subject.StartsWith('@') ? CommandCategories.None : CategoryNames.Find(subject[1..]);
+        CommandCategories? category = subject == All || !subject.StartsWith('@') || CategoryNames.IsUnsupported(subject[1..])
+            ? CommandCategories.None
+            : CategoryNames.Find(subject[1..]);
         return category is { } known ? new CommandRule(word[0] == '+', subject, known) : null;
     }
 
     /// <summary>Whether it is about a command.</summary>
     public bool Covers(in CommandWord word) =>
         _category != CommandCategories.None ? (word.Categories & _category) != CommandCategories.None
-        : IsOfAll || string.Equals(word.Name, Subject, StringComparison.Ordinal) || IsContainerOf(word.Name);
+        : IsOfAll || word.Name == Subject || word.Request == Subject || Contains(Subject, word.Name);
+
+    /// <summary>Whether it names a subcommand or first argument of a command.</summary>
+    public bool NamesArgumentOf(string command) => Contains(command, Subject);
 
     /// <inheritdoc/>
     public override string ToString() => (Allows ? "+" : "-") + Subject;
 
-    private bool IsContainerOf(string name) =>
-        name.Length > Subject.Length && name[Subject.Length] == '|' && name.StartsWith(Subject, StringComparison.Ordinal);
+    private static bool Contains(string container, string name) =>
+        name.Length > container.Length && name[container.Length] == '|' && name.StartsWith(container, StringComparison.Ordinal);
 }

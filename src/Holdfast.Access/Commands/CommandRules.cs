@@ -22,6 +22,9 @@ public sealed class CommandRules
     /// <summary>The rules that name a command that doesn't exist.</summary>
     public IEnumerable<CommandRule> Unknown => _rules.Where(static rule => rule.IsUnknown);
 
+    /// <summary>Whether a rule names a subcommand or first argument of a command, as <c>+select|0</c> does.</summary>
+    public bool NamesArgumentOf(string command) => _rules.Any(rule => rule.NamesArgumentOf(command));
+
     /// <summary>Whether a command is allowed.</summary>
     public bool Allows(in CommandWord word)
     {

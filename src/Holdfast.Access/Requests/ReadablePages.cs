@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Text;
 using Holdfast.Api;
 
 namespace Holdfast.Access;
@@ -14,8 +15,17 @@ public sealed class ReadablePages(Action<ReadOnlySpan<byte>> submit)
     private readonly ArrayBufferWriter<byte> _request = new();
     private readonly ArrayBufferWriter<byte> _page = new();
 
-    /// <summary>Whether a request's answer is such a page.</summary>
-    public static bool IsPage(Operation operation) => operation is Operation.List or Operation.Scan or Operation.Changes;
+    /// <summary>Whether the reply to a request is a page that may hold something that a user may not read.</summary>
+    public static bool NeedsFilter(User user, in Request request)
+    {
+        if (request.Operation is not (Operation.List or Operation.Scan or Operation.Changes))
+        {
+            return false;
+        }
+
+        Func<KeyType, RequiredCommands> needs = request.Operation == Operation.Changes ? RequestCommands.Watch : RequestCommands.ListValues;
+        return Enum.GetValues<KeyType>().Any(type => type != KeyType.Space && !user.Permissions.ListedAt(needs(type), []).AllowsAll);
+    }
 
     /// <summary>Whether a request's answer may be a page without pairs that is not the last, which its reader may not know of.</summary>
     public static bool MayBeEmpty(in Request request) =>
@@ -32,7 +42,7 @@ public sealed class ReadablePages(Action<ReadOnlySpan<byte>> submit)
         {
             ReadOnlySpan<byte> start = request.Key;
             ReadOnlySpan<byte> end = request.Value;
-            bool isAny = user.Permissions.ListedAt(Operation.List, start).TryNarrow(ref start, ref end);
+            bool isAny = user.Permissions.ListedAt(RequestCommands.Of(request)!, start).TryNarrow(ref start, ref end);
             request.Flags &= start.SequenceEqual(request.Key) ? ~RequestFlags.None : ~RequestFlags.AfterStart;
 
             // From a key to itself there is nothing.
@@ -56,7 +66,7 @@ public sealed class ReadablePages(Action<ReadOnlySpan<byte>> submit)
             _page.ResetWrittenCount();
             ReadOnlySpan<byte> last = request.Operation == Operation.Changes
                 ? KeepChanges(user, reply.Payload)
-                : KeepItems(user, request.Operation, reply.Payload);
+                : KeepItems(user, RequestCommands.Of(request)!, reply.Payload);
             if (request.Operation == Operation.List && _page.WrittenCount == 0 && (reply.Flags & ReplyFlags.More) != ReplyFlags.None)
             {
                 // A page of an earlier moment may hold nothing but the key to go on from.
@@ -68,20 +78,40 @@ public sealed class ReadablePages(Action<ReadOnlySpan<byte>> submit)
             }
 
             reply.Payload = _page.WrittenSpan;
+            if (request.Operation != Operation.Changes && RefuseElements(user, request, reply.Payload) is { } problem)
+            {
+                reply = new Reply { Id = reply.Id, Fault = FaultCode.Forbidden, Outcome = Outcome.NotApplied, Payload = problem };
+            }
         }
 
         reply.Write(output);
         return true;
     }
 
+    // Leaving such a key out would make an export incomplete, and a read of the key report that it doesn't exist.
+    private static byte[]? RefuseElements(User user, in Request request, ReadOnlySpan<byte> page)
+    {
+        bool hasElements = request.Collections is { WithElements: true } && (request.Flags & RequestFlags.KeysOnly) == RequestFlags.None;
+        while (hasElements && PageItem.TryRead(ref page, out PageItem item))
+        {
+            if (!user.Permissions.MayList(RequestCommands.ListValues(item.Type), item.Key))
+            {
+                string command = RequestCommands.ListValues(item.Type).Names.Last();
+                return Encoding.UTF8.GetBytes($"user '{user.Name}' may not use '{command}' on at least one of these keys");
+            }
+        }
+
+        return null;
+    }
+
     /// <summary>Keeps the pairs that may be read; returns the last key of all.</summary>
-    private ReadOnlySpan<byte> KeepItems(User user, Operation operation, ReadOnlySpan<byte> page)
+    private ReadOnlySpan<byte> KeepItems(User user, RequiredCommands listing, ReadOnlySpan<byte> page)
     {
         ReadOnlySpan<byte> last = default;
         while (PageItem.TryRead(ref page, out PageItem item))
         {
             last = item.Key;
-            if (user.Permissions.MayList(operation, item.Key))
+            if (user.Permissions.MayList(listing, item.Key))
             {
                 item.Write(_page);
             }
@@ -94,7 +124,7 @@ public sealed class ReadablePages(Action<ReadOnlySpan<byte>> submit)
     {
         while (ChangeItem.TryRead(ref page, out ChangeItem item))
         {
-            if (item.Kind == ChangeKind.Flush || user.Permissions.MayList(Operation.Changes, item.Key))
+            if (user.Permissions.MayWatch(item))
             {
                 item.Write(_page);
             }

@@ -3,7 +3,7 @@ using Holdfast.Api;
 
 namespace Holdfast.Access;
 
-/// <summary>Whether a user may make a request of the native protocol, in which HTTP calls reach the store too. The row of its operation says what it needs.</summary>
+/// <summary>Whether a user may make a request of the native protocol, in which HTTP calls reach the store too.</summary>
 public static class RequestRights
 {
     /// <summary>Why a login may not make a request; null when it may. What pages show is for <see cref="ReadablePages"/>.</summary>
@@ -20,6 +20,10 @@ public static class RequestRights
         : (Refuse(login.User, request) ?? RefusePrivateSpace(login, request)) is { } problem
             ? Refused(FaultCode.Forbidden, $"user '{login.User.Name}' {problem}")
         : null;
+
+    /// <summary>The command that the log of denials shows for a refused request.</summary>
+    public static string RefusedCommand(User user, in Request request) =>
+        RequestCommands.Of(request)?.FindMissing(user.Permissions) ?? request.Row().Command;
 
     // These calls bypass the rules within a space, and a rule such as +@admin allows them for all spaces.
     private static string? RefusePrivateSpace(Login login, in Request request) =>
@@ -47,18 +51,22 @@ public static class RequestRights
         }
 
         OperationRow row = request.Row();
-        var command = CommandWord.Of(row);
+        if (RequestCommands.Of(request) is not { } commands)
+        {
+            return $"may not use '{row.Name}', which only nodes send";
+        }
+
         bool usesChannel = request.Operation is Operation.Publish or Operation.Subscribe;
         foreach (Selector selector in user.Permissions.All)
         {
-            if (selector.Commands.Allows(command) && (!usesChannel || selector.AllowsChannel(request.Key, (ChannelKind)request.Argument))
+            if (commands.AreAllowedBy(selector) && (!usesChannel || selector.AllowsChannel(request.Key, (ChannelKind)request.Argument))
                 && MayUseKeys(user.Permissions, selector.Keys, request, row))
             {
                 return null;
             }
         }
 
-        return !user.Permissions.AllowsCommand(command) ? $"may not use '{row.Command}'"
+        return commands.FindMissing(user.Permissions) is { } missing ? $"may not use '{missing}'"
             : usesChannel ? "may not use this channel"
             : $"may not use '{row.Command}' on {(row.HasKey ? "this key" : "at least one of these keys")}";
     }
@@ -84,8 +92,8 @@ public static class RequestRights
         Operation.Call or Operation.Query => MayUseKeys(user, keys, request.Value, row),
         Operation.Clear => user.At(keys, request.Key).AllowsRange(request.Key, request.Value, row.Access),
         Operation.CountRange => CountedKeys.TryRead(request.Value, out CountedKeys counted)
-            && user.ListedAt(Operation.CountRange, request.Key).AllowsCount(request.Key, counted),
-        Operation.Flush or Operation.Listing or Operation.Search => keys.AllowsRange(default, default, row.Access),
+            && user.ListedAt(RequestCommands.ListNames, request.Key).AllowsCount(request.Key, counted),
+        Operation.Flush => keys.AllowsRange(default, default, row.Access),
         _ => !row.HasKey || (MayUseKey(user, keys, request.Key, AccessOf(request, row))
             && (row.Keys != KeyUse.Two || MayUseKey(user, keys, request.Value, row.OtherAccess))),
     };

@@ -8,10 +8,9 @@ namespace Holdfast.Access;
 /// <summary>What a user may do: whatever its root rules allow, or one of its further selectors. Immutable.</summary>
 public sealed class Permissions
 {
-    private static readonly CommandWord Select = new("select", CommandCategories.Connection | CommandCategories.Fast);
-    private static readonly CommandWord Get = CommandWord.Of(Operation.Get.Row());
+    private static readonly CommandWord Select = CommandWord.Of("select");
 
-    private ConcurrentDictionary<Operation, KeyRights>? _listed;
+    private ConcurrentDictionary<RequiredCommands, KeyRights>? _listed;
 
     private Permissions(ImmutableArray<Selector> all) => (All, AllowsAll) = (all, all.Any(static selector => selector.AllowsAll));
 
@@ -66,19 +65,22 @@ public sealed class Permissions
     public KeyRights At(KeyRights keys, ReadOnlySpan<byte> storedKey) =>
         KeyDatabase.Of(storedKey) is > 0 and int database && !keys.AllowsAll && AllowsCommand(Select) ? keys.InDatabase(database) : keys;
 
-    /// <summary>The keys that a listing, count or watch may cover at a stored key, if its command is allowed.</summary>
-    public KeyRights ListedAt(Operation operation, ReadOnlySpan<byte> storedKey) =>
-        At(All.Length == 1 ? Root.Keys : (_listed ??= []).GetOrAdd(operation, FindListed, All), storedKey);
+    /// <summary>The keys that a listing, count or watch may cover at a stored key: those of the selectors that allow it.</summary>
+    public KeyRights ListedAt(RequiredCommands listing, ReadOnlySpan<byte> storedKey) =>
+        AllowsAll ? KeyRights.All : At((_listed ??= []).GetOrAdd(listing, FindListed, All), storedKey);
 
-    /// <summary>Whether a listing or watch may show a stored key with its value, if its command is allowed.</summary>
-    public bool MayList(Operation operation, ReadOnlySpan<byte> storedKey) =>
-        ListedAt(operation, storedKey).Allows(storedKey, KeyAccess.Read);
+    /// <summary>Whether a listing or watch may show a stored key.</summary>
+    public bool MayList(RequiredCommands listing, ReadOnlySpan<byte> storedKey) =>
+        ListedAt(listing, storedKey).Allows(storedKey, KeyAccess.Read);
 
-    // Listings show values, which SCAN doesn't. So a selector that was written for Redis, such as (~* +scan), must not extend them.
-    private static KeyRights FindListed(Operation operation, ImmutableArray<Selector> all) => KeyRights.Union(
-    [
-        .. all.Where(static (selector, i) => i == 0 || selector.Commands.Allows(Get))
-            .Where(selector => selector.Commands.Allows(CommandWord.Of(operation.Row())))
-            .Select(static selector => selector.Keys),
-    ]);
+    /// <summary>Whether a watch may show a change. An edit reveals elements, so it needs the command that reads their type.</summary>
+    public bool MayWatch(in ChangeItem change) => change.Kind == ChangeKind.Flush || MayList(
+        RequestCommands.Watch(
+            change is { Kind: ChangeKind.Edit, Value: [var type, ..] } ? (KeyType)type
+            : change.FinalEdit.IsEmpty ? KeyType.String
+            : KeyType.Hash),
+        change.Key);
+
+    private static KeyRights FindListed(RequiredCommands listing, ImmutableArray<Selector> all) =>
+        KeyRights.Union([.. all.Where(listing.AreAllowedBy).Select(static selector => selector.Keys)]);
 }

@@ -57,6 +57,12 @@ public static class UserWords
         }
     }
 
+    /// <summary>Whether a selector names a category that Holdfast lacks. Versions before 0.5.0 would drop the whole selector.</summary>
+    public static bool HasUnsupportedCategoryInSelector(IEnumerable<string> words) => JoinSelectors(words)
+        .Where(static word => word.StartsWith('('))
+        .SelectMany(static selector => selector.ToLowerInvariant().Split(['(', ')', ' ', '\t']))
+        .Any(static rule => rule is ['+' or '-', '@', .. var name] && CategoryNames.IsUnsupported(name));
+
     private static (User? User, string Problem) Apply(User user, string word, bool keepsUnknownCommands) => word.ToLowerInvariant() switch
     {
         "on" => (user with { IsOn = true }, ""),

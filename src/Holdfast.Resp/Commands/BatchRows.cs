@@ -1,4 +1,3 @@
-using Holdfast.Access;
 using Holdfast.Api;
 
 namespace Holdfast.Resp.Commands;
@@ -15,7 +14,6 @@ internal static class BatchRows
             Arguments = "source:key destination:key [DB destination-db:integer] [REPLACE]",
             HasTargetDatabase = true,
             Keys = KeyPositions.Two("RO access", "OW update"),
-            Topics = CommandCategories.Keyspace,
             Group = "generic",
             Since = "6.2.0",
             Summary = "Copy a key",
@@ -26,7 +24,6 @@ internal static class BatchRows
             SendsOneRequest = true,
             Arguments = "key_value{key value}...",
             Keys = KeyPositions.Pairs("OW update"),
-            Topics = CommandCategories.String,
             Group = "string",
             Since = "1.0.1",
             Summary = "Set multiple keys to multiple values",
@@ -39,7 +36,6 @@ internal static class BatchRows
             Arguments = "numkeys:integer key_value{key value}... [condition(NX|XX)] [expiration(EX seconds:integer|PX "
                 + "milliseconds:integer|EXAT unix-time-seconds:unix-time|PXAT unix-time-milliseconds:unix-time|KEEPTTL)]",
             Keys = KeyPositions.Counted(1, "OW update") with { Step = 2 },
-            Topics = CommandCategories.String,
             Group = "string",
             Since = "8.4.0",
             Summary = "Set multiple keys with a shared expiration, optionally only if all or none of them exist",
@@ -51,7 +47,6 @@ internal static class BatchRows
         {
             Arguments = "key_value{key value}...",
             Keys = KeyPositions.Pairs("OW insert"),
-            Topics = CommandCategories.String,
             Group = "string",
             Since = "1.0.1",
             Summary = "Set multiple keys to multiple values, only if none of the keys exist",
@@ -64,7 +59,6 @@ internal static class BatchRows
             SendsOneRequest = true,
             Arguments = "key newkey:key",
             Keys = KeyPositions.Two("RW access delete", "OW update"),
-            Topics = CommandCategories.Keyspace,
             Group = "generic",
             Since = "1.0.0",
             Summary = "Rename a key",
@@ -74,7 +68,6 @@ internal static class BatchRows
             SendsOneRequest = true,
             Arguments = "key newkey:key",
             Keys = KeyPositions.Two("RW access delete", "OW insert"),
-            Topics = CommandCategories.Keyspace,
             Group = "generic",
             Since = "1.0.0",
             Summary = "Rename a key, only if the new key does not exist",

@@ -1,4 +1,3 @@
-using Holdfast.Access;
 using Holdfast.Api;
 
 namespace Holdfast.Resp.Commands;
@@ -13,7 +12,6 @@ internal static class BitRows
         {
             Arguments = "key [index{start:integer end:integer [index_unit(BYTE|BIT)]}]",
             Keys = KeyPositions.One("RO access"),
-            Topics = CommandCategories.Bitmap,
             Group = "bitmap",
             Since = "2.6.0",
             Summary = "Count set bits in a string",
@@ -24,7 +22,6 @@ internal static class BitRows
             Arguments = "key [operation(GET encoding_offset{encoding offset:integer}|write{[OVERFLOW wrap_sat_fail(WRAP|SAT|FAIL)] write_operation("
                 + "SET encoding_offset_value{encoding offset:integer value:integer}|INCRBY encoding_offset_increment{encoding offset:integer increment:integer})})]...",
             Keys = KeyPositions.One("RW access update variable_flags"),
-            Topics = CommandCategories.Bitmap,
             Group = "bitmap",
             Since = "3.2.0",
             Summary = "Perform arbitrary bitfield integer operations on strings",
@@ -35,7 +32,6 @@ internal static class BitRows
         {
             Arguments = "key [get{GET encoding offset:integer}]...",
             Keys = KeyPositions.One("RO access"),
-            Topics = CommandCategories.Bitmap,
             Group = "bitmap",
             Since = "6.0.0",
             Summary = "Perform arbitrary bitfield integer operations on strings. Read-only variant of BITFIELD",
@@ -45,7 +41,6 @@ internal static class BitRows
         {
             Arguments = "operation(AND|OR|XOR|NOT|DIFF|DIFF1|ANDOR|ONE) destkey:key key...",
             Keys = new KeyPositions(2, -1, 1, "OW update") { OtherAccess = "RO access" },
-            Topics = CommandCategories.Bitmap,
             Group = "bitmap",
             Since = "2.6.0",
             Summary = "Perform bitwise operations between strings",
@@ -56,7 +51,6 @@ internal static class BitRows
         {
             Arguments = "key bit:integer [index{start:integer [end_index{end:integer [index_unit(BYTE|BIT)]}]}]",
             Keys = KeyPositions.One("RO access"),
-            Topics = CommandCategories.Bitmap,
             Group = "bitmap",
             Since = "2.8.7",
             Summary = "Find the first set or clear bit in a string",
@@ -66,7 +60,6 @@ internal static class BitRows
         {
             Arguments = "key offset:integer",
             Keys = KeyPositions.One("RO access"),
-            Topics = CommandCategories.Bitmap,
             Group = "bitmap",
             Since = "2.2.0",
             Summary = "Returns the bit value at offset in the string value stored at key",
@@ -75,7 +68,6 @@ internal static class BitRows
         {
             Arguments = "key offset:integer value:integer",
             Keys = KeyPositions.One("RW access update"),
-            Topics = CommandCategories.Bitmap,
             Group = "bitmap",
             Since = "2.2.0",
             Summary = "Sets or clears the bit at offset in the string value stored at key",

@@ -1,5 +1,3 @@
-using Holdfast.Access;
-
 namespace Holdfast.Resp.Commands;
 
 /// <summary>The rows of commands that wait for elements.</summary>
@@ -12,7 +10,6 @@ internal static class BlockingRows
         {
             Arguments = "key... timeout:double",
             Keys = KeyPositions.AllButLast("RW access delete"),
-            Topics = CommandCategories.List,
             Group = "list",
             Since = "2.0.0",
             Summary = "Remove and get the first element in a list, or block until one is available",
@@ -22,7 +19,6 @@ internal static class BlockingRows
         {
             Arguments = "key... timeout:double",
             Keys = KeyPositions.AllButLast("RW access delete"),
-            Topics = CommandCategories.List,
             Group = "list",
             Since = "2.0.0",
             Summary = "Remove and get the last element in a list, or block until one is available",
@@ -32,7 +28,6 @@ internal static class BlockingRows
         {
             Arguments = "source:key destination:key wherefrom(LEFT|RIGHT) whereto(LEFT|RIGHT) timeout:double",
             Keys = KeyPositions.Two("RW access delete", "RW insert"),
-            Topics = CommandCategories.List,
             Group = "list",
             Since = "6.2.0",
             Summary = "Pop an element from a list, push it to another list and return it; or block until one is available",
@@ -41,7 +36,6 @@ internal static class BlockingRows
         {
             Arguments = "source:key destination:key timeout:double",
             Keys = KeyPositions.Two("RW access delete", "RW insert"),
-            Topics = CommandCategories.List,
             Group = "list",
             Since = "2.2.0",
             Summary = "Pop an element from a list, push it to another list and return it; or block until one is available",
@@ -50,7 +44,6 @@ internal static class BlockingRows
         {
             Arguments = "timeout:double numkeys:integer key... where(LEFT|RIGHT) [COUNT count:integer]",
             Keys = KeyPositions.Counted(2, "RW access delete"),
-            Topics = CommandCategories.List,
             Group = "list",
             Since = "7.0.0",
             Summary = "Pop elements from a list, or block until an element is available",
@@ -60,7 +53,6 @@ internal static class BlockingRows
         {
             Arguments = "key... timeout:double",
             Keys = KeyPositions.AllButLast("RW access delete"),
-            Topics = CommandCategories.SortedSet,
             Group = "sorted-set",
             Since = "5.0.0",
             Summary = "Remove and return the member with the lowest score from one or more sorted sets, or block until one is available",
@@ -70,7 +62,6 @@ internal static class BlockingRows
         {
             Arguments = "key... timeout:double",
             Keys = KeyPositions.AllButLast("RW access delete"),
-            Topics = CommandCategories.SortedSet,
             Group = "sorted-set",
             Since = "5.0.0",
             Summary = "Remove and return the member with the highest score from one or more sorted sets, or block until one is available",
@@ -80,7 +71,6 @@ internal static class BlockingRows
         {
             Arguments = "timeout:double numkeys:integer key... where(MIN|MAX) [COUNT count:integer]",
             Keys = KeyPositions.Counted(2, "RW access delete"),
-            Topics = CommandCategories.SortedSet,
             Group = "sorted-set",
             Since = "7.0.0",
             Summary = "Remove and return members of a sorted set with their scores, or block until a member is available",

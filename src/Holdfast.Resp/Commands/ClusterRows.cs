@@ -1,5 +1,3 @@
-using Holdfast.Access;
-
 namespace Holdfast.Resp.Commands;
 
 /// <summary>The rows of commands for clients that know where keys live.</summary>
@@ -72,7 +70,6 @@ internal static class ClusterRows
 
     private static CommandSpec Switch(string name, CommandTraits flags, CommandHandler handler, string summary) => new(name, 1, flags, handler)
     {
-        Topics = CommandCategories.Connection,
         Group = "cluster",
         Since = "3.0.0",
         Summary = summary,

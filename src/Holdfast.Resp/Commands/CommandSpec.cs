@@ -154,11 +154,8 @@ internal sealed record CommandSpec(string Name, int Arity, CommandTraits Traits,
     /// <summary>Where it is carried out.</summary>
     public RunsAt RunsAt { get; init; } = (Traits & CommandTraits.Blocking) != CommandTraits.None ? RunsAt.EngineOfKey : RunsAt.AnyEngine;
 
-    /// <summary>What it is about.</summary>
-    public CommandCategories Topics { get; init; }
-
     /// <summary>What users' rules know it by.</summary>
-    public CommandWord Word => new(FullName, Topics | CategoriesOf(Traits, Topics));
+    public CommandWord Word => CommandWord.Of(FullName);
 
     /// <summary>Of a command on all keys, what a user must be allowed to do with each of them. One that only shows keys leaves out what the user may not read.</summary>
     public KeyAccess NeedsOfAll { get; init; }
@@ -254,18 +251,4 @@ internal sealed record CommandSpec(string Name, int Arity, CommandTraits Traits,
         !row.IsWrite ? CommandTraits.ReadOnly
         : row.Needs == WriteNeed.Value ? CommandTraits.Write | CommandTraits.DenyOom
         : CommandTraits.Write;
-
-    private static CommandCategories CategoriesOf(CommandTraits traits, CommandCategories topics)
-    {
-        CommandCategories If(CommandTraits trait, CommandCategories category) => (traits & trait) != CommandTraits.None ? category : CommandCategories.None;
-
-
-        // What a script reads, its user needs the rights to besides.
-        CommandCategories reading = (topics & CommandCategories.Scripting) == CommandCategories.None ? CommandCategories.Read : CommandCategories.None;
-        return If(CommandTraits.ReadOnly, reading)
-            | If(CommandTraits.Write, CommandCategories.Write)
-            | If(CommandTraits.Admin, CommandCategories.Admin | CommandCategories.Dangerous)
-            | If(CommandTraits.Blocking, CommandCategories.Blocking)
-            | ((traits & CommandTraits.Fast) != CommandTraits.None ? CommandCategories.Fast : CommandCategories.Slow);
-    }
 }

@@ -1,4 +1,3 @@
-using Holdfast.Access;
 using Holdfast.Resp.Transactions;
 
 namespace Holdfast.Resp.Commands;
@@ -12,7 +11,6 @@ internal static class ConnectionRows
         new("auth", -2, CommandTraits.NoScript | CommandTraits.Loading | CommandTraits.Stale | CommandTraits.Fast | CommandTraits.NoAuth | CommandTraits.AllowBusy, ConnectionCommands.Auth)
         {
             Arguments = "[username] password",
-            Topics = CommandCategories.Connection,
             Group = "connection",
             Since = "1.0.0",
             Summary = "Authenticate to the server",
@@ -30,42 +28,36 @@ internal static class ConnectionRows
                 {
                     InTransaction = TransactionRule.Queued,
                     Arguments = "mode(YES|NO)",
-                    Topics = CommandCategories.Connection,
                     Group = "connection",
                     Since = "6.0.0",
                     Summary = "Tell the server whether to track the keys of the next command",
                 },
                 new("getname", 2, CommandTraits.NoScript | CommandTraits.Loading | CommandTraits.Stale, ClientCommands.GetName)
                 {
-                    Topics = CommandCategories.Connection,
                     Group = "connection",
                     Since = "2.6.9",
                     Summary = "Get the current connection name",
                 },
                 new("getredir", 2, CommandTraits.NoScript | CommandTraits.Loading | CommandTraits.Stale, TrackingCommands.GetRedirection)
                 {
-                    Topics = CommandCategories.Connection,
                     Group = "connection",
                     Since = "6.0.0",
                     Summary = "Get the ID of the client that receives the invalidations of this connection, if any",
                 },
                 new("help", 2, CommandTraits.Loading | CommandTraits.Stale, CommandCommands.Help)
                 {
-                    Topics = CommandCategories.Connection,
                     Group = "connection",
                     Since = "5.0.0",
                     Summary = "Show helpful text about the different subcommands",
                 },
                 new("id", 2, CommandTraits.NoScript | CommandTraits.Loading | CommandTraits.Stale, ClientCommands.Id)
                 {
-                    Topics = CommandCategories.Connection,
                     Group = "connection",
                     Since = "5.0.0",
                     Summary = "Returns the client ID for the current connection",
                 },
                 new("info", 2, CommandTraits.NoScript | CommandTraits.Loading | CommandTraits.Stale, ClientCommands.Info)
                 {
-                    Topics = CommandCategories.Connection,
                     Group = "connection",
                     Since = "6.2.0",
                     Summary = "Returns information about the current client connection.",
@@ -75,7 +67,6 @@ internal static class ConnectionRows
                 {
                     RunsAt = RunsAt.FirstEngine,
                     Arguments = "filter(ip:port:string|new-format([ID client-id:integer]|[TYPE normal_master_slave_pubsub(NORMAL|MASTER|SLAVE|REPLICA|PUBSUB)]|[USER username]|[ADDR ip:port:string]|[LADDR ip:port:string]|[SKIPME yes/no]|[MAXAGE maxage:integer])...)",
-                    Topics = CommandCategories.Connection,
                     Group = "connection",
                     Since = "2.4.0",
                     Summary = "Kill the connection of a client",
@@ -85,7 +76,6 @@ internal static class ConnectionRows
                 {
                     RunsAt = RunsAt.FirstEngine,
                     Arguments = "[TYPE normal_master_replica_pubsub(NORMAL|MASTER|REPLICA|PUBSUB)] [ID id{client-id:integer...}]",
-                    Topics = CommandCategories.Connection,
                     Group = "connection",
                     Since = "2.4.0",
                     Summary = "Get the list of client connections",
@@ -95,7 +85,6 @@ internal static class ConnectionRows
                 new("missed", 3, CommandTraits.NoScript, TrackingCommands.Missed)
                 {
                     Arguments = "position",
-                    Topics = CommandCategories.Connection,
                     Group = "connection",
                     Since = "7.0.0",
                     Summary = "Get the tracked keys that changed since a position returned by CLIENT POSITION (Holdfast only)",
@@ -105,7 +94,6 @@ internal static class ConnectionRows
                     ClientCommands.NoEvict)
                 {
                     Arguments = "enabled(ON|OFF)",
-                    Topics = CommandCategories.Connection,
                     Group = "connection",
                     Since = "7.0.0",
                     Summary = "Set client eviction mode for the current connection",
@@ -113,7 +101,6 @@ internal static class ConnectionRows
                 new("no-touch", 3, CommandTraits.NoScript | CommandTraits.Loading | CommandTraits.Stale, ClientCommands.NoTouch)
                 {
                     Arguments = "enabled(ON|OFF)",
-                    Topics = CommandCategories.Connection,
                     Group = "connection",
                     Since = "7.2.0",
                     Summary = "Control whether the commands of this client update the last access time of keys",
@@ -123,7 +110,6 @@ internal static class ConnectionRows
                 {
                     RunsAt = RunsAt.FirstEngine,
                     Arguments = "timeout:integer [mode(WRITE|ALL)]",
-                    Topics = CommandCategories.Connection,
                     Group = "connection",
                     Since = "2.9.50",
                     Summary = "Stop processing commands from clients for some time",
@@ -131,7 +117,6 @@ internal static class ConnectionRows
                 },
                 new("position", 2, CommandTraits.NoScript, TrackingCommands.Position)
                 {
-                    Topics = CommandCategories.Connection,
                     Group = "connection",
                     Since = "7.0.0",
                     Summary = "Get a position for CLIENT MISSED that marks the invalidations sent so far (Holdfast only)",
@@ -140,7 +125,6 @@ internal static class ConnectionRows
                 new("reply", 3, CommandTraits.NoScript | CommandTraits.Loading | CommandTraits.Stale, ClientCommands.ReplyMode)
                 {
                     Arguments = "on_off_skip(ON|OFF|SKIP)",
-                    Topics = CommandCategories.Connection,
                     Group = "connection",
                     Since = "3.2.0",
                     Summary = "Instruct the server whether to reply to commands",
@@ -148,7 +132,6 @@ internal static class ConnectionRows
                 new("setinfo", 4, CommandTraits.NoScript | CommandTraits.Loading | CommandTraits.Stale, ClientCommands.SetInfo)
                 {
                     Arguments = "attr(LIB-NAME libname|LIB-VER libver)",
-                    Topics = CommandCategories.Connection,
                     Group = "connection",
                     Since = "7.2.0",
                     Summary = "Set information specific to the client or connection",
@@ -156,7 +139,6 @@ internal static class ConnectionRows
                 new("setname", 3, CommandTraits.NoScript | CommandTraits.Loading | CommandTraits.Stale, ClientCommands.SetName)
                 {
                     Arguments = "connection-name",
-                    Topics = CommandCategories.Connection,
                     Group = "connection",
                     Since = "2.6.9",
                     Summary = "Set the current connection name",
@@ -165,7 +147,6 @@ internal static class ConnectionRows
                 {
                     RunsAt = RunsAt.FirstEngine,
                     Arguments = "status(ON|OFF) [REDIRECT client-id:integer] [PREFIX prefix]... [BCAST] [OPTIN] [OPTOUT] [NOLOOP]",
-                    Topics = CommandCategories.Connection,
                     Group = "connection",
                     Since = "6.0.0",
                     Summary = "Enable or disable server assisted client side caching support",
@@ -175,7 +156,6 @@ internal static class ConnectionRows
                 },
                 new("trackinginfo", 2, CommandTraits.NoScript | CommandTraits.Loading | CommandTraits.Stale, TrackingCommands.Info)
                 {
-                    Topics = CommandCategories.Connection,
                     Group = "connection",
                     Since = "6.2.0",
                     Summary = "Return information about server assisted client side caching for the current connection",
@@ -184,7 +164,6 @@ internal static class ConnectionRows
                 {
                     RunsAt = RunsAt.FirstEngine,
                     Arguments = "client-id:integer [timeout_error(TIMEOUT|ERROR)]",
-                    Topics = CommandCategories.Connection,
                     Group = "connection",
                     Since = "5.0.0",
                     Summary = "Unblock another client that is waiting in a blocking command",
@@ -193,7 +172,6 @@ internal static class ConnectionRows
                 new("unpause", 2, CommandTraits.Admin | CommandTraits.NoScript | CommandTraits.Loading | CommandTraits.Stale, ClientCommands.Unpause)
                 {
                     RunsAt = RunsAt.FirstEngine,
-                    Topics = CommandCategories.Connection,
                     Group = "connection",
                     Since = "6.2.0",
                     Summary = "Resume processing of clients that were paused",
@@ -204,7 +182,6 @@ internal static class ConnectionRows
         new("echo", 2, CommandTraits.Loading | CommandTraits.Stale | CommandTraits.Fast, ConnectionCommands.Echo)
         {
             Arguments = "message",
-            Topics = CommandCategories.Connection,
             InTransaction = TransactionRule.Queued,
             Group = "connection",
             Since = "1.0.0",
@@ -213,7 +190,6 @@ internal static class ConnectionRows
         new("hello", -1, CommandTraits.NoScript | CommandTraits.Loading | CommandTraits.Stale | CommandTraits.Fast | CommandTraits.NoAuth | CommandTraits.AllowBusy, ConnectionCommands.Hello)
         {
             Arguments = "[arguments{protover:integer [AUTH username_password{username password}] [SETNAME clientname]}]",
-            Topics = CommandCategories.Connection,
             Group = "connection",
             Since = "6.0.0",
             Summary = "Handshake with Redis",
@@ -222,7 +198,6 @@ internal static class ConnectionRows
         {
             Arguments = "[message]",
             IsForListeners = true,
-            Topics = CommandCategories.Connection,
             InTransaction = TransactionRule.Queued,
             Group = "connection",
             Since = "1.0.0",
@@ -232,7 +207,6 @@ internal static class ConnectionRows
         new("quit", -1, CommandTraits.NoScript | CommandTraits.Loading | CommandTraits.Stale | CommandTraits.Fast | CommandTraits.NoAuth | CommandTraits.AllowBusy, ConnectionCommands.Quit)
         {
             IsForListeners = true,
-            Topics = CommandCategories.Connection,
             InTransaction = TransactionRule.AtOnce,
             Group = "connection",
             Since = "1.0.0",
@@ -241,7 +215,6 @@ internal static class ConnectionRows
         new("reset", 1, CommandTraits.NoScript | CommandTraits.Loading | CommandTraits.Stale | CommandTraits.Fast | CommandTraits.NoAuth | CommandTraits.AllowBusy, ConnectionCommands.Reset)
         {
             IsForListeners = true,
-            Topics = CommandCategories.Connection,
             InTransaction = TransactionRule.AtOnce,
             Group = "connection",
             Since = "6.2.0",
@@ -250,7 +223,6 @@ internal static class ConnectionRows
         new("select", 2, CommandTraits.Loading | CommandTraits.Stale | CommandTraits.Fast, ConnectionCommands.Select)
         {
             Arguments = "index:integer",
-            Topics = CommandCategories.Connection,
             InTransaction = TransactionRule.Queued,
             Group = "connection",
             Since = "1.0.0",

@@ -1,5 +1,3 @@
-using Holdfast.Access;
-
 namespace Holdfast.Resp.Commands;
 
 /// <summary>The rows of commands on when keys expire.</summary>
@@ -12,7 +10,6 @@ internal static class ExpiryRows
         {
             Arguments = "key seconds:integer [condition(NX|XX|GT|LT)]",
             Keys = KeyPositions.One("RW update"),
-            Topics = CommandCategories.Keyspace,
             Group = "generic",
             Since = "1.0.0",
             Summary = "Set a key's time to live in seconds",
@@ -21,7 +18,6 @@ internal static class ExpiryRows
         {
             Arguments = "key unix-time-seconds:unix-time [condition(NX|XX|GT|LT)]",
             Keys = KeyPositions.One("RW update"),
-            Topics = CommandCategories.Keyspace,
             Group = "generic",
             Since = "1.2.0",
             Summary = "Set the expiration for a key as a UNIX timestamp",
@@ -30,7 +26,6 @@ internal static class ExpiryRows
         {
             Arguments = "key",
             Keys = KeyPositions.One("RO access"),
-            Topics = CommandCategories.Keyspace,
             Group = "generic",
             Since = "7.0.0",
             Summary = "Get the expiration Unix timestamp for a key",
@@ -39,7 +34,6 @@ internal static class ExpiryRows
         {
             Arguments = "key",
             Keys = KeyPositions.One("RW update"),
-            Topics = CommandCategories.Keyspace,
             Group = "generic",
             Since = "2.2.0",
             Summary = "Remove the expiration from a key",
@@ -48,7 +42,6 @@ internal static class ExpiryRows
         {
             Arguments = "key milliseconds:integer [condition(NX|XX|GT|LT)]",
             Keys = KeyPositions.One("RW update"),
-            Topics = CommandCategories.Keyspace,
             Group = "generic",
             Since = "2.6.0",
             Summary = "Set a key's time to live in milliseconds",
@@ -57,7 +50,6 @@ internal static class ExpiryRows
         {
             Arguments = "key unix-time-milliseconds:unix-time [condition(NX|XX|GT|LT)]",
             Keys = KeyPositions.One("RW update"),
-            Topics = CommandCategories.Keyspace,
             Group = "generic",
             Since = "2.6.0",
             Summary = "Set the expiration for a key as a UNIX timestamp specified in milliseconds",
@@ -66,7 +58,6 @@ internal static class ExpiryRows
         {
             Arguments = "key",
             Keys = KeyPositions.One("RO access"),
-            Topics = CommandCategories.Keyspace,
             Group = "generic",
             Since = "7.0.0",
             Summary = "Get the expiration Unix timestamp for a key in milliseconds",
@@ -75,7 +66,6 @@ internal static class ExpiryRows
         {
             Arguments = "key",
             Keys = KeyPositions.One("RO access"),
-            Topics = CommandCategories.Keyspace,
             Tips = ["nondeterministic_output"],
             Group = "generic",
             Since = "2.6.0",
@@ -85,7 +75,6 @@ internal static class ExpiryRows
         {
             Arguments = "key",
             Keys = KeyPositions.One("RO access"),
-            Topics = CommandCategories.Keyspace,
             Tips = ["nondeterministic_output"],
             Group = "generic",
             Since = "1.0.0",
@@ -95,7 +84,6 @@ internal static class ExpiryRows
         {
             Arguments = "key [expiration(EX seconds:integer|PX milliseconds:integer|EXAT unix-time-seconds:unix-time|PXAT unix-time-milliseconds:unix-time|PERSIST)]",
             Keys = KeyPositions.One("RW access update"),
-            Topics = CommandCategories.String,
             Group = "string",
             Since = "6.2.0",
             Summary = "Get the value of a key and optionally set its expiration",

@@ -1,4 +1,3 @@
-using Holdfast.Access;
 using Holdfast.Api;
 
 namespace Holdfast.Resp.Commands;
@@ -47,7 +46,6 @@ internal static class FieldExpiryRows
         {
             Arguments = $"key {arguments}",
             Keys = KeyPositions.One(keyFlags),
-            Topics = CommandCategories.Hash,
             Group = "hash",
             Since = since,
             Summary = summary,

@@ -1,4 +1,3 @@
-using Holdfast.Access;
 using Holdfast.Api;
 
 namespace Holdfast.Resp.Commands;
@@ -13,7 +12,6 @@ internal static class GeoRows
         {
             Arguments = "key [condition(NX|XX)] [CH] longitude_latitude_member{longitude:double latitude:double member}...",
             Keys = KeyPositions.One("RW update"),
-            Topics = CommandCategories.Geo,
             Group = "geo",
             Since = "3.2.0",
             Summary = "Add one or more members with their coordinates to a geospatial index",
@@ -23,7 +21,6 @@ internal static class GeoRows
         {
             Arguments = "key member1 member2 [unit(M|KM|FT|MI)]",
             Keys = KeyPositions.One("RO access"),
-            Topics = CommandCategories.Geo,
             Group = "geo",
             Since = "3.2.0",
             Summary = "Returns the distance between two members of a geospatial index",
@@ -33,7 +30,6 @@ internal static class GeoRows
         {
             Arguments = "key member...",
             Keys = KeyPositions.One("RO access"),
-            Topics = CommandCategories.Geo,
             Group = "geo",
             Since = "3.2.0",
             Summary = "Returns members of a geospatial index as standard geohash strings",
@@ -43,7 +39,6 @@ internal static class GeoRows
         {
             Arguments = "key member...",
             Keys = KeyPositions.One("RO access"),
-            Topics = CommandCategories.Geo,
             Group = "geo",
             Since = "3.2.0",
             Summary = "Returns longitude and latitude of members of a geospatial index",
@@ -57,7 +52,6 @@ internal static class GeoRows
                 + "polygon{BYPOLYGON num-vertices:integer vertex{longitude:double latitude:double}...}) "
                 + "[order(ASC|DESC)] [count{COUNT count:integer [ANY]}] [WITHCOORD] [WITHDIST] [WITHHASH]",
             Keys = KeyPositions.One("RO access"),
-            Topics = CommandCategories.Geo,
             Group = "geo",
             Since = "6.2.0",
             Summary = "Get the members of a geospatial index that are inside a box or a circle",
@@ -71,7 +65,6 @@ internal static class GeoRows
                 + "polygon{BYPOLYGON num-vertices:integer vertex{longitude:double latitude:double}...}) "
                 + "[order(ASC|DESC)] [count{COUNT count:integer [ANY]}] [STOREDIST]",
             Keys = KeyPositions.Two("OW update", "RO access"),
-            Topics = CommandCategories.Geo,
             Group = "geo",
             Since = "6.2.0",
             Summary = "Find the members of a geospatial index that are inside a box or a circle, and store them in another key",
@@ -81,7 +74,6 @@ internal static class GeoRows
         {
             Arguments = "key longitude:double latitude:double radius:double unit(M|KM|FT|MI) [WITHCOORD] [WITHDIST] [WITHHASH] [count{COUNT count:integer [ANY]}] [order(ASC|DESC)] [STORE key] [STOREDIST key]",
             Keys = KeyPositions.One("RO access") with { OtherAccess = "OW update", Options = OptionKeys.StoringPlaces(from: 6) },
-            Topics = CommandCategories.Geo,
             Group = "geo",
             Since = "3.2.0",
             Summary = "Get the members of a geospatial index that are within a given distance of a point",
@@ -91,7 +83,6 @@ internal static class GeoRows
         {
             Arguments = "key longitude:double latitude:double radius:double unit(M|KM|FT|MI) [WITHCOORD] [WITHDIST] [WITHHASH] [count{COUNT count:integer [ANY]}] [order(ASC|DESC)]",
             Keys = KeyPositions.One("RO access"),
-            Topics = CommandCategories.Geo,
             Group = "geo",
             Since = "3.2.10",
             Summary = "A read-only variant for GEORADIUS",
@@ -101,7 +92,6 @@ internal static class GeoRows
         {
             Arguments = "key member radius:double unit(M|KM|FT|MI) [WITHCOORD] [WITHDIST] [WITHHASH] [count{COUNT count:integer [ANY]}] [order(ASC|DESC)] [STORE key] [STOREDIST key]",
             Keys = KeyPositions.One("RO access") with { OtherAccess = "OW update", Options = OptionKeys.StoringPlaces(from: 5) },
-            Topics = CommandCategories.Geo,
             Group = "geo",
             Since = "3.2.0",
             Summary = "Get the members of a geospatial index that are within a given distance of a member",
@@ -111,7 +101,6 @@ internal static class GeoRows
         {
             Arguments = "key member radius:double unit(M|KM|FT|MI) [WITHCOORD] [WITHDIST] [WITHHASH] [count{COUNT count:integer [ANY]}] [order(ASC|DESC)]",
             Keys = KeyPositions.One("RO access"),
-            Topics = CommandCategories.Geo,
             Group = "geo",
             Since = "3.2.10",
             Summary = "A read-only variant for GEORADIUSBYMEMBER",

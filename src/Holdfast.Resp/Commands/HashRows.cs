@@ -1,4 +1,3 @@
-using Holdfast.Access;
 using Holdfast.Api;
 
 namespace Holdfast.Resp.Commands;
@@ -13,7 +12,6 @@ internal static class HashRows
         {
             Arguments = "key field_value{field value}...",
             Keys = KeyPositions.One("RW update"),
-            Topics = CommandCategories.Hash,
             Group = "hash",
             Since = "2.0.0",
             Summary = "Set the string value of a hash field",
@@ -23,7 +21,6 @@ internal static class HashRows
         {
             Arguments = "key field_value{field value}...",
             Keys = KeyPositions.One("RW update"),
-            Topics = CommandCategories.Hash,
             Group = "hash",
             Since = "2.0.0",
             Summary = "Set multiple hash fields to multiple values",
@@ -33,7 +30,6 @@ internal static class HashRows
         {
             Arguments = "key field value",
             Keys = KeyPositions.One("RW insert"),
-            Topics = CommandCategories.Hash,
             Group = "hash",
             Since = "2.0.0",
             Summary = "Set the value of a hash field, only if the field does not exist",
@@ -42,7 +38,6 @@ internal static class HashRows
         {
             Arguments = "key field",
             Keys = KeyPositions.One("RO access"),
-            Topics = CommandCategories.Hash,
             Group = "hash",
             Since = "2.0.0",
             Summary = "Get the value of a hash field",
@@ -51,7 +46,6 @@ internal static class HashRows
         {
             Arguments = "key field...",
             Keys = KeyPositions.One("RO access"),
-            Topics = CommandCategories.Hash,
             Group = "hash",
             Since = "2.0.0",
             Summary = "Get the values of all the given hash fields",
@@ -61,7 +55,6 @@ internal static class HashRows
         {
             Arguments = "key",
             Keys = KeyPositions.One("RO access"),
-            Topics = CommandCategories.Hash,
             Group = "hash",
             Since = "2.0.0",
             Summary = "Get all the fields and values in a hash",
@@ -72,7 +65,6 @@ internal static class HashRows
         {
             Arguments = "key",
             Keys = KeyPositions.One("RO access"),
-            Topics = CommandCategories.Hash,
             Group = "hash",
             Since = "2.0.0",
             Summary = "Get all the fields in a hash",
@@ -83,7 +75,6 @@ internal static class HashRows
         {
             Arguments = "key",
             Keys = KeyPositions.One("RO access"),
-            Topics = CommandCategories.Hash,
             Group = "hash",
             Since = "2.0.0",
             Summary = "Get all the values in a hash",
@@ -94,7 +85,6 @@ internal static class HashRows
         {
             Arguments = "key",
             Keys = KeyPositions.One("RO"),
-            Topics = CommandCategories.Hash,
             Group = "hash",
             Since = "2.0.0",
             Summary = "Get the number of fields in a hash",
@@ -103,7 +93,6 @@ internal static class HashRows
         {
             Arguments = "key field",
             Keys = KeyPositions.One("RO"),
-            Topics = CommandCategories.Hash,
             Group = "hash",
             Since = "2.0.0",
             Summary = "Determine if a hash field exists",
@@ -112,7 +101,6 @@ internal static class HashRows
         {
             Arguments = "key field",
             Keys = KeyPositions.One("RO"),
-            Topics = CommandCategories.Hash,
             Group = "hash",
             Since = "3.2.0",
             Summary = "Get the length of the value of a hash field",
@@ -121,7 +109,6 @@ internal static class HashRows
         {
             Arguments = "key field...",
             Keys = KeyPositions.One("RW delete"),
-            Topics = CommandCategories.Hash,
             Group = "hash",
             Since = "2.0.0",
             Summary = "Delete one or more hash fields",
@@ -131,7 +118,6 @@ internal static class HashRows
         {
             Arguments = "key field increment:integer",
             Keys = KeyPositions.One("RW access update"),
-            Topics = CommandCategories.Hash,
             Group = "hash",
             Since = "2.0.0",
             Summary = "Increment the integer value of a hash field by the given number",
@@ -140,7 +126,6 @@ internal static class HashRows
         {
             Arguments = "key field increment:double",
             Keys = KeyPositions.One("RW access update"),
-            Topics = CommandCategories.Hash,
             Group = "hash",
             Since = "2.6.0",
             Summary = "Increment the float value of a hash field by the given amount",
@@ -149,7 +134,6 @@ internal static class HashRows
         {
             Arguments = "key [options{count:integer [WITHVALUES]}]",
             Keys = KeyPositions.One("RO access"),
-            Topics = CommandCategories.Hash,
             Group = "hash",
             Since = "6.2.0",
             Summary = "Get one or multiple random fields from a hash",
@@ -160,7 +144,6 @@ internal static class HashRows
         {
             Arguments = "key cursor:integer [MATCH pattern:pattern] [COUNT count:integer] [NOVALUES]",
             Keys = KeyPositions.One("RO access"),
-            Topics = CommandCategories.Hash,
             Group = "hash",
             Since = "2.8.0",
             Summary = "Incrementally iterate hash fields and associated values",

@@ -1,4 +1,3 @@
-using Holdfast.Access;
 using Holdfast.Api;
 
 namespace Holdfast.Resp.Commands;
@@ -13,7 +12,6 @@ internal static class HyperLogLogRows
         {
             Arguments = "key [element]...",
             Keys = KeyPositions.One("RW insert"),
-            Topics = CommandCategories.HyperLogLog,
             Group = "hyperloglog",
             Since = "2.8.9",
             Summary = "Adds the specified elements to the specified HyperLogLog",
@@ -23,7 +21,6 @@ internal static class HyperLogLogRows
         {
             Arguments = "key...",
             Keys = KeyPositions.All("RW access"),
-            Topics = CommandCategories.HyperLogLog,
             Group = "hyperloglog",
             Since = "2.8.9",
             Summary = "Return the approximate number of distinct elements in one or more HyperLogLogs",
@@ -34,7 +31,6 @@ internal static class HyperLogLogRows
         {
             Arguments = "destkey:key sourcekey:key...",
             Keys = KeyPositions.All("RW access insert") with { OtherAccess = "RO access" },
-            Topics = CommandCategories.HyperLogLog,
             Group = "hyperloglog",
             Since = "2.8.9",
             Summary = "Merge N different HyperLogLogs into a single one",

@@ -1,4 +1,3 @@
-using Holdfast.Access;
 using Holdfast.Api;
 using Holdfast.Json;
 
@@ -57,7 +56,6 @@ internal static class JsonRows
             [
                 new("help", 2, CommandTraits.Loading | CommandTraits.Stale, CommandCommands.Help)
                 {
-                    Topics = CommandCategories.Json,
                     Group = Group,
                     Since = Since,
                     Summary = "Show helpful text about the different subcommands",
@@ -76,7 +74,6 @@ internal static class JsonRows
         {
             Arguments = arguments,
             Keys = KeyPositions.One(function.Row().IsWrite ? "RW access update" : "RO access"),
-            Topics = CommandCategories.Json,
             Group = Group,
             Since = Since,
             Summary = summary,

@@ -1,4 +1,3 @@
-using Holdfast.Access;
 using Holdfast.Api;
 using Holdfast.Resp.Legacy;
 using Holdfast.Resp.Transactions;
@@ -17,7 +16,6 @@ internal static class KeyRows
             Keys = KeyPositions.All("RM delete"),
             SendsOneRequest = true,
             MaySplitKeys = true,
-            Topics = CommandCategories.Keyspace,
             Group = "generic",
             Since = "1.0.0",
             Summary = "Delete a key",
@@ -30,7 +28,6 @@ internal static class KeyRows
             Keys = KeyPositions.All("RO"),
             SendsOneRequest = true,
             MaySplitKeys = true,
-            Topics = CommandCategories.Keyspace,
             Group = "generic",
             Since = "1.0.0",
             Summary = "Determine if a key exists",
@@ -40,7 +37,6 @@ internal static class KeyRows
         new("keys", 2, CommandTraits.ReadOnly, KeyCommands.Keys)
         {
             Arguments = "pattern:pattern",
-            Topics = CommandCategories.Keyspace | CommandCategories.Dangerous,
             Group = "generic",
             Since = "1.0.0",
             Summary = "Find all keys matching the given pattern",
@@ -62,7 +58,6 @@ internal static class KeyRows
                 {
                     Arguments = "key",
                     Keys = KeyPositions.Second("RO"),
-                    Topics = CommandCategories.Keyspace,
                     Group = "generic",
                     Since = "2.2.3",
                     Summary = "Inspect the internal encoding of a Redis object",
@@ -72,7 +67,6 @@ internal static class KeyRows
                 {
                     Arguments = "key",
                     Keys = KeyPositions.Second("RO"),
-                    Topics = CommandCategories.Keyspace,
                     Group = "generic",
                     Since = "4.0.0",
                     Summary = "Get the logarithmic access frequency counter of a Redis object",
@@ -80,7 +74,6 @@ internal static class KeyRows
                 },
                 new("help", 2, CommandTraits.Loading | CommandTraits.Stale, CommandCommands.Help)
                 {
-                    Topics = CommandCategories.Keyspace,
                     Group = "generic",
                     Since = "6.2.0",
                     Summary = "Show helpful text about the different subcommands",
@@ -89,7 +82,6 @@ internal static class KeyRows
                 {
                     Arguments = "key",
                     Keys = KeyPositions.Second("RO"),
-                    Topics = CommandCategories.Keyspace,
                     Group = "generic",
                     Since = "2.2.3",
                     Summary = "Get the time since a Redis object was last accessed",
@@ -99,7 +91,6 @@ internal static class KeyRows
                 {
                     Arguments = "key",
                     Keys = KeyPositions.Second("RO"),
-                    Topics = CommandCategories.Keyspace,
                     Group = "generic",
                     Since = "2.2.3",
                     Summary = "Get the number of references to the value of the key",
@@ -110,7 +101,6 @@ internal static class KeyRows
         new("randomkey", 1, CommandTraits.ReadOnly, KeyCommands.RandomKey)
         {
             NeedsOfAll = KeyAccess.Read,
-            Topics = CommandCategories.Keyspace,
             Group = "generic",
             Since = "1.0.0",
             Summary = "Return a random key from the keyspace",
@@ -120,7 +110,6 @@ internal static class KeyRows
         new("scan", -2, CommandTraits.ReadOnly, KeyCommands.Scan)
         {
             Arguments = "cursor:integer [MATCH pattern:pattern] [COUNT count:integer] [TYPE type]",
-            Topics = CommandCategories.Keyspace,
             Group = "generic",
             Since = "2.8.0",
             Summary = "Incrementally iterate over the keys",
@@ -134,7 +123,6 @@ internal static class KeyRows
             Keys = KeyPositions.All("RO"),
             SendsOneRequest = true,
             MaySplitKeys = true,
-            Topics = CommandCategories.Keyspace,
             Group = "generic",
             Since = "3.2.1",
             Summary = "Update the last access time of keys, and return how many of them exist",
@@ -145,7 +133,6 @@ internal static class KeyRows
         {
             Arguments = "key",
             Keys = KeyPositions.One("RO"),
-            Topics = CommandCategories.Keyspace,
             Group = "generic",
             Since = "1.0.0",
             Summary = "Get the type of the value stored at a key",
@@ -156,7 +143,6 @@ internal static class KeyRows
             Keys = KeyPositions.All("RM delete"),
             SendsOneRequest = true,
             MaySplitKeys = true,
-            Topics = CommandCategories.Keyspace,
             Group = "generic",
             Since = "4.0.0",
             Summary = "Delete one or more keys, like DEL",
@@ -167,7 +153,6 @@ internal static class KeyRows
         {
             Arguments = "key db:integer",
             Keys = KeyPositions.One("RW access update"),
-            Topics = CommandCategories.Keyspace,
             Group = "generic",
             Since = "1.0.0",
             Summary = "Move a key to another database",
@@ -178,7 +163,6 @@ internal static class KeyRows
         {
             NeedsOfAll = KeyAccess.Write,
             Arguments = "index1:integer index2:integer",
-            Topics = CommandCategories.Keyspace | CommandCategories.Dangerous,
             Group = "server",
             Since = "4.0.0",
             Summary = "Swaps two Redis databases",
@@ -189,7 +173,6 @@ internal static class KeyRows
         },
         new("dbsize", 1, CommandTraits.ReadOnly | CommandTraits.Fast, KeyCommands.DbSize)
         {
-            Topics = CommandCategories.Keyspace,
             Group = "server",
             Since = "1.0.0",
             Summary = "Return the number of keys in the selected database",
@@ -201,7 +184,6 @@ internal static class KeyRows
         {
             NeedsOfAll = KeyAccess.Write,
             Arguments = "[async(ASYNC|SYNC)]",
-            Topics = CommandCategories.Keyspace | CommandCategories.Dangerous,
             Group = "server",
             Since = "1.0.0",
             Summary = "Remove all keys from all databases",
@@ -213,7 +195,6 @@ internal static class KeyRows
         {
             NeedsOfAll = KeyAccess.Write,
             Arguments = "[async(ASYNC|SYNC)]",
-            Topics = CommandCategories.Keyspace | CommandCategories.Dangerous,
             Group = "server",
             Since = "1.0.0",
             Summary = "Remove all keys from the current database",

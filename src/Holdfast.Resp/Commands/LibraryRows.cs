@@ -1,4 +1,3 @@
-using Holdfast.Access;
 using Holdfast.Api;
 
 namespace Holdfast.Resp.Commands;
@@ -65,7 +64,6 @@ internal static class LibraryRows
     private static CommandSpec Sub(string name, int arity, CommandTraits traits, CommandHandler handler, string summary, string arguments = "") => new(name, arity, traits, handler)
     {
         Arguments = arguments,
-        Topics = CommandCategories.Scripting,
         InTransaction = Transactions.TransactionRule.Afterwards,
         Group = "scripting",
         Since = "7.0.0",

@@ -1,4 +1,3 @@
-using Holdfast.Access;
 using Holdfast.Api;
 
 namespace Holdfast.Resp.Commands;
@@ -13,7 +12,6 @@ internal static class ListRows
         {
             Arguments = "key element...",
             Keys = KeyPositions.One("RW insert"),
-            Topics = CommandCategories.List,
             Group = "list",
             Since = "1.0.0",
             Summary = "Prepend one or multiple elements to a list",
@@ -23,7 +21,6 @@ internal static class ListRows
         {
             Arguments = "key element...",
             Keys = KeyPositions.One("RW insert"),
-            Topics = CommandCategories.List,
             Group = "list",
             Since = "1.0.0",
             Summary = "Append one or multiple elements to a list",
@@ -33,7 +30,6 @@ internal static class ListRows
         {
             Arguments = "key element...",
             Keys = KeyPositions.One("RW insert"),
-            Topics = CommandCategories.List,
             Group = "list",
             Since = "2.2.0",
             Summary = "Prepend an element to a list, only if the list exists",
@@ -43,7 +39,6 @@ internal static class ListRows
         {
             Arguments = "key element...",
             Keys = KeyPositions.One("RW insert"),
-            Topics = CommandCategories.List,
             Group = "list",
             Since = "2.2.0",
             Summary = "Append an element to a list, only if the list exists",
@@ -53,7 +48,6 @@ internal static class ListRows
         {
             Arguments = "key [count:integer]",
             Keys = KeyPositions.One("RW access delete"),
-            Topics = CommandCategories.List,
             Group = "list",
             Since = "1.0.0",
             Summary = "Remove and get the first elements in a list",
@@ -63,7 +57,6 @@ internal static class ListRows
         {
             Arguments = "key [count:integer]",
             Keys = KeyPositions.One("RW access delete"),
-            Topics = CommandCategories.List,
             Group = "list",
             Since = "1.0.0",
             Summary = "Remove and get the last elements in a list",
@@ -73,7 +66,6 @@ internal static class ListRows
         {
             Arguments = "key",
             Keys = KeyPositions.One("RO"),
-            Topics = CommandCategories.List,
             Group = "list",
             Since = "1.0.0",
             Summary = "Get the length of a list",
@@ -82,7 +74,6 @@ internal static class ListRows
         {
             Arguments = "key index:integer",
             Keys = KeyPositions.One("RO access"),
-            Topics = CommandCategories.List,
             Group = "list",
             Since = "1.0.0",
             Summary = "Get an element from a list by its index",
@@ -92,7 +83,6 @@ internal static class ListRows
         {
             Arguments = "key index:integer element",
             Keys = KeyPositions.One("RW update"),
-            Topics = CommandCategories.List,
             Group = "list",
             Since = "1.0.0",
             Summary = "Set the value of an element in a list by its index",
@@ -102,7 +92,6 @@ internal static class ListRows
         {
             Arguments = "key where(BEFORE|AFTER) pivot element",
             Keys = KeyPositions.One("RW insert"),
-            Topics = CommandCategories.List,
             Group = "list",
             Since = "2.2.0",
             Summary = "Insert an element before or after another element in a list",
@@ -112,7 +101,6 @@ internal static class ListRows
         {
             Arguments = "key start:integer stop:integer",
             Keys = KeyPositions.One("RO access"),
-            Topics = CommandCategories.List,
             Group = "list",
             Since = "1.0.0",
             Summary = "Get a range of elements from a list",
@@ -123,7 +111,6 @@ internal static class ListRows
         {
             Arguments = "key start:integer stop:integer",
             Keys = KeyPositions.One("RW delete"),
-            Topics = CommandCategories.List,
             Group = "list",
             Since = "1.0.0",
             Summary = "Trim a list to the specified range",
@@ -133,7 +120,6 @@ internal static class ListRows
         {
             Arguments = "key count:integer element",
             Keys = KeyPositions.One("RW delete"),
-            Topics = CommandCategories.List,
             Group = "list",
             Since = "1.0.0",
             Summary = "Remove elements from a list",
@@ -143,7 +129,6 @@ internal static class ListRows
         {
             Arguments = "key element [RANK rank:integer] [COUNT num-matches:integer] [MAXLEN len:integer]",
             Keys = KeyPositions.One("RO access"),
-            Topics = CommandCategories.List,
             Group = "list",
             Since = "6.0.6",
             Summary = "Return the indexes of matching elements in a list",
@@ -153,7 +138,6 @@ internal static class ListRows
         {
             Arguments = "source:key destination:key wherefrom(LEFT|RIGHT) whereto(LEFT|RIGHT)",
             Keys = KeyPositions.Two("RW access delete", "RW insert"),
-            Topics = CommandCategories.List,
             Group = "list",
             Since = "6.2.0",
             Summary = "Pop an element from a list, push it to another list and return it",
@@ -163,7 +147,6 @@ internal static class ListRows
             SendsOneRequest = true,
             Arguments = "source:key destination:key",
             Keys = KeyPositions.Two("RW access delete", "RW insert"),
-            Topics = CommandCategories.List,
             Group = "list",
             Since = "1.2.0",
             Summary = "Remove the last element in a list, prepend it to another list and return it",
@@ -172,7 +155,6 @@ internal static class ListRows
         {
             Arguments = "numkeys:integer key... where(LEFT|RIGHT) [COUNT count:integer]",
             Keys = KeyPositions.Counted(1, "RW access delete"),
-            Topics = CommandCategories.List,
             Group = "list",
             Since = "7.0.0",
             Summary = "Pop elements from a list",

@@ -1,4 +1,3 @@
-using Holdfast.Access;
 using Holdfast.Api;
 
 namespace Holdfast.Resp.Commands;
@@ -38,7 +37,6 @@ internal static class OperatorRows
         },
         new("lastsave", 1, AnyTime | CommandTraits.Fast, OperatorCommands.LastSave)
         {
-            Topics = CommandCategories.Admin | CommandCategories.Dangerous,
             Group = "server",
             Since = "1.0.0",
             Summary = "Get the Unix time up to which all acknowledged writes are on disk",
@@ -85,7 +83,6 @@ internal static class OperatorRows
         },
         new("role", 1, CommandTraits.NoScript | AnyTime | CommandTraits.Fast, OperatorCommands.Role)
         {
-            Topics = CommandCategories.Admin | CommandCategories.Dangerous,
             Group = "server",
             Since = "2.8.12",
             Summary = "Get the replication role, which is master on every node",

@@ -1,4 +1,3 @@
-using Holdfast.Access;
 using Holdfast.Api;
 using Holdfast.Resp.Transactions;
 
@@ -27,7 +26,6 @@ internal static class PubSubRows
         {
             Arguments = "channel message",
             Channels = new ChannelPositions(ChannelKind.Channel, IsFirstAlone: true),
-            Topics = CommandCategories.PubSub,
             InTransaction = TransactionRule.Afterwards,
             OnQueued = PubSubCommands.CheckQueued,
             Group = "pubsub",
@@ -71,7 +69,6 @@ internal static class PubSubRows
             Arguments = "shardchannel message",
             Keys = KeyPositions.One(KeyPositions.NoKey),
             Channels = new ChannelPositions(ChannelKind.Shard, IsFirstAlone: true),
-            Topics = CommandCategories.PubSub,
             InTransaction = TransactionRule.Afterwards,
             OnQueued = PubSubCommands.CheckQueued,
             Group = "pubsub",
@@ -120,7 +117,6 @@ internal static class PubSubRows
 
     private static CommandSpec Listen(CommandSpec spec) => spec with
     {
-        Topics = CommandCategories.PubSub,
         AsksKeyByKey = true,
         ComesAfterReplies = true,
         IsForListeners = true,
@@ -131,7 +127,6 @@ internal static class PubSubRows
     private static CommandSpec Ask(string name, int arity, CommandHandler handler, string since, string arguments, string summary, string complexity) => new(name, arity, Asking, handler)
     {
         Arguments = arguments,
-        Topics = CommandCategories.PubSub,
         InTransaction = TransactionRule.Afterwards,
         Group = "pubsub",
         Since = since,

@@ -1,5 +1,3 @@
-using Holdfast.Access;
-
 namespace Holdfast.Resp.Commands;
 
 /// <summary>The rows of scripts.</summary>
@@ -43,7 +41,6 @@ internal static class ScriptRows
                 new("exists", -3, CommandTraits.NoScript, ScriptCommands.Exists)
                 {
                     Arguments = "sha1...",
-                    Topics = CommandCategories.Scripting,
                     Group = "scripting",
                     Since = "2.6.0",
                     Summary = "Check existence of scripts in the script cache.",
@@ -54,7 +51,6 @@ internal static class ScriptRows
                 {
                     OnQueued = ScriptCommands.Flush,
                     Arguments = "[async(ASYNC|SYNC)]",
-                    Topics = CommandCategories.Scripting,
                     Group = "scripting",
                     Since = "2.6.0",
                     Summary = "Remove all the scripts from the script cache.",
@@ -63,14 +59,12 @@ internal static class ScriptRows
                 },
                 new("help", 2, CommandTraits.Loading | CommandTraits.Stale, CommandCommands.Help)
                 {
-                    Topics = CommandCategories.Scripting,
                     Group = "scripting",
                     Since = "5.0.0",
                     Summary = "Show helpful text about the different subcommands",
                 },
                 new("kill", 2, CommandTraits.NoScript | CommandTraits.AllowBusy, ScriptCommands.Kill)
                 {
-                    Topics = CommandCategories.Scripting,
                     Group = "scripting",
                     Since = "2.6.0",
                     Summary = "Kill the script currently in execution.",
@@ -80,7 +74,6 @@ internal static class ScriptRows
                 {
                     OnQueued = ScriptCommands.Load,
                     Arguments = "script",
-                    Topics = CommandCategories.Scripting,
                     Group = "scripting",
                     Since = "2.6.0",
                     Summary = "Load the specified Lua script into the script cache.",
@@ -99,7 +92,6 @@ internal static class ScriptRows
         RunsScript = true,
         RunsAt = RunsAt.EngineOfKey,
         InTransaction = Transactions.TransactionRule.Queued,
-        Topics = CommandCategories.Scripting,
         Group = "scripting",
         Since = since,
         Summary = summary,

@@ -1,4 +1,3 @@
-using Holdfast.Access;
 using Holdfast.Resp.Protocol;
 using Holdfast.Resp.Search;
 using Holdfast.Search;
@@ -20,8 +19,8 @@ internal static class SearchRows
                 + "HNSW is searched exactly",
         },
         Change(CatalogChange.Alter, -6, "index SCHEMA ADD field...", "Add fields to an index"),
-        Change(CatalogChange.DropIndex, -2, "index [DD]", "Delete an index, and with DD its keys") with { Topics = Destructive },
-        Change(CatalogChange.Drop, -2, "index [KEEPDOCS]", "Delete an index, and without KEEPDOCS its keys") with { Topics = Destructive },
+        Change(CatalogChange.DropIndex, -2, "index [DD]", "Delete an index, and with DD its keys"),
+        Change(CatalogChange.Drop, -2, "index [KEEPDOCS]", "Delete an index, and without KEEPDOCS its keys"),
         Change(CatalogChange.AliasAdd, 3, "alias index", "Give an index another name"),
         Change(CatalogChange.AliasUpdate, 3, "alias index", "Add an alias, or move it to another index"),
         Change(CatalogChange.AliasDel, 2, "alias", "Remove an alias"),
@@ -44,8 +43,6 @@ internal static class SearchRows
         },
     ];
 
-    private static CommandCategories Destructive => CommandCategories.Search | CommandCategories.Dangerous;
-
     private static CommandSpec Change(CatalogChange change, int arity, string syntax, string summary) =>
         Read($"ft.{change}".ToLowerInvariant(), arity, syntax, summary,
             (session, arguments) => new CatalogCommand(session, arguments, change)) with
@@ -60,7 +57,6 @@ internal static class SearchRows
         {
             Arguments = syntax,
             OverPartitions = true,
-            Topics = CommandCategories.Search,
             Group = Group,
             Since = "8.0.0",
             Summary = summary,

@@ -1,5 +1,3 @@
-using Holdfast.Access;
-
 namespace Holdfast.Resp.Commands;
 
 /// <summary>The row of SENTINEL. Discovery is part of connecting, so every role may use it.</summary>
@@ -48,7 +46,6 @@ internal static class SentinelRows
         new(name, arity, CommandTraits.NoScript | CommandTraits.Loading | CommandTraits.Stale, handler)
         {
             Arguments = arguments,
-            Topics = CommandCategories.Connection,
             Group = "sentinel",
             Since = "2.8.4",
             Summary = summary,

@@ -1,4 +1,3 @@
-using Holdfast.Access;
 using Holdfast.Api;
 using Holdfast.Resp.Transactions;
 
@@ -12,7 +11,6 @@ internal static class ServerRows
     [
         new("command", -1, CommandTraits.Loading | CommandTraits.Stale, CommandCommands.All)
         {
-            Topics = CommandCategories.Connection,
             Group = "server",
             Since = "2.8.13",
             Summary = "Get array of Redis command details",
@@ -22,7 +20,6 @@ internal static class ServerRows
             [
                 new("count", 2, CommandTraits.Loading | CommandTraits.Stale, CommandCommands.Count)
                 {
-                    Topics = CommandCategories.Connection,
                     Group = "server",
                     Since = "2.8.13",
                     Summary = "Get total number of Redis commands",
@@ -30,7 +27,6 @@ internal static class ServerRows
                 new("docs", -2, CommandTraits.Loading | CommandTraits.Stale, CommandCommands.Docs)
                 {
                     Arguments = "[command-name...]",
-                    Topics = CommandCategories.Connection,
                     Group = "server",
                     Since = "7.0.0",
                     Summary = "Get the documentation of the given commands",
@@ -39,7 +35,6 @@ internal static class ServerRows
                 },
                 new("getkeys", -4, CommandTraits.Loading | CommandTraits.Stale, CommandCommands.GetKeys)
                 {
-                    Topics = CommandCategories.Connection,
                     Group = "server",
                     Since = "2.8.13",
                     Summary = "Extract the key names from a complete command",
@@ -47,7 +42,6 @@ internal static class ServerRows
                 },
                 new("getkeysandflags", -4, CommandTraits.Loading | CommandTraits.Stale, CommandCommands.GetKeysAndFlags)
                 {
-                    Topics = CommandCategories.Connection,
                     Group = "server",
                     Since = "7.0.0",
                     Summary = "Extract the key names and their access flags from a complete command",
@@ -55,7 +49,6 @@ internal static class ServerRows
                 },
                 new("help", 2, CommandTraits.Loading | CommandTraits.Stale, CommandCommands.Help)
                 {
-                    Topics = CommandCategories.Connection,
                     Group = "server",
                     Since = "5.0.0",
                     Summary = "Show helpful text about the different subcommands",
@@ -63,7 +56,6 @@ internal static class ServerRows
                 new("info", -2, CommandTraits.Loading | CommandTraits.Stale, CommandCommands.Info)
                 {
                     Arguments = "[command-name...]",
-                    Topics = CommandCategories.Connection,
                     Group = "server",
                     Since = "2.8.13",
                     Summary = "Get the details of the given commands, or of all commands if none is given.",
@@ -73,7 +65,6 @@ internal static class ServerRows
                 new("list", -2, CommandTraits.Loading | CommandTraits.Stale, CommandCommands.List)
                 {
                     Arguments = "[FILTERBY filterby(MODULE module-name|ACLCAT category|PATTERN pattern:pattern)]",
-                    Topics = CommandCategories.Connection,
                     Group = "server",
                     Since = "7.0.0",
                     Summary = "Get an array of Redis command names",
@@ -138,7 +129,6 @@ internal static class ServerRows
         {
             Arguments = "[section...]",
             InTransaction = TransactionRule.Late,
-            Topics = CommandCategories.Dangerous,
             Group = "server",
             Since = "1.0.0",
             Summary = "Get information and statistics about the server",
@@ -220,7 +210,6 @@ internal static class ServerRows
         new("wait", 3, CommandTraits.Blocking, ServerCommands.Wait)
         {
             Arguments = "numreplicas:integer timeout:integer",
-            Topics = CommandCategories.Connection,
             Group = "generic",
             Since = "3.0.0",
             Summary = "Wait until all earlier writes of this connection are replicated",
@@ -230,7 +219,6 @@ internal static class ServerRows
         new("waitaof", 4, CommandTraits.None, ServerCommands.WaitAof)
         {
             Arguments = "numlocal:integer numreplicas:integer timeout:integer",
-            Topics = CommandCategories.Connection,
             Group = "generic",
             Since = "7.2.0",
             Summary = "Wait until all earlier writes of this connection are on disk",

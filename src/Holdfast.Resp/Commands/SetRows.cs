@@ -1,4 +1,3 @@
-using Holdfast.Access;
 using Holdfast.Api;
 
 namespace Holdfast.Resp.Commands;
@@ -13,7 +12,6 @@ internal static class SetRows
         {
             Arguments = "key member...",
             Keys = KeyPositions.One("RW insert"),
-            Topics = CommandCategories.Set,
             Group = "set",
             Since = "1.0.0",
             Summary = "Add one or more members to a set",
@@ -23,7 +21,6 @@ internal static class SetRows
         {
             Arguments = "key member...",
             Keys = KeyPositions.One("RW delete"),
-            Topics = CommandCategories.Set,
             Group = "set",
             Since = "1.0.0",
             Summary = "Remove one or more members from a set",
@@ -33,7 +30,6 @@ internal static class SetRows
         {
             Arguments = "key",
             Keys = KeyPositions.One("RO"),
-            Topics = CommandCategories.Set,
             Group = "set",
             Since = "1.0.0",
             Summary = "Get the number of members in a set",
@@ -42,7 +38,6 @@ internal static class SetRows
         {
             Arguments = "key member",
             Keys = KeyPositions.One("RO"),
-            Topics = CommandCategories.Set,
             Group = "set",
             Since = "1.0.0",
             Summary = "Determine if a given value is a member of a set",
@@ -51,7 +46,6 @@ internal static class SetRows
         {
             Arguments = "key member...",
             Keys = KeyPositions.One("RO access"),
-            Topics = CommandCategories.Set,
             Group = "set",
             Since = "6.2.0",
             Summary = "Determine for each given value whether it is a member of a set",
@@ -61,7 +55,6 @@ internal static class SetRows
         {
             Arguments = "key",
             Keys = KeyPositions.One("RO access"),
-            Topics = CommandCategories.Set,
             Group = "set",
             Since = "1.0.0",
             Summary = "Get all the members in a set",
@@ -72,7 +65,6 @@ internal static class SetRows
         {
             Arguments = "source:key destination:key member",
             Keys = KeyPositions.Two("RW access delete", "RW insert"),
-            Topics = CommandCategories.Set,
             Group = "set",
             Since = "1.0.0",
             Summary = "Move a member from one set to another",
@@ -81,7 +73,6 @@ internal static class SetRows
         {
             Arguments = "key [count:integer]",
             Keys = KeyPositions.One("RW access delete"),
-            Topics = CommandCategories.Set,
             Group = "set",
             Since = "1.0.0",
             Summary = "Remove and return one or multiple random members from a set",
@@ -92,7 +83,6 @@ internal static class SetRows
         {
             Arguments = "key [count:integer]",
             Keys = KeyPositions.One("RO access"),
-            Topics = CommandCategories.Set,
             Group = "set",
             Since = "1.0.0",
             Summary = "Get one or multiple random members from a set",
@@ -103,7 +93,6 @@ internal static class SetRows
         {
             Arguments = "key cursor:integer [MATCH pattern:pattern] [COUNT count:integer]",
             Keys = KeyPositions.One("RO access"),
-            Topics = CommandCategories.Set,
             Group = "set",
             Since = "2.8.0",
             Summary = "Incrementally iterate Set elements",
@@ -114,7 +103,6 @@ internal static class SetRows
         {
             Arguments = "key...",
             Keys = KeyPositions.All("RO access"),
-            Topics = CommandCategories.Set,
             Group = "set",
             Since = "1.0.0",
             Summary = "Intersect multiple sets",
@@ -126,7 +114,6 @@ internal static class SetRows
             Arguments = "numkeys:integer key... [LIMIT limit:integer]",
             Keys = KeyPositions.Counted(1, "RO access"),
             KeyCountErrors = KeyCountErrors.Sets,
-            Topics = CommandCategories.Set,
             Group = "set",
             Since = "7.0.0",
             Summary = "Intersect multiple sets and return the cardinality of the result",
@@ -136,7 +123,6 @@ internal static class SetRows
         {
             Arguments = "destination:key key...",
             Keys = KeyPositions.All("RW update") with { OtherAccess = "RO access" },
-            Topics = CommandCategories.Set,
             Group = "set",
             Since = "1.0.0",
             Summary = "Intersect multiple sets and store the resulting set in a key",
@@ -146,7 +132,6 @@ internal static class SetRows
         {
             Arguments = "key...",
             Keys = KeyPositions.All("RO access"),
-            Topics = CommandCategories.Set,
             Group = "set",
             Since = "1.0.0",
             Summary = "Add multiple sets",
@@ -157,7 +142,6 @@ internal static class SetRows
         {
             Arguments = "destination:key key...",
             Keys = KeyPositions.All("OW update") with { OtherAccess = "RO access" },
-            Topics = CommandCategories.Set,
             Group = "set",
             Since = "1.0.0",
             Summary = "Store the union of multiple sets in a key",
@@ -167,7 +151,6 @@ internal static class SetRows
         {
             Arguments = "key...",
             Keys = KeyPositions.All("RO access"),
-            Topics = CommandCategories.Set,
             Group = "set",
             Since = "1.0.0",
             Summary = "Subtract multiple sets",
@@ -178,7 +161,6 @@ internal static class SetRows
         {
             Arguments = "destination:key key...",
             Keys = KeyPositions.All("OW update") with { OtherAccess = "RO access" },
-            Topics = CommandCategories.Set,
             Group = "set",
             Since = "1.0.0",
             Summary = "Subtract multiple sets and store the resulting set in a key",

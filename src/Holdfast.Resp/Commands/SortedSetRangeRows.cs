@@ -1,4 +1,3 @@
-using Holdfast.Access;
 using Holdfast.Api;
 
 namespace Holdfast.Resp.Commands;
@@ -13,7 +12,6 @@ internal static class SortedSetRangeRows
         {
             Arguments = "key start stop [sortby(BYSCORE|BYLEX)] [REV] [LIMIT offset_count{offset:integer count:integer}] [WITHSCORES]",
             Keys = KeyPositions.One("RO access"),
-            Topics = CommandCategories.SortedSet,
             Group = "sorted-set",
             Since = "1.2.0",
             Summary = "Return a range of members in a sorted set",
@@ -23,7 +21,6 @@ internal static class SortedSetRangeRows
         {
             Arguments = "key start:integer stop:integer [WITHSCORES]",
             Keys = KeyPositions.One("RO access"),
-            Topics = CommandCategories.SortedSet,
             Group = "sorted-set",
             Since = "1.2.0",
             Summary = "Return a range of members in a sorted set, by index, with scores ordered from high to low",
@@ -33,7 +30,6 @@ internal static class SortedSetRangeRows
         {
             Arguments = "key min:double max:double [WITHSCORES] [LIMIT offset_count{offset:integer count:integer}]",
             Keys = KeyPositions.One("RO access"),
-            Topics = CommandCategories.SortedSet,
             Group = "sorted-set",
             Since = "1.0.5",
             Summary = "Return a range of members in a sorted set, by score",
@@ -43,7 +39,6 @@ internal static class SortedSetRangeRows
         {
             Arguments = "key max:double min:double [WITHSCORES] [LIMIT offset_count{offset:integer count:integer}]",
             Keys = KeyPositions.One("RO access"),
-            Topics = CommandCategories.SortedSet,
             Group = "sorted-set",
             Since = "2.2.0",
             Summary = "Return a range of members in a sorted set, by score, with scores ordered from high to low",
@@ -53,7 +48,6 @@ internal static class SortedSetRangeRows
         {
             Arguments = "key min max [LIMIT offset_count{offset:integer count:integer}]",
             Keys = KeyPositions.One("RO access"),
-            Topics = CommandCategories.SortedSet,
             Group = "sorted-set",
             Since = "2.8.9",
             Summary = "Return a range of members in a sorted set, by lexicographical range",
@@ -63,7 +57,6 @@ internal static class SortedSetRangeRows
         {
             Arguments = "key max min [LIMIT offset_count{offset:integer count:integer}]",
             Keys = KeyPositions.One("RO access"),
-            Topics = CommandCategories.SortedSet,
             Group = "sorted-set",
             Since = "2.8.9",
             Summary = "Return a range of members in a sorted set, by lexicographical range, in descending order",
@@ -73,7 +66,6 @@ internal static class SortedSetRangeRows
         {
             Arguments = "dst:key src:key min max [sortby(BYSCORE|BYLEX)] [REV] [LIMIT offset_count{offset:integer count:integer}]",
             Keys = KeyPositions.Two("OW update", "RO access"),
-            Topics = CommandCategories.SortedSet,
             Group = "sorted-set",
             Since = "6.2.0",
             Summary = "Store a range of members from a sorted set in another key",
@@ -83,7 +75,6 @@ internal static class SortedSetRangeRows
         {
             Arguments = "key min:double max:double",
             Keys = KeyPositions.One("RO access"),
-            Topics = CommandCategories.SortedSet,
             Group = "sorted-set",
             Since = "2.0.0",
             Summary = "Count the members in a sorted set with scores within the given values",
@@ -93,7 +84,6 @@ internal static class SortedSetRangeRows
         {
             Arguments = "key min max",
             Keys = KeyPositions.One("RO access"),
-            Topics = CommandCategories.SortedSet,
             Group = "sorted-set",
             Since = "2.8.9",
             Summary = "Count the members of a sorted set within a lexicographical range",
@@ -103,7 +93,6 @@ internal static class SortedSetRangeRows
         {
             Arguments = "key start:integer stop:integer",
             Keys = KeyPositions.One("RW delete"),
-            Topics = CommandCategories.SortedSet,
             Group = "sorted-set",
             Since = "2.0.0",
             Summary = "Remove all members in a sorted set within the given indexes",
@@ -113,7 +102,6 @@ internal static class SortedSetRangeRows
         {
             Arguments = "key min:double max:double",
             Keys = KeyPositions.One("RW delete"),
-            Topics = CommandCategories.SortedSet,
             Group = "sorted-set",
             Since = "1.2.0",
             Summary = "Remove all members in a sorted set within the given scores",
@@ -123,7 +111,6 @@ internal static class SortedSetRangeRows
         {
             Arguments = "key min max",
             Keys = KeyPositions.One("RW delete"),
-            Topics = CommandCategories.SortedSet,
             Group = "sorted-set",
             Since = "2.8.9",
             Summary = "Remove all members of a sorted set within a lexicographical range",
@@ -134,7 +121,6 @@ internal static class SortedSetRangeRows
             Arguments = "numkeys:integer key... [WEIGHTS weight:integer]... [AGGREGATE aggregate(SUM|MIN|MAX|COUNT)] [WITHSCORES]",
             Keys = KeyPositions.Counted(1, "RO access"),
             KeyCountErrors = KeyCountErrors.SortedSets,
-            Topics = CommandCategories.SortedSet,
             Group = "sorted-set",
             Since = "6.2.0",
             Summary = "Return the union of multiple sorted sets",
@@ -145,7 +131,6 @@ internal static class SortedSetRangeRows
             Arguments = "numkeys:integer key... [WEIGHTS weight:integer]... [AGGREGATE aggregate(SUM|MIN|MAX|COUNT)] [WITHSCORES]",
             Keys = KeyPositions.Counted(1, "RO access"),
             KeyCountErrors = KeyCountErrors.SortedSets,
-            Topics = CommandCategories.SortedSet,
             Group = "sorted-set",
             Since = "6.2.0",
             Summary = "Intersect multiple sorted sets",
@@ -156,7 +141,6 @@ internal static class SortedSetRangeRows
             Arguments = "numkeys:integer key... [WITHSCORES]",
             Keys = KeyPositions.Counted(1, "RO access"),
             KeyCountErrors = KeyCountErrors.SortedSets,
-            Topics = CommandCategories.SortedSet,
             Group = "sorted-set",
             Since = "6.2.0",
             Summary = "Subtract multiple sorted sets",
@@ -167,7 +151,6 @@ internal static class SortedSetRangeRows
             Arguments = "destination:key numkeys:integer key... [WEIGHTS weight:integer]... [AGGREGATE aggregate(SUM|MIN|MAX|COUNT)]",
             Keys = KeyPositions.One("OW update") with { CountAt = 2, OtherAccess = "RO access" },
             KeyCountErrors = KeyCountErrors.SortedSets,
-            Topics = CommandCategories.SortedSet,
             Group = "sorted-set",
             Since = "2.0.0",
             Summary = "Store the union of multiple sorted sets in a key",
@@ -178,7 +161,6 @@ internal static class SortedSetRangeRows
             Arguments = "destination:key numkeys:integer key... [WEIGHTS weight:integer]... [AGGREGATE aggregate(SUM|MIN|MAX|COUNT)]",
             Keys = KeyPositions.One("OW update") with { CountAt = 2, OtherAccess = "RO access" },
             KeyCountErrors = KeyCountErrors.SortedSets,
-            Topics = CommandCategories.SortedSet,
             Group = "sorted-set",
             Since = "2.0.0",
             Summary = "Intersect multiple sorted sets and store the resulting sorted set in a new key",
@@ -189,7 +171,6 @@ internal static class SortedSetRangeRows
             Arguments = "destination:key numkeys:integer key...",
             Keys = KeyPositions.One("OW update") with { CountAt = 2, OtherAccess = "RO access" },
             KeyCountErrors = KeyCountErrors.SortedSets,
-            Topics = CommandCategories.SortedSet,
             Group = "sorted-set",
             Since = "6.2.0",
             Summary = "Subtract multiple sorted sets and store the resulting sorted set in a new key",
@@ -200,7 +181,6 @@ internal static class SortedSetRangeRows
             Arguments = "numkeys:integer key... [LIMIT limit:integer]",
             Keys = KeyPositions.Counted(1, "RO access"),
             KeyCountErrors = KeyCountErrors.SortedSets,
-            Topics = CommandCategories.SortedSet,
             Group = "sorted-set",
             Since = "7.0.0",
             Summary = "Intersect multiple sorted sets and return the cardinality of the result",

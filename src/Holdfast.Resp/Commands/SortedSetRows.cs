@@ -1,4 +1,3 @@
-using Holdfast.Access;
 using Holdfast.Api;
 
 namespace Holdfast.Resp.Commands;
@@ -13,7 +12,6 @@ internal static class SortedSetRows
         {
             Arguments = "key [condition(NX|XX)] [comparison(GT|LT)] [CH] [INCR] score_member{score:double member}...",
             Keys = KeyPositions.One("RW update"),
-            Topics = CommandCategories.SortedSet,
             Group = "sorted-set",
             Since = "1.2.0",
             Summary = "Add one or more members to a sorted set, or update the scores of existing members",
@@ -23,7 +21,6 @@ internal static class SortedSetRows
         {
             Arguments = "key increment:integer member",
             Keys = KeyPositions.One("RW access update"),
-            Topics = CommandCategories.SortedSet,
             Group = "sorted-set",
             Since = "1.2.0",
             Summary = "Increment the score of a member in a sorted set",
@@ -33,7 +30,6 @@ internal static class SortedSetRows
         {
             Arguments = "key member...",
             Keys = KeyPositions.One("RW delete"),
-            Topics = CommandCategories.SortedSet,
             Group = "sorted-set",
             Since = "1.2.0",
             Summary = "Remove one or more members from a sorted set",
@@ -43,7 +39,6 @@ internal static class SortedSetRows
         {
             Arguments = "key",
             Keys = KeyPositions.One("RO"),
-            Topics = CommandCategories.SortedSet,
             Group = "sorted-set",
             Since = "1.2.0",
             Summary = "Get the number of members in a sorted set",
@@ -52,7 +47,6 @@ internal static class SortedSetRows
         {
             Arguments = "key member",
             Keys = KeyPositions.One("RO access"),
-            Topics = CommandCategories.SortedSet,
             Group = "sorted-set",
             Since = "1.2.0",
             Summary = "Get the score associated with the given member in a sorted set",
@@ -61,7 +55,6 @@ internal static class SortedSetRows
         {
             Arguments = "key member...",
             Keys = KeyPositions.One("RO access"),
-            Topics = CommandCategories.SortedSet,
             Group = "sorted-set",
             Since = "6.2.0",
             Summary = "Get the scores of the given members of a sorted set",
@@ -71,7 +64,6 @@ internal static class SortedSetRows
         {
             Arguments = "key member [WITHSCORE]",
             Keys = KeyPositions.One("RO access"),
-            Topics = CommandCategories.SortedSet,
             Group = "sorted-set",
             Since = "2.0.0",
             Summary = "Determine the index of a member in a sorted set",
@@ -81,7 +73,6 @@ internal static class SortedSetRows
         {
             Arguments = "key member [WITHSCORE]",
             Keys = KeyPositions.One("RO access"),
-            Topics = CommandCategories.SortedSet,
             Group = "sorted-set",
             Since = "2.0.0",
             Summary = "Determine the index of a member in a sorted set, with scores ordered from high to low",
@@ -91,7 +82,6 @@ internal static class SortedSetRows
         {
             Arguments = "key [count:integer]",
             Keys = KeyPositions.One("RW access delete"),
-            Topics = CommandCategories.SortedSet,
             Group = "sorted-set",
             Since = "5.0.0",
             Summary = "Remove and return members with the lowest scores in a sorted set",
@@ -101,7 +91,6 @@ internal static class SortedSetRows
         {
             Arguments = "key [count:integer]",
             Keys = KeyPositions.One("RW access delete"),
-            Topics = CommandCategories.SortedSet,
             Group = "sorted-set",
             Since = "5.0.0",
             Summary = "Remove and return members with the highest scores in a sorted set",
@@ -111,7 +100,6 @@ internal static class SortedSetRows
         {
             Arguments = "numkeys:integer key... where(MIN|MAX) [COUNT count:integer]",
             Keys = KeyPositions.Counted(1, "RW access delete"),
-            Topics = CommandCategories.SortedSet,
             Group = "sorted-set",
             Since = "7.0.0",
             Summary = "Remove and return members of a sorted set with their scores",
@@ -121,7 +109,6 @@ internal static class SortedSetRows
         {
             Arguments = "key [options{count:integer [WITHSCORES]}]",
             Keys = KeyPositions.One("RO access"),
-            Topics = CommandCategories.SortedSet,
             Group = "sorted-set",
             Since = "6.2.0",
             Summary = "Get one or multiple random elements from a sorted set",
@@ -132,7 +119,6 @@ internal static class SortedSetRows
         {
             Arguments = "key cursor:integer [MATCH pattern:pattern] [COUNT count:integer] [NOSCORES]",
             Keys = KeyPositions.One("RO access"),
-            Topics = CommandCategories.SortedSet,
             Group = "sorted-set",
             Since = "2.8.0",
             Summary = "Incrementally iterate over the members of a sorted set and their scores",

@@ -1,4 +1,3 @@
-using Holdfast.Access;
 using Holdfast.Api;
 
 namespace Holdfast.Resp.Commands;
@@ -21,7 +20,6 @@ internal static class StreamGroupRows
                 {
                     Arguments = "key groupname id [MKSTREAM] [ENTRIESREAD entries_read:integer]",
                     Keys = KeyPositions.Second("RW insert"),
-                    Topics = CommandCategories.Stream,
                     Group = "stream",
                     Since = "5.0.0",
                     Summary = "Create a consumer group.",
@@ -31,7 +29,6 @@ internal static class StreamGroupRows
                 {
                     Arguments = "key groupname consumername",
                     Keys = KeyPositions.Second("RW insert"),
-                    Topics = CommandCategories.Stream,
                     Group = "stream",
                     Since = "6.2.0",
                     Summary = "Add a consumer to a group.",
@@ -41,7 +38,6 @@ internal static class StreamGroupRows
                 {
                     Arguments = "key groupname consumername",
                     Keys = KeyPositions.Second("RW delete"),
-                    Topics = CommandCategories.Stream,
                     Group = "stream",
                     Since = "5.0.0",
                     Summary = "Remove a consumer from a group.",
@@ -51,7 +47,6 @@ internal static class StreamGroupRows
                 {
                     Arguments = "key groupname",
                     Keys = KeyPositions.Second("RW delete"),
-                    Topics = CommandCategories.Stream,
                     Group = "stream",
                     Since = "5.0.0",
                     Summary = "Remove a consumer group.",
@@ -59,7 +54,6 @@ internal static class StreamGroupRows
                 },
                 new("help", 2, CommandTraits.Loading | CommandTraits.Stale, CommandCommands.Help)
                 {
-                    Topics = CommandCategories.Stream,
                     Group = "stream",
                     Since = "5.0.0",
                     Summary = "Show helpful text about the different subcommands.",
@@ -68,7 +62,6 @@ internal static class StreamGroupRows
                 {
                     Arguments = "key groupname id [ENTRIESREAD entries_read:integer]",
                     Keys = KeyPositions.Second("RW update"),
-                    Topics = CommandCategories.Stream,
                     Group = "stream",
                     Since = "5.0.0",
                     Summary = "Set the ID of the last entry delivered to a consumer group.",
@@ -81,7 +74,6 @@ internal static class StreamGroupRows
             Arguments = "GROUP group_consumer{group consumer} [COUNT count:integer] [BLOCK milliseconds:integer] "
                 + "[CLAIM min-idle-time:integer] [NOACK] STREAMS streams{key... id...}",
             Keys = KeyPositions.OfStreams(4, "RO access"),
-            Topics = CommandCategories.Stream,
             Group = "stream",
             Since = "5.0.0",
             Summary = "Read stream entries as a consumer of a group, optionally blocking until entries arrive",
@@ -92,7 +84,6 @@ internal static class StreamGroupRows
         {
             Arguments = "key group id...",
             Keys = KeyPositions.One("RW update"),
-            Topics = CommandCategories.Stream,
             Group = "stream",
             Since = "5.0.0",
             Summary = "Acknowledge entries, so that they are no longer pending in a group",
@@ -102,7 +93,6 @@ internal static class StreamGroupRows
         {
             Arguments = "key group [condition(KEEPREF|DELREF|ACKED)] IDS ids{numids:integer id...}",
             Keys = KeyPositions.One("RW update delete"),
-            Topics = CommandCategories.Stream,
             Group = "stream",
             Since = "8.2.0",
             Summary = "Acknowledge entries and remove them from the stream",
@@ -112,7 +102,6 @@ internal static class StreamGroupRows
         {
             Arguments = "key group mode(SILENT|FAIL|FATAL) IDS ids{numids:integer id...} [RETRYCOUNT count:integer] [FORCE]",
             Keys = KeyPositions.One("RW update"),
-            Topics = CommandCategories.Stream,
             Group = "stream",
             Since = "8.8.0",
             Summary = "Release pending entries, so that any consumer can claim them immediately",
@@ -122,7 +111,6 @@ internal static class StreamGroupRows
         {
             Arguments = "key group [filters{[IDLE min-idle-time:integer] start end count:integer [consumer]}]",
             Keys = KeyPositions.One("RO access"),
-            Topics = CommandCategories.Stream,
             Group = "stream",
             Since = "5.0.0",
             Summary = "Get the entries that were delivered to a consumer group but not yet acknowledged",
@@ -133,7 +121,6 @@ internal static class StreamGroupRows
         {
             Arguments = "key group consumer min-idle-time id... [IDLE ms:integer] [TIME unix-time-milliseconds:unix-time] [RETRYCOUNT count:integer] [FORCE] [JUSTID] [LASTID lastid]",
             Keys = KeyPositions.One("RW update"),
-            Topics = CommandCategories.Stream,
             Group = "stream",
             Since = "5.0.0",
             Summary = "Transfer pending entries to another consumer",
@@ -144,7 +131,6 @@ internal static class StreamGroupRows
         {
             Arguments = "key group consumer min-idle-time start [COUNT count:integer] [JUSTID]",
             Keys = KeyPositions.One("RW delete"),
-            Topics = CommandCategories.Stream,
             Group = "stream",
             Since = "6.2.0",
             Summary = "Transfer pending entries that have been idle for a given time to another consumer",

@@ -1,4 +1,3 @@
-using Holdfast.Access;
 using Holdfast.Api;
 
 namespace Holdfast.Resp.Commands;
@@ -15,7 +14,6 @@ internal static class StreamRows
                 + "[trim{strategy(MAXLEN|MINID) [operator] threshold [LIMIT count:integer]}] id field_value{field value}...",
             Keys = KeyPositions.One("RW update"),
             KeyNotes = "UPDATE instead of INSERT because of the optional trimming feature",
-            Topics = CommandCategories.Stream,
             Group = "stream",
             Since = "5.0.0",
             Summary = "Append an entry to a stream",
@@ -26,7 +24,6 @@ internal static class StreamRows
         {
             Arguments = "key start end [COUNT count:integer]",
             Keys = KeyPositions.One("RO access"),
-            Topics = CommandCategories.Stream,
             Group = "stream",
             Since = "5.0.0",
             Summary = "Get the entries of a stream between two IDs",
@@ -36,7 +33,6 @@ internal static class StreamRows
         {
             Arguments = "key end start [COUNT count:integer]",
             Keys = KeyPositions.One("RO access"),
-            Topics = CommandCategories.Stream,
             Group = "stream",
             Since = "5.0.0",
             Summary = "Get the entries of a stream between two IDs, the newest first",
@@ -46,7 +42,6 @@ internal static class StreamRows
         {
             Arguments = "key",
             Keys = KeyPositions.One("RO"),
-            Topics = CommandCategories.Stream,
             Group = "stream",
             Since = "5.0.0",
             Summary = "Get the number of entries in a stream",
@@ -56,7 +51,6 @@ internal static class StreamRows
         {
             Arguments = "key id...",
             Keys = KeyPositions.One("RW delete"),
-            Topics = CommandCategories.Stream,
             Group = "stream",
             Since = "5.0.0",
             Summary = "Remove entries from a stream",
@@ -66,7 +60,6 @@ internal static class StreamRows
         {
             Arguments = "key [condition(KEEPREF|DELREF|ACKED)] IDS ids{numids:integer id...}",
             Keys = KeyPositions.One("RW delete"),
-            Topics = CommandCategories.Stream,
             Group = "stream",
             Since = "8.2.0",
             Summary = "Remove entries from a stream, with a policy for the consumer groups that refer to them",
@@ -76,7 +69,6 @@ internal static class StreamRows
         {
             Arguments = "key [IDMP-DURATION idmp-duration:integer] [IDMP-MAXSIZE idmp-maxsize:integer]",
             Keys = KeyPositions.One("RW update"),
-            Topics = CommandCategories.Stream,
             Group = "stream",
             Since = "8.6.0",
             Summary = "Set how many idempotent IDs a stream keeps, and for how long",
@@ -86,7 +78,6 @@ internal static class StreamRows
         {
             Arguments = "key pid iid stream-id",
             Keys = KeyPositions.One("RW update"),
-            Topics = CommandCategories.Stream,
             Group = "stream",
             Since = "8.6.2",
             Summary = "Record an idempotent ID for an existing stream entry",
@@ -96,7 +87,6 @@ internal static class StreamRows
         {
             Arguments = "key trim{strategy(MAXLEN|MINID) [operator] threshold [LIMIT count:integer] [condition(KEEPREF|DELREF|ACKED)]}",
             Keys = KeyPositions.One("RW delete"),
-            Topics = CommandCategories.Stream,
             Group = "stream",
             Since = "5.0.0",
             Summary = "Remove the oldest entries of a stream",
@@ -107,7 +97,6 @@ internal static class StreamRows
         {
             Arguments = "key last-id [ENTRIESADDED entries_added:integer] [MAXDELETEDID max_deleted_entry_id]",
             Keys = KeyPositions.One("RW update"),
-            Topics = CommandCategories.Stream,
             Group = "stream",
             Since = "5.0.0",
             Summary = "Set the last ID of a stream",
@@ -117,7 +106,6 @@ internal static class StreamRows
         {
             Arguments = "[COUNT count:integer] [BLOCK milliseconds:integer] STREAMS streams{key... id...}",
             Keys = KeyPositions.OfStreams(1, "RO access"),
-            Topics = CommandCategories.Stream,
             Group = "stream",
             Since = "5.0.0",
             Summary = "Read entries after the given IDs from streams, optionally blocking until entries arrive",
@@ -136,7 +124,6 @@ internal static class StreamRows
                 {
                     Arguments = "key groupname",
                     Keys = KeyPositions.Second("RO access"),
-                    Topics = CommandCategories.Stream,
                     Group = "stream",
                     Since = "5.0.0",
                     Summary = "List the consumers of a group.",
@@ -147,7 +134,6 @@ internal static class StreamRows
                 {
                     Arguments = "key",
                     Keys = KeyPositions.Second("RO access"),
-                    Topics = CommandCategories.Stream,
                     Group = "stream",
                     Since = "5.0.0",
                     Summary = "List the consumer groups of a stream.",
@@ -155,7 +141,6 @@ internal static class StreamRows
                 },
                 new("help", 2, CommandTraits.Loading | CommandTraits.Stale, CommandCommands.Help)
                 {
-                    Topics = CommandCategories.Stream,
                     Group = "stream",
                     Since = "5.0.0",
                     Summary = "Show helpful text about the different subcommands.",
@@ -164,7 +149,6 @@ internal static class StreamRows
                 {
                     Arguments = "key [full{FULL [COUNT count:integer]}]",
                     Keys = KeyPositions.Second("RO access"),
-                    Topics = CommandCategories.Stream,
                     Group = "stream",
                     Since = "5.0.0",
                     Summary = "Describe a stream.",

@@ -1,4 +1,3 @@
-using Holdfast.Access;
 using Holdfast.Api;
 
 namespace Holdfast.Resp.Commands;
@@ -13,7 +12,6 @@ internal static class StringRows
         {
             Arguments = "key value",
             Keys = KeyPositions.One("RW insert"),
-            Topics = CommandCategories.String,
             Group = "string",
             Since = "2.0.0",
             Summary = "Append a value to a key",
@@ -23,7 +21,6 @@ internal static class StringRows
         {
             Arguments = "key",
             Keys = KeyPositions.One("RW access update"),
-            Topics = CommandCategories.String,
             Group = "string",
             Since = "1.0.0",
             Summary = "Decrement the integer value of a key by one",
@@ -32,7 +29,6 @@ internal static class StringRows
         {
             Arguments = "key decrement:integer",
             Keys = KeyPositions.One("RW access update"),
-            Topics = CommandCategories.String,
             Group = "string",
             Since = "1.0.0",
             Summary = "Decrement the integer value of a key by the given number",
@@ -41,7 +37,6 @@ internal static class StringRows
         {
             Arguments = "key [condition(IFEQ ifeq-value|IFNE ifne-value|IFDEQ ifdeq-digest|IFDNE ifdne-digest)]",
             Keys = KeyPositions.One("RW delete variable_flags"),
-            Topics = CommandCategories.String,
             Group = "string",
             Since = "8.4.0",
             Summary = "Delete a key, optionally depending on its value or digest",
@@ -50,7 +45,6 @@ internal static class StringRows
         {
             Arguments = "key value",
             Keys = KeyPositions.One("RM delete"),
-            Topics = CommandCategories.String,
             Group = "string",
             Since = "9.0.0",
             Summary = "Delete a key if its value equals the given string",
@@ -59,7 +53,6 @@ internal static class StringRows
         {
             Arguments = "key",
             Keys = KeyPositions.One("RO access"),
-            Topics = CommandCategories.String,
             Group = "string",
             Since = "8.4.0",
             Summary = "Get the XXH3 hash of a string value",
@@ -69,7 +62,6 @@ internal static class StringRows
         {
             Arguments = "key",
             Keys = KeyPositions.One("RO access"),
-            Topics = CommandCategories.String,
             Group = "string",
             Since = "1.0.0",
             Summary = "Get the value of a key",
@@ -78,7 +70,6 @@ internal static class StringRows
         {
             Arguments = "key",
             Keys = KeyPositions.One("RW access delete"),
-            Topics = CommandCategories.String,
             Group = "string",
             Since = "6.2.0",
             Summary = "Get the value of a key and delete the key",
@@ -87,7 +78,6 @@ internal static class StringRows
         {
             Arguments = "key start:integer end:integer",
             Keys = KeyPositions.One("RO access"),
-            Topics = CommandCategories.String,
             Group = "string",
             Since = "2.4.0",
             Summary = "Get a substring of the string stored at a key",
@@ -97,7 +87,6 @@ internal static class StringRows
         {
             Arguments = "key value",
             Keys = KeyPositions.One("RW access update"),
-            Topics = CommandCategories.String,
             Group = "string",
             Since = "1.0.0",
             Summary = "Set the string value of a key and return its old value",
@@ -106,7 +95,6 @@ internal static class StringRows
         {
             Arguments = "key",
             Keys = KeyPositions.One("RW access update"),
-            Topics = CommandCategories.String,
             Group = "string",
             Since = "1.0.0",
             Summary = "Increment the integer value of a key by one",
@@ -115,7 +103,6 @@ internal static class StringRows
         {
             Arguments = "key increment:integer",
             Keys = KeyPositions.One("RW access update"),
-            Topics = CommandCategories.String,
             Group = "string",
             Since = "1.0.0",
             Summary = "Increment the integer value of a key by the given amount",
@@ -124,7 +111,6 @@ internal static class StringRows
         {
             Arguments = "key increment:double",
             Keys = KeyPositions.One("RW access update"),
-            Topics = CommandCategories.String,
             Group = "string",
             Since = "2.6.0",
             Summary = "Increment the float value of a key by the given amount",
@@ -135,7 +121,6 @@ internal static class StringRows
                 + "upperbound] [expiration(EX seconds:integer|PX milliseconds:integer|EXAT unix-time-seconds:unix-time|PXAT "
                 + "unix-time-milliseconds:unix-time|PERSIST)] [ENX]",
             Keys = KeyPositions.One("RW access update"),
-            Topics = CommandCategories.String,
             Group = "string",
             Since = "8.8.0",
             Summary = "Increment the value of a key within bounds, and set its expiration",
@@ -144,7 +129,6 @@ internal static class StringRows
         {
             Arguments = "key1:key key2:key [LEN] [IDX] [MINMATCHLEN len:integer] [WITHMATCHLEN]",
             Keys = new KeyPositions(1, 2, 1, "RO access"),
-            Topics = CommandCategories.String,
             Group = "string",
             Since = "7.0.0",
             Summary = "Find longest common substring",
@@ -156,7 +140,6 @@ internal static class StringRows
             Keys = KeyPositions.All("RO access"),
             SendsOneRequest = true,
             MaySplitKeys = true,
-            Topics = CommandCategories.String,
             Group = "string",
             Since = "1.0.0",
             Summary = "Get the values of all the given keys",
@@ -169,7 +152,6 @@ internal static class StringRows
                 + "[expiration(EX seconds:integer|PX milliseconds:integer|EXAT unix-time-seconds:unix-time|"
                 + "PXAT unix-time-milliseconds:unix-time|KEEPTTL)]",
             Keys = KeyPositions.One("RW access update variable_flags"),
-            Topics = CommandCategories.String,
             Group = "string",
             Since = "1.0.0",
             Summary = "Set the string value of a key",
@@ -179,7 +161,6 @@ internal static class StringRows
         {
             Arguments = "key milliseconds:integer value",
             Keys = KeyPositions.One("OW update"),
-            Topics = CommandCategories.String,
             Group = "string",
             Since = "2.6.0",
             Summary = "Set the value of a key and its time to live in milliseconds",
@@ -188,7 +169,6 @@ internal static class StringRows
         {
             Arguments = "key seconds:integer value",
             Keys = KeyPositions.One("OW update"),
-            Topics = CommandCategories.String,
             Group = "string",
             Since = "2.0.0",
             Summary = "Set the value and expiration of a key",
@@ -197,7 +177,6 @@ internal static class StringRows
         {
             Arguments = "key value",
             Keys = KeyPositions.One("OW insert"),
-            Topics = CommandCategories.String,
             Group = "string",
             Since = "1.0.0",
             Summary = "Set the value of a key, only if the key does not exist",
@@ -206,7 +185,6 @@ internal static class StringRows
         {
             Arguments = "key offset:integer value",
             Keys = KeyPositions.One("RW update"),
-            Topics = CommandCategories.String,
             Group = "string",
             Since = "2.2.0",
             Summary = "Overwrite part of a string value, starting at the given offset",
@@ -216,7 +194,6 @@ internal static class StringRows
         {
             Arguments = "key",
             Keys = KeyPositions.One("RO"),
-            Topics = CommandCategories.String,
             Group = "string",
             Since = "2.2.0",
             Summary = "Get the length of the value stored in a key",
@@ -225,7 +202,6 @@ internal static class StringRows
         {
             Arguments = "key start:integer end:integer",
             Keys = KeyPositions.One("RO access"),
-            Topics = CommandCategories.String,
             Group = "string",
             Since = "1.0.0",
             Summary = "Get a substring of the string stored at a key",

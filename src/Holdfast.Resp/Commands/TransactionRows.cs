@@ -1,4 +1,3 @@
-using Holdfast.Access;
 using Holdfast.Resp.Transactions;
 
 namespace Holdfast.Resp.Commands;
@@ -15,7 +14,6 @@ internal static class TransactionRows
         new("discard", 1, OfConnection, TransactionCommands.Discard)
         {
             InTransaction = TransactionRule.AtOnce,
-            Topics = CommandCategories.Transaction,
             Group = "transactions",
             Since = "2.0.0",
             Summary = "Discard all commands issued after MULTI",
@@ -24,7 +22,6 @@ internal static class TransactionRows
         new("exec", 1, CommandTraits.NoScript | CommandTraits.Loading | CommandTraits.Stale | CommandTraits.SkipSlowLog, TransactionCommands.Exec)
         {
             InTransaction = TransactionRule.AtOnce,
-            Topics = CommandCategories.Transaction,
             Group = "transactions",
             Since = "1.2.0",
             Summary = "Execute all commands issued after MULTI",
@@ -34,7 +31,6 @@ internal static class TransactionRows
         new("multi", 1, OfConnection, TransactionCommands.Multi)
         {
             InTransaction = TransactionRule.AtOnce,
-            Topics = CommandCategories.Transaction,
             Group = "transactions",
             Since = "1.2.0",
             Summary = "Mark the start of a transaction block",
@@ -42,7 +38,6 @@ internal static class TransactionRows
         new("unwatch", 1, OfConnection, TransactionCommands.Unwatch)
         {
             InTransaction = TransactionRule.Queued,
-            Topics = CommandCategories.Transaction,
             Group = "transactions",
             Since = "2.2.0",
             Summary = "Forget about all watched keys",
@@ -53,7 +48,6 @@ internal static class TransactionRows
             Keys = KeyPositions.All("RO"),
             BeginsWatch = true,
             InTransaction = TransactionRule.AtOnce,
-            Topics = CommandCategories.Transaction,
             Group = "transactions",
             Since = "2.2.0",
             Summary = "Watch keys, so that EXEC aborts the transaction if one of them changes",

@@ -1,5 +1,3 @@
-using Holdfast.Access;
-
 namespace Holdfast.Resp.Commands;
 
 /// <summary>The rows of commands on values as a whole.</summary>
@@ -12,7 +10,6 @@ internal static class ValueRows
         {
             Arguments = "key",
             Keys = KeyPositions.One("RO access"),
-            Topics = CommandCategories.Keyspace,
             Group = "generic",
             Since = "2.6.0",
             Summary = "Return a serialized version of the value stored at the specified key",
@@ -23,7 +20,6 @@ internal static class ValueRows
         {
             Arguments = "key ttl:integer serialized-value [REPLACE] [ABSTTL] [IDLETIME seconds:integer] [FREQ frequency:integer]",
             Keys = KeyPositions.One("OW update"),
-            Topics = CommandCategories.Keyspace | CommandCategories.Dangerous,
             Group = "generic",
             Since = "2.6.0",
             Summary = "Create a key using the provided serialized value, previously obtained using DUMP",
@@ -33,7 +29,6 @@ internal static class ValueRows
         {
             Arguments = "key [BY pattern:pattern] [LIMIT offset_count{offset:integer count:integer}] [GET pattern:pattern]... [order(ASC|DESC)] [ALPHA] [STORE destination:key]",
             Keys = KeyPositions.One("RO access") with { OtherAccess = "OW update", Options = OptionKeys.OfSort },
-            Topics = CommandCategories.Set | CommandCategories.SortedSet | CommandCategories.List | CommandCategories.Dangerous,
             Group = "generic",
             Since = "1.0.0",
             Summary = "Sort the elements in a list, set or sorted set",
@@ -45,7 +40,6 @@ internal static class ValueRows
         {
             Arguments = "key [BY pattern:pattern] [LIMIT offset_count{offset:integer count:integer}] [GET pattern:pattern]... [order(ASC|DESC)] [ALPHA]",
             Keys = KeyPositions.One("RO access") with { Options = OptionKeys.OfReadOnlySort },
-            Topics = CommandCategories.Set | CommandCategories.SortedSet | CommandCategories.List | CommandCategories.Dangerous,
             Group = "generic",
             Since = "7.0.0",
             Summary = "Sort the elements in a list, set or sorted set. Read-only variant of SORT",

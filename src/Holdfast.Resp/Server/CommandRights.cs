@@ -12,30 +12,30 @@ internal sealed class CommandRights
 {
     private static readonly ConditionalWeakTable<Permissions, CommandRights> Known = [];
 
-    // Each selector, with whether it allows each command, by the command's number.
-    private readonly (Selector Rules, bool[] Commands)[] _selectors;
+    // Each selector, with whether it allows each command, by the command's number. Null: that depends on the first argument.
+    private readonly (Selector Rules, bool?[] Commands)[] _selectors;
 
     private CommandRights(Permissions permissions) => _selectors =
-        [.. permissions.All.Select(static one => (one, CommandTable.Rows.Select(row => one.Commands.Allows(row.Word)).ToArray()))];
+        [.. permissions.All.Select(static one => (one, CommandTable.Rows.Select(row => Decide(one.Commands, row)).ToArray()))];
 
     /// <summary>The rights of a user, which are computed once for each version of its rules.</summary>
     public static CommandRights Of(User user) => Known.GetValue(user.Permissions, static permissions => new CommandRights(permissions));
 
     /// <summary>Whether some selector allows a command, leaving its keys and channels aside.</summary>
-    public bool Allows(CommandSpec spec) => _selectors.Any(selector => selector.Commands[spec.Number]);
+    public bool Allows(CommandSpec spec) => _selectors.Any(selector => selector.Commands[spec.Number] == true);
 
     /// <summary>Whether one selector allows a command, reading all keys, and writing the key with this name, if there is one.</summary>
     public bool AllowsOnAllKeys(CommandSpec spec, byte[]? written = null) => _selectors.Any(selector =>
-        selector.Commands[spec.Number] && selector.Rules.Keys.AllowsRange(default, default, KeyAccess.Read)
+        selector.Commands[spec.Number] == true && selector.Rules.Keys.AllowsRange(default, default, KeyAccess.Read)
         && (written is null || selector.Rules.Keys.Allows(written, KeyAccess.Write)));
 
     /// <summary>Null if one selector allows all of a command. Otherwise, as in Redis, the denial of the one that got furthest.</summary>
     public Denial? FindDenial(CommandSpec spec, in RespCommand command)
     {
         var furthest = new Denial(DenialKind.Command, 0);
-        foreach ((Selector rules, bool[] commands) in _selectors)
+        foreach ((Selector rules, bool?[] commands) in _selectors)
         {
-            if (!commands[spec.Number])
+            if (!(commands[spec.Number] ?? rules.Commands.Allows(WithFirstArgument(spec, command))))
             {
                 continue;
             }
@@ -50,6 +50,14 @@ internal sealed class CommandRights
 
         return furthest;
     }
+
+    private static bool? Decide(CommandRules rules, CommandSpec spec) =>
+        spec.Subcommands.Count == 0 && !rules.AllowsAll && rules.NamesArgumentOf(spec.FullName) ? null : rules.Allows(spec.Word);
+
+    private static CommandWord WithFirstArgument(CommandSpec spec, in RespCommand command) =>
+        command.Count > 1 && command[1].Length <= Limits.MaxShortKeyBytes
+            ? spec.Word with { Name = $"{spec.FullName}|{Encoding.UTF8.GetString(command[1]).ToLowerInvariant()}" }
+            : spec.Word;
 
     private static Denial? FindForbiddenKey(KeyRights keys, CommandSpec spec, in RespCommand command)
     {

@@ -224,7 +224,8 @@ public sealed partial class RespSession
         if (spec.Keys is not { First: > 0, AreKeys: true })
         {
             // Other clients can't see the effect of commands such as PING, SELECT and MULTI.
-            bool isPrivate = (spec.Topics & (CommandCategories.Connection | CommandCategories.Transaction)) != CommandCategories.None
+            const CommandCategories OfOneClient = CommandCategories.Connection | CommandCategories.Transaction;
+            bool isPrivate = (spec.Word.Categories & OfOneClient) != CommandCategories.None
                 && (spec.Traits & CommandTraits.Admin) == CommandTraits.None;
             return isPrivate ? _requests.Lane : spec.Channels is { IsFirstAlone: true } ? MessageLane : ServerLane;
         }

@@ -185,7 +185,7 @@ internal sealed partial class TrackingClient(
 
     /// <summary>Whether a command's keys are tracked.</summary>
     public static bool IsRead(CommandSpec spec) => spec.Keys.AreKeys && (spec.Traits & CommandTraits.ReadOnly) != CommandTraits.None
-        && (spec.Topics & CommandCategories.Scripting) == CommandCategories.None;
+        && (spec.Word.Categories & CommandCategories.Scripting) == CommandCategories.None;
 
     private static int ByBytes(byte[] one, byte[] other) => one.AsSpan().SequenceCompareTo(other);
 

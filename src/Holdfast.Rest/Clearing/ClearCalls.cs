@@ -30,6 +30,13 @@ internal sealed class ClearCalls(IRequestGate gate, GateCallPool calls, Deletion
             return badOptions;
         }
 
+        // Before the wait, which makes a restore point.
+        var request = new Request { Operation = Operation.Clear, Key = prefix, Value = KeyRange.EndOfPrefix(prefix) };
+        if (calls.Refuse(call.Login, request) is { } denial)
+        {
+            return Problem.Of(denial);
+        }
+
         if (!await deletions.WaitAsync(PlannedDeletion.OfPrefix(prefix), options.TimeoutMs).WaitAsync(call.Aborted))
         {
             return Problem.Of(new Fault(FaultCode.Overloaded, Outcome.NotApplied, DeletionGate.TimeoutDetail));

@@ -44,7 +44,7 @@ internal sealed class EventCalls(IClusterViewSource source)
         bool seesAccess = Right.AccessEvents.IsOf(call.Login.User);
         if (only is not null && kind == EventKind.Access && !seesAccess)
         {
-            return Problem.Of(FaultCode.Forbidden, $"User '{call.Login.User.Name}' may not use '{Right.AccessEvents.Name}'.");
+            return Problem.Forbidden($"User '{call.Login.User.Name}' may not use '{Right.AccessEvents.MissingFor(call.Login.User)}'.");
         }
 
         ClusterEvent[] page =

@@ -8,7 +8,6 @@ using Holdfast.Rest.Calls;
 using Holdfast.Rest.Gate;
 using Holdfast.Rest.Json;
 using Holdfast.Rest.Problems;
-using Holdfast.Rest.Routing;
 
 namespace Holdfast.Rest.Diagnostics;
 
@@ -31,11 +30,6 @@ internal sealed class MemoryCalls(
     /// <summary><c>GET /v1/memory</c>.</summary>
     public async ValueTask<Problem?> AnalyzeAsync(RestCall call)
     {
-        if (!Right.Scan.IsOf(call.Login.User))
-        {
-            return Problem.Forbidden($"User '{call.Login.User.Name}' may not use '{Right.Scan.Name}'.");
-        }
-
         bool streams = false;
         if ((call.Query.Check("sample", "progress") ?? call.Query.ReadFlag("progress", out streams)) is { } invalid)
         {

@@ -6,7 +6,6 @@ using Holdfast.Rest.Calls;
 using Holdfast.Rest.Cluster;
 using Holdfast.Rest.Json;
 using Holdfast.Rest.Problems;
-using Holdfast.Rest.Routing;
 
 namespace Holdfast.Rest.Diagnostics;
 
@@ -49,11 +48,6 @@ internal sealed class TrafficCalls(
     public async ValueTask<Problem?> HotKeysAsync(RestCall call)
     {
         (int durationMs, int limit) = (5_000, DefaultKeys);
-        if (!Right.StartHotKeys.IsOf(call.Login.User))
-        {
-            return Problem.Forbidden($"User '{call.Login.User.Name}' may not use '{Right.StartHotKeys.Name}'.");
-        }
-
         if ((call.Query.Check("duration", "limit") ?? ReadDuration(call, ref durationMs)) is { } invalid)
         {
             return invalid;

@@ -83,8 +83,8 @@ public sealed class GateCall : IClientSink, IBudgetedSink, IValueTaskSource, IDi
     private static long NowMicros => (long)Stopwatch.GetElapsedTime(0).TotalMicroseconds;
 
     /// <summary>Whether a listing may show a key to its user.</summary>
-    public bool MayList(ReadOnlySpan<byte> key) =>
-        Login is null or { IsUnchecked: true } || Login.User.Permissions.MayList(Operation.List, key);
+    public bool MayList(RequiredCommands listing, ReadOnlySpan<byte> key) =>
+        Login is null or { IsUnchecked: true } || Login.User.Permissions.MayList(listing, key);
 
     /// <summary>
     /// Sends a request, numbering it, and completes when <see cref="Reply"/> is there: that of the store, or a refusal when the user may not ask this. The request's

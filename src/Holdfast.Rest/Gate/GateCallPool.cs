@@ -41,7 +41,7 @@ public sealed class GateCallPool(IRequestGate gate, IRouteMap routes, AccessCont
         Fault? refusal = RequestRights.Refuse(login, request);
         if (refusal is { Code: FaultCode.Forbidden })
         {
-            access.Refused(login, "command", request.Row().Command);
+            access.Refused(login, "command", RequestRights.RefusedCommand(login.User, request));
         }
 
         return refusal;

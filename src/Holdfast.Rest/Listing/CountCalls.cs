@@ -1,4 +1,5 @@
 using System.Globalization;
+using Holdfast.Access;
 using Holdfast.Api;
 using Holdfast.Rest.Calls;
 using Holdfast.Rest.Gate;
@@ -37,7 +38,12 @@ internal sealed class CountCalls(IRequestGate gate, GateCallPool calls)
             return badOptions;
         }
 
-        ListingRange readable = range.Narrow(call.Login.User, Operation.CountRange);
+        if (calls.Refuse(call.Login, new Request { Operation = Operation.List, Flags = RequestFlags.KeysOnly }) is { } denial)
+        {
+            return Problem.Of(denial);
+        }
+
+        ListingRange readable = range.Narrow(call.Login.User, RequestCommands.ListNames);
         using var count = new RangeCount(gate.PartitionCount, readable, options, call.Login, calls);
         if (await count.RunAsync(limit, call.Aborted) is { } problem)
         {

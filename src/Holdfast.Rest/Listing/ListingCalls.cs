@@ -19,7 +19,13 @@ internal sealed class ListingCalls(IRequestGate gate, GateCallPool calls)
             return refusal;
         }
 
-        query = query with { Range = query.Range.Narrow(call.Login.User, Operation.List) };
+        // A listing of a range without readable keys sends no request that could be refused.
+        if (calls.Refuse(call.Login, new Request { Operation = Operation.List, Flags = query.Flags }) is { } denial)
+        {
+            return Problem.Of(denial);
+        }
+
+        query = query with { Range = query.Range.Narrow(call.Login.User, query.Needs) };
         await using var moment = new KeptMoment(gate.PartitionCount, call.Login, calls);
         if (query.IsSnapshot)
         {

@@ -86,7 +86,7 @@ internal sealed class ListingCursor(PartitionId partition, in ListingQuery query
             Invariant.Require(PageItem.TryRead(ref page, out PageItem item), "a page holds whole items");
             _keyLength = item.Key.Length;
             _following = _rest[^page.Length..];
-            if (gateCall.MayList(item.Key) && (_query.Type is null || item.Type == _query.Type))
+            if (gateCall.MayList(_query.Needs, item.Key) && (_query.Type is null || item.Type == _query.Type))
             {
                 return true;
             }
@@ -118,7 +118,7 @@ internal sealed class ListingCursor(PartitionId partition, in ListingQuery query
         {
             Operation = Operation.List,
             Partition = partition,
-            Flags = (_query.Shown == ShownValue.None ? RequestFlags.KeysOnly : RequestFlags.None) | (afterStart ? RequestFlags.AfterStart : RequestFlags.None),
+            Flags = _query.Flags | (afterStart ? RequestFlags.AfterStart : RequestFlags.None),
             Argument = pageItems,
             Revision = new Revision((ulong)_query.PreviewBytes),
             Key = start,

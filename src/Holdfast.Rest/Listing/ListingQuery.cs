@@ -1,4 +1,5 @@
 using System.Globalization;
+using Holdfast.Access;
 using Holdfast.Api;
 using Holdfast.Rest.Calls;
 using Holdfast.Rest.Json;
@@ -27,6 +28,12 @@ internal readonly record struct ListingQuery(ListingRange Range, Folders Folders
 
     /// <summary>That moment, once the partitions keep it; none: each page shows what is there when it is read.</summary>
     public TransactionId Moment { get; init; }
+
+    /// <summary>The options of its requests.</summary>
+    public RequestFlags Flags => Shown == ShownValue.None ? RequestFlags.KeysOnly : RequestFlags.None;
+
+    /// <summary>The commands that it equals.</summary>
+    public RequiredCommands Needs => RequestCommands.Of(new Request { Operation = Operation.List, Flags = Flags })!;
 
     /// <summary>Reads a listing's parameters.</summary>
     public static Problem? Read(RestCall call, out ListingQuery query)

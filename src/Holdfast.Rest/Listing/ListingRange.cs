@@ -46,9 +46,9 @@ internal readonly record struct ListingRange(byte[] Start, bool AfterStart, byte
     }
 
     /// <summary>The part of it outside of which a user may read nothing.</summary>
-    public ListingRange Narrow(User user, Operation operation)
+    public ListingRange Narrow(User user, RequiredCommands listing)
     {
-        KeyRights keys = user.Permissions.ListedAt(operation, Start);
+        KeyRights keys = user.Permissions.ListedAt(listing, Start);
         ReadOnlySpan<byte> start = Start;
         ReadOnlySpan<byte> end = End;
         return keys.TryNarrow(ref start, ref end) ? new ListingRange(start.ToArray(), AfterStart && start.SequenceEqual(Start), end.ToArray()) : Nothing;

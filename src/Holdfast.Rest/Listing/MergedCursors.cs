@@ -29,7 +29,7 @@ internal sealed class MergedCursors : IDisposable
     public MergedCursors(int partitions, in ListingQuery query, RestCall call, GateCallPool calls)
     {
         // Of a page of which only some are shown there can be too few.
-        KeyRights keys = call.Login.User.Permissions.ListedAt(Operation.List, query.Range.Start);
+        KeyRights keys = call.Login.User.Permissions.ListedAt(query.Needs, query.Range.Start);
         bool isWhole = query.Type is null && keys.AllowsRange(query.Range.Start, query.Range.End, KeyAccess.Read);
         int mostItems = query.Folders.Delimiters.Count > 0 ? FolderPageItems : MaxPageItems;
         int pageItems = (int)Math.Min(isWhole ? query.Limit : mostItems, Math.Clamp(ItemsHeld / partitions, MinPageItems, mostItems));

@@ -22,7 +22,7 @@ internal sealed class RangeCount : IDisposable
     {
         _range = range;
         _options = options;
-        KeyRights keys = login.User.Permissions.ListedAt(Operation.CountRange, range.Start);
+        KeyRights keys = login.User.Permissions.ListedAt(RequestCommands.ListNames, range.Start);
         _counted = CountedKeys.Write(range.End, keys.AllowsRange(range.Start, range.End, KeyAccess.Read) ? [] : [.. keys.Readable.Select(static pattern => pattern.Bytes.ToArray())]);
         _parts = range.IsEmpty ? [] : [.. Enumerable.Range(0, partitions).Select(i => new Part(new PartitionId((uint)i), calls.Rent(login)))];
     }

@@ -74,8 +74,9 @@ internal sealed class Admission(IRequestGate gate, AccessControl access, Browser
 
         if (!needs.IsOf(login.User))
         {
-            access.Refused(login, "command", needs.Name);
-            return Problem.Of(FaultCode.Forbidden, $"User '{login.User.Name}' may not use '{needs.Name}'.");
+            string missing = needs.MissingFor(login.User);
+            access.Refused(login, "command", missing);
+            return Problem.Of(FaultCode.Forbidden, $"User '{login.User.Name}' may not use '{missing}'.");
         }
 
         // What the call takes besides is counted where it passes to the store and back.

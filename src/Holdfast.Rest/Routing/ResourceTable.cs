@@ -145,7 +145,7 @@ internal sealed partial class ResourceTable
             new Verb(Head, readOrList, Serving(read), KeyDocs.GetMany),
             new Verb(Put, Right.To(Operation.Put), Serving(writes.PutAsync), KeyDocs.Put, IsWrite: true),
             new Verb(Post, Right.To(Operation.Append, Operation.Increment), Serving(writes.PostAsync), KeyDocs.Post, IsWrite: true),
-            new Verb(Delete, Right.To(Operation.Delete, Operation.Clear), Serving(remove), KeyDocs.DeleteMany, IsWrite: true));
+            new Verb(Delete, Right.DeleteMany, Serving(remove), KeyDocs.DeleteMany, IsWrite: true));
         _fixed["/get"] = Brief(new Verb(Get, Read, Serving(reads.GetAsync), KeyDocs.Get), new Verb(Head, Read, Serving(reads.GetAsync), KeyDocs.Get));
         _fixed["/put"] = Brief(new Verb(Post, Right.To(Operation.Put), Serving(writes.PutShortAsync), KeyDocs.PutShort, IsWrite: true));
         _fixed["/append"] = Brief(new Verb(Post, Right.To(Operation.Append), Serving(writes.AppendShortAsync), KeyDocs.AppendShort, IsWrite: true));
@@ -187,8 +187,7 @@ internal sealed partial class ResourceTable
     {
         _fixed["/v1/traffic"] = new Resource(new Verb(Get, Right.Info, traffic.TrafficAsync, DiagnosticDocs.Traffic));
         _fixed["/v1/hotkeys"] = new Resource(new Verb(Get, Right.HotKeys, Serving(traffic.HotKeysAsync), DiagnosticDocs.HotKeys));
-        _fixed["/v1/memory"] = new Resource(
-            new Verb(Get, Right.To(Function.MemoryUsage), Serving(memory.AnalyzeAsync), DiagnosticDocs.Memory));
+        _fixed["/v1/memory"] = new Resource(new Verb(Get, Right.Memory, Serving(memory.AnalyzeAsync), DiagnosticDocs.Memory));
     }
 
     private void AddNodes(ClusterCalls cluster, NodeCalls nodes)
@@ -229,7 +228,7 @@ internal sealed partial class ResourceTable
             new Verb(Get, Right.Users, Serving(users.ShowAsync), UserDocs.Show),
             new Verb(Head, Right.Users, Serving(users.ShowAsync), UserDocs.Show),
             new Verb(Patch, change, Serving(users.UpdateAsync), UserDocs.Update, IsWrite: true),
-            new Verb(Delete, change, Serving(users.RemoveAsync), UserDocs.Remove, IsWrite: true));
+            new Verb(Delete, Right.RemoveUser, Serving(users.RemoveAsync), UserDocs.Remove, IsWrite: true));
         AddPattern("/v1/users/{user}/secrets", new Verb(Post, change, Serving(users.AddSecretAsync), UserDocs.AddSecret, IsWrite: true));
         AddPattern("/v1/users/{user}/secrets/{secret}", new Verb(Delete, change, Serving(users.RemoveSecretAsync), UserDocs.RemoveSecret, IsWrite: true));
         _fixed["/v1/session"] = new Resource(
@@ -248,7 +247,8 @@ internal sealed partial class ResourceTable
             new Verb(Head, Right.Backup, Serving(backups.ListAsync), BackupDocs.List),
             new Verb(Post, Right.Backup, Serving(backups.TakeAsync), BackupDocs.Take),
             new Verb(Patch, Place, Serving(backups.ScheduleAsync), BackupDocs.Schedule, IsWrite: true));
-        _fixed["/v1/restore"] = new Resource(new Verb(Post, Right.Backup, Serving(backups.RestoreAsync), BackupDocs.Restore, IsWrite: true));
+        _fixed["/v1/restore"] = new Resource(
+            new Verb(Post, Right.Restore, Serving(backups.RestoreAsync), BackupDocs.Restore, IsWrite: true));
     }
 
     private void AddKeyspaceAccess(KeyspaceAccessCalls access) => AddPattern(

@@ -4,16 +4,14 @@ using Holdfast.Api;
 namespace Holdfast.Rest.Routing;
 
 /// <summary>
-/// The words by which rules know what a verb does: its caller needs one that is allowed. What the call then asks of the store is judged where it passes,
-/// with its keys.
+/// The commands that a route equals. Its caller needs one of the alternatives. The requests that the route then sends to the store are
+/// checked with their keys by <see cref="RequestRights"/>.
 /// </summary>
 internal sealed class Right
 {
-    private const CommandCategories OfOperators = CommandCategories.Admin | CommandCategories.Dangerous | CommandCategories.Slow;
+    private readonly RequiredCommands[] _alternatives;
 
-    private readonly CommandWord[] _words;
-
-    private Right(params CommandWord[] words) => _words = words;
+    private Right(params RequiredCommands[] alternatives) => _alternatives = alternatives;
 
     /// <summary>Anybody may, whoever it is: nobody is asked to log in.</summary>
     public static Right OfAnybody { get; } = new();
@@ -21,77 +19,82 @@ internal sealed class Right
     /// <summary>Every user may.</summary>
     public static Right OfEveryUser { get; } = new();
 
-    /// <summary>To see how the cluster is, as by INFO.</summary>
-    public static Right Info { get; } = new(new CommandWord("info", CommandCategories.Dangerous | CommandCategories.Slow));
+    /// <summary>To see how the cluster is.</summary>
+    public static Right Info { get; } = AnyOf("info");
 
-    /// <summary>To see who may do what, as by ACL LIST.</summary>
-    public static Right Users { get; } = new(new CommandWord("acl|list", OfOperators));
+    /// <summary>To see who may do what.</summary>
+    public static Right Users { get; } = AnyOf("acl|list");
 
-    /// <summary>To see who was let in and who was refused, as by ACL LOG.</summary>
-    public static Right AccessEvents { get; } = new(new CommandWord("acl|log", OfOperators));
+    /// <summary>To remove a user.</summary>
+    public static Right RemoveUser { get; } = new(RequiredCommands.Of("acl|setuser", "acl|deluser"));
 
-    /// <summary>To take all that is stored away, or to put it back.</summary>
-    public static Right Backup { get; } = new(new CommandWord("save", OfOperators));
+    /// <summary>To see who was let in and who was refused.</summary>
+    public static Right AccessEvents { get; } = AnyOf("acl|log");
+
+    /// <summary>To take and list backups.</summary>
+    public static Right Backup { get; } = AnyOf("save");
+
+    /// <summary>To overwrite keys from a backup.</summary>
+    public static Right Restore { get; } = new(RequiredCommands.Of("save", "restore").Named("save"));
 
     /// <summary>To list the Redis clients.</summary>
-    public static Right Clients { get; } = new(new CommandWord("client|list", OfOperators | CommandCategories.Connection));
+    public static Right Clients { get; } = AnyOf("client|list");
 
     /// <summary>To disconnect Redis clients.</summary>
-    public static Right Disconnect { get; } = new(new CommandWord("client|kill", OfOperators | CommandCategories.Connection));
+    public static Right Disconnect { get; } = AnyOf("client|kill");
 
     /// <summary>To see the commands of all clients.</summary>
-    public static Right Monitor { get; } = new(new CommandWord("monitor", OfOperators));
+    public static Right Monitor { get; } = AnyOf("monitor");
 
     /// <summary>To subscribe to channels, patterns or shard channels.</summary>
-    public static Right Subscribe { get; } = OfChannels(CommandCategories.Slow, "subscribe", "psubscribe", "ssubscribe");
+    public static Right Subscribe { get; } = AnyOf("subscribe", "psubscribe", "ssubscribe");
 
     /// <summary>To publish to channels or shard channels.</summary>
-    public static Right Publish { get; } = OfChannels(CommandCategories.Fast, "publish", "spublish");
+    public static Right Publish { get; } = AnyOf("publish", "spublish");
 
-    /// <summary>To see hot keys, as by HOTKEYS GET.</summary>
-    public static Right HotKeys { get; } = new(new CommandWord("hotkeys|get", OfOperators));
+    /// <summary>To measure and see hot keys.</summary>
+    public static Right HotKeys { get; } = new(RequiredCommands.Of("hotkeys|start", "hotkeys|get"));
 
-    /// <summary>To measure hot keys, as by HOTKEYS START.</summary>
-    public static Right StartHotKeys { get; } = new(new CommandWord("hotkeys|start", OfOperators));
+    /// <summary>To see the names and sizes of keys.</summary>
+    public static Right Memory { get; } = new(RequiredCommands.Of("scan", "memory|usage"));
 
-    /// <summary>To see the names of keys, as by SCAN.</summary>
-    public static Right Scan { get; } = To(Operation.Scan);
+    /// <summary>To delete one key, the keys with a prefix, a database, or all keys.</summary>
+    public static Right DeleteMany { get; } = new(
+        RequestCommands.Of(Operation.Delete)!,
+        RequestCommands.DeletePrefix,
+        RequestCommands.DeleteDatabase,
+        RequestCommands.DeleteAll);
 
     /// <summary>Whether it has to be known who asks.</summary>
     public bool AsksForUser => this != OfAnybody;
 
-    /// <summary>What users are told that they lack.</summary>
-    public string Name => string.Join("' or '", _words.Select(static word => word.Name).Distinct());
+    /// <summary>The commands of all alternatives.</summary>
+    public IEnumerable<string> Commands => _alternatives.SelectMany(static commands => commands.Names).Distinct();
 
     /// <summary>To do one of some operations.</summary>
-    public static Right To(params ReadOnlySpan<Operation> operations)
-    {
-        var words = new CommandWord[operations.Length];
-        for (int i = 0; i < words.Length; i++)
-        {
-            words[i] = CommandWord.Of(operations[i].Row());
-        }
-
-        return new Right(words);
-    }
+    public static Right To(params Operation[] operations) =>
+        new(Array.ConvertAll(operations, static operation => RequestCommands.Of(operation)!));
 
     /// <summary>To call a function.</summary>
-    public static Right To(Function function) => new(CommandWord.Of(function.Row()));
+    public static Right To(Function function) => new(RequestCommands.Of(function)!);
 
     /// <summary>Whether a user has it.</summary>
     public bool IsOf(User user)
     {
-        foreach (CommandWord word in _words)
+        foreach (RequiredCommands commands in _alternatives)
         {
-            if (user.Permissions.AllowsCommand(word))
+            if (commands.FindMissing(user.Permissions) is null)
             {
                 return true;
             }
         }
 
-        return _words.Length == 0;
+        return _alternatives.Length == 0;
     }
 
-    private static Right OfChannels(CommandCategories speed, params string[] commands) =>
-        new(Array.ConvertAll(commands, name => new CommandWord(name, CommandCategories.PubSub | speed)));
+    /// <summary>What a user who doesn't have it is told that it lacks.</summary>
+    public string MissingFor(User user) =>
+        string.Join("' or '", _alternatives.Select(commands => commands.FindMissing(user.Permissions)).Distinct());
+
+    private static Right AnyOf(params string[] commands) => new(Array.ConvertAll(commands, static name => RequiredCommands.Of(name)));
 }

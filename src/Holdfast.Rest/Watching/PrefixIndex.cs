@@ -1,3 +1,4 @@
+using Holdfast.Api;
 using Holdfast.Primitives;
 
 namespace Holdfast.Rest.Watching;
@@ -48,9 +49,10 @@ internal sealed class PrefixIndex
         return true;
     }
 
-    /// <summary>Adds to <paramref name="found"/> those whose prefix a key begins with, and who may read it.</summary>
-    public void Find(ReadOnlySpan<byte> key, List<WatchQueue> found)
+    /// <summary>Adds to <paramref name="found"/> those whose prefix a changed key begins with, and who may see the change.</summary>
+    public void Find(in ChangeItem change, List<WatchQueue> found)
     {
+        ReadOnlySpan<byte> key = change.Key;
         foreach (int length in _prefixesOfLength.Keys)
         {
             if (length > key.Length)
@@ -62,7 +64,7 @@ internal sealed class PrefixIndex
             {
                 foreach (WatchQueue queue in queues)
                 {
-                    if (queue.Rights.MayRead(key))
+                    if (queue.Rights.MayRead(change))
                     {
                         found.Add(queue);
                     }

@@ -85,7 +85,7 @@ internal sealed class WatchFeed(WatchOrigin origin, Revision[] positions, WatchH
         }
         else
         {
-            _index.Find(item.Key, _found);
+            _index.Find(item, _found);
         }
 
         if (item.Kind == ChangeKind.Edit)

@@ -53,7 +53,7 @@ internal sealed class WatchOutput(PipeWriter writer, WatchRights rights, WatchOr
     {
         Invariant.Require(item.Revision > positions[partition], "a page tells changes after the revision that was asked for, in order");
         positions[partition] = item.Revision;
-        if (item.Kind != ChangeKind.Flush && !rights.MayRead(item.Key))
+        if (item.Kind != ChangeKind.Flush && !rights.MayRead(item))
         {
             return;
         }

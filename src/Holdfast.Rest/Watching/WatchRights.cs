@@ -30,14 +30,12 @@ internal sealed class WatchRights(AccessControl access, Login login, byte[] pref
     {
         ReadOnlySpan<byte> start = prefix;
         ReadOnlySpan<byte> end = KeyRange.EndOfPrefix(prefix);
-        return !login.IsNobody && login.User.Permissions.AllowsCommand(CommandWord.Of(Operation.Changes.Row()))
-            && login.User.Permissions.ListedAt(Operation.Changes, prefix).TryNarrow(ref start, ref end);
+        return !login.IsNobody && login.User.Permissions.ListedAt(RequestCommands.Watch(), prefix).TryNarrow(ref start, ref end);
     }
 
     /// <summary>Counts what the client is sent against what its user may take.</summary>
     public void Count(long bytes) => _login?.Meter.Count(bytes, access.Clock.MonotonicMs);
 
-    /// <summary>Whether a change of a key may be shown.</summary>
-    public bool MayRead(ReadOnlySpan<byte> key) =>
-        Current is { } known && (known.IsUnchecked || known.User.Permissions.MayList(Operation.Changes, key));
+    /// <summary>Whether a change may be shown.</summary>
+    public bool MayRead(in ChangeItem change) => Current is { } known && (known.IsUnchecked || known.User.Permissions.MayWatch(change));
 }

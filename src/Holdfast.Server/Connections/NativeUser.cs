@@ -65,7 +65,7 @@ internal sealed class NativeUser(
         {
             if (refusal.Code == FaultCode.Forbidden)
             {
-                access.Refused(login, "command", request.Row().Command);
+                access.Refused(login, "command", RequestRights.RefusedCommand(login.User, request));
             }
 
             Answer(request.Id, refusal, output);
@@ -76,8 +76,7 @@ internal sealed class NativeUser(
             Submit(request, encoded);
             return true;
         }
-        else if (ReadablePages.MayBeEmpty(request)
-            || (ReadablePages.IsPage(request.Operation) && !login.User.Permissions.ListedAt(request.Operation, []).AllowsAll))
+        else if (ReadablePages.MayBeEmpty(request) || ReadablePages.NeedsFilter(login.User, request))
         {
             _pages.Ask(login.User, request);
             return true;

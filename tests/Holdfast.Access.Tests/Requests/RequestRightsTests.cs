@@ -71,14 +71,106 @@ public sealed class RequestRightsTests : IAccessClock, IAccessLog
         Assert.NotNull(Refuse(BitOp("b1", "c2")));
     }
 
-    [Theory]
-    [InlineData(Operation.List)]
-    [InlineData(Operation.Scan)]
-    [InlineData(Operation.Changes)]
-    public void A_listing_shows_only_the_keys_of_selectors_that_allow_it_and_GET(Operation operation)
+    [Fact]
+    public void A_listing_shows_only_the_keys_of_selectors_that_allow_all_its_commands()
     {
-        Become("on ~a +set (~b +@read) (~c +@read -get) (~d +get) (%W~e +@all)");
-        Assert.Equal(["b"], "a b c d e".Split(' ').Where(key => _user.Permissions.MayList(operation, Bytes(key))));
+        Become("on ~a +scan (~b +@read) (~c +@read -get) (~d +get) (%W~e +@all)");
+        string Listed(RequiredCommands listing) =>
+            string.Concat("a b c d e".Split(' ').Where(key => _user.Permissions.MayList(listing, Bytes(key))));
+        Assert.Equal("abc", Listed(RequestCommands.ListNames));
+        Assert.Equal("b", Listed(RequestCommands.ListValues()));
+        Assert.Equal("b", Listed(RequestCommands.Watch()));
+    }
+
+    [Fact]
+    public void Every_operation_and_function_equals_Redis_commands_or_is_for_administrators()
+    {
+        IEnumerable<RequiredCommands?> all = Enum.GetValues<Operation>()
+            .Where(operation => operation is not (Operation.Batch or Operation.Call or Operation.Query))
+            .Select(RequestCommands.Of).Concat(FunctionTable.All.Select(RequestCommands.Of));
+        Become("on ~* &* +@all -@admin");
+        Assert.All(all.OfType<RequiredCommands>(), commands => Assert.True(
+            commands.Names.All(name => CommandWord.Of(name).Categories != CommandCategories.None)
+                || commands.FindMissing(_user.Permissions) is not null,
+            string.Join(' ', commands.Names)));
+    }
+
+    [Theory]
+    [InlineData("+@all -@dangerous", Operation.Flush, RequestFlags.None, false)]
+    [InlineData("+@all -@string", Operation.Get, RequestFlags.None, false)]
+    [InlineData("+@string", Operation.Put, RequestFlags.None, true)]
+    [InlineData("+@all -@keyspace", Operation.Delete, RequestFlags.None, false)]
+    [InlineData("+@all -getdel", Operation.Delete, RequestFlags.ReturnOld, false)]
+    [InlineData("+@all -getex", Operation.Expire, RequestFlags.ReturnOld, false)]
+    [InlineData("+@all -persist", Operation.Expire, RequestFlags.None, false)]
+    [InlineData("+@read -@string", Operation.List, RequestFlags.None, false)]
+    [InlineData("+@read -@string", Operation.List, RequestFlags.KeysOnly, true)]
+    [InlineData("+@read -scan", Operation.List, RequestFlags.KeysOnly, false)]
+    [InlineData("+@read -scan", Operation.Cut, RequestFlags.None, false)]
+    [InlineData("+@read -get", Operation.Changes, RequestFlags.None, false)]
+    [InlineData("+@read -scan", Operation.Changes, RequestFlags.None, false)]
+    [InlineData("+list", Operation.List, RequestFlags.None, true)]
+    [InlineData("+@all -list", Operation.List, RequestFlags.KeysOnly, false)]
+    [InlineData("+changes", Operation.Changes, RequestFlags.None, true)]
+    [InlineData("+@all -changes", Operation.Changes, RequestFlags.None, false)]
+    [InlineData("+move +cluster", Operation.Move, RequestFlags.None, false)]
+    [InlineData("+@all -cluster", Operation.Place, RequestFlags.None, false)]
+    [InlineData("+place", Operation.Place, RequestFlags.None, true)]
+    [InlineData("+@admin", Operation.Move, RequestFlags.None, true)]
+    [InlineData("+exec", Operation.ReadBatch, RequestFlags.None, false)]
+    [InlineData("+eval", Operation.Draft, RequestFlags.None, false)]
+    public void A_request_needs_the_Redis_commands_that_it_equals(string rules, Operation operation, RequestFlags flags, bool allowed)
+    {
+        Become("on ~* &* " + rules);
+        Assert.Equal(allowed, Refuse(new Request { Operation = operation, Flags = flags, Key = "a"u8 }) is null);
+    }
+
+    [Theory]
+    [InlineData("+@all -@dangerous", "prefix")]
+    [InlineData("+@all -flushall", "prefix database")]
+    [InlineData("+@all -del", "database databases range all")]
+    [InlineData("+@all -scan -flushdb", "databases range all")]
+    [InlineData("+clear", "prefix database databases range all")]
+    [InlineData("+@all -clear", "")]
+    public void Deleting_more_than_a_prefix_needs_a_flush(string rules, string allowed)
+    {
+        static (string Name, byte[] Start, byte[] End) Prefix(string name, byte[] prefix) => (name, prefix, KeyRange.EndOfPrefix(prefix));
+        (string Name, byte[] Start, byte[] End)[] ranges =
+        [
+            Prefix("prefix", [(byte)'a', 0xFF]), Prefix("database", [.. KeyDatabase.Prefix(2)]),
+            Prefix("databases", [.. KeyDatabase.Others]), ("range", [0], [0xFF]), Prefix("all", []),
+        ];
+        Become("on ~* " + rules);
+        Assert.Equal(allowed, string.Join(' ', ranges
+            .Where(range => Refuse(new Request { Operation = Operation.Clear, Key = range.Start, Value = range.End }) is null)
+            .Select(range => range.Name)));
+    }
+
+    [Theory]
+    [InlineData(KeyType.Hash, "-@hash")]
+    [InlineData(KeyType.List, "-lrange")]
+    [InlineData(KeyType.Set, "-@set")]
+    [InlineData(KeyType.SortedSet, "-@sortedset")]
+    [InlineData(KeyType.Stream, "-@stream")]
+    [InlineData(KeyType.Json, "-@json")]
+    public void Elements_in_a_listing_or_watch_need_the_command_that_reads_their_type(KeyType type, string denial)
+    {
+        var listing = new Request { Operation = Operation.List, Collections = new CollectionsAsked(WithElements: true) };
+        var page = new ArrayBufferWriter<byte>();
+        new PageItem { Key = "a"u8, Type = type, Value = [(byte)type] }.Write(page);
+        foreach (bool allowed in new[] { true, false })
+        {
+            Become("on ~* +@read " + (allowed ? "-keys" : denial));
+            var shown = new ArrayBufferWriter<byte>();
+            var pages = new ReadablePages(static _ => { });
+            pages.Ask(_user, listing);
+            Assert.True(pages.TryShow(_user, new Reply { Number = 1, Payload = page.WrittenSpan }, shown));
+            _ = Reply.TryRead(shown.WrittenSpan, out Reply reply, out _);
+
+            Assert.Equal(!allowed, ReadablePages.NeedsFilter(_user, listing));
+            Assert.Equal(allowed ? FaultCode.None : FaultCode.Forbidden, reply.Fault);
+            Assert.Equal(allowed, _user.Permissions.MayWatch(new ChangeItem { Kind = ChangeKind.Edit, Key = "a"u8, Value = [(byte)type] }));
+        }
     }
 
     [Fact]

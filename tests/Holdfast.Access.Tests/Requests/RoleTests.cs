@@ -10,7 +10,7 @@ public sealed class RoleTests : IAccessClock, IAccessLog
         absent: reader writer admin
         append: writer admin
         await-absence: reader writer admin
-        await: reader writer admin
+        await: writer admin
         batch: reader writer admin stranger
         bitcount: reader writer admin
         bitfield: writer admin
@@ -35,7 +35,7 @@ public sealed class RoleTests : IAccessClock, IAccessLog
         digest: reader writer admin
         draft: admin
         edit: writer admin
-        effects: writer admin
+        effects: admin
         end-cut: reader writer admin
         exists: reader writer admin
         expire: writer admin
@@ -115,8 +115,8 @@ public sealed class RoleTests : IAccessClock, IAccessLog
         lindex: reader writer admin
         linsert: writer admin
         list: reader writer admin
-        listeners: reader writer admin
-        listing: reader writer admin
+        listeners: admin
+        listing: admin
         llen: reader writer admin
         lmove: writer admin
         lmpop: writer admin
@@ -150,7 +150,7 @@ public sealed class RoleTests : IAccessClock, IAccessLog
         put: writer admin
         raise-revision: admin
         read-batch: admin
-        read-index: reader writer admin
+        read-index: admin
         release-results: admin
         rename: writer admin
         renew: writer admin
@@ -163,7 +163,7 @@ public sealed class RoleTests : IAccessClock, IAccessLog
         sadd: writer admin
         scan: reader writer admin
         scard: reader writer admin
-        script: writer admin
+        script: admin
         sdiff: reader writer admin
         sdiffstore: writer admin
         search: admin

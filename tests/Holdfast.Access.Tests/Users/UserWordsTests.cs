@@ -13,6 +13,8 @@ public sealed class UserWordsTests
     [InlineData("+@all -SHUTDOWN -module|load -cluster -etcd|write -clear", "off +@all -shutdown -module|load -cluster -etcd|write -clear")]
     [InlineData("(~a* +get) +ping ( &c allkeys alldbs ) ()", "off -@all +ping (~a* -@all +get) (~* &c -@all) (-@all)")]
     [InlineData("(+get) clearselectors alldbs (+set)", "off -@all (-@all +set)")]
+    [InlineData("+@Bloom -@array (+@timeseries)", "off -@all +@bloom -@array (-@all +@timeseries)")]
+    [InlineData("-ft.config +ts.add +vsim +commandlog|get +select|0", "off -@all -ft.config +ts.add +vsim +commandlog|get +select|0")]
     [InlineData("(+get) reset", "off -@all")]
     public void Words_change_a_user_in_their_order(string words, string expected) =>
         Assert.Equal(expected, string.Join(' ', Apply(words).Words));
@@ -22,6 +24,10 @@ public sealed class UserWordsTests
     [InlineData("-flushal")]
     [InlineData("-config|sett")]
     [InlineData("-get|x")]
+    [InlineData("+config|sett")]
+    [InlineData("+@blom")]
+    [InlineData("+ts.ad")]
+    [InlineData("-ft.serch")]
     [InlineData("-client|")]
     [InlineData("~")]
     [InlineData("%X~a*")]

@@ -38,6 +38,19 @@ public sealed class SelectorTests : IDisposable
     }
 
     [Theory]
+    [InlineData("+select|0", "SELECT 0", true)]
+    [InlineData("+select|0", "SELECT 1", false)]
+    [InlineData("+select|0 -@connection", "SELECT 0", false)]
+    [InlineData("+@all -select (+select|2)", "SELECT 2", true)]
+    [InlineData("~* +@all -ft.cursor|del", "FT.CURSOR DEL index 1", false)]
+    [InlineData("~* +@all -ft.cursor|del", "FT.CURSOR READ index 1", true)]
+    public void A_rule_may_name_the_first_argument_of_a_command(string rules, string command, bool allowed)
+    {
+        _users.Set(FakeUsers.Named("ada", "on " + rules));
+        Assert.Equal(allowed, _client.Send($"ACL DRYRUN ada {command}\r\n") == "+OK\r\n");
+    }
+
+    [Theory]
     [InlineData("~l +sort (~* +get)", "SORT l GET v*", false)]
     [InlineData("~l +sort (%R~* +sort)", "SORT l GET v*", true)]
     [InlineData("~l ~out +sort (%R~* +sort)", "SORT l GET v* STORE out", false)]

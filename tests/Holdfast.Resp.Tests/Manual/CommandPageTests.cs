@@ -1,3 +1,4 @@
+using Holdfast.Access;
 using Holdfast.Resp.Commands;
 
 namespace Holdfast.Resp.Tests.Manual;
@@ -39,7 +40,16 @@ public sealed class CommandPageTests
     public void A_rule_can_name_every_command_of_Holdfast_and_of_Redis() =>
         Assert.DoesNotContain(
             CommandTable.Rows.Select(row => row.FullName).Concat(_notes.Select(note => note.Command)),
-            name => !Holdfast.Access.CommandNames.Contains(name));
+            name => !CommandNames.Contains(name));
+
+    [Fact]
+    public void Every_command_has_categories_that_agree_with_its_traits() => Assert.All(CommandTable.Rows, row =>
+    {
+        bool Has(CommandCategories category) => row.Word.Categories.HasFlag(category);
+        Assert.True(Has(row.IsFast ? CommandCategories.Fast : CommandCategories.Slow), row.FullName);
+        Assert.True(row.IsWrite == Has(CommandCategories.Write), row.FullName);
+        Assert.True(!row.Traits.HasFlag(CommandTraits.Admin) || Has(CommandCategories.Admin), row.FullName);
+    });
 
     [Fact]
     public void Every_difference_that_migrate_check_reports_has_a_note() =>

@@ -149,18 +149,48 @@ public sealed partial class RightsTests : HostedTest
     }
 
     [Fact]
-    public async Task The_row_of_a_verb_says_what_its_caller_needs()
+    public async Task Every_route_needs_commands_that_rules_can_deny()
     {
-        Users.Set("ada", "on ~* +@all");
+        string[] withoutCommands = ["/health/live", "/health/ready", "/v1/session", "/v1/session/token"];
         foreach ((string path, Resource resource) in Host.Routes.All)
         {
-            foreach (Verb verb in resource.Verbs.Where(verb => verb.Needs.Name.Length > 0))
+            // The Redis front end checks each command that is sent over HTTP.
+            bool isExempt = withoutCommands.Contains(path) || path.StartsWith(Paths.Commands, StringComparison.Ordinal);
+            foreach (Verb verb in isExempt ? [] : resource.Verbs)
             {
-                Users.Set("ada", "on ~* +@all -" + verb.Needs.Name.Replace("' or '", " -", StringComparison.Ordinal));
+                string rules = string.Concat(verb.Needs.Commands.Select(command => " -" + command));
+                Assert.True(verb.Needs.Commands.All(Holdfast.Access.CommandNames.Contains), $"{verb.Method} {path} needs{rules}");
+                Users.Set("ada", "on ~* +@all" + rules);
                 int status = await StatusAsync(verb.Method, Segment().Replace(path, "3"), null, "ada");
-                Assert.True(status == 403, $"{verb.Method} {path} is {status} without {verb.Needs.Name}");
+                Assert.True(status == 403, $"{verb.Method} {path} is {status} with{rules}");
             }
         }
+    }
+
+    [Theory]
+    [InlineData("+@all -@dangerous", "DELETE /v1/kv?all=true", false)]
+    [InlineData("+@all -flushall", "DELETE /v1/kv?all=true", false)]
+    [InlineData("+flushall", "DELETE /v1/kv?all=true", true)]
+    [InlineData("+@all -@dangerous", "DELETE /v1/kv?prefix=a", true)]
+    [InlineData("+@all -del", "DELETE /v1/kv?prefix=a", false)]
+    [InlineData("+clear", "DELETE /v1/kv?prefix=a", true)]
+    [InlineData("+@read -@string", "GET /v1/kv", false)]
+    [InlineData("+@read -@string", "GET /v1/kv?preview=9", false)]
+    [InlineData("+@read -@string", "GET /v1/kv?keys_only=true", true)]
+    [InlineData("+@read -@string", "GET /v1/watch", false)]
+    [InlineData("+@read -@keyspace", "GET /v1/kv?keys_only=true", false)]
+    [InlineData("+@read -scan", "GET /v1/kv?count=9", false)]
+    [InlineData("+@read -scan", "GET /v1/memory", false)]
+    [InlineData("+list", "GET /v1/kv?snapshot=true", true)]
+    [InlineData("+changes", "GET /v1/watch", true)]
+    [InlineData("+@all -@string", "POST /v1/locks/a", false)]
+    [InlineData("+@all -acl|deluser", "DELETE /v1/users/ada", false)]
+    [InlineData("+@all -@write", "POST /v1/restore", false)]
+    [InlineData("+move", "POST /v1/cluster/partitions/0/move?from=1&to=2", false)]
+    public async Task A_request_needs_the_Redis_commands_that_it_equals(string rules, string request, bool allowed)
+    {
+        Users.Set("ada", "on ~* " + rules);
+        Assert.Equal(allowed ? 200 : 403, await StatusAsync(request.Split(' ')[0], request.Split(' ')[1], null, "ada"));
     }
 
     [GeneratedRegex(@"\{\w+\}", RegexOptions.None, matchTimeoutMilliseconds: 1000)]

@@ -37,7 +37,8 @@ internal static class UserRecords
 
     /// <summary>The feature level that a change needs.</summary>
     public static uint LevelOf(UserUpdate update) =>
-        ConcernsSpace(update) ? FeatureLevels.SpaceAccess
+        UserWords.HasUnsupportedCategoryInSelector(update.User?.Rules ?? []) ? FeatureLevels.UnsupportedCategories
+        : ConcernsSpace(update) ? FeatureLevels.SpaceAccess
         : update.User?.Rules.Any(static rule => rule.StartsWith('(')) == true ? FeatureLevels.Selectors
         : NamesModuleCategory(update) ? FeatureLevels.Documents
         : SharesSecret(update) ? FeatureLevels.SharedSecrets

@@ -71,6 +71,7 @@ internal sealed class UserRequests(
                 : UserRecords.NamesModuleCategory(update) ? "rules for the category @json or @search"
                 : UserRecords.OpensNamedUser(update) ? "'nopass' for a user other than 'default'"
                 : UserRecords.SharesSecret(update) ? "a password that another user has too"
+                : UserWords.HasUnsupportedCategoryInSelector(update.User?.Rules ?? []) ? "a selector with a category that Holdfast lacks"
                 : level == FeatureLevels.Selectors ? "selectors"
                 : "passwords of fewer than 32 characters";
             return (null, BadRequest($"{feature} can't be stored until all nodes are upgraded"));
