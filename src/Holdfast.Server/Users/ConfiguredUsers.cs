@@ -1,5 +1,4 @@
 using System.Security.Cryptography;
-using System.Text;
 using Holdfast.Access;
 using Holdfast.Api;
 using Holdfast.Primitives;
@@ -12,11 +11,11 @@ namespace Holdfast.Server.Users;
 
 /// <summary>
 /// Stores the users of HOLDFAST_ADMIN_SECRET or of a Redis configuration in the cluster. The node serves nobody until that is done. It
-/// records a slow hash of each definition that it has stored, so that a restart doesn't bring back a password that was replaced since.
+/// records a slow hash of each definition that it has stored, so that a restart doesn't bring back a password that was replaced since,
+/// and removes the recorded users that the configuration no longer has.
 /// </summary>
 internal sealed class ConfiguredUsers
 {
-    private const string FileName = "configured-users";
     private const int FailuresBeforeLogging = 30;
 
     private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(100);
@@ -29,11 +28,12 @@ internal sealed class ConfiguredUsers
     private readonly UserConfigurationCheck _check;
     private readonly bool _mayHaveUsers;
     private readonly IReadOnlyList<ConfiguredUser> _users;
+    private readonly ConfiguredUserRecord _record;
     private readonly Dictionary<string, HostProblem> _refused = [];
     private HashSet<string> _sharing = [];
     private (UserDirectory? Users, int Replicas) _checked;
     private volatile bool _isPending;
-    private bool _waitsForUpgrade;
+    private uint? _awaitedLevel;
 
     /// <param name="options">The configuration.</param>
     /// <param name="files">The node's data directory; null for a proxy.</param>
@@ -45,17 +45,18 @@ internal sealed class ConfiguredUsers
         _admin = options.AdminSecret is { } secret ? new FirstAdministrator(secret) : null;
         _check = new UserConfigurationCheck(options.Users, _admin);
         _mayHaveUsers = options.ProvesPeers;
+        _record = new ConfiguredUserRecord(files, log);
 
         // The definition that every cluster starts with needs storing only where it replaces another.
-        _users = options.OpenDefaultUser is { } open && _mayHaveUsers && ReadRecord().ContainsKey(open.Name) ? [open] : options.Users;
-        _isPending = _users.Count > 0 || _admin is not null;
+        _users = options.OpenDefaultUser is { } open && _mayHaveUsers && _record.Names.Contains(open.Name) ? [open] : options.Users;
+        _isPending = _users.Count > 0 || _admin is not null || RemovedNames.Any();
     }
 
     /// <summary>Whether the node must not serve clients yet.</summary>
     public bool IsPending => _isPending;
 
     /// <summary>Whether <see cref="ApplyAsync"/> has skipped a user that the cluster can store now, after an upgrade.</summary>
-    public bool HasUsersToApply => _waitsForUpgrade && !IsUpgrading;
+    public bool HasUsersToApply => ActiveLevel >= _awaitedLevel;
 
     /// <summary>The users that the front ends go by.</summary>
     public UserDirectory Current =>
@@ -64,10 +65,11 @@ internal sealed class ConfiguredUsers
         : _mayHaveUsers && _engine.PartitionCount == 0 ? WhileStarting(_engine.Users)
         : _engine.Users;
 
-    private bool IsUpgrading => _engine.View.Current.FeatureLevel?.Active < FeatureLevels.Newest;
+    private uint? ActiveLevel => _engine.View.Current.FeatureLevel?.Active;
 
-    // A new cluster is briefly at a lower level too, but nothing holds it there.
-    private bool HasOlderNode => _engine.View.Current.FeatureLevel?.HeldBackBy.Any(hold => hold.Supports < FeatureLevels.Newest) == true;
+    // The default user can't be removed, and resetting it would open the cluster.
+    private IEnumerable<string> RemovedNames =>
+        _mayHaveUsers ? _record.Names.Except([User.DefaultName, .. _users.Select(static user => user.Name)]) : [];
 
     /// <summary>A salt for the slow hash of a password.</summary>
     public static byte[] NewSalt() => RandomNumberGenerator.GetBytes(PasswordHash.SaltBytes);
@@ -79,6 +81,7 @@ internal sealed class ConfiguredUsers
         if ((users, replicas) != _checked)
         {
             _checked = (users, replicas);
+            ForgetDeletedUsers(users);
             WarnOfSharedSecrets(users);
             HostProblem[] problems =
                 [.. _refused.Values, .. _check.FindProblems(users), .. MinReplicasCheck.FindProblems(_options, replicas)];
@@ -100,42 +103,30 @@ internal sealed class ConfiguredUsers
         }
 
         await SecureClusterAsync(gate, cancellation);
-        Dictionary<string, string> before = ReadRecord();
-        List<string> record = [];
-        _waitsForUpgrade = false;
+        await RemoveUsersAsync(gate, cancellation);
+        Dictionary<string, PasswordHash> record = [];
+        _awaitedLevel = null;
         _refused.Clear();
         _checked = default;
         foreach (ConfiguredUser user in _users)
         {
             string definition = string.Join('\n', user.Rules);
-            PasswordHash? applied = PasswordHash.Read(before.GetValueOrDefault(user.Name, ""));
+            PasswordHash? applied = _record.Find(user.Name);
             bool isUnchanged = applied?.IsOf(definition) == true;
             if (!isUnchanged || _engine.Users.Find(user.Name) is null or { Name: User.DefaultName, IsProtected: false })
             {
                 // A new node may have an outdated configuration, which must not bring back a revoked password.
                 bool isDone = await TryStoreAsync(gate, user, onlyIfUnprotected: applied is null || isUnchanged, cancellation);
                 applied = isDone ? PasswordHash.Make(definition, NewSalt()) : applied;
-                _waitsForUpgrade |= !isDone && !_refused.ContainsKey(user.Name);
             }
 
             if (applied is not null)
             {
-                record.Add($"{user.Name} {applied}\n");
+                record[user.Name] = applied;
             }
         }
 
-        try
-        {
-            if (record.Count > 0 || before.Count > 0)
-            {
-                _files?.Replace(FileName, Encoding.UTF8.GetBytes(string.Concat(record)));
-            }
-        }
-        catch (IOException failure)
-        {
-            _log.UserRecordNotWritten(FileName, failure.Message);
-        }
-
+        _record.Replace(record);
         _isPending = false;
     }
 
@@ -175,6 +166,49 @@ internal sealed class ConfiguredUsers
         }
     }
 
+    // A new cluster is briefly at a lower level too, but nothing holds it there.
+    private bool HasNodeBelow(uint level) => _engine.View.Current.FeatureLevel?.HeldBackBy.Any(hold => hold.Supports < level) == true;
+
+    // A user that is created later under the same name is not the configuration's to remove.
+    private void ForgetDeletedUsers(UserDirectory users)
+    {
+        if (users.Version > 0)
+        {
+            _record.Forget(name => users.Find(name) is null);
+        }
+    }
+
+    private async Task RemoveUsersAsync(IRequestGate gate, CancellationToken cancellation)
+    {
+        int misses = 0;
+        foreach (string name in RemovedNames)
+        {
+            if (name == FirstAdministrator.Name && _admin?.IsStoredIn(_engine.Users) == true)
+            {
+                continue;
+            }
+
+            // Even the last administrator goes: a line in the configuration brings one back.
+            var change = new UserChange { Kind = UserChangeKind.Remove, Name = name, Force = true };
+            for (int failures = 1; ; failures++)
+            {
+                if (await UserQuestion.AskAsync(gate, change, NowMs()).WaitAsync(cancellation) is not { } fault)
+                {
+                    _log.ConfiguredUserRemoved(name);
+                    break;
+                }
+
+                // Another node has removed it, unless this node's copy of the users is still outdated.
+                if (fault.Code == FaultCode.NotFound && ++misses >= FailuresBeforeLogging)
+                {
+                    break;
+                }
+
+                await WaitToRetryAsync(change, fault, failures, cancellation);
+            }
+        }
+    }
+
     private Task WaitToRetryAsync(UserChange change, Fault fault, int failures, CancellationToken cancellation)
     {
         if (failures == FailuresBeforeLogging)
@@ -200,6 +234,9 @@ internal sealed class ConfiguredUsers
             KeepsUnknownCommands = true,
             OnlyIfUnprotected = onlyIfUnprotected,
         };
+
+        // Every other rule can be stored from the level of @json on.
+        uint level = UserWords.HasUnsupportedCategoryInSelector(rules) ? FeatureLevels.UnsupportedCategories : FeatureLevels.Documents;
         int refusals = 0;
         for (int failures = 1; ; failures++)
         {
@@ -216,16 +253,16 @@ internal sealed class ConfiguredUsers
             }
 
             // A rollout waits for this node to be ready. Only the default user's rules can be what keeps the cluster closed.
-            if (fault.Code == FaultCode.BadRequest && user.Name != User.DefaultName && IsUpgrading
-                && (HasOlderNode || failures >= FailuresBeforeLogging))
+            if (fault.Code == FaultCode.BadRequest && user.Name != User.DefaultName && ActiveLevel < level
+                && (HasNodeBelow(level) || failures >= FailuresBeforeLogging))
             {
+                _awaitedLevel = Math.Min(_awaitedLevel ?? level, level);
                 _log.ConfiguredUserPostponed(user.Name, fault.Detail);
                 return false;
             }
 
             // The first refusals may come from an outdated copy of the users or of the feature level.
-            bool isRefused = fault.Code == FaultCode.AlreadyExists
-                || (fault.Code == FaultCode.BadRequest && _engine.View.Current.FeatureLevel?.Active >= FeatureLevels.Newest);
+            bool isRefused = fault.Code == FaultCode.AlreadyExists || (fault.Code == FaultCode.BadRequest && ActiveLevel >= level);
             if (isRefused && ++refusals == FailuresBeforeLogging)
             {
                 GiveUp(user, fault);
@@ -250,26 +287,5 @@ internal sealed class ConfiguredUsers
             "setting-ignored",
             $"ignores {what}, because the cluster refuses it ({fault.Detail})",
             "correct the user, and restart the node");
-    }
-
-    private Dictionary<string, string> ReadRecord()
-    {
-        Dictionary<string, string> hashes = [];
-        try
-        {
-            foreach (string line in Encoding.UTF8.GetString(_files?.Read(FileName) ?? []).Split('\n'))
-            {
-                if (line.Split(' ') is [var name, var hash])
-                {
-                    hashes[name] = hash;
-                }
-            }
-        }
-        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
-        {
-            _log.UserRecordNotRead(FileName, failure.Message);
-        }
-
-        return hashes;
     }
 }

@@ -130,6 +130,50 @@ public sealed class ConfiguredUserTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    public async Task A_restart_removes_the_users_that_left_the_configuration_and_keeps_those_created_at_run_time()
+    {
+        await ServeAsync(_options with { Users = [new("default", ["on", ">" + First, "+@all"]), new("shop", ["on", ">" + Second])] });
+        Assert.Equal("OK", await CallAsync($"AUTH {First}", "ACL SETUSER ada on nopass", $"AUTH shop {Second}"));
+
+        await ServeAsync(_options);
+        Assert.StartsWith("WRONGPASS", await CallAsync($"AUTH shop {Second}"), StringComparison.Ordinal);
+        Assert.StartsWith("NOAUTH", await CallAsync("SET k v"), StringComparison.Ordinal);
+        Assert.Equal("OK", await CallAsync("AUTH ada any"));
+    }
+
+    [Fact]
+    [Trait("Tier", "Extended")]
+    public async Task A_user_that_was_deleted_and_created_again_no_longer_belongs_to_the_configuration()
+    {
+        await ServeAsync(_options with { Users = [new("shop", ["on", ">" + First])] });
+        await CallAsync("ACL DELUSER shop");
+        await UntilAsync(() => Task.FromResult(new FileInfo(Path.Combine(_options.Data, "configured-users")).Length == 0));
+        Assert.Equal("OK", await CallAsync($"ACL SETUSER shop on >{Second}"));
+
+        await ServeAsync(_options);
+        Assert.Equal("OK", await CallAsync($"AUTH shop {Second}"));
+    }
+
+    [Fact]
+    [Trait("Tier", "Extended")]
+    public async Task Below_the_newest_level_a_refused_user_is_a_problem_and_only_a_newer_rule_waits()
+    {
+        ConfiguredUser[] users =
+        [
+            new("shop", ["on", ">" + First]), new("plain", ["on", "nopass", "+@bloom"]), new("new", ["on", "nopass", "(+get", "+@bloom)"]),
+        ];
+        ServerOptions held = _options with { MaxFeatureLevel = (int)FeatureLevels.UnsupportedCategories - 1 };
+        await ServeAsync(held with { AdminSecret = First });
+        await ServeAsync(held with { Users = users });
+        await UntilStatusShowsAsync("setting-ignored", "shop");
+        Assert.Equal("OK", await CallAsync("AUTH plain any"));
+        Assert.StartsWith("WRONGPASS", await CallAsync("AUTH new any"), StringComparison.Ordinal);
+
+        await ServeAsync(_options with { Users = users[1..] });
+        await UntilAsync(async () => await CallAsync("AUTH new any") == "OK");
+    }
+
+    [Fact]
     public async Task A_minimum_of_replicas_that_an_existing_cluster_lacks_is_a_problem()
     {
         await ServeAsync(_options with { AdminSecret = First, MinReplicasToWrite = 1 });

@@ -75,4 +75,8 @@ internal static partial class SecurityEvents
 
     [LoggerMessage(5019, LogLevel.Warning, "will save the configured user '{User}' after the cluster's upgrade: {Reason}")]
     public static partial void ConfiguredUserPostponed(this ILogger log, string user, string reason);
+
+    [LoggerMessage(5020, LogLevel.Information,
+        "removed user '{User}' from the cluster, because this node's configuration no longer has it")]
+    public static partial void ConfiguredUserRemoved(this ILogger log, string user);
 }
