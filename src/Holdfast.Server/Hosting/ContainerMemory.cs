@@ -2,26 +2,35 @@ using System.Globalization;
 
 namespace Holdfast.Server.Hosting;
 
-/// <summary>The memory that the system lets this process have: a container's limit, or that of a service (cgroups, of either version).</summary>
+/// <summary>A limit on the memory of this process.</summary>
+/// <param name="Bytes">Its size.</param>
+/// <param name="Source">The file or variable that sets it.</param>
+internal readonly record struct MemoryLimit(long Bytes, string Source);
+
+/// <summary>Finds the memory limit of this process's container or service, in either version of cgroups.</summary>
 internal static class ContainerMemory
 {
-    /// <summary>The first version has no word for no limit, but a number that no machine reaches.</summary>
+    /// <summary>Version 1 has no word for no limit, but a number that no machine reaches.</summary>
     private const long Unlimited = 1L << 60;
 
-    /// <summary>The limit of this process; null is none.</summary>
-    /// <param name="root">What <c>/proc</c> and <c>/sys</c> are in.</param>
-    public static long? FindLimit(string root = "/")
-    {
-        long? least = null;
-        foreach ((string directory, bool isVersion2) in ControlGroups.Find(root, "memory"))
-        {
-            string text = ControlGroups.Read(directory, isVersion2 ? "memory.max" : "memory.limit_in_bytes");
-            if (long.TryParse(text, CultureInfo.InvariantCulture, out long limit) && limit < Unlimited)
-            {
-                least = Math.Min(least ?? limit, limit);
-            }
-        }
+    /// <summary>The lowest limit; null if there is none.</summary>
+    /// <param name="root">The directory that contains <c>proc</c> and <c>sys</c>.</param>
+    public static MemoryLimit? FindLimit(string root = "/") => ControlGroups.Find(root, "memory")
+        .SelectMany(static group => LimitsOf(group.Directory, group.IsVersion2))
+        .MinBy(static limit => limit?.Bytes);
 
-        return least;
+    // Above memory.high, which is systemd's MemoryHigh, the kernel stalls the process. The hierarchical limit includes those of the
+    // groups that a container can't see, such as that of its ECS task.
+    private static MemoryLimit?[] LimitsOf(string directory, bool isVersion2) => isVersion2
+        ? [Read(directory, "memory.max"), Read(directory, "memory.high")]
+        : [Read(directory, "memory.limit_in_bytes"), Read(directory, "memory.stat", "hierarchical_memory_limit ")];
+
+    private static MemoryLimit? Read(string directory, string file, string prefix = "")
+    {
+        string[] lines = ControlGroups.Read(directory, file).Split('\n');
+        string? line = Array.Find(lines, line => line.StartsWith(prefix, StringComparison.Ordinal));
+        return long.TryParse(line?[prefix.Length..], CultureInfo.InvariantCulture, out long bytes) && bytes is > 0 and < Unlimited
+            ? new MemoryLimit(bytes, Path.Combine(directory, file))
+            : null;
     }
 }

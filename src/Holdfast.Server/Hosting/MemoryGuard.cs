@@ -29,7 +29,7 @@ internal sealed class MemoryGuard(long limitBytes, Func<(long Resident, long Nat
 
     /// <summary>The guard of this process; null if it may use the whole machine.</summary>
     public static MemoryGuard? OfProcess(Action<Exception> exit) =>
-        NodeBudget.FindContainerBytes() is { } limit ? new(limit, Measure, Release, exit) : null;
+        NodeBudget.FindContainerLimit() is { } limit ? new(limit.Bytes, Measure, Release, exit) : null;
 
     /// <summary>Frees memory if the process is near its limit, and exits if that doesn't help because there is too much data.</summary>
     /// <param name="maxKeyBytes">The node's limit for keys; zero if it has none. Keys within it don't count as too much.</param>

@@ -16,8 +16,11 @@ internal static class NodeBudget
     /// <summary>All that a busy node needs beside its heap, keys and history: the executable, stacks, results and free space.</summary>
     private const long NativeBytes = 88 << 20;
 
+    private const string GivenMemoryVariable = "DOTNET_GCTotalPhysicalMemory";
+
     /// <summary>The container's limit, or the one that .NET was given instead; null if the process may use the whole machine.</summary>
-    public static long? FindContainerBytes() => FindGivenBytes() ?? ContainerMemory.FindLimit();
+    public static MemoryLimit? FindContainerLimit() =>
+        FindGivenBytes() is { } given ? new MemoryLimit(given, GivenMemoryVariable) : ContainerMemory.FindLimit();
 
     /// <summary>
     /// The limit of <c>--max-memory auto</c>. The keys and their history, which is an eighth of their size, get what the heap and the
@@ -78,16 +81,17 @@ internal static class NodeBudget
         return Math.Max(FrontOptions.MinBufferBytes, bytes >> 20 << 20);
     }
 
-    /// <summary>The same as <see cref="FindContainerBytes"/>, unless the machine has less.</summary>
+    /// <summary>The same as <see cref="FindContainerLimit"/>, unless the machine has less.</summary>
     private static long? FindProcessLimit()
     {
         long machineBytes = FindMachineBytes();
-        return FindGivenBytes() ?? (ContainerMemory.FindLimit() is { } limit ? Math.Min(limit, machineBytes + (machineBytes / 64)) : null);
+        return FindGivenBytes()
+            ?? (ContainerMemory.FindLimit() is { } limit ? Math.Min(limit.Bytes, machineBytes + (machineBytes / 64)) : null);
     }
 
     private static long? FindGivenBytes()
     {
-        string? text = Environment.GetEnvironmentVariable("DOTNET_GCTotalPhysicalMemory");
+        string? text = Environment.GetEnvironmentVariable(GivenMemoryVariable);
         text = text is ['0', 'x' or 'X', .. string digits] ? digits : text;
         return long.TryParse(text, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out long given) && given > 0
             ? given

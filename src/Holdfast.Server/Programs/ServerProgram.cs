@@ -51,7 +51,17 @@ public static class ServerProgram
         }
 
         NodeLog log = output.For($"node {self}");
-        if (options.IsMaxMemoryAuto && NodeBudget.FindContainerBytes() is { } limit)
+        MemoryLimit? container = NodeBudget.FindContainerLimit();
+        if (container is { } found)
+        {
+            log.MemoryLimitFound(found.Bytes >> 20, found.Source);
+        }
+        else if (options.IsMaxMemoryAuto)
+        {
+            log.MemoryLimitMissing();
+        }
+
+        if (options.IsMaxMemoryAuto && container?.Bytes is { } limit)
         {
             long keyBytes = NodeBudget.KeyBytesOf(limit);
             options = options with { MaxMemoryBytes = keyBytes, OlderClusterMaxMemoryBytes = limit / 2 };

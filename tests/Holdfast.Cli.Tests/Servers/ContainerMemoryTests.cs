@@ -17,7 +17,7 @@ public sealed class ContainerMemoryTests : IDisposable
     {
         Write("proc/self/cgroup", "0::/\n");
         Write("sys/fs/cgroup/memory.max", $"{4 * GiB}\n");
-        Assert.Equal(4 * GiB, ContainerMemory.FindLimit(_root.PathOf("")));
+        Assert.Equal(4 * GiB, ContainerMemory.FindLimit(_root.PathOf(""))?.Bytes);
     }
 
     [Fact]
@@ -26,7 +26,7 @@ public sealed class ContainerMemoryTests : IDisposable
         Write("proc/self/cgroup", "0::/system.slice/holdfast.service\n");
         Write("sys/fs/cgroup/system.slice/holdfast.service/memory.max", $"{3 * GiB}\n");
         Write("sys/fs/cgroup/system.slice/memory.max", $"{2 * GiB}\n");
-        Assert.Equal(2 * GiB, ContainerMemory.FindLimit(_root.PathOf("")));
+        Assert.Equal(2 * GiB, ContainerMemory.FindLimit(_root.PathOf(""))?.Bytes);
     }
 
     [Fact]
@@ -35,7 +35,25 @@ public sealed class ContainerMemoryTests : IDisposable
         Write("proc/self/cgroup", "12:cpu,cpuacct:/docker/abc\n7:memory:/docker/abc\n1:name=systemd:/docker/abc\n");
         Write("sys/fs/cgroup/memory/memory.limit_in_bytes", $"{GiB}\n");
         Write("sys/fs/cgroup/cpu,cpuacct/memory.limit_in_bytes", "5\n");
-        Assert.Equal(GiB, ContainerMemory.FindLimit(_root.PathOf("")));
+        Assert.Equal(GiB, ContainerMemory.FindLimit(_root.PathOf(""))?.Bytes);
+    }
+
+    [Fact]
+    public void The_limit_of_a_hidden_group_above_the_container_counts()
+    {
+        Write("proc/self/cgroup", "4:memory:/ecs/task/container\n");
+        Write("sys/fs/cgroup/memory/memory.limit_in_bytes", "9223372036854771712\n");
+        Write("sys/fs/cgroup/memory/memory.stat", $"cache 7\nhierarchical_memory_limit {GiB}\nhierarchical_memsw_limit 5\n");
+        Assert.Equal(new MemoryLimit(GiB, _root.PathOf("sys/fs/cgroup/memory/memory.stat")), ContainerMemory.FindLimit(_root.PathOf("")));
+    }
+
+    [Fact]
+    public void The_size_at_which_a_service_is_throttled_counts()
+    {
+        Write("proc/self/cgroup", "0::/holdfast.service\n");
+        Write("sys/fs/cgroup/holdfast.service/memory.max", "max\n");
+        Write("sys/fs/cgroup/holdfast.service/memory.high", $"{GiB}\n");
+        Assert.Equal(GiB, ContainerMemory.FindLimit(_root.PathOf(""))?.Bytes);
     }
 
     [Theory]

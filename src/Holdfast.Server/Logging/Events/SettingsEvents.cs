@@ -45,6 +45,13 @@ internal static partial class SettingsEvents
     [LoggerMessage(2010, LogLevel.Warning, "{Detail}")]
     public static partial void DiskFaultsInjected(this ILogger log, string detail);
 
+    [LoggerMessage(2011, LogLevel.Information, "the process may use {LimitMib} MiB of memory, according to {Source}")]
+    public static partial void MemoryLimitFound(this ILogger log, long limitMib, string source);
+
+    [LoggerMessage(2012, LogLevel.Warning,
+        "found no memory limit, so --max-memory auto doesn't limit the keys; give the container or service a limit, or set --max-memory")]
+    public static partial void MemoryLimitMissing(this ILogger log);
+
     [LoggerMessage(2020, LogLevel.Warning,
         "can't open the replica port for Sentinel clients: {Reason}; set --sentinel-replica-port to another port, or to off")]
     public static partial void ReplicaPortUnavailable(this ILogger log, string reason);
