@@ -64,7 +64,7 @@ internal sealed class SecuredConnection(PortListener listener, bool isSurplus) :
         if (!_isTimed)
         {
             _isTimed = true;
-            connection.Loop.Schedule(connection.Loop.NowMicros + listener.SilenceMicrosOf(isSurplus), new Deadline(this, connection));
+            connection.SetTimeout(listener.SilenceMicrosOf(isSurplus), new Deadline(this, connection));
         }
     }
 

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using System.Runtime.ExceptionServices;
 using Holdfast.Net.Linux;
 using Holdfast.Primitives;
 
@@ -30,6 +31,7 @@ public sealed partial class EventLoop : IDisposable
     private readonly IdlePolling _polling;
     private readonly ManualResetEventSlim _finished = new();
     private ILoopTask? _task;
+    private ExceptionDispatchInfo? _failure;
     private long _taskDueMicros = long.MaxValue;
 
     /// <summary>The managed id of the thread that runs it, which is positive, or one of the constants.</summary>
@@ -78,11 +80,18 @@ public sealed partial class EventLoop : IDisposable
     /// </summary>
     public void Post(ILoopWork work) => _posted.Post(work);
 
-    /// <summary>Runs work once <see cref="NowMicros"/> reaches a time; work that has become pointless by then must notice itself.</summary>
+    /// <summary>Runs work once <see cref="NowMicros"/> reaches a time. The loop keeps the work's memory until then.</summary>
     public void Schedule(long atMicros, ILoopWork work)
     {
         RequireOwnThread();
         _timers.Add(atMicros, work);
+    }
+
+    /// <summary>Ends the loop with a fatal error, before its task runs again and before any more output is written.</summary>
+    public void Fail(Exception failure)
+    {
+        RequireOwnThread();
+        _failure ??= ExceptionDispatchInfo.Capture(failure);
     }
 
     /// <summary>Runs the loop on the calling thread until <see cref="Stop"/>, then closes all connections. Only once.</summary>
@@ -162,6 +171,13 @@ public sealed partial class EventLoop : IDisposable
         }
     }
 
+    /// <summary>As <see cref="Schedule"/>, for work that can be canceled.</summary>
+    internal TimerQueue.Timer StartTimer(long delayMicros, ILoopWork work)
+    {
+        RequireOwnThread();
+        return _timers.AddCancelable(NowMicros + delayMicros, work);
+    }
+
     internal void RequireOwnThread()
     {
         int thread = Volatile.Read(ref _thread);
@@ -192,14 +208,17 @@ public sealed partial class EventLoop : IDisposable
         RedeliverResumed();
         _posted.Run(this);
         _timers.RunDue(NowMicros);
+        _failure?.Throw();
         if (_task is not null)
         {
             NowMicros = ReadClock();
             _task.Run(NowMicros);
         }
 
+        _failure?.Throw();
         FlushDirty();
         LetLeave();
+        _failure?.Throw();
         _taskDueMicros = _task?.End() ?? long.MaxValue;
         TellClosed();
     }

@@ -43,6 +43,8 @@ public sealed partial class LoopConnection
             return;
         }
 
+        // A connection moves only after its first request, and a timer belongs to one loop.
+        CancelTimeout();
         Loop.Poller.Remove(_registration, _fd);
         Loop.Unqueue(this);
         (_isDirty, _isRedeliveryQueued, _awaitsTurn, _isUnderWay) = (false, false, false, true);

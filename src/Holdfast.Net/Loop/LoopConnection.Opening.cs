@@ -17,6 +17,7 @@ public sealed partial class LoopConnection
     internal int Become(IConnectionHandler handler, ReadOnlySpan<byte> data)
     {
         _handler = handler;
+        CancelTimeout();
         TellOpen();
         return WantsDelivery ? handler.OnData(this, data) : _state == State.Open ? 0 : data.Length;
     }
@@ -42,7 +43,7 @@ public sealed partial class LoopConnection
         _state = State.Opening;
         if (_channel is not null)
         {
-            Loop.Schedule(Loop.NowMicros + Loop.Options.HandshakeMicros, new Lateness(this));
+            SetTimeout(Loop.Options.HandshakeMicros, new Lateness(this));
         }
 
         GoOnOpening(PollEvents.None);
@@ -83,6 +84,7 @@ public sealed partial class LoopConnection
     private void FinishOpening()
     {
         _state = State.Open;
+        CancelTimeout();
         UpdateInterest();
         if (HasOutput)
         {
@@ -105,7 +107,7 @@ public sealed partial class LoopConnection
         _hasSaidEnd = true;
         _state = State.Flushing;
         MarkDirty();
-        Loop.Schedule(Loop.NowMicros + Loop.Options.CloseTimeoutMicros, this);
+        SetTimeout(Loop.Options.CloseTimeoutMicros, this);
     }
 
     /// <summary>On the thread that worked.</summary>

@@ -22,6 +22,7 @@ public sealed partial class LoopConnection : IPollSource, ILoopWork
     private int _readAheadBytes;
     private CloseReason _closeReason;
     private ConnectionBudget? _budget;
+    private TimerQueue.Timer? _timeout;
 
     internal LoopConnection(EventLoop loop, long id, int fd, IPEndPoint? remote, IConnectionHandler handler, IByteChannel? channel, Action? onGone)
     {
@@ -196,7 +197,7 @@ public sealed partial class LoopConnection : IPollSource, ILoopWork
             _state = State.Flushing;
             UpdateInterest();
             MarkDirty();
-            Loop.Schedule(Loop.NowMicros + Loop.Options.CloseTimeoutMicros, this);
+            SetTimeout(Loop.Options.CloseTimeoutMicros, this);
         }
     }
 
@@ -269,6 +270,22 @@ public sealed partial class LoopConnection : IPollSource, ILoopWork
         }
     }
 
+    /// <summary>
+    /// Runs work unless the connection's current phase ends in time: its handshake, its first request, or its close. A connection has one
+    /// timeout, which ends with it, so that the timer doesn't keep a closed connection's memory.
+    /// </summary>
+    internal void SetTimeout(long micros, ILoopWork onTimeout)
+    {
+        CancelTimeout();
+        _timeout = _state == State.Closed ? null : Loop.StartTimer(micros, onTimeout);
+    }
+
+    internal void CancelTimeout()
+    {
+        _timeout?.Cancel();
+        _timeout = null;
+    }
+
     internal void StartOpen()
     {
         _interest = PollEvents.Readable;
@@ -294,6 +311,8 @@ public sealed partial class LoopConnection : IPollSource, ILoopWork
 
     internal void TellClosed()
     {
+        CancelTimeout();
+
         // Not earlier: a handler that closes its connection may still be looking at the input.
         _input.Release();
         _budget?.Dispose();

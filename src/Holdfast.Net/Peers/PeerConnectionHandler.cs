@@ -49,7 +49,7 @@ public sealed class PeerConnectionHandler(IFrameReceiver receiver, ClusterSecret
             }
         }
 
-        connection.Loop.Schedule(connection.Loop.NowMicros + GreetingMicros, new Deadline(_greeting, connection));
+        connection.SetTimeout(GreetingMicros, new Deadline(_greeting, connection));
     }
 
     /// <inheritdoc/>

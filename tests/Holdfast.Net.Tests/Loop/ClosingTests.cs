@@ -242,6 +242,71 @@ public sealed class ClosingTests
     }
 
     [Fact]
+    public void A_failure_that_a_handler_swallowed_stops_the_loop_before_its_output_is_sent()
+    {
+        using var test = new TestLoop { ExpectsFatal = true };
+        var failure = new EngineFailedException(new FormatException());
+        using PortListener listener = test.Listen(new TestHandler
+        {
+            Data = (connection, data) =>
+            {
+                connection.Output.Write(data);
+                connection.Loop.Fail(failure);
+                return data.Length;
+            },
+        });
+        using Socket client = TestClient.Connect(listener);
+        client.Send("*"u8);
+        client.ExpectEnd();
+        Assert.Contains(failure, test.Observer.Fatal);
+    }
+
+    [Fact]
+    public void A_closed_connection_is_not_kept_until_its_timeout()
+    {
+        WeakReference? closed = null;
+        using var test = new TestLoop(closeMicros: 3_600_000_000);
+        using PortListener listener = test.Listen(_ => new TestHandler
+        {
+            Data = (connection, data) =>
+            {
+                closed = new WeakReference(connection);
+                connection.Close();
+                return data.Length;
+            },
+        });
+        using (Socket client = TestClient.Connect(listener))
+        {
+            client.Send("*"u8);
+            client.ExpectEnd();
+        }
+
+        Eventually.True(
+            () =>
+            {
+                GC.Collect();
+                return !closed!.IsAlive;
+            },
+            "the connection is collected");
+    }
+
+    [Fact]
+    public void Canceled_timers_do_not_accumulate()
+    {
+        var timers = new TimerQueue();
+        int runs = 0;
+        timers.AddCancelable(2, new ActionWork(() => runs++));
+        for (int i = 0; i < 10_000; i++)
+        {
+            timers.AddCancelable(1, new ActionWork(() => runs++)).Cancel();
+        }
+
+        Assert.InRange(timers.Count, 1, 300);
+        timers.RunDue(2);
+        Assert.Equal((1, 0), (runs, timers.Count));
+    }
+
+    [Fact]
     public void A_loop_that_stops_tells_its_handlers_and_closes_its_connections()
     {
         var handler = new TestHandler();

@@ -10,12 +10,13 @@ namespace Holdfast.Net.Tests.Support;
 /// <summary>A running loop, and clients for it. Its end checks that nothing broke.</summary>
 internal sealed class TestLoop : IDisposable
 {
-    internal TestLoop(long handshakeMicros = 60_000_000, long stallMicros = 60_000_000, int largeReadBytes = 4 << 20)
+    internal TestLoop(
+        long handshakeMicros = 60_000_000, long stallMicros = 60_000_000, int largeReadBytes = 4 << 20, long closeMicros = 30_000_000)
     {
         Loop = new EventLoop(new EventLoopOptions
         {
             Observer = Observer,
-            CloseTimeoutMicros = 30_000_000,
+            CloseTimeoutMicros = closeMicros,
             HandshakeMicros = handshakeMicros,
             StallMicros = stallMicros,
             LargeReadBytes = largeReadBytes,
