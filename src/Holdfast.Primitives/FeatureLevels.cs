@@ -9,6 +9,9 @@ public static class FeatureLevels
     /// <summary>The highest level that this program knows.</summary>
     public const uint Newest = 19;
 
+    /// <summary>The first level at which every leader checks that a command decodes before it proposes it.</summary>
+    public const uint CheckedCommands = 19;
+
     /// <summary>The first level at which commands and frames may travel in pieces, and the size limits are the higher ones.</summary>
     public const uint Pieces = 18;
 

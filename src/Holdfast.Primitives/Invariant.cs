@@ -77,5 +77,5 @@ public ref struct InvariantMessage
 /// <summary>An invariant was broken.</summary>
 public sealed class InvariantViolationException(string message) : Exception(message);
 
-/// <summary>An invariant of the engine broke while a front end called it. Front ends must let this pass: it stops the node.</summary>
-public sealed class EngineFailedException(InvariantViolationException cause) : Exception(cause.Message, cause);
+/// <summary>The engine threw an exception, and may have left a change half done. Callers must let this pass: it stops the node.</summary>
+public sealed class EngineFailedException(Exception cause) : Exception(cause.Message, cause);

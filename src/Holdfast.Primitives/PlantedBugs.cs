@@ -190,4 +190,10 @@ public sealed record PlantedBugs
 
     /// <summary>After an undo, no key is marked as changed, although an index has not read its earlier change yet.</summary>
     public bool LosesIndexMarksOnUndo { get => Enabled && field; init; }
+
+    /// <summary>A write that fails to encode leaves its bytes in the buffer, and the next one is proposed without a check.</summary>
+    public bool KeepsFailedCommands { get => Enabled && field; init; }
+
+    /// <summary>Called at points of the write path, where the simulator throws exceptions.</summary>
+    public Action? FailurePoint { get => Enabled ? field : null; init; }
 }

@@ -27,6 +27,10 @@ public static partial class CommandCodec
             || Succeeds(Decode(source, inBatch: false, ref command, validatesContent: false), ref command);
     }
 
+    /// <summary>Checks a command before it is proposed. Once committed, one that doesn't decode would stop every replica.</summary>
+    public static void RequireValid(ReadOnlySpan<byte> command) =>
+        Invariant.Require(TryDecode(command, out _, out CommandError error), $"a proposed command decodes; this one is {error}");
+
     /// <summary>Reads exactly one operation of a batch, in place.</summary>
     internal static bool TryDecodeOperation(
         ReadOnlySpan<byte> source, out Command operation, out CommandError error, bool validatesContent = true)

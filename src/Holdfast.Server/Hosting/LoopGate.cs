@@ -1,6 +1,7 @@
 using Holdfast.Api;
 using Holdfast.Buffers;
 using Holdfast.Net.Loop;
+using Holdfast.Primitives;
 using Holdfast.Runtime;
 using Holdfast.Server.Users;
 
@@ -33,13 +34,21 @@ internal sealed class LoopGate(IReadOnlyList<RunningEngine> engines, int own = 0
     {
         public void Submit(ReadOnlySpan<byte> requests)
         {
-            if (loop.IsLoopThread)
+            if (!loop.IsLoopThread)
+            {
+                loop.Post(new Posted(inner, requests));
+                return;
+            }
+
+            try
             {
                 inner.Submit(requests);
             }
-            else
+            catch (EngineFailedException failure)
             {
-                loop.Post(new Posted(inner, requests));
+                // HTTP and etcd calls are asynchronous methods, which turn an exception into a failed task.
+                loop.Fail(failure);
+                throw;
             }
         }
 

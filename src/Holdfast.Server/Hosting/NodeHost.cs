@@ -147,7 +147,7 @@ internal sealed class NodeHost : IHost, IEngineChannel
     }
 
     private void Fail(Exception failure) =>
-        _failed.TrySetResult(failure is OutOfMemoryException ? OutOfMemory(_options, failure) : failure);
+        _failed.TrySetResult(failure.GetBaseException() is OutOfMemoryException ? OutOfMemory(_options, failure) : failure);
 
     private void ListenToReplicaClients()
     {

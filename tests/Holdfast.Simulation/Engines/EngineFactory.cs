@@ -62,7 +62,7 @@ public sealed class EngineFactory : ISimNodeFactory
             },
             EvictionPolicy = environment.Bug == PlantedBug.EvictsNothing ? EvictionPolicy.NoEviction : environment.Memory.Policy,
             EvictionSamples = environment.Memory.Samples,
-            Bugs = BugsOf(environment.Bug),
+            Bugs = BugsOf(environment.Bug) with { FailurePoint = environment.Exceptions is { } thrown ? thrown.PassPoint : null },
             AdaptsTiming = false,
             Raft = new RaftOptions
             {
@@ -172,6 +172,7 @@ public sealed class EngineFactory : ISimNodeFactory
         ProlongsLeasesForever = bug == PlantedBug.ProlongsLeasesForever,
         SkipsIndexDrain = bug == PlantedBug.SkipsIndexDrain,
         SearchesPastLocks = bug == PlantedBug.SearchesPastLocks,
+        KeepsFailedCommands = bug == PlantedBug.KeepsFailedCommands,
         LosesIndexMarksOnUndo = bug == PlantedBug.LosesIndexMarksOnUndo,
     };
 }

@@ -66,6 +66,7 @@ public sealed class EngineNode : ISimNode
             }
 
             _team = new EngineTeam(environment, options, recovered, TransportOf(environment), input => Run(_ => input()));
+            _team.First.Requests.Incidents.Log = environment.Exceptions;
             _team.First.WhenRemoved = _ => Leave();
         }
         catch (NodeStoppedException reason)

@@ -149,4 +149,7 @@ public enum FaultKind
 
     /// <summary>A snapshot is taken and the log cut.</summary>
     ForcedSnapshot,
+
+    /// <summary>The write path throws an exception, as when memory runs out. In soaks, and when asked for.</summary>
+    ThrownException,
 }

@@ -39,7 +39,7 @@ public sealed class FaultPlan
     public static IReadOnlyCollection<FaultKind> SpecialKinds { get; } =
     [
         FaultKind.WipedVoter, FaultKind.LostFounder, FaultKind.MislaidDisk, FaultKind.RestoredCopy, FaultKind.SpoiledState,
-        FaultKind.StrandedTransaction,
+        FaultKind.StrandedTransaction, FaultKind.ThrownException,
     ];
 
     /// <summary>Every other kind.</summary>
@@ -91,6 +91,7 @@ public sealed class FaultPlan
         foreach (SimHost host in _world.Hosts)
         {
             host.Disk.Heal();
+            host.Exceptions.ThrowAfter(0);
             host.Resume();
             if (host.IsInUse)
             {

@@ -27,6 +27,11 @@ internal static class NodeFaults
             Control(world, random, FaultKind.LeadershipTransfer, ControlAction.TransferLeadership)),
         new(FaultKind.ForcedSnapshot, (world, random) =>
             Control(world, random, FaultKind.ForcedSnapshot, ControlAction.ForceSnapshot)),
+        new(FaultKind.ThrownException, (world, random) =>
+        {
+            SomeUp(world, random)?.Exceptions.ThrowAfter(random.Next(1, 60));
+            return FaultAction.Over;
+        }),
     ];
 
     public static SimHost? SomeUp(World world, SeededRandom random)

@@ -76,6 +76,9 @@ public sealed record NodeEnvironment
     /// <summary>The node's randomness, different in each start.</summary>
     public required SeededRandom Random { get; init; }
 
+    /// <inheritdoc cref="SimHost.Exceptions"/>
+    public ThrownExceptions? Exceptions { get; init; }
+
     /// <summary>The bug to plant.</summary>
     public required PlantedBug Bug { get; init; }
 }

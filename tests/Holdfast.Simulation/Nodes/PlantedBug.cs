@@ -206,4 +206,7 @@ public enum PlantedBug
 
     /// <summary>Undoing a batch makes the indexes forget which keys have changed.</summary>
     LosesIndexMarksOnUndo,
+
+    /// <summary>A write that fails to encode leaves its bytes in front of the next command.</summary>
+    KeepsFailedCommands,
 }

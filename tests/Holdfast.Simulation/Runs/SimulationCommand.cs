@@ -82,7 +82,7 @@ public static class SimulationCommand
                 return SimulationOptions.Founding;
             }
 
-            options = WithFaults(options, rare.Next(FaultPlan.DefaultKinds));
+            options = WithFaults(options, rare.Next([.. FaultPlan.DefaultKinds, FaultKind.ThrownException]));
         }
 
         options = IsOpen("--engines") && IsOpen("--plant") && seed % EnginesEach == 1 ? WithEngines(options, MostEngines) : options;

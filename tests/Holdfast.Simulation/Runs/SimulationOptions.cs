@@ -165,6 +165,7 @@ public sealed record SimulationOptions
             PlantedBug.ForgetsSessions or PlantedBug.ForgetsTokensOfOthers when !World.HasEtcd =>
                 [FaultKind.ConnectionBreak, FaultKind.LeadershipTransfer],
             PlantedBug.TellsLastChangeAlone => [FaultKind.Clog, FaultKind.FrameLoss],
+            PlantedBug.KeepsFailedCommands => [FaultKind.ThrownException],
             PlantedBug.PreparedTooSoon => [FaultKind.Upgrade],
             PlantedBug.LosesLocksInSnapshots or PlantedBug.TakesOpenForCommitted or PlantedBug.TakesOpenForAborted => [FaultKind.CrashInTransaction, FaultKind.ForcedSnapshot],
             _ => Faults,

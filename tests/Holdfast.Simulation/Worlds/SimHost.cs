@@ -34,6 +34,7 @@ public sealed class SimHost
         Joins = joins;
         IsKnown = !joins;
         Clock = new SimClock(world, random, world.Options.MaxClockDrift);
+        Exceptions = new ThrownExceptions(world);
         _tickInput = node => node.OnTick(Clock.MonotonicMicros);
         Disk = new SimDisk(world, Index, world.Options.DiskBytes, random.Fork());
         Disk.SyncsLie = world.Options.Bug == PlantedBug.AcknowledgesBeforeSync;
@@ -56,6 +57,9 @@ public sealed class SimHost
 
     /// <summary>Its disk.</summary>
     public SimDisk Disk { get; }
+
+    /// <summary>The exceptions that its write path throws.</summary>
+    public ThrownExceptions Exceptions { get; }
 
     /// <summary>Its clocks.</summary>
     public SimClock Clock { get; }
@@ -154,6 +158,7 @@ public sealed class SimHost
             Clock = Clock,
             Random = _random.Fork(),
             Bug = _world.Options.Bug,
+            Exceptions = Exceptions,
         };
         try
         {
@@ -382,9 +387,15 @@ public sealed class SimHost
             ScheduleStart();
             return;
         }
+        catch (Exception e) when (ThrownExceptions.IsInjected(e))
+        {
+            Kill();
+            ScheduleStart();
+            return;
+        }
         catch (Exception e)
         {
-            _world.Fail(e is InvariantViolationException ? "a node's own invariants" : "a node never throws", $"n{Index}: {e}");
+            _world.Fail(e.GetBaseException() is InvariantViolationException ? "a node's own invariants" : "a node never throws", $"n{Index}: {e}");
             return;
         }
 
@@ -405,6 +416,7 @@ public sealed class SimHost
     {
         Node?.Dispose();
         Node = null;
+        Exceptions.ThrowAfter(0);
         Boot++;
         _held.Clear();
         _flushScheduled = false;

@@ -64,7 +64,7 @@ internal sealed class LibraryRequests(
                     + $"which is enabled once all nodes run a version that supports it")));
         }
 
-        if (ReadJson(change, LibraryJson.Default.LibraryChange) is not { } wanted)
+        if (ReadJson(change, LibraryJson.Default.LibraryChange) is not { Put: not null, Removed: not null } wanted)
         {
             return (null, BadRequest("the request to change the function libraries is malformed"));
         }

@@ -124,7 +124,7 @@ internal abstract class SystemRequestQueue(NodeId self, ISystemGroup group, Raft
             return Progress.Pending;
         }
 
-        (SystemCommand? command, Fault? fault) = Plan(change);
+        (SystemCommand? command, Fault? fault) = PlanOrFail(change);
         if (command is not null)
         {
             change.Proposed = command;
@@ -133,6 +133,22 @@ internal abstract class SystemRequestQueue(NodeId self, ISystemGroup group, Raft
         }
 
         return fault is { } refusal ? Fail(change, refusal) : Progress.Pending;
+    }
+
+    // Planning only reads, so a bug that a request reaches there fails only that request (docs/adr/0050).
+    private (SystemCommand? Command, Fault? Fault) PlanOrFail(Change change)
+    {
+        Incidents incidents = change.Request.Session.Incidents;
+        try
+        {
+            return Plan(change);
+        }
+        catch (Exception failure) when (incidents.CanContain(failure))
+        {
+            incidents.InternalError("a change of the cluster's metadata", failure);
+            Outcome outcome = MayTakeEffect(change) ? Outcome.Unknown : Outcome.NotApplied;
+            return (null, new Fault(FaultCode.InvalidArgument, outcome, "internal error; see the server's log"));
+        }
     }
 
     /// <summary>A request and its progress.</summary>

@@ -171,6 +171,7 @@ internal sealed class CommandTranslator(PlantedBugs bugs)
                 ? Command.Effects(default)
                 : CommandOf(operation, SlotOf(operation, partitionBy), partitionBy);
             _batch.Admit(command);
+            bugs.FailurePoint?.Invoke();
             if (command.Kind == CommandKind.Effects)
             {
                 WriteNesting(command, operation, partitionBy, output, hasLength: true);

@@ -154,7 +154,7 @@ internal sealed class EarlyRuns(PartitionReplica replica)
         // Entries that are in the log by now may change its keys. Later writes to them wait behind its request.
         run.After ??= replica.Raft.LastIndex;
         if (nowMicros >= _nextNoticeMicros && replica.Expiry.RemovalPauses == 0
-            && replica.Raft.Propose(Notice, out _) == ProposeResult.Accepted)
+            && replica.Propose(Notice, out _) == ProposeResult.Accepted)
         {
             _nextNoticeMicros = nowMicros + NoticeIntervalMicros;
             groups.MarkDirty(replica);

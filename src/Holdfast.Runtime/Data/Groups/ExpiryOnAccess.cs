@@ -64,7 +64,7 @@ internal sealed class ExpiryOnAccess(PartitionReplica replica, ClusterClock cloc
         {
             _command.ResetWrittenCount();
             CommandCodec.Encode(NextAdvance(MaxKeysPerEntry), _command);
-            if (replica.Raft.Propose(_command.WrittenSpan, out EntryId entry) != ProposeResult.Accepted)
+            if (replica.Propose(_command.WrittenSpan, out EntryId entry) != ProposeResult.Accepted)
             {
                 return LogIndex.Zero;
             }

@@ -151,6 +151,13 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
     public override long SnapshotBytes => _load?.Bytes ?? Machine.State.SnapshotBytes;
 
     /// <inheritdoc/>
+    public override ProposeResult Propose(ReadOnlySpan<byte> command, out EntryId entry)
+    {
+        CommandCodec.RequireValid(command);
+        return base.Propose(command, out entry);
+    }
+
+    /// <inheritdoc/>
     public override void Apply(ReadOnlySpan<Entry> committed)
     {
         for (int first = 0; first < committed.Length; first += KeyPrefetch.Capacity)
@@ -160,7 +167,7 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
             for (int i = 0; i < next.Length; i++)
             {
                 bool isCommand = next[i].Kind == EntryKind.Command;
-                Entry entry = isCommand ? next[i] : Machine.State.Pieces.Resolve(next[i]);
+                Entry entry = Machine.State.Resolve(next[i]);
                 bool isAssembled = entry.Kind != next[i].Kind;
                 if (!LongWork.MayApply(entry, isAssembled))
                 {
@@ -190,6 +197,7 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
     /// <inheritdoc/>
     protected override void Apply(in Entry entry)
     {
+        Machine.Bugs.FailurePoint?.Invoke();
         AppliedTerm = entry.Id.Term;
         ReadOnlySpan<byte> data = entry.Data.Span;
         PendingWrite write = default;

@@ -12,9 +12,11 @@ internal static class PieceEntries
     public static bool CompletesCommand(this in Entry entry) =>
         entry.Kind == EntryKind.Piece && Piece.Read(entry.Data.Span).Kind == PieceKind.Apply;
 
-    /// <summary>The next entry to apply, as if its command had fit into one. Any other entry is returned as it is.</summary>
-    public static Entry Resolve(this PieceStore pieces, in Entry entry) =>
-        entry.CompletesCommand() ? new Entry(entry.Id, EntryKind.Command, pieces.Assemble(Piece.Read(entry.Data.Span), Allocate)) : entry;
+    /// <summary>The next entry to apply, with its whole command if that came in pieces, and repaired if it was damaged.</summary>
+    public static Entry Resolve(this KeyspaceState state, in Entry entry) =>
+        entry.Kind == EntryKind.Command ? entry with { Data = DamagedCommands.Repair(entry.Data, state.FeatureLevel) }
+        : entry.CompletesCommand() ? new Entry(entry.Id, EntryKind.Command, state.Pieces.Assemble(Piece.Read(entry.Data.Span), Allocate))
+        : entry;
 
     /// <summary>Stores or removes pieces for an entry. Called after <see cref="Resolve"/>, and before the command is applied.</summary>
     public static void Update(this PieceStore pieces, in Entry entry, Func<int, bool>? hasRoom)

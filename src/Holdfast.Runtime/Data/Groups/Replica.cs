@@ -99,6 +99,9 @@ internal abstract class Replica(GroupId group, RaftNode raft)
     /// <summary>The bytes that a snapshot would hold, about.</summary>
     public virtual long SnapshotBytes => StateBytes;
 
+    /// <summary>Proposes one of the engine's own commands.</summary>
+    public virtual ProposeResult Propose(ReadOnlySpan<byte> command, out EntryId entry) => raft.Propose(command, out entry);
+
     /// <summary>Applies committed entries, in order.</summary>
     public virtual void Apply(ReadOnlySpan<Entry> committed)
     {

@@ -22,7 +22,7 @@ internal static class GroupSetExtensions
     public static EntryId ProposeOnce(this GroupSet groups, Replica replica, EntryId previous, ReadOnlySpan<byte> command)
     {
         bool isInFlight = previous.Term == replica.Raft.Term && previous.Index > replica.Raft.Applied;
-        if (isInFlight || replica.Raft.Propose(command, out EntryId entry) != ProposeResult.Accepted)
+        if (isInFlight || replica.Propose(command, out EntryId entry) != ProposeResult.Accepted)
         {
             return previous;
         }

@@ -126,11 +126,19 @@ internal sealed class EngineSession(IRequestRouter router, IReplySink sink, bool
     }
 
     /// <inheritdoc/>
+    /// <exception cref="EngineFailedException">Routing threw an exception. It can reach the log, so no caller may continue.</exception>
     public void Submit(ReadOnlySpan<byte> requests)
     {
-        if (Pacer?.Admit(requests) != false)
+        try
         {
-            router.Route(this, requests);
+            if (Pacer?.Admit(requests) != false)
+            {
+                router.Route(this, requests);
+            }
+        }
+        catch (Exception failure) when (failure is not EngineFailedException)
+        {
+            throw new EngineFailedException(failure);
         }
     }
 

@@ -5,8 +5,8 @@ using Holdfast.Primitives;
 namespace Holdfast.Runtime;
 
 /// <summary>
-/// The exception boundary between the engine and a front end, which call each other on one thread (docs/adr/0050). An invariant that
-/// breaks in the engine passes through the front end and stops the node. Any other exception fails only the client concerned.
+/// The exception boundary between the engine and a front end, which call each other on one thread (docs/adr/0050). An exception in
+/// the engine passes through the front end and stops the node. An exception in the front end fails only its client.
 /// </summary>
 public class GuardedSession : IRequestSession, IReplySink, IBudgetedSink
 {
@@ -42,13 +42,9 @@ public class GuardedSession : IRequestSession, IReplySink, IBudgetedSink
         {
             _session.Submit(requests);
         }
-        catch (InvariantViolationException broken)
+        catch (Exception failure) when (failure is not EngineFailedException)
         {
-            throw new EngineFailedException(broken);
-        }
-        catch (Exception failure) when (IsContained(failure))
-        {
-            Fail(failure);
+            throw new EngineFailedException(failure);
         }
     }
 
@@ -59,9 +55,9 @@ public class GuardedSession : IRequestSession, IReplySink, IBudgetedSink
         {
             return _session.TryRun(id, program, keys, timeoutMs);
         }
-        catch (InvariantViolationException broken)
+        catch (Exception failure) when (failure is not EngineFailedException)
         {
-            throw new EngineFailedException(broken);
+            throw new EngineFailedException(failure);
         }
     }
 

@@ -23,7 +23,9 @@ internal static class RequestCheck
     {
         isSpread = false;
         OperationRow row = request.Row();
-        if (!row.IsRequest)
+
+        // A login ends at its connection.
+        if (!row.IsRequest || request.Operation == Operation.LogIn)
         {
             return Fault(FaultCode.Unsupported, "this version does not support the operation");
         }

@@ -502,6 +502,7 @@ internal sealed class Router : IRequestRouter
             _sessionOpener.OpenIfLong(pending, request, isSpread, lane, leader, _nowMicros);
         }
 
+        _options.Bugs.FailurePoint?.Invoke();
         if (!Forwarder.TryForward(leader, partition, pending, kind, pending.Session.IsOrdered && !isSpread && ClientKey.IsOrdered(request)))
         {
             _held.Add(partition, pending);

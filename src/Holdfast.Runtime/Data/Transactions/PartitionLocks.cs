@@ -421,7 +421,7 @@ internal sealed class PartitionLocks(PartitionReplica replica)
         {
             if (entry.Kind == EntryKind.Command)
             {
-                Proposed(entry.Data.Span);
+                Proposed(replica.Machine.State.Resolve(entry).Data.Span);
             }
             else if (entry.CompletesCommand())
             {

@@ -273,7 +273,7 @@ internal sealed class StateGuard(
 
         _command.ResetWrittenCount();
         CommandCodec.Encode(Command.Compare(), _command);
-        if (leader.Raft.Propose(_command.WrittenSpan, out EntryId proposed) == ProposeResult.Accepted)
+        if (leader.Propose(_command.WrittenSpan, out EntryId proposed) == ProposeResult.Accepted)
         {
             (comparison.Proposed, comparison.ProposedMicros) = (proposed, _nowMicros);
             table.MarkDirty(leader);

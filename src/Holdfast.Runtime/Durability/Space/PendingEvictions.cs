@@ -2,6 +2,7 @@ using System.Buffers;
 using Holdfast.Consensus;
 using Holdfast.Keyspace;
 using Holdfast.Primitives;
+using Holdfast.Runtime.Data.Groups;
 
 namespace Holdfast.Runtime.Durability.Space;
 
@@ -47,7 +48,7 @@ internal sealed class PendingEvictions
     }
 
     /// <summary>Proposes the entry; false when no key was chosen, or the log takes nothing now.</summary>
-    public bool TryPropose(RaftNode raft, ArrayBufferWriter<byte> command)
+    public bool TryPropose(Replica replica, ArrayBufferWriter<byte> command)
     {
         if (_chosen.Count == 0)
         {
@@ -56,8 +57,8 @@ internal sealed class PendingEvictions
 
         command.ResetWrittenCount();
         CommandCodec.Encode(Command.Evict(_victims.WrittenSpan), command);
-        bool isAccepted = raft.Propose(command.WrittenSpan, out EntryId entry) == ProposeResult.Accepted;
-        _term = raft.Term;
+        bool isAccepted = replica.Propose(command.WrittenSpan, out EntryId entry) == ProposeResult.Accepted;
+        _term = replica.Raft.Term;
         foreach (EvictionCandidate victim in _chosen)
         {
             if (isAccepted)

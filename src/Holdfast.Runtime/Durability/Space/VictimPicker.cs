@@ -88,7 +88,7 @@ internal sealed class VictimPicker(GroupSet groups, SeededRandom random)
         IsBarren = misses >= MostMisses;
         foreach (PartitionReplica source in _sources)
         {
-            if (source.Evictions.TryPropose(source.Raft, _command))
+            if (source.Evictions.TryPropose(source, _command))
             {
                 groups.MarkDirty(source);
             }

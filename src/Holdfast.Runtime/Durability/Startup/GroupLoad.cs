@@ -165,7 +165,7 @@ internal sealed class GroupLoad(GroupId group, RecoveredGroup recovered, Snapsho
         Keyspace?.Prefetch(entries);
         foreach (ref readonly Entry logged in entries)
         {
-            Entry entry = Keyspace?.Pieces.Resolve(logged) ?? logged;
+            Entry entry = Keyspace?.Resolve(logged) ?? logged;
             Keyspace?.Pieces.Update(logged, hasRoom: null);
             if (entry.Kind == EntryKind.Command)
             {

@@ -58,11 +58,13 @@ public sealed class GuardedSessionTests : IDisposable
     }
 
     [Fact]
-    public void Another_exception_in_routing_fails_the_client_that_sent_the_request()
+    public void Any_exception_in_routing_stops_the_node()
     {
         var client = new Client();
-        GuardedSession.Open(sink => new Throwing(new FormatException(), sink), client).Submit([]);
-        Assert.IsType<FormatException>(Assert.Single(client.Failures));
+        IRequestSession session = GuardedSession.Open(sink => new Throwing(new FormatException(), sink), client);
+
+        Assert.IsType<FormatException>(Assert.Throws<EngineFailedException>(() => session.Submit([])).InnerException);
+        Assert.Empty(client.Failures);
     }
 
     [Fact]

@@ -61,9 +61,22 @@ internal sealed class WritePath(
         {
             deferrals.RefuseNotLeader(session, write.Request.Id, write.Partition);
         }
-        else if (RunStages(write, nowMicros) == Disposition.Taken && session.IsForwarder && write.Request.IsInOrder)
+        else if (RunOrRefuse(write, nowMicros) == Disposition.Taken && session.IsForwarder && write.Request.IsInOrder)
         {
             OrderOf(write).Took(write.Request.Session, term);
+        }
+    }
+
+    private Disposition RunOrRefuse(in LeaderRequest write, long nowMicros)
+    {
+        try
+        {
+            return RunStages(write, nowMicros);
+        }
+        catch (WriteNotEncodedException failure)
+        {
+            // The usual cause is a lack of memory, so a retry may succeed.
+            return Refuse(write, FaultCode.Overloaded, failure.Message, 100);
         }
     }
 

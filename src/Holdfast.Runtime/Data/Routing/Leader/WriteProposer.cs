@@ -200,6 +200,7 @@ internal sealed class WriteProposer(RequestPathSetup setup, ReplyRoom replyRoom,
         PartitionReplica replica = write.Replica;
         Translate(write, request, NeedsStamp(replica, request), StartOf(write), _command);
         ProposeResult result = replica.Raft.Propose(_command.Written, out id);
+        setup.Options.Bugs.FailurePoint?.Invoke();
         if (request.Operation is Operation.Prepare or Operation.Decide or Operation.Finish or Operation.Flush
             && result == ProposeResult.Accepted)
         {
@@ -216,15 +217,40 @@ internal sealed class WriteProposer(RequestPathSetup setup, ReplyRoom replyRoom,
     private bool NeedsStamp(PartitionReplica replica, in Request request) =>
         CommandTranslator.SpeaksOfTime(request) || setup.WallClock.IsStampDue(replica.Machine.State.TimeMs) || replica.Expiry.MayBeOverdue;
 
+    /// <summary>Encodes a write's command, and checks that it decodes.</summary>
+    /// <exception cref="WriteNotEncodedException">That failed, and nothing has changed.</exception>
     private void Translate(in LeaderRequest write, in Request request, bool isStamped, in CommandStart? start, PooledBuffer output)
     {
         PartitionReplica replica = write.Replica;
         _translator.AheadMs = replica.AheadMs;
         _translator.ReplicaResultLimit = setup.Admission.Buffers.ResultLimitOf(replica);
         ulong stampMs = request.TimeMs != 0 ? request.TimeMs : isStamped ? setup.WallClock.UnixMs : 0;
+        PlantedBugs bugs = setup.Options.Bugs;
         _translator.Absences!.Begin(replica, isScheduled: request.TimeMs != 0);
-        _translator.Translate(request, write.Slot, setup.Table.PartitionBy, stampMs, replica.Machine.State, output, start);
-        _translator.Absences.End();
+        try
+        {
+            _translator.Translate(request, write.Slot, setup.Table.PartitionBy, stampMs, replica.Machine.State, output, start);
+            bugs.FailurePoint?.Invoke();
+            if (!bugs.KeepsFailedCommands)
+            {
+                CommandCodec.RequireValid(output.Written);
+            }
+        }
+        catch (Exception failure) when (setup.Counts.Incidents.CanContain(failure))
+        {
+            // Translating changes nothing but the buffer.
+            if (!bugs.KeepsFailedCommands)
+            {
+                output.Clear();
+            }
+
+            setup.Counts.Incidents.InternalError("a write", failure);
+            throw new WriteNotEncodedException();
+        }
+        finally
+        {
+            _translator.Absences.End();
+        }
     }
 
 #if !SHIPPING
