@@ -18,15 +18,13 @@ internal static class EtcdSchema
     public const string Keys = "key";
     public const string Leases = "lease";
     public const string Meta = "meta";
-    public const string Users = "authUsers";
-    public const string Roles = "authRoles";
 
     public const int RevisionBytes = 17;
+    public const int BytesType = 2;
 
     private const int VarintType = 0;
-    private const int BytesType = 2;
 
-    public static IReadOnlyList<string> OtherBuckets { get; } = ["alarm", "auth", Roles, Users, "cluster", "members", "members_removed"];
+    public static IReadOnlyList<string> OtherBuckets { get; } = ["alarm", "cluster", "members", "members_removed"];
 
     public static ReadOnlySpan<byte> FinishedCompaction => "finishedCompactRev"u8;
 

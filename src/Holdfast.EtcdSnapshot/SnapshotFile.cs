@@ -37,6 +37,9 @@ public sealed class SnapshotFile
     /// <summary>The number of keys whose lease is not in the file. They never expire in etcd, and are read without a lease.</summary>
     public long KeysWithUnknownLease => _current.Values.Count(key => key.Lease != 0 && !_leases.ContainsKey(key.Lease));
 
+    /// <summary>Whether the source refused clients that didn't log in.</summary>
+    public bool NeedsLogin { get; private set; }
+
     /// <summary>The number of etcd's users.</summary>
     public int Users { get; private set; }
 
@@ -57,12 +60,13 @@ public sealed class SnapshotFile
         IEnumerable<BoltEntry> Required(string name) => buckets.TryGetValue(name, out BoltEntry bucket)
             ? bolt.Read(bucket)
             : throw new SnapshotFileException($"it is a bbolt database, but lacks etcd's bucket '{name}'");
-        int CountOf(string name) => buckets.TryGetValue(name, out BoltEntry bucket) ? bolt.Read(bucket).Count() : 0;
+        IEnumerable<BoltEntry> Optional(string name) => buckets.TryGetValue(name, out BoltEntry bucket) ? bolt.Read(bucket) : [];
 
         snapshot.IndexKeys(Required(EtcdSchema.Keys), cancellation);
         snapshot.ReadLeases(Required(EtcdSchema.Leases));
         snapshot.ReadCompaction(Required(EtcdSchema.Meta));
-        (snapshot.Users, snapshot.Roles) = (CountOf(EtcdSchema.Users), CountOf(EtcdSchema.Roles));
+        (snapshot.Users, snapshot.Roles) = (Optional(AuthBuckets.Users).Count(), Optional(AuthBuckets.Roles).Count());
+        snapshot.NeedsLogin = Optional(AuthBuckets.State).Any(AuthBuckets.RequiresLogin);
         return snapshot;
     }
 

@@ -63,6 +63,9 @@ public static class FeatureLevels
     /// <summary>The first level at which a space may be private, and have its own users and roles.</summary>
     public const uint SpaceAccess = 18;
 
+    /// <summary>The first level at which a user's record lists the console sessions that have logged out.</summary>
+    public const uint EndedSessions = 19;
+
     /// <summary>The first level at which keys may hold spaces, the keyspaces of the etcd API.</summary>
     public const uint Spaces = 17;
 

@@ -94,7 +94,7 @@ internal sealed class RestFrontEnd : IDisposable
             new NodeCalls(changes),
             new OperationCalls(cluster, changes),
             new UserCalls(access, _calls, passwords),
-            new SessionCalls(access, sessions, passwords, links),
+            new SessionCalls(access, sessions, passwords, links, _calls),
             new BackupCalls(backups, changes, access),
             new KeyspaceAccessCalls(_calls),
             new KeyspaceCalls(cluster, _calls),

@@ -112,6 +112,7 @@ public static class RequestAudit
         {
             { Kind: UserChangeKind.RotateSessionKey } => "The key that signs console sessions was rotated",
             { Kind: UserChangeKind.EndSessions } => "All console sessions were ended, and the key that signs them was replaced",
+            { Kind: UserChangeKind.LogOut } => $"A console session of user {name} was ended",
             { Kind: UserChangeKind.Add } => $"{user} was added",
             { Kind: UserChangeKind.Remove } => $"{user} was removed",
             { AddSecrets.Count: > 0, Rules.Count: 0 } => $"{user} was given a new secret",

@@ -153,7 +153,7 @@ public sealed class AccessControl(Func<UserDirectory> users, IAccessClock clock,
     {
         UserDirectory directory = Users;
         long endsMs = Math.Min(session.EndsMs, directory.SessionKeys.AcceptedUntilMs(signedBy.Span));
-        return directory.Find(session.User) is { IsOn: true } user && session.BeganMs >= user.SessionsFromMs && clock.UnixMs < endsMs
+        return directory.Find(session.User) is { IsOn: true } user && user.HasSession(session.BeganMs) && clock.UnixMs < endsMs
             && directory.Admits(caller, user)
             ? new Login(directory, user, caller, LoginKind.Session)
             {
@@ -173,7 +173,7 @@ public sealed class AccessControl(Func<UserDirectory> users, IAccessClock clock,
     {
         UserDirectory directory = Users;
         bool wasEnded = directory.SessionKeys.EndedSessions && login.BeganMs < directory.SessionKeys.RotatedMs;
-        if (wasEnded || directory.Find(login.User.Name) is not { IsOn: true } user || login.BeganMs < user.SessionsFromMs
+        if (wasEnded || directory.Find(login.User.Name) is not { IsOn: true } user || !user.HasSession(login.BeganMs)
             || !directory.Admits(login.Caller, user))
         {
             return null;

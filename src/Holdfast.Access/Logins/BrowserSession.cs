@@ -5,8 +5,8 @@ using System.Text;
 namespace Holdfast.Access;
 
 /// <summary>
-/// The login of a browser, which keeps it as text that no one else can make. Nodes remember nothing of it, so any of them takes it; it ends by itself, or once the
-/// user's <see cref="User.SessionsFromMs"/> is later than its begin.
+/// The login of a browser, which keeps it as signed text, so any node accepts it. It is valid until it expires, or until
+/// <see cref="UserSessions"/> says that it has ended.
 /// </summary>
 /// <param name="User">The user's name.</param>
 /// <param name="BeganMs">When it began, in ms since the Unix epoch.</param>

@@ -46,6 +46,9 @@ public sealed class Login
     /// <summary>Whether nothing that it does needs a look: no rule and no limit is in its way.</summary>
     public bool IsUnchecked => _isFree && !IsNobody;
 
+    /// <summary>Whether it is anonymous while a space is private. Whatever its rules allow, it must not give itself access.</summary>
+    public bool IsOutsider => Directory.HasPrivateSpace && User.IsAnonymous;
+
     /// <summary>What the user's connections take together at this node.</summary>
     public UserMeter Meter { get; internal init; } = UserMeter.Unlimited;
 
@@ -71,7 +74,7 @@ public sealed class Login
     internal SecretHash Secret { get; init; }
 
     /// <summary>When a session of a browser began, in ms since the Unix epoch.</summary>
-    internal long BeganMs { get; init; }
+    public long BeganMs { get; internal init; }
 
     /// <summary>The cluster's key that signed the session of a browser; empty if the node's own did.</summary>
     internal ReadOnlyMemory<byte> SignedBy { get; init; }

@@ -8,29 +8,21 @@ public static class RequestRights
 {
     /// <summary>Why a login may not make a request; null when it may. What pages show is for <see cref="ReadablePages"/>.</summary>
     public static Fault? Refuse(Login login, in Request request, long monotonicMs) =>
-        login.IsUnchecked ? null
-        : Refuse(login, request) is { } refusal ? refusal
+        Refuse(login, request) is { } refusal ? refusal
+        : login.IsUnchecked ? null
         : login.Meter.Refuse(request.EncodedBytes, monotonicMs) is { } limit ? Refused(FaultCode.TooManyRequests, limit) with { RetryAfterMs = 1000 }
         : null;
 
     /// <summary>The same where the user's limits were looked at before, as for a call that makes many requests.</summary>
     public static Fault? Refuse(Login login, in Request request) =>
-        login.IsUnchecked ? null
+        login is { IsUnchecked: true, IsOutsider: false } ? null
         : login.IsNobody ? Refused(FaultCode.LoginRequired, "log in first")
-        : (Refuse(login.User, request) ?? RefusePrivateSpace(login, request)) is { } problem
-            ? Refused(FaultCode.Forbidden, $"user '{login.User.Name}' {problem}")
-        : null;
+        : Refuse(login.User, request) is { } problem ? Refused(FaultCode.Forbidden, $"user '{login.User.Name}' {problem}")
+        : SpaceProtection.Refuse(login, request);
 
     /// <summary>The command that the log of denials shows for a refused request.</summary>
     public static string RefusedCommand(User user, in Request request) =>
         RequestCommands.Of(request)?.FindMissing(user.Permissions) ?? request.Row().Command;
-
-    // These calls bypass the rules within a space, and a rule such as +@admin allows them for all spaces.
-    private static string? RefusePrivateSpace(Login login, in Request request) =>
-        request.IsOnSpace() && SpaceName.OfKey(request.Key) is { } space && login.Directory.AccessTo(space.ToString()).IsPrivate
-        && !Administrators.MayChangeUsers(login.User) && !login.RulesIn(space).AllowsAll
-            ? $"may not use the private etcd keyspace '{space}'"
-            : null;
 
     /// <summary>What of a request its rules don't let a user do; null when they let it.</summary>
     private static string? Refuse(User user, in Request request)

@@ -83,7 +83,7 @@ public sealed class SpaceAccessChanges
 
     private SpaceAccessEffect Apply() => _change.Action switch
     {
-        SpaceAccessAction.MakePrivate => Store(_settings with { IsPrivate = true }),
+        SpaceAccessAction.MakePrivate => StoreIfManageable(_settings with { IsPrivate = true }),
         SpaceAccessAction.EnableAuth => EnableAuth(),
         SpaceAccessAction.MakeShared => Store(_settings with { IsPrivate = false }),
         SpaceAccessAction.AddUser => AddUser(),
@@ -102,6 +102,15 @@ public sealed class SpaceAccessChanges
         SpaceAccessAction.Restore => Restore(),
         _ => InvalidManagement,
     };
+
+    // Anonymous clients can't create an administrator afterwards.
+    private SpaceAccessEffect StoreIfManageable(SpaceAccess settings) =>
+        !settings.IsPrivate || _settings.IsPrivate
+        || _users.FindIn(settings.Keyspace, SpaceUsers.Root)?.Member!.Roles.Contains(SpaceUsers.Root) == true
+        || _users.All.Any(user => !user.IsAnonymous && Administrators.Includes(user, _askedMs))
+            ? Store(settings)
+            : Invalid($"nobody could log in to manage the private etcd keyspace '{settings.Keyspace}'; "
+                + "create an administrator first, with 'holdfast user add NAME --role admin'");
 
     private SpaceAccessEffect OnUser(Func<User, SpaceAccessEffect> change) =>
         _users.FindIn(_settings.Keyspace, UserName) is { } user ? change(user) : Failed(UserNotFound);
@@ -179,6 +188,6 @@ public sealed class SpaceAccessChanges
     private SpaceAccessEffect Restore() =>
         _change.Restored is { Roles: { } roles } restored
         && roles.All(static role => role is { Permissions: not null } && IsRoleName(role.Name) && role.Permissions.All(IsValid))
-            ? Store(restored with { Keyspace = _settings.Keyspace })
+            ? StoreIfManageable(restored with { Keyspace = _settings.Keyspace, IsPrivate = restored.IsPrivate || _settings.IsPrivate })
             : Invalid("the roles to restore are malformed");
 }

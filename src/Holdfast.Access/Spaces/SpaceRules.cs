@@ -13,6 +13,7 @@ public sealed class SpaceRules
 {
     private static readonly CommandWord Read = new("etcd|read", CommandCategories.Read);
     private static readonly CommandWord Write = new("etcd|write", CommandCategories.Write);
+    private static readonly byte[] CommonPrefix = [.. "etcd:"u8];
 
     private readonly byte[] _prefix;
     private readonly ImmutableArray<Selector> _selectors;
@@ -37,9 +38,12 @@ public sealed class SpaceRules
         {
             // An administrator could give itself any rule, so hiding the space from it would protect nothing.
             MayManage = Administrators.MayChangeUsers(user);
-            _selectors = MayManage || !settings.IsPrivate
+
+            // A pattern such as * was written for Redis keys.
+            byte[] required = settings.IsPrivate ? prefix : CommonPrefix;
+            _selectors = MayManage
                 ? user.Permissions.All
-                : [.. user.Permissions.All.Select(selector => selector with { Keys = selector.Keys.Under(prefix) })];
+                : [.. user.Permissions.All.Select(selector => selector with { Keys = selector.Keys.Under(required) })];
         }
 
         AllowsAll = Allows(SpaceKeys.All, KeyAccess.Both);

@@ -50,6 +50,9 @@ public sealed record User(string Name)
     /// <summary>Sessions of browsers that began earlier have ended; in ms since the Unix epoch.</summary>
     public long SessionsFromMs { get; init; }
 
+    /// <summary>When the later sessions began that have logged out, in ascending order.</summary>
+    public IReadOnlyList<long> EndedSessions { get; init; } = [];
+
     /// <summary>Whether there is nothing to check: it may do everything.</summary>
     public bool MayDoAll => Permissions.AllowsAll;
 

@@ -75,7 +75,7 @@ public static class UserChanges
             return (null, Bad("the password hash is malformed"));
         }
 
-        after = after with { Password = password, Limits = change.Limits ?? after.Limits };
+        after = after with { Password = password, Limits = change.Limits ?? after.Limits, EndedSessions = before?.EndedSessions ?? [] };
         return (HasOtherLogin(before, after) ? after with { SessionsFromMs = Math.Max(change.AskedMs, after.SessionsFromMs) } : after, null);
     }
 

@@ -15,6 +15,7 @@ public sealed class UserDirectory
         Version = version;
         SessionKeys = sessionKeys;
         _spaces = (spaces ?? []).ToDictionary(space => space.Keyspace, StringComparer.Ordinal);
+        HasPrivateSpace = _spaces.Values.Any(static space => space.IsPrivate);
         _users = users.ToDictionary(user => user.Name, StringComparer.Ordinal);
         _users.TryAdd(User.DefaultName, User.Open);
         Default = _users[User.DefaultName];
@@ -56,6 +57,9 @@ public sealed class UserDirectory
 
     /// <summary>Whether any secret has a slow hash.</summary>
     public bool HasShortPasswords { get; }
+
+    /// <summary>Whether any space is private.</summary>
+    public bool HasPrivateSpace { get; }
 
     /// <summary>What sessions of browsers are signed with.</summary>
     public SessionKeys SessionKeys { get; }

@@ -4,7 +4,7 @@ namespace Holdfast.Api;
 
 /// <summary>The access settings of a space, which are stored with the cluster's users.</summary>
 /// <param name="Keyspace">The name of the space.</param>
-/// <param name="IsPrivate">Whether its own users apply, and key patterns that don't name it do not. etcd calls this "auth enabled".</param>
+/// <param name="IsPrivate">Whether it needs a login, and its own users apply. etcd calls this "auth enabled".</param>
 /// <param name="Roles">The roles for its own users, ordered by name.</param>
 public sealed record SpaceAccess(string Keyspace, bool IsPrivate, IReadOnlyList<SpaceRole> Roles);
 
@@ -57,7 +57,7 @@ public enum SpaceAccessAction
     /// <summary>Takes the permission for exactly these keys from a role.</summary>
     RevokePermission,
 
-    /// <summary>Replaces all settings with those of a backup.</summary>
+    /// <summary>Replaces the settings with those of a backup. A private space stays private.</summary>
     Restore,
 }
 

@@ -24,4 +24,8 @@ public sealed record SpaceDraft(SpaceName Space, ulong Id)
     /// <summary>Whether a stored key names a draft.</summary>
     public static bool IsKey(ReadOnlySpan<byte> key) =>
         SpaceName.IsReserved(key) && key[SpaceName.Prefix.Length..] is [(byte)'{', .. var tag] && SpaceName.IsReserved(tag);
+
+    /// <summary>The space that the draft with a stored key is to replace; null for other keys.</summary>
+    public static SpaceName? SpaceOf(ReadOnlySpan<byte> key) =>
+        IsKey(key) && key.IndexOf((byte)'}') is > 0 and int end ? SpaceName.OfKey(key[(SpaceName.Prefix.Length + 1)..end]) : null;
 }

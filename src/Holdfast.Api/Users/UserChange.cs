@@ -25,6 +25,9 @@ public enum UserChangeKind
 
     /// <summary>The users, roles or privacy of a space are changed by <see cref="UserChange.Space"/>. The name is the space's.</summary>
     SpaceAccess,
+
+    /// <summary>The user's browser session that began at <see cref="UserChange.SessionBeganMs"/> ends.</summary>
+    LogOut,
 }
 
 /// <summary>A change of a user: the value of <see cref="Operation.SetUser"/>, as JSON. No part of it is secret.</summary>
@@ -86,6 +89,10 @@ public sealed record UserChange
     /// <summary>The change for <see cref="UserChangeKind.SpaceAccess"/>.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public SpaceAccessChange? Space { get; init; }
+
+    /// <summary>The session for <see cref="UserChangeKind.LogOut"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public long SessionBeganMs { get; init; }
 }
 
 /// <summary>A secret of a user, as the cluster keeps it.</summary>

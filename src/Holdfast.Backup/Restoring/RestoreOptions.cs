@@ -34,4 +34,7 @@ public sealed record RestoreOptions
 
     /// <summary>Whether the users, and the cluster's name and label, are restored, too.</summary>
     public bool WithSettings { get; init; }
+
+    /// <summary>Whether the client has not logged in, and so must leave private spaces alone.</summary>
+    public bool IsAnonymous { get; init; }
 }

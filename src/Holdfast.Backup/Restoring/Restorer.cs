@@ -51,6 +51,8 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
         }
 
         RequireFeatureLevel(plan, keys.Spaces);
+        var protection = new SpaceProtectionPlan(plan.Users, cluster.Users, options, keys.Spaces);
+        protection.CheckClient();
         await CheckSpacesAsync(keys.Spaces, options, cancellation);
         CatalogWriter? indexes = place.AreAll && plan.Indexes.Length > 0 ? new CatalogWriter(_calls, plan.Indexes) : null;
         await (indexes?.CheckAsync(cancellation) ?? Task.CompletedTask);
@@ -68,6 +70,7 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
         }
 
         result = await BeforeChange(result);
+        await ProtectSpacesAsync(protection, cancellation);
         _spaces = keys.Spaces.ToDictionary(static space => space, space => new SpaceWriter(_calls, clock, space));
         try
         {
@@ -105,7 +108,6 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
             result = result with { Evicted = evicted, Keys = Math.Min(result.Keys, left) };
         }
 
-        // A private keyspace must not be readable by others in between.
         IEnumerable<SpaceAccess> spaceAccess = (options.WithSettings ? plan.Users?.Spaces : null) ?? [];
         await RestoreUsersAsync(
             [.. spaceAccess.Select(static space => new SpaceAccessChange(SpaceAccessAction.Restore, Restored: space).In(space.Keyspace))],
@@ -156,6 +158,24 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
                     FaultCode.AlreadyExists,
                     $"the etcd keyspace '{space}' is not empty: overwrite it with --replace, or leave it out with --no-etcd");
             }
+        }
+    }
+
+    private async Task ProtectSpacesAsync(SpaceProtectionPlan protection, CancellationToken cancellation)
+    {
+        (IReadOnlyList<UserChange> users, IReadOnlyList<UserChange> access) = protection.FindChanges();
+        try
+        {
+            await RestoreUsersAsync(users, cancellation);
+            await RestoreUsersAsync(access, cancellation);
+        }
+        catch (BackupRefusedException refused)
+        {
+            throw new BackupRefusedException(refused.Fault with
+            {
+                Detail = "no keys were restored, because the backup has an etcd keyspace that needs a login, "
+                    + $"and it can't be protected here (--no-etcd leaves it out): {refused.Message}",
+            });
         }
     }
 

@@ -75,7 +75,7 @@ internal sealed class EtcdAccessCommand : EtcdCommand
             string notes = user switch
             {
                 { Roles: { } roles } => "roles: " + string.Join(", ", roles),
-                { Administrator: true, Anonymous: true } => "administrator, needs no login: can give itself any access",
+                { Administrator: true, Anonymous: true } => "administrator, needs no login",
                 { Administrator: true } => "administrator",
                 { Anonymous: true } => "needs no login",
                 _ => "",

@@ -170,12 +170,13 @@ internal sealed class EtcdImportCommand : EtcdCommand
         Invocation call, KeyspaceApi keyspaces, SpaceName space, IEtcdSource source, CancellationToken cancellationToken)
     {
         ImportStateBody? state = null;
+        bool isPrivate = await source.NeedsLoginAsync(cancellationToken);
         async Task SendAsync(IReadOnlyList<SpaceLease> leases, IReadOnlyList<SpaceKeyValue> keys, long? revision)
         {
             IEnumerable<ImportedLeaseBody> granted = leases.Select(static lease => new ImportedLeaseBody(lease.Id, lease.Seconds));
             IEnumerable<ImportedKeyBody> items = keys.Select(static item =>
                 new ImportedKeyBody(item.Key, item.Value, item.CreateRevision, item.ModRevision, item.Version, item.Lease));
-            var part = new ImportPartBody(state?.Id, [.. granted], [.. items], revision, call.Flags.GetValue(Replace));
+            var part = new ImportPartBody(state?.Id, [.. granted], [.. items], revision, call.Flags.GetValue(Replace), isPrivate);
             state = await keyspaces.ImportAsync(space, part, cancellationToken);
         }
 
@@ -184,7 +185,8 @@ internal sealed class EtcdImportCommand : EtcdCommand
         try
         {
             await import.RunAsync(cancellationToken);
-            return new ImportReport(space.ToString(), import.Keys, import.Leases, source.Revision, state!.Revision!.Value, false);
+            return new ImportReport(
+                space.ToString(), import.Keys, import.Leases, source.Revision, state!.Revision!.Value, SourceChanged: false, isPrivate);
         }
         finally
         {
@@ -197,7 +199,8 @@ internal sealed class EtcdImportCommand : EtcdCommand
         call.Say(call.Json
             ? JsonSerializer.Serialize(report, KeyspaceJson.Default.ImportReport)
             : $"imported {Plural.Of(report.Keys, "key")} and {Plural.Of(report.Leases, "lease")} as of revision {report.SourceRevision}; "
-                + $"the etcd keyspace '{report.Keyspace}' continues at revision {report.Revision}");
+                + $"the etcd keyspace '{report.Keyspace}' continues at revision {report.Revision}"
+                + (report.Private ? ", and is private because the source needs a login" : ""));
         if (report.SourceChanged)
         {
             call.Host.Error.WriteLine(

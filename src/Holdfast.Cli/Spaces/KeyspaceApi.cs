@@ -69,7 +69,9 @@ internal sealed class KeyspaceApi(HoldfastClientOptions options) : IDisposable
 internal sealed record AccessReport(IReadOnlyList<KeyspaceAccessBody> Keyspaces);
 
 /// <summary>The output of <c>etcd import --json</c>.</summary>
-internal sealed record ImportReport(string Keyspace, long Keys, long Leases, long SourceRevision, long Revision, bool SourceChanged);
+internal sealed record ImportReport(
+    string Keyspace, long Keys, long Leases, long SourceRevision, long Revision, bool SourceChanged,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] bool Private);
 
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower)]
 [JsonSerializable(typeof(AccessReport))]

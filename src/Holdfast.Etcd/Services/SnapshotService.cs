@@ -1,5 +1,6 @@
 using Google.Protobuf;
 using Grpc.Core;
+using Holdfast.Access;
 using Holdfast.Api;
 using Holdfast.EtcdSnapshot;
 
@@ -35,11 +36,32 @@ internal sealed class SnapshotService(string directory)
         }
     }
 
+    private static SnapshotAccess AccessOf(EtcdCall call)
+    {
+        UserDirectory users = call.Node.Access.Users;
+        SpaceAccess settings = users.AccessTo(call.Space.Name.ToString());
+        bool isOpen = !users.Default.IsProtected
+            && new SpaceRules(users, users.Default, call.Space.Name).Allows(SpaceKeys.All, KeyAccess.Read);
+
+        // etcd knows none of the cluster's users, so without a root user nobody could use the restored etcd.
+        bool hasRoot = users.FindIn(settings.Keyspace, SpaceUsers.Root)?.Member!.Roles.Contains(SpaceUsers.Root) == true;
+        return !settings.IsPrivate || !hasRoot ? new(NeedsLogin: !isOpen) : new(NeedsLogin: true)
+        {
+            EnablesAuth = true,
+            Roles = settings.Roles,
+            Users =
+            [
+                .. users.AllIn(settings.Keyspace).Where(static user => user.IsOn || SpaceUsers.OwnNameOf(user) == SpaceUsers.Root)
+                    .Select(static user => (SpaceUsers.OwnNameOf(user)!, user.Member!.Roles)),
+            ],
+        };
+    }
+
     private async Task<SpaceSnapshot> TakeAsync(EtcdCall call)
     {
         try
         {
-            return await SpaceSnapshot.TakeAsync(new SpaceReader(call), new SnapshotOptions(directory))
+            return await SpaceSnapshot.TakeAsync(new SpaceReader(call), new SnapshotOptions(directory) { Access = AccessOf(call) })
                 ?? throw EtcdErrors.Of(StatusCode.Aborted, "the keyspace's history was freed faster than the snapshot read it; try again");
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)

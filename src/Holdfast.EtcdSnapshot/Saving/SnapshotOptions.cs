@@ -4,6 +4,9 @@ namespace Holdfast.EtcdSnapshot;
 /// <param name="Directory">Where the temporary file of a large snapshot goes.</param>
 public sealed record SnapshotOptions(string Directory)
 {
+    /// <summary>The protection of the space.</summary>
+    public SnapshotAccess Access { get; init; } = new(NeedsLogin: false);
+
     /// <summary>The size of one read of keys. Larger replies would fill the large object heap faster than it is collected.</summary>
     public int PageBytes { get; init; } = 64 * 1024;
 

@@ -19,10 +19,12 @@ public sealed class SpaceSnapshot : IDisposable
     private const int ChunkBytes = 64 * 1024;
 
     private readonly RevisionSorter _versions;
+    private readonly SnapshotAccess _access;
     private SpaceLease[] _leases = [];
     private BoltMeta _meta;
 
-    private SpaceSnapshot(SpaceHeader header, RevisionSorter versions) => (Header, _versions) = (header, versions);
+    private SpaceSnapshot(SpaceHeader header, RevisionSorter versions, SnapshotAccess access) =>
+        (Header, _versions, _access) = (header, versions, access);
 
     /// <summary>The space's header at the revision of the copy.</summary>
     public SpaceHeader Header { get; }
@@ -36,7 +38,7 @@ public sealed class SpaceSnapshot : IDisposable
             var leases = new LeaseCopy(space);
             await leases.PrepareAsync();
             (SpaceHeader header, SpaceSize size) = await space.ReadAsync(SpaceCalls.Size(space.Name));
-            var snapshot = new SpaceSnapshot(header, new RevisionSorter(options, options.KeptFreeBytes + size.Bytes));
+            var snapshot = new SpaceSnapshot(header, new RevisionSorter(options, options.KeptFreeBytes + size.Bytes), options.Access);
             bool isComplete = false;
             try
             {
@@ -147,6 +149,7 @@ public sealed class SpaceSnapshot : IDisposable
         }
 
         bolt.EndBucket(EtcdSchema.Meta);
+        AuthBuckets.Write(bolt, _access);
         foreach (string name in EtcdSchema.OtherBuckets)
         {
             bolt.EndBucket(name);

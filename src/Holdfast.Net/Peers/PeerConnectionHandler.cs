@@ -26,6 +26,9 @@ public sealed class PeerConnectionHandler(IFrameReceiver receiver, ClusterSecret
     /// <summary>Says by a connection's first frame on which loop it belongs, and who takes its frames there; null leaves it where it is.</summary>
     public Func<ReadOnlySpan<byte>, (EventLoop Loop, IFrameReceiver Receiver)>? Place { get; init; }
 
+    /// <summary>Whether the node, which has no secret to check, accepts no peer now. It also ends a connection that is open.</summary>
+    public Func<bool>? RefusesAll { get; init; }
+
     /// <summary>How long the other side may take until frames may come, in microseconds. A node has given up by then.</summary>
     public long GreetingMicros { get; init; } = 10_000_000;
 
@@ -55,6 +58,12 @@ public sealed class PeerConnectionHandler(IFrameReceiver receiver, ClusterSecret
     /// <inheritdoc/>
     public int OnData(LoopConnection connection, ReadOnlySpan<byte> data)
     {
+        if (RefusesAll?.Invoke() == true)
+        {
+            connection.Output.Write([ClusterSecret.Unknown]);
+            return Refuse(connection, data, RefusalReason.SecretUnknown);
+        }
+
         int consumed = 0;
         while (!_greeting.IsOver)
         {

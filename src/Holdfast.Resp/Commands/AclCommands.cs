@@ -26,7 +26,8 @@ internal static class AclCommands
     public static void Names(RespSession session, in RespCommand command) => WriteAll(session.Writer, session.Server.Access.Users.All.Select(user => user.Name));
 
     /// <summary>ACL LIST.</summary>
-    public static void List(RespSession session, in RespCommand command) => WriteAll(session.Writer, session.Server.Access.Users.All.Select(Describe));
+    public static void List(RespSession session, in RespCommand command) =>
+        WriteAll(session.Writer, session.Server.Access.Users.All.Select(user => Describe(user, HashesOf(user, session))));
 
     /// <summary>ACL LOAD. One node's file must not replace the users of the whole cluster.</summary>
     public static void Load(RespSession session, in RespCommand command) => session.Writer.Error(
@@ -65,7 +66,7 @@ internal static class AclCommands
         writer.Bulk("flags"u8);
         WriteStatuses(writer, [user.IsOn ? "on" : "off", .. user.NeedsNoSecret ? ["nopass"] : (string[])[], .. user.TakesCertificate ? ["cert"] : (string[])[]]);
         writer.Bulk("passwords"u8);
-        WriteAll(writer, user.Secrets.Select(secret => secret.HashText));
+        WriteAll(writer, HashesOf(user, session));
         WriteRules(writer, user.Permissions.Root);
         writer.Bulk("selectors"u8);
         writer.Array(user.Permissions.Selectors.Count());
@@ -129,7 +130,7 @@ internal static class AclCommands
         }
 
         var reply = new SequentialReply { Number = session.NextNumber, IsWrite = true };
-        if (AddUserChange(session.Server, reply, name, rules) is { } refusal)
+        if (AddUserChange(session, reply, name, rules) is { } refusal)
         {
             session.Writer.Error($"ERR {refusal}");
             return;
@@ -157,7 +158,7 @@ internal static class AclCommands
         }
 
         string[] rules = password.Length == 0 ? ["nopass"] : ["resetpass", ">" + Text(password)];
-        string? refusal = RefusePassword(rules[^1]) ?? AddUserChange(session.Server, reply, User.DefaultName, rules);
+        string? refusal = RefusePassword(rules[^1]) ?? AddUserChange(session, reply, User.DefaultName, rules);
         if (session.Login.User.Name == User.DefaultName && !session.Context.IsCall)
         {
             reply.AddWork(() =>
@@ -174,6 +175,12 @@ internal static class AclCommands
     /// <summary>ACL DELUSER username [username ...].</summary>
     public static void DeleteUsers(RespSession session, in RespCommand command)
     {
+        if (session.Login.IsOutsider)
+        {
+            session.Writer.Error($"ERR {SpaceProtection.UsersNeedLogin}");
+            return;
+        }
+
         List<UserChange> changes = [];
         for (int i = 2; i < command.Count; i++)
         {
@@ -291,8 +298,12 @@ internal static class AclCommands
         writer.Integer(refusal.LastMs);
     }
 
-    private static string Describe(User user) => string.Join(
-        ' ', ["user", user.Name, user.Words[0], .. user.Secrets.Select(secret => "#" + secret.HashText), .. user.Words.Skip(1)]);
+    private static string Describe(User user, IEnumerable<string> hashes) =>
+        string.Join(' ', ["user", user.Name, user.Words[0], .. hashes.Select(hash => "#" + hash), .. user.Words.Skip(1)]);
+
+    // With its hash, a password that opens a private keyspace could be guessed offline.
+    private static IEnumerable<string> HashesOf(User user, RespSession reader) =>
+        reader.Login.IsOutsider ? [] : user.Secrets.Select(secret => secret.HashText);
 
     private static string? RefusePassword(string word) =>
         word is ['>', ..] && PasswordRules.IsShort(word) && (word.Contains('\uFFFD', StringComparison.Ordinal) || word.EndsWith('\0'))
@@ -300,8 +311,14 @@ internal static class AclCommands
             : null;
 
     /// <summary>Adds the steps that hash the passwords and change a user. Returns the error, if one is known already.</summary>
-    private static string? AddUserChange(RespServer server, SequentialReply reply, string name, IReadOnlyList<string> words)
+    private static string? AddUserChange(RespSession session, SequentialReply reply, string name, IReadOnlyList<string> words)
     {
+        if (session.Login.IsOutsider)
+        {
+            return SpaceProtection.UsersNeedLogin;
+        }
+
+        RespServer server = session.Server;
         List<string> rules = [];
         string? Prepare()
         {

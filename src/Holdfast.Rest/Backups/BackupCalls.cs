@@ -107,6 +107,7 @@ internal sealed class BackupCalls(BackupService backups, PlacementChanges change
             SkipsSpaces = body.Etcd == false,
             WithSettings = body.Users,
             IsDryRun = isDryRun,
+            IsAnonymous = call.Login.User.IsAnonymous,
         };
         var audit = new RestoreAudit(access, call.Login, options);
         return await LongWork.AnswerAsync(call, RestJson.Default.RestoredBody, async (progress, cancellation) =>

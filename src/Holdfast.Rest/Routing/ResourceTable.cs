@@ -234,7 +234,7 @@ internal sealed partial class ResourceTable
         _fixed["/v1/session"] = new Resource(
             new Verb(Get, Right.OfEveryUser, sessions.ShowAsync, SessionDocs.Show),
             new Verb(Post, Right.OfAnybody, Serving(sessions.BeginAsync), SessionDocs.Begin),
-            new Verb(Delete, Right.OfAnybody, sessions.EndAsync, SessionDocs.End));
+            new Verb(Delete, Right.OfAnybody, Serving(sessions.EndAsync), SessionDocs.End));
         _fixed["/v1/sessions"] = new Resource(
             new Verb(Delete, change, Serving(users.EndSessionsAsync), UserDocs.EndSessions, IsWrite: true));
         _fixed["/v1/session/token"] = new Resource(new Verb(Post, Right.OfEveryUser, Serving(sessions.PassAsync), SessionDocs.Pass));

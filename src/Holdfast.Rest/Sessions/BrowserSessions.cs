@@ -12,7 +12,7 @@ internal sealed class BrowserSessions(AccessControl access)
     private const string TokenPrefix = "hf_session_";
 
     /// <summary>Signs while the cluster has no key, since nobody has made users yet. What it signed is known to this node alone.</summary>
-    private readonly byte[] _ownKey = RandomNumberGenerator.GetBytes(HMACSHA256.HashSizeInBytes);
+    private volatile byte[] _ownKey = RandomNumberGenerator.GetBytes(HMACSHA256.HashSizeInBytes);
 
     /// <summary>The cookie of a call; empty when it has none.</summary>
     public static string CookieOf(HttpRequest request) => request.Headers.Cookie.Count == 0 ? "" : request.Cookies[CookieName] ?? "";
@@ -47,8 +47,14 @@ internal sealed class BrowserSessions(AccessControl access)
         long nowMs = access.Clock.UnixMs;
         ReadOnlyMemory<byte> key = access.Users.SessionKeys.SigningKey(nowMs);
         long endsMs = login.EndsMs == 0 ? nowMs + lastsMs : Math.Min(login.EndsMs, nowMs + lastsMs);
-        return key.IsEmpty ? null : TokenPrefix + new BrowserSession(login.User.Name, Math.Max(nowMs, login.User.SessionsFromMs), endsMs).Sign(key.Span);
+
+        // A logout ends the tokens that were made from the session too.
+        long beganMs = login.Kind == LoginKind.Session ? login.BeganMs : login.User.NextSessionMs(nowMs);
+        return key.IsEmpty ? null : TokenPrefix + new BrowserSession(login.User.Name, beganMs, endsMs).Sign(key.Span);
     }
+
+    /// <summary>Ends the sessions that this node has signed while the cluster had no key.</summary>
+    public void ReplaceOwnKey() => _ownKey = RandomNumberGenerator.GetBytes(HMACSHA256.HashSizeInBytes);
 
     /// <summary>Begins a session of a user that has shown who it is, and has the browser keep it; null when the user may not log in.</summary>
     /// <param name="response">The answer.</param>
@@ -59,9 +65,7 @@ internal sealed class BrowserSessions(AccessControl access)
     {
         long nowMs = access.Clock.UnixMs;
         long lastMs = Math.Min(endsMs == 0 ? long.MaxValue : endsMs, nowMs + SessionKeys.SessionMs);
-
-        // The node that changed the user may have a clock that is ahead.
-        var session = new BrowserSession(name, Math.Max(nowMs, access.Users.Find(name)?.SessionsFromMs ?? 0), lastMs);
+        var session = new BrowserSession(name, access.Users.Find(name)?.NextSessionMs(nowMs) ?? nowMs, lastMs);
         ReadOnlyMemory<byte> key = access.Users.SessionKeys.SigningKey(nowMs);
         Login? login = access.LogIn(session, caller, key);
         if (login is not null)

@@ -1,14 +1,18 @@
 using Holdfast.Access;
 using Holdfast.Api;
 using Holdfast.Rest.Calls;
+using Holdfast.Rest.Gate;
 using Holdfast.Rest.Json;
 using Holdfast.Rest.KeyValue;
+using Holdfast.Rest.Logins;
 using Holdfast.Rest.Problems;
+using Holdfast.Rest.Users;
 
 namespace Holdfast.Rest.Sessions;
 
 /// <summary>Logs browsers in and out. Thread-safe.</summary>
-internal sealed class SessionCalls(AccessControl access, BrowserSessions sessions, PasswordWork passwords, LoginLinks links)
+internal sealed class SessionCalls(
+    AccessControl access, BrowserSessions sessions, PasswordWork passwords, LoginLinks links, GateCallPool calls)
 {
     /// <summary><c>GET /v1/session</c>: who asks, and what it may do.</summary>
     public ValueTask<Problem?> ShowAsync(RestCall call) => AnswerAsync(call, call.Login, token: null);
@@ -34,13 +38,43 @@ internal sealed class SessionCalls(AccessControl access, BrowserSessions session
         return null;
     }
 
-    /// <summary><c>DELETE /v1/session</c>: the browser forgets it.</summary>
+    /// <summary><c>DELETE /v1/session</c>: ends the session of the request's cookie or token, on all nodes.</summary>
     public async ValueTask<Problem?> EndAsync(RestCall call)
     {
-        int ended = BrowserSessions.CookieOf(call.Http.Request).Length == 0 ? 0 : 1;
+        var credentials = Credentials.Of(call.Http.Request);
+        Login? ofCookie = credentials.Session.Length == 0 ? null : sessions.Find(credentials.Session, call.Login.Caller);
+        Login? ofToken = credentials.ReadSecret() is null ? credentials.LogIn(access, sessions, call.Login.Caller) : null;
+        Login[] ended =
+        [
+            .. new[] { ofCookie, ofToken }.OfType<Login>().Where(static login => login.Kind == LoginKind.Session)
+                .DistinctBy(static login => (login.User.Name, login.BeganMs)),
+        ];
+        foreach (Login login in ended)
+        {
+            // The browser keeps its cookie, so that it can retry.
+            if (await LogOutAsync(login) is { } fault)
+            {
+                return Problem.Of(fault);
+            }
+        }
+
         BrowserSessions.Forget(call.Response);
-        await call.Response.WriteJsonAsync(200, new ClearBody(ended), RestJson.Default.ClearBody);
+        await call.Response.WriteJsonAsync(200, new ClearBody(ended.Length), RestJson.Default.ClearBody);
         return null;
+    }
+
+    private async Task<Fault?> LogOutAsync(Login login)
+    {
+        if (access.Users.SessionKeys.Current.IsEmpty)
+        {
+            sessions.ReplaceOwnKey();
+            return null;
+        }
+
+        var change = new UserChange { Kind = UserChangeKind.LogOut, Name = login.User.Name, SessionBeganMs = login.BeganMs };
+        Fault? fault = await calls.ChangeUsersAsync(change, timeoutMs: 0);
+        access.Note("logout", login, "logout", fault?.Code.Name() ?? AccessEvent.IsDone);
+        return fault;
     }
 
     private async ValueTask<Problem?> BeginByPasswordAsync(RestCall call, string name, string password)
@@ -61,7 +95,7 @@ internal sealed class SessionCalls(AccessControl access, BrowserSessions session
     private async ValueTask<Problem?> BeginBySecretAsync(RestCall call, string secret)
     {
         byte[] bytes = System.Text.Encoding.UTF8.GetBytes(secret);
-        await Logins.Admission.CheckPassword(access, name: null, bytes);
+        await Admission.CheckPassword(access, name: null, bytes);
         return access.LogIn(null, bytes, call.Login.Caller) is { } login
             && sessions.Begin(call.Response, login.User.Name, login.EndsMs, login.Caller) is { } session
             ? await AnswerAsync(call, session, sessions.MakeToken(session))

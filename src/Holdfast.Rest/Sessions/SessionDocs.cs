@@ -25,6 +25,7 @@ internal static class SessionDocs
     public static readonly CallDoc End = new("Ends the browser session")
     {
         Answers = [AnswerDoc.Json(200, "Whether the browser was logged in", Shape.Written(RestJson.Default.ClearBody))],
+        Refusals = Refusals.OfChanges,
     };
 
     /// <summary><c>POST /v1/session/token</c>.</summary>

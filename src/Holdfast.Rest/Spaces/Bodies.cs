@@ -18,9 +18,11 @@ public sealed record KeyspaceRevisionBody(long Revision);
 /// <param name="Keys">The keys.</param>
 /// <param name="Revision">In the last part only: the revision at which the source was read.</param>
 /// <param name="Replace">Whether a keyspace that has keys or leases is replaced. Older nodes refuse this field.</param>
+/// <param name="Private">Whether the source needs a login. The keyspace is then made private before it gets the keys.</param>
 public sealed record ImportPartBody(
     string? Id = null, IReadOnlyList<ImportedLeaseBody>? Leases = null, IReadOnlyList<ImportedKeyBody>? Keys = null, long? Revision = null,
-    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] bool Replace = false);
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] bool Replace = false,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] bool Private = false);
 
 /// <summary>A lease, with the TTL in seconds that it was granted with.</summary>
 public sealed record ImportedLeaseBody(long Id, long Ttl);

@@ -34,7 +34,6 @@ internal sealed class KeyspaceAccessCalls(GateCallPool calls)
     private const int NameSegment = 3;
 
     private static readonly Shape OfAccess = Shape.Written(RestJson.Default.KeyspaceAccessBody);
-    private static readonly Right ReadsWholeSpaces = Right.To(Function.SpaceRead);
 
     public static CallDoc ShowDoc { get; } = CallDoc.OfView("Lists the users that can read or write an etcd keyspace", OfAccess);
 
@@ -79,6 +78,13 @@ internal sealed class KeyspaceAccessCalls(GateCallPool calls)
             return refusal;
         }
 
+        if (!call.Login.RulesIn(space).MayManage)
+        {
+            calls.Access.Refused(call.Login, "command", "acl|setuser");
+            return Problem.Of(
+                FaultCode.Forbidden, $"The etcd keyspace '{space}' is private. Log in as an administrator, or use 'etcdctl' as its root.");
+        }
+
         var change = new SpaceAccessChange(body!.Private ? SpaceAccessAction.MakePrivate : SpaceAccessAction.MakeShared);
         return await calls.ChangeAccessAsync(call.Login, space, change, timeoutMs) is { } fault ? Problem.Of(fault) : await ShowAsync(call);
     }
@@ -94,8 +100,7 @@ internal sealed class KeyspaceAccessCalls(GateCallPool calls)
     private static KeyspaceUserBody Describe(User user, SpaceRules rules, bool isPrivate)
     {
         string Extent(KeyAccess use) => rules.Allows(SpaceKeys.All, use) ? "all" : rules.AllowsAnyKey(use) ? "some" : "none";
-        bool isAdministrator = Administrators.MayChangeUsers(user) || Right.Backup.IsOf(user)
-            || (!isPrivate && ReadsWholeSpaces.IsOf(user));
+        bool isAdministrator = (rules.MayManage && user.Member is null) || (Right.Backup.IsOf(user) && !(isPrivate && user.IsAnonymous));
         return new(user.Name, Extent(KeyAccess.Read), Extent(KeyAccess.Write), user.Member?.Roles, isAdministrator, user.IsAnonymous);
     }
 }

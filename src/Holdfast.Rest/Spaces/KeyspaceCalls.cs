@@ -59,8 +59,16 @@ internal sealed class KeyspaceCalls(IClusterViewSource cluster, GateCallPool cal
             ? Problem.Of(FaultCode.BadRequest, "A key needs a positive 'version' and 'create_revision', and a 'mod_revision' from then on.")
         : null;
 
-    private static async ValueTask<Problem?> ImportAsync(RestCall call, SpaceGate gate, SpaceDraft draft, ImportPartBody part)
+    private async ValueTask<Problem?> ImportAsync(RestCall call, SpaceGate gate, SpaceDraft draft, ImportPartBody part)
     {
+        if (part.Private && call.Login.User.IsAnonymous)
+        {
+            return Problem.Of(
+                FaultCode.Forbidden,
+                $"The source needs a login, so the etcd keyspace '{draft.Space}' will be private. Import it as an administrator; "
+                + "'holdfast user add NAME --role admin' creates one.");
+        }
+
         Problem NotEmpty() => Problem.Of(
             FaultCode.AlreadyExists, $"The etcd keyspace '{draft.Space}' is not empty. Use --replace, or import into another keyspace.");
         if (part is { Id: null, Replace: false } && await gate.SendAsync(SpaceCalls.Size(draft.Space)) is var (unread, size)
@@ -75,6 +83,15 @@ internal sealed class KeyspaceCalls(IClusterViewSource cluster, GateCallPool cal
             (part.Leases ?? []).Select(static lease => new SpaceLease(lease.Id, lease.Ttl)),
             (part.Keys ?? []).Select(static item =>
                 new SpaceKeyValue(item.Key, item.Value, item.CreateRevision, item.ModRevision, item.Version, item.Lease))));
+
+        // The call above has shown that the user may replace the whole keyspace.
+        if (failure is null && part.Private && !calls.Access.Users.AccessTo(draft.Space.ToString()).IsPrivate
+            && await calls.ChangeAccessAsync(call.Login, draft.Space, new(SpaceAccessAction.MakePrivate), timeoutMs: 0) is { } unprotected)
+        {
+            await gate.SendAsync(SpaceAdminCalls.Discard(draft));
+            return Problem.Of(unprotected);
+        }
+
         if (failure is null && part.Revision is { } revision)
         {
             (failure, reply) = await gate.SendAsync(SpaceAdminCalls.Publish(draft, part.Replace, revision));

@@ -28,6 +28,9 @@ internal sealed class RequestPathSetup
 
     public required PeerTable Peers { get; init; }
 
+    /// <summary>Whether proxies are connected to this node.</summary>
+    public Func<bool> HasProxies { get; init; } = static () => false;
+
     public required RaftClock Clock { get; init; }
 
     public required ClusterClock WallClock { get; init; }
@@ -94,7 +97,7 @@ internal sealed class RequestPath
         Messages = new MessageHub(
             options.Self, setup.Random, clock, Counts, Table.Deadlines, setup.MessageTimeoutMicros, setup.MessageTargets);
         SystemRequests = new SystemRequests(
-            new UserRequests(options, Records, setup.SystemGroup, setup.Peers, clock, setup.Random),
+            new UserRequests(options, Records, setup.SystemGroup, setup.Peers, clock, setup.Random, setup.HasProxies),
             new LibraryRequests(options.Self, Records, setup.SystemGroup, setup.Peers, clock, setup.Random),
             new SettingRequests(options.Self, Records, setup.SystemGroup, setup.Peers, clock),
             setup.Placement);

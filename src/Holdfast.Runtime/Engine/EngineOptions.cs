@@ -199,6 +199,9 @@ public sealed record EngineOptions
     /// <summary>Whether other nodes and proxies have to prove that they are it. Else there can be no users: whoever passes for a node needs none.</summary>
     public bool ProvesPeers { get; init; }
 
+    /// <summary>Whether the node accepts no peers once it has users, and so may have users while it is alone.</summary>
+    public bool IsStandalone { get; init; }
+
     /// <inheritdoc cref="Api.NodeView.SentinelPort"/>
     public int SentinelPort { get; init; }
 

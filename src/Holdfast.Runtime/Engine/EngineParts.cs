@@ -62,6 +62,7 @@ internal sealed class EngineParts : IDisposable
             Options = options,
             Table = new RoutingTable(Groups) { Node = Node },
             Peers = Peers,
+            HasProxies = () => Proxies.All.Count > 0,
             Clock = clock,
             WallClock = WallClock,
             Random = random,

@@ -26,7 +26,8 @@ internal sealed class NativeUser(
 
     /// <summary>Whether a request may pass as it is.</summary>
     public bool Lets(in Request request) =>
-        Current is { IsUnchecked: true } && request.Operation is not (Operation.LogIn or Operation.Clear or Operation.Flush)
+        Current is { IsUnchecked: true, IsOutsider: false }
+        && request.Operation is not (Operation.LogIn or Operation.Clear or Operation.Flush)
         && RequestAudit.Describe(request) is null && !ReadablePages.MayBeEmpty(request);
 
     /// <summary>Whether replies may pass as they are.</summary>

@@ -160,10 +160,15 @@ internal sealed class FrontEnds : IAsyncDisposable
         var etcd = new EtcdEndpoints(
             options.EtcdPorts, options.EtcdMetricsPorts, () => LatencyCounts.Sum(engines.Select(static running => running.LogSyncs)),
             files?.Directory ?? Path.GetTempPath());
+
+        // Without a secret, a client could bypass the users by posing as a node.
+        bool RefusesPeers() => options.IsStandalone && engine.Users.Version > 0;
         var restOptions = new RestOptions
         {
             AllowedHosts = [.. options.AllowedHosts, address.Host],
-            Joining = () => new JoiningNeeds(options.Tls.Mode, options.Tls.AuthorityFile is not null, options.Tls.PeerCertificate, secret is { IsOptional: false }),
+            Joining = () => new JoiningNeeds(
+                options.Tls.Mode, options.Tls.AuthorityFile is not null, options.Tls.PeerCertificate,
+                secret is { IsOptional: false } || RefusesPeers()),
             Budget = budget,
             Watch = new WatchHubOptions().Within(budget),
             Traffic = resp.Traffic,
@@ -188,6 +193,7 @@ internal sealed class FrontEnds : IAsyncDisposable
             Protocol.Peer => new PeerConnectionHandler(frames, secret, tls?.PeerCertificate)
             {
                 Place = PlaceOfPeer,
+                RefusesAll = options.IsStandalone ? RefusesPeers : null,
                 MaxAssembledBytes = Math.Max(PeerTransportOptions.MaxFrameBytes, budget.MaxAssembledBytes),
             },
             _ => null,

@@ -138,6 +138,7 @@ internal static class NodeSettings
         Address = address.ToString(),
         Peers = [.. options.Peers.Select(peer => peer.ToString())],
         ProvesPeers = options.ProvesPeers,
+        IsStandalone = options.IsStandalone,
         Version = Version,
         UnixOffsetMs = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds() - Environment.TickCount64,
     };

@@ -58,6 +58,10 @@ public record FrontOptions
     /// <summary>Whether other nodes and proxies have to prove that they are it.</summary>
     public bool ProvesPeers => (ClusterSecretFile is not null && !ClusterSecretOptional) || Tls.PeerCertificate is not null;
 
+    /// <summary>Whether it is a node that was started without peers and without a way to authenticate any.</summary>
+    public bool IsStandalone =>
+        this is ServerOptions { Peers.Count: 0, Joins: false, ClusterSecretFile: null, Tls.PeerCertificate: null };
+
     /// <summary>Whether it may listen beyond this machine: clients log in, over TLS or with a configured Redis password.</summary>
     public bool IsGuarded => ProvesPeers && (Tls.Mode != TlsMode.Off || Users.Count > 0);
 

@@ -44,7 +44,7 @@ internal sealed class ConfiguredUsers
         (_options, _files, _engine, _log) = (options, files, engine, log);
         _admin = options.AdminSecret is { } secret ? new FirstAdministrator(secret) : null;
         _check = new UserConfigurationCheck(options.Users, _admin);
-        _mayHaveUsers = options.ProvesPeers;
+        _mayHaveUsers = options.ProvesPeers || options.IsStandalone;
         _record = new ConfiguredUserRecord(files, log);
 
         // The definition that every cluster starts with needs storing only where it replaces another.

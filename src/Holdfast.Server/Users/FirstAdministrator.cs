@@ -45,7 +45,8 @@ internal sealed class FirstAdministrator(string secret)
     public UserChange? NextChange(UserDirectory users, long unixMs)
     {
         // Once the default user has been changed, an operator is in charge: a removed 'admin' must not come back.
-        if (!ReferenceEquals(users.Default, User.Open))
+        bool hasOnlyLoggedOut = users.Default is { EndedSessions.Count: > 0, SessionsFromMs: 0 } && users.Default.HasRightsOf(User.Open);
+        if (!ReferenceEquals(users.Default, User.Open) && !hasOnlyLoggedOut)
         {
             return null;
         }

@@ -11,6 +11,8 @@ internal sealed class EtcdDump(PipeReader text, long leaseSeconds) : IEtcdSource
 
     public long Revision => _range.Revision;
 
+    public Task<bool> NeedsLoginAsync(CancellationToken cancellationToken) => Task.FromResult(false);
+
     public async IAsyncEnumerable<SpaceKeyValue> ReadKeysAsync([EnumeratorCancellation] CancellationToken cancellationToken)
     {
         long count = 0;

@@ -47,6 +47,22 @@ internal sealed class EtcdGateway(HttpClient http, NetworkCredential? login) : I
         }
     }
 
+    // A password works only while authentication is enabled. Without one, only a client certificate can have logged in.
+    public async Task<bool> NeedsLoginAsync(CancellationToken cancellationToken)
+    {
+        if (login is not null)
+        {
+            return true;
+        }
+
+        // etcd 3.4 lacks this route. Later versions can refuse it to users other than root.
+        const string Path = "auth/status";
+        (HttpStatusCode status, byte[] response) = await SendAsync(Path, [], cancellationToken);
+        return status == HttpStatusCode.OK
+            ? Parse(Path, response, static state => state.TryGetProperty("enabled", out JsonElement enabled) && enabled.GetBoolean())
+            : status == HttpStatusCode.Forbidden;
+    }
+
     public Task<IReadOnlyList<long>> ListLeasesAsync(CancellationToken cancellationToken) => ReadAsync<IReadOnlyList<long>>(
         "lease/leases",
         [],

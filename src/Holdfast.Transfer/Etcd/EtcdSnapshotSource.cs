@@ -72,6 +72,8 @@ internal sealed class EtcdSnapshotSource(string name, SnapshotFile snapshot) : I
     public static EtcdSnapshotSource Open(string name, Stream file, CancellationToken cancellationToken) =>
         new(name, Read(name, () => SnapshotFile.Open(file, cancellationToken)));
 
+    public Task<bool> NeedsLoginAsync(CancellationToken cancellationToken) => Task.FromResult(snapshot.NeedsLogin);
+
     public IAsyncEnumerable<SpaceKeyValue> ReadKeysAsync(CancellationToken cancellationToken) => ReadKeys().ToAsyncEnumerable();
 
     public Task<IReadOnlyList<long>> ListLeasesAsync(CancellationToken cancellationToken) =>

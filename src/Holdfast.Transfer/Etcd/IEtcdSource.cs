@@ -8,6 +8,9 @@ internal interface IEtcdSource
     /// <summary>That revision, once the keys have been read.</summary>
     long Revision { get; }
 
+    /// <summary>Whether the source is known to refuse clients that don't log in.</summary>
+    Task<bool> NeedsLoginAsync(CancellationToken cancellationToken);
+
     /// <summary>Reads all keys.</summary>
     IAsyncEnumerable<SpaceKeyValue> ReadKeysAsync(CancellationToken cancellationToken);
 

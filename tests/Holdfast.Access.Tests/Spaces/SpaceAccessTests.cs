@@ -23,19 +23,21 @@ public sealed class SpaceAccessTests : IAccessClock, IAccessLog
     }
 
     [Theory]
-    [InlineData("+@read +@write ~*", true, false)]
+    [InlineData("+@read +@write ~*", false, false)]
     [InlineData("+@read +@write ~etcd:*", true, false)]
     [InlineData("+@read +@write ~etcd:default*", true, false)]
-    [InlineData("+@all -acl ~*", true, false)]
+    [InlineData("+@read %R~* ~e* ~?tcd:* ~*:default:*", false, false)]
+    [InlineData("+@all -acl ~*", false, false)]
     [InlineData("+@read +@write ~etcd:default:*", true, true)]
     [InlineData("+@read ~* (+@read ~etcd:default:*)", true, true)]
     [InlineData("+@read ~etcd:events:*", false, false)]
     [InlineData("+@all ~*", true, true)]
-    public void A_private_space_admits_only_administrators_and_rules_that_name_it(string rules, bool readsShared, bool readsPrivate)
+    public void A_space_admits_only_administrators_and_rules_that_name_it(string rules, bool readsShared, bool readsPrivate)
     {
         User user = AddClusterUser("ada", rules);
         Assert.Equal(readsShared, RulesOf(user).Allows(SpaceKeys.All, KeyAccess.Read));
-        Change(new(MakePrivate));
+        Assert.True(RulesOf(_users.Default).AllowsAll);
+        EnableWithRoot();
         Assert.Equal(readsPrivate, RulesOf(user).Allows(SpaceKeys.All, KeyAccess.Read));
         Assert.Equal(readsPrivate, RulesOf(user).AllowsAnyKey(KeyAccess.Read));
         Assert.Equal(rules == "+@all ~*", RulesOf(user).MayManage);
@@ -43,21 +45,52 @@ public sealed class SpaceAccessTests : IAccessClock, IAccessLog
     }
 
     [Fact]
-    public void The_native_protocol_is_no_way_around_a_private_space()
+    public void Calls_on_a_whole_space_need_a_rule_that_names_it()
     {
         AddClusterUser("ada", "cert +@all -acl ~*");
-        Fault? Refuse(SpaceCall<bool> call) =>
-            RequestRights.Refuse(Access.Begin(OverRedis with { CertificateNames = ["ada"] }), call.ToRequest());
-        Assert.Null(Refuse(SpaceAdminCalls.Remove(SpaceName.Default)));
+        AddClusterUser("bob", "cert +@all -acl ~* (+@all -acl ~etcd:default:*)");
+        var draft = new SpaceDraft(SpaceName.Default, Id: 1);
+        SpaceCall<bool>[] calls =
+            [SpaceAdminCalls.Remove(SpaceName.Default), SpaceAdminCalls.Publish(draft, replaces: true), SpaceAdminCalls.Discard(draft)];
+        FaultCode? Refuse(string name, SpaceCall<bool> call) =>
+            RequestRights.Refuse(Access.Begin(OverRedis with { CertificateNames = [name] }), call.ToRequest())?.Code;
+        Assert.All(calls, call =>
+            Assert.Equal((FaultCode.Forbidden, null, null), (Refuse("ada", call), Refuse("bob", call), Refuse("", call))));
+        EnableWithRoot();
+        Assert.All(calls, call => Assert.Equal((null, FaultCode.Forbidden), (Refuse("bob", call), Refuse("", call))));
+    }
+
+    [Fact]
+    public void While_a_space_is_private_an_anonymous_administrator_cannot_change_users_or_list_spaces()
+    {
+        FaultCode? Refuse(Request request) => RequestRights.Refuse(Access.Begin(OverRedis), request, monotonicMs: 1)?.Code;
+        FaultCode?[] RefuseAll() =>
+        [
+            Refuse(new() { Operation = Operation.SetUser }),
+            Refuse(new() { Operation = Operation.List, Collections = new(WithElements: true) { WithSpaces = true } }),
+            Refuse(new() { Operation = Operation.Put, Key = "a"u8 }),
+        ];
+        Assert.Equal([null, null, null], RefuseAll());
+        EnableWithRoot();
+        Assert.Equal([FaultCode.Forbidden, FaultCode.Forbidden, null], RefuseAll());
+    }
+
+    [Fact]
+    public void A_space_becomes_private_only_if_someone_can_manage_it_and_no_restore_undoes_that()
+    {
+        Assert.Contains("create an administrator", Refusal(new(MakePrivate)), StringComparison.Ordinal);
+        Assert.Contains("create an administrator", Refusal(new(Restore, Restored: new("default", true, []))), StringComparison.Ordinal);
+        AddClusterUser("ops", "cert +@all");
         Change(new(MakePrivate));
-        Assert.Equal(FaultCode.Forbidden, Refuse(SpaceAdminCalls.Remove(SpaceName.Default))?.Code);
+        Change(new(Restore, Restored: new("default", IsPrivate: false, [])));
+        Assert.True(_users.AccessTo("default").IsPrivate);
     }
 
     [Fact]
     public void Permissions_add_up_over_ranges_and_roles_as_in_etcd()
     {
         Change(new(AddUser, "ada"));
-        Change(new(MakePrivate));
+        EnableWithRoot();
         var random = new Random(1);
         byte[] Key() => [(byte)random.Next(1, 12)];
         for (int round = 0; round < 100; round++)
@@ -107,6 +140,7 @@ public sealed class SpaceAccessTests : IAccessClock, IAccessLog
         Assert.Equal(Permissions.None.Words, root.Permissions.Words);
 
         Assert.True(SpaceName.TryParse("events", out SpaceName? events));
+        AddClusterUser("ops", "cert +@all");
         Change(new(MakePrivate), "events");
         Assert.False(new SpaceRules(_users, root, events).AllowsAnyKey(KeyAccess.Read) || new SpaceRules(_users, root, events).MayManage);
 

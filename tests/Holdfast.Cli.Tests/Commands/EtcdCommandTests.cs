@@ -16,17 +16,24 @@ public sealed class EtcdCommandTests(ServedNode node) : IClassFixture<ServedNode
         {"key":"Yg==","create_revision":5,"mod_revision":5,"version":1,"lease":7587869753155634951}],"count":2}
         """;
 
+    private string? _secret;
+
     [Fact]
     public async Task An_import_reads_a_running_etcd_in_pages_and_can_be_repeated_after_it_failed()
     {
         await using var etcd = new MockEtcd { Compacts = true };
         string[] import = ["etcd", "import", "--from", etcd.Url, "--keyspace", "live", "--source-user", "root"];
         Assert.Contains("log in with --source-user", (await RunAsync(3, import[..^2])).Error, StringComparison.Ordinal);
+        Assert.Contains("Import it as an administrator", (await RunAsync(3, import)).Error, StringComparison.Ordinal);
+        _secret = (await RunAsync(0, ["user", "add", "ops", "--role", "admin"])).Output.Trim();
         Assert.Contains("has been compacted", (await RunAsync(3, import)).Error, StringComparison.Ordinal);
 
         (etcd.Compacts, etcd.IsBusy) = (false, true);
         CliRun cli = await RunAsync(0, import);
-        Assert.Equal("imported 100 keys and 2 leases as of revision 500; the etcd keyspace 'live' continues at revision 501\n", cli.Output);
+        Assert.Equal(
+            "imported 100 keys and 2 leases as of revision 500; the etcd keyspace 'live' continues at revision 501, "
+            + "and is private because the source needs a login\n",
+            cli.Output);
         Assert.Contains("etcd changed during the import", cli.Error, StringComparison.Ordinal);
         JsonNode listed = await FindAsync("live");
         Assert.Equal((501, 100, 2), ((int)listed["revision"]!, (int)listed["keys"]!, (int)listed["leases"]!));
@@ -143,6 +150,11 @@ public sealed class EtcdCommandTests(ServedNode node) : IClassFixture<ServedNode
     {
         cli ??= new CliRun { HasNodes = true };
         cli.Variables["ETCDCTL_PASSWORD"] = "secret";
+        if (_secret is not null)
+        {
+            cli.Variables["HOLDFAST_SECRET"] = _secret;
+        }
+
         int actual = await cli.RunAsync([.. arguments, .. node.Flags]);
         Assert.True(actual == status, $"exit status {actual}: {cli.Error}");
         return cli;

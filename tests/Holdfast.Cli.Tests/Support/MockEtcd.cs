@@ -69,6 +69,11 @@ internal sealed class MockEtcd : IAsyncDisposable
             return token is null ? Error(400, "user name is empty") : Error(401, "invalid auth token");
         }
 
+        if (path is "/v3/auth/status")
+        {
+            return (200, "{}");
+        }
+
         _requests++;
         return path switch
         {

@@ -47,7 +47,6 @@ public sealed class AuthTests : IDisposable
         Assert.Contains(NoLogin.Message, await console.Content.ReadAsStringAsync(), StringComparison.Ordinal);
         string basic = Convert.ToBase64String(Utf8("root:pw"));
         Assert.Equal(HttpStatusCode.Unauthorized, await StatusOverHttpAsync(cluster, new("Basic", basic)));
-        Assert.Contains("etcd keyspace 'default' is private", (await cluster.HoldfastAsync(2, ["status"])).Out, StringComparison.Ordinal);
 
         using GrpcCall watch = new(_http, tenant.Port, "Watch/Watch", [Proto.Of((1, Proto.Of((1, "/shop/a"))))], true, tenant.Token);
         await watch.ReadAsync();
@@ -70,7 +69,7 @@ public sealed class AuthTests : IDisposable
 
     [Fact]
     [Trait("Tier", "Extended")]
-    public async Task A_private_keyspace_keeps_out_other_writers_and_disabling_auth_admits_no_anonymous_client()
+    public async Task A_keyspace_keeps_out_other_writers_and_disabling_auth_admits_no_anonymous_client()
     {
         await using Cluster cluster = await StartAsync(nodes: 1);
         var anonymous = new GatewayClient(_http, cluster.PortOf(0));
@@ -78,8 +77,10 @@ public sealed class AuthTests : IDisposable
             await anonymous.LogInAsync(name, (await cluster.HoldfastAsync(0, ["user", "add", name, .. flags])).Succeeded().Out.Trim());
         GatewayClient cache = await AddAsync("cache", "--role", "writer");
         GatewayClient kube = await AddAsync("kube", "--role", "writer", "--prefix", "etcd:default:");
-        GatewayClient ops = await AddAsync("ops", "--role", "admin");
-        await cache.PutAsync("/shop/a");
+        string[] asOps = await AddAdministratorAsync(cluster);
+        GatewayClient ops = await anonymous.LogInAsync("ops", await File.ReadAllTextAsync(asOps[1]));
+        await kube.PutAsync("/shop/a");
+        Assert.Equal(Denied, await cache.FailAsync("kv/range", ShopKey));
 
         string json = (await cluster.HoldfastAsync(0, ["etcd", "access", "default", "--private", "--json"])).Succeeded().Out;
         Assert.Equal(
@@ -91,16 +92,88 @@ public sealed class AuthTests : IDisposable
         Assert.Equal(Denied, await kube.FailAsync("auth/disable", "{}"));
         Assert.Equal("/shop/a", Assert.Single(await kube.ListAsync("/shop")));
 
-        (await cluster.HoldfastAsync(0, ["user", "set", "default", "--off", "--yes"])).Succeeded();
+        (await cluster.HoldfastAsync(0, ["user", "set", "default", "--off", "--yes", .. asOps])).Succeeded();
         await ops.CallAsync("auth/disable", "{}");
-        await cache.CallAsync("kv/range", ShopKey);
+        await kube.CallAsync("kv/range", ShopKey);
         Assert.Equal(NoLogin, await anonymous.FailAsync("kv/range", ShopKey));
         Assert.Equal(HttpStatusCode.Unauthorized, await StatusOverHttpAsync(cluster, credentials: null));
     }
 
     [Fact]
     [Trait("Tier", "Extended")]
-    public async Task A_restore_into_a_new_cluster_keeps_users_roles_and_privacy()
+    public async Task On_a_node_without_a_secret_an_anonymous_client_cannot_undo_authentication()
+    {
+        await using Cluster cluster = await StartAsync(nodes: 1, hasSecret: false);
+        var anonymous = new GatewayClient(_http, cluster.PortOf(0));
+        await anonymous.PutAsync("/shop/a");
+        await SaveSnapshotAsync(anonymous);
+        (await cluster.HoldfastAsync(0, ["backup", "now"])).Succeeded();
+        await ProvisionAsync([anonymous]);
+
+        string[][] attempts =
+        [
+            ["etcd", "access", "default", "--shared"], ["etcd", "remove", "default", "--yes"], ["etcd", "bump", "default"],
+            ["etcd", "import", "--from", _folder["keys.db"], "--replace", "--yes"], ["user", "add", "eve", "--role", "admin"],
+            ["restore", "--replace", "--yes"], ["restore", "--no-etcd", "--users", "--yes"],
+        ];
+        foreach (string[] attempt in attempts)
+        {
+            Assert.Matches("is private|may not use the whole etcd keyspace", (await cluster.HoldfastAsync(0, attempt)).Error);
+        }
+
+        async Task<string> RunRedisAsync(string command) =>
+            (await Tool.RunAsync("redis-cli", ["-p", $"{cluster.PortOf(0)}", .. command.Split(' ')])).Out;
+        string[] commands = ["ACL SETUSER eve on nopass +@all", "ACL DELUSER etcd:default:root", "CONFIG SET requirepass x"];
+        foreach (string command in commands)
+        {
+            Assert.Contains("is private", await RunRedisAsync(command), StringComparison.Ordinal);
+        }
+
+        Assert.DoesNotContain('#', await RunRedisAsync("ACL LIST"));
+        Assert.StartsWith("OK", await RunRedisAsync("FLUSHALL"), StringComparison.Ordinal);
+        Assert.Equal("/shop/a", Assert.Single(await (await anonymous.LogInAsync("root", "pw")).ListAsync("/shop")));
+
+        await using NodeProcess proxy = NodeProcess.Start(["proxy", "--port", $"{FreePorts.Take(1)}", "--join", cluster.AddressOf(0)]);
+        await cluster.UntilAsync(
+            "the node refuses the proxy",
+            () => Task.FromResult(cluster[0].Log.Contains("doesn't know the cluster's secret", StringComparison.Ordinal)));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    [Trait("Tier", "Extended")]
+    public async Task A_copy_of_a_keyspace_that_needed_a_login_needs_one_too_or_is_refused(bool isImport)
+    {
+        await using (Cluster old = await StartAsync(nodes: 1))
+        {
+            var before = new GatewayClient(_http, old.PortOf(0));
+            await before.PutAsync("/shop/a");
+            string[] asOldOps = await AddAdministratorAsync(old);
+            (await old.HoldfastAsync(0, ["user", "set", "default", "--off", "--yes", .. asOldOps])).Succeeded();
+            await SaveSnapshotAsync(await before.LogInAsync("ops", await File.ReadAllTextAsync(asOldOps[1])));
+            (await old.HoldfastAsync(0, ["backup", "now", .. asOldOps])).Succeeded();
+        }
+
+        string source = Path.GetFileName(Assert.Single(Directory.GetDirectories(_folder["backups"])));
+        string[] copy = isImport ? ["etcd", "import", "--from", _folder["keys.db"]] : ["restore", "--cluster", source];
+        await using Cluster cluster = await StartAsync(nodes: 1);
+        var anonymous = new GatewayClient(_http, cluster.PortOf(0));
+        Assert.Contains("--role admin", (await cluster.HoldfastAsync(0, copy)).Error, StringComparison.Ordinal);
+        Assert.Empty(await anonymous.ListAsync("/shop"));
+
+        string[] asOps = await AddAdministratorAsync(cluster);
+        (await cluster.HoldfastAsync(0, [.. copy, .. asOps])).Succeeded();
+        Assert.Equal(NoLogin, await anonymous.FailAsync("kv/range", ShopKey));
+        GatewayClient ops = await anonymous.LogInAsync("ops", await File.ReadAllTextAsync(asOps[1]));
+        Assert.Equal("/shop/a", Assert.Single(await ops.ListAsync("/shop")));
+    }
+
+    [Theory]
+    [InlineData("--users")]
+    [InlineData("--replace")]
+    [Trait("Tier", "Extended")]
+    public async Task A_restore_into_a_new_cluster_keeps_users_roles_and_privacy(string flag)
     {
         await using (Cluster old = await StartAsync(nodes: 1))
         {
@@ -112,7 +185,7 @@ public sealed class AuthTests : IDisposable
 
         string source = Path.GetFileName(Assert.Single(Directory.GetDirectories(_folder["backups"])));
         await using Cluster cluster = await StartAsync(nodes: 1);
-        (await cluster.HoldfastAsync(0, ["restore", "--cluster", source, "--users", "--yes"])).Succeeded();
+        (await cluster.HoldfastAsync(0, ["restore", "--cluster", source, flag, "--yes"])).Succeeded();
 
         var anonymous = new GatewayClient(_http, cluster.PortOf(0));
         Assert.Equal(NoLogin, await anonymous.FailAsync("kv/range", ShopKey));
@@ -140,10 +213,28 @@ public sealed class AuthTests : IDisposable
         }
     }
 
-    private async Task<Cluster> StartAsync(int nodes)
+    /// <summary>Returns the flags that log in as the new user <c>ops</c>.</summary>
+    private async Task<string[]> AddAdministratorAsync(Cluster cluster)
     {
-        Cluster cluster =
-            await Cluster.StartAsync(null, nodes, "--cluster-secret-file", _folder["secret"], "--backups", _folder["backups"]);
+        string secret = (await cluster.HoldfastAsync(0, ["user", "add", "ops", "--role", "admin"])).Succeeded().Out.Trim();
+        await File.WriteAllTextAsync(_folder["ops"], secret);
+        return ["--secret-file", _folder["ops"]];
+    }
+
+    private async Task SaveSnapshotAsync(GatewayClient client)
+    {
+        using GatewayResponses lines = await client.OpenAsync("maintenance/snapshot", "{}");
+        await using FileStream file = File.Create(_folder["keys.db"]);
+        while (await lines.ReadLineAsync() is { } line)
+        {
+            await file.WriteAsync(Convert.FromBase64String((string)line["result"]!["blob"]!));
+        }
+    }
+
+    private async Task<Cluster> StartAsync(int nodes, bool hasSecret = true)
+    {
+        string[] secret = hasSecret ? ["--cluster-secret-file", _folder["secret"]] : [];
+        Cluster cluster = await Cluster.StartAsync(null, nodes, [.. secret, "--backups", _folder["backups"]]);
         foreach (int id in cluster.Ids)
         {
             var client = new GatewayClient(_http, cluster.PortOf(id));

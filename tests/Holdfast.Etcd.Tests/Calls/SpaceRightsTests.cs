@@ -23,7 +23,7 @@ public sealed class SpaceRightsTests
         Assert.Equal(isAllowed, RightsOf(App).Allows(Keys(key, end), KeyAccess.Read));
 
     [Theory]
-    [InlineData("~*", true)]
+    [InlineData("~*", false)]
     [InlineData("~etcd:*", true)]
     [InlineData("~etcd:default:*", true)]
     [InlineData("~etcd:default-2:*", false)]
@@ -57,7 +57,7 @@ public sealed class SpaceRightsTests
     [InlineData("(~etcd:default:a +@write) (+@read)", false, true)]
     public void Reads_and_writes_also_need_their_command(string commands, bool reads, bool writes)
     {
-        SpaceRights rights = RightsOf($"~* {commands}");
+        SpaceRights rights = RightsOf($"~etcd:* {commands}");
         Assert.Equal((reads, writes), (rights.Allows(Keys("a"), KeyAccess.Read), rights.Allows(Keys("a"), KeyAccess.Write)));
     }
 

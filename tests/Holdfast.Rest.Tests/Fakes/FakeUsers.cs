@@ -54,7 +54,9 @@ public sealed class FakeUsers : IAccessClock, IAccessLog
             return null;
         }
 
-        (User? user, Fault? fault) = UserChanges.Apply(_directory, change);
+        (User? user, Fault? fault) = change.Kind == UserChangeKind.LogOut
+            ? (_directory.Find(change.Name)!.WithoutSession(change.SessionBeganMs), null)
+            : UserChanges.Apply(_directory, change);
         if (fault is null)
         {
             Adopt([.. _directory.All.Where(known => known.Name != change.Name), .. user is null ? [] : (User[])[user]]);

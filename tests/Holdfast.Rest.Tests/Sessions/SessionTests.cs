@@ -160,6 +160,28 @@ public sealed class SessionTests : HostedTest
         Assert.Equal("""{"deleted":0}""", (await Host.SendAsync("DELETE", "/v1/session")).Text);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_logout_ends_copies_of_the_cookie_and_its_tokens_but_no_other_session(bool byToken)
+    {
+        AddAda();
+        async Task<string> LogInAsync()
+        {
+            Users.UnixMs++;
+            return CookieOf(await BeginAsync($$"""{"user":"ada","password":"{{Password}}"}"""));
+        }
+
+        (string older, string cookie, string newer) = (await LogInAsync(), await LogInAsync(), await LogInAsync());
+        string bearer = BearerOf(await Host.SendAsync("POST", "/v1/session/token", cookie));
+        Assert.Equal("""{"deleted":1}""", (await Host.SendAsync("DELETE", "/v1/session", byToken ? bearer : cookie)).Text);
+
+        foreach ((string credentials, int status) in new[] { (cookie, 401), (bearer, 401), (older, 200), (newer, 200) })
+        {
+            Assert.Equal(status, (await Host.SendAsync("GET", "/v1/session", credentials)).Status);
+        }
+    }
+
     [Fact]
     public async Task A_token_says_for_ten_minutes_at_any_node_who_asks()
     {

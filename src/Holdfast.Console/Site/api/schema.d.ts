@@ -1,6 +1,6 @@
 // Generated from the OpenAPI document. To update it, run:
 // HOLDFAST_REWRITE=1 dotnet test tests/Holdfast.Rest.Tests --filter ConsoleTypes
-// Checksum: 82de339444cf0b0af18ec3fe1949fe909021427540cfbc2ddabe79bfa8d846db
+// Checksum: 11b0dcc7b6560bdb9977f1c3ab977e6c22491a1f5b0f02a2032fdd17e82e96ac
 
 export type paths = Record<string, never>;
 export type webhooks = Record<string, never>;
@@ -504,6 +504,8 @@ export interface components {
             readonly revision?: number | null;
             /** @default false */
             readonly replace?: boolean;
+            /** @default false */
+            readonly private?: boolean;
         };
         readonly ImportState: {
             readonly id: string;

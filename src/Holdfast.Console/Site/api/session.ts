@@ -1,5 +1,5 @@
-import { ask, askJson, sendJson } from './http.js';
-import { keepToken } from './nodes.js';
+import { askJson, askJsonAt, sendJson } from './http.js';
+import { home, keepToken } from './nodes.js';
 import type { Schemas } from './types.js';
 
 export type Session = Omit<Schemas['Session'], 'token'>;
@@ -16,9 +16,17 @@ export async function logIn(by: Schemas['NewSession']): Promise<Session> {
   return session;
 }
 
+/** Ends the session on all nodes. The page's own node goes first, because only it gets the cookie, and can delete it. */
 export async function logOut(): Promise<void> {
+  try {
+    await askJsonAt(home, PATH, { method: 'DELETE' });
+  } catch (failure) {
+    // Other nodes know the session only by its token. One that has expired ends nothing.
+    const { deleted } = await askJson<Schemas['Clear']>(PATH, { method: 'DELETE', isRead: true });
+    if (deleted === 0) throw failure;
+  }
+
   keepToken(null);
-  await ask(PATH, { method: 'DELETE' });
 }
 
 /** Gets what other nodes know this page's user by, in case its own is gone later. */

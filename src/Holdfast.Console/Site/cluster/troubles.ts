@@ -163,7 +163,6 @@ const TELL: Readonly<Record<string, Tell>> = {
   'setting-ignored': () => ({ title: 'A node is ignoring one of its settings', standsAlone: true }),
   'secret-ignored': () => ({ title: 'A node is ignoring a secret in its configuration', standsAlone: true }),
   'anonymous-refused': () => ({ title: 'A node is refusing the anonymous clients that the cluster allows', standsAlone: true }),
-  'etcd-unprotected': () => ({ title: 'Clients without a login can open a private etcd keyspace', standsAlone: true }),
   'unknown-rule': () => ({ title: 'A permission rule names a command that does not exist', standsAlone: true }),
   'fails-on-purpose': () => ({ title: 'A node has been injecting faults for a test' }),
   'older-copy': () => ({

@@ -6,6 +6,7 @@ import { judge, type Verdict } from '../cluster/verdict.js';
 import type { Cluster } from '../cluster/cluster.js';
 import { button, menu, square, type MenuItem } from '../parts/buttons.js';
 import { badge } from '../parts/panels.js';
+import { toast } from '../parts/toasts.js';
 import { h, type Child } from '../view/elements.js';
 import { icon, logo } from '../view/icons.js';
 import { render } from '../view/render.js';
@@ -48,8 +49,8 @@ function asks(cluster: Cluster | null): string {
 const who = (session: Session): Child => [
   h('span.who.row.dim', icon('users'), h('span.clip', session.user), !may(session, 'write') && badge('read-only', '', 'lock')),
   menu('Session', 'session-menu', session.logged_in
-    ? [...own(session), ['Log out', `End the session of ${session.user} in this browser`,
-      () => void logOut().then(() => location.reload())]]
+    ? [...own(session), ['Log out', `End this session of ${session.user}`,
+      () => void logOut().then(() => location.reload(), () => toast('You are still logged in: the cluster could not end the session.'))]]
     : [['Log in…', 'Log in with a password or a secret', askToLogIn]]),
 ];
 

@@ -15,7 +15,7 @@ public static class ProblemText
     private static readonly string[] Mild =
     [
         "disk-slow", "disk-full-soon", "memory-full-soon", "memory-nearly-full", "policies-differ", "replica-rebuilt", "replicas-missing",
-        "secret-ignored", "setting-ignored", "etcd-unprotected",
+        "secret-ignored", "setting-ignored",
     ];
 
     /// <summary>The code in a matter.</summary>

@@ -10,18 +10,6 @@ internal static class UserProblems
 
     public static IEnumerable<(uint? Node, NodeProblem Problem)> Find(UserDirectory users)
     {
-        if (users.Spaces.FirstOrDefault(static space => space.IsPrivate) is { } exposed
-            && users.Default is { IsProtected: false } anonymous && Administrators.MayChangeUsers(anonymous))
-        {
-            yield return (null, new NodeProblem
-            {
-                Code = "etcd-unprotected",
-                What = $"the etcd keyspace '{exposed.Keyspace}' is private, but Redis and HTTP clients are administrators without a login, "
-                    + "so they can give themselves access",
-                Remedy = "create an administrator with 'holdfast user add NAME --role admin', then run 'holdfast user set default --off'",
-            });
-        }
-
         if (users.UnknownRules.Count == 0)
         {
             yield break;

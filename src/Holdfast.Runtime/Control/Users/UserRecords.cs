@@ -37,7 +37,8 @@ internal static class UserRecords
 
     /// <summary>The feature level that a change needs.</summary>
     public static uint LevelOf(UserUpdate update) =>
-        UserWords.HasUnsupportedCategoryInSelector(update.User?.Rules ?? []) ? FeatureLevels.UnsupportedCategories
+        update.User?.EndedSessions.Count > 0 ? FeatureLevels.EndedSessions
+        : UserWords.HasUnsupportedCategoryInSelector(update.User?.Rules ?? []) ? FeatureLevels.UnsupportedCategories
         : ConcernsSpace(update) ? FeatureLevels.SpaceAccess
         : update.User?.Rules.Any(static rule => rule.StartsWith('(')) == true ? FeatureLevels.Selectors
         : NamesModuleCategory(update) ? FeatureLevels.Documents
@@ -68,6 +69,7 @@ internal static class UserRecords
         MaxBytes = user.Limits.Bytes,
         MaxConnections = user.Limits.Connections,
         SessionsFromMs = user.SessionsFromMs,
+        EndedSessions = { user.EndedSessions },
         Keyspace = user.Member?.Keyspace ?? "",
         Roles = { user.Member?.Roles ?? [] },
     };
@@ -120,6 +122,7 @@ internal static class UserRecords
             Password = PasswordHash.Read(record.Password),
             Limits = new UserLimits(record.MaxRequests, record.MaxBytes, record.MaxConnections),
             SessionsFromMs = record.SessionsFromMs,
+            EndedSessions = [.. record.EndedSessions],
             Member = record.Keyspace.Length == 0 ? null : new SpaceMember(record.Keyspace, [.. record.Roles]),
         };
     }

@@ -11,11 +11,12 @@ namespace Holdfast.Runtime.Control.Users;
 
 /// <summary>
 /// Changes of users. The reply waits until the local copy of the users shows the change, so a client that creates a user can log in
-/// as that user immediately. A change of the access to a space also waits for the other nodes, because etcd clients send each call to
-/// another one.
+/// as that user immediately. A logout also waits for the other nodes. So does a change of the access to a space, because etcd clients
+/// send each call to another node.
 /// </summary>
 internal sealed class UserRequests(
-    EngineOptions options, SystemRecords records, ISystemGroup group, PeerTable peers, RaftClock clock, SeededRandom random)
+    EngineOptions options, SystemRecords records, ISystemGroup group, PeerTable peers, RaftClock clock, SeededRandom random,
+    Func<bool> hasProxies)
     : SystemRequestQueue(options.Self, group, clock)
 {
     /// <summary>How long a reply waits for the other nodes. One that is silent for longer gets the change when it is back.</summary>
@@ -31,7 +32,7 @@ internal sealed class UserRequests(
     {
         if (change.Proposed?.User is { Id: not 0 } proposed)
         {
-            return CheckSpaceChange(change, proposed);
+            return CheckSpread(change, proposed);
         }
 
         if (ReadJson(change, UserJson.Default.UserChange) is not { } wanted)
@@ -58,6 +59,7 @@ internal sealed class UserRequests(
         {
             UserChangeKind.RotateSessionKey or UserChangeKind.EndSessions => PlanRotation(wanted),
             UserChangeKind.SpaceAccess => PlanSpaceChange(change, wanted),
+            UserChangeKind.LogOut => PlanLogout(change, wanted),
             _ => PlanUser(wanted),
         };
         if (update is null)
@@ -99,7 +101,7 @@ internal sealed class UserRequests(
     /// <summary>Explains why the cluster can't have users; null if it can.</summary>
     private string? FindObstacle() =>
         FeatureLevel < FeatureLevels.Users ? "users can't be created until all nodes run a version that supports them"
-        : options.ProvesPeers ? null
+        : options.ProvesPeers || (options.IsStandalone && peers.All.Count == 0 && !hasProxies()) ? null
         : "users require a cluster secret, because without one any client could pose as a node; start the nodes with --cluster-secret-file";
 
     private (UserUpdate? Update, Fault? Fault) PlanUser(UserChange wanted)
@@ -110,7 +112,7 @@ internal sealed class UserRequests(
     }
 
     // Later changes may have overwritten its effect, and another node's change may have the same one, so only the id identifies it.
-    private Progress CheckSpaceChange(Change change, UserUpdate proposed)
+    private Progress CheckSpread(Change change, UserUpdate proposed)
     {
         if (change.CommittedMicros is null && !records.RecentUserChanges.Contains(proposed.Id))
         {
@@ -151,9 +153,23 @@ internal sealed class UserRequests(
 
         _lastSpaceChange = change;
         UserUpdate update = SpaceAccessRecords.Write(effect, records.Users);
-        update.Id = change.Proposed?.User.Id ?? (random.NextUInt64() | 1);
+        update.Id = IdOf(change);
         return (update, null);
     }
+
+    // Until all nodes can store single sessions, a logout also ends the user's older ones.
+    private (UserUpdate? Update, Fault? Fault) PlanLogout(Change change, UserChange wanted)
+    {
+        if (records.Users.Find(wanted.Name) is not { } user)
+        {
+            return (null, new Fault(FaultCode.NotFound, Outcome.NotApplied, $"there is no user '{wanted.Name}'"));
+        }
+
+        user = user.WithoutSession(wanted.SessionBeganMs, FeatureLevel >= FeatureLevels.EndedSessions ? UserSessions.MaxListed : 0);
+        return (new UserUpdate { User = UserRecords.Write(user), Id = FeatureLevel >= FeatureLevels.SpaceAccess ? IdOf(change) : 0 }, null);
+    }
+
+    private ulong IdOf(Change change) => change.Proposed?.User.Id is > 0 and var id ? id : random.NextUInt64() | 1;
 
     private (UserUpdate? Update, Fault? Fault) PlanRotation(UserChange wanted)
     {

@@ -122,6 +122,58 @@ public sealed class UserRequestsTests : IDisposable
         Assert.Contains("--cluster-secret-file", _sink.Find(_id)!.Payload, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(1, false, FaultCode.None)]
+    [InlineData(1, true, FaultCode.BadRequest)]
+    [InlineData(2, false, FaultCode.BadRequest)]
+    public void A_node_without_a_secret_gets_users_only_while_it_is_alone(int nodes, bool hasProxy, FaultCode expected)
+    {
+        using TestCluster open = TestCluster.Formed(nodes, partitions: 1, options => options with { IsStandalone = true });
+        TestProxy? proxy = hasProxy ? open.StartProxy("proxy:1", join: 0) : null;
+        open.Until(() => open[0].Engine.BuildView().FeatureLevel?.Active == FeatureLevels.Newest && proxy?.WaitingFor is null);
+        Submit(open[0].Engine.Open(_sink), Change(UserChangeKind.Add, "ada"));
+        open.Until(() => _sink.Find(_id) is not null);
+        Assert.Equal(expected, _sink.Find(_id)!.Fault);
+    }
+
+    [Fact]
+    public void A_logout_is_known_everywhere_at_its_reply_and_outlasts_a_restart_and_new_rules()
+    {
+        Answer(0, Change(UserChangeKind.Add, "ada", "on"));
+        Assert.Equal(FaultCode.None, Answer(1, Change(UserChangeKind.LogOut, "ada") with { SessionBeganMs = 5 }).Fault);
+        static void AssertEnded(TestNode node) =>
+            Assert.Equal([true, false, true], Enumerable.Range(4, 3).Select(began => node.Engine.Users.Find("ada")!.HasSession(began)));
+        Assert.All(_cluster.Nodes, AssertEnded);
+
+        Answer(1, Change(UserChangeKind.Set, "ada", "reset", "on", "+@read"));
+        _cluster.Crash(0);
+        TestNode restarted = _cluster.Restart(0);
+        _cluster.Until(() => restarted.Engine.Users.Version == _cluster[1].Engine.Users.Version);
+        AssertEnded(restarted);
+    }
+
+    [Fact]
+    public void Logouts_take_bounded_space_and_none_is_forgotten()
+    {
+        Answer(0, Change(UserChangeKind.Add, "ada", "on"));
+        int[] ended = [.. Enumerable.Range(1, 100).Select(static i => 2 * (i * 37 % 101))];
+        Assert.All(ended, began =>
+            Assert.Equal(FaultCode.None, Answer(0, Change(UserChangeKind.LogOut, "ada") with { SessionBeganMs = began }).Fault));
+        User user = _cluster[0].Engine.Users.Find("ada")!;
+        Assert.DoesNotContain(ended, began => user.HasSession(began));
+        Assert.Equal((UserSessions.MaxListed, true), (user.EndedSessions.Count, user.HasSession(101)));
+    }
+
+    [Fact]
+    public void Until_all_nodes_are_upgraded_a_logout_also_ends_older_sessions()
+    {
+        using TestCluster old = TestCluster.Formed(1, 1, options => options with { ProvesPeers = true, MaxFeatureLevel = 18 });
+        old.Until(() => old[0].Engine.BuildView().FeatureLevel?.Active == 18);
+        Submit(old[0].Engine.Open(_sink), Change(UserChangeKind.LogOut, User.DefaultName) with { SessionBeganMs = 5 });
+        old.Until(() => _sink.Find(_id) is not null);
+        Assert.Equal((6, 0), (old[0].Engine.Users.Default.SessionsFromMs, old[0].Engine.Users.Default.EndedSessions.Count));
+    }
+
     [Fact]
     public void Two_administrators_who_remove_each_other_at_once_leave_one()
     {
@@ -291,6 +343,8 @@ public sealed class UserRequestsTests : IDisposable
     {
         using TestCluster old = TestCluster.Formed(1, 1, options => options with { ProvesPeers = true, MaxFeatureLevel = 17 });
         old.Until(() => old[0].Engine.BuildView().FeatureLevel?.Active == 17);
+        Submit(old[0].Engine.Open(_sink), Change(UserChangeKind.Add, "ops", "on", "cert", "+@all"));
+        old.Until(() => _sink.Find(_id) is not null);
         Submit(old[0].Engine.Open(_sink), new SpaceAccessChange(SpaceAccessAction.MakePrivate).In("default"));
         old.Until(() => _sink.Find(_id) is not null);
         Assert.Contains("can't be stored until all nodes are upgraded", _sink.Find(_id)!.Payload, StringComparison.Ordinal);
