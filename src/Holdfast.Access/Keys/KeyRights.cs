@@ -103,9 +103,10 @@ public sealed class KeyRights
         return counted.PatternCount > 0;
     }
 
-    /// <summary>These rights and those of one more pattern.</summary>
-    public KeyRights With(KeyPattern pattern) =>
-        new(pattern is { IsPrefix: true, Access: KeyAccess.Both, Prefix.IsEmpty: true } ? [pattern] : [.. _patterns.Where(known => known.ToString() != pattern.ToString()), pattern]);
+    /// <summary>These rights and those of one more pattern. <c>~*</c> replaces the others, except those for etcd keyspaces.</summary>
+    public KeyRights With(KeyPattern pattern) => new(pattern is { IsPrefix: true, Access: KeyAccess.Both, Prefix.IsEmpty: true }
+        ? [pattern, .. Under(SpaceRules.CommonPrefix)._patterns]
+        : [.. _patterns.Where(known => known.ToString() != pattern.ToString()), pattern]);
 
     /// <summary>The words that make these rights.</summary>
     public override string ToString() => string.Join(' ', _patterns.AsEnumerable());

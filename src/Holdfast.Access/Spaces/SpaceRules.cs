@@ -11,9 +11,11 @@ namespace Holdfast.Access;
 /// </summary>
 public sealed class SpaceRules
 {
+    /// <summary>What a key pattern must start with to apply to any space.</summary>
+    internal static readonly byte[] CommonPrefix = [.. "etcd:"u8];
+
     private static readonly CommandWord Read = new("etcd|read", CommandCategories.Read);
     private static readonly CommandWord Write = new("etcd|write", CommandCategories.Write);
-    private static readonly byte[] CommonPrefix = [.. "etcd:"u8];
 
     private readonly byte[] _prefix;
     private readonly ImmutableArray<Selector> _selectors;

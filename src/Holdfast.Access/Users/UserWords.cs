@@ -112,7 +112,7 @@ public static class UserWords
     private static (Selector? Selector, string Problem) ApplyRule(Selector rules, string word, bool keepsUnknownCommands) =>
         word.ToLowerInvariant() switch
         {
-            "allkeys" => (rules with { Keys = KeyRights.All }, ""),
+            "allkeys" => (rules with { Keys = rules.Keys.With(KeyPattern.All) }, ""),
             "resetkeys" => (rules with { Keys = KeyRights.None }, ""),
             "allchannels" => (rules with { Channels = ["*"] }, ""),
             "resetchannels" => (rules with { Channels = [] }, ""),

@@ -30,6 +30,8 @@ public sealed class SpaceAccessTests : IAccessClock, IAccessLog
     [InlineData("+@all -acl ~*", false, false)]
     [InlineData("+@read +@write ~etcd:default:*", true, true)]
     [InlineData("+@read ~* (+@read ~etcd:default:*)", true, true)]
+    [InlineData("+@read ~* ~etcd:default:*", true, true)]
+    [InlineData("+@read ~etcd:default:* ~* allkeys", true, true)]
     [InlineData("+@read ~etcd:events:*", false, false)]
     [InlineData("+@all ~*", true, true)]
     public void A_space_admits_only_administrators_and_rules_that_name_it(string rules, bool readsShared, bool readsPrivate)
