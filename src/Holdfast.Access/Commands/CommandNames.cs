@@ -134,13 +134,14 @@ public static class CommandNames
         "etcd|write",
     ]);
 
-    private static readonly HashSet<string> Containers = [.. Known.Where(static name => name.Contains('|')).Select(ContainerOf)];
+    private static readonly HashSet<string> Containers =
+        [.. Known.Where(static name => name.Contains('|', StringComparison.Ordinal)).Select(ContainerOf)];
 
     /// <summary>Whether a name in lower case, such as <c>get</c>, <c>client</c> or <c>client|kill</c>, is a command.</summary>
     public static bool Contains(string name) => Known.Contains(name);
 
     /// <summary>Whether a name in lower case is that of a Redis command or container, whether or not Holdfast has it.</summary>
-    public static bool IsRedisCommand(string name) => Redis.Contains(name) && !name.Contains('|');
+    public static bool IsRedisCommand(string name) => Redis.Contains(name) && !name.Contains('|', StringComparison.Ordinal);
 
     /// <summary>Whether a name such as <c>select|0</c> is a Redis command without subcommands, and a first argument.</summary>
     internal static bool HasFirstArgument(string name) =>
