@@ -84,7 +84,7 @@ public sealed class AuthTests : IDisposable
 
         string json = (await cluster.HoldfastAsync(0, ["etcd", "access", "default", "--private", "--json"])).Succeeded().Out;
         Assert.Equal(
-            ["default none", "kube all", "ops all"],
+            ["kube all", "ops all"],
             JsonNode.Parse(json)!["keyspaces"]![0]!["users"]!.AsArray().Select(static user => $"{user!["name"]} {user["read"]}"));
         Assert.Equal(Denied, await cache.FailAsync("kv/range", ShopKey));
         Assert.Equal(Denied, await cache.FailAsync("kv/deleterange", ShopKey));
