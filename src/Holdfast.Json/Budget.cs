@@ -4,7 +4,8 @@ namespace Holdfast.Json;
 /// <param name="maxDocumentBytes">The longest text of a document.</param>
 /// <param name="maxMemoryBytes">The most temporary memory for one purpose.</param>
 /// <param name="meter">Receives steps of about 20 ns. It may block or throw.</param>
-public sealed class Budget(int maxDocumentBytes, long maxMemoryBytes, Action<long>? meter)
+/// <param name="onAllocation">Receives the sizes of allocations that can add up to much. It decides no result.</param>
+public sealed class Budget(int maxDocumentBytes, long maxMemoryBytes, Action<long>? meter, Action<long>? onAllocation = null)
 {
     private const int CopiedBytesPerStep = 32;
 
@@ -14,11 +15,16 @@ public sealed class Budget(int maxDocumentBytes, long maxMemoryBytes, Action<lon
     private const int VisitsPerByte = 32;
     private const int TextBytesPerVisit = 16;
 
+    private const int PatternStepsPerVisit = 8;
+
     private long _allowedVisits = BaseVisits;
-    private long _keptBytes;
+    private long _patternSteps;
 
     /// <summary>The work of the command's paths, on which replicas agree.</summary>
     public long Visits { get; private set; }
+
+    /// <summary>The memory that stays in use until the command ends.</summary>
+    public long KeptBytes { get; private set; }
 
     /// <summary>For tools, which leave the limits to the cluster.</summary>
     internal static Budget Unlimited => new(1 << 30, long.MaxValue, meter: null);
@@ -44,6 +50,17 @@ public sealed class Budget(int maxDocumentBytes, long maxMemoryBytes, Action<lon
         }
     }
 
+    /// <summary>Counts steps of compiling and matching patterns, of about 10 ns each, and fails a command that takes too many.</summary>
+    internal void CountPatternSteps(long steps)
+    {
+        Meter((1 + steps) / 2);
+        if ((_patternSteps += steps) > PatternStepsPerVisit * _allowedVisits)
+        {
+            // It is no limit error. That would abort a transaction, which a log of 0.4.0 may hold as applied.
+            throw new DocumentException("the pattern in the JSON path is too complex for these strings");
+        }
+    }
+
     internal void RequireMemory(long bytes)
     {
         if (bytes > maxMemoryBytes)
@@ -53,7 +70,13 @@ public sealed class Budget(int maxDocumentBytes, long maxMemoryBytes, Action<lon
     }
 
     /// <summary>Counts memory that stays in use until the command ends.</summary>
-    internal void Keep(long bytes) => RequireMemory(_keptBytes += bytes);
+    internal void Keep(long bytes)
+    {
+        RequireMemory(KeptBytes += bytes);
+        CountAllocation(bytes);
+    }
+
+    internal void CountAllocation(long bytes) => onAllocation?.Invoke(bytes);
 
     internal void RequireDocument(long textBytes)
     {

@@ -19,5 +19,8 @@ public sealed class DocumentException(string message) : FormatException(message)
     /// <summary>A limit that Redis lacks, which therefore aborts a whole transaction.</summary>
     internal static DocumentException OverLimit(string detail) => new(Encoding.ASCII.GetString(StoredErrors.JsonLimitPrefix) + detail);
 
+    internal static DocumentException UnsupportedPattern() =>
+        new("the pattern in the JSON path has a backreference or a lookaround, or is too complex");
+
     internal static DocumentException OutOfMemory() => new(Encoding.ASCII.GetString(StoredErrors.WorkMemoryExceeded));
 }

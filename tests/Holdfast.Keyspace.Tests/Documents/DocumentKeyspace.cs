@@ -17,7 +17,7 @@ internal sealed class DocumentKeyspace : IDisposable
     {
         KeyspaceOptions options = Collect.Options with { MaxValueBytes = 1 << 20 };
         _replicas = [new(_arena, options), new(_arena, options with { SliceSteps = sliceSteps })];
-        Apply(Command.Level(FeatureLevels.Newest));
+        Apply(Command.Level(FeatureLevels.Documents));
     }
 
     public KeyspaceState State => _replicas[0];
