@@ -36,7 +36,13 @@ public sealed class BufferBudget(long bytes)
     /// <summary>The memory of running scripts.</summary>
     public BudgetShare Scripts { get; init; } = new("scripts", bytes / 4);
 
-    /// <summary>All shares.</summary>
+    /// <summary>
+    /// The copies of search commands that go to each partition. It is sized like <see cref="Requests"/>, in which a command can't wait:
+    /// its own connection may hold the overdraft.
+    /// </summary>
+    public BudgetShare QueryCopies { get; } = new("query copies", bytes / 8) { UncountedBytes = (int)Math.Min(256 << 10, bytes >> 9) };
+
+    /// <summary>The four shares of the budget.</summary>
     public IEnumerable<BudgetShare> Shares => [Requests, Replies, Replication, Scripts];
 
     /// <summary>The largest request. It is copied several times on its way to the log and to the other nodes.</summary>

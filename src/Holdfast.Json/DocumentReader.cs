@@ -4,6 +4,9 @@ namespace Holdfast.Json;
 /// <exception cref="DocumentException">The path is invalid.</exception>
 public sealed class DocumentPath(ReadOnlySpan<byte> text)
 {
+    /// <summary>The most memory that a parsed path takes for each byte of its text.</summary>
+    public const int MemoryPerByte = 64;
+
     internal PathStep[] Steps { get; } = JsonPath.Parse(text, false).Steps;
 }
 
@@ -13,6 +16,9 @@ public sealed class DocumentReader(IItemReader items, Budget budget)
     private const int BytesPerValue = 32;
 
     private readonly Document _document = new(items, budget);
+
+    /// <summary>The memory of the values that it has returned.</summary>
+    public long Bytes => _document.Budget.KeptBytes;
 
     /// <summary>The values that a path matches.</summary>
     public List<byte[]> Select(DocumentPath path)

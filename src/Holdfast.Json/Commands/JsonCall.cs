@@ -106,6 +106,7 @@ public ref struct JsonCall
     internal readonly JsonPath PathOf(ReadOnlySpan<byte> argument)
     {
         Budget.Meter(argument.Length);
+        Budget.CountAllocation((long)argument.Length * DocumentPath.MemoryPerByte);
         return JsonPath.Parse(argument, isOfWrite: Command.Event != KeyEvent.None);
     }
 

@@ -87,6 +87,7 @@ internal sealed class TextBuffer(Budget budget, int maxBytes, Func<int, Document
 
     private void Resize(int capacity)
     {
+        budget.CountAllocation(capacity >= ChunkBytes ? capacity : 0);
         byte[] resized = GC.AllocateUninitializedArray<byte>(capacity);
         Copy(Written, resized);
         _bytes = resized;

@@ -92,8 +92,7 @@ internal ref struct CallContext
     /// The temporary memory that a function may allocate, in bytes. It may only decide whether the function is refused, because a
     /// transaction commits without the result limit of its trial.
     /// </summary>
-    public readonly long MaxWorkMemoryBytes =>
-        ResultLimit == 0 ? Limits.MaxReplyBytes : Math.Clamp(2L * ResultLimit, MinWorkMemoryBytes, Limits.MaxReplyBytes);
+    public readonly long MaxWorkMemoryBytes => WorkMemoryFor(ResultLimit);
 
     /// <summary>What time it is for the call, in ms since the Unix epoch. A write needs <see cref="OperationRow.NeedsTime"/> for it.</summary>
     public readonly ulong NowMs => _scope.ReadTime();
@@ -196,6 +195,10 @@ internal ref struct CallContext
         _scope.CountWork(steps);
         Meter.Add(1);
     }
+
+    /// <summary>The <see cref="MaxWorkMemoryBytes"/> for a result limit.</summary>
+    public static long WorkMemoryFor(int resultLimit) =>
+        resultLimit == 0 ? Limits.MaxReplyBytes : Math.Clamp(2L * resultLimit, MinWorkMemoryBytes, Limits.MaxReplyBytes);
 
     /// <summary>A buffer for a new value, whose content is anything; good until the function ends.</summary>
     public readonly Span<byte> Scratch(int length) => _scope.Buffer(length);

@@ -3,9 +3,10 @@ using Holdfast.Primitives;
 namespace Holdfast.Keyspace;
 
 /// <summary>The keys that may differ from an index, each once, in the order of their changes.</summary>
-internal sealed class DirtyKeys
+internal sealed class DirtyKeys(IndexResources resources)
 {
     private const int KeptCapacity = 1024;
+    private const int BytesPerKey = 80;
 
     private readonly Queue<(Slot Slot, byte[] Key)> _order = new();
     private readonly HashSet<byte[]> _keys = new(BytesComparer.Instance);
@@ -13,12 +14,15 @@ internal sealed class DirtyKeys
 
     public int Count => _order.Count;
 
+    public long Bytes { get; private set; }
+
     public void Add(Record record)
     {
         // One change reports its key several times.
         if (!record.Key.SequenceEqual(_newest) && _keys.Add(_newest = record.Key.ToArray()))
         {
             _order.Enqueue((record.Slot, _newest));
+            AddBytes(BytesPerKey + _newest.Length);
         }
     }
 
@@ -31,6 +35,7 @@ internal sealed class DirtyKeys
 
         _newest = null;
         _keys.Remove(oldest.Key);
+        AddBytes(-BytesPerKey - oldest.Key.Length);
         if (Count == 0 && _order.Capacity > KeptCapacity)
         {
             _order.TrimExcess();
@@ -39,4 +44,13 @@ internal sealed class DirtyKeys
 
         return oldest;
     }
+
+    public void Clear()
+    {
+        while (Take() is not null)
+        {
+        }
+    }
+
+    private void AddBytes(long bytes) => (Bytes, resources.BacklogBytes) = (Bytes + bytes, resources.BacklogBytes + bytes);
 }

@@ -13,14 +13,19 @@ public sealed class IndexRead(KeyspaceState keyspace, IndexRequest request, long
 {
     private const int MaxSlicesBehindWrites = 32;
 
-    // An engine's running queries may hold as much as so many results of the longest size.
-    private const int MaxConcurrentResults = 4;
+    // Some keys take seconds to index. The write that deletes them must not wait for that.
+    private const int MaxStarvedSlices = 512;
+
+    // The memory of an engine's running queries, in results of the longest size: at which further ones wait, and at which they fail.
+    private const int ResultsToWait = 4;
+    private const int ResultsToFail = 8;
 
     private readonly IndexSet _indexes = keyspace.Indexes;
     private readonly IndexResources _resources = keyspace.Indexes.Resources;
     private (IndexHost Host, IndexTree Snapshot, PartitionSearch Search)? _sliced;
     private IndexSet.Member? _member;
     private long _countedBytes;
+    private long _parsedBytes;
     private long _seenMarks;
     private int _slicesBehindWrites;
     private bool _isLong;
@@ -34,6 +39,10 @@ public sealed class IndexRead(KeyspaceState keyspace, IndexRequest request, long
     /// <summary>Whether a step would only continue the build of its index.</summary>
     public bool WaitsForBuild => _sliced is null && _member?.Index is { IsBuilding: true };
 
+    /// <summary>Whether it needs slices, and other queries must free their memory first.</summary>
+    public bool WaitsForMemory => _isLong && _sliced is null && _resources.RunningQueryOf(request) is null
+        && (_resources.QueryBytes + Math.Min(_parsedBytes, (ResultsToWait - 1) * maxBytes)) / ResultsToWait > maxBytes;
+
     /// <summary>Works for about one slice; true once it is done.</summary>
     /// <exception cref="FormatException">The request is invalid or exceeds a limit, or the index has failed.</exception>
     public bool Step()
@@ -42,7 +51,7 @@ public sealed class IndexRead(KeyspaceState keyspace, IndexRequest request, long
         {
             bool isDone = host.Resume();
             Count(search.Bytes);
-            return isDone || _resources.QueryBytes / MaxConcurrentResults <= maxBytes
+            return isDone || (_resources.QueryBytes - _parsedBytes) / ResultsToFail <= maxBytes
                 ? isDone
                 : throw new SearchException("the running queries exceed the node's memory for results; request fewer keys or fields");
         }
@@ -64,9 +73,10 @@ public sealed class IndexRead(KeyspaceState keyspace, IndexRequest request, long
         }
 
         PartitionIndex index = member.Index ?? throw new SearchException($"the index could not be built: {member.Failure}");
-        _slicesBehindWrites = isCurrent || index.IsBuilding ? 0 : _slicesBehindWrites + (index.Marks != _seenMarks ? 1 : 0);
+        _slicesBehindWrites = isCurrent || index.IsBuilding || _slicesBehindWrites == MaxSlicesBehindWrites + MaxStarvedSlices ? 0
+            : _slicesBehindWrites + (index.Marks != _seenMarks || IsStarved ? 1 : 0);
         _seenMarks = index.Marks;
-        return isCurrent && Start(index);
+        return isCurrent && !WaitsForMemory && Start(index);
     }
 
     /// <inheritdoc/>
@@ -77,24 +87,28 @@ public sealed class IndexRead(KeyspaceState keyspace, IndexRequest request, long
             host.Dispose();
             snapshot.Dispose();
             keyspace.Scope.CopyHolders.Remove(this);
+            _resources.End(request);
             Count(0);
+            _sliced = null;
         }
     }
 
     private bool Start(PartitionIndex index)
     {
-        SearchQuery query = _resources.Requests.Parse(request, index.Definition);
+        SearchQuery query = _resources.RunningQueryOf(request) ?? _resources.Requests.Parse(request, index.Definition);
         (IndexHost host, IndexTree tree) = (new(keyspace.Store, index.Definition), _isLong ? index.Tree.Snapshot() : index.Tree);
         var search = new PartitionSearch(request, query, tree, index.Totals, host, maxBytes);
         if (_isLong)
         {
             _sliced = (host, tree, search);
+            _resources.Begin(request, query);
             keyspace.Scope.CopyHolders.Add(this);
             host.Begin(() => Result = search.Run(), freezesKeys: true);
             return false;
         }
 
         _isLong = !host.TryRun(static search => search.Run(), search, out ArraySegment<byte> result);
+        _parsedBytes = query.Bytes;
         _indexes.Steps += host.Steps;
         Result = _isLong ? default(ArraySegment<byte>?) : result;
         return !_isLong;

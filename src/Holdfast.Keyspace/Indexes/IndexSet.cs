@@ -135,6 +135,12 @@ public sealed class IndexSet
     /// <summary>As <see cref="PartitionIndex.Update"/>. False if the index has failed.</summary>
     internal bool Update(Member member, bool isThorough)
     {
+        if (member.Index is { HasOverflowed: true })
+        {
+            member.Drop();
+            Start(member);
+        }
+
         if (member.Index is not { } index)
         {
             return false;

@@ -8,6 +8,9 @@ internal sealed class PartitionIndex : IDisposable
 {
     // So many changed keys can wait. Batches are faster to index, and a key that changes again costs nothing more.
     private const int MaxBacklog = 32;
+    // An index with a smaller backlog isn't the reason why the engine's backlogs are too large.
+    private const int MinOverflowBytes = 16 << 10;
+
     private const double MaxUnfinishedProgress = 0.99;
 
     private readonly RecordStore _store;
@@ -15,14 +18,16 @@ internal sealed class PartitionIndex : IDisposable
     private readonly IndexHost _host;
     private readonly IndexWriter _writer;
     private readonly PrefixWalk _walk;
-    private readonly DirtyKeys _dirty = new();
+    private readonly DirtyKeys _dirty;
+    private readonly long _maxWorkBytes;
     private readonly Func<FoundKey, long> _read;
 
     public PartitionIndex(IndexDefinition definition, RecordStore store, BlockHeap blocks, IndexResources resources)
     {
         (Definition, Tree, _store, _resources) = (definition, new IndexTree(blocks), store, resources);
         (_host, _walk) = (new IndexHost(store, definition), new PrefixWalk(definition.Prefixes));
-        _writer = new IndexWriter(definition, Tree, _host);
+        (_dirty, _maxWorkBytes) = (new DirtyKeys(resources), CallContext.WorkMemoryFor(store.Options.ReadResultLimit));
+        _writer = new IndexWriter(definition, Tree, _host, _maxWorkBytes);
         _read = Read;
     }
 
@@ -36,7 +41,10 @@ internal sealed class PartitionIndex : IDisposable
 
     public bool IsBuilding => !_walk.IsDone;
 
-    public bool HasWork => IsBuilding || _dirty.Count > 0 || _host.IsSuspended;
+    public bool HasWork => IsBuilding || _dirty.Count > 0 || _host.IsSuspended || HasOverflowed;
+
+    /// <summary>Whether it has lost track of the changed keys, because too many waited. It must then be built again.</summary>
+    public bool HasOverflowed { get; private set; }
 
     /// <summary>How often keys were marked.</summary>
     public long Marks { get; private set; }
@@ -44,7 +52,7 @@ internal sealed class PartitionIndex : IDisposable
     /// <summary>Whether its next update waits for that of another index.</summary>
     public bool WaitsForTurn => _host.IsSuspended && _resources.SlicedUpdate is { IsSuspended: true } running && running != _host;
 
-    public bool IsBehind => _dirty.Count > MaxBacklog;
+    public bool IsBehind => _dirty.Count > MaxBacklog || HasOverflowed;
 
     public IndexStatus Status => _writer.Status with
     {
@@ -56,9 +64,10 @@ internal sealed class PartitionIndex : IDisposable
     public bool Mark(Record record)
     {
         bool belongs = _host.Covers(record);
-        if (belongs)
+        if (belongs && !HasOverflowed)
         {
             _dirty.Add(record);
+            HasOverflowed = _resources.BacklogBytes > _maxWorkBytes && _dirty.Bytes > MinOverflowBytes;
             Marks++;
         }
 
@@ -68,6 +77,29 @@ internal sealed class PartitionIndex : IDisposable
     /// <summary>Works for about one slice; true if nothing is left.</summary>
     /// <param name="isThorough">Whether to continue the build and to remove expired keys, after the changed ones.</param>
     public bool Update(bool isThorough)
+    {
+        bool isDone = RunSlice(isThorough);
+        if (_resources.SlicedUpdate != _host)
+        {
+            _writer.Trim();
+        }
+
+        return isDone;
+    }
+
+#if !SHIPPING
+    /// <summary>See <see cref="PlantedBugs.LosesIndexMarksOnUndo"/>.</summary>
+    public void LoseMarks() => _dirty.Clear();
+#endif
+
+    public void Dispose()
+    {
+        _host.Dispose();
+        _dirty.Clear();
+        Tree.Dispose();
+    }
+
+    private bool RunSlice(bool isThorough)
     {
         for (long end = Steps + _host.SliceSteps; Steps < end;)
         {
@@ -97,22 +129,6 @@ internal sealed class PartitionIndex : IDisposable
         }
 
         return false;
-    }
-
-#if !SHIPPING
-    /// <summary>See <see cref="PlantedBugs.LosesIndexMarksOnUndo"/>.</summary>
-    public void LoseMarks()
-    {
-        while (_dirty.Take() is not null)
-        {
-        }
-    }
-#endif
-
-    public void Dispose()
-    {
-        _host.Dispose();
-        Tree.Dispose();
     }
 
     private void ContinueBuild(long endSteps) => _walk.Continue(_store.Table, record =>

@@ -39,6 +39,8 @@ internal sealed class CallSequence(CallScope scope, ulong actingMs, int resultLi
 
     public long Steps => _steps + (_running?.Call.Frame.Meter.Steps ?? 0);
 
+    public long WorkingBytes => _running?.Call.WorkingBytes ?? 0;
+
     /// <summary>Adds a call whose bytes stay as they are.</summary>
     public void AddCall(ReadOnlyMemory<byte> body, ReadOnlySpan<byte> slots, bool isLong) =>
         _planned.Enqueue(new Planned(body, slots.ToArray(), isLong));

@@ -56,6 +56,9 @@ public sealed class CommandLookahead
     /// <summary>The steps that its calls have taken.</summary>
     public long Steps => _calls?.Steps ?? 0;
 
+    /// <inheritdoc cref="LongCall.WorkingBytes"/>
+    public long WorkingBytes => _calls?.WorkingBytes ?? 0;
+
     /// <summary>The <see cref="Command.Start"/> that keeps the results valid; null if they don't depend on the time.</summary>
     public CommandStart? RequiredStart => _calls is { UsesTime: true } ? _start : null;
 

@@ -54,6 +54,9 @@ public sealed class LongCall : IDisposable
     /// <inheritdoc cref="CallRunner.Work"/>
     public long Work => Frame.Work;
 
+    /// <summary>About how much of the heap it has taken, and frees by finishing.</summary>
+    public long WorkingBytes => IsDone ? 0 : Frame.Result.Capacity + Frame.Meter.AllocatedBytes;
+
     /// <summary>About how much memory it holds besides its result, mostly its own versions of the blocks that it has changed.</summary>
     internal long EditBytes => OverheadBytes + Math.Max(0, _blockBytes) + Frame.Edits.Open.Sum(static edit => (long)edit.Log.Length);
 

@@ -23,6 +23,9 @@ internal sealed class WorkMeter
     /// <summary>The steps so far.</summary>
     public long Steps { get; private set; }
 
+    /// <summary>The working memory that calls have reported so far. Some of it may be garbage by now.</summary>
+    public long AllocatedBytes { get; private set; }
+
     /// <summary>Is called at the limit. Without it <see cref="CallAbortedException"/> is thrown.</summary>
     public Action? AtLimit { get; set; }
 
@@ -40,6 +43,8 @@ internal sealed class WorkMeter
             ReachLimit();
         }
     }
+
+    public void AddAllocation(long bytes) => AllocatedBytes += bytes;
 
     /// <summary>Adds the steps of copying so many bytes.</summary>
     public void AddCopy(int bytes) => Add(bytes / BytesPerStep);

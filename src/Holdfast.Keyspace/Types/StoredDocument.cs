@@ -119,7 +119,7 @@ internal sealed class StoredDocument() : StoredType<DocumentEdit>(KeyType.Json)
 
     private static JsonCall Begin(JsonCommand command, DocumentEdit?[] documents, CallContext call)
     {
-        var budget = new Budget(call.MaxValueBytes, call.MaxWorkMemoryBytes, call.Meter.Add);
+        var budget = new Budget(call.MaxValueBytes, call.MaxWorkMemoryBytes, call.Meter.Add, call.Meter.AddAllocation);
         return new JsonCall(command, documents, call.Arguments, budget, call.MaxReplyBytes);
     }
 

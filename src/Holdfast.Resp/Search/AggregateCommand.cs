@@ -15,10 +15,8 @@ internal sealed class AggregateCommand(RespSession session, byte[][] arguments) 
     /// <inheritdoc/>
     protected override IEnumerable<Wait> Run()
     {
-        var query = new AggregateQuery(OpenIndex(), Arguments[1..]);
-        yield return Prepare(query.Search, query.NeedsStatistics);
-        Request = Request with { AddsAllFields = query.NeedsAllFields };
-        HitMerge? merge = query.IsMerged ? new HitMerge(query.Search, Partitions) : null;
+        IndexDefinition definition = OpenIndex();
+        yield return Begin(definition, out HitMerge? merge, out (int? Rows, int IdleMs) cursor);
         List<HitPage> pages = [];
         yield return merge is null
             ? SendToAll(Request with { Result = IndexResult.AnyHits, Take = int.MaxValue }, page => pages.Add(new HitPage(page)))
@@ -30,11 +28,23 @@ internal sealed class AggregateCommand(RespSession session, byte[][] arguments) 
             yield return Compute(long.MaxValue, () => result = RunPipeline(new AggregateRun(MaxWork, Reserve, _seed)));
         }
 
-        yield return query.CursorRows is { } rows
-            ? new Wait(OpenCursor(result!, rows, query.IdleMs))
+        yield return cursor.Rows is { } rows
+            ? new Wait(OpenCursor(result!, rows, cursor.IdleMs))
             : WriteRows(result!, 0, result!.Count);
 
-        AggregateResult RunPipeline(AggregateRun run) => merge is null ? query.Run(pages, run) : query.Run(merge, run);
+        AggregateResult RunPipeline(AggregateRun run)
+        {
+            var query = new AggregateQuery(definition, Arguments[1..]);
+            return merge is null ? query.Run(pages, run) : query.Run(merge, run);
+        }
+    }
+
+    private Wait Begin(IndexDefinition definition, out HitMerge? merge, out (int? Rows, int IdleMs) cursor)
+    {
+        var query = new AggregateQuery(definition, Arguments[1..]);
+        (merge, cursor) = (query.IsMerged ? new HitMerge(query.Search, Partitions) : null, (query.CursorRows, query.IdleMs));
+        Request = Request with { AddsAllFields = query.NeedsAllFields };
+        return Prepare(query.Search, query.NeedsStatistics);
     }
 
     // Strings and groups can multiply, so the input's size doesn't bound the work. Null if it is too much for the event loop.

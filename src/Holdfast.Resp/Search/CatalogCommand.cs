@@ -1,4 +1,5 @@
 using Holdfast.Api;
+using Holdfast.Buffers;
 using Holdfast.Search;
 
 namespace Holdfast.Resp.Search;
@@ -21,6 +22,9 @@ internal sealed class CatalogCommand(RespSession session, byte[][] arguments, Ca
 {
     private const int DeletedKeysPerStep = 2048;
 
+    // Parsed definitions take up to 64 times their text, and stay in memory.
+    private const int BudgetBytesPerCatalogByte = 128;
+
     private byte[] Name => Arguments[0];
 
     /// <inheritdoc/>
@@ -37,6 +41,8 @@ internal sealed class CatalogCommand(RespSession session, byte[][] arguments, Ca
         };
         Writer.Ok();
     }
+
+    private static long SizeOf(CatalogEntry entry) => entry.Arguments.Sum(static argument => 1 + argument.Length);
 
     private IndexCatalog Create() => Catalog.IndexOf(Name) >= 0
         ? throw new SearchException("Index already exists")
@@ -58,6 +64,13 @@ internal sealed class CatalogCommand(RespSession session, byte[][] arguments, Ca
 
     private CatalogEntry Checked(CatalogEntry entry)
     {
+        long maxBytes = Session.Server.Budget.Bytes / BudgetBytesPerCatalogByte;
+        long otherBytes = Catalog.Entries.Where(other => !other.Name.AsSpan().SequenceEqual(entry.Name)).Sum(SizeOf);
+        if (otherBytes + SizeOf(entry) > maxBytes)
+        {
+            throw new SearchException($"ERR {BufferBudget.DescribeTooLarge("the size of all index definitions", maxBytes)}");
+        }
+
         _ = entry.Definition;
         Rights.Require(entry);
         return entry;

@@ -24,11 +24,20 @@ internal abstract class IndexCommand : GatheredReply
     private const int MaxUnchangedReads = 16;
     private const int MaxInlineBytes = 512 << 10;
 
+    // The memory of an argument besides its bytes.
+    private const int BytesPerArgument = 32;
+
+    // The engine holds a request both encoded and decoded.
+    private const int RequestCopies = 2;
+
     private readonly Stack<IEnumerator<Wait>> _steps = new();
     private readonly List<Action<byte[]>?> _handlers = [];
     private readonly ChunkedBuffer _reply = new();
     private Reservation? _memory;
+    private Reservation? _copies;
     private Exception? _workFailure;
+    private bool _keepsResults;
+    private bool _hasResult;
     private bool _isFresh;
     private bool _isOutdated;
     private int _attempts;
@@ -56,7 +65,7 @@ internal abstract class IndexCommand : GatheredReply
     /// <summary>Writes the reply, also within <see cref="Compute"/>.</summary>
     protected RespWriter Writer => new(_reply, IsResp3);
 
-    /// <summary>The size of the replies that it has received.</summary>
+    /// <summary>The size of the results that it holds.</summary>
     protected long GatheredBytes { get; private set; }
 
     /// <summary>Whether it must not start with a cached catalog.</summary>
@@ -69,15 +78,16 @@ internal abstract class IndexCommand : GatheredReply
         if (Outstanding > 0)
         {
             Session.Gather(this, exclusive: true);
+            Session.Replies.CountRequest(MemoryOf(Arguments));
             return;
         }
 
         Write(Session.Writer);
-        _memory?.Dispose();
+        ReleaseMemory();
     }
 
     /// <inheritdoc/>
-    public override void Release(HeldReplies held) => _memory?.Dispose();
+    public override void Release(HeldReplies held) => ReleaseMemory();
 
     /// <summary>The command. It fails by throwing a <see cref="SearchException"/>, and may be run again from its start.</summary>
     protected abstract IEnumerable<Wait> Run();
@@ -97,19 +107,11 @@ internal abstract class IndexCommand : GatheredReply
         Session.Send(request, mayBeStale: false);
     }
 
-    protected void Send(int partition, IndexRequest request, Action<byte[]> onResult) =>
-        Send(partition, request, request.Encode(), onResult);
+    protected Wait SendToAll(IndexRequest request, Action<byte[]> onResult) =>
+        SendToEach(_ => request, (_, result) => onResult(result));
 
-    protected Wait SendToAll(IndexRequest request, Action<byte[]> onResult)
-    {
-        ArraySegment<byte> encoded = request.Encode();
-        for (int partition = 0; partition < Partitions; partition++)
-        {
-            Send(partition, request, encoded, onResult);
-        }
-
-        return Wait.ForReplies;
-    }
+    /// <summary>Sends each partition its request, if it has one, and waits for the results.</summary>
+    protected Wait SendToEach(Func<int, IndexRequest?> requestOf, Action<int, byte[]> onResult) => new(SendInRounds(requestOf, onResult));
 
     /// <summary>Replaces the catalog in all partitions.</summary>
     protected Wait Store(IndexCatalog next)
@@ -130,10 +132,9 @@ internal abstract class IndexCommand : GatheredReply
         }
 
         _memory ??= new Reservation(Session.Server.Budget.Replies);
-        var done = new ArrayBufferWriter<byte>();
-        new Reply { Id = Expect(onResult: null) }.Write(done);
+        Action resume = ExpectResumption();
         IRespOutput output = Session.Context.Output;
-        if (!worker.TryRun(done, () => RunGuarded(work), () => output.Post(() => Session.OnReplies(done.WrittenSpan))))
+        if (!worker.TryRun(resume, () => RunGuarded(work), () => output.Post(resume)))
         {
             Outstanding--;
             Fail("TRYAGAIN not-applied: too many large queries are waiting");
@@ -199,10 +200,65 @@ internal abstract class IndexCommand : GatheredReply
     /// <inheritdoc/>
     protected override void WriteResult(RespWriter writer) => writer.Encoded(_reply);
 
-    private void Send(int partition, IndexRequest request, ArraySegment<byte> encoded, Action<byte[]> onResult)
+    private static int MemoryOf(byte[][] arguments) => arguments.Sum(static argument => BytesPerArgument + argument.Length);
+
+    // Each partition gets its own copy of the command. Large ones wait for their memory, and go to a few partitions at a time.
+    private IEnumerable<Wait> SendInRounds(Func<int, IndexRequest?> requestOf, Action<int, byte[]> onResult)
     {
-        byte[] prefix = Catalog.Entries[request.Index].Definition.CommonPrefix;
-        Send(new Request { Operation = Operation.Search, Partition = new((uint)partition), Key = prefix, Value = encoded }, onResult);
+        BudgetShare share = Session.Server.Budget.QueryCopies;
+        int[] partitions = [.. Enumerable.Range(0, Partitions).Where(partition => requestOf(partition) is not null)];
+        IndexRequest first = requestOf(partitions[0])!;
+        byte[] prefix = Catalog.Entries[first.Index].Definition.CommonPrefix;
+        long bytes = RequestCopies * (prefix.Length + MemoryOf(first.Arguments) + first.Statistics.Bytes);
+        _keepsResults = first.Result != IndexResult.Statistics;
+        foreach (int[] round in partitions.Chunk((int)Math.Clamp(share.LimitBytes / Math.Max(1, bytes), 1, partitions.Length)))
+        {
+            if (bytes * round.Length > share.UncountedBytes)
+            {
+                yield return WaitFor(_copies ??= new Reservation(share), bytes * round.Length);
+            }
+
+            SendRound(round, prefix, requestOf, onResult);
+            yield return Wait.ForReplies;
+            _copies?.Add(-_copies.Bytes);
+        }
+    }
+
+    private void SendRound(int[] partitions, byte[] prefix, Func<int, IndexRequest?> requestOf, Action<int, byte[]> onResult)
+    {
+        (IndexRequest? Request, ArraySegment<byte> Encoded) last = default;
+        foreach (int partition in partitions)
+        {
+            IndexRequest request = requestOf(partition)!;
+            last = request == last.Request ? last : (request, request.Encode());
+            Send(
+                new Request { Operation = Operation.Search, Partition = new((uint)partition), Key = prefix, Value = last.Encoded },
+                result => onResult(partition, result));
+        }
+    }
+
+    private Wait WaitFor(Reservation memory, long bytes)
+    {
+        Action? resume = null;
+        IRespOutput output = Session.Context.Output;
+
+        // Another thread may grant the claim before it is checked here. Then there is nothing to resume.
+        resume = memory.Claim(bytes, () => output.Post(() => resume?.Invoke())).IsGranted ? null : ExpectResumption();
+        return Wait.ForReplies;
+    }
+
+    // The command waits until the action is called on the session's thread.
+    private Action ExpectResumption()
+    {
+        var reply = new ArrayBufferWriter<byte>();
+        new Reply { Id = Expect(onResult: null) }.Write(reply);
+        return () => Session.OnReplies(reply.WrittenSpan);
+    }
+
+    private void ReleaseMemory()
+    {
+        _memory?.Dispose();
+        _copies?.Dispose();
     }
 
     private ulong Expect(Action<byte[]>? onResult)
@@ -216,8 +272,8 @@ internal abstract class IndexCommand : GatheredReply
     {
         try
         {
-            GatheredBytes += payload.Length;
-            if (GatheredBytes > Session.Server.Budget.Replies.UncountedBytes && !IsWrite)
+            _hasResult = true;
+            if (_keepsResults && (GatheredBytes += payload.Length) > Session.Server.Budget.Replies.UncountedBytes && !IsWrite)
             {
                 Reserve(payload.Length);
             }
@@ -233,7 +289,7 @@ internal abstract class IndexCommand : GatheredReply
     private void Advance()
     {
         // A partition that returns a result has the same catalog.
-        _isFresh |= GatheredBytes > 0 && !_isOutdated;
+        _isFresh |= _hasResult && !_isOutdated;
         if (_isOutdated)
         {
             Restart();
@@ -258,7 +314,8 @@ internal abstract class IndexCommand : GatheredReply
         _steps.Push(Refresh(expectsChange: _isOutdated && _isFresh).GetEnumerator());
         _reply.Clear();
         _memory?.Add(-_memory.Bytes);
-        (_isOutdated, GatheredBytes) = (false, 0);
+        _copies?.Add(-_copies.Bytes);
+        (_isOutdated, _hasResult, _keepsResults, GatheredBytes) = (false, false, false, 0);
         if (++_attempts == MaxAttempts)
         {
             Fail("TRYAGAIN not-applied: the index definitions keep changing");

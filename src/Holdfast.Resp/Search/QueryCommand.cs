@@ -3,6 +3,7 @@ using Holdfast.Search;
 namespace Holdfast.Resp.Search;
 
 /// <summary>A command that runs a query on all partitions. Its first argument names the index.</summary>
+/// <remarks>A parsed query is far larger than the text that the budget counts, so a command must not hold one while it waits.</remarks>
 internal abstract class QueryCommand(RespSession session, byte[][] arguments) : IndexCommand(session, arguments)
 {
     /// <summary>The request that the partitions get. <see cref="Prepare"/> completes it.</summary>
@@ -29,15 +30,9 @@ internal abstract class QueryCommand(RespSession session, byte[][] arguments) : 
     {
         while (merge.Hits is null)
         {
-            foreach (int partition in Enumerable.Range(0, Partitions))
-            {
-                if (merge.MissingFrom(partition) is (int skip, int take))
-                {
-                    Send(partition, Request with { Skip = skip, Take = take }, page => merge.Add(partition, new HitPage(page)));
-                }
-            }
-
-            yield return Wait.ForReplies;
+            yield return SendToEach(
+                partition => merge.MissingFrom(partition) is (int skip, int take) ? Request with { Skip = skip, Take = take } : null,
+                (partition, page) => merge.Add(partition, new HitPage(page)));
             yield return Compute(GatheredBytes, merge.Merge);
         }
     }

@@ -12,17 +12,22 @@ internal sealed class SearchCommand(RespSession session, byte[][] arguments) : Q
     /// <inheritdoc/>
     protected override IEnumerable<Wait> Run()
     {
-        var query = new SearchQuery(OpenIndex(), Arguments[1..]);
-        var merge = new HitMerge(query, Partitions);
-        yield return Prepare(query, query.NeedsStatistics);
+        yield return Begin(out HitMerge merge);
         yield return new Wait(Complete(merge));
-        yield return Compute(GatheredBytes, () => WriteHits(query, merge.Total, merge.Hits!));
+        yield return Compute(GatheredBytes, () => WriteHits(merge.Shape, merge.Total, merge.Hits!));
     }
 
-    private void WriteHits(SearchQuery query, long total, List<Hit> hits)
+    private Wait Begin(out HitMerge merge)
     {
-        int payloads = query.ShowsPayloads ? 1 : 0;
-        int parts = 1 + (query.ShowsScores ? 1 : 0) + payloads + (query.ShowsSortKeys ? 1 : 0) + (query.HasContent ? 1 : 0);
+        var query = new SearchQuery(OpenIndex(), Arguments[1..]);
+        merge = new HitMerge(query, Partitions);
+        return Prepare(query, query.NeedsStatistics);
+    }
+
+    private void WriteHits(ResultShape shape, long total, List<Hit> hits)
+    {
+        int payloads = shape.ShowsPayloads ? 1 : 0;
+        int parts = 1 + (shape.ShowsScores ? 1 : 0) + payloads + (shape.ShowsSortKeys ? 1 : 0) + (shape.HasContent ? 1 : 0);
         var results = new ResultList(Writer, IsResp3, parts);
         results.Begin(total, hits.Count);
         foreach (Hit hit in hits)
@@ -30,22 +35,22 @@ internal sealed class SearchCommand(RespSession session, byte[][] arguments) : Q
             hit.ReadFields(_fields);
             results.BeginRow();
             results.Part("id"u8).Bulk(hit.Key);
-            if (query.ShowsScores)
+            if (shape.ShowsScores)
             {
                 results.Part("score"u8).Double(hit.Score);
             }
 
-            if (query.ShowsPayloads)
+            if (shape.ShowsPayloads)
             {
                 WriteOrNull(results.Part("payload"u8), _fields[0].Value);
             }
 
-            if (query.ShowsSortKeys)
+            if (shape.ShowsSortKeys)
             {
                 WriteOrNull(results.Part("sortkey"u8), hit.SortText ?? default(ArraySegment<byte>));
             }
 
-            if (query.HasContent)
+            if (shape.HasContent)
             {
                 WriteFields(results.Part("extra_attributes"u8), CollectionsMarshal.AsSpan(_fields)[payloads..]);
             }

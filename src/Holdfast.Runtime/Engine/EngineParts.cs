@@ -39,6 +39,7 @@ internal sealed class EngineParts : IDisposable
         (Options, Recovered, Random, Clock) = (options, recovered, random, clock);
         WallClock = new ClusterClock { Bugs = options.Bugs };
         Groups.LongWork.SliceSteps = options.SliceSteps;
+        Groups.LongWork.MaxWorkingBytes = options.Budget.MaxReplyBytes;
 
         EngineOutbox? outbox = ports is null ? null : new EngineOutbox(index, ports.Channel);
         OtherEngines = new OtherEngines(outbox, recovered.WrittenByOthers, clock);

@@ -1,3 +1,5 @@
+using Holdfast.Json;
+
 namespace Holdfast.Search;
 
 /// <summary>The state of one query in one partition. Clauses are tested against its current row.</summary>
@@ -8,11 +10,21 @@ internal sealed record QueryContext(IndexDefinition Definition, IItemTree Tree, 
     /// <summary>The phrases that were tested on this row. Nested ones would otherwise take exponential time.</summary>
     public Dictionary<Clause, bool>? Phrases { get; set; }
 
+    /// <summary>The memory of its plan, and of the IDs that it has seen.</summary>
+    public long PlanBytes { get; set; }
+
+    /// <summary>Reads the values of the current row, if it is a document.</summary>
+    public DocumentReader? Document { get; set; }
+
+    /// <summary>About how much memory it holds. A row's terms and positions take twice its size again.</summary>
+    public long Bytes => PlanBytes + (3L * Row.Item.Length) + (Document?.Bytes ?? 0);
+
     public void Load(ReadOnlySpan<byte> row)
     {
         Host.Meter(4 + (row.Length / 16));
         Row.Load(row);
         Phrases?.Clear();
+        Document = null;
     }
 
     public void Load(long id)

@@ -8,13 +8,12 @@ public sealed class HitMerge
 {
     private const int StandardDeviations = 4;
 
-    private readonly SearchQuery _search;
     private readonly (int Start, int End) _wanted;
     private readonly Part[] _parts;
 
     public HitMerge(SearchQuery search, int partitions)
     {
-        _search = search;
+        Shape = search.Shape;
         _wanted = search.NeighborCount is { } count ? (0, count)
             : search.Limit == 0 ? (0, 0)
             : (search.Offset, search.Offset + search.Limit);
@@ -23,6 +22,8 @@ public sealed class HitMerge
         int take = (int)Math.Min(_wanted.End, through + (StandardDeviations * Math.Sqrt(through)) + 2);
         _parts = [.. Enumerable.Range(0, partitions).Select(_ => new Part { Window = (skip, take) })];
     }
+
+    public ResultShape Shape { get; }
 
     /// <summary>The number of matches, once nothing is missing.</summary>
     public long Total { get; private set; }
@@ -45,15 +46,15 @@ public sealed class HitMerge
             return;
         }
 
-        if (_search.Neighbors is not null)
+        if (Shape.NeighborCount is not null)
         {
             Total = hits.Count;
-            if (_search.SortBy is not null)
+            if (Shape.IsSorted)
             {
-                hits.Sort((x, y) => Ranks.Compare(_search.SortsDescending, x.SortKey, x.Key, y.SortKey, y.Key));
+                hits.Sort((x, y) => Ranks.Compare(Shape.SortsDescending, x.SortKey, x.Key, y.SortKey, y.Key));
             }
 
-            hits = hits[Math.Min(_search.Offset, hits.Count)..Math.Min(_search.Offset + _search.Limit, hits.Count)];
+            hits = hits[Math.Min(Shape.Offset, hits.Count)..Math.Min(Shape.Offset + Shape.Limit, hits.Count)];
         }
 
         Hits = hits;
@@ -62,7 +63,7 @@ public sealed class HitMerge
     private List<Hit> TakeWanted()
     {
         var heads = new PriorityQueue<Part, Hit>(
-            Comparer<Hit>.Create((x, y) => Ranks.Compare(_search.RanksDescending, x.Rank, x.Key, y.Rank, y.Key)));
+            Comparer<Hit>.Create((x, y) => Ranks.Compare(Shape.RanksDescending, x.Rank, x.Key, y.Rank, y.Key)));
         foreach (Part part in _parts.Where(static part => part.Page!.Count > 0))
         {
             (part.Hits, part.Next) = (part.Page!.ReadHits(), 0);

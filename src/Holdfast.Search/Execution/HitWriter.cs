@@ -108,9 +108,11 @@ internal sealed class HitWriter
     private FieldReader Open()
     {
         _query.Host.Meter(IndexLayout.LookupSteps);
-        return _query.Host.Open(_query.Row.Slot, _query.Row.Key) is { } stored
+        FieldReader reader = _query.Host.Open(_query.Row.Slot, _query.Row.Key) is { } stored
             ? new FieldReader(stored, _query.Host, _query.MaxBytes)
             : throw new SearchException("ERR too many keys changed during the query; retry");
+        _query.Document = _search.Definition.KeyType == KeyType.Json ? reader.Document : null;
+        return reader;
     }
 
     private void AddPayload()

@@ -6,11 +6,15 @@ internal static class MatchFinder
     // Reading rows in order is so many times faster than looking them up.
     private const int ScanAdvantage = 4;
 
+    private const int BytesPerRange = 48;
+    private const int BytesPerSeenId = 24;
+
     /// <summary>Loads each match as the query's row, and calls a function until that returns false.</summary>
     public static void Visit(QueryContext query, Clause filter, IndexTotals totals, Func<bool> onMatch)
     {
         long rows = totals.Keys + totals.InvalidKeys;
         List<PostingRange>? plan = filter.Plan(query);
+        query.PlanBytes = (plan?.Count ?? 0) * BytesPerRange;
         if (plan is null || plan.Sum(static range => range.Terms.Test is null ? range.Count : 0) * ScanAdvantage > rows)
         {
             // Rows are the first section.
@@ -56,6 +60,7 @@ internal static class MatchFinder
                     query.Host.Meter(2);
                     if (IndexLayout.IdOf(query.Tree[at]) is var id && seen?.Add(id) != false)
                     {
+                        query.PlanBytes += seen is null ? 0 : BytesPerSeenId;
                         yield return id;
                     }
                 }

@@ -18,8 +18,8 @@ public sealed class PartitionSearch
         _best = new BestHits(_query, request.Take, search.RanksDescending);
     }
 
-    /// <summary>The memory of its result so far.</summary>
-    public long Bytes => _best.Bytes + _writer.Bytes;
+    /// <summary>The memory that it holds, with its result so far but without its query.</summary>
+    public long Bytes => _query.Bytes + _best.Bytes + _writer.Bytes;
 
     /// <summary>Returns the encoded result.</summary>
     /// <exception cref="FormatException">The result exceeds a limit.</exception>

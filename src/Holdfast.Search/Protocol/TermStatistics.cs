@@ -16,6 +16,9 @@ public sealed class TermStatistics
 
     public static TermStatistics None { get; } = new([]);
 
+    /// <summary>The memory of the counts.</summary>
+    public int Bytes => _counts.Length * sizeof(long);
+
     public static TermStatistics Read(ReadOnlySpan<byte> encoded)
     {
         List<long> counts = [];

@@ -8,7 +8,9 @@ internal sealed class QueryOptions
     private const int MaxDialect = 4;
 
     private Dictionary<string, byte[]>? _parameters;
-    private long _substitutedBytes;
+
+    /// <summary>The size of the parameters at all places where the query uses them.</summary>
+    public long SubstitutedBytes { get; private set; }
 
     public int Dialect { get; private set; } = 1;
 
@@ -27,7 +29,7 @@ internal sealed class QueryOptions
     public byte[] UseParameter(string name)
     {
         byte[] value = _parameters?.GetValueOrDefault(name) ?? throw new SearchException($"No such parameter `{name}`");
-        return (_substitutedBytes += value.Length) <= SearchQuery.MaxBytes
+        return (SubstitutedBytes += value.Length) <= SearchQuery.MaxBytes
             ? value
             : throw SearchException.OverLimit("the query with its parameters", SearchQuery.MaxBytes, "bytes");
     }

@@ -26,6 +26,8 @@ internal sealed class QueryParser
 
     public List<VectorClause> Vectors => _fields.Vectors;
 
+    public int TermCount => _terms.Count;
+
     private bool IsLegacy => _options.Dialect == 1;
 
     private bool IsAtTerm => _scanner.PeekToken() is not (QueryScanner.End or ')' or '|' or '=');

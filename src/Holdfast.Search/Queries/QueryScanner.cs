@@ -7,6 +7,8 @@ internal sealed class QueryScanner(byte[] text, QueryOptions options)
 {
     public const int End = -1;
 
+    private const int MaxValues = 1024;
+
     public int Position { get; set; }
 
     /// <summary>The next byte, even if it is white space.</summary>
@@ -110,6 +112,7 @@ internal sealed class QueryScanner(byte[] text, QueryOptions options)
         List<byte[]> values = [];
         for (; !TryTake("]"u8); _ = TryTake(","u8))
         {
+            Require(values.Count < MaxValues);
             values.Add(TakeValue());
         }
 

@@ -1,5 +1,6 @@
 using System.Text;
 using Holdfast.Api;
+using Holdfast.Json;
 using Holdfast.Primitives;
 
 namespace Holdfast.Search;
@@ -15,12 +16,19 @@ public sealed class SearchQuery
 
     private const int MaxResults = 1_000_000;
     private const int MaxColumns = 1024;
+    private const int MaxPathsBytes = 256 << 10;
+
+    // The memory of the parsed parts.
+    private const int BytesPerTerm = 200;
+    private const int BytesPerArgument = 64;
+    private const int TextCopies = 4;
 
     private readonly QueryOptions _options = new();
     private readonly List<Clause> _filters = [];
     private readonly List<VectorClause> _vectors;
     private ArgumentCursor? _returned;
     private byte[]? _sortName;
+    private int _pathsBytes;
 
     /// <param name="definition">The index.</param>
     /// <param name="command">The query and its options.</param>
@@ -44,11 +52,26 @@ public sealed class SearchQuery
         {
             throw SearchException.OverLimit("a row", MaxColumns, "named fields");
         }
+
+        Bytes = (parser.TermCount * BytesPerTerm) + (command.Length * BytesPerArgument) + (_pathsBytes * DocumentPath.MemoryPerByte)
+            + (TextCopies * (text.Length + _options.SubstitutedBytes));
     }
 
     public IndexDefinition Definition { get; }
 
     public byte[][] Arguments { get; }
+
+    /// <summary>About how much memory it holds. That can be a hundred times the size of its text.</summary>
+    public long Bytes { get; }
+
+    /// <summary>All that a command needs to keep while it waits for the partitions.</summary>
+    public ResultShape Shape => new(Offset, Limit, NeighborCount, SortBy is not null, SortsDescending, RanksDescending)
+    {
+        HasContent = HasContent,
+        ShowsScores = ShowsScores,
+        ShowsPayloads = ShowsPayloads,
+        ShowsSortKeys = ShowsSortKeys,
+    };
 
     public int Offset { get; private set; }
 
@@ -147,7 +170,9 @@ public sealed class SearchQuery
 
     private List<Column> ReadColumns()
     {
-        List<Column> columns = _returned is null ? [.. DistanceNames.Select(name => Resolve(Encoding.UTF8.GetBytes(name)))] : [];
+        List<Column> columns = _returned is null
+            ? [.. DistanceNames.Take(MaxColumns + 1).Select(name => Resolve(Encoding.UTF8.GetBytes(name)))]
+            : [];
         if (_returned is null && SortBy is not null)
         {
             columns.Add(SortBy);
@@ -174,7 +199,11 @@ public sealed class SearchQuery
         string text = Encoding.UTF8.GetString(name);
         return _vectors.Find(vector => vector.DistanceName == text) is { } distance ? new(name, distance, null, null)
             : Definition.Find(text) is { } known ? new(name, null, known.Source, known)
-            : Definition.KeyType == KeyType.Hash || text is ['$', ..] ? new(name, null, FieldSource.Parse(name, Definition.KeyType), null)
+            : Definition.KeyType == KeyType.Hash || text is ['$', ..] ? new(name, null, ParseSource(name), null)
             : new(name, null, null, null);
     }
+
+    private FieldSource ParseSource(byte[] name) => Definition.KeyType == KeyType.Hash || (_pathsBytes += name.Length) <= MaxPathsBytes
+        ? FieldSource.Parse(name, Definition.KeyType)
+        : throw SearchException.OverLimit("the list of paths", MaxPathsBytes, "bytes");
 }

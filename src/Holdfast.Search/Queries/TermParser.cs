@@ -10,7 +10,9 @@ internal sealed class TermParser(QueryScanner scanner, IndexDefinition definitio
     private const int MaxPatternBytes = 1024;
     private const int MinAffixBytes = 2;
 
-    private int _terms;
+    private (IndexField[]? Of, IndexField[]? Fields) _stemmed;
+
+    public int Count { get; private set; }
 
     /// <summary>The clauses that count for scores.</summary>
     public List<WordClause> Words { get; } = [];
@@ -21,7 +23,7 @@ internal sealed class TermParser(QueryScanner scanner, IndexDefinition definitio
 
     private static byte[] AnyWord { get; } = IndexLayout.Term(Section.Word, 0, default);
 
-    public void CountTerm() => _terms = _terms < MaxTerms ? _terms + 1 : throw SearchException.OverLimit("the query", MaxTerms, "terms");
+    public void CountTerm() => Count = Count < MaxTerms ? Count + 1 : throw SearchException.OverLimit("the query", MaxTerms, "terms");
 
     public Clause? ParseText(IndexField[]? fields)
     {
@@ -155,8 +157,7 @@ internal sealed class TermParser(QueryScanner scanner, IndexDefinition definitio
     private Clause Stemmed(byte[] word, IndexField[]? fields)
     {
         List<Clause> forms = [Word(Section.Word, word, fields)];
-        IndexField[] stemmed = Array.FindAll(
-            fields ?? definition.Fields, static field => field.Type == FieldType.Text && !field.Has(FieldOptions.NoStem));
+        IndexField[] stemmed = StemmedAmong(fields ?? definition.Fields);
         if (options.IsVerbatim || stemmed is [])
         {
             return forms[0];
@@ -171,6 +172,17 @@ internal sealed class TermParser(QueryScanner scanner, IndexDefinition definitio
         }
 
         return new OrClause(forms);
+    }
+
+    // Consecutive words share the array.
+    private IndexField[] StemmedAmong(IndexField[] fields)
+    {
+        if (_stemmed.Of != fields)
+        {
+            _stemmed = (fields, Array.FindAll(fields, static field => field.Type == FieldType.Text && !field.Has(FieldOptions.NoStem)));
+        }
+
+        return _stemmed.Fields!;
     }
 
     private OrClause Empty(IndexField[]? fields)

@@ -33,6 +33,9 @@ public sealed class IndexCatalog
     private const int MaxIndexes = 256;
     private const int MaxBytes = 512 << 10;
 
+    // A parsed catalog can take many times its size, so all partitions of a process share one.
+    private static readonly WeakReference<IndexCatalog?> LastRead = new(null);
+
     private IndexCatalog(List<CatalogEntry> entries, byte[] encoded)
     {
         (Entries, Encoded, Id) = (entries, encoded, 0xCBF29CE484222325);
@@ -54,6 +57,11 @@ public sealed class IndexCatalog
     /// <summary>Null if the encoding is malformed or exceeds a limit.</summary>
     public static IndexCatalog? Read(ReadOnlySpan<byte> encoded)
     {
+        if (LastRead.TryGetTarget(out IndexCatalog? catalog) && encoded.SequenceEqual(catalog.Encoded))
+        {
+            return catalog;
+        }
+
         List<CatalogEntry> entries = [];
         var reader = new ByteReader(encoded);
         while (!reader.IsAtEnd && !reader.Failed && encoded.Length <= MaxBytes && entries.Count < MaxIndexes)
@@ -62,7 +70,9 @@ public sealed class IndexCatalog
                 new(ByteBuffer.ReadCounted(ref reader).ToArray(), ByteBuffer.ReadList(ref reader), ByteBuffer.ReadList(ref reader)));
         }
 
-        return reader.Failed || !reader.IsAtEnd ? null : encoded.IsEmpty ? Empty : new(entries, encoded.ToArray());
+        catalog = reader.Failed || !reader.IsAtEnd ? null : encoded.IsEmpty ? Empty : new(entries, encoded.ToArray());
+        LastRead.SetTarget(catalog);
+        return catalog;
     }
 
     /// <exception cref="SearchException">The entries exceed a limit.</exception>

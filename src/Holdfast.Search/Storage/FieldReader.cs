@@ -3,7 +3,7 @@ using Holdfast.Json;
 namespace Holdfast.Search;
 
 /// <summary>Reads the fields of one hash or document.</summary>
-internal struct FieldReader(IStoredValue stored, IIndexHost host, long maxBytes = FieldReader.MaxCopiedBytes)
+internal struct FieldReader(IStoredValue stored, IIndexHost host, long maxBytes)
 {
     // Paths such as $..* copy each value once for every level.
     private const int MaxCopiedBytes = 256 << 20;
@@ -15,7 +15,8 @@ internal struct FieldReader(IStoredValue stored, IIndexHost host, long maxBytes 
     /// <summary>Whether the last <see cref="TryReadFirst"/> has found a null.</summary>
     public bool WasNull { get; private set; }
 
-    public DocumentReader Document => _document ??= new DocumentReader(stored, new Budget(MaxCopiedBytes, maxBytes, host.Meter));
+    public DocumentReader Document =>
+        _document ??= new DocumentReader(stored, new Budget(MaxCopiedBytes, Math.Min(MaxCopiedBytes, maxBytes), host.Meter));
 
     /// <summary>A hash's field, or the first match of a path as plain text. False if it is absent or null.</summary>
     public bool TryReadFirst(FieldSource source, out ReadOnlySpan<byte> value)

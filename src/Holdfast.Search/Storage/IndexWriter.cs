@@ -4,12 +4,13 @@ namespace Holdfast.Search;
 public readonly record struct IndexTotals(long Keys, long InvalidKeys, long TextLength);
 
 /// <summary>Keeps one partition's part of an index equal to its keys, one key at a time.</summary>
-public sealed class IndexWriter(IndexDefinition definition, IItemTree tree, IIndexHost host)
+/// <remarks>A key that needs more than <c>maxKeyBytes</c> of working memory is left out, like one with an invalid value.</remarks>
+public sealed class IndexWriter(IndexDefinition definition, IItemTree tree, IIndexHost host, long maxKeyBytes)
 {
-    private readonly KeyAnalyzer _analyzer = new(definition, host);
-    private readonly IndexRow _old = new();
-    private readonly IndexRow _new = new();
-    private readonly ByteBuffer _item = new();
+    private KeyAnalyzer? _analyzer;
+    private IndexRow _old = new();
+    private IndexRow _new = new();
+    private ByteBuffer _item = new();
     private (string Message, byte[] Key) _lastError = ("", []);
     private long _id;
 
@@ -47,7 +48,10 @@ public sealed class IndexWriter(IndexDefinition definition, IItemTree tree, IInd
     /// <param name="stored">The key's value, or null if it is absent.</param>
     public long Read(ushort slot, ReadOnlySpan<byte> key, uint hash, IStoredValue? stored)
     {
-        _old.Load(FindRow(key, hash));
+        ReadOnlySpan<byte> row = FindRow(key, hash);
+        host.Meter(row.Length / IndexLayout.BytesPerStep);
+        _old.Load(row);
+        _analyzer ??= new(definition, host, maxKeyBytes);
         if (_analyzer.Analyze(_id, slot, key, stored) is { } error)
         {
             _lastError = (error, key.ToArray());
@@ -68,7 +72,7 @@ public sealed class IndexWriter(IndexDefinition definition, IItemTree tree, IInd
             Count(_new, 1);
         }
 
-        foreach ((IndexField field, ByteBuffer vectors) in _analyzer.Vectors)
+        foreach ((IndexField field, ByteBuffer vectors) in _analyzer!.Vectors)
         {
             StoreNamed(Section.Vector, field.Number, vectors.Written);
         }
@@ -77,6 +81,15 @@ public sealed class IndexWriter(IndexDefinition definition, IItemTree tree, IInd
         _analyzer.Clear();
         _old.Load(default);
         _new.Load(default);
+    }
+
+    /// <summary>Frees its buffers between two keys. Thousands of idle writers would otherwise fill a small node.</summary>
+    public void Trim()
+    {
+        if (_analyzer is not null)
+        {
+            (_analyzer, _old, _new, _item) = (null, new(), new(), new());
+        }
     }
 
     // Also sets the ID: the row's, or else the first free one for the hash.

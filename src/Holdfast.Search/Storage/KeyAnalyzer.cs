@@ -5,14 +5,14 @@ using Holdfast.Json;
 namespace Holdfast.Search;
 
 /// <summary>Turns a hash or document into the row and the vectors that an index stores for it.</summary>
-internal sealed class KeyAnalyzer(IndexDefinition definition, IIndexHost host)
+internal sealed class KeyAnalyzer(IndexDefinition definition, IIndexHost host, long maxBytes)
 {
     // Keeps phrases from matching across two values of a field. As in Redis, they do match across fields.
     private const int PositionGap = 100;
     private const int MinStemmedBytes = 4;
     private const int NumberSteps = 6;
 
-    private readonly TermList _terms = new(host);
+    private readonly TermList _terms = new(host, maxBytes);
     private readonly ByteBuffer _word = new();
     private readonly ByteBuffer _row = new();
     private int _position;
@@ -38,7 +38,7 @@ internal sealed class KeyAnalyzer(IndexDefinition definition, IIndexHost host)
         (string? error, double score) = (null, 0);
         try
         {
-            score = AddFields(new FieldReader(stored, host));
+            score = AddFields(new FieldReader(stored, host, maxBytes));
         }
         catch (FormatException invalid)
         {
@@ -165,6 +165,7 @@ internal sealed class KeyAnalyzer(IndexDefinition definition, IIndexHost host)
     private void AddValue(IndexField field, ReadOnlySpan<byte> value)
     {
         host.Meter(1 + (value.Length / IndexLayout.BytesPerStep));
+        _terms.RequireRoom(value.Length);
         Span<byte> term = stackalloc byte[Location.Size];
         switch (field.Type)
         {
@@ -188,6 +189,7 @@ internal sealed class KeyAnalyzer(IndexDefinition definition, IIndexHost host)
                 _terms.Add(Section.Value, field.Number, location.Write(term));
                 break;
             case FieldType.Vector when value.Length == field.Vector!.Bytes:
+                _terms.Count(value.Length);
                 Vectors[field].Add(value);
                 field.Vector.Prepare(Vectors[field].Written[^value.Length..]);
                 break;

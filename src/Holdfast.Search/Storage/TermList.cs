@@ -7,19 +7,43 @@ internal sealed class TermList : IComparer<TermList.Occurrence>
     private const int KeptTerms = 1024;
     private const int TermSteps = 10;
 
+    // The memory of a term: its place in the queue, and its copies on the way to the tree.
+    private const int BytesPerTerm = 24;
+    private const int Copies = 4;
+
     private readonly ByteBuffer _bytes = new();
     private readonly ByteBuffer _occurrences = new();
     private readonly IIndexHost _host;
 
     // Unlike a sort, a heap can be suspended between its steps.
     private readonly PriorityQueue<byte, Occurrence> _queue;
+    private readonly long _maxBytes;
+    private long _countedBytes;
 
-    public TermList(IIndexHost host) => (_host, _queue) = (host, new(this));
+    public TermList(IIndexHost host, long maxBytes) => (_host, _maxBytes, _queue) = (host, maxBytes, new(this));
+
+    /// <summary>Fails the key unless a further value of this size fits.</summary>
+    public void RequireRoom(int valueBytes)
+    {
+        if (_countedBytes + ((long)Copies * valueBytes) > _maxBytes)
+        {
+            throw new SearchException(
+                $"Indexing the key needs more than {_maxBytes} bytes; give the node more memory, or raise --max-buffer-memory");
+        }
+    }
+
+    /// <summary>Counts the memory of a term or a vector.</summary>
+    public void Count(int valueBytes)
+    {
+        RequireRoom(valueBytes);
+        _countedBytes += BytesPerTerm + ((long)Copies * valueBytes);
+    }
 
     /// <summary>Adds a term. Only words and stems have a position, which starts at 1.</summary>
     public void Add(Section section, byte field, ReadOnlySpan<byte> bytes, int position = 0)
     {
         _host.Meter(TermSteps + (bytes.Length / 8));
+        Count(bytes.Length);
         int start = _queue.Count < MaxTerms ? _bytes.Length : throw new SearchException($"The key has more than {MaxTerms} terms");
         Span<byte> term = _bytes.Extend(IndexLayout.TermHeadBytes + bytes.Length);
         (term[0], term[1]) = ((byte)section, position == 0 ? field : (byte)0);
@@ -51,6 +75,7 @@ internal sealed class TermList : IComparer<TermList.Occurrence>
 
     public void Clear()
     {
+        _countedBytes = 0;
         _bytes.Clear();
         _occurrences.Clear();
         _queue.Clear();

@@ -14,9 +14,9 @@ internal sealed class IndexedPartitions : IDisposable
     private readonly KeyspaceArena _arena = new();
     private readonly KeyspaceOptions _options;
 
-    public IndexedPartitions(string definition, int partitions = 1, int sliceSteps = KeyspaceOptions.DefaultSliceSteps)
+    public IndexedPartitions(string definition, int partitions = 1, int sliceSteps = KeyspaceOptions.DefaultSliceSteps, int resultLimit = 0)
     {
-        _options = Collect.Options with { SliceSteps = sliceSteps };
+        _options = Collect.Options with { SliceSteps = sliceSteps, ReadResultLimit = resultLimit };
         States = [.. Enumerable.Range(0, partitions).Select(_ => new KeyspaceState(_arena, _options))];
         Catalog = IndexCatalog.Of([new CatalogEntry(Bytes("index"), Bytes(definition.Split(' ')), [])]);
         ApplyToAll(Command.Level(FeatureLevels.Newest));

@@ -31,6 +31,9 @@ internal sealed class EarlyRuns(PartitionReplica replica)
     public bool NeedsSlices =>
         _runs.Count > 0 && Current is { } run && IsLeading && (run.After is not { } after || replica.StateIndex >= after);
 
+    /// <summary>The working memory of the run that gets the next slice.</summary>
+    public long WorkingBytes => NeedsSlices ? Current!.Calls?.WorkingBytes ?? 0 : 0;
+
     public bool IsEmpty => _runs.Count == 0;
 
     // A committed transaction goes first, because its keys are locked even for reads.
@@ -160,7 +163,7 @@ internal sealed class EarlyRuns(PartitionReplica replica)
             groups.MarkDirty(replica);
         }
 
-        if (replica.StateIndex < run.After.Value)
+        if (replica.StateIndex < run.After.Value || !replica.LongWork.Scheduler.MayGrow(WorkingBytes))
         {
             return false;
         }

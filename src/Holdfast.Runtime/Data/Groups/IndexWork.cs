@@ -78,7 +78,7 @@ internal sealed class IndexWork(PartitionReplica replica)
 
     public void RunSlice(long nowMicros)
     {
-        int[] running = [.. Enumerable.Range(0, _searches.Count).Where(at => !_searches[at].Search.WaitsForBuild).Take(MaxRunningSearches)];
+        int[] running = [.. Enumerable.Range(0, _searches.Count).Where(at => _searches[at].Search.CanRun).Take(MaxRunningSearches)];
         _turn = (_turn + 1) % (running.Length + (_isUpdating || running is [] ? 1 : 0));
         if (_searches.Count > 0 && _searches[0].DeadlineMicros <= nowMicros)
         {

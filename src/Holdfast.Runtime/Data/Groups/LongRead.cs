@@ -31,6 +31,9 @@ internal sealed class LongRead
     /// <summary>A search isn't counted for its session, where it would hold up all other reads that a node forwards.</summary>
     public SearchRead? Search => _rest as SearchRead;
 
+    /// <inheritdoc cref="ISlicedRead.WorkingBytes"/>
+    public long WorkingBytes => _rest.WorkingBytes;
+
     /// <summary>Runs a slice; true once the read has ended. It ends early if its client has left.</summary>
     /// <param name="messages">The partition's barrier, if it has one.</param>
     public bool Step(MessageBarrier? messages)

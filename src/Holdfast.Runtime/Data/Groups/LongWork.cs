@@ -43,6 +43,10 @@ internal sealed class LongWork(PartitionReplica replica)
     /// <summary>Whether its next slice would only build an index.</summary>
     public bool OnlyBuilds => !replica.IsGone && Indexes.OnlyBuilds && !HasCommands;
 
+    /// <summary>The working memory of each call that gets slices now.</summary>
+    public IEnumerable<long> WorkingBytes => _reads.Take(MaxRunningReads).Select(static read => read.WorkingBytes)
+        .Append(_isWriting ? replica.Machine.State.Lookahead.WorkingBytes : Large.NeedsSlices ? 0 : Early.WorkingBytes);
+
     private bool HasCommands => _isWriting || _reads.Count > 0 || Early.NeedsSlices || Large.NeedsSlices;
 
     /// <summary>
@@ -161,7 +165,8 @@ internal sealed class LongWork(PartitionReplica replica)
         bool isTurnOfWrites = _reads.Count == 0 || _slices % 2 == 0;
         if (isTurnOfWrites && _isWriting)
         {
-            _isWriting = !replica.Machine.State.Lookahead.Step();
+            CommandLookahead write = replica.Machine.State.Lookahead;
+            _isWriting = !(Scheduler.MayGrow(write.WorkingBytes) && write.Step());
         }
         else if (isTurnOfWrites && Large.NeedsSlices)
         {
@@ -179,7 +184,8 @@ internal sealed class LongWork(PartitionReplica replica)
                 return replica;
             }
         }
-        else if (_slices / 2 % _reads.Count is var index && _reads[index].Step(replica.Messages))
+        else if (_slices / 2 % _reads.Count is var index && Scheduler.MayGrow(_reads[index].WorkingBytes)
+            && _reads[index].Step(replica.Messages))
         {
             _reads.RemoveAt(index);
         }

@@ -17,6 +17,9 @@ internal sealed class LongWorkScheduler
     /// <summary>See <see cref="EngineOptions.SliceSteps"/>.</summary>
     public int SliceSteps { get; set; } = int.MaxValue;
 
+    /// <summary>The working memory of all long calls above which they take turns to finish.</summary>
+    public long MaxWorkingBytes { get; set; } = long.MaxValue;
+
     /// <summary>Keeps requests from timing out while long work advances.</summary>
     public WorkProgress Progress { get; } = new();
 
@@ -36,6 +39,21 @@ internal sealed class LongWorkScheduler
 
     /// <summary>Counts the steps of an entry that was applied, or of a write that was tried.</summary>
     public void Count(long steps) => _steps += steps;
+
+    /// <summary>
+    /// Whether a long call with so much working memory may run a slice. While memory is short, only the largest may. Like a client that
+    /// overdraws a share of the budget, it can always finish, and then frees the most.
+    /// </summary>
+    public bool MayGrow(long workingBytes)
+    {
+        (long total, long largest) = (0, 0);
+        foreach (long bytes in _busy.Where(static work => work.NeedsSlices).SelectMany(static work => work.WorkingBytes))
+        {
+            (total, largest) = (total + bytes, Math.Max(largest, bytes));
+        }
+
+        return total <= MaxWorkingBytes || workingBytes >= largest;
+    }
 
     /// <summary>A partition has work for later turns.</summary>
     public void Add(LongWork work)

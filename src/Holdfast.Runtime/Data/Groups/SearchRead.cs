@@ -24,6 +24,9 @@ internal sealed class SearchRead : ISlicedRead
     /// <inheritdoc cref="IndexRead.WaitsForBuild"/>
     public bool WaitsForBuild => _read is { WaitsForBuild: true };
 
+    /// <summary>Whether it waits neither for a build nor for memory.</summary>
+    public bool CanRun => _read is not ({ WaitsForBuild: true } or { WaitsForMemory: true });
+
     /// <summary>Runs the first slice. If that is not enough, <paramref name="rest"/> completes the reply.</summary>
     public static void Begin(PartitionMachine machine, scoped ReadOnlySpan<byte> request, ref Reply reply, out ISlicedRead? rest)
     {

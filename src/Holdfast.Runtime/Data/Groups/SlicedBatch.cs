@@ -40,6 +40,9 @@ internal sealed class SlicedBatch : ISlicedRead
     }
 
     /// <inheritdoc/>
+    public long WorkingBytes => _items.Capacity + _queries.Peek().Call.WorkingBytes;
+
+    /// <inheritdoc/>
     public bool Step(ref Reply reply)
     {
         (int index, LongCall call, byte[] body) = _queries.Peek();

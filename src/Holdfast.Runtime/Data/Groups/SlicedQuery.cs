@@ -8,6 +8,9 @@ namespace Holdfast.Runtime.Data.Groups;
 internal sealed class SlicedQuery(LongCall call) : ISlicedRead
 {
     /// <inheritdoc/>
+    public long WorkingBytes => call.WorkingBytes;
+
+    /// <inheritdoc/>
     public bool Step(ref Reply reply)
     {
         if (!call.Step())

@@ -1,0 +1,94 @@
+using Holdfast.Api;
+using Holdfast.Search;
+using static Holdfast.Keyspace.Tests.Indexes.IndexedPartitions;
+
+namespace Holdfast.Keyspace.Tests.Indexes;
+
+/// <summary>Indexes on a node with the smallest working memory, 8 MiB.</summary>
+public sealed class IndexMemoryTests
+{
+    private const int ResultLimit = 1 << 20;
+
+    [Theory]
+    [InlineData("TEXT", "ab ", 400_000)]
+    [InlineData("TAG", "x", 3_000_000)]
+    public void A_hash_that_needs_too_much_memory_is_an_indexing_failure(string type, string part, int count)
+    {
+        using var keyspace = new IndexedPartitions($"SCHEMA f {type}", resultLimit: ResultLimit);
+        keyspace.ApplyToAll(Call(Function.HSet, "small", "f", "hello"));
+        keyspace.ApplyToAll(Call(Function.HSet, "large", "f", string.Concat(Enumerable.Repeat(part, count))));
+
+        AssertOnlyLargeKeyFails(keyspace, "--max-buffer-memory");
+        keyspace.ApplyToAll(Call(Function.HSet, "large", "f", "shorter"));
+        Assert.Equal(2, keyspace.Search(["*"]).Total);
+    }
+
+    [Fact]
+    public void A_document_with_too_many_values_is_an_indexing_failure()
+    {
+        using var keyspace = new IndexedPartitions("ON JSON SCHEMA $[*][*] AS n NUMERIC", resultLimit: ResultLimit);
+        string row = $"[{string.Join(',', Enumerable.Repeat(1, 30_000))}]";
+        keyspace.ApplyToAll(Call(Function.JsonSet, "small", "$", "[[1]]"));
+        keyspace.ApplyToAll(Call(Function.JsonSet, "large", "$", $"[{string.Join(',', Enumerable.Repeat(row, 10))}]"));
+
+        AssertOnlyLargeKeyFails(keyspace, "memory");
+    }
+
+    [Fact]
+    public void An_index_with_too_many_waiting_keys_is_built_again()
+    {
+        using var keyspace = new IndexedPartitions("SCHEMA f TAG", sliceSteps: 4, resultLimit: ResultLimit);
+        Assert.Equal(0, keyspace.Search(["*"]).Total);
+        for (int i = 0; i < 400; i++)
+        {
+            keyspace.ApplyToAll(Call(Function.HSet, $"{i}{new string('k', 40_000)}", "f", "x"));
+            Assert.InRange(keyspace.States[0].Indexes.Resources.BacklogBytes, 0, 8 << 20);
+        }
+
+        Assert.True(keyspace.States[0].Indexes.IsBuilding);
+        Assert.Equal(400, keyspace.Search(["@f:{x}", "LIMIT", "0", "0"]).Total);
+        Assert.Equal(0, keyspace.States[0].Indexes.Resources.BacklogBytes);
+    }
+
+    [Fact]
+    public void A_long_query_waits_while_others_hold_the_memory()
+    {
+        using var keyspace = new IndexedPartitions("SCHEMA f TEXT", sliceSteps: 4_000);
+        keyspace.ApplyToAll(Call(Function.HSet, "k", "f", "w7"));
+        IndexRequest request = keyspace.Request(string.Join('|', Enumerable.Range(0, 6_000).Select(static i => $"w{i}")));
+        using var second = new IndexRead(keyspace.States[0], request with { Take = 1 }, maxBytes: 1 << 20);
+        using (var first = new IndexRead(keyspace.States[0], request, maxBytes: 1 << 20))
+        {
+            Assert.All(Enumerable.Range(0, 5), _ => Assert.False(first.Step() || second.Step()));
+            Assert.Equal((false, true), (first.WaitsForMemory, second.WaitsForMemory));
+        }
+
+        Assert.Contains(Enumerable.Range(0, 10_000), _ => second.Step());
+        Assert.Equal(1, new HitPage([.. second.Result!.Value]).Total);
+    }
+
+    [Fact]
+    public void A_query_does_not_hold_up_writes_until_a_costly_key_is_indexed()
+    {
+        using var keyspace = new IndexedPartitions("SCHEMA f TEXT", sliceSteps: 400);
+        Assert.Equal(0, keyspace.Search(["*"]).Total);
+        keyspace.ApplyToAll(Call(Function.HSet, "costly", "f", string.Concat(Enumerable.Repeat("ab ", 50_000))));
+        using var read = new IndexRead(keyspace.States[0], keyspace.Request("*"), maxBytes: 1 << 20);
+        while (!read.IsStarved)
+        {
+            keyspace.ApplyToAll(Call(Function.HDel, "other", "f"));
+            keyspace.ApplyToAll(Call(Function.HSet, "other", "f", "x"));
+            Assert.False(read.Step());
+        }
+
+        Assert.Contains(Enumerable.Range(0, 1_000), _ => !read.Step() && !read.IsStarved);
+    }
+
+    private static void AssertOnlyLargeKeyFails(IndexedPartitions keyspace, string reason)
+    {
+        Assert.Equal("1\nsmall", Show(keyspace.Search(["*", "NOCONTENT"])));
+        var status = IndexStatus.Read(keyspace.Read(0, keyspace.Request() with { Result = IndexResult.Status }));
+        Assert.Equal((1, "large", ""), (status.InvalidKeys, Text(status.LastErrorKey), status.Failure));
+        Assert.Contains(reason, status.LastError, StringComparison.Ordinal);
+    }
+}
