@@ -109,7 +109,7 @@ public sealed class IndexRead(KeyspaceState keyspace, IndexRequest request, long
 
         _isLong = !host.TryRun(static search => search.Run(), search, out ArraySegment<byte> result);
         _parsedBytes = query.Bytes;
-        _indexes.Steps += host.Steps;
+        _indexes.Steps += host.Steps + (_parsedBytes / WorkMeter.BytesPerStep);
         Result = _isLong ? default(ArraySegment<byte>?) : result;
         return !_isLong;
     }

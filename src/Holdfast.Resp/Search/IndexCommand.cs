@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Runtime.InteropServices;
 using Holdfast.Api;
 using Holdfast.Buffers;
 using Holdfast.Resp.Pending;
@@ -282,7 +283,11 @@ internal abstract class IndexCommand : GatheredReply
         }
         catch (SearchException refusal)
         {
+            // Its results go now, so that other queries can finish. Otherwise a burst would fail them all.
             Fail(refusal.Message);
+            _steps.Clear();
+            CollectionsMarshal.AsSpan(_handlers).Fill(static _ => { });
+            _memory?.Dispose();
         }
     }
 
