@@ -1,14 +1,19 @@
+using System.Buffers;
 using System.Runtime.CompilerServices;
 using Holdfast.Primitives;
 
 namespace Holdfast.Resp.Pending;
 
-/// <summary>The pending commands in their order, each with a number that grows by one: a ring that is only allocated to grow.</summary>
+/// <summary>The pending commands in their order, each with a number that grows by one. A pipeline borrows a larger ring.</summary>
 internal sealed class PendingQueue
 {
-    private PendingCommand[] _items = new PendingCommand[8];
+    private readonly PendingCommand[] _own = new PendingCommand[4];
+    private PendingCommand[] _items;
+    private int _lastBorrowedLength;
     private ulong _head;
     private ulong _tail;
+
+    public PendingQueue() => _items = _own;
 
     /// <summary>How many commands are pending.</summary>
     public int Count => (int)(_tail - _head);
@@ -50,14 +55,36 @@ internal sealed class PendingQueue
         _head++;
     }
 
+    /// <summary>Returns the borrowed ring if no command is pending, so that an idle connection stays small.</summary>
+    public void Trim()
+    {
+        if (Count == 0 && _items != _own)
+        {
+            _lastBorrowedLength = _items.Length;
+            Replace(_own);
+        }
+    }
+
     private void Grow()
     {
-        PendingCommand[] larger = new PendingCommand[_items.Length * 2];
+        // The next pipeline is probably about as long as the last one. The pool's lengths are powers of two.
+        PendingCommand[] larger = ArrayPool<PendingCommand>.Shared.Rent(Math.Max(_items.Length * 2, _lastBorrowedLength / 2));
         for (ulong number = _head; number != _tail; number++)
         {
             larger[number & (ulong)(larger.Length - 1)] = _items[number & (ulong)(_items.Length - 1)];
         }
 
-        _items = larger;
+        Array.Clear(_items);
+        Replace(larger);
+    }
+
+    private void Replace(PendingCommand[] items)
+    {
+        if (_items != _own)
+        {
+            ArrayPool<PendingCommand>.Shared.Return(_items);
+        }
+
+        _items = items;
     }
 }

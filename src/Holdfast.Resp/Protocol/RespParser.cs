@@ -23,7 +23,7 @@ internal sealed class RespParser
     public const int MaxSkippedBytes = 512 * 1024 * 1024;
 
     // Beyond these lengths, buffers are not kept from one command to the next.
-    private const int KeptArguments = 1024;
+    private const int KeptArguments = 256;
     private const byte CarriageReturn = (byte)'\r';
 
     private ArgumentRange[] _arguments = new ArgumentRange[8];

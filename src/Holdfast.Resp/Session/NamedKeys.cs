@@ -9,7 +9,8 @@ namespace Holdfast.Resp;
 /// <summary>A command whose keys have their whole names, with that of their database: what carries it out knows nothing of databases.</summary>
 internal sealed class NamedKeys(SessionContext context)
 {
-    private const int KeptBytes = 64 * 1024;
+    private const int KeptBytes = 1024;
+    private const int KeptArguments = 128;
 
     private byte[] _bytes = [];
     private ArgumentRange[] _arguments = [];
@@ -87,6 +88,8 @@ internal sealed class NamedKeys(SessionContext context)
             BufferPool.Return(_bytes);
             _bytes = [];
         }
+
+        _arguments = _arguments.Length > KeptArguments ? [] : _arguments;
     }
 
     // Redis marks the keys that a command may add data to. A script must see its keys as they were given.

@@ -16,6 +16,9 @@ internal sealed class PipelinePacker
     /// <summary>After a refused pack, so many further runs are sent alone. The next pack would probably be refused too.</summary>
     private const int PauseAfterRefusal = 64;
 
+    /// <summary>An idle connection keeps room for no more requests than this.</summary>
+    private const int KeptRequests = 32;
+
     private readonly List<Held> _held = [];
     private readonly HashSet<ulong> _inFlight = [];
 
@@ -38,6 +41,12 @@ internal sealed class PipelinePacker
     /// <summary>Writes the requests that can be sent now.</summary>
     public void WriteNext(IBufferWriter<byte> output)
     {
+        if (!IsActive && _held.Capacity > KeptRequests)
+        {
+            _held.TrimExcess();
+            _inFlight.TrimExcess();
+        }
+
         if (_inFlight.Count > 0 || _held.Count == 0 || IsPaused)
         {
             return;

@@ -283,6 +283,7 @@ internal sealed class ReplyQueue(SessionContext context)
         if (_pending.Count == 0)
         {
             _held.Trim();
+            _pending.Trim();
             return false;
         }
 

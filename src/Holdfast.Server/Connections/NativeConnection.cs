@@ -18,6 +18,9 @@ internal sealed class NativeConnection(ClientLoop loop, AccessControl access, De
 
     private const int IdOffset = 8;
 
+    /// <summary>An idle connection keeps room for no more writes than this.</summary>
+    private const int KeptWrites = 256;
+
     /// <summary>A client that was active within this time may have another request on its way.</summary>
     private const long BusyMicros = 1_000_000;
 
@@ -204,6 +207,11 @@ internal sealed class NativeConnection(ClientLoop loop, AccessControl access, De
             end += consumed;
             _samples?.Complete(reply, _replyMicros);
             _pendingBytes -= _pendingBytes > 0 && _writeBytes.Remove(reply.Id, out int bytes) ? bytes : 0;
+            if (_writeBytes is { Count: 0, Capacity: > KeptWrites })
+            {
+                _writeBytes.TrimExcess();
+            }
+
             if (letsAll && reply.Fault != FaultCode.WrongType)
             {
                 _unanswered--;

@@ -233,7 +233,7 @@ internal sealed class EngineSession(IRequestRouter router, IReplySink sink, bool
     {
         if (IsCounted)
         {
-            (_open ??= new()).Add(request.Id, request.Operation, nowMicros);
+            (_open ??= new(Buffers.SpareTables)).Add(request.Id, request.Operation, nowMicros);
         }
         else if (isForwarder)
         {
@@ -407,12 +407,13 @@ internal sealed class EngineSession(IRequestRouter router, IReplySink sink, bool
         budget -= delivered.Written.Length;
         Deliver(delivered.Written);
         delivered.Clear();
-        _slow?.Clear();
+        _slow = null;
         _spare = delivered;
         return true;
     }
 
-    private static PooledBuffer NewPiece() => new(leastBytes: 256, keptBytes: 64 * 1024);
+    // Every connection has a session, so an idle one must keep little.
+    private static PooledBuffer NewPiece() => new(leastBytes: 256, keptBytes: 512);
 
     private PooledBuffer RoomFor(int size)
     {

@@ -3,12 +3,13 @@ using Holdfast.Api;
 namespace Holdfast.Runtime.Data.Requests;
 
 /// <summary>What a session was asked and has not answered yet, so that it can be counted once it is.</summary>
-internal sealed class OpenRequests
+/// <param name="spare">Lends it a table while several requests are open, so that an idle session keeps none.</param>
+internal sealed class OpenRequests(Stack<Dictionary<OpenRequests.Number, OpenRequest>> spare)
 {
-    /// <summary>A session that once had more open at a time doesn't keep the room for them.</summary>
-    private const int MostKept = 16 * 1024;
+    private const int MaxSpareCapacity = 2 * 1024;
+    private const int MaxSpareTables = 64;
 
-    private Dictionary<Number, OpenRequest> _open = [];
+    private Dictionary<Number, OpenRequest>? _open;
 
     // Most clients have one request open at a time, which then needs no dictionary.
     private ulong? _firstId;
@@ -23,12 +24,13 @@ internal sealed class OpenRequests
         }
         else
         {
+            _open ??= spare.TryPop(out Dictionary<Number, OpenRequest>? table) ? table : [];
             _open[new Number(id)] = new OpenRequest(operation, nowMicros);
         }
     }
 
     /// <summary>Whether a request has come and is not answered.</summary>
-    public bool Contains(ulong id) => _firstId == id || _open.ContainsKey(new Number(id));
+    public bool Contains(ulong id) => _firstId == id || _open?.ContainsKey(new Number(id)) == true;
 
     /// <summary>A request is carried out over several partitions from now on.</summary>
     public void BeginSteps(ulong id, long nowMicros)
@@ -37,7 +39,7 @@ internal sealed class OpenRequests
         {
             _first = _first with { StepsMicros = nowMicros };
         }
-        else if (_open.TryGetValue(new Number(id), out OpenRequest request))
+        else if (_open is not null && _open.TryGetValue(new Number(id), out OpenRequest request))
         {
             _open[new Number(id)] = request with { StepsMicros = nowMicros };
         }
@@ -52,17 +54,23 @@ internal sealed class OpenRequests
             return true;
         }
 
-        bool isKnown = _open.Remove(new Number(id), out request);
-        if (_open is { Count: 0, Capacity: > MostKept })
+        request = default;
+        bool isKnown = _open is not null && _open.Remove(new Number(id), out request);
+        if (_open is { Count: 0 })
         {
-            _open = [];
+            if (_open.Capacity <= MaxSpareCapacity && spare.Count < MaxSpareTables)
+            {
+                spare.Push(_open);
+            }
+
+            _open = null;
         }
 
         return isKnown;
     }
 
     /// <summary>Clients choose the ids: who wants to slow a node down must not know which of them fall together.</summary>
-    private readonly record struct Number(ulong Id)
+    internal readonly record struct Number(ulong Id)
     {
         public override int GetHashCode() => HashCode.Combine(Id);
     }

@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
 using Holdfast.Api;
 using Holdfast.Buffers;
 using Holdfast.Runtime.Data.Routing;
@@ -18,7 +19,8 @@ internal sealed class ReadJournal : IDisposable
     private const int OperationOffset = 5;
     private const int IdOffset = 8;
 
-    private readonly List<ulong> _replied = [];
+    // The ids of the reads that have their replies.
+    private readonly PooledBuffer _replied = NewBuffer();
     private PooledBuffer _reads = NewBuffer();
     private int _open;
 
@@ -30,14 +32,14 @@ internal sealed class ReadJournal : IDisposable
         {
             end = at + LengthOf(requests[at..]);
             var operation = (Operation)requests[at + OperationOffset];
-            if (operation is Operation.Get or Operation.Measure or Operation.Deadline or Operation.Query)
+            if (operation is Operation.Get or Operation.Measure or Operation.Deadline or Operation.Query
+                || (operation is Operation.List or Operation.Scan && IsRepeatable(requests[at..end])))
             {
                 continue;
             }
 
             Clear();
-            bool mayOnlyRead = operation is Operation.Batch or Operation.List or Operation.Scan;
-            first = mayOnlyRead && IsRepeatableAlone(requests[at..end]) ? at : end;
+            first = operation == Operation.Batch && IsRepeatable(requests[at..end]) ? at : end;
         }
 
         int length = requests.Length - first;
@@ -56,7 +58,7 @@ internal sealed class ReadJournal : IDisposable
         {
             if (hasReads)
             {
-                _replied.Add(BinaryPrimitives.ReadUInt64LittleEndian(replies[IdOffset..]));
+                AddReplied(BinaryPrimitives.ReadUInt64LittleEndian(replies[IdOffset..]));
             }
         }
 
@@ -76,7 +78,8 @@ internal sealed class ReadJournal : IDisposable
     /// <summary>The reads in the order of their submission.</summary>
     public List<JournaledRead> Index()
     {
-        Dictionary<ulong, int> replies = _replied.CountBy(static id => id).ToDictionary();
+        ulong[] replied = [.. MemoryMarshal.Cast<byte, ulong>(_replied.Written)];
+        Dictionary<ulong, int> replies = replied.CountBy(static id => id).ToDictionary();
         List<JournaledRead> reads = [];
         ReadOnlySpan<byte> all = _reads.Written;
         for (int at = 0; at < all.Length; at += reads[^1].Length)
@@ -107,11 +110,11 @@ internal sealed class ReadJournal : IDisposable
     /// <summary>The length of an encoded request or reply.</summary>
     public static int LengthOf(ReadOnlySpan<byte> message) => sizeof(uint) + BinaryPrimitives.ReadInt32LittleEndian(message);
 
-    private static PooledBuffer NewBuffer() => new(leastBytes: 256, keptBytes: 1024);
+    private static PooledBuffer NewBuffer() => new(leastBytes: 256, keptBytes: 256);
 
     // A page of a kept snapshot can't be read twice: the last page ends the snapshot.
     [MethodImpl(MethodImplOptions.NoInlining)]
-    private static bool IsRepeatableAlone(ReadOnlySpan<byte> encoded)
+    private static bool IsRepeatable(ReadOnlySpan<byte> encoded)
     {
         _ = Request.TryRead(encoded, out Request request, out _);
         return request.Operation == Operation.Batch ? BatchCheck.OnlyReads(request) : request.Cut.IsNone;
@@ -132,8 +135,18 @@ internal sealed class ReadJournal : IDisposable
 
         Clear();
         _reads = rest;
-        _replied.AddRange(kept.Where(static read => !read.IsOpen).Select(static read => read.Id));
+        foreach (JournaledRead read in kept.Where(static read => !read.IsOpen))
+        {
+            AddReplied(read.Id);
+        }
+
         return newBytes <= MaxBytes;
+    }
+
+    private void AddReplied(ulong id)
+    {
+        MemoryMarshal.Write(_replied.GetSpan(sizeof(ulong)), in id);
+        _replied.Advance(sizeof(ulong));
     }
 }
 

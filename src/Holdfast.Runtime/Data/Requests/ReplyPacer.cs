@@ -68,6 +68,9 @@ internal sealed class ReplyPacer(EngineSession session, IReplySink sink, IBudget
 
         copies.Clear();
         delay.Memory?.Add(-reserved);
+
+        // An idle engine would otherwise run the dropped reads, or the next round of them, only at its next tick.
+        pacers.Wake();
     }
 
     /// <summary>Routes the waiting requests whose replies have memory now. Returns false once nothing waits or is reserved.</summary>
@@ -219,7 +222,7 @@ internal sealed class ReplyPacer(EngineSession session, IReplySink sink, IBudget
                 return !memory.Share.IsContended && memory.TryAdd(bytes);
             }
 
-            delay.Claim = memory.Claim(bytes, pacers.OnGranted);
+            delay.Claim = memory.Claim(bytes, pacers.Wake);
         }
 
         bool isGranted = delay.Claim.IsGranted;

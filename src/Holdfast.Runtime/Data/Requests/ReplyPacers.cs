@@ -17,7 +17,7 @@ internal sealed class ReplyPacers
     public ReplyPacers(BudgetShare share, RoutingTable table, IRequestRouter router)
     {
         (Share, _table, _router) = (share, table, router);
-        OnGranted = () => _hasWork = true;
+        Wake = () => _hasWork = true;
     }
 
     /// <summary>The budget for replies.</summary>
@@ -26,8 +26,8 @@ internal sealed class ReplyPacers
     /// <summary>The engine's time.</summary>
     public long NowMicros { get; set; }
 
-    /// <summary>Any thread calls it when a claim was granted.</summary>
-    public Action OnGranted { get; }
+    /// <summary>Makes the engine call <see cref="Resume"/> soon. Any thread may call it.</summary>
+    public Action Wake { get; }
 
     /// <summary>How many sessions wait.</summary>
     public int Count => _delaying.Count;

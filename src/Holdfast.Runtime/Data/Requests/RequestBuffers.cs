@@ -21,6 +21,9 @@ internal sealed class RequestBuffers
     private byte[]? _offered;
     private bool _isOfferTaken;
 
+    /// <summary>The tables that pipelining sessions borrow for their open requests.</summary>
+    public Stack<Dictionary<OpenRequests.Number, OpenRequest>> SpareTables { get; } = new();
+
     /// <summary>An array of at least this length, with arbitrary contents.</summary>
     public byte[] Rent(int length)
     {
@@ -73,7 +76,11 @@ internal sealed class RequestBuffers
     }
 
     /// <summary>Leaves all free arrays to the collector.</summary>
-    public void Clear() => Array.ForEach(_free, static free => free.Clear());
+    public void Clear()
+    {
+        Array.ForEach(_free, static free => free.Clear());
+        SpareTables.Clear();
+    }
 
     // Storing a struct needs no check for array covariance.
     private readonly record struct FreeArray(byte[] Bytes);
