@@ -250,6 +250,17 @@ internal sealed partial class Coordinator
             reply = TransactionReplies.OverBudget(_options.ResultLimit);
         }
 
+        if (reply.Fault == FaultCode.None && !HasMemoryFor(transaction, reply.Payload.Length))
+        {
+            // It starts again when it can have the overdraft. The members of a round first run alone.
+            _options.Budget.Replies.CountWait();
+            transaction.Batch.DropItems();
+            transaction.NeedsOverdraft = true;
+            reply = transaction.Round is null
+                ? new Reply { Fault = FaultCode.Overloaded, Outcome = Outcome.NotApplied }
+                : TransactionReplies.OverBudget(_options.ResultLimit);
+        }
+
         if (reply.Fault == FaultCode.None)
         {
             part.IsDone = true;
@@ -287,6 +298,21 @@ internal sealed partial class Coordinator
         {
             Fail(transaction, FailureOf(transaction, part, reply), isResult: reply.Fault.Row().IsResult);
         }
+    }
+
+    private bool HasMemoryFor(Transaction transaction, int partBytes) => PartResults.IsSmall(_options, partBytes)
+        || PartResults.Fit(_options, _all.Sum(static other => other.IsRunning ? other.Batch.ItemBytes : 0) + partBytes)
+        || TryOverdraw(transaction);
+
+    /// <summary>One transaction at a time may hold results that don't fit, so that it can finish. Those that wait go in order.</summary>
+    private bool TryOverdraw(Transaction transaction)
+    {
+        if (_overdrawn is not { IsRunning: true })
+        {
+            _overdrawn = _all.Find(other => other == transaction || other is { NeedsOverdraft: true, Phase: TransactionPhase.Rests });
+        }
+
+        return _overdrawn == transaction;
     }
 
     /// <summary>A partition has refused a step of a merged round. The refusal is no member's result, except for a failed check.</summary>

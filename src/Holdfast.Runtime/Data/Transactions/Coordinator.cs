@@ -53,6 +53,7 @@ internal sealed partial class Coordinator : IReplySink
     private readonly ScriptRunner _drafts;
     private readonly Action<PendingRequest> _routeAgain;
     private Predicate<Transaction>? _isLate;
+    private Transaction? _overdrawn;
     private long _nowMicros;
 
     /// <summary>A coordinator without transactions.</summary>
@@ -167,6 +168,7 @@ internal sealed partial class Coordinator : IReplySink
         }
 
         _all.RemoveAll(transaction => transaction.Phase == TransactionPhase.Over);
+        _overdrawn = _overdrawn is { IsRunning: true } ? _overdrawn : null;
         _queue.Tick();
         AbortAgain();
         CloseCarriedOut();
@@ -303,6 +305,7 @@ internal sealed partial class Coordinator : IReplySink
                 break;
             case TransactionPhase.Waits or TransactionPhase.Computes:
             case TransactionPhase.Prepares when IsSlowedByLargeWork(transaction):
+            case TransactionPhase.Rests when transaction.NeedsOverdraft && !TryOverdraw(transaction):
                 break;
             case <= TransactionPhase.Prepares:
                 Abort(transaction);

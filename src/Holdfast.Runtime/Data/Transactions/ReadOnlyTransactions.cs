@@ -30,6 +30,9 @@ internal sealed class ReadOnlyTransactions : IReplySink
     private readonly Dictionary<PartitionId, (Revision Revision, long UntilMicros)> _knownRevisions = [];
     private readonly Dictionary<ulong, (SpreadRead Read, int Part)> _inFlight = [];
     private readonly Stack<SpreadRead> _spare = new();
+
+    // The reads whose results didn't fit beside those of others. They run again one at a time.
+    private readonly Queue<SpreadRead> _waiting = new();
     private readonly PooledBuffer _operations = new(leastBytes: 4096, keptBytes: 64 << 10);
     private readonly ArrayBufferWriter<byte> _requests = new();
     private readonly PooledBuffer _payload = new(leastBytes: 4096, keptBytes: 64 << 10);
@@ -39,6 +42,12 @@ internal sealed class ReadOnlyTransactions : IReplySink
     private readonly Func<long> _nowMicros;
     private readonly Action<PendingRequest> _routeToLog;
     private ulong _lastNumber;
+
+    // The results of the reads that are not complete yet.
+    private long _heldBytes;
+
+    // The read whose results are kept even if they don't fit.
+    private SpreadRead? _overdrawn;
 
     // Only one at a time, because the budget counts a reply only once it is complete.
     private (SpreadRead Read, ItemJoin Join)? _joining;
@@ -56,7 +65,7 @@ internal sealed class ReadOnlyTransactions : IReplySink
     public int Count { get; private set; }
 
     /// <summary>Whether <see cref="BeginTurn"/> has something to do.</summary>
-    public bool HasWork => _joining is not null;
+    public bool HasWork => _joining is not null || (_overdrawn is null && _waiting.Count > 0);
 
     /// <summary>The request that reads one partition's operations of a batch with these flags.</summary>
     public static Request RequestFor(PartitionId partition, ReadOnlySpan<byte> operations, RequestFlags flags) =>
@@ -85,9 +94,14 @@ internal sealed class ReadOnlyTransactions : IReplySink
         SendPass(read);
     }
 
-    /// <summary>Copies a slice of a large reply, and sends it if it is complete.</summary>
+    /// <summary>Starts a read that has waited for memory. Copies a slice of a large reply, and sends it if it is complete.</summary>
     public void BeginTurn()
     {
+        if (_overdrawn is null && _waiting.TryDequeue(out _overdrawn))
+        {
+            SendPass(_overdrawn);
+        }
+
         if (_joining is var (read, join) && join.Step(JoinedBytesPerTurn))
         {
             _joining = null;
@@ -160,7 +174,21 @@ internal sealed class ReadOnlyTransactions : IReplySink
             return;
         }
 
+        long othersBytes = _heldBytes - read.ItemBytes;
+        if (read.LacksMemory || !HasMemoryFor(read, reply.Payload.Length))
+        {
+            read.DropItems();
+            _heldBytes = othersBytes;
+            if (--read.Outstanding == 0)
+            {
+                _waiting.Enqueue(read);
+            }
+
+            return;
+        }
+
         read.KeepItems(ref part, reply.Payload);
+        _heldBytes = othersBytes + read.ItemBytes;
         if (part.Since is null || (reply.Flags & ReplyFlags.More) != ReplyFlags.None)
         {
             read.Changed.Add(index);
@@ -190,6 +218,9 @@ internal sealed class ReadOnlyTransactions : IReplySink
             GiveUp(read);
         }
     }
+
+    private bool HasMemoryFor(SpreadRead read, int partBytes) => PartResults.IsSmall(_options, partBytes)
+        || PartResults.Fit(_options, _heldBytes + partBytes) || (_overdrawn ??= _waiting.Count == 0 ? read : null) == read;
 
     private void AnswerItems(SpreadRead read)
     {
@@ -243,6 +274,8 @@ internal sealed class ReadOnlyTransactions : IReplySink
     private PendingRequest End(SpreadRead read)
     {
         Count--;
+        _heldBytes -= read.ItemBytes;
+        _overdrawn = read == _overdrawn ? null : _overdrawn;
         PendingRequest request = read.End();
         if (read.IsReusable && _spare.Count < MaxSpare)
         {

@@ -56,6 +56,9 @@ internal sealed class SpreadBatch
     /// <summary>The bytes of the reply without the home partition's results, once the other partitions have prepared.</summary>
     public long OtherResultBytes => (_cuts.Count * (long)MomentBytes) + _parts.Skip(1).Sum(static part => (long)part.Items.Length);
 
+    /// <summary>The length of the results that the parts hold.</summary>
+    public long ItemBytes => _parts.Sum(static part => (long)part.Items.Length);
+
     /// <summary>The length of all operations.</summary>
     public long OperationBytes => _parts.Sum(static part => part.Operations.Length);
 
@@ -69,6 +72,9 @@ internal sealed class SpreadBatch
     /// </summary>
     public bool WouldExceed(int limit, Part part, int resultBytes) => limit > 0 && resultBytes > limit / _parts.Count
         && resultBytes + _parts.Sum(other => other == part ? 0L : other.Items.Length) > limit;
+
+    /// <summary>Frees the results of an attempt that is aborted.</summary>
+    public void DropItems() => _parts.ForEach(static part => part.Items = default);
 
     /// <summary>Takes a batch apart that was checked before; null when one operation has keys in several partitions.</summary>
     public static SpreadBatch? TrySplit(in Request batch, PartitionId home, SlotRanges ranges, PartitionBy partitionBy)

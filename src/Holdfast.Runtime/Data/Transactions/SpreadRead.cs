@@ -47,6 +47,9 @@ internal sealed class SpreadRead(RequestBuffers buffers)
 
     public bool IsOver { get; private set; }
 
+    /// <summary>Whether this pass has dropped its results, so that the next one starts from the beginning.</summary>
+    public bool LacksMemory { get; private set; }
+
     /// <summary>Whether it can take another batch. A reply that is still in flight would be taken for one to that batch.</summary>
     public bool IsReusable => IsOver && Outstanding == 0 && _operations.Count <= MaxReusedOperations;
 
@@ -55,7 +58,7 @@ internal sealed class SpreadRead(RequestBuffers buffers)
     {
         _parts.Clear();
         _operations.Clear();
-        (Passes, Kept, IsOver) = (0, -1, false);
+        (Passes, Kept, IsOver, LacksMemory) = (0, -1, false, false);
         Changed.Clear();
         IndexOf(ranges.PartitionOf(SlotHash.Of(batch.Key, partitionBy)));
         ReadOnlySpan<byte> rest = batch.Value;
@@ -74,6 +77,12 @@ internal sealed class SpreadRead(RequestBuffers buffers)
 
     public void BeginPass()
     {
+        if (LacksMemory)
+        {
+            (Passes, LacksMemory) = (0, false);
+            Changed.Clear();
+        }
+
         // A part can be kept only if it was read in the same pass that found all the others unchanged.
         Kept = Kept < 0 && Changed is [var only] && _parts.Count - (_parts[0].HasOperations ? 0 : 1) > 1 ? only : -1;
         Changed.Clear();
@@ -136,14 +145,20 @@ internal sealed class SpreadRead(RequestBuffers buffers)
     /// <summary>The same, for a caller that copies the results in slices.</summary>
     public ItemJoin BeginJoin() => new([.. _operations.Select(operation => (ReadOnlyMemory<byte>)TakeItem(operation))]);
 
-    /// <summary>Releases the results, and returns the request.</summary>
-    public PendingRequest End()
+    /// <summary>Releases the results, which sets <see cref="LacksMemory"/>.</summary>
+    public void DropItems()
     {
+        LacksMemory = true;
         foreach (ref Part part in Parts)
         {
             ReleaseItems(ref part);
         }
+    }
 
+    /// <summary>Releases the results, and returns the request.</summary>
+    public PendingRequest End()
+    {
+        DropItems();
         PendingRequest request = Request;
         (Request, IsOver) = (default, true);
         return request;

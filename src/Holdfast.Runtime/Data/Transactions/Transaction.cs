@@ -55,6 +55,12 @@ internal sealed class Transaction(PendingRequest request, PartitionReplica home,
     /// <summary>Its operations, as the partitions can do them; of those that are computed, the ones of the present attempt.</summary>
     public SpreadBatch Batch { get; private set; } = batch ?? SpreadBatch.Nothing;
 
+    /// <summary>Whether an attempt has steps in flight.</summary>
+    public bool IsRunning => Phase is >= TransactionPhase.Prepares and <= TransactionPhase.Finishes;
+
+    /// <summary>Whether its results didn't fit beside those of others (<see cref="PartResults"/>).</summary>
+    public bool NeedsOverdraft { get; set; }
+
     /// <summary>The batch as steps on single keys, if it pops or moves elements; else null.</summary>
     public BatchPlan? Plan { get; set; }
 
