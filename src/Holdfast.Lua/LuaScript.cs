@@ -14,12 +14,21 @@ namespace Holdfast.Lua;
 /// </summary>
 public sealed class LuaScript
 {
+    // About what the syntax tree and the code take while a script is compiled.
+    private const int BytesPerToken = 100;
+
     private LuaScript(Prototype main) => Main = new LuaClosure(main, []);
+
+    /// <summary>About the memory that its code and constants take.</summary>
+    public long Bytes => SizeOf(Main.Prototype);
 
     internal LuaClosure Main { get; }
 
     /// <summary>Compiles source text. Messages name the place in it as <c>chunkName:line:</c>.</summary>
-    /// <exception cref="LuaSyntaxException">The text isn't Lua 5.1.</exception>
-    public static LuaScript Compile(ReadOnlyMemory<byte> source, string chunkName) =>
-        new(FunctionCompiler.Compile(Parser.Parse(source, chunkName), chunkName));
+    /// <exception cref="LuaSyntaxException">The text isn't Lua 5.1, or would take more than <paramref name="maxBytes"/>.</exception>
+    public static LuaScript Compile(ReadOnlyMemory<byte> source, string chunkName, long maxBytes = long.MaxValue) =>
+        new(FunctionCompiler.Compile(Parser.Parse(source, chunkName, maxBytes / BytesPerToken), chunkName));
+
+    private static long SizeOf(Prototype function) =>
+        function.Size + function.Constants.Sum(static constant => (long)constant.Bytes.Length) + function.Functions.Sum(SizeOf);
 }

@@ -23,6 +23,12 @@ public interface IKeyProgram
     /// <summary>Runs on the engine's thread, or on another while that one waits. Only the last run counts.</summary>
     void Run(IKeyCopies copies);
 
+    /// <summary>Frees the result of a run that is discarded. No budget counts it while the program waits for its next run.</summary>
+    void DropResult()
+    {
+        // Its results are small.
+    }
+
     /// <summary>Hands the messages of its last run over to its commit (<see cref="Request.Messages"/>), and forgets them.</summary>
     void MoveMessages(IBufferWriter<byte> commit)
     {

@@ -10,9 +10,11 @@ internal sealed class Lexer
     private readonly Dictionary<LuaString, LuaString> _names = [];
     private int _at;
     private Token? _ahead;
+    private long _tokensLeft;
 
-    internal Lexer(ReadOnlyMemory<byte> source, string chunk)
+    internal Lexer(ReadOnlyMemory<byte> source, string chunk, long maxTokens)
     {
+        _tokensLeft = maxTokens;
         _source = source;
         _chunk = chunk;
         Next();
@@ -31,6 +33,11 @@ internal sealed class Lexer
 
     internal void Next()
     {
+        if (--_tokensLeft < 0)
+        {
+            throw Error("the code is too long to compile in this node's memory");
+        }
+
         LastLine = Line;
         if (_ahead is { } token)
         {

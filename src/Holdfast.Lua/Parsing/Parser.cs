@@ -16,9 +16,9 @@ internal sealed partial class Parser
         _scope = new Scope(null, main);
     }
 
-    internal static FunctionBody Parse(ReadOnlyMemory<byte> source, string chunk)
+    internal static FunctionBody Parse(ReadOnlyMemory<byte> source, string chunk, long maxTokens)
     {
-        var lexer = new Lexer(source, chunk);
+        var lexer = new Lexer(source, chunk, maxTokens);
         var main = new FunctionBody { IsVararg = true };
         var parser = new Parser(lexer, main);
         try

@@ -7,6 +7,9 @@ namespace Holdfast.Resp.Commands;
 /// <summary>CLIENT and MONITOR.</summary>
 internal static class ClientCommands
 {
+    /// <summary>A connection keeps its names outside the budget.</summary>
+    private const int MaxNameBytes = 1024;
+
     /// <summary>CLIENT ID.</summary>
     public static void Id(RespSession session, in RespCommand command) => session.Writer.Integer(session.Client.Id);
 
@@ -214,6 +217,13 @@ internal static class ClientCommands
     /// <summary>Reads a name, which has no spaces or control characters; answers with an error about <paramref name="what"/> otherwise.</summary>
     public static bool TryReadName(RespSession session, ReadOnlySpan<byte> bytes, string what, [System.Diagnostics.CodeAnalysis.NotNullWhen(true)] out string? name)
     {
+        if (bytes.Length > MaxNameBytes)
+        {
+            session.Writer.Error($"ERR {what} cannot be longer than {MaxNameBytes} bytes.");
+            name = null;
+            return false;
+        }
+
         // A byte beyond ASCII would not survive as text, and Redis refuses it too.
         name = bytes.IndexOfAnyExceptInRange((byte)'!', (byte)'~') < 0 ? Encoding.ASCII.GetString(bytes) : null;
         if (name is null)

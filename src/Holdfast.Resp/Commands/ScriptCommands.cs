@@ -11,7 +11,8 @@ internal static class ScriptCommands
 {
     private const int CountAt = 2;
 
-    private static readonly StoredScript CallsArguments = new ScriptStore().Compile("return redis.pcall(unpack(ARGV))"u8, out _)!;
+    private static readonly StoredScript CallsArguments =
+        new ScriptStore(int.MaxValue).Compile("return redis.pcall(unpack(ARGV))"u8, out _)!;
 
     public static void Eval(RespSession session, in RespCommand command) => Run(session, command, isHash: false, isReadOnly: false);
 

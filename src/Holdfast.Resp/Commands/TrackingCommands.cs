@@ -17,7 +17,8 @@ internal static class TrackingCommands
         List<byte[]> prefixes = [];
         bool isOn = Ascii.EqualsIgnoreCase(command[2], "on"u8);
         string? error = ReadOptions(session, command, out TrackingOptions options, out long redirect, prefixes)
-            ?? (isOn ? FindConflict(session.Tracking, options, prefixes) : Ascii.EqualsIgnoreCase(command[2], "off"u8) ? null : "syntax error");
+            ?? (isOn ? FindConflict(session.Server.Tracker, session.Tracking, options, prefixes)
+                : Ascii.EqualsIgnoreCase(command[2], "off"u8) ? null : "syntax error");
         if (error is not null)
         {
             session.Writer.Error($"ERR {error}");
@@ -190,7 +191,7 @@ internal static class TrackingCommands
         : null;
 
     /// <summary>Why options don't go with each other or with those that the client has, in the words of Redis; null when they do.</summary>
-    private static string? FindConflict(TrackingClient? before, TrackingOptions options, List<byte[]> prefixes)
+    private static string? FindConflict(Tracker tracker, TrackingClient? before, TrackingOptions options, List<byte[]> prefixes)
     {
         const TrackingOptions Opts = TrackingOptions.OptIn | TrackingOptions.OptOut;
         const string Anew = "before disabling tracking for this client, and then re-enabling it with a different mode.";
@@ -200,6 +201,7 @@ internal static class TrackingCommands
             : isBroadcast && (options & Opts) != TrackingOptions.None ? "OPTIN and OPTOUT are not compatible with BCAST"
             : options.HasFlag(Opts) ? "You can't specify both OPTIN mode and OPTOUT mode"
             : before is not null && (options | before.Options).HasFlag(Opts) ? $"You can't switch OPTIN/OPTOUT mode {Anew}"
+            : !tracker.HasRoomFor(prefixes) ? "the prefixes of all clients would exceed half of --max-buffer-memory"
             : FindOverlap(before?.Prefixes ?? [], prefixes);
     }
 

@@ -35,8 +35,10 @@ internal sealed class Subscriptions(SessionContext context, SessionAccess access
     public int SentinelNames { get; private set; }
 
     /// <summary>Whether further subscriptions of this size fit within the memory limit.</summary>
-    public bool HasRoom(long bytes) =>
-        _memory.HasRoom(bytes, IsOnSentinelPort ? MaxSentinelBytes : context.Server.Identity.MemorySettings.MaxBytes);
+    public bool HasRoom(long bytes) => IsOnSentinelPort
+        ? _memory.HasRoom(bytes, MaxSentinelBytes)
+        : _memory.HasRoom(bytes, context.Server.Identity.MemorySettings.MaxBytes)
+            && _memory.HasRoom(bytes, context.Server.Budget.Bytes / 2);
 
     /// <summary>Subscribes to a channel or pattern, unless the client already is.</summary>
     public void Subscribe(ChannelKind kind, ReadOnlySpan<byte> name)

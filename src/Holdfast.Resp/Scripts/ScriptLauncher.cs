@@ -15,6 +15,7 @@ internal sealed class ScriptLauncher(
 {
     private const int MaxScripts = 256;
     private const int MaxBytes = 1 << 20;
+    private const int ArgumentOverheadBytes = 32;
     private const long Spanning = -1;
     private const long Keyless = -2;
 
@@ -54,6 +55,7 @@ internal sealed class ScriptLauncher(
         _scripts.Enqueue(_last = (replies.Next, run));
         ScriptReply reply = new(run, requests, host.Tracking?.Writes) { Number = replies.Next, IsWrite = !run.IsReadOnly, Outstanding = 1 };
         replies.Add(reply, exclusive: false);
+        replies.CountRequest(run.Bytes + (command.Count * ArgumentOverheadBytes));
     }
 
     /// <summary>Sends the collected scripts to the engine, or those that its last reply did not cover.</summary>

@@ -96,6 +96,9 @@ internal sealed class ScriptRun(ScriptCaller caller, StoredScript script, byte[]
     public int Bytes { get; } = LengthOf(keys) + LengthOf(arguments);
 
     /// <inheritdoc/>
+    public void DropResult() => _result.Clear();
+
+    /// <inheritdoc/>
     public void MoveMessages(IBufferWriter<byte> commit)
     {
         commit.Write(_messages.WrittenSpan);

@@ -5,14 +5,23 @@ using Holdfast.Lua;
 
 namespace Holdfast.Resp.Scripts;
 
-/// <summary>The scripts that a node knows, by the SHA-1 of their text: those that were loaded, and the latest that came with EVAL. Thread-safe.</summary>
-internal sealed class ScriptStore
+/// <summary>
+/// A node's cache of scripts, by the SHA-1 of their text. When it is full, it drops the oldest ones that came with EVAL, and then the
+/// oldest ones from SCRIPT LOAD. Clients send a script again after NOSCRIPT. Thread-safe.
+/// </summary>
+/// <param name="maxBytes">The memory for cached scripts. Compiling one may take twice as much.</param>
+internal sealed class ScriptStore(long maxBytes)
 {
-    /// <summary>How many are kept that nobody loaded: an application that writes its arguments into the text makes one each time.</summary>
-    private const int MostPassing = 500;
+    /// <summary>An application that writes its arguments into the text sends a new script with each EVAL.</summary>
+    private const int MaxEvaluated = 500;
 
     private readonly ConcurrentDictionary<string, StoredScript> _scripts = new(StringComparer.OrdinalIgnoreCase);
-    private readonly ConcurrentQueue<string> _passing = new();
+    private readonly Lock _lock = new();
+
+    // The size of each script, oldest first.
+    private readonly OrderedDictionary<string, long> _evaluated = [];
+    private readonly Queue<(string Name, long Bytes)> _loaded = new();
+    private long _bytes;
 
     /// <summary>How many there are.</summary>
     public int Count => _scripts.Count;
@@ -27,18 +36,28 @@ internal sealed class ScriptStore
     /// <summary>Takes a compiled script in, if it isn't known. Returns the stored one.</summary>
     public StoredScript Add(StoredScript compiled, bool isKept)
     {
-        if (_scripts.TryGetValue(compiled.Name, out StoredScript? known))
+        if (!isKept && _scripts.TryGetValue(compiled.Name, out StoredScript? known))
         {
             return known;
         }
 
-        if (_scripts.TryAdd(compiled.Name, compiled) && !isKept)
+        lock (_lock)
         {
-            _passing.Enqueue(compiled.Name);
-            ForgetOldest();
-        }
+            if (_scripts.TryAdd(compiled.Name, compiled))
+            {
+                long bytes = compiled.Code.Bytes + compiled.Source.Length;
+                MakeRoom(bytes, maxEvaluated: isKept ? MaxEvaluated : MaxEvaluated - 1);
+                _evaluated.Add(compiled.Name, bytes);
+                _bytes += bytes;
+            }
 
-        return compiled;
+            if (isKept && _evaluated.Remove(compiled.Name, out long keptBytes))
+            {
+                _loaded.Enqueue((compiled.Name, keptBytes));
+            }
+
+            return _scripts[compiled.Name];
+        }
     }
 
     /// <summary>As <see cref="Load"/>, but doesn't take the script in.</summary>
@@ -56,7 +75,8 @@ internal sealed class ScriptStore
             (ScriptFlags flags, int codeFrom) = ReadHeader(text);
             byte[] code = text.ToArray();
             code.AsSpan(0, codeFrom).Fill((byte)' ');
-            return new StoredScript(hash, LuaScript.Compile(code, StoredScript.ScriptChunk), flags) { Source = text.ToArray() };
+            var compiled = LuaScript.Compile(code, StoredScript.ScriptChunk, 2 * maxBytes);
+            return new StoredScript(hash, compiled, flags) { Source = codeFrom == 0 ? code : text.ToArray() };
         }
         catch (LuaSyntaxException malformed)
         {
@@ -73,8 +93,13 @@ internal sealed class ScriptStore
     /// <summary>Forgets all.</summary>
     public void Flush()
     {
-        _scripts.Clear();
-        _passing.Clear();
+        lock (_lock)
+        {
+            _scripts.Clear();
+            _evaluated.Clear();
+            _loaded.Clear();
+            _bytes = 0;
+        }
     }
 
     /// <summary>The SHA-1 of bytes, in hexadecimal digits.</summary>
@@ -82,12 +107,21 @@ internal sealed class ScriptStore
     public static string HashOf(ReadOnlySpan<byte> text) => Convert.ToHexStringLower(SHA1.HashData(text));
 #pragma warning restore CA5350
 
-    private void ForgetOldest()
+    private void MakeRoom(long bytes, int maxEvaluated)
     {
-        while (_passing.Count > MostPassing && _passing.TryDequeue(out string? oldest))
+        while (_evaluated.Count > maxEvaluated || (_bytes > 0 && _bytes + bytes > maxBytes))
         {
-            _scripts.TryRemove(oldest, out _);
+            (string name, long freed) = _evaluated.Count > 0 ? TakeOldestEvaluated() : _loaded.Dequeue();
+            _scripts.TryRemove(name, out _);
+            _bytes -= freed;
         }
+    }
+
+    private (string Name, long Bytes) TakeOldestEvaluated()
+    {
+        (string name, long bytes) = _evaluated.GetAt(0);
+        _evaluated.RemoveAt(0);
+        return (name, bytes);
     }
 
     /// <summary>Reads a first line such as <c>#!lua flags=no-writes</c>; gives where the code begins.</summary>

@@ -27,8 +27,8 @@ internal sealed class TransactionRun(byte[] operations, byte[] key, IReadOnlyLis
     // The positions of the queued messages among all messages of the last run.
     private readonly List<int> _positions = [];
     private readonly ArrayBufferWriter<byte> _batch = new();
-    private readonly ArrayBufferWriter<byte> _reply = new();
-    private readonly ArrayBufferWriter<byte> _items = new();
+    private ArrayBufferWriter<byte> _reply = new();
+    private ArrayBufferWriter<byte> _items = new();
 
     // Where the results of the listings belong in the items.
     private readonly List<int> _listingsAt = [];
@@ -55,6 +55,16 @@ internal sealed class TransactionRun(byte[] operations, byte[] key, IReadOnlyLis
 
     /// <inheritdoc/>
     public long ResultBytes => _items.WrittenCount + scripts.Sum(static script => script.Run.ResultBytes);
+
+    /// <inheritdoc/>
+    public void DropResult()
+    {
+        (_reply, _items) = (new(), new());
+        foreach (QueuedScript script in scripts)
+        {
+            script.Run.DropResult();
+        }
+    }
 
     /// <inheritdoc/>
     public void Run(IKeyCopies copies)

@@ -130,7 +130,7 @@ public sealed class RespServer(IRequestGate gate, IClusterViewSource cluster, IR
     }
 
     /// <summary>The scripts that are known here.</summary>
-    internal ScriptStore Scripts { get; private init; } = new();
+    internal ScriptStore Scripts { get => field ??= new(Budget.Scripts.LimitBytes); private init; }
 
     /// <summary>What runs them, on this engine's thread.</summary>
     internal ScriptHost ScriptHost => field ??= new ScriptHost(new RespOptions().Within(Budget), this);
@@ -160,7 +160,7 @@ public sealed class RespServer(IRequestGate gate, IClusterViewSource cluster, IR
     public SentinelService Sentinel { get => field ??= new(this); private init; }
 
     /// <summary>The functions that they have.</summary>
-    internal FunctionStore Functions => field ??= new FunctionStore(Libraries);
+    internal FunctionStore Functions => field ??= new FunctionStore(Libraries, 2 * Budget.Scripts.LimitBytes);
 
     /// <summary>The changes of all partitions, while somebody here needs them. Who does is served by the first engine.</summary>
     internal ChangeFeed Changes { get => field ??= new(Gate, Clock, Incidents); private init; }
@@ -176,7 +176,7 @@ public sealed class RespServer(IRequestGate gate, IClusterViewSource cluster, IR
     internal PipelineOrderSetting PipelineOrder { get => field ??= new(SharedSettings); private init; }
 
     /// <summary>Which clients cache which keys.</summary>
-    internal Tracker Tracker { get => field ??= new Tracker(Changes); private init; }
+    internal Tracker Tracker { get => field ??= new Tracker(Changes, Budget.Bytes / 2); private init; }
 
     /// <summary>The last commands that took long.</summary>
     internal SlowLog SlowLog { get; private init; } = new();

@@ -4,6 +4,7 @@ using Holdfast.Api;
 using Holdfast.Buffers;
 using Holdfast.Primitives;
 using Holdfast.Resp.Commands;
+using Holdfast.Resp.Pending;
 using Holdfast.Resp.Protocol;
 using Holdfast.Resp.PubSub;
 using Holdfast.Resp.Server;
@@ -18,6 +19,9 @@ namespace Holdfast.Resp;
 /// </summary>
 public sealed partial class RespSession : IClientSink, IBudgetedSink, IDisposable
 {
+    /// <summary>A client that blocks in a longer command counts as stalled, so it is disconnected if others need its memory.</summary>
+    private const int MaxUncountedBlockingBytes = 16 << 10;
+
     private readonly IRespOutput _output;
     private readonly RespParser _parser;
     private readonly RequestSender _requests;
@@ -88,7 +92,8 @@ public sealed partial class RespSession : IClientSink, IBudgetedSink, IDisposabl
     public long QueuedRequestBytes => Transaction?.Bytes ?? 0;
 
     /// <summary>Whether a command waits for the node, so that the session continues without further input.</summary>
-    public bool AwaitsServer => Replies.Count > 0 || Client.IsPaused || WaitsToDispatch || HugeCopy is not null || LargeRestore is not null;
+    public bool AwaitsServer => (Replies.Count > 0 && !(PendingRequestBytes > 3 * MaxUncountedBlockingBytes && IsBlocked))
+        || Client.IsPaused || WaitsToDispatch || HugeCopy is not null || LargeRestore is not null;
 
     /// <summary>The state that all parts of the session share.</summary>
     internal SessionContext Context { get; }
@@ -507,6 +512,11 @@ public sealed partial class RespSession : IClientSink, IBudgetedSink, IDisposabl
         if (Replies.Next > next)
         {
             Replies[next].Start.Note(given, spec.FirstArgument);
+            if (given.Bytes > MaxUncountedBlockingBytes && Replies[next].Gathered is WaitingReply)
+            {
+                // The session and the engine keep copies of each key while the client is blocked.
+                Replies.CountRequest((int)Math.Min(int.MaxValue / 2, (3L * given.Bytes) + (256L * given.Count)));
+            }
         }
 
         if (_metrics.Samples is { } samples && !InTransaction)

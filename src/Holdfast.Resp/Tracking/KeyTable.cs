@@ -5,6 +5,10 @@ namespace Holdfast.Resp.Tracking;
 /// <summary>Which clients may have cached which keys. As in Redis, a name stands for that key in all databases.</summary>
 internal sealed class KeyTable
 {
+    private const int KeyBytes = 200;
+    private const int ItemBytes = 64;
+
+    private long _nameBytes;
     private Dictionary<byte[], TrackedKey> _byName = new(BytesComparer.Instance);
     private LinkedList<TrackedKey> _byAge = new();
 
@@ -13,6 +17,9 @@ internal sealed class KeyTable
 
     /// <summary>How many pairs of a key and a client there are.</summary>
     public long Items { get; private set; }
+
+    /// <summary>About the memory that it takes.</summary>
+    public long Bytes => _nameBytes + (Count * (long)KeyBytes) + (Items * ItemBytes);
 
     /// <summary>The key that has been here longest, of which there must be one.</summary>
     public TrackedKey Oldest => _byAge.First!.Value;
@@ -27,6 +34,7 @@ internal sealed class KeyTable
         {
             key = new TrackedKey(name.ToArray());
             _byName.Add(key.Name, key);
+            _nameBytes += name.Length;
             key.Place = _byAge.AddLast(key);
         }
 
@@ -40,13 +48,13 @@ internal sealed class KeyTable
         Items -= key.Remove(client) ? 1 : 0;
         if (key.IsUnread)
         {
-            _byName.Remove(key.Name);
+            _nameBytes -= _byName.Remove(key.Name) ? key.Name.Length : 0;
             _byAge.Remove(key.Place!);
         }
     }
 
     /// <summary>Forgets all keys, and gives their memory back.</summary>
-    public void Clear() => (_byName, _byAge, Items) = (new(BytesComparer.Instance), new(), 0);
+    public void Clear() => (_byName, _byAge, Items, _nameBytes) = (new(BytesComparer.Instance), new(), 0, 0);
 }
 
 /// <summary>A key that clients may have cached. Most have one reader, which needs no set.</summary>

@@ -1,4 +1,5 @@
 using Holdfast.Primitives;
+using Holdfast.Resp.PubSub;
 
 namespace Holdfast.Resp.Tracking;
 
@@ -11,6 +12,9 @@ internal sealed class PrefixTable
     /// <summary>How many prefixes it has.</summary>
     public int Count => _clients.Count;
 
+    /// <summary>About the memory that it and its clients take for the prefixes.</summary>
+    public long Bytes { get; private set; }
+
     /// <summary>Adds a client to a prefix.</summary>
     public void Add(byte[] prefix, TrackingClient client)
     {
@@ -21,6 +25,7 @@ internal sealed class PrefixTable
         }
 
         clients.Add(client);
+        Bytes += SubscriptionMemory.BytesOf(prefix);
     }
 
     /// <summary>Removes a client from a prefix that it was added to.</summary>
@@ -28,6 +33,7 @@ internal sealed class PrefixTable
     {
         HashSet<TrackingClient> clients = _clients[prefix];
         clients.Remove(client);
+        Bytes -= SubscriptionMemory.BytesOf(prefix);
         if (clients.Count == 0 && _clients.Remove(prefix) && --_prefixesOfLength[prefix.Length] == 0)
         {
             _prefixesOfLength.Remove(prefix.Length);

@@ -5,7 +5,7 @@ using Holdfast.Resp.Changes;
 namespace Holdfast.Resp.Tracking;
 
 /// <summary>Matches the cluster's changes to the clients of this node that cache keys (docs/adr/0045). Used on the first engine's thread; any may read its counts.</summary>
-internal sealed class Tracker(ChangeFeed feed) : IChangeReader
+internal sealed class Tracker(ChangeFeed feed, long maxBytes) : IChangeReader
 {
     private readonly HashSet<TrackingClient> _clients = [];
     private readonly List<TrackingClient> _found = [];
@@ -35,6 +35,12 @@ internal sealed class Tracker(ChangeFeed feed) : IChangeReader
         }
     } = 1_000_000;
 
+    private bool IsFull => (MaxKeys > 0 && Keys.Count > MaxKeys) || Keys.Bytes > maxBytes;
+
+    /// <summary>Whether these further prefixes fit into the memory for tracking.</summary>
+    public bool HasRoomFor(List<byte[]> prefixes) =>
+        Prefixes.Bytes + prefixes.Sum(static prefix => PubSub.SubscriptionMemory.BytesOf(prefix)) <= maxBytes;
+
     /// <summary>A client begins to track.</summary>
     public void Add(TrackingClient client)
     {
@@ -61,12 +67,12 @@ internal sealed class Tracker(ChangeFeed feed) : IChangeReader
     /// <summary>Invalidates the oldest keys while there are too many.</summary>
     public void Trim()
     {
-        if (MaxKeys == 0 || Keys.Count <= MaxKeys)
+        if (!IsFull)
         {
             return;
         }
 
-        while (Keys.Count > MaxKeys)
+        while (IsFull)
         {
             TrackedKey key = Keys.Oldest;
             foreach (TrackingClient client in key.Readers)

@@ -367,6 +367,7 @@ internal sealed class TransactionExecutor(
             return;
         }
 
+        replies.CountRequest((int)Current.Bytes);
         byte[] firstKey = Current.Key.ToArray();
         var run = new TransactionRun(Current.Operations, firstKey, queue.Scripts, queue.Messages)
         {

@@ -15,14 +15,10 @@ public sealed class SmallNodeTests
     private const int Rounds = 4;
     private const string BudgetSetting = "--max-buffer-memory";
 
-    // Beside the first variable, the native executable ignores a heap limit that begins with 0x.
-    private static readonly string[] Container =
-        ["env", "DOTNET_GCTotalPhysicalMemory=10000000", "DOTNET_GCHeapHardLimit=6666666", "HOLDFAST_MAX_MEMORY=128MiB"];
-
     [Fact]
     public async Task Large_values_from_many_clients_are_all_written_and_read()
     {
-        await using Cluster cluster = await StartAsync(nodes: 3);
+        await using Cluster cluster = await SmallNodes.StartAsync(nodes: 3);
         await cluster.PutAsync(0, "unread", ValueOf(0, 0));
         using RawConnection stalled = await RawConnection.OpenAsync(cluster.PortOf(0));
         await stalled.SendAsync(string.Concat(Enumerable.Repeat("GET unread\r\n", 200)));
@@ -37,7 +33,7 @@ public sealed class SmallNodeTests
     [Fact]
     public async Task A_request_that_can_never_fit_is_refused_over_every_protocol()
     {
-        await using Cluster cluster = await StartAsync(nodes: 1);
+        await using Cluster cluster = await SmallNodes.StartAsync(nodes: 1);
         string value = new('x', 12 << 20);
         using var http = new HttpClient();
 
@@ -64,7 +60,7 @@ public sealed class SmallNodeTests
     public async Task A_large_etcd_value_reaches_many_watchers_and_readers()
     {
         const int Readers = 120;
-        await using Cluster cluster = await StartAsync(nodes: 1);
+        await using Cluster cluster = await SmallNodes.StartAsync(nodes: 1);
         using var http = new HttpClient();
         byte[] key = Proto.Of((1, "k"));
         string value = new('x', 1_000_000);
@@ -91,7 +87,7 @@ public sealed class SmallNodeTests
     public async Task Etcd_transactions_return_very_many_small_keys()
     {
         const int Keys = 200_000;
-        await using Cluster cluster = await StartAsync(nodes: 1);
+        await using Cluster cluster = await SmallNodes.StartAsync(nodes: 1);
         using var http = new HttpClient();
         async Task<Proto> RunAsync(params IEnumerable<byte[]> operations)
         {
@@ -123,7 +119,7 @@ public sealed class SmallNodeTests
             for i = 1, #due, 100 do redis.call('rpush', KEYS[2], unpack(due, i, math.min(i + 99, #due))) end
             return due
             """;
-        await using Cluster cluster = await StartAsync(nodes);
+        await using Cluster cluster = await SmallNodes.StartAsync(nodes);
         string options = $"{cluster.AddressOf(0)},asyncTimeout=120000,connectTimeout=60000";
         await using ConnectionMultiplexer connection = await ConnectionMultiplexer.ConnectAsync(options);
         IDatabase database = connection.GetDatabase();
@@ -138,26 +134,6 @@ public sealed class SmallNodeTests
         Assert.Equal(Due, moved.Length);
         Assert.Equal(Enumerable.Range(1, Due).Select(JobOf), (await database.ListRangeAsync("ready")).ToStringArray());
         Assert.Equal(Enumerable.Range(Due + 1, Due).Select(JobOf), (await database.SortedSetRangeByRankAsync("delayed")).ToStringArray());
-    }
-
-    private static async Task<Cluster> StartAsync(int nodes)
-    {
-        var cluster = new Cluster(null, nodes);
-        try
-        {
-            foreach (int id in cluster.Ids)
-            {
-                cluster.Start(id, Container);
-            }
-
-            await cluster.SettledAsync();
-            return cluster;
-        }
-        catch
-        {
-            await cluster.DisposeAsync();
-            throw;
-        }
     }
 
     private static string ValueOf(int client, int round) => $"{client}/{round}".PadRight(1_000_000, 'x');

@@ -4,7 +4,8 @@ namespace Holdfast.Resp.Scripts.Functions;
 
 /// <summary>The functions of the cluster, as this node knows them, and the changes that clients want. Thread-safe.</summary>
 /// <param name="libraries">The libraries as the node knows them.</param>
-internal sealed class FunctionStore(Func<FunctionLibraries> libraries)
+/// <param name="maxCompileBytes">The memory for compiling a new library.</param>
+internal sealed class FunctionStore(Func<FunctionLibraries> libraries, long maxCompileBytes)
 {
     private volatile FunctionCatalog _catalog = FunctionCatalog.Empty;
 
@@ -23,7 +24,7 @@ internal sealed class FunctionStore(Func<FunctionLibraries> libraries)
     private LibraryLoader Loader { get; init; } = new();
 
     /// <summary>A store that has other libraries, and compiles only those that this one lacks.</summary>
-    public FunctionStore With(FunctionLibraries others) => new(() => others) { _catalog = Current, Loader = Loader };
+    public FunctionStore With(FunctionLibraries others) => new(() => others, maxCompileBytes) { _catalog = Current, Loader = Loader };
 
     /// <summary>What adds a library.</summary>
     /// <exception cref="FunctionRefusedException">It can't be added.</exception>
@@ -36,7 +37,7 @@ internal sealed class FunctionStore(Func<FunctionLibraries> libraries)
             throw new FunctionRefusedException($"Library '{header.Name}' already exists");
         }
 
-        LoadedLibrary library = Loader.Load(header, text);
+        LoadedLibrary library = Loader.Load(header, text, maxCompileBytes);
         CheckNames([library], now.Libraries.Where(other => other.Name != library.Name));
         return new LibraryChange(now.Source.Version) { Put = [new FunctionLibrary(library.Name, library.Text)] };
     }
@@ -60,7 +61,7 @@ internal sealed class FunctionStore(Func<FunctionLibraries> libraries)
         List<LoadedLibrary> restored = [];
         foreach (byte[] text in texts)
         {
-            LoadedLibrary library = Loader.Load(LibraryHeader.Read(text), text);
+            LoadedLibrary library = Loader.Load(LibraryHeader.Read(text), text, maxCompileBytes);
             CheckNames([library], restored);
             restored.Add(restored.Exists(other => other.Name == library.Name) ? throw new FunctionRefusedException($"Library '{library.Name}' already exists") : library);
         }

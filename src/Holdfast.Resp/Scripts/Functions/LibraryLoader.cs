@@ -15,9 +15,9 @@ internal sealed class LibraryLoader
     private LuaState? _lua;
     private FunctionRegister? _register;
 
-    /// <summary>Loads a library.</summary>
+    /// <summary>Loads a library. Only a new one has a limit on the memory for compiling it: every node must load the stored ones.</summary>
     /// <exception cref="FunctionRefusedException">It can't be loaded.</exception>
-    public LoadedLibrary Load(LibraryHeader header, ReadOnlyMemory<byte> text)
+    public LoadedLibrary Load(LibraryHeader header, ReadOnlyMemory<byte> text, long maxCompileBytes = long.MaxValue)
     {
         // The lines of errors are those of the whole text.
         byte[] code = text.ToArray();
@@ -25,7 +25,7 @@ internal sealed class LibraryLoader
         LuaScript script;
         try
         {
-            script = LuaScript.Compile(code, StoredScript.FunctionChunk);
+            script = LuaScript.Compile(code, StoredScript.FunctionChunk, maxCompileBytes);
         }
         catch (LuaSyntaxException malformed)
         {

@@ -79,7 +79,7 @@ internal sealed class UserRequests(
             return (null, BadRequest($"{feature} can't be stored until all nodes are upgraded"));
         }
 
-        if (UserSizeLimits.FindProblem(records.StoredUsers, update) is { } excess)
+        if (UserSizeLimits.FindProblem(records.StoredUsers, update, options.Budget) is { } excess)
         {
             return (null, BadRequest(excess));
         }

@@ -1,3 +1,4 @@
+using Holdfast.Buffers;
 using Holdfast.Wire.Control;
 
 namespace Holdfast.Runtime.Control.Users;
@@ -12,8 +13,11 @@ internal static class UserSizeLimits
 
     private const int MaxBytesOfSpace = 4 << 20;
 
+    /// <summary>Parsed rules take many times their stored size on the heap.</summary>
+    private const int BudgetDivisor = 16;
+
     /// <summary>Explains which limit an update would exceed; null if none. An update that adds no bytes is always allowed.</summary>
-    public static string? FindProblem(UserState? state, UserUpdate update)
+    public static string? FindProblem(UserState? state, UserUpdate update, BufferBudget budget)
     {
         state ??= new UserState();
         string keyspace = update.Space?.Keyspace ?? update.User?.Keyspace ?? "";
@@ -25,7 +29,14 @@ internal static class UserSizeLimits
         }
 
         int limit = keyspace.Length == 0 ? MaxBytes : MaxBytesForSpaces;
-        if (state.CalculateSize() + growth > limit)
+        long bytes = state.CalculateSize() + growth;
+        long ownLimit = Math.Min(budget.Bytes / BudgetDivisor, MaxBytes) * limit / MaxBytes;
+        if (bytes > ownLimit && ownLimit < limit)
+        {
+            return BufferBudget.DescribeTooLarge("the size of all users and roles", ownLimit);
+        }
+
+        if (bytes > limit)
         {
             return $"the users and roles of the cluster would exceed {limit >> 20} MiB; remove some first";
         }

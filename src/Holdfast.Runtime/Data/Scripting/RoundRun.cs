@@ -14,6 +14,7 @@ internal sealed class RoundRun(ScriptServices services, Workspace workspace, int
     private const int MaxCommitBytes = 1 << 20;
 
     private readonly ArrayBufferWriter<byte> _result = new();
+    private int _accepted;
 
     public RoundCommit Commit { get; } = new(services, workspace);
 
@@ -66,7 +67,19 @@ internal sealed class RoundRun(ScriptServices services, Workspace workspace, int
         {
             bool isFull = Scripts == maxScripts || !services.Pace.HasRoom || Commit.Bytes > MaxCommitBytes
                 || workspace.MemoryBytes + ResultBytes > services.Limits.FullBytes;
-            if ((Scripts > 0 && isFull) || !TryRun(call, script))
+            if (Scripts > 0 && isFull)
+            {
+                return false;
+            }
+
+            int accepted = _accepted;
+            bool mayContinue = TryRun(call, script);
+            if (_accepted == accepted)
+            {
+                script.DropResult();
+            }
+
+            if (!mayContinue)
             {
                 return false;
             }
@@ -140,6 +153,7 @@ internal sealed class RoundRun(ScriptServices services, Workspace workspace, int
 
         // A message counts as a write, so that a retry doesn't publish it again.
         call.Accept(Commit.Messages.Accept(script) || hasWritten);
+        _accepted++;
         Spanning += workspace.IsSpanning ? 1 : 0;
         return !(workspace.IsGivenUp && workspace.Pending.Count > 0) && workspace.OnDatabases is null;
     }
