@@ -210,6 +210,9 @@ public static class FeatureLevels
     /// <summary>The first level at which partitions store index definitions.</summary>
     public const uint Indexes = 18;
 
+    /// <summary>The first level at which the shared settings may hold the default dialect of queries.</summary>
+    public const uint SearchDialect = 19;
+
     /// <summary>The first level at which a long write may act at the time at which its leader started it.</summary>
     public const uint StartTimes = 18;
 

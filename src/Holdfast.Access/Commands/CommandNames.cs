@@ -63,6 +63,8 @@ public static class CommandNames
         @search @read @slow ft._list ft.aggregate ft.cursor ft.info ft.search
         @search @write @slow ft.aliasadd ft.aliasdel ft.aliasupdate ft.alter ft.create
         @search @write @slow @dangerous ft.drop ft.dropindex
+        @search @admin @slow @dangerous ft.config|get ft.config|set
+        @search @slow ft.config|help
         @pubsub @fast publish spublish
         @pubsub @slow psubscribe pubsub|channels pubsub|numpat pubsub|numsub pubsub|shardchannels pubsub|shardnumsub punsubscribe ssubscribe
             subscribe sunsubscribe unsubscribe
@@ -91,8 +93,8 @@ public static class CommandNames
         @fast time
         @slow acl acl|cat acl|genpass acl|help acl|whoami client cluster cluster|countkeysinslot cluster|getkeysinslot cluster|help
             cluster|info cluster|keyslot cluster|myid cluster|myshardid cluster|nodes cluster|shards cluster|slots config config|help
-            function hotkeys hotkeys|help json.debug latency latency|help memory memory|doctor memory|help memory|malloc-stats memory|purge
-            memory|stats module module|help object pubsub pubsub|help script sentinel slowlog slowlog|help xgroup xinfo
+            ft.config function hotkeys hotkeys|help json.debug latency latency|help memory memory|doctor memory|help memory|malloc-stats
+            memory|purge memory|stats module module|help object pubsub pubsub|help script sentinel slowlog slowlog|help xgroup xinfo
         @slow @dangerous info
         """;
 
@@ -109,7 +111,7 @@ public static class CommandNames
         cluster|set-config-epoch cluster|setslot cluster|slaves cluster|slot-stats cluster|syncslots cms.incrby cms.info cms.initbydim
         cms.initbyprob cms.merge cms.query commandlog commandlog|get commandlog|help commandlog|len commandlog|reset failover
         ft._aliasaddifnx ft._aliasdelifx ft._alterifnx ft._createifnx ft._debug ft._dropifx ft._dropindexifx ft._restoreifnx|schema ft.add
-        ft.aliaslist ft.config|get ft.config|help ft.config|set ft.cursor|del ft.cursor|gc ft.cursor|profile ft.cursor|read ft.del
+        ft.aliaslist ft.cursor|del ft.cursor|gc ft.cursor|profile ft.cursor|read ft.del
         ft.dictadd ft.dictdel ft.dictdump ft.explain ft.explaincli ft.get ft.hybrid ft.internal_update ft.mget ft.profile ft.safeadd
         ft.spellcheck ft.sugadd ft.sugdel ft.sugget ft.suglen ft.synadd ft.syndump ft.synupdate ft.tagvals migrate module|load module|loadex
         module|unload pfdebug pfselftest replicaof restore-asking script|debug script|show search.clusterinfo search.clusterrefresh

@@ -29,6 +29,9 @@ public sealed record SharedSettings(ulong Version, IReadOnlyDictionary<string, s
     /// <summary>The <see cref="LuaNumberText"/> with 17 digits, as before 0.4.0.</summary>
     public const string LegacyNumbers = "legacy";
 
+    /// <summary>The name of the setting that selects the dialect of search queries without <c>DIALECT</c>.</summary>
+    public const string SearchDialect = "search-default-dialect";
+
     /// <summary>The settings of a cluster in which none was changed.</summary>
     public static readonly SharedSettings None = new(0, new Dictionary<string, string>());
 }

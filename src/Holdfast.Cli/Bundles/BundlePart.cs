@@ -34,7 +34,7 @@ internal sealed partial record BundlePart(string File, string Path, Func<string,
         read-mode max-clock-drift fsync disk-faults max-memory max-value-bytes watch-history max-feature-level maxmemory maxmemory-policy
         maxmemory-samples notify-keyspace-events keyspace-event-names latency-monitor-threshold slowlog-log-slower-than slowlog-max-len
         timeout tracking-table-max-keys heartbeat-interval election-timeout etcd-port etcd-history etcd-quota pipeline-order
-        etcd-metrics-port
+        etcd-metrics-port search-default-dialect
         """);
 
     /// <summary>It tells which other nodes there are.</summary>

@@ -40,6 +40,11 @@ internal static class RedisSettings
         null, static (string text, out string? value) => (value = text) is SharedSettings.PartitionOrder or SharedSettings.StrictOrder,
         "partition or strict");
 
+    private static readonly Setting<string?> SearchDialect = new(
+        SharedSettings.SearchDialect,
+        new(Subject.Network, "n", "Dialect of search queries without DIALECT. A value set with CONFIG SET overrides this one.", "1"),
+        null, static (string text, out string? value) => (value = text) is [>= '1' and <= '4'], "1, 2, 3 or 4");
+
     private static readonly Setting<string?> UnixSocket = new(
         "unixsocket", new(Subject.Network, "file", "Unix socket for the Redis protocol. It never uses TLS."),
         null, Parsers.Text!, "a file");
@@ -63,8 +68,8 @@ internal static class RedisSettings
 
     public static IReadOnlyList<Setting> All { get; } =
     [
-        EventNames, SentinelPort, MasterNames, KeyspaceEvents, PipelineOrder, UnixSocket, UnixSocketMode, MaxClients, ScriptCpuTime,
-        ScriptMemory,
+        EventNames, SentinelPort, MasterNames, KeyspaceEvents, PipelineOrder, SearchDialect, UnixSocket, UnixSocketMode, MaxClients,
+        ScriptCpuTime, ScriptMemory,
     ];
 
     /// <summary>Adds these settings to the options of a node or a proxy.</summary>
@@ -80,7 +85,11 @@ internal static class RedisSettings
             MaxClients = MaxClients.In(sources),
             ScriptCpuTime = ScriptCpuTime.In(sources) ?? options.ScriptCpuTime,
             ScriptMemoryBytes = ScriptMemory.In(sources) ?? options.ScriptMemoryBytes,
-            RedisSettings = [.. options.RedisSettings, .. ValueOf(KeyspaceEvents, sources), .. ValueOf(PipelineOrder, sources)],
+            RedisSettings =
+            [
+                .. options.RedisSettings, .. ValueOf(KeyspaceEvents, sources), .. ValueOf(PipelineOrder, sources),
+                .. ValueOf(SearchDialect, sources),
+            ],
         });
 
     private static (string Name, string Value)[] ValueOf(Setting<string?> setting, SettingSources sources) =>

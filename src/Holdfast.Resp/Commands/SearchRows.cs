@@ -41,7 +41,35 @@ internal static class SearchRows
         {
             Limits = $"{CommonLimits}; only on the node that created the cursor",
         },
+        new("ft.config", -2, CommandTraits.None, CommandCommands.Help)
+        {
+            Group = Group,
+            Since = "8.0.0",
+            Summary = "A container for the settings of search",
+            Subcommands =
+            [
+                Config("get", 3, "option", "Get the default dialect", SearchConfigCommands.Get),
+                Config("set", 4, "option value", "Set the default dialect of the cluster", SearchConfigCommands.Set),
+                new("help", 2, CommandTraits.Loading | CommandTraits.Stale, CommandCommands.Help)
+                {
+                    Group = Group,
+                    Since = "8.0.0",
+                    Summary = "Show helpful text about the different subcommands",
+                },
+            ],
+        },
     ];
+
+    private static CommandSpec Config(string name, int arity, string syntax, string summary, CommandHandler handler) =>
+        new(name, arity, CommandTraits.Admin | CommandTraits.NoScript | CommandTraits.NoMulti, handler)
+        {
+            Arguments = syntax,
+            RunsAt = RunsAt.FirstEngine,
+            Group = Group,
+            Since = "8.0.0",
+            Summary = summary,
+            Limits = "only DEFAULT_DIALECT, and not in MULTI",
+        };
 
     private static CommandSpec Change(CatalogChange change, int arity, string syntax, string summary) =>
         Read($"ft.{change}".ToLowerInvariant(), arity, syntax, summary,

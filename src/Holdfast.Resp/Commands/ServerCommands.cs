@@ -4,6 +4,7 @@ using Holdfast.Primitives;
 using Holdfast.Resp.Pending;
 using Holdfast.Resp.Protocol;
 using Holdfast.Resp.PubSub;
+using Holdfast.Resp.Search;
 using Holdfast.Resp.Server;
 
 namespace Holdfast.Resp.Commands;
@@ -195,6 +196,7 @@ internal static class ServerCommands
                 KeyEventLetters.Write(classes),
             SharedSettings.LuaNumberText => LuaNumberSetting.Read(text),
             SharedSettings.PipelineOrder => PipelineOrderSetting.Read(text),
+            SharedSettings.SearchDialect => DialectSetting.Read(text),
             _ => null,
         };
         if (value is not null)

@@ -24,7 +24,7 @@ internal static class UnsupportedFamilies
             ["FT", "SPELLCHECK" or ['D', 'I', 'C', 'T', ..]] => "spelling",
             ["FT", "EXPLAIN" or "EXPLAINCLI" or "PROFILE"] => "query plan",
             ["FT", "HYBRID"] => "hybrid search",
-            ["FT", "CONFIG" or "TAGVALS" or "ADD" or "DEL" or "GET" or "MGET"] => "deprecated search",
+            ["FT", "TAGVALS" or "ADD" or "DEL" or "GET" or "MGET"] => "deprecated search",
             ["TS", _] => "time series",
             ["BF" or "CF" or "CMS" or "TOPK" or "TDIGEST", _] => "probabilistic",
             ["GRAPH", _] => "graph",

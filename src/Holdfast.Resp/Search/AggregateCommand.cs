@@ -34,14 +34,14 @@ internal sealed class AggregateCommand(RespSession session, byte[][] arguments) 
 
         AggregateResult RunPipeline(AggregateRun run)
         {
-            var query = new AggregateQuery(definition, Arguments[1..]);
+            var query = new AggregateQuery(definition, Query);
             return merge is null ? query.Run(pages, run) : query.Run(merge, run);
         }
     }
 
     private Wait Begin(IndexDefinition definition, out HitMerge? merge, out (int? Rows, int IdleMs) cursor)
     {
-        var query = new AggregateQuery(definition, Arguments[1..]);
+        var query = new AggregateQuery(definition, Query);
         (merge, cursor) = (query.IsMerged ? new HitMerge(query.Search, Partitions) : null, (query.CursorRows, query.IdleMs));
         Request = Request with { AddsAllFields = query.NeedsAllFields };
         return Prepare(query.Search, query.NeedsStatistics);

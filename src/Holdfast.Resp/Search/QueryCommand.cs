@@ -1,3 +1,4 @@
+using System.Text;
 using Holdfast.Search;
 
 namespace Holdfast.Resp.Search;
@@ -6,6 +7,13 @@ namespace Holdfast.Resp.Search;
 /// <remarks>A parsed query is far larger than the text that the budget counts, so a command must not hold one while it waits.</remarks>
 internal abstract class QueryCommand(RespSession session, byte[][] arguments) : IndexCommand(session, arguments)
 {
+    private readonly string _dialect = session.Server.SearchDialect.Value;
+
+    /// <summary>The query and its options. The default dialect comes first, so that the client's overrides it.</summary>
+    protected byte[][] Query => _dialect == DialectSetting.Default
+        ? Arguments[1..]
+        : [Arguments[1], [.. "DIALECT"u8], Encoding.ASCII.GetBytes(_dialect), .. Arguments.AsSpan(2)];
+
     /// <summary>The request that the partitions get. <see cref="Prepare"/> completes it.</summary>
     protected IndexRequest Request { get; set; } = null!;
 

@@ -19,7 +19,7 @@ internal sealed class SearchCommand(RespSession session, byte[][] arguments) : Q
 
     private Wait Begin(out HitMerge merge)
     {
-        var query = new SearchQuery(OpenIndex(), Arguments[1..]);
+        var query = new SearchQuery(OpenIndex(), Query);
         merge = new HitMerge(query, Partitions);
         return Prepare(query, query.NeedsStatistics);
     }

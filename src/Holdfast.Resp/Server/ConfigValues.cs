@@ -4,6 +4,7 @@ using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Resp.Protocol;
 using Holdfast.Resp.PubSub;
+using Holdfast.Resp.Search;
 
 namespace Holdfast.Resp.Server;
 
@@ -44,6 +45,7 @@ internal static class ConfigValues
         ("requirepass", (_, _) => ""),
         ("sanitize-dump-payload", (_, _) => "yes"),
         ("save", (_, _) => ""),
+        (SharedSettings.SearchDialect, (server, _) => server.SearchDialect.Value),
         ("slaveof", (_, _) => ""),
     ];
 
@@ -92,6 +94,13 @@ internal static class ConfigValues
             return PipelineOrderSetting.Read(text) is { } order
                 ? (null, () => server.PipelineOrder.Value = order)
                 : ("argument(s) must be one of the following: partition, strict", null);
+        }
+
+        if (name == SharedSettings.SearchDialect)
+        {
+            return DialectSetting.Read(text) is { } dialect
+                ? (null, () => server.SearchDialect.Value = dialect)
+                : (DialectSetting.Refusal, null);
         }
 
         if (name == "keyspace-event-names")

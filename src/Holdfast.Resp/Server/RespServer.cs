@@ -175,6 +175,8 @@ public sealed class RespServer(IRequestGate gate, IClusterViewSource cluster, IR
     /// <summary>Which pipelined commands keep their order.</summary>
     internal PipelineOrderSetting PipelineOrder { get => field ??= new(SharedSettings); private init; }
 
+    internal DialectSetting SearchDialect { get => field ??= new(SharedSettings); private init; }
+
     /// <summary>Which clients cache which keys.</summary>
     internal Tracker Tracker { get => field ??= new Tracker(Changes, Budget.Bytes / 2); private init; }
 
@@ -257,6 +259,7 @@ public sealed class RespServer(IRequestGate gate, IClusterViewSource cluster, IR
             Changes = Changes,
             KeyEvents = KeyEvents,
             PipelineOrder = PipelineOrder,
+            SearchDialect = SearchDialect,
             Tracker = Tracker,
             SlowLog = SlowLog,
             Latency = Latency,

@@ -14,7 +14,7 @@ internal sealed class RedisConfiguration
         ["slowlog-log-slower-than", "slowlog-max-len", "latency-monitor-threshold", "tracking-table-max-keys", "timeout"];
 
     private static readonly string[] SharedNames =
-        ["maxmemory-policy", "maxmemory-samples", "maxclients", "unixsocketperm", "notify-keyspace-events"];
+        ["maxmemory-policy", "maxmemory-samples", "maxclients", "unixsocketperm", "notify-keyspace-events", "search-default-dialect"];
 
     private readonly List<Directive> _directives;
     private readonly SettingSources _sources;
@@ -45,7 +45,7 @@ internal sealed class RedisConfiguration
             await ConfFile.AddAsync(flag, directives, depth: 0, cancellationToken);
         }
 
-        var configuration = new RedisConfiguration(directives, sources);
+        var configuration = new RedisConfiguration([.. directives.SelectMany(SearchDirectives.Expand)], sources);
         configuration.RefuseUnsupported();
         IReadOnlyList<string>? aclFileUsers = await configuration.AddAclFileAsync(cancellationToken);
         return configuration.Translate(file is not null, asRedis || file is not null) with
@@ -104,7 +104,8 @@ internal sealed class RedisConfiguration
                 throw directive.Error("is followed by the name of a file; put the configuration file before all flags");
             }
 
-            if (ReferenceEquals(directive, Find(directive.Name)) && UnsafeDirectives.Explain(directive) is { } problem)
+            if (ReferenceEquals(directive, Find(directive.Name))
+                && (UnsafeDirectives.Explain(directive) ?? SearchDirectives.Explain(directive)) is { } problem)
             {
                 throw directive.Error(problem);
             }

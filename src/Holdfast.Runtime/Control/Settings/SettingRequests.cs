@@ -52,6 +52,7 @@ internal sealed class SettingRequests(NodeId self, SystemRecords records, ISyste
                 (FeatureLevels.NumberText, value is SharedSettings.RedisNumbers or SharedSettings.LegacyNumbers),
             SharedSettings.PipelineOrder =>
                 (FeatureLevels.AtomicCommands, value is SharedSettings.PartitionOrder or SharedSettings.StrictOrder),
+            SharedSettings.SearchDialect => (FeatureLevels.SearchDialect, value is [>= '1' and <= '4']),
             _ => (0u, false),
         };
         if (!isValid)

@@ -114,7 +114,7 @@ internal sealed class SystemFollower(
             : 0;
 
     /// <summary>
-    /// Whether the log has an unapplied change of a user, or of the text that scripts give numbers. After a restart, only a leader knows
+    /// Whether the log has an unapplied change of a user, or of a setting that changes results. After a restart, only a leader knows
     /// if it is committed.
     /// </summary>
     private static bool HasUnappliedChange(RaftNode raft)
@@ -124,7 +124,8 @@ internal sealed class SystemFollower(
             Entry entry = raft.EntriesFrom(index).Span[0];
             if (entry.Kind == EntryKind.Command && SystemCommand.Parser.ParseFrom(entry.Data.Span) is var command
                 && (command.User is not null
-                    || command.Settings?.Settings.Any(static setting => setting.Name == SharedSettings.LuaNumberText) == true))
+                    || command.Settings?.Settings.Any(
+                        static setting => setting.Name is SharedSettings.LuaNumberText or SharedSettings.SearchDialect) == true))
             {
                 return true;
             }
