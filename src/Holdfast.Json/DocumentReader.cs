@@ -7,7 +7,11 @@ public sealed class DocumentPath(ReadOnlySpan<byte> text)
     /// <summary>The most memory that a parsed path takes for each byte of its text.</summary>
     public const int MemoryPerByte = 64;
 
-    internal PathStep[] Steps { get; } = JsonPath.Parse(text, false).Steps;
+    // In an index, $name means $.name. A JSON command would look for a member named $name.
+    internal PathStep[] Steps { get; } =
+        JsonPath.Parse(text is [(byte)'$', var next, ..] && IsNameStart(next) ? text[1..] : text, false).Steps;
+
+    private static bool IsNameStart(byte first) => first is >= 0x80 or (byte)'_' || char.IsAsciiLetterOrDigit((char)first);
 }
 
 /// <summary>Reads the values of a stored document as canonical text, for indexes and queries.</summary>

@@ -40,8 +40,6 @@ public sealed class AggregateQuery
             }
         }
 
-        // Later dialects would wrap each value of a document in an array.
-        _search.AddRange([.. "DIALECT"u8], Numbers.Format(Math.Min(_options.Dialect, 2)));
         var plain = new SearchQuery(definition, [.. _search]);
 
         // redis-py always names TFIDF, so the scorer is checked only if scores are used.
@@ -131,7 +129,6 @@ public sealed class AggregateQuery
             byte[] text = arguments.Take("APPLY");
             (Expression expression, byte[] name) = (Compile(text), arguments.TryTake("AS") ? arguments.Take("AS") : text);
             int slot = _layout.Find(name) ?? _layout.Add(name);
-            _layout.Caseless.Remove(slot);
             _steps.Add(new ApplyStep(expression, slot));
         }
         else if (arguments.TryTake("FILTER"))

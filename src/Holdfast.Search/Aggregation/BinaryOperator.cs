@@ -5,17 +5,20 @@ internal sealed record BinaryOperator(string Symbol, int Precedence, Func<Cell, 
     /// <summary>The highest precedence, and the only one that groups from the right.</summary>
     public const int PowerPrecedence = 5;
 
+    /// <summary>The lowest precedence within the operand of <c>!</c>.</summary>
+    public const int ComparisonPrecedence = 2;
+
     /// <summary>A symbol comes before its prefixes.</summary>
     public static BinaryOperator[] All { get; } =
     [
         new("||", 0, static (_, y) => Cell.Of(y.IsTrue)) { DecidedBy = true },
         new("&&", 1, static (_, y) => Cell.Of(y.IsTrue)) { DecidedBy = false },
-        new("==", 2, static (x, y) => Cell.Of(AreEqual(x, y))),
-        new("!=", 2, static (x, y) => Cell.Of(!AreEqual(x, y))),
-        new("<=", 2, static (x, y) => Cell.Of(Compare(x, y) <= 0)),
-        new(">=", 2, static (x, y) => Cell.Of(Compare(x, y) >= 0)),
-        new("<", 2, static (x, y) => Cell.Of(Compare(x, y) < 0)),
-        new(">", 2, static (x, y) => Cell.Of(Compare(x, y) > 0)),
+        new("==", ComparisonPrecedence, static (x, y) => Cell.Of(AreEqual(x, y))),
+        new("!=", ComparisonPrecedence, static (x, y) => Cell.Of(!AreEqual(x, y))),
+        new("<=", ComparisonPrecedence, static (x, y) => Cell.Of(Compare(x, y) <= 0)),
+        new(">=", ComparisonPrecedence, static (x, y) => Cell.Of(Compare(x, y) >= 0)),
+        new("<", ComparisonPrecedence, static (x, y) => Cell.Of(Compare(x, y) < 0)),
+        new(">", ComparisonPrecedence, static (x, y) => Cell.Of(Compare(x, y) > 0)),
         new("+", 3, static (x, y) => Cell.Of(ToNumber(x) + ToNumber(y))),
         new("-", 3, static (x, y) => Cell.Of(ToNumber(x) - ToNumber(y))),
         new("*", 4, static (x, y) => Cell.Of(ToNumber(x) * ToNumber(y))),

@@ -43,11 +43,16 @@ public readonly record struct Cell
     internal bool IsTrue => Kind == CellKind.Number ? _number != 0 : _bytes > 0;
 
     /// <summary>Its approximate memory, with all items.</summary>
-    internal long Size => (long)OverheadBytes + _bytes;
+    internal long Size => (long)OverheadBytes + _bytes + Label.Length;
 
     internal double? Number => Kind == CellKind.Number ? _number : Numbers.TryParse(StoredText, out double number) ? number : null;
 
     private ReadOnlySpan<byte> StoredText => _data is byte[] text ? text.AsSpan(_offset, _bytes) : default;
+
+    private bool HasLabel { get; init; }
+
+    // It follows the text in the same array.
+    private ReadOnlySpan<byte> Label => HasLabel ? ((byte[])_data!).AsSpan(_bytes) : default;
 
     /// <summary>Decodes a row of an <see cref="AggregateResult"/>: names and values in turn.</summary>
     public static Cell[] ReadRow(byte[] row)
@@ -57,7 +62,7 @@ public readonly record struct Cell
     }
 
     public bool Equals(Cell other) => Kind == other.Kind && _number.Equals(other._number) && StoredText.SequenceEqual(other.StoredText)
-        && Items.AsSpan().SequenceEqual(other.Items);
+        && Label.SequenceEqual(other.Label) && Items.AsSpan().SequenceEqual(other.Items);
 
     public override int GetHashCode()
     {
@@ -66,6 +71,7 @@ public readonly record struct Cell
         hash.Add((int)bits);
         hash.Add((int)(bits >> 32));
         hash.AddBytes(StoredText);
+        hash.AddBytes(Label);
         foreach (Cell item in Items)
         {
             hash.Add(item);
@@ -118,12 +124,19 @@ public readonly record struct Cell
         return isDescending ? -order : order;
     }
 
+    /// <summary>The same value for expressions and sorting, with another text for replies and groups.</summary>
+    internal Cell WithLabel(ReadOnlySpan<byte> label)
+    {
+        ReadOnlySpan<byte> text = Text;
+        return new(Kind, _number, (byte[])[.. text, .. label], 0, text.Length) { HasLabel = true };
+    }
+
     internal void Write(ByteBuffer output)
     {
-        output.Add((byte)Kind);
+        output.Add((byte)(HasLabel ? CellKind.Text : Kind));
         if (Kind != CellKind.List)
         {
-            output.AddCounted(Text);
+            output.AddCounted(HasLabel ? Label : Text);
             return;
         }
 

@@ -62,7 +62,7 @@ internal sealed class ExpressionParser(byte[] text, RowLayout layout)
         if (Next is '!' or '-' or '+')
         {
             byte sign = text[_at++];
-            Expression operand = ReadOperations(BinaryOperator.PowerPrecedence + 1);
+            Expression operand = ReadOperations(sign == '!' ? BinaryOperator.ComparisonPrecedence : BinaryOperator.PowerPrecedence + 1);
             return sign == '!'
                 ? (row, run) => Counted(Cell.Of(!operand(row, run).IsTrue), run)
                 : (row, run) => Counted(Cell.Of(BinaryOperator.ToNumber(operand(row, run)) * (sign == '-' ? -1 : 1)), run);

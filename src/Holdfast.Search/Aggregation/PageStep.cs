@@ -5,7 +5,7 @@ internal sealed class PageStep : IStep
 {
     private const int MaxKeys = 64;
 
-    public List<(int Slot, bool IsDescending, bool IsCaseless)> Keys { get; } = [];
+    public List<(int Slot, bool IsDescending)> Keys { get; } = [];
 
     public int Offset { get; private set; }
 
@@ -24,12 +24,13 @@ internal sealed class PageStep : IStep
             int slot = Keys.Count < MaxKeys
                 ? layout.Resolve(keys.Take("SORTBY"))
                 : throw SearchException.OverLimit("SORTBY", MaxKeys, "fields");
-            Keys.Add((slot, !keys.TryTake("ASC") && keys.TryTake("DESC"), layout.Caseless.Contains(slot)));
+            Keys.Add((slot, !keys.TryTake("ASC") && keys.TryTake("DESC")));
         }
 
-        if (arguments.TryTake("MAX") && arguments.TakeInteger("MAX") is > 0 and int max)
+        // LIMIT 0 0 only counts, whatever follows.
+        if (arguments.TryTake("MAX") && arguments.TakeInteger("MAX") is int max && Count > 0)
         {
-            Count = max;
+            Count = max > 0 ? max : int.MaxValue;
         }
     }
 
@@ -57,7 +58,7 @@ internal sealed class PageStep : IStep
             var keys = new Cell[Keys.Count];
             for (int i = 0; i < keys.Length; i++)
             {
-                keys[i] = Keys[i].IsCaseless ? TextFunctions.ChangeCase(row[Keys[i].Slot], toUpper: false, run) : row[Keys[i].Slot];
+                keys[i] = row[Keys[i].Slot];
             }
 
             var rank = new Rank(row, keys, position++, Cell.SizeOf(row) + Cell.SizeOf(keys) + (3 * Cell.OverheadBytes));

@@ -12,9 +12,10 @@ internal abstract class Reducer(int slot)
         Func<Reducer> create = name switch
         {
             "COUNT" => static () => new Counter(),
-            "SUM" => OfField(static at => new Moments(at, static all => all.Sum)),
-            "AVG" => OfField(static at => new Moments(at, static all => all.Sum / Math.Max(1, all.Count))),
-            "STDDEV" => OfField(static at => new Moments(at, static all => Math.Sqrt(all.Squares / Math.Max(1, all.Count - 1)))),
+            "SUM" => OfField(static at => new Moments(at, static all => all.Count == 0 ? double.NaN : all.Sum)),
+            "AVG" => OfField(static at => new Moments(at, static all => all.Sum / all.Count)),
+            "STDDEV" => OfField(
+                static at => new Moments(at, static all => Math.Sqrt(all.Squares / Math.Max(1, all.Count - 1)), readsLists: true)),
             "MIN" or "MAX" => OfField(at => new Extreme(at, isMax: name == "MAX")),
             "COUNT_DISTINCT" or "COUNT_DISTINCTISH" or "TOLIST" => OfField(at => new Distinct(at, isList: name == "TOLIST")),
             "QUANTILE" => OfQuantile(TakeSlot(), arguments.TakeNumber(name)),
@@ -65,7 +66,7 @@ internal abstract class Reducer(int slot)
         protected override void Add(Cell cell, Cell[] row, AggregateRun run) => _count++;
     }
 
-    private sealed class Moments(int slot, Func<Moments, double> result) : Reducer(slot)
+    private sealed class Moments(int slot, Func<Moments, double> result, bool readsLists = false) : Reducer(slot)
     {
         private double _mean;
 
@@ -86,6 +87,11 @@ internal abstract class Reducer(int slot)
                 _mean += deviation / ++Count;
                 Squares += deviation * (number - _mean);
                 Sum += number;
+            }
+
+            foreach (Cell item in readsLists ? cell.Items : [])
+            {
+                Add(item, row, run);
             }
         }
     }
@@ -134,6 +140,11 @@ internal abstract class Reducer(int slot)
             {
                 run.Keep(2 * sizeof(double));
                 _numbers.Add(number);
+            }
+
+            foreach (Cell item in cell.Items)
+            {
+                Add(item, row, run);
             }
         }
     }

@@ -15,9 +15,6 @@ internal sealed class RowLayout(Func<byte[], int>? onUnknown = null)
     /// <summary>The cells of a row. The last one lists the further names and values of <c>LOAD *</c>.</summary>
     public int Width => Names.Count + 1;
 
-    /// <summary>The slots that are sorted without regard to case.</summary>
-    public HashSet<int> Caseless { get; } = [];
-
     public static byte[] NameOf(byte[] property) => property is [(byte)'@', .. var name] ? name : property;
 
     public static SearchException Unknown(byte[] name) => new($"Property `{SearchException.Quote(name)}` not loaded nor in schema");

@@ -6,21 +6,17 @@ namespace Holdfast.Search.Aggregation;
 /// <summary>Collects the fields that a pipeline needs, and turns hits into its rows.</summary>
 internal sealed class RowSource
 {
+    // The most copies that a cell reader makes of a text.
+    private const int TextCopies = 4;
+
     private readonly IndexDefinition _definition;
     private readonly SortedList<int, byte[]> _sources = [];
     private readonly List<byte[]> _implicit = [];
-    private Origin[] _origins = [];
+    private readonly Dictionary<int, IndexField> _sortable = [];
+    private readonly HashSet<int> _loaded = [];
+    private CellReader[] _readers = [];
 
     public RowSource(IndexDefinition definition) => (_definition, Layout) = (definition, new RowLayout(LoadImplicitly));
-
-    private enum Origin
-    {
-        Text,
-        Number,
-        UntypedPath,
-        Key,
-        Score,
-    }
 
     public RowLayout Layout { get; }
 
@@ -65,11 +61,14 @@ internal sealed class RowSource
         }
 
         List<byte[]> returned = [];
-        _origins = new Origin[Layout.Names.Count];
+        _readers = new CellReader[Layout.Names.Count];
         foreach ((int slot, byte[] source) in _sources)
         {
-            _origins[slot] = OriginOf(source, computed);
-            if (_origins[slot] is not (Origin.Key or Origin.Score))
+            Origin origin = OriginOf(source, computed);
+            bool hasAllMatches = query.ReturnsAllMatches && _definition.KeyType == KeyType.Json && origin != Origin.Distance;
+            bool isLoaded = _loaded.Contains(slot) || (LoadsAll && _definition.KeyType == KeyType.Hash);
+            _readers[slot] = new CellReader(origin, hasAllMatches, _sortable.GetValueOrDefault(slot), isLoaded);
+            if (origin is not (Origin.Key or Origin.Score))
             {
                 returned.AddRange(source, [.. "AS"u8], Layout.Names[slot]);
             }
@@ -86,9 +85,10 @@ internal sealed class RowSource
         foreach (Hit hit in hits)
         {
             run.BeginRow(row.Length);
-            for (int i = 0; i < _origins.Length; i++)
+            for (int i = 0; i < _readers.Length; i++)
             {
-                row[i] = _origins[i] == Origin.Key ? Cell.OfText(hit.Key) : _origins[i] == Origin.Score ? Cell.Of(hit.Score) : default;
+                Origin origin = _readers[i].Origin;
+                row[i] = origin == Origin.Key ? Cell.OfText(hit.Key) : origin == Origin.Score ? Cell.Of(hit.Score) : default;
             }
 
             others.Clear();
@@ -102,7 +102,8 @@ internal sealed class RowSource
                 }
                 else if (!row[slot].HasValue)
                 {
-                    row[slot] = value.Array is null ? Cell.Null : Parse(value, _origins[slot]);
+                    run.Allocate(_readers[slot] is { HasAllMatches: false, Sortable: null } ? 0 : (long)TextCopies * value.Count);
+                    row[slot] = value.Array is null ? Cell.Null : _readers[slot].Read(value);
                 }
             }
 
@@ -111,24 +112,10 @@ internal sealed class RowSource
         }
     }
 
-    private static Cell Parse(ArraySegment<byte> text, Origin origin)
-    {
-        if (origin != Origin.Text && Numbers.TryParse(text, out double number))
-        {
-            return origin == Origin.Number ? Cell.Of(number) : Cell.Of(number, text);
-        }
-
-        // An array counts as its first number, as in FT.SEARCH.
-        return origin == Origin.Number && text.AsSpan() is [(byte)'[', .. var rest]
-            && Numbers.TryParse(rest[..Math.Max(0, rest.IndexOfAny(",]"u8))], out double first)
-            ? Cell.Of(first, text)
-            : Cell.OfText(text);
-    }
-
     private Origin OriginOf(byte[] source, List<string> computed) => Encoding.UTF8.GetString(source) switch
     {
         "__key" => Origin.Key,
-        var name when computed.Contains(name) => name == "__score" ? Origin.Score : Origin.Number,
+        var name when computed.Contains(name) => name == "__score" ? Origin.Score : Origin.Distance,
         _ when FieldOf(source) is { } known => known.Type == FieldType.Numeric ? Origin.Number : Origin.Text,
         ['$', ..] when _definition.KeyType == KeyType.Json => Origin.UntypedPath,
         _ => Origin.Text,
@@ -142,6 +129,8 @@ internal sealed class RowSource
         {
             _sources.Add(Layout.Add(name), source);
         }
+
+        _loaded.Add(Layout.Find(name)!.Value);
     }
 
     private int LoadImplicitly(byte[] name)
@@ -149,9 +138,9 @@ internal sealed class RowSource
         int slot = Layout.Add(name);
         _sources.Add(slot, name);
         _implicit.Add(name);
-        if (FieldOf(name) is { SortsInLowerCase: true, Type: not FieldType.Numeric })
+        if (FieldOf(name) is { } known && known.Has(FieldOptions.Sortable) && !(LoadsAll && _definition.KeyType == KeyType.Hash))
         {
-            Layout.Caseless.Add(slot);
+            _sortable.Add(slot, known);
         }
 
         return slot;

@@ -14,7 +14,7 @@ internal static class TextFunctions
         run.Allocate(5L * bytes.Length);
         if (cell.Kind != CellKind.Text || !Utf8.IsValid(bytes))
         {
-            return cell;
+            return cell.Kind == CellKind.Text ? cell : Cell.Null;
         }
 
         string text = Encoding.UTF8.GetString(bytes);
@@ -40,8 +40,11 @@ internal static class TextFunctions
     {
         ReadOnlySpan<byte> text = cells[0].Text;
         (int offset, int count) = ((int)BinaryOperator.ToNumber(cells[1])!, (int)BinaryOperator.ToNumber(cells[2])!);
-        text = text[Math.Clamp(offset < 0 ? text.Length + offset : offset, 0, text.Length)..];
-        return Copy(text[..Math.Clamp(count < 0 ? text.Length + count + 1 : count, 0, text.Length)], run);
+
+        // As in Redis, an offset before the start gives nothing.
+        int start = offset < 0 ? text.Length + offset : offset;
+        text = start < 0 || start > text.Length ? default : text[start..];
+        return Copy(text[..Math.Clamp(count < 0 ? text.Length + count : count, 0, text.Length)], run);
     }
 
     public static Cell Format(Cell[] cells, AggregateRun run)

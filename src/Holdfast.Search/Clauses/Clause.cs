@@ -1,3 +1,4 @@
+using Holdfast.Api;
 using Holdfast.Json;
 
 namespace Holdfast.Search;
@@ -31,6 +32,17 @@ internal sealed record QueryContext(IndexDefinition Definition, IItemTree Tree, 
     {
         Host.Meter(IndexLayout.LookupSteps);
         Load(Tree.Find(Section.Row, 0, id));
+    }
+
+    /// <summary>Opens the key of the current row.</summary>
+    public FieldReader Open()
+    {
+        Host.Meter(IndexLayout.LookupSteps);
+        FieldReader reader = Host.Open(Row.Slot, Row.Key) is { } stored
+            ? new FieldReader(stored, Host, MaxBytes)
+            : throw new SearchException("ERR too many keys changed during the query; retry");
+        Document = Definition.KeyType == KeyType.Json ? reader.Document : null;
+        return reader;
     }
 
     public void RequirePositions(long count)

@@ -6,13 +6,14 @@ namespace Holdfast.Search;
 /// <summary>Reads the values of the query's current row, and writes rows as a <see cref="HitPage"/>.</summary>
 internal sealed class HitWriter
 {
-    private static readonly FieldSource Root = FieldSource.Parse([(byte)'$'], KeyType.Json);
+    private static readonly Column Root = new([(byte)'$'], null, FieldSource.Parse([(byte)'$'], KeyType.Json), null);
 
     private readonly QueryContext _query;
     private readonly SearchQuery _search;
     private readonly bool _hasAllFields;
     private readonly ByteBuffer _page = new();
     private readonly ByteBuffer _rank = new();
+    private readonly List<Column> _added = [];
 
     public HitWriter(QueryContext query, SearchQuery search, bool addsAllFields)
     {
@@ -58,7 +59,7 @@ internal sealed class HitWriter
             return RankOf(Numbers.FromSortable(row.TermAt(at)[head.Length..]));
         }
 
-        if (!Open().TryReadFirst(field.Source, out ReadOnlySpan<byte> value))
+        if (!_query.Open().TryReadFirst(field.Source, out ReadOnlySpan<byte> value))
         {
             return default;
         }
@@ -91,7 +92,7 @@ internal sealed class HitWriter
 
         if (hasContent && (_hasAllFields || _search.Columns.Count > 0))
         {
-            AddContent(Open());
+            AddContent(_query.Open());
         }
 
         BinaryPrimitives.WriteInt32LittleEndian(_page.Written[(start - sizeof(int))..], _page.Length - start);
@@ -105,19 +106,9 @@ internal sealed class HitWriter
         return _page.Segment;
     }
 
-    private FieldReader Open()
-    {
-        _query.Host.Meter(IndexLayout.LookupSteps);
-        FieldReader reader = _query.Host.Open(_query.Row.Slot, _query.Row.Key) is { } stored
-            ? new FieldReader(stored, _query.Host, _query.MaxBytes)
-            : throw new SearchException("ERR too many keys changed during the query; retry");
-        _query.Document = _search.Definition.KeyType == KeyType.Json ? reader.Document : null;
-        return reader;
-    }
-
     private void AddPayload()
     {
-        if (_search.Definition.PayloadField is { } source && Open().TryReadFirst(source, out ReadOnlySpan<byte> value))
+        if (_search.Definition.PayloadField is { } source && _query.Open().TryReadFirst(source, out ReadOnlySpan<byte> value))
         {
             AddField(name: default, value);
         }
@@ -129,16 +120,15 @@ internal sealed class HitWriter
 
     private void AddContent(FieldReader reader)
     {
+        _added.Clear();
         foreach (Column column in _search.Columns)
         {
             _query.Host.Meter(1);
-            if (column.Source is { } source)
+            int start = _page.Length;
+            AddColumn(column, ref reader);
+            if (_page.Length > start)
             {
-                AddField(column.Name, source, ref reader);
-            }
-            else if (column.Distance?.Distance(_query) is { } distance)
-            {
-                AddField(column.Name, Numbers.Format(distance));
+                _added.Add(column);
             }
         }
 
@@ -146,21 +136,32 @@ internal sealed class HitWriter
         {
             AddHash(reader.Stored);
         }
-        else if (_hasAllFields && !IsColumn(Root.Identifier))
+        else if (_hasAllFields && !IsColumn(Root.Name))
         {
-            AddField(Root.Identifier, Root, ref reader);
+            AddColumn(Root, ref reader);
         }
     }
 
-    private void AddField(byte[] name, FieldSource source, ref FieldReader reader)
+    private void AddColumn(Column column, ref FieldReader reader)
     {
-        if (_search.ReturnsAllMatches ? reader.TryReadAll(source, out ReadOnlySpan<byte> value) : reader.TryReadFirst(source, out value))
+        if (column.IsKey)
         {
-            AddField(name, value);
+            AddField(column.Name, _query.Row.Key);
         }
-        else if (reader.WasNull)
+        else if (column.Source is { } source)
         {
-            AddNull(name);
+            if (_search.ReturnsAllMatches ? reader.TryReadAll(source, out ReadOnlySpan<byte> text) : reader.TryReadFirst(source, out text))
+            {
+                AddField(column.Name, column.Field?.Type == FieldType.Numeric && !_search.ReturnsAllFields ? Numbers.Shorten(text) : text);
+            }
+            else if (reader.WasNull)
+            {
+                AddNull(column.Name);
+            }
+        }
+        else if (column.Distance?.Distance(_query) is { } distance)
+        {
+            AddField(column.Name, Numbers.Format(distance));
         }
     }
 
@@ -193,7 +194,7 @@ internal sealed class HitWriter
 
     private bool IsColumn(ReadOnlySpan<byte> name)
     {
-        foreach (Column column in _search.Columns)
+        foreach (Column column in _added)
         {
             if (name.SequenceEqual(column.Name))
             {

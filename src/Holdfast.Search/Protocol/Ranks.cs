@@ -15,7 +15,14 @@ internal static class Ranks
     public static void AddText(ReadOnlySpan<byte> text, bool keepsCase, ByteBuffer output)
     {
         output.Add(TextType);
-        Tokenizer.Normalize(text, keepsCase, output);
+        if (keepsCase)
+        {
+            Tokenizer.Normalize(text, keepsCase, output);
+        }
+        else
+        {
+            Tokenizer.Fold(text, output);
+        }
     }
 
     public static double ToNumber(ReadOnlySpan<byte> rank) => Numbers.FromSortable(rank[1..]);

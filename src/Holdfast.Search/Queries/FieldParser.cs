@@ -69,6 +69,7 @@ internal sealed class FieldParser(QueryScanner scanner, IndexDefinition definiti
         scanner.Require(options.Dialect > 1 && symbol is '<' or '>' or '=' or '!');
         scanner.Position++;
         bool hasEquals = scanner.TryTakeAdjacent("="u8);
+        scanner.Require(scanner.Peek() != '(');
         var bound = new Bound(ToBound(scanner.TakeValue()).Number, IsExclusive: !hasEquals);
         return symbol switch
         {
@@ -86,9 +87,9 @@ internal sealed class FieldParser(QueryScanner scanner, IndexDefinition definiti
         scanner.Expect("@"u8);
         IndexField field = ParseName()!;
         scanner.Expect(")"u8);
-        return field.Has(FieldOptions.IndexMissing)
+        return field.Has(FieldOptions.IndexMissing) && !field.Has(FieldOptions.NoIndex)
             ? new TermClause(TermRange.Exact(IndexLayout.Term(Section.Missing, field.Number, default)))
-            : throw new SearchException($"'ismissing' requires field '{field.Name}' to be defined with 'INDEXMISSING'");
+            : throw new SearchException($"'ismissing' requires field '{field.Name}' to be defined with 'INDEXMISSING', without 'NOINDEX'");
     }
 
     /// <summary>Parses the rest of <c>[KNN k @field $vector]</c>.</summary>

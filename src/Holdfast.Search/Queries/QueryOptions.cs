@@ -26,6 +26,8 @@ internal sealed class QueryOptions
     /// <summary>The fields of words without a field name; null for all.</summary>
     public IndexField[]? Fields { get; private set; }
 
+    public bool HasParameter(ReadOnlySpan<byte> name) => _parameters?.ContainsKey(Encoding.UTF8.GetString(name)) == true;
+
     public byte[] UseParameter(string name)
     {
         byte[] value = _parameters?.GetValueOrDefault(name) ?? throw new SearchException($"No such parameter `{name}`");

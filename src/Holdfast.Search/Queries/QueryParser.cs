@@ -3,7 +3,7 @@ namespace Holdfast.Search;
 /// <summary>
 /// Parses the structure of a query. From dialect 2 on, a space binds tighter than <c>|</c>, and a field or a minus applies to one term.
 /// In dialect 1, a run of plain words is one term, <c>|</c> binds tighter than a space, and a minus extends to the right.
-/// A part that has only stop words gives null, and is left out.
+/// A part that has only bare stop words gives null, and is left out.
 /// </summary>
 internal sealed class QueryParser
 {
@@ -34,11 +34,11 @@ internal sealed class QueryParser
 
     public (Clause Filter, Neighbors? Neighbors) Parse()
     {
-        Clause filter = (IsAtTerm ? ParseGroup(_options.Fields) : null) ?? new OrClause([]);
+        Clause? filter = IsAtTerm ? ParseGroup(_options.Fields) : new OrClause([]);
         Neighbors? neighbors = !IsLegacy && _scanner.Position > 0 && _scanner.TryTakeArrow("["u8) ? _fields.ParseNeighbors() : null;
         ParseAttributes(neighbors?.Vector);
         _scanner.Require(_scanner.PeekToken() == QueryScanner.End);
-        return (filter, neighbors);
+        return (filter ?? (neighbors is null ? new OrClause([]) : new AllClause()), neighbors);
     }
 
     private static List<Clause> ParseList(Func<Clause?> parse, Func<bool> continues)
@@ -105,8 +105,12 @@ internal sealed class QueryParser
     {
         int token = _scanner.PeekToken();
         int after = _scanner.Rest is [_, var next, ..] ? next : QueryScanner.End;
-        bool isStar = token == '*' && !Tokenizer.IsWordByte(after) && after is not ('\\' or '$');
-        _scanner.Position += token is '(' or '@' or '-' or '~' || isStar ? 1 : 0;
+        bool isStar = token == '*' && !Tokenizer.IsWordByte(after) && after is not ('\\' or '$' or '"' or '\'');
+        bool isBeforeDigit = after is >= '0' and <= '9';
+
+        // A minus before a digit is a sign, or a hyphen as in covid-19.
+        bool isSign = token == '-' && isBeforeDigit && !_scanner.IsAfterWord;
+        _scanner.Position += (token is '(' or '@' or '-' or '~' && !isSign) || isStar ? 1 : 0;
         switch (token)
         {
             case '(':
@@ -115,7 +119,7 @@ internal sealed class QueryParser
                 return group;
             case '@':
                 return ParseField();
-            case '-' when after is not (>= '0' and <= '9'):
+            case '-' when !isBeforeDigit:
                 return ParseOperand(fields) is { } excluded ? new NotClause(excluded) : null;
             case '~':
                 return ParseOperand(fields) is { } optional ? new OptionalClause(optional) : null;
@@ -147,6 +151,7 @@ internal sealed class QueryParser
 
         _scanner.Require(named.Count == 1 || _scanner.TryTake(":"u8));
         IndexField[] texts = [.. named.Select(one => _fields.As(one, FieldType.Text)).OfType<IndexField>().Distinct()];
+        texts = _options.Fields is { } allowed ? Array.FindAll(texts, allowed.Contains) : texts;
         return IsLegacy ? ParseAny(() => ParseTerm(texts)) : ParseTerm(texts);
     }
 

@@ -16,7 +16,17 @@ internal sealed class QueryScanner(byte[] text, QueryOptions options)
 
     public ReadOnlySpan<byte> Rest => text.AsSpan(Position);
 
-    public bool IsAtParameter => options.Dialect > 1 && Rest is [(byte)'$', var next, ..] && Tokenizer.IsWordByte(next);
+    /// <summary>In dialect 1, a dollar is punctuation, unless the command has a parameter of that name.</summary>
+    public bool IsAtParameter =>
+        options.Dialect == 1 ? IsAtGivenParameter : Rest is [(byte)'$', var next, ..] && Tokenizer.IsWordByte(next);
+
+    public bool IsAtGivenParameter => Rest is [(byte)'$', .. var name] && options.HasParameter(name[..Tokenizer.WordLength(name)]);
+
+    /// <summary>Whether the previous byte belongs to a word.</summary>
+    public bool IsAfterWord => Position > 0 && Tokenizer.IsWordByte(text[Position - 1]);
+
+    /// <summary>Whether a quoted text starts here. An apostrophe within a word, or without a second one, is punctuation.</summary>
+    public bool IsAtQuote => Current == '"' || (Current == '\'' && options.Dialect > 1 && !IsAfterWord && Rest[1..].Contains((byte)'\''));
 
     /// <summary>Skips white space, and returns the next byte.</summary>
     public int Peek()
@@ -33,7 +43,7 @@ internal sealed class QueryScanner(byte[] text, QueryOptions options)
     public int PeekToken()
     {
         while (Peek() is ',' or '.' or '!' or '#' or '&' or '+' or '/' or '<' or '>' or '?' or '^' or '`'
-            || (Current == '$' && !IsAtParameter) || (Current == '=' && !Rest.StartsWith("=>"u8)) || (Current == '\'' && !IsAtQuote()))
+            || (Current == '$' && !IsAtParameter) || (Current == '=' && !Rest.StartsWith("=>"u8)) || (Current == '\'' && !IsAtQuote))
         {
             Position++;
         }
@@ -66,10 +76,30 @@ internal sealed class QueryScanner(byte[] text, QueryOptions options)
         return isNext;
     }
 
-    public string TakeName() => Encoding.UTF8.GetString(TakePlainWord());
+    public string TakeName() => Encoding.UTF8.GetString(Tokenizer.Unescape(TakePlainWord()));
 
-    /// <summary>A word without its escapes, or the value of a parameter.</summary>
-    public ReadOnlySpan<byte> TakeWord() => IsAtParameter ? TakeParameter() : TakePlainWord();
+    /// <summary>A word or the value of a parameter, without its escapes.</summary>
+    public ReadOnlySpan<byte> TakeWord() => Tokenizer.UnescapeWord(IsAtParameter ? TakeParameter() : TakePlainWord());
+
+    /// <summary>Takes a number with a minus or a fraction, which is one word; empty if none is next.</summary>
+    public ReadOnlySpan<byte> TakeNumber()
+    {
+        ReadOnlySpan<byte> rest = Rest;
+        int sign = rest is [(byte)'-', ..] ? 1 : 0;
+        int whole = sign + DigitsAt(rest[sign..]);
+        int length = rest[whole..] is [(byte)'.', >= (byte)'0' and <= (byte)'9', ..] ? whole + 1 + DigitsAt(rest[(whole + 1)..]) : whole;
+        bool isNumber = whole > sign && (sign > 0 || length > whole) && Tokenizer.WordLength(rest[length..]) == 0;
+        Position += isNumber ? length : 0;
+        return isNumber ? rest[..length] : default;
+    }
+
+    public byte[] TakeParameter()
+    {
+        Position++;
+        return options.Dialect > 1
+            ? options.UseParameter(TakeName())
+            : throw new SearchException($"ERR the parameter `{TakeName()}` needs DIALECT 2 or higher");
+    }
 
     /// <summary>The text up to the first of some bytes that is not escaped, with its escapes.</summary>
     public ReadOnlySpan<byte> TakeUntil(ReadOnlySpan<byte> stops)
@@ -129,21 +159,14 @@ internal sealed class QueryScanner(byte[] text, QueryOptions options)
 
     public SearchException Error() => new($"Syntax error at offset {Position} near {SearchException.Quote(Rest)}".TrimEnd());
 
-    // An apostrophe within a word, or without a second one, is punctuation.
-    private bool IsAtQuote() =>
-        options.Dialect > 1 && (Position == 0 || !Tokenizer.IsWordByte(text[Position - 1])) && Rest[1..].Contains((byte)'\'');
-
-    private byte[] TakeParameter()
-    {
-        Position++;
-        return options.UseParameter(TakeName());
-    }
+    private static int DigitsAt(ReadOnlySpan<byte> text) =>
+        text.IndexOfAnyExceptInRange((byte)'0', (byte)'9') is >= 0 and var length ? length : text.Length;
 
     private ReadOnlySpan<byte> TakePlainWord()
     {
         ReadOnlySpan<byte> word = Rest[..Tokenizer.WordLength(Rest)];
         Require(!word.IsEmpty);
         Position += word.Length;
-        return Tokenizer.Unescape(word);
+        return word;
     }
 }

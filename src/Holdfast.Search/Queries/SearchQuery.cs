@@ -5,8 +5,8 @@ using Holdfast.Primitives;
 
 namespace Holdfast.Search;
 
-/// <summary>A value of a hit: a distance, or else a part of the key, which may be a field of the schema.</summary>
-internal sealed record Column(byte[] Name, VectorClause? Distance, FieldSource? Source, IndexField? Field);
+/// <summary>A value of a hit: its name, a distance, or else a part of the key, which may be a field of the schema.</summary>
+internal sealed record Column(byte[] Name, VectorClause? Distance, FieldSource? Source, IndexField? Field, bool IsKey = false);
 
 /// <summary>The parsed arguments of <c>FT.SEARCH</c>. Immutable.</summary>
 public sealed class SearchQuery
@@ -199,6 +199,7 @@ public sealed class SearchQuery
         string text = Encoding.UTF8.GetString(name);
         return _vectors.Find(vector => vector.DistanceName == text) is { } distance ? new(name, distance, null, null)
             : Definition.Find(text) is { } known ? new(name, null, known.Source, known)
+            : text == "__key" ? new(name, null, null, null, IsKey: true)
             : Definition.KeyType == KeyType.Hash || text is ['$', ..] ? new(name, null, ParseSource(name), null)
             : new(name, null, null, null);
     }

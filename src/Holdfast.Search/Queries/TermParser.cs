@@ -1,13 +1,10 @@
-using Holdfast.Primitives;
-
 namespace Holdfast.Search;
 
-/// <summary>Parses words, phrases, tags and their patterns. A stop word gives null.</summary>
+/// <summary>Parses words, phrases, tags and their patterns. A stop word gives null, unless it is quoted or a parameter.</summary>
 internal sealed class TermParser(QueryScanner scanner, IndexDefinition definition, QueryOptions options)
 {
     private const int MaxTerms = 32_768;
     private const int MaxEdits = 3;
-    private const int MaxPatternBytes = 1024;
     private const int MinAffixBytes = 2;
 
     private (IndexField[]? Of, IndexField[]? Fields) _stemmed;
@@ -27,20 +24,24 @@ internal sealed class TermParser(QueryScanner scanner, IndexDefinition definitio
 
     public Clause? ParseText(IndexField[]? fields)
     {
-        if (scanner.Current is '"' or '\'')
-        {
-            return Phrase(scanner.TakeQuoted(), fields);
-        }
-
-        if ((scanner.Current == '%' ? ParseFuzzy() : ParseWildcard(AnyWord, keepsCase: false)) is { } pattern)
+        if ((scanner.Current == '%' ? ParseFuzzy() : ParseWildcard(AnyWord, keepsCase: false, countsBytes: false)) is { } pattern)
         {
             return Word(pattern, fields);
         }
 
         bool hasAnyStart = scanner.TryTakeAdjacent("*"u8);
-        byte[] word = Tokenizer.Normalize(scanner.TakeWord());
+        (bool isQuoted, bool isParameter) = (scanner.IsAtQuote, scanner.IsAtParameter);
+        ReadOnlySpan<byte> number = scanner.TakeNumber();
+        ReadOnlySpan<byte> text = isQuoted ? scanner.TakeQuoted() : number.IsEmpty ? scanner.TakeWord() : number;
+        byte[] word = Tokenizer.Normalize(isQuoted ? Tokenizer.UnescapeWord(text) : text);
         TermRange terms = Affixed(AnyWord, word, hasAnyStart, hasAnyEnd: scanner.TryTakeAdjacent("*"u8));
-        return !terms.IsExact ? Word(terms, fields) : word is [] ? Empty(fields) : IsStopWord(word) ? null : Stemmed(word, fields);
+        return !terms.IsExact ? Word(terms, fields)
+            : word is [] ? Empty(fields)
+            : isQuoted ? Phrase(text, fields)
+            : number is [not (byte)'-', ..] ? new OrClause([Word(terms, fields), Phrase(number, fields)])
+            : !definition.IsStopWord(word) ? Stemmed(word, fields)
+            : isParameter || options.KeepsStopWords ? Phrase(word, fields)
+            : null;
     }
 
     /// <summary>Parses the tags up to a closing brace. An unknown field has none of them.</summary>
@@ -72,53 +73,47 @@ internal sealed class TermParser(QueryScanner scanner, IndexDefinition definitio
     private TermRange ParseTag(byte[] head, bool keepsCase)
     {
         _ = scanner.Peek();
-        if (ParseWildcard(head, keepsCase) is { } pattern)
+        if (ParseWildcard(head, keepsCase, countsBytes: true) is { } pattern)
         {
             return pattern;
         }
 
         bool hasAnyStart = scanner.TryTakeAdjacent("*"u8);
-        ReadOnlySpan<byte> tag = scanner.IsAtParameter ? scanner.TakeWord()
-            : Tokenizer.Unescape(scanner.Current is '"' or '\'' ? scanner.TakeQuoted() : TakeBareTag());
+        ReadOnlySpan<byte> tag = scanner.Current is '"' or '\'' ? Tokenizer.Unescape(scanner.TakeQuoted()) : TakeBareTag();
         return Affixed(head, Tokenizer.Normalize(tag, keepsCase), hasAnyStart, hasAnyEnd: scanner.TryTakeAdjacent("*"u8));
     }
 
+    // Any of its words may be a parameter.
     private ReadOnlySpan<byte> TakeBareTag()
     {
-        ReadOnlySpan<byte> text = scanner.TakeUntil("|{}*"u8);
-        scanner.Require(!text.IsEmpty);
-        ReadOnlySpan<byte> trimmed = text.TrimEnd(Tokenizer.WhiteSpace);
-        int escapedSpaces = (trimmed.Length - trimmed.TrimEnd((byte)'\\').Length) % 2;
-        return text[..Math.Min(text.Length, trimmed.Length + escapedSpaces)];
+        ReadOnlySpan<byte> ends = "|{}* \t\r\n\v\f"u8;
+        scanner.Require(scanner.Current != QueryScanner.End && !ends.Contains((byte)scanner.Current));
+        var tag = new ByteBuffer();
+        for (bool isParameter = scanner.IsAtParameter; ; isParameter = scanner.IsAtGivenParameter)
+        {
+            tag.Add(isParameter ? Tokenizer.UnescapeParameter(scanner.TakeParameter()) : Tokenizer.Unescape(scanner.TakeUntil(ends)));
+            ReadOnlySpan<byte> spaces = scanner.Rest[..^scanner.Rest.TrimStart(Tokenizer.WhiteSpace).Length];
+            scanner.Position += spaces.Length;
+            if (spaces.IsEmpty || scanner.Current == QueryScanner.End || ends.Contains((byte)scanner.Current))
+            {
+                return tag.Written;
+            }
+
+            tag.Add(spaces);
+        }
     }
 
-    private TermRange? ParseWildcard(byte[] head, bool keepsCase)
+    private TermRange? ParseWildcard(byte[] head, bool keepsCase, bool countsBytes)
     {
         if (options.Dialect == 1 || !scanner.TryTakeAdjacent("w'"u8))
         {
             return null;
         }
 
-        byte[] text = Tokenizer.Normalize(scanner.IsAtParameter ? scanner.TakeWord() : scanner.TakeUntil("'"u8), keepsCase);
+        byte[] text = Tokenizer.Normalize(scanner.IsAtParameter ? scanner.TakeParameter() : scanner.TakeUntil("'"u8), keepsCase);
         scanner.Expect("'"u8);
-        if (text.Length > MaxPatternBytes)
-        {
-            throw SearchException.OverLimit("a wildcard pattern", MaxPatternBytes, "bytes");
-        }
-
-        // Unlike a glob, it has no character classes.
-        var glob = new ByteBuffer();
-        for (int i = 0; i < text.Length; i++)
-        {
-            bool isEscape = text[i] == '\\' && i + 1 < text.Length;
-            glob.Add(isEscape || text[i] == '[' ? "\\"u8 : default);
-            glob.Add(text[isEscape ? ++i : i]);
-        }
-
-        return TermRange.Prefix([.. head, .. GlobPattern.LiteralPrefix(glob.Written)], term => GlobPattern.Matches(glob.Written, term)) with
-        {
-            TestSteps = 2 + (text.Length / 4),
-        };
+        var pattern = new WildcardPattern(text, countsBytes);
+        return TermRange.Prefix([.. head, .. pattern.Prefix], pattern.Matches) with { TestSteps = 2 + (text.Length / 4) };
     }
 
     private TermRange ParseFuzzy()
@@ -134,23 +129,25 @@ internal sealed class TermParser(QueryScanner scanner, IndexDefinition definitio
         return TermRange.Prefix(AnyWord, term => EditDistance.IsWithin(term, word, edits)) with { TestSteps = 3 * edits * edits };
     }
 
-    private Clause? Phrase(ReadOnlySpan<byte> text, IndexField[]? fields)
+    // Without any word, it matches nothing.
+    private Clause Phrase(ReadOnlySpan<byte> text, IndexField[]? fields)
     {
-        if (text.IsEmpty)
+        (List<Clause> words, ByteBuffer all, bool hasStopWords) = ([], new(), false);
+        all.Add(0);
+        for (int start = all.Length; Tokenizer.TryTakeWord(ref text, all); all.Add(0), start = all.Length)
         {
-            return Empty(fields);
-        }
-
-        List<Clause> words = [];
-        for (var word = new ByteBuffer(); Tokenizer.TryTakeWord(ref text, word); word.Clear())
-        {
-            if (!IsStopWord(word.Written))
+            if (definition.IsStopWord(all.Written[start..]))
             {
-                words.Add(Word(Section.Word, word.Written, fields));
+                hasStopWords = true;
+            }
+            else
+            {
+                words.Add(Word(Section.Word, all.Written[start..], fields));
             }
         }
 
-        return words.Count < 2 ? words.FirstOrDefault() : new AndClause(words) { Slop = 0, IsInOrder = true };
+        Clause? indexed = words.Count < 2 ? words.FirstOrDefault() : new AndClause(words) { Slop = 0, IsInOrder = true };
+        return hasStopWords ? new StoredPhraseClause([.. all.Written], indexed, fields) : indexed ?? new OrClause([]);
     }
 
     // The index has a stem only for words that differ from it.
@@ -201,8 +198,6 @@ internal sealed class TermParser(QueryScanner scanner, IndexDefinition definitio
             ? new OrClause(parts)
             : throw new SearchException("Use `INDEXEMPTY` in field creation in order to index and query for empty strings");
     }
-
-    private bool IsStopWord(ReadOnlySpan<byte> word) => !options.KeepsStopWords && definition.IsStopWord(word);
 
     private WordClause Word(Section section, ReadOnlySpan<byte> word, IndexField[]? fields) =>
         Word(TermRange.Exact(IndexLayout.Term(section, 0, word)), fields);

@@ -8,7 +8,7 @@ namespace Holdfast.Search;
 internal sealed class KeyAnalyzer(IndexDefinition definition, IIndexHost host, long maxBytes)
 {
     // Keeps phrases from matching across two values of a field. As in Redis, they do match across fields.
-    private const int PositionGap = 100;
+    private const int PositionGap = 99;
     private const int MinStemmedBytes = 4;
     private const int NumberSteps = 6;
 

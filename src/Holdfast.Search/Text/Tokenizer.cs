@@ -6,6 +6,8 @@ namespace Holdfast.Search;
 /// <summary>Splits text into words, and normalizes words and tags. Indexes and queries must both use it.</summary>
 internal static class Tokenizer
 {
+    private const int DottedCapitalI = 0x130;
+
     public static ReadOnlySpan<byte> WhiteSpace => " \t\r\n\v\f"u8;
 
     // A zero byte ends a term in the index, so it gets the overlong encoding that valid UTF-8 never uses.
@@ -32,7 +34,7 @@ internal static class Tokenizer
         {
             if (WordLength(text) is > 0 and var length)
             {
-                Normalize(Unescape(text[..length]), keepsCase: false, output);
+                Normalize(UnescapeWord(text[..length]), keepsCase: false, output);
                 text = text[length..];
                 return true;
             }
@@ -41,22 +43,23 @@ internal static class Tokenizer
         return false;
     }
 
-    /// <summary>Removes the backslashes before punctuation and spaces.</summary>
-    public static ReadOnlySpan<byte> Unescape(ReadOnlySpan<byte> text)
+    /// <summary>Removes the backslashes of a word, except those that are escaped.</summary>
+    public static ReadOnlySpan<byte> UnescapeWord(ReadOnlySpan<byte> text) => Unescape(text, static _ => true);
+
+    /// <summary>Removes the backslashes of a tag or name, except those before ASCII letters and digits.</summary>
+    public static ReadOnlySpan<byte> Unescape(ReadOnlySpan<byte> text) => Unescape(text, static next => !char.IsAsciiLetterOrDigit(next));
+
+    /// <summary>Removes only the backslashes before ASCII punctuation and spaces, since a parameter need not be escaped.</summary>
+    public static ReadOnlySpan<byte> UnescapeParameter(ReadOnlySpan<byte> text) =>
+        Unescape(text, static next => char.IsAscii(next) && !char.IsAsciiLetterOrDigit(next));
+
+    /// <summary>Appends the form in which a <c>SORTABLE</c> text is compared: lower case, with one spelling for ß and for sigma.</summary>
+    public static void Fold(ReadOnlySpan<byte> text, ByteBuffer output)
     {
-        if (!text.Contains((byte)'\\'))
-        {
-            return text;
-        }
-
-        var plain = new ByteBuffer();
-        for (int i = 0; i < text.Length; i++)
-        {
-            bool isEscape = text[i] == '\\' && i + 1 < text.Length && !char.IsAsciiLetterOrDigit((char)text[i + 1]);
-            plain.Add(text[isEscape ? ++i : i]);
-        }
-
-        return plain.Written;
+        int start = output.Length;
+        Normalize(text, keepsCase: false, output);
+        Replace(output.Written[start..], "ß"u8, "ss"u8);
+        Replace(output.Written[start..], "ς"u8, "σ"u8);
     }
 
     public static byte[] Normalize(ReadOnlySpan<byte> text, bool keepsCase = false)
@@ -81,11 +84,41 @@ internal static class Tokenizer
             {
                 output.Add(text[0] == 0 ? EncodedZero : text[..length]);
             }
+            else if (character.Value == DottedCapitalI)
+            {
+                // The only letter whose lower case is two characters.
+                output.Add("i\u0307"u8);
+            }
             else
             {
                 character = Rune.ToLowerInvariant(character);
                 character.EncodeToUtf8(output.Extend(character.Utf8SequenceLength));
             }
         }
+    }
+
+    private static void Replace(Span<byte> text, ReadOnlySpan<byte> old, ReadOnlySpan<byte> sameLength)
+    {
+        for (; text.IndexOf(old) is >= 0 and var at; text = text[(at + old.Length)..])
+        {
+            sameLength.CopyTo(text[at..]);
+        }
+    }
+
+    private static ReadOnlySpan<byte> Unescape(ReadOnlySpan<byte> text, Predicate<char> canBeEscaped)
+    {
+        if (!text.Contains((byte)'\\'))
+        {
+            return text;
+        }
+
+        var plain = new ByteBuffer();
+        for (int i = 0; i < text.Length; i++)
+        {
+            bool isEscape = text[i] == '\\' && i + 1 < text.Length && canBeEscaped((char)text[i + 1]);
+            plain.Add(text[isEscape ? ++i : i]);
+        }
+
+        return plain.Written;
     }
 }

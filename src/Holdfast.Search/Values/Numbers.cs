@@ -9,6 +9,7 @@ public static class Numbers
 {
     private const ulong SignBit = 1UL << 63;
     private const int MaxTextBytes = 4096;
+    private const int ExactDigits = 12;
 
     /// <summary>Accepts infinity, but not NaN.</summary>
     public static bool TryParse(ReadOnlySpan<byte> text, out double number)
@@ -31,6 +32,13 @@ public static class Numbers
         : double.IsNaN(number) ? "nan"
         : double.IsInteger(number) && Math.Abs(number) < long.MaxValue ? ((long)number).ToString(CultureInfo.InvariantCulture)
         : number.ToString("g12", CultureInfo.InvariantCulture));
+
+    /// <summary>Spells a number as Redis returns it, such as 1.5 for 1.50. A text that could lose digits stays as it is.</summary>
+    internal static ReadOnlySpan<byte> Shorten(ReadOnlySpan<byte> text) =>
+        text.Length <= ExactDigits && (text is [(byte)'0', _, ..] || text.ContainsAnyExceptInRange((byte)'0', (byte)'9'))
+        && TryParse(text, out double number)
+            ? Format(number)
+            : text;
 
     internal static Span<byte> ToSortable(double number, Span<byte> output)
     {

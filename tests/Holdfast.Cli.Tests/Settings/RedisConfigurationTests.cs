@@ -54,7 +54,7 @@ public sealed class RedisConfigurationTests : IDisposable
     public async Task REDIS_ARGS_applies_before_the_flags(int port, params string[] arguments)
     {
         _cli.Variables["REDIS_ARGS"] = " --requirepass 'a'\n--user ada on --port 7000";
-        _cli.Variables["REDISEARCH_ARGS"] = "MAXSEARCHRESULTS 10";
+        _cli.Variables["REDISEARCH_ARGS"] = "MAXSEARCHRESULTS 10 DEFAULT_DIALECT 2";
 
         Assert.True(await _cli.RunAsync(arguments) == 0, _cli.Error);
 
@@ -62,7 +62,24 @@ public sealed class RedisConfigurationTests : IDisposable
         Assert.Equal([IPAddress.IPv6Any], _cli.Server.Bind);
         Assert.Equal(["ada", "default"], _cli.Server.Users.Select(user => user.Name));
         Assert.Equal(">'a'", _cli.Server.Users[1].Rules[^1]);
+        Assert.Equal([("search-default-dialect", "2")], _cli.Server.RedisSettings);
         Assert.Contains("REDISEARCH_ARGS has no effect", string.Concat(_cli.Server.Warnings), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("search-default-dialect 3")]
+    [InlineData("loadmodule redisearch.so MINPREFIX 2 default_dialect 3")]
+    [InlineData("search-default-dialect 2", "--loadmodule", "redisearch.so", "DEFAULT_DIALECT", "3")]
+    public async Task The_default_dialect_applies(string file, params string[] flags) =>
+        Assert.Equal([("search-default-dialect", "3")], (await StartAsync(file, flags)).RedisSettings);
+
+    [Theory]
+    [InlineData("--search-min-prefix", "1")]
+    [InlineData("--loadmodule", "redisearch.so", "MINPREFIX", "1")]
+    public async Task A_search_setting_that_would_find_other_keys_stops_the_start(params string[] flags)
+    {
+        Assert.Equal(2, await _cli.RunAsync(["redis-server", .. flags]));
+        Assert.Contains("search-min-prefix: Holdfast supports only 2", _cli.Error, StringComparison.Ordinal);
     }
 
     [Fact]

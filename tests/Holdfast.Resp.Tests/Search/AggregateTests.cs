@@ -11,7 +11,13 @@ public sealed class AggregateTests(Shop shop) : IClassFixture<Shop>
     [InlineData("LOAD 5 @__key AS id uses none LIMIT 1 1", "*2 :4 *4 id d:2 uses y")]
     [InlineData("LOAD * FILTER !exists(@uses)&&!@kind", "*2 :1 *2 name gift")]
     [InlineData("ADDSCORES LIMIT 0 1", "*2 :4 *2 __score 1")]
-    [InlineData("SORTBY 1 @name MAX 3", "*4 :4 *2 name Axe *2 name gift *2 name hose")]
+    [InlineData("SORTBY 1 @name MAX 3", "*4 :4 *2 name axe *2 name gift *2 name hose")]
+    [InlineData("SORTBY 1 @name MAX 3 LOAD 1 @name", "*4 :4 *2 name Axe *2 name gift *2 name hose")]
+    [InlineData("LOAD 1 @name SORTBY 1 @name MAX 3", "*4 :4 *2 name Axe *2 name Rake *2 name gift")]
+    [InlineData("FILTER @name=='rake' LOAD 1 @name", "*2 :1 *2 name Rake")]
+    [InlineData("LIMIT 0 0 SORTBY 1 @name MAX 1", "*1 :4")]
+    [InlineData("FILTER !@kind GROUPBY 0 REDUCE AVG 1 @price AS a REDUCE SUM 1 @price AS s", "*2 :1 *4 a nan s nan")]
+    [InlineData("APPLY split('1,3') AS l GROUPBY 0 REDUCE STDDEV 1 l AS s REDUCE QUANTILE 2 l 1 AS q", "*2 :1 *4 s 1.06904496765 q 3")]
     [InlineData("SORTBY 3 @kind DESC @price", "*5 :4 *4 kind b price 4 *4 kind a price 12.5 *4 kind a price 30 *0")]
     [InlineData("LIMIT 0 1 SORTBY 1 @price", "*2 :4 *2 price 4")]
     [InlineData("GROUPBY 1 @kind REDUCE COUNT 0 AS n", "*4 :3 *4 kind a n 2 *4 kind b n 1 *4 kind $-1 n 1")]
@@ -50,8 +56,8 @@ public sealed class AggregateTests(Shop shop) : IClassFixture<Shop>
     [InlineData("STDDEV 1 price", "13.2570735836")]
     [InlineData("COUNT_DISTINCT 1 @kind", "2")]
     [InlineData("TOLIST 1 @kind", "*2 a b")]
-    [InlineData("FIRST_VALUE 1 @name", "Rake")]
-    [InlineData("FIRST_VALUE 4 @name BY @price ASC", "Axe")]
+    [InlineData("FIRST_VALUE 1 @name", "rake")]
+    [InlineData("FIRST_VALUE 4 @name BY @price ASC", "axe")]
     [InlineData("RANDOM_SAMPLE 2 @kind 9", "*3 a a b")]
     public void Reducers_skip_absent_values(string reducer, string value) =>
         Assert.Equal($"*2 :1 *2 x {value}", Run($"GROUPBY 0 REDUCE {reducer} AS x"));
@@ -63,8 +69,11 @@ public sealed class AggregateTests(Shop shop) : IClassFixture<Shop>
     [InlineData("abs(NULL + 1)", "$-1")]
     [InlineData("floor(sqrt(17)) + ceil(log(exp(1.5))) + log2(8)", "9")]
     [InlineData("format('%s\\'s %s%%', upper(@name), @price)", "RAKE's 30%")]
-    [InlineData("substr(lower(@name), -3, -1)", "ake")]
-    [InlineData("contains('banana', 'ana') + startswith(@name, 'R') + strlen(@name)", "7")]
+    [InlineData("substr(lower(@name), -3, -1)", "ak")]
+    [InlineData("format('<%s%s>', substr('[250ml]', 1, -3), substr('ab', -3, 9))", "<250>")]
+    [InlineData("!1 == 2 && !0", "1")]
+    [InlineData("upper(1)", "$-1")]
+    [InlineData("contains('banana', 'ana') + startswith(@name, 'r') + strlen(@name)", "7")]
     [InlineData("split('a; b,,c', ',;')", "*3 a b c")]
     [InlineData("timefmt(1700000000, '%c %j %G-%V')", "Tue Nov 14 22:13:20 2023 318 2023-46")]
     [InlineData("timefmt(month(1700000000))", "2023-11-01T00:00:00Z")]
@@ -83,7 +92,7 @@ public sealed class AggregateTests(Shop shop) : IClassFixture<Shop>
     [InlineData("GROUPBY 0 LOAD *", "after GROUPBY")]
     [InlineData("GROUPBY 0 REDUCE HLL 1 @kind", "support the reducer HLL")]
     [InlineData("APPLY matched_terms()", "support the function 'matched_terms'")]
-    [InlineData("APPLY @name+1", "'Rake' to a number")]
+    [InlineData("APPLY @name+1", "'rake' to a number")]
     [InlineData("APPLY (1", "Syntax error at offset 2")]
     [InlineData("SCORER TFIDF ADDSCORES", "support SCORER TFIDF")]
     [InlineData("WITHSCHEMA", "support WITHSCHEMA")]
@@ -112,12 +121,35 @@ public sealed class AggregateTests(Shop shop) : IClassFixture<Shop>
     public void Documents_give_paths_and_distances()
     {
         const string Options = "LOAD 3 $.n AS n SORTBY 1 @n PARAMS 2 q \0\0\0\0 DIALECT 3";
-        const string Rows = "*3 :2 *4 n 9 far 4 *4 n 10 far 1";
+        const string Rows = "*3 :2 *4 n [9] far 4 *4 n [10] far 1";
         shop.Run("FT.CREATE j ON JSON SCHEMA $.v AS v VECTOR FLAT 6 TYPE FLOAT32 DIM 1 DISTANCE_METRIC L2");
         shop.Run("""JSON.MSET a $ {"v":[1],"n":10} b $ {"v":[2],"n":9} c $ {"v":[3]}""");
         Assert.Equal(Rows, shop.Run("FT.AGGREGATE j", ["*=>[KNN 2 @v $q AS far]", .. Options.Split(' ')]));
         Assert.Equal(Rows, shop.Run("FT.AGGREGATE j", ["@v:[VECTOR_RANGE 5 $q]=>{$YIELD_DISTANCE_AS: far}", .. Options.Split(' ')]));
         Assert.Equal("""*2 :3 *2 $ {"v":[3]}""", shop.Run("FT.AGGREGATE j * LOAD * LIMIT 2 1"));
+    }
+
+    [Theory]
+    [InlineData("LOAD 1 @g", """*5 :4 *2 g ["a\"","b"] *2 g ["b"] *2 g ["a\""] *0""")]
+    [InlineData("APPLY strlen(@g) AS size LIMIT 0 1", """*2 :4 *4 g ["a\"","b"] size 2""")]
+    [InlineData("GROUPBY 1 @g GROUPBY 0 REDUCE COUNT 0 AS groups", "*2 :1 *2 groups 4")]
+    [InlineData("SORTBY 1 @n", "*5 :4 *2 n 2 *2 n [[9,1]] *2 n [[10]] *0")]
+    [InlineData("LOAD 3 $.n AS x FILTER @x>9", "*2 :1 *2 x [[10]]")]
+    public void Dialect_3_loads_all_matches_and_computes_with_the_first(string steps, string reply)
+    {
+        using var films = new Shop();
+        films.Run("FT.CREATE j ON JSON SCHEMA $.g[*] AS g TAG $.n AS n NUMERIC SORTABLE");
+        films.Run("""JSON.MSET a $ {"g":["a\"","b"],"n":[10]} b $ {"g":["b"],"n":[9,1]} c $ {"g":["a\""],"n":2} d $ {"n":[]}""");
+        Assert.Equal(reply, films.Run($"FT.AGGREGATE j * {steps} DIALECT 3"));
+    }
+
+    [Fact]
+    public void A_SORTABLE_field_is_grouped_without_regard_to_case()
+    {
+        using var cased = new Shop();
+        cased.Run("HSET d:2 name MASSE");
+        cased.Run("HSET d:3 name Ma\u00C3\u009Fe");
+        Assert.Equal("*2 :1 *4 name masse n 2", cased.Run("FT.AGGREGATE i * GROUPBY 1 @name REDUCE COUNT 0 AS n FILTER @n>1"));
     }
 
     [Fact]

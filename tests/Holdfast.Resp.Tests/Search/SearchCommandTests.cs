@@ -15,6 +15,7 @@ public sealed class SearchCommandTests : IDisposable
     [InlineData("* NOCONTENT SORTBY price DESC LIMIT 1 9", "*4 :4 d:2 d:3 d:4")]
     [InlineData("* SORTBY name WITHSORTKEYS RETURN 3 price AS p LIMIT 1 2", "*7 :4 d:4 $gift *0 d:2 $hose *2 p 12.5")]
     [InlineData("@kind:{$k} PARAMS 2 k A LIMIT 0 0 DIALECT 2", "*1 :2")]
+    [InlineData("gift RETURN 3 __key AS id", "*3 :1 d:4 *2 id d:4")]
     [InlineData("* HIGHLIGHT", "-ERR Holdfast does not support HIGHLIGHT in FT.SEARCH")]
     [InlineData("@price:[1", "-Syntax error at offset 9 near")]
     public void Options_shape_the_reply(string query, string expected) => Assert.Equal(expected, _shop.Run($"FT.SEARCH i {query}"));
@@ -29,6 +30,42 @@ public sealed class SearchCommandTests : IDisposable
         Assert.Equal("+OK", _shop.Run("FT.CREATE p PAYLOAD_FIELD uses SCHEMA name TEXT SORTABLE"));
         Assert.Contains("payload_field uses", _shop.Run("FT.INFO p"), StringComparison.Ordinal);
         Assert.Equal(expected, _shop.Run($"FT.SEARCH {query}"));
+    }
+
+    [Theory]
+    [InlineData("1.50", "1.5")]
+    [InlineData("007", "7")]
+    [InlineData("0.1234567890123450", "0.1234567890123450")]
+    public void RETURN_shortens_a_number_without_losing_digits(string stored, string returned)
+    {
+        _shop.Run($"HSET d:4 price {stored}");
+        Assert.Equal($"*3 :1 d:4 *2 price {returned}", _shop.Run("FT.SEARCH i gift RETURN 1 price"));
+        Assert.Equal($"*3 :1 d:4 *4 price {stored} name gift", _shop.Run("FT.SEARCH i gift SORTBY price"));
+    }
+
+    [Fact]
+    public void A_sort_field_without_a_value_hides_no_field_of_its_name()
+    {
+        _shop.Run("FT.CREATE j SCHEMA none AS name TEXT");
+        Assert.Equal("*3 :4 d:4 *2 name gift", _shop.Run("FT.SEARCH j * SORTBY name LIMIT 3 1"));
+    }
+
+    [Theory]
+    [InlineData("CONFIG SET search-default-dialect")]
+    [InlineData("FT.CONFIG SET default_dialect")]
+    public void The_cluster_stores_the_default_dialect(string set)
+    {
+        const string Query = "-@kind:{a} @price:[0 20]";
+        Assert.StartsWith("-ERR", _shop.Run($"{set} 5"), StringComparison.Ordinal);
+        Assert.Equal("+OK", _shop.Run($"{set} 2"));
+
+        Assert.Equal("2", _shop.Node.Gate.Settings.Values["search-default-dialect"]);
+        Assert.Equal("*1 *2 DEFAULT_DIALECT 2", _shop.Run("FT.CONFIG GET DEFAULT_DIALECT"));
+        Assert.Equal("*2 search-default-dialect 2", _shop.Run("CONFIG GET search-*"));
+        Assert.Equal("*1 :1", _shop.Run("FT.SEARCH i", Query, "LIMIT", "0", "0"));
+        Assert.Equal("*1 :1", _shop.Run("FT.AGGREGATE i", Query, "LIMIT", "0", "0"));
+        Assert.Equal("*1 :3", _shop.Run("FT.SEARCH i", Query, "LIMIT", "0", "0", "DIALECT", "1"));
+        Assert.Contains("support the option MINPREFIX", _shop.Run("FT.CONFIG SET MINPREFIX 1"), StringComparison.Ordinal);
     }
 
     [Fact]
