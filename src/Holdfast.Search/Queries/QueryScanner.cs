@@ -43,7 +43,8 @@ internal sealed class QueryScanner(byte[] text, QueryOptions options)
     public int PeekToken()
     {
         while (Peek() is ',' or '.' or '!' or '#' or '&' or '+' or '/' or '<' or '>' or '?' or '^' or '`'
-            || (Current == '$' && !IsAtParameter) || (Current == '=' && !Rest.StartsWith("=>"u8)) || (Current == '\'' && !IsAtQuote))
+            || (Current == '$' && !IsAtParameter) || (Current == '=' && !Rest.StartsWith("=>"u8)) || (Current == '\'' && !IsAtQuote)
+            || (Current == '\\' && Tokenizer.WordLength(Rest) == 0))
         {
             Position++;
         }
@@ -79,7 +80,7 @@ internal sealed class QueryScanner(byte[] text, QueryOptions options)
     public string TakeName() => Encoding.UTF8.GetString(Tokenizer.Unescape(TakePlainWord()));
 
     /// <summary>A word or the value of a parameter, without its escapes.</summary>
-    public ReadOnlySpan<byte> TakeWord() => Tokenizer.UnescapeWord(IsAtParameter ? TakeParameter() : TakePlainWord());
+    public ReadOnlySpan<byte> TakeWord() => Tokenizer.Unescape(IsAtParameter ? TakeParameter() : TakePlainWord());
 
     /// <summary>Takes a number with a minus or a fraction, which is one word; empty if none is next.</summary>
     public ReadOnlySpan<byte> TakeNumber()

@@ -26,14 +26,14 @@ internal sealed class TermParser(QueryScanner scanner, IndexDefinition definitio
     {
         if ((scanner.Current == '%' ? ParseFuzzy() : ParseWildcard(AnyWord, keepsCase: false, countsBytes: false)) is { } pattern)
         {
-            return Word(pattern, fields);
+            return pattern.IsExact ? Empty(fields) : Word(pattern, fields);
         }
 
         bool hasAnyStart = scanner.TryTakeAdjacent("*"u8);
         (bool isQuoted, bool isParameter) = (scanner.IsAtQuote, scanner.IsAtParameter);
         ReadOnlySpan<byte> number = scanner.TakeNumber();
         ReadOnlySpan<byte> text = isQuoted ? scanner.TakeQuoted() : number.IsEmpty ? scanner.TakeWord() : number;
-        byte[] word = Tokenizer.Normalize(isQuoted ? Tokenizer.UnescapeWord(text) : text);
+        byte[] word = Tokenizer.Normalize(isQuoted ? Tokenizer.Unescape(text) : text);
         TermRange terms = Affixed(AnyWord, word, hasAnyStart, hasAnyEnd: scanner.TryTakeAdjacent("*"u8));
         return !terms.IsExact ? Word(terms, fields)
             : word is [] ? Empty(fields)
@@ -113,7 +113,9 @@ internal sealed class TermParser(QueryScanner scanner, IndexDefinition definitio
         byte[] text = Tokenizer.Normalize(scanner.IsAtParameter ? scanner.TakeParameter() : scanner.TakeUntil("'"u8), keepsCase);
         scanner.Expect("'"u8);
         var pattern = new WildcardPattern(text, countsBytes);
-        return TermRange.Prefix([.. head, .. pattern.Prefix], pattern.Matches) with { TestSteps = 2 + (text.Length / 4) };
+        return text is []
+            ? TermRange.Exact(head)
+            : TermRange.Prefix([.. head, .. pattern.Prefix], pattern.Matches) with { TestSteps = 2 + (text.Length / 4) };
     }
 
     private TermRange ParseFuzzy()

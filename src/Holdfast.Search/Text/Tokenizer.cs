@@ -15,11 +15,11 @@ internal static class Tokenizer
 
     public static bool IsWordByte(int value) => value is >= 0x80 or '_' || (value > 0 && char.IsAsciiLetterOrDigit((char)value));
 
-    /// <summary>The length of the word at the start of a text. A backslash makes the next character part of it.</summary>
+    /// <summary>The length of the word at the start of a text. A backslash makes punctuation or a space part of it.</summary>
     public static int WordLength(ReadOnlySpan<byte> text)
     {
         int length = 0;
-        while (length < text.Length && (IsWordByte(text[length]) || (text[length] == '\\' && length + 1 < text.Length)))
+        while (length < text.Length && (IsWordByte(text[length]) || IsEscape(text[length..])))
         {
             length += text[length] == '\\' ? 2 : 1;
         }
@@ -34,7 +34,7 @@ internal static class Tokenizer
         {
             if (WordLength(text) is > 0 and var length)
             {
-                Normalize(UnescapeWord(text[..length]), keepsCase: false, output);
+                Normalize(Unescape(text[..length]), keepsCase: false, output);
                 text = text[length..];
                 return true;
             }
@@ -43,15 +43,11 @@ internal static class Tokenizer
         return false;
     }
 
-    /// <summary>Removes the backslashes of a word, except those that are escaped.</summary>
-    public static ReadOnlySpan<byte> UnescapeWord(ReadOnlySpan<byte> text) => Unescape(text, static _ => true);
-
-    /// <summary>Removes the backslashes of a tag or name, except those before ASCII letters and digits.</summary>
-    public static ReadOnlySpan<byte> Unescape(ReadOnlySpan<byte> text) => Unescape(text, static next => !char.IsAsciiLetterOrDigit(next));
+    /// <summary>Removes the backslashes, except those before ASCII letters and digits.</summary>
+    public static ReadOnlySpan<byte> Unescape(ReadOnlySpan<byte> text) => Unescape(text, onlyAscii: false);
 
     /// <summary>Removes only the backslashes before ASCII punctuation and spaces, since a parameter need not be escaped.</summary>
-    public static ReadOnlySpan<byte> UnescapeParameter(ReadOnlySpan<byte> text) =>
-        Unescape(text, static next => char.IsAscii(next) && !char.IsAsciiLetterOrDigit(next));
+    public static ReadOnlySpan<byte> UnescapeParameter(ReadOnlySpan<byte> text) => Unescape(text, onlyAscii: true);
 
     /// <summary>Appends the form in which a <c>SORTABLE</c> text is compared: lower case, with one spelling for ß and for sigma.</summary>
     public static void Fold(ReadOnlySpan<byte> text, ByteBuffer output)
@@ -97,6 +93,8 @@ internal static class Tokenizer
         }
     }
 
+    private static bool IsEscape(ReadOnlySpan<byte> text) => text is [(byte)'\\', var next, ..] && !char.IsAsciiLetterOrDigit((char)next);
+
     private static void Replace(Span<byte> text, ReadOnlySpan<byte> old, ReadOnlySpan<byte> sameLength)
     {
         for (; text.IndexOf(old) is >= 0 and var at; text = text[(at + old.Length)..])
@@ -105,7 +103,7 @@ internal static class Tokenizer
         }
     }
 
-    private static ReadOnlySpan<byte> Unescape(ReadOnlySpan<byte> text, Predicate<char> canBeEscaped)
+    private static ReadOnlySpan<byte> Unescape(ReadOnlySpan<byte> text, bool onlyAscii)
     {
         if (!text.Contains((byte)'\\'))
         {
@@ -115,7 +113,7 @@ internal static class Tokenizer
         var plain = new ByteBuffer();
         for (int i = 0; i < text.Length; i++)
         {
-            bool isEscape = text[i] == '\\' && i + 1 < text.Length && canBeEscaped((char)text[i + 1]);
+            bool isEscape = IsEscape(text[i..]) && (!onlyAscii || Ascii.IsValid(text[i + 1]));
             plain.Add(text[isEscape ? ++i : i]);
         }
 

@@ -26,7 +26,7 @@ internal sealed class IndexWorld : IDisposable
     public IndexWorld(ulong seed, KeyType type, int keys, int partitions, int sliceSteps)
     {
         (_random, _isJson, _keys) = (new SeededRandom(seed), type == KeyType.Json, keys);
-        Queries = new RandomQueries(_random, keys);
+        Queries = new RandomQueries(_random, keys, _isJson);
         IEnumerable<string> schema = Names.Zip(Types, (name, options) => $"{(_isJson ? "$." : "")}{name} AS {name} {options}");
         Partitions = new IndexedPartitions($"ON {type} PREFIX 2 a: c: SCHEMA {string.Join(' ', schema)}", partitions, sliceSteps);
         Partitions.ApplyToAll(Command.Advance(_timeMs, 0));

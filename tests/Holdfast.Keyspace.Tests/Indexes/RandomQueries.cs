@@ -8,7 +8,7 @@ namespace Holdfast.Keyspace.Tests.Indexes;
 internal sealed record ModelQuery(string[] Arguments, Func<IEnumerable<Row>, string> Scan);
 
 /// <summary>Generates field values, and queries that often match them.</summary>
-internal sealed class RandomQueries(SeededRandom random, int keys)
+internal sealed class RandomQueries(SeededRandom random, int keys, bool isJson)
 {
     private const double EarthRadiusKm = 6372.797560856;
 
@@ -62,11 +62,12 @@ internal sealed class RandomQueries(SeededRandom random, int keys)
         });
     }
 
-    private static IEnumerable<Row> Sort(IEnumerable<Row> rows, string name, bool isDescending)
+    private IEnumerable<Row> Sort(IEnumerable<Row> rows, string name, bool isDescending)
     {
+        StringComparison comparison = name == "text" && !isJson ? StringComparison.OrdinalIgnoreCase : StringComparison.Ordinal;
         var order = Comparer<ModelKey>.Create((x, y) => (isDescending ? -1 : 1) * (name == "n"
             ? Nullable.Compare(x.Number, y.Number)
-            : string.Compare(x[name], y[name], name == "text" ? StringComparison.OrdinalIgnoreCase : StringComparison.Ordinal)));
+            : string.Compare(x[name], y[name], comparison)));
         return rows.OrderBy(row => row.Value[name] is null)
             .ThenBy(static row => row.Value, order).ThenBy(static row => row.Key, StringComparer.Ordinal);
     }

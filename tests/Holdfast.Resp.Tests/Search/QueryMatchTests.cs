@@ -72,6 +72,7 @@ public sealed class QueryMatchTests : IDisposable
     [InlineData("*\"eller\"", "2")]
     [InlineData("i\u0307zmir", "4")]
     [InlineData("temp", "5")]
+    [InlineData(@"c\temp", "5")]
     [InlineData("covid-19", "6")]
     [InlineData("-19", "7")]
     [InlineData("1.5", "8 9")]
@@ -79,6 +80,14 @@ public sealed class QueryMatchTests : IDisposable
     {
         Fill("Müller", "Miller", "Mueller", "東京都", "İzmir", @"C:\temp", "covid-19", @"\-19", "1.5", @"1\.5", "5 to 1");
         Assert.Equal(expected, Find("k", query, "DIALECT", "2"));
+    }
+
+    [Fact]
+    public void An_empty_wildcard_finds_the_empty_text()
+    {
+        _shop.Run("FT.CREATE j ON JSON SCHEMA $.t AS t TEXT INDEXEMPTY");
+        _shop.Run("""JSON.MSET j:0 $ {"t":""} j:1 $ {"t":"x"}""");
+        Assert.Equal("0", Find("j", "w''", "DIALECT", "2"));
     }
 
     [Fact]
