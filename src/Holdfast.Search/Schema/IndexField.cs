@@ -73,7 +73,8 @@ public sealed class IndexField
     public VectorFormat? Vector { get; }
 
     /// <summary>Whether its text is sorted without regard to case. As in Redis, that of a document never is.</summary>
-    public bool SortsInLowerCase => Source.Path is null && Has(FieldOptions.Sortable) && !Has(FieldOptions.Unf | FieldOptions.CaseSensitive);
+    public bool SortsInLowerCase =>
+        Source.Path is null && Has(FieldOptions.Sortable) && !Has(FieldOptions.Unf | FieldOptions.CaseSensitive);
 
     /// <summary>Whether it has any of these options.</summary>
     public bool Has(FieldOptions options) => (Options & options) != FieldOptions.None;
