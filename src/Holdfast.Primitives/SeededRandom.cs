@@ -19,6 +19,9 @@ public sealed class SeededRandom
         _s3 = SplitMix(ref seed);
     }
 
+    /// <summary>Random bits that identify the current state. Reading them doesn't change the numbers that follow.</summary>
+    public ulong Fingerprint => _s0 ^ _s1 ^ _s2 ^ _s3;
+
     /// <summary>The next 64 random bits.</summary>
     public ulong NextUInt64()
     {

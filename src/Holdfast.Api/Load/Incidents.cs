@@ -37,6 +37,9 @@ public enum DisconnectReason
 
     /// <summary>The client stopped in the middle of a large request, while others waited for its memory.</summary>
     StalledRequest,
+
+    /// <summary>The subscriber may have missed a message or a keyspace event.</summary>
+    MessagesLost,
 }
 
 /// <summary>Writes incidents to the operator's log. Thread-safe; never blocks.</summary>

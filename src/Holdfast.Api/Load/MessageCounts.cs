@@ -22,7 +22,7 @@ public sealed class MessageCounts
     /// <summary>Messages that clients of this node got, each as often as they did.</summary>
     public long Delivered => Interlocked.Read(ref _delivered);
 
-    /// <summary>Messages that were not sent to another node or proxy, each once for each of them, since too much waited for it.</summary>
+    /// <summary>Messages that were not sent to another node or proxy, each once for each of them, since it was too slow.</summary>
     public long Dropped => Interlocked.Read(ref _dropped);
 
     /// <summary>Counts a message that was published, and how many clients here get it.</summary>

@@ -28,8 +28,9 @@ public interface IMessageSink
     /// <summary>Somebody published a message. Its bytes are gone after the return.</summary>
     void OnMessage(in PublishedMessage message);
 
-    /// <summary>A message for this subscriber was dropped on its way. A client must be disconnected, so that it sees no gap.</summary>
-    void OnMessageLost()
+    /// <summary>This subscriber may have missed a message. A client must be disconnected, so that it sees no gap.</summary>
+    /// <param name="isChannelKnown">Whether the message was for one of its subscriptions, and not just possibly.</param>
+    void OnMessageLost(bool isChannelKnown)
     {
         // The node's own subscribers tolerate gaps.
     }

@@ -42,7 +42,6 @@ internal sealed class WatchCommand : ClientCommand
         {
             Prefix = Encoding.UTF8.GetBytes(call.Flags.GetValue(Switches.Prefix) ?? string.Empty),
             From = call.Flags.GetValue(From),
-            Edits = true,
             FieldExpiry = true,
         };
         try

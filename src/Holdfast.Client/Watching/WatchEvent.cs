@@ -24,7 +24,7 @@ public enum WatchEventKind
     /// <summary>Everything up to the token was told. One is told at once; before it come only gaps for <see cref="WatchGapReason.Epoch"/>.</summary>
     Progress = 6,
 
-    /// <summary>Something was done to the list, set, sorted set, hash or stream of a key, or it has another deadline. Only for <see cref="WatchOptions.Edits"/>.</summary>
+    /// <summary>A collection or JSON document was changed, or has another deadline. See <see cref="WatchOptions.Edits"/>.</summary>
     Edit = 7,
 }
 

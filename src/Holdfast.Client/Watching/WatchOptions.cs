@@ -6,8 +6,10 @@ public sealed record WatchOptions
     /// <summary>Only keys that begin with this.</summary>
     public ReadOnlyMemory<byte> Prefix { get; init; }
 
-    /// <summary>Whether what is done to lists, sets, sorted sets, hashes and streams is told, too: events of the kind <see cref="WatchEventKind.Edit"/>.</summary>
-    public bool Edits { get; init; }
+    /// <summary>
+    /// Whether changes inside collections and JSON documents are reported, as <see cref="WatchEventKind.Edit"/>. The default is true.
+    /// </summary>
+    public bool Edits { get; init; } = true;
 
     /// <summary>
     /// Whether <see cref="Edits"/> include the steps <c>Deadline</c>, <c>Persist</c> and <c>Expire</c> of hash fields. Otherwise an expired

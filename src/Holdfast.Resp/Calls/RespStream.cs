@@ -148,7 +148,7 @@ internal sealed class RespStream(Action<Action> post, Incidents incidents, Budge
         }
 
         // CLIENT KILL reports its victims itself.
-        if (reason is DisconnectReason.SlowSubscriber or DisconnectReason.AccessRevoked)
+        if (reason is DisconnectReason.SlowSubscriber or DisconnectReason.AccessRevoked or DisconnectReason.MessagesLost)
         {
             incidents.Disconnect(reason, _session?.Client.RemoteAddress);
         }

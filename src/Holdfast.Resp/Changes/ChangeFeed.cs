@@ -13,6 +13,9 @@ internal sealed class ChangeFeed(IRequestGate gate, IRespClock clock, Incidents 
     /// <summary>Readers are warned when a partition's changes may be so late, and again after each such time.</summary>
     public const long MostLateMs = 3_000;
 
+    /// <summary>A partition that makes no progress for so long causes a gap. A failover takes less.</summary>
+    private const long MaxStalledMs = 10_000;
+
     // Front ends have no timers: the replies to polls and checks, which come at least so often, are the feed's.
     private const int WaitMs = 1_000;
     private const int CheckTimeoutMs = 1_000;
@@ -28,9 +31,10 @@ internal sealed class ChangeFeed(IRequestGate gate, IRespClock clock, Incidents 
     private ChangeTail? _tail;
     private Progress?[] _partitions = [];
     private int _starting;
-    private long _doubtedMs;
+    private long _warnedMs;
+    private long _gapMs;
 
-    /// <summary>Whether some partition has not answered yet. Afterwards readers get every later change, or <see cref="IChangeReader.OnDoubt"/>.</summary>
+    /// <summary>Whether some partition has not answered yet. Afterwards readers get every later change, or a gap.</summary>
     public bool IsStarting => _starting > 0;
 
     /// <summary>For each partition, the revision up to which readers have got everything; zero where the feed could not begin yet.</summary>
@@ -73,9 +77,15 @@ internal sealed class ChangeFeed(IRequestGate gate, IRespClock clock, Incidents 
                 TakePage(progress, reply, nowMs);
             }
 
-            if (nowMs - Math.Max(progress.FindCurrentMs(), _doubtedMs) > MostLateMs)
+            long currentMs = progress.FindCurrentMs();
+            if (nowMs - Math.Max(Math.Max(currentMs, progress.AdvancedMs), _gapMs) > MaxStalledMs)
             {
-                Doubt(nowMs);
+                ReportGap(nowMs);
+            }
+            else if (nowMs - Math.Max(currentMs, _warnedMs) > MostLateMs)
+            {
+                _warnedMs = nowMs;
+                Notify(static reader => reader.OnLate());
             }
 
             // A poll that fails may do so at once, so the next one follows a check, which waits for a leader.
@@ -93,7 +103,7 @@ internal sealed class ChangeFeed(IRequestGate gate, IRespClock clock, Incidents 
             bool beginsLate = progress is { Position: null, IsNew: false };
             if (beginsLate || (reply.Flags & ReplyFlags.Gap) != ReplyFlags.None)
             {
-                Doubt(nowMs);
+                ReportGap(nowMs);
             }
 
             ReadOnlySpan<byte> page = reply.Payload;
@@ -102,7 +112,9 @@ internal sealed class ChangeFeed(IRequestGate gate, IRespClock clock, Incidents 
                 Notify(change, nowMs);
             }
 
-            progress.Position = new Revision((ulong)reply.Number);
+            var position = new Revision((ulong)reply.Number);
+            progress.AdvancedMs = position == progress.Position ? progress.AdvancedMs : nowMs;
+            progress.Position = position;
         }
 
         _starting -= progress.IsNew ? 1 : 0;
@@ -129,10 +141,10 @@ internal sealed class ChangeFeed(IRequestGate gate, IRespClock clock, Incidents 
         }
     }
 
-    private void Doubt(long nowMs)
+    private void ReportGap(long nowMs)
     {
-        _doubtedMs = nowMs;
-        Notify(static reader => reader.OnDoubt());
+        _warnedMs = _gapMs = nowMs;
+        Notify(static reader => reader.OnGap());
     }
 
     private void Notify(in ChangeItem change, long nowMs)
@@ -147,7 +159,7 @@ internal sealed class ChangeFeed(IRequestGate gate, IRespClock clock, Incidents 
             {
                 // Some clients may have missed the change.
                 incidents.InternalError(Subject, failure);
-                Doubt(nowMs);
+                ReportGap(nowMs);
             }
         }
     }
@@ -184,6 +196,8 @@ internal sealed class ChangeFeed(IRequestGate gate, IRespClock clock, Incidents 
         public int Partition => partition;
 
         public Revision? Position { get; set; }
+
+        public long AdvancedMs { get; set; } = beganMs;
 
         public bool IsNew { get; set; } = true;
 

@@ -8,8 +8,11 @@ internal interface IChangeReader
     /// <summary>The next change of some partition.</summary>
     void OnChange(in ChangeItem change);
 
-    /// <summary>Changes were lost, or may be seconds late.</summary>
-    void OnDoubt()
+    /// <summary>Changes were lost, or a partition has been out of reach for so long that nobody should wait for them.</summary>
+    void OnGap();
+
+    /// <summary>Changes may be seconds late.</summary>
+    void OnLate()
     {
     }
 

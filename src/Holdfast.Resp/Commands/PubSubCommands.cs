@@ -77,10 +77,24 @@ internal static class PubSubCommands
             return;
         }
 
+        (Subscriptions subscriptions, KeyEvents events) = (session.Subscriptions, session.Context.Server.KeyEvents);
+        var start = new SubscriptionStart(kind) { Number = session.NextNumber };
+        bool wantsEvents = false;
         for (int i = 1; i < command.Count; i++)
         {
-            session.Subscriptions.Subscribe(kind, command[i]);
-            Confirm(session, kind, command[i], isSubscribed: true);
+            subscriptions.Subscribe(kind, command[i]);
+            start.Names.Add((command[i].ToArray(), subscriptions.Channels.CountWith(kind)));
+            wantsEvents |= events.Reach(kind, command[i]);
+        }
+
+        session.Replies.ForceReply();
+        if (wantsEvents && !session.Replies.IsReplyIncomplete && events.TryWaitForFeed(subscriptions, start.Number))
+        {
+            session.Replies.Add(start, exclusive: false);
+        }
+        else
+        {
+            start.Write(session.Writer);
         }
     }
 
@@ -112,7 +126,7 @@ internal static class PubSubCommands
         for (int i = 1; i < command.Count; i++)
         {
             session.Subscriptions.Unsubscribe(kind, command[i]);
-            Confirm(session, kind, command[i], isSubscribed: false);
+            ConfirmLeave(session, kind, command[i]);
         }
     }
 
@@ -128,15 +142,15 @@ internal static class PubSubCommands
         foreach (byte[] name in channels[kind].ToArray())
         {
             session.Subscriptions.Unsubscribe(kind, name);
-            Confirm(session, kind, name, isSubscribed: false);
+            ConfirmLeave(session, kind, name);
         }
     }
 
     // As in Redis, confirmations are written even if the client has turned replies off.
-    private static void Confirm(RespSession session, ChannelKind kind, ReadOnlySpan<byte> name, bool isSubscribed)
+    private static void ConfirmLeave(RespSession session, ChannelKind kind, ReadOnlySpan<byte> name)
     {
         session.Replies.ForceReply();
-        PushText.Confirm(session.Writer, kind, isSubscribed, name, session.Subscriptions.Channels.CountWith(kind));
+        PushText.Confirm(session.Writer, kind, listens: false, name, session.Subscriptions.Channels.CountWith(kind));
     }
 
     private static void Say(RespSession session, in RespCommand command, ChannelKind kind)

@@ -16,10 +16,12 @@ internal sealed class KeyEvents(ChangeFeed feed, Func<SharedSettings> shared) : 
 {
     private readonly HashSet<Subscriptions> _listeners = [];
     private readonly HashSet<Subscriptions> _fieldListeners = [];
+    private readonly Queue<(Subscriptions Subscriber, ulong Command)> _starting = new();
     private readonly FieldEvents _fieldEvents = new();
     private readonly ArrayBufferWriter<byte> _channel = new();
     private SharedClasses _shared = new(SharedSettings.None, null);
     private long _postedBytes;
+    private bool _readsFeed;
 
     // Other threads reach the first engine through any of the listeners.
     private volatile Subscriptions? _anyListener;
@@ -46,6 +48,22 @@ internal sealed class KeyEvents(ChangeFeed feed, Func<SharedSettings> shared) : 
     /// <summary>Whether a subscription may match a subkey channel.</summary>
     public static bool MayMatchFields(ChannelKind kind, ReadOnlySpan<byte> name) => MayMatch(kind, name, FieldPrefix);
 
+    /// <summary>Whether a subscription may get events with the current classes.</summary>
+    public bool Reach(ChannelKind kind, ReadOnlySpan<byte> name) =>
+        (MayMatchKeys(kind, name) || MayMatchFields(kind, name)) && (IsOurs(name) || Classes != KeyEventClasses.None);
+
+    /// <summary>Completes a subscriber's command once the feed has started; false if it already has.</summary>
+    public bool TryWaitForFeed(Subscriptions subscriber, ulong command)
+    {
+        bool waits = feed.IsStarting && _listeners.Contains(subscriber);
+        if (waits)
+        {
+            _starting.Enqueue((subscriber, command));
+        }
+
+        return waits;
+    }
+
     /// <summary>Adds or removes a subscriber after its channels have changed.</summary>
     public void Update(Subscriptions subscriber)
     {
@@ -53,16 +71,14 @@ internal sealed class KeyEvents(ChangeFeed feed, Func<SharedSettings> shared) : 
         _ = wantsFields ? _fieldListeners.Add(subscriber) : _fieldListeners.Remove(subscriber);
         if (!wantsFields && subscriber.KeyEventNames == 0)
         {
-            if (_listeners.Remove(subscriber) && _listeners.Count == 0)
-            {
-                feed.Remove(this);
-            }
+            _listeners.Remove(subscriber);
         }
-        else if (_listeners.Add(subscriber) && _listeners.Count == 1)
+        else
         {
-            feed.Add(this);
+            _listeners.Add(subscriber);
         }
 
+        UpdateFeed();
         _anyListener = _listeners.FirstOrDefault();
     }
 
@@ -112,12 +128,47 @@ internal sealed class KeyEvents(ChangeFeed feed, Func<SharedSettings> shared) : 
         PublishFields(fieldEvents, fieldEvents?.Count ?? 0, database, key);
     }
 
+    /// <inheritdoc/>
+    public void OnGap()
+    {
+        foreach (Subscriptions subscriber in _listeners.ToArray())
+        {
+            subscriber.OnKeyEventsLost(toAllPatterns: Classes != KeyEventClasses.None);
+        }
+    }
+
+    /// <inheritdoc/>
+    public void OnPause()
+    {
+        while (!feed.IsStarting && _starting.TryDequeue(out (Subscriptions Subscriber, ulong Command) waiting))
+        {
+            waiting.Subscriber.OnFeedStarted(waiting.Command);
+        }
+
+        UpdateFeed();
+    }
+
     private static bool MayMatch(ChannelKind kind, ReadOnlySpan<byte> name, ReadOnlySpan<byte> prefix) =>
         (kind != ChannelKind.Shard && name.StartsWith(prefix))
         || (kind == ChannelKind.Pattern && prefix.StartsWith(GlobPattern.LiteralPrefix(name)));
 
     private static byte[] WithLength(ReadOnlySpan<byte> name) =>
         [.. Encoding.ASCII.GetBytes(name.Length.ToString(CultureInfo.InvariantCulture)), (byte)':', .. name];
+
+    // A client that has unsubscribed again may still wait for its confirmation.
+    private void UpdateFeed()
+    {
+        bool needsFeed = _listeners.Count > 0 || _starting.Count > 0;
+        (bool wasReading, _readsFeed) = (_readsFeed, needsFeed);
+        if (needsFeed && !wasReading)
+        {
+            feed.Add(this);
+        }
+        else if (wasReading && !needsFeed)
+        {
+            feed.Remove(this);
+        }
+    }
 
     private void Publish(ReadOnlySpan<byte> eventName, string database, ReadOnlySpan<byte> key)
     {

@@ -3,6 +3,7 @@ using Holdfast.Primitives;
 using Holdfast.Resp.Pending;
 using Holdfast.Resp.Sentinel;
 using Holdfast.Resp.Server;
+using Holdfast.Resp.Tracking;
 
 namespace Holdfast.Resp.PubSub;
 
@@ -89,11 +90,38 @@ internal sealed class Subscriptions(SessionContext context, SessionAccess access
     }
 
     /// <summary>Disconnects the client if it is still a subscriber. In Redis, a connected subscriber never misses a message.</summary>
-    public void OnMessageLost()
+    /// <param name="isChannelKnown">If not, subscriptions to the events that this node creates itself don't count.</param>
+    public void OnMessageLost(bool isChannelKnown)
     {
-        if (context.IsOpen && Channels.Count > 0)
+        if (context.IsOpen && Kinds.Any(kind => Channels[kind].Any(name => isChannelKnown || !IsForNodeEvents(kind, name))))
         {
-            host.Abort(DisconnectReason.SlowSubscriber);
+            host.Abort(DisconnectReason.MessagesLost);
+        }
+    }
+
+    /// <summary>Disconnects the client if it may have missed a keyspace event.</summary>
+    /// <param name="toAllPatterns">See <see cref="OnKeyEvent"/>.</param>
+    public void OnKeyEventsLost(bool toAllPatterns)
+    {
+        if (context.IsOpen && (toAllPatterns || Kinds.Any(kind => Channels[kind].Any(static name => KeyEvents.IsOurs(name)))))
+        {
+            host.Abort(DisconnectReason.MessagesLost);
+        }
+    }
+
+    /// <summary>Completes a command that waited for the change feed to start.</summary>
+    public void OnFeedStarted(ulong number)
+    {
+        if (context.IsOpen)
+        {
+            context.ReadClock();
+            long written = context.Output.WrittenBytes;
+            host.Complete(number);
+            if (!context.IsDisposed)
+            {
+                context.Server.Statistics.Give(context.Output.WrittenBytes - written);
+                context.Output.Changed();
+            }
         }
     }
 
@@ -126,6 +154,10 @@ internal sealed class Subscriptions(SessionContext context, SessionAccess access
         host.Abort(DisconnectReason.AccessRevoked);
         return false;
     }
+
+    private static bool IsForNodeEvents(ChannelKind kind, ReadOnlySpan<byte> name) => kind != ChannelKind.Shard
+        && (KeyEvents.IsOurs(name) || name.SequenceEqual(InvalidationText.Channel)
+            || SentinelEvents.Matches(kind, name, isOnSentinelPort: false));
 
     private void Deliver(ReadOnlySpan<byte> channel, ReadOnlySpan<byte> text, bool toAllPatterns)
     {

@@ -41,8 +41,8 @@ internal sealed class PushWriter(SessionContext context, ReplyQueue replies, IPu
         long written = _output.WrittenBytes;
 
         // As in Redis since 7.2, a client gets the reply to its PUBLISH, script or EXEC before the message.
-        if (_afterPublish is null && IsResp3 && replies.Count > 0
-            && replies[replies.First] is { Spec.Channels.IsFirstAlone: true } or { Gathered: ScriptReply or TransactionReply })
+        if (_afterPublish is null && IsResp3 && replies.Count > 0 && replies[replies.First]
+            is { Spec.Channels.IsFirstAlone: true } or { Gathered: ScriptReply or TransactionReply or SubscriptionStart })
         {
             (_afterPublish, _publishNumber) = (new(), replies.First);
         }

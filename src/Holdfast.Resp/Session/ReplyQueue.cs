@@ -248,7 +248,10 @@ internal sealed class ReplyQueue(SessionContext context)
     /// <summary>Writes the reply of a command that has one request, or holds it if earlier commands are pending.</summary>
     public void WriteOrHold(ref PendingCommand command, ulong number, in Reply reply)
     {
-        (bool resp3, bool isWrite) = (command.Is(PendingFlags.Resp3), command.Is(PendingFlags.Write));
+        bool resp3 = command.Is(PendingFlags.Resp3);
+
+        // Like a write, a message can have an unknown outcome.
+        bool isWrite = command.Is(PendingFlags.Write) || (reply.Fault != FaultCode.None && command.Spec is { Channels.IsFirstAlone: true });
         if (number == _pending.First || IsOfScript)
         {
             ReplyText.Write(new RespWriter(_output.Writer, resp3, _errors), command.Shape, isWrite, reply);

@@ -120,7 +120,7 @@ public sealed partial class RespSession : IMessageSink, ICommandHost, IPushHost
     void IMessageSink.OnMessage(in PublishedMessage message) => _subscriptions?.OnMessage(message);
 
     /// <inheritdoc/>
-    void IMessageSink.OnMessageLost() => _subscriptions?.OnMessageLost();
+    void IMessageSink.OnMessageLost(bool isChannelKnown) => _subscriptions?.OnMessageLost(isChannelKnown);
 
     /// <inheritdoc/>
     void IMessageSink.OnUsersChanged() => _subscriptions?.CheckAccess();

@@ -5,6 +5,9 @@ namespace Holdfast.Resp.Tracking;
 /// <summary>The messages of client-side caching.</summary>
 internal static class InvalidationText
 {
+    /// <summary>The channel of invalidations in RESP2.</summary>
+    public static ReadOnlySpan<byte> Channel => "__redis__:invalidate"u8;
+
     /// <summary>Writes an invalidation: a push in RESP3, a message of a channel in RESP2.</summary>
     public static void Write(RespWriter writer, bool resp3, IReadOnlyCollection<byte[]>? names)
     {
@@ -17,7 +20,7 @@ internal static class InvalidationText
         {
             writer.Array(3);
             writer.Bulk("message"u8);
-            writer.Bulk("__redis__:invalidate"u8);
+            writer.Bulk(Channel);
         }
 
         WriteNames(writer, names);

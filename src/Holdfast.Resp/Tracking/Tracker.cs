@@ -118,7 +118,10 @@ internal sealed class Tracker(ChangeFeed feed, long maxBytes) : IChangeReader
     }
 
     /// <inheritdoc/>
-    public void OnDoubt() => Clear(isUrgent: true);
+    public void OnGap() => Clear(isUrgent: true);
+
+    /// <inheritdoc/>
+    public void OnLate() => Clear(isUrgent: true);
 
     /// <inheritdoc/>
     public void OnPause()

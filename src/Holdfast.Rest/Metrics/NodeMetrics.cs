@@ -211,7 +211,7 @@ public sealed class NodeMetrics
         text.Counter("holdfast_messages_delivered_total", "Number of pub/sub messages delivered to clients of this process.",
             messages.Delivered);
         text.Counter("holdfast_messages_dropped_total",
-            "Number of pub/sub messages dropped because the queue to another node or proxy was full.", messages.Dropped);
+            "Number of pub/sub messages dropped because another node or proxy was too slow.", messages.Dropped);
         WriteIncidents(text, _requests.Incidents);
     }
 

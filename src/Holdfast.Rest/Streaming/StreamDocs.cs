@@ -13,7 +13,7 @@ internal static class StreamDocs
 
     private static readonly Shape End = Shape.Streamed("StreamEnd", """
         {"type":"object","description":"The data of an `end` event","required":["reason"],"properties":{
-          "reason":{"enum":["access-revoked","too-slow","killed","stopping","internal-error"]}}}
+          "reason":{"enum":["access-revoked","too-slow","messages-lost","killed","stopping","internal-error"]}}}
         """);
 
     private static readonly Shape Message = Shape.Streamed("ChannelMessage", """

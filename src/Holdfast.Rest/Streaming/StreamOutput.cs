@@ -65,6 +65,7 @@ internal sealed class StreamOutput(RestCall call, int confirmations)
         {
             DisconnectReason.AccessRevoked => "access-revoked",
             DisconnectReason.SlowSubscriber => "too-slow",
+            DisconnectReason.MessagesLost => "messages-lost",
             DisconnectReason.Killed => "killed",
             DisconnectReason.Shutdown => "stopping",
             _ => "internal-error",

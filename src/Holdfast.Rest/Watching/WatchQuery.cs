@@ -43,7 +43,7 @@ internal readonly record struct WatchQuery(byte[] Prefix, WatchToken? From, bool
             return badFlag;
         }
 
-        query = new WatchQuery(prefix, from, tellsEdits);
+        query = new WatchQuery(prefix, from, tellsEdits || call.Query.Text("edits") is null);
         return null;
     }
 }

@@ -47,11 +47,8 @@ internal sealed class RequestPathSetup
 
     public required ISystemGroup SystemGroup { get; init; }
 
-    /// <summary>Live lists of the nodes and proxies to which published messages are sent.</summary>
-    public required IReadOnlyList<Peer>[] MessageTargets { get; init; }
-
-    /// <summary>How long a publisher waits for one of them that makes no progress.</summary>
-    public required long MessageTimeoutMicros { get; init; }
+    /// <summary>At a proxy, a live list with the node, if any, that passes on its messages. Null at a node.</summary>
+    public IReadOnlyList<Peer>? MessageRelay { get; init; }
 
     public required RequestCounts Counts { get; init; }
 
@@ -94,8 +91,7 @@ internal sealed class RequestPath
         _setup = setup;
         (EngineOptions options, RaftClock clock) = (setup.Options, setup.Clock);
         (Table, WallClock, Counts) = (setup.Table, setup.WallClock, setup.Counts);
-        Messages = new MessageHub(
-            options.Self, setup.Random, clock, Counts, Table.Deadlines, setup.MessageTimeoutMicros, setup.MessageTargets);
+        Messages = new MessageHub(setup);
         SystemRequests = new SystemRequests(
             new UserRequests(options, Records, setup.SystemGroup, setup.Peers, clock, setup.Random, setup.HasProxies),
             new LibraryRequests(options.Self, Records, setup.SystemGroup, setup.Peers, clock, setup.Random),

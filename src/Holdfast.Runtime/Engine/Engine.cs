@@ -9,6 +9,7 @@ using Holdfast.Runtime.Data.Routing;
 using Holdfast.Runtime.Durability.Recovery;
 using Holdfast.Runtime.Durability.Startup;
 using Holdfast.Runtime.Durability.Wal;
+using Holdfast.Runtime.Peers;
 using Holdfast.Runtime.Peers.InterEngine;
 using Holdfast.Wire.Frames;
 
@@ -223,6 +224,7 @@ public sealed partial class Engine : IEngine, IMemoryControl
     public bool IsQuiet => _tasks.IsStopping
         && _log.IsIdle
         && !_requests.HasActiveRequests()
+        && _requests.Messages.IsSettled
         && !_groups.All.Any(replica => replica.IsLeader && _parts.Leadership.CanHandOver(replica));
 
     /// <inheritdoc/>
@@ -319,6 +321,11 @@ public sealed partial class Engine : IEngine, IMemoryControl
     /// <inheritdoc/>
     public void PeerDisconnected(PeerHandle handle, TransportLane lane)
     {
+        if (lane == TransportLane.Bulk)
+        {
+            (_parts.Peers.Find(handle) ?? _parts.Proxies.Find(handle))?.Outgoing?.OnDisconnected();
+        }
+
         if (_parts.Peers.Find(handle) is not { } peer)
         {
             return;
@@ -420,7 +427,11 @@ public sealed partial class Engine : IEngine, IMemoryControl
         _requests.Router.Slowed.End();
         _parts.Leadership.HandOver(_groups.All);
         _controller?.PrepareStop();
+        _requests.Messages.Announce(LinkState.Stopping);
     }
+
+    /// <inheritdoc/>
+    public void FinishStop() => _requests.Router.CloseMessages();
 
     /// <inheritdoc/>
     public void Dispose() => _parts.Dispose();

@@ -6,7 +6,6 @@ using Holdfast.Runtime.Control.SystemGroup;
 using Holdfast.Runtime.Control.Time;
 using Holdfast.Runtime.Data;
 using Holdfast.Runtime.Data.Groups;
-using Holdfast.Runtime.Data.PubSub;
 using Holdfast.Runtime.Data.Replication;
 using Holdfast.Runtime.Data.Routing;
 using Holdfast.Runtime.Durability;
@@ -71,8 +70,6 @@ internal sealed class EngineParts : IDisposable
             Manifest = () => Manifest.Current,
             Admission = admission,
             SystemGroup = Proposer,
-            MessageTargets = [Peers.All, Proxies.All],
-            MessageTimeoutMicros = MessageHub.NodePatienceMicros,
             Counts = ports?.Counts ?? new RequestCounts(),
             Proxies = Proxies.All,
             Placement = new PlacementRequests(Node, Proposer, clock, WallClock),

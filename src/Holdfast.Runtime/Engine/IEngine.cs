@@ -102,4 +102,7 @@ public interface IEngine : IDisposable
 
     /// <summary>It is to stop: hands over what others can do.</summary>
     void PrepareStop();
+
+    /// <summary>All engines of the node are quiet. Once they are quiet again, the stop disconnects no subscribers elsewhere.</summary>
+    void FinishStop();
 }

@@ -29,10 +29,13 @@ internal sealed class MessageAcks
     /// <summary>How long the peer takes to acknowledge a message, as of the last one that was sent.</summary>
     public long LagMicros(long nowMicros) => Math.Max(_lastLagMicros, nowMicros - (_timed?.SentMicros ?? nowMicros));
 
+    /// <summary>Whether an acknowledgment is outstanding.</summary>
+    public bool IsBehind(long nowMicros) => AcknowledgedId != _sentId && nowMicros - _sentMicros <= PauseMicros;
+
     /// <summary>Records a message that was sent. Ids rise.</summary>
     public void OnSent(ulong id, long nowMicros)
     {
-        if (AcknowledgedId == _sentId || nowMicros - _sentMicros > PauseMicros)
+        if (!IsBehind(nowMicros))
         {
             (ProgressMicros, _timed, _lastLagMicros) = (nowMicros, null, 0);
         }

@@ -27,6 +27,7 @@ internal sealed class Peer
     private readonly ITransport _transport;
     private readonly Action<GroupId, Message> _sendSingle;
     private long _excessReplyBytes;
+    private MessageReserve? _reserve;
 
     public Peer(ITransport transport, PeerHandle handle, Member member, Func<FrameKind, PeerFrame> header)
     {
@@ -101,8 +102,11 @@ internal sealed class Peer
     /// <summary>Its progress with <see cref="Messages"/>.</summary>
     public MessageAcks MessageAcks { get; } = new();
 
-    /// <summary>What was sent since a message found no room; null while there is room.</summary>
-    public MessageOverflow? MessageOverflow { get; set; }
+    /// <summary>The messages to it; null until the first tick, and at a proxy.</summary>
+    public OutgoingMessages? Outgoing { get; set; }
+
+    /// <summary>The messages from it.</summary>
+    public IncomingMessages Incoming { get; } = new();
 
     /// <summary>The heartbeats of the groups led here.</summary>
     public HeartbeatSender Heartbeats { get; }
@@ -140,21 +144,26 @@ internal sealed class Peer
     /// <summary>The bytes that wait on the connection of messages and snapshots; the largest number if there is none.</summary>
     public long UnsentBulkBytes => _transport.Unsent(Handle, TransportLane.Bulk);
 
-    /// <summary>The size of a <see cref="MessageOverflow"/>.</summary>
-    public long MessageReserveBytes => MaxQueuedMessageBytes / 8;
-
     private long MaxQueuedMessageBytes => Math.Min(MessagesBytes, _transport.PeerBytes);
 
     // On the connection of messages, acknowledgments share a write with them, and don't wait behind large entries.
     private TransportLane MessageReplyLane => UnsentBulkBytes < IdleBytes ? TransportLane.Bulk : TransportLane.Requests;
 
-    /// <summary>Whether a message of so many bytes fits into the queue; null where there is no connection.</summary>
+    /// <summary>Whether there is a connection for messages, with room for so many bytes.</summary>
     /// <remarks>A large message needs only half of the queue, or else a few waiting bytes would make it get lost.</remarks>
-    public bool? HasRoomForMessage(int bytes) => UnsentBulkBytes switch
+    public bool HasRoomForMessage(int bytes) => UnsentBulkBytes <= MaxQueuedMessageBytes - Math.Min(bytes, MaxQueuedMessageBytes / 2);
+
+    /// <summary>Whether a message fits into the queue, or into its reserve.</summary>
+    public bool TryTakeRoom(in Request message)
     {
-        long.MaxValue => null,
-        long unsent => unsent + Math.Min(bytes, MaxQueuedMessageBytes / 2) <= MaxQueuedMessageBytes,
-    };
+        if (HasRoomForMessage(message.EncodedBytes))
+        {
+            _reserve = null;
+            return true;
+        }
+
+        return UnsentBulkBytes < long.MaxValue && (_reserve ??= new MessageReserve(MaxQueuedMessageBytes / 8)).TryTake(message);
+    }
 
     /// <summary>Queues a reply to its <see cref="Messages"/>. A peer that reads nothing costs only a few MiB of them.</summary>
     public void ReplyToMessage(in Reply reply)

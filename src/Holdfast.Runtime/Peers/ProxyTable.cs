@@ -27,6 +27,9 @@ internal sealed class ProxyTable(ITransport transport, RaftClock clock)
         Peer? proxy = _proxies.Find(known => known.Member.Equals(member));
         if (proxy is null && _proxies.Count < MostProxies)
         {
+            // Nobody must wait for a predecessor at this address.
+            _proxies.FindAll(known => known.Address == member.Address)
+                .ForEach(static former => former.TakesMessages = former.TakesBroadcasts = false);
             proxy = new Peer(transport, transport.Open(member.Address), member, ownHeader);
             _proxies.Add(proxy);
         }

@@ -300,7 +300,14 @@ internal sealed class FrontEnds : IAsyncDisposable
         // In parallel, so that a Redis client that doesn't read can't use up the time of the HTTP requests in flight.
         bool IsDrained() => _undrained.TrySeal() || (patience.IsCancellationRequested && !_undrained.HasPipeline);
         await Task.WhenAll(UntilAsync(stopping, () => hasFailed() || IsDrained(), pipelineTimeout.Token), _app.StopAsync(patience.Token));
-        await UntilAsync(stopping, () => hasFailed() || Array.TrueForAll(stopping, static one => one.IsQuiet), patience.Token);
+        await UntilQuietAsync(stopping);
+        if (!hasFailed() && !patience.IsCancellationRequested)
+        {
+            await UntilQuietAsync([.. _loops.Zip(_engines, static (loop, running) => new Stopping(loop, running.Engine, finishes: true))]);
+        }
+
+        Task UntilQuietAsync(Stopping[] engines) =>
+            UntilAsync(engines, () => hasFailed() || Array.TrueForAll(engines, static one => one.IsQuiet), patience.Token);
     }
 
     /// <inheritdoc/>
@@ -362,7 +369,7 @@ internal sealed class FrontEnds : IAsyncDisposable
         }
     }
 
-    private sealed class Stopping(ClientLoop served, IEngine engine) : ILoopWork
+    private sealed class Stopping(ClientLoop served, IEngine engine, bool finishes = false) : ILoopWork
     {
         private bool _isQuiet;
 
@@ -378,6 +385,11 @@ internal sealed class FrontEnds : IAsyncDisposable
             {
                 clients.Stop(nowMicros);
                 engine.PrepareStop();
+            }
+
+            if (finishes)
+            {
+                engine.FinishStop();
             }
 
             clients.Drain(nowMicros);

@@ -38,6 +38,7 @@ internal sealed class IncidentLog(ThrottledLog log) : IIncidentLog
         DisconnectReason.UnreadReplies => "it does not read its replies",
         DisconnectReason.SlowSubscriber => "it reads its messages too slowly",
         DisconnectReason.StalledRequest => "it stopped in the middle of a large request while other clients waited for memory",
+        DisconnectReason.MessagesLost => "it may have missed a message or a keyspace event",
         DisconnectReason.InputLimit => "it exceeded the input buffer limit",
         DisconnectReason.ProtocolError => "it violated the protocol",
         DisconnectReason.Silent => "it did not send its first request in time",

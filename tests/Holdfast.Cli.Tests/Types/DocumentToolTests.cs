@@ -159,7 +159,7 @@ public sealed class DocumentToolTests : IDisposable
     {
         await using SampleNode node = await SampleNode.StartAsync(KeyType.Json);
         await node.WriteAsync("key", 1, textBytes: 3_000);
-        var options = new WatchOptions { Edits = true, From = await WatchPosition.NowAsync(node.Node.Client, default) };
+        var options = new WatchOptions { From = await WatchPosition.NowAsync(node.Node.Client, default) };
         await node.WriteAsync("key", 2);
 
         WatchEvent edit = await node.Node.Client.WatchAsync(options).FirstAsync(static change => change.Kind == WatchEventKind.Edit);

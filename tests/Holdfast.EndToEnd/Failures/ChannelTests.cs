@@ -41,6 +41,32 @@ public sealed class ChannelTests(ITestOutputHelper output)
         Assert.All(await Task.WhenAll(heard), text => Assert.Equal(expected, text));
     }
 
+    [Fact]
+    public async Task A_clean_restart_of_another_node_keeps_a_subscriber_and_a_crash_disconnects_it()
+    {
+        await using Cluster cluster = await Cluster.StartAsync(output);
+        using RawConnection subscriber = await ListenAsync(cluster.PortOf(1));
+        await PublishAsync("before");
+
+        await cluster[0].SignalAsync("TERM");
+        await cluster[0].ExitAsync();
+        cluster.Start(0);
+        await cluster.ReadyAsync();
+        await PublishAsync("after");
+
+        await cluster[0].KillAsync();
+        Assert.Equal("", await subscriber.ReadToEndAsync());
+
+        async Task PublishAsync(string text)
+        {
+            using RawConnection publisher = await RawConnection.OpenAsync(cluster.PortOf(0));
+            await cluster.UntilAsync(
+                "the subscriber is counted", async () => await AskAsync(publisher, "PUBSUB NUMSUB news", lines: 4) is [.., ':', '1']);
+            Assert.Equal(":1", await AskAsync(publisher, $"PUBLISH news {text}"));
+            Assert.Equal(Message(text), await subscriber.ReadUntilAsync(Message(text)));
+        }
+    }
+
     private static async Task<RawConnection> ListenAsync(int port)
     {
         RawConnection connection = await RawConnection.OpenAsync(port);

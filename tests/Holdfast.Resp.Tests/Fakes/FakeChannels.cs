@@ -67,7 +67,8 @@ internal sealed class FakeChannels
         }
     }
 
-    public void LoseMessage() => _listeners.Select(listener => listener.Sink).Distinct().ToList().ForEach(sink => sink.OnMessageLost());
+    public void LoseMessage(bool isChannelKnown) =>
+        _listeners.Select(listener => listener.Sink).Distinct().ToList().ForEach(sink => sink.OnMessageLost(isChannelKnown));
 
     public void TellOfUsers() => _listeners.Select(listener => listener.Sink).Distinct().ToList().ForEach(sink => sink.OnUsersChanged());
 

@@ -134,6 +134,7 @@ public sealed class KeyEventTests : IDisposable
         _listener.Send("SUBSCRIBE __keyspace@0__:k news\r\nUNSUBSCRIBE __keyspace@0__:k\r\n");
         _writer.Send("SET k v\r\n");
         Assert.Equal("", _listener.Send(""));
+        _node.Gate.EndPolls();
         int before = _node.Gate.Log.Count;
         _node.Gate.DeliverAll();
         Assert.Equal(before, _node.Gate.Log.Count);

@@ -139,16 +139,37 @@ public sealed class ListeningTests
         Assert.Equal(1, _node.Server.Incidents.Disconnects(DisconnectReason.SlowSubscriber));
     }
 
-    [Fact]
-    public void A_subscriber_whose_message_was_dropped_is_disconnected()
+    [Theory]
+    [InlineData("x", true, true)]
+    [InlineData("x", false, true)]
+    [InlineData("__keyevent@0__:set", true, true)]
+    [InlineData("__keyevent@0__:set", false, false)]
+    [InlineData("__redis__:invalidate", false, false)]
+    [InlineData("+switch-master", false, false)]
+    public void A_subscriber_that_may_have_missed_a_message_is_disconnected(string channel, bool isChannelKnown, bool isDisconnected)
     {
         using FakeConnection subscriber = _node.Connect();
-        subscriber.Call("SUBSCRIBE", "x");
+        subscriber.Call("SUBSCRIBE", channel);
 
-        _node.Gate.Channels.LoseMessage();
+        _node.Gate.Channels.LoseMessage(isChannelKnown);
 
-        Assert.True(subscriber.IsCutOff);
-        Assert.Equal(1, _node.Server.Incidents.Disconnects(DisconnectReason.SlowSubscriber));
+        Assert.Equal(isDisconnected, subscriber.IsCutOff);
+        Assert.Equal(isDisconnected ? 1 : 0, _node.Server.Incidents.Disconnects(DisconnectReason.MessagesLost));
+    }
+
+    [Theory]
+    [InlineData("__keyevent@0__:*", true)]
+    [InlineData("*", false)]
+    public void A_gap_in_the_history_disconnects_those_who_get_keyspace_events(string pattern, bool isDisconnected)
+    {
+        using FakeConnection subscriber = _node.Connect();
+        using FakeConnection writer = _node.Connect();
+        subscriber.Call("PSUBSCRIBE", pattern);
+
+        _node.Gate.HasGap = true;
+        writer.Call("SET", "k", "1");
+
+        Assert.Equal(isDisconnected, subscriber.IsCutOff);
     }
 
     [Theory]

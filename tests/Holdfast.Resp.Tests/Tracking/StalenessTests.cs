@@ -120,6 +120,26 @@ public sealed class StalenessTests : TrackingRig
     }
 
     [Fact]
+    public void A_replica_that_stays_behind_disconnects_keyspace_subscribers_but_a_short_delay_does_not()
+    {
+        Ask("SUBSCRIBE __keyevent@0__:set");
+        Node.Gate.IsBehind = true;
+        Write("SET k 1");
+        Pass(seconds: 8);
+        Assert.False(Client.IsCutOff);
+        Pass(seconds: 4);
+        Assert.True(Client.IsCutOff);
+    }
+
+    [Fact]
+    public void A_subscription_to_keyspace_events_is_confirmed_only_once_the_feed_has_started()
+    {
+        Client.Feed(Lines("SUBSCRIBE __keyevent@0__:set"));
+        Assert.Equal("", Client.Take());
+        Assert.Equal(">3\r\n$9\r\nsubscribe\r\n$18\r\n__keyevent@0__:set\r\n:1\r\n", Client.Send(""));
+    }
+
+    [Fact]
     public void A_node_that_reaches_no_leader_invalidates_all_keys_ahead_of_the_replies_that_it_owes()
     {
         Ask("CLIENT TRACKING ON;GET k");

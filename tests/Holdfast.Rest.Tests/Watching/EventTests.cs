@@ -49,14 +49,14 @@ public sealed class EventTests : WatchTest
     [InlineData(KeyType.Hash, """{"op":"put","field":"n","value":"v"}""", EditStep.Put)]
     [InlineData(KeyType.Set, """{"op":"take","member":"n"}""", EditStep.Take)]
     [InlineData(KeyType.SortedSet, """{"op":"put","member":"n","score":1.5}""", EditStep.Put)]
-    public async Task What_is_done_to_collections_is_told_to_who_asks(KeyType type, string done, EditStep step)
+    public async Task Edits_of_collections_are_reported_unless_they_are_turned_off(KeyType type, string done, EditStep step)
     {
         var log = new ArrayBufferWriter<byte>();
         EditLog.Begin(type, log);
         EditLog.Add(new EditItem { Step = step, Index = 3, Count = 4, Name = "n"u8, Value = type == KeyType.SortedSet ? BitConverter.GetBytes(1.5) : "v"u8 }, log);
         EditLog.Add(new EditItem { Step = EditStep.Untold }, log);
-        using WatchClient all = await WatchClient.StartAsync(Host, "?edits=true");
-        using WatchClient strings = await WatchClient.StartAsync(Host);
+        using WatchClient all = await WatchClient.StartAsync(Host);
+        using WatchClient strings = await WatchClient.StartAsync(Host, "?edits=false");
         Changes.Edit(1, "a", log.WrittenSpan.ToArray());
         Changes.Put(1, "b", "1");
 
@@ -65,7 +65,7 @@ public sealed class EventTests : WatchTest
         Assert.Equal("b", (await strings.NextChangeAsync()).Key);
         using WatchClient later = await WatchClient.StartAsync(Host, "?edits=true&from=" + Token16());
         Assert.Equal(told, await later.NextChangeAsync());
-        using WatchClient laterStrings = await WatchClient.StartAsync(Host, "?from=" + Token16());
+        using WatchClient laterStrings = await WatchClient.StartAsync(Host, "?edits=false&from=" + Token16());
         Assert.Equal("b", (await laterStrings.NextChangeAsync()).Key);
     }
 

@@ -22,6 +22,9 @@ internal sealed class ListeningSink : IReplySink, IMessageSink
     /// <summary>How often a client would have been disconnected.</summary>
     public int Losses { get; private set; }
 
+    /// <summary>What a client would have got before it was disconnected; null if it would still be connected.</summary>
+    public string[]? HeardBeforeLoss { get; private set; }
+
     public int ToldOfUsers { get; private set; }
 
     /// <summary>Listens to a channel, or no more; with a star the name is a pattern.</summary>
@@ -39,7 +42,7 @@ internal sealed class ListeningSink : IReplySink, IMessageSink
     public void OnMessage(in PublishedMessage message) =>
         Heard.Add((message.Kind == ChannelKind.Pattern ? Encoding.UTF8.GetString(message.Pattern) + ": " : "") + Encoding.UTF8.GetString(message.Text));
 
-    public void OnMessageLost() => Losses++;
+    public void OnMessageLost(bool isChannelKnown) => (Losses, HeardBeforeLoss) = (Losses + 1, HeardBeforeLoss ?? [.. Heard]);
 
     public void OnUsersChanged() => ToldOfUsers++;
 }

@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using Holdfast.Primitives;
+using Holdfast.Wire.Frames;
 
 namespace Holdfast.Runtime.Tests.Fakes;
 
@@ -47,6 +48,8 @@ internal sealed class TestNetwork
 
     /// <summary>The length of the longest frame so far that was not sent in pieces.</summary>
     public int LongestWholeFrame { get; private set; }
+
+    public static FrameKind KindOf(byte[] frame) => PeerFrame.TryRead(frame, out PeerFrame header, out _) ? header.Kind : default;
 
     public bool IsConnected(string from, string to) => !_cutOff.Contains(from) && !_cutOff.Contains(to) && Find(to) is not null;
 

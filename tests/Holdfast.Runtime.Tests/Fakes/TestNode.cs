@@ -61,7 +61,7 @@ internal sealed class TestNode : TestMachine, IDiskLanes
 
     public override void Receive(ReadOnlySpan<byte> frame, long nowMicros)
     {
-        if (IsPaused)
+        if (IsPaused || _unread.Count > 0)
         {
             _unread.Enqueue(frame.ToArray());
             return;
@@ -106,9 +106,11 @@ internal sealed class TestNode : TestMachine, IDiskLanes
             return;
         }
 
-        while (_unread.TryDequeue(out byte[]? unread))
+        byte[][] unread = [.. _unread];
+        _unread.Clear();
+        foreach (byte[] frame in unread)
         {
-            Receive(unread, nowMicros);
+            Receive(frame, nowMicros);
         }
 
         _hasInput = false;

@@ -1,6 +1,6 @@
 // Generated from the OpenAPI document. To update it, run:
 // HOLDFAST_REWRITE=1 dotnet test tests/Holdfast.Rest.Tests --filter ConsoleTypes
-// Checksum: 11b0dcc7b6560bdb9977f1c3ab977e6c22491a1f5b0f02a2032fdd17e82e96ac
+// Checksum: 6dc66a15ea8f923f6cebb1031978194d0264ab071693a892b599c683ff29eb84
 
 export type paths = Record<string, never>;
 export type webhooks = Record<string, never>;
@@ -686,7 +686,7 @@ export interface components {
         /** @description The data of an `end` event */
         readonly StreamEnd: {
             /** @enum {unknown} */
-            readonly reason: "access-revoked" | "too-slow" | "killed" | "stopping" | "internal-error";
+            readonly reason: "access-revoked" | "too-slow" | "messages-lost" | "killed" | "stopping" | "internal-error";
         };
         readonly Restore: {
             readonly cluster?: string | null;

@@ -327,7 +327,7 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
             bool hasEnded = write.Operation == Operation.Decide && (reply.Flags & ReplyFlags.Found) != ReplyFlags.None;
             if (Machine.WasRepeated || hasEnded)
             {
-                Messages!.Skip(messages, write.Session, reply, SessionNumberOf(entry.Data.Span));
+                Messages!.Skip(messages, write.Session, reply, Machine.WasRepeated ? SessionNumberOf(entry.Data.Span) : default);
             }
             else
             {
@@ -565,9 +565,11 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
             write.Retry?.Release();
             write.Session.AnswerBeforeWrite(write.Id, this);
             write.Session.Refuse(_self, write.Id, FaultCode.Timeout, Outcome.Unknown, why);
+            Messages?.Abandon(write);
         }
 
         _taken.Clear();
+        Messages?.ReportAbandoned(index);
     }
 
     /// <inheritdoc/>

@@ -1,6 +1,7 @@
 using System.Buffers;
 using Holdfast.Api;
 using Holdfast.Runtime.Data.Requests;
+using Holdfast.Runtime.Peers;
 
 namespace Holdfast.Runtime.Data.PubSub;
 
@@ -21,29 +22,33 @@ internal sealed class CommitPublisher : IReplySink
     /// <summary>The session that publishes. It lasts as long as the engine.</summary>
     public EngineSession Session { get; }
 
+    /// <summary>Whether the node has told the others that it sends no more messages, so that it must propose none.</summary>
+    public bool IsClosed { get; set; }
+
     /// <summary>How many commits wait for acknowledgments.</summary>
     public int Count { get; private set; }
 
     /// <summary>Publishes one or more messages.</summary>
     /// <param name="messages">See <see cref="Request.Messages"/>.</param>
     /// <param name="onAcknowledged">
-    /// Takes the items with their receivers, once all nodes and proxies have the messages or the timeout has passed. It is never called
-    /// during this call.
+    /// Takes the items with their receivers, once all nodes and proxies have the messages or the timeout has passed, and whether none
+    /// failed, which happens only at a proxy. It is never called during this call.
     /// </param>
-    public void Publish(ReadOnlySpan<byte> messages, Action<byte[]> onAcknowledged)
+    public void Publish(ReadOnlySpan<byte> messages, Action<byte[], bool> onAcknowledged) => Add(messages, isLost: false, onAcknowledged);
+
+    /// <summary>Disconnects the subscribers of messages whose delivery can't be proved.</summary>
+    public void ReportLost(ReadOnlySpan<byte> messages) => Add(messages, isLost: true, static (_, _) => { });
+
+    /// <summary>Returns the receivers of a retry's first attempt. If they are unknown, so is whether they got its messages.</summary>
+    public byte[] ReceiversOfRetry(StoredReceivers? stored, in SessionNumber number, ReadOnlySpan<byte> messages)
     {
-        var commit = new Commit(_lastId + 1, new long[BatchMessages.ReceiverBytes(messages) / BatchItem.HeaderBytes], onAcknowledged);
-        var requests = new ArrayBufferWriter<byte>(messages.Length);
-        for (; Request.TryRead(messages, out Request message, out int used) == OperationStatus.Done; messages = messages[used..])
+        byte[]? receivers = stored?.Find(number, BatchMessages.ReceiverBytes(messages));
+        if (receivers is null && !number.IsNone)
         {
-            var request = new Request { Id = ++_lastId, Operation = Operation.Publish, Argument = message.Argument };
-            (request with { Key = message.Key, Value = message.Value }).Write(requests);
+            ReportLost(messages);
         }
 
-        Count++;
-        commit.Unsent = requests.WrittenMemory;
-        _waiting.Enqueue(commit);
-        SendWaiting();
+        return receivers ?? BatchMessages.UnknownReceivers(messages);
     }
 
     /// <inheritdoc/>
@@ -59,13 +64,31 @@ internal sealed class CommitPublisher : IReplySink
             Commit commit = message.Commit;
             _inFlightBytes -= message.Bytes;
             commit.Receivers[reply.Id - commit.FirstId] = reply.Fault == FaultCode.None ? reply.Number : 0;
+            commit.HasFailed |= reply.Fault != FaultCode.None;
             if (++commit.Acknowledged == commit.Receivers.Length)
             {
                 Count--;
-                commit.OnAcknowledged(BatchMessages.Encode(commit.Receivers));
+                commit.OnAcknowledged(BatchMessages.Encode(commit.Receivers), !commit.HasFailed);
             }
         }
 
+        SendWaiting();
+    }
+
+    private void Add(ReadOnlySpan<byte> messages, bool isLost, Action<byte[], bool> onAcknowledged)
+    {
+        var commit = new Commit(_lastId + 1, new long[BatchMessages.ReceiverBytes(messages) / BatchItem.HeaderBytes], onAcknowledged);
+        var requests = new ArrayBufferWriter<byte>(messages.Length);
+        for (; Request.TryRead(messages, out Request message, out int used) == OperationStatus.Done; messages = messages[used..])
+        {
+            var request = new Request { Id = ++_lastId, Operation = Operation.Publish, Argument = message.Argument };
+            request.Flags = isLost ? LossNotice.Flag : RequestFlags.None;
+            (request with { Key = message.Key, Value = isLost ? default : message.Value }).Write(requests);
+        }
+
+        Count++;
+        commit.Unsent = requests.WrittenMemory;
+        _waiting.Enqueue(commit);
         SendWaiting();
     }
 
@@ -98,10 +121,12 @@ internal sealed class CommitPublisher : IReplySink
         }
     }
 
-    private sealed record Commit(ulong FirstId, long[] Receivers, Action<byte[]> OnAcknowledged)
+    private sealed record Commit(ulong FirstId, long[] Receivers, Action<byte[], bool> OnAcknowledged)
     {
         public ReadOnlyMemory<byte> Unsent { get; set; }
 
         public int Acknowledged { get; set; }
+
+        public bool HasFailed { get; set; }
     }
 }

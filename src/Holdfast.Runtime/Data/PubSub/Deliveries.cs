@@ -2,6 +2,7 @@ using System.Buffers;
 using Holdfast.Api;
 using Holdfast.Buffers;
 using Holdfast.Runtime.Data.Requests;
+using Holdfast.Runtime.Peers;
 
 namespace Holdfast.Runtime.Data.PubSub;
 
@@ -10,11 +11,13 @@ internal sealed class Deliveries
 {
     private const int MaxKeptReceivers = 1 << 16;
 
+    // The sessions that may have missed messages, and whether the channel is known.
+    private readonly Queue<(EngineSession Session, bool IsChannelKnown)> _losses = new();
     private Batch _next = new();
     private Batch _spare = new();
 
     /// <summary>Whether nothing waits.</summary>
-    public bool IsEmpty => _next.Messages.Count == 0;
+    public bool IsEmpty => _next.Messages.Count == 0 && _losses.Count == 0;
 
     /// <summary>Takes a message for who listens now; how many that are.</summary>
     public int Add(ChannelKind kind, ReadOnlySpan<byte> channel, ReadOnlySpan<byte> text, ListenerTable listeners)
@@ -22,7 +25,7 @@ internal sealed class Deliveries
         // If an earlier call threw, its receivers must not get this message.
         int before = _next.ReceiverCount;
         _next.Receivers.RemoveRange(before, _next.Receivers.Count - before);
-        listeners.Find(kind, channel, _next.Receivers);
+        listeners.Find(kind, channel, long.MaxValue, _next.Receivers);
         int receivers = _next.Receivers.Count - before;
         if (receivers > 0)
         {
@@ -37,9 +40,35 @@ internal sealed class Deliveries
         return receivers;
     }
 
+    /// <summary>Takes a loss for those who had subscribed by its time. Returns how many of them would have got the message.</summary>
+    public int AddLoss(ChannelKind kind, ReadOnlySpan<byte> channel, long lostMicros, ListenerTable listeners)
+    {
+        bool isChannelKnown = kind != LossNotice.AllChannels;
+        List<(EngineSession Session, byte[]? Pattern)> receivers = [];
+        if (isChannelKnown)
+        {
+            listeners.Find(kind, channel, lostMicros, receivers);
+        }
+
+        IEnumerable<EngineSession> sessions =
+            isChannelKnown ? receivers.Select(static receiver => receiver.Session) : listeners.SubscribedBy(lostMicros);
+        foreach (EngineSession session in sessions.Distinct())
+        {
+            _losses.Enqueue((session, isChannelKnown));
+        }
+
+        return receivers.Count;
+    }
+
     /// <summary>Gives them out. Who gets one may publish others, which wait for the next call.</summary>
     public void Deliver()
     {
+        // Losses go first, so that nobody gets a message that follows a gap.
+        while (_losses.TryDequeue(out (EngineSession Session, bool IsChannelKnown) loss))
+        {
+            loss.Session.OnMessageLost(loss.IsChannelKnown);
+        }
+
         if (IsEmpty)
         {
             return;

@@ -10,14 +10,16 @@ internal sealed class ListenerTable(MessageCounts counts)
 {
     private readonly Names[] _kinds = [new(), new(), new()];
 
-    /// <summary>All sessions that listen, some of them several times.</summary>
-    public IEnumerable<EngineSession> Sessions => _kinds.SelectMany(static kind => kind.All.Values).SelectMany(static sessions => sessions);
+    /// <summary>The sessions with a subscription from this time or before, some of them several times.</summary>
+    public IEnumerable<EngineSession> SubscribedBy(long micros) => _kinds
+        .SelectMany(static kind => kind.All.Values).SelectMany(static sessions => sessions)
+        .Where(since => since.Value <= micros).Select(static since => since.Key);
 
     /// <summary>A session listens to a name from now on.</summary>
-    public void Add(ChannelKind kind, ReadOnlySpan<byte> name, EngineSession session)
+    public void Add(ChannelKind kind, ReadOnlySpan<byte> name, EngineSession session, long nowMicros)
     {
-        ref HashSet<EngineSession>? sessions = ref CollectionsMarshal.GetValueRefOrAddDefault(_kinds[(int)kind].Lookup, name, out _);
-        (sessions ??= []).Add(session);
+        ref Subscribers? sessions = ref CollectionsMarshal.GetValueRefOrAddDefault(_kinds[(int)kind].Lookup, name, out _);
+        (sessions ??= []).TryAdd(session, nowMicros);
         Count();
     }
 
@@ -25,22 +27,19 @@ internal sealed class ListenerTable(MessageCounts counts)
     public void Remove(ChannelKind kind, ReadOnlySpan<byte> name, EngineSession session)
     {
         Names names = _kinds[(int)kind];
-        if (names.Lookup.TryGetValue(name, out HashSet<EngineSession>? sessions) && sessions.Remove(session) && sessions.Count == 0)
+        if (names.Lookup.TryGetValue(name, out Subscribers? sessions) && sessions.Remove(session) && sessions.Count == 0)
         {
             names.Lookup.Remove(name);
             Count();
         }
     }
 
-    /// <summary>Adds who is to get a message of a channel, with the pattern that it asked for; null where that was the channel.</summary>
-    public void Find(ChannelKind kind, ReadOnlySpan<byte> channel, List<(EngineSession Session, byte[]? Pattern)> found)
+    /// <summary>Adds those who had subscribed to a channel by some time, each with its pattern; null for the channel itself.</summary>
+    public void Find(ChannelKind kind, ReadOnlySpan<byte> channel, long micros, List<(EngineSession Session, byte[]? Pattern)> found)
     {
-        if (_kinds[(int)kind].Lookup.TryGetValue(channel, out HashSet<EngineSession>? sessions))
+        if (_kinds[(int)kind].Lookup.TryGetValue(channel, out Subscribers? sessions))
         {
-            foreach (EngineSession session in sessions)
-            {
-                found.Add((session, null));
-            }
+            sessions.AddTo(found, pattern: null, micros);
         }
 
         if (kind != ChannelKind.Channel)
@@ -48,14 +47,11 @@ internal sealed class ListenerTable(MessageCounts counts)
             return;
         }
 
-        foreach ((byte[] pattern, HashSet<EngineSession> listeners) in _kinds[(int)ChannelKind.Pattern].All)
+        foreach ((byte[] pattern, Subscribers listeners) in _kinds[(int)ChannelKind.Pattern].All)
         {
             if (GlobPattern.Matches(pattern, channel))
             {
-                foreach (EngineSession session in listeners)
-                {
-                    found.Add((session, pattern));
-                }
+                listeners.AddTo(found, pattern, micros);
             }
         }
     }
@@ -68,12 +64,12 @@ internal sealed class ListenerTable(MessageCounts counts)
         {
             if (question.ByName)
             {
-                Add(found, name.ToArray(), known.Lookup.TryGetValue(name, out HashSet<EngineSession>? sessions) ? sessions.Count : 0);
+                Add(found, name.ToArray(), known.Lookup.TryGetValue(name, out Subscribers? sessions) ? sessions.Count : 0);
                 continue;
             }
 
             var matcher = new GlobMatcher(name, Limits.MaxChannelBytes);
-            foreach ((byte[] match, HashSet<EngineSession> sessions) in known.All)
+            foreach ((byte[] match, Subscribers sessions) in known.All)
             {
                 if (matcher.Matches(match) && !match.AsSpan().SequenceEqual(ScriptChannel.Name))
                 {
@@ -96,12 +92,27 @@ internal sealed class ListenerTable(MessageCounts counts)
         counts.ShardChannels = shards.All.Count - (shards.Lookup.ContainsKey(ScriptChannel.Name) ? 1 : 0);
     }
 
+    /// <summary>The sessions of one name, and when each subscribed.</summary>
+    private sealed class Subscribers : Dictionary<EngineSession, long>
+    {
+        public void AddTo(List<(EngineSession Session, byte[]? Pattern)> found, byte[]? pattern, long micros)
+        {
+            foreach ((EngineSession session, long sinceMicros) in this)
+            {
+                if (sinceMicros <= micros)
+                {
+                    found.Add((session, pattern));
+                }
+            }
+        }
+    }
+
     private sealed class Names
     {
         public Names() => Lookup = All.GetAlternateLookup<ReadOnlySpan<byte>>();
 
-        public Dictionary<byte[], HashSet<EngineSession>> All { get; } = new(BytesComparer.Instance);
+        public Dictionary<byte[], Subscribers> All { get; } = new(BytesComparer.Instance);
 
-        public Dictionary<byte[], HashSet<EngineSession>>.AlternateLookup<ReadOnlySpan<byte>> Lookup { get; }
+        public Dictionary<byte[], Subscribers>.AlternateLookup<ReadOnlySpan<byte>> Lookup { get; }
     }
 }

@@ -2,6 +2,7 @@ using Holdfast.Api;
 using Holdfast.Buffers;
 using Holdfast.Consensus;
 using Holdfast.Primitives;
+using Holdfast.Runtime.Data.Groups;
 using Holdfast.Runtime.Data.Requests;
 
 namespace Holdfast.Runtime.Data.PubSub;
@@ -19,6 +20,9 @@ internal sealed class MessageBarrier(RaftNode raft, CommitPublisher publisher, P
 {
     private readonly Queue<DelayedReply> _delayed = new();
 
+    // The proposals whose requests have timed out, but which may still commit.
+    private readonly List<(EntryId Entry, byte[] Messages)> _abandoned = [];
+
     // The last proposal with messages, until it is applied or lost.
     private EntryId? _unapplied;
 
@@ -35,6 +39,12 @@ internal sealed class MessageBarrier(RaftNode raft, CommitPublisher publisher, P
     /// <summary>Records that an entry was applied, after its reply has passed through here.</summary>
     public void OnApplied(EntryId entry)
     {
+        if (_abandoned.Count > 0)
+        {
+            DropDisproved(entry);
+            ReportAbandoned(entry.Index);
+        }
+
         if (_unapplied is { } last && (entry.Index >= last.Index || entry.Term > last.Term))
         {
             _unapplied = null;
@@ -42,12 +52,32 @@ internal sealed class MessageBarrier(RaftNode raft, CommitPublisher publisher, P
         }
     }
 
+    /// <summary>Records that a proposal's request has ended before its outcome was known, so that nobody publishes its messages.</summary>
+    public void Abandon(in PendingWrite write)
+    {
+        if (write.Messages is { } messages)
+        {
+            _abandoned.Add((write.Entry, messages));
+        }
+    }
+
+    /// <summary>Reports the messages of the abandoned proposals up to an index as lost, because those may have committed.</summary>
+    public void ReportAbandoned(LogIndex through)
+    {
+        foreach ((_, byte[] messages) in _abandoned.FindAll(write => write.Entry.Index <= through))
+        {
+            publisher.ReportLost(messages);
+        }
+
+        _abandoned.RemoveAll(write => write.Entry.Index <= through);
+    }
+
     /// <summary>Publishes the messages of an entry that has just committed, and replies once they are acknowledged.</summary>
     public void Publish(ReadOnlySpan<byte> messages, EngineSession session, in Reply reply, SessionNumber number)
     {
         DelayedReply delayed = Delay(session, reply);
         delayed.IsPublishing = true;
-        publisher.Publish(messages, receivers =>
+        publisher.Publish(messages, (receivers, _) =>
         {
             (delayed.Receivers, delayed.IsPublishing) = (receivers, false);
             Receivers.Add(number, receivers);
@@ -56,10 +86,10 @@ internal sealed class MessageBarrier(RaftNode raft, CommitPublisher publisher, P
     }
 
     /// <summary>Replies to an entry that publishes nothing. A retry gets the receivers of its first attempt, once they are known.</summary>
-    public void Skip(ReadOnlySpan<byte> messages, EngineSession session, in Reply reply, SessionNumber retried)
+    public void Skip(byte[] messages, EngineSession session, in Reply reply, SessionNumber retried)
     {
         DelayedReply delayed = Delay(session, reply);
-        (delayed.Receivers, delayed.Retried) = (BatchMessages.UnknownReceivers(messages), retried);
+        (delayed.Skipped, delayed.Retried) = (messages, retried);
         Release();
     }
 
@@ -74,6 +104,9 @@ internal sealed class MessageBarrier(RaftNode raft, CommitPublisher publisher, P
         Delay(session, reply);
         return true;
     }
+
+    private void DropDisproved(EntryId applied) =>
+        _abandoned.RemoveAll(write => write.Entry.Index == applied.Index ? write.Entry != applied : write.Entry.Term < applied.Term);
 
     private DelayedReply Delay(EngineSession session, in Reply reply)
     {
@@ -98,9 +131,9 @@ internal sealed class MessageBarrier(RaftNode raft, CommitPublisher publisher, P
                 SharedArrays.ReleaseHeader(reply.Payload, Reply.HeaderBytes);
             }
 
+            byte[]? receivers = next.Skipped is null ? next.Receivers : publisher.ReceiversOfRetry(Receivers, next.Retried, next.Skipped);
             next.Session.Handover = next.Handover;
-            next.Session.ReplyToWrite(
-                next.Receivers is null ? reply : BatchMessages.WithReceivers(reply, Receivers.Find(next.Retried, next.Receivers)));
+            next.Session.ReplyToWrite(receivers is null ? reply : BatchMessages.WithReceivers(reply, receivers));
         }
 
         AllowTransferIfIdle();
@@ -123,6 +156,8 @@ internal sealed class MessageBarrier(RaftNode raft, CommitPublisher publisher, P
         public bool IsPublishing { get; set; }
 
         public byte[]? Receivers { get; set; }
+
+        public byte[]? Skipped { get; set; }
 
         public SessionNumber Retried { get; set; }
     }

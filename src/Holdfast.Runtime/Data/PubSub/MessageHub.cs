@@ -4,44 +4,44 @@ using Holdfast.Api;
 using Holdfast.Consensus;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Requests;
-using Holdfast.Runtime.Data.Routing;
 using Holdfast.Runtime.Peers;
 
 namespace Holdfast.Runtime.Data.PubSub;
 
 /// <summary>
-/// What is said in channels: who listens at this node or proxy, and the way to those who listen elsewhere. Each message goes to all nodes and proxies, which answer how
-/// many got it; nobody needs to know who listens where (docs/adr/0036). Nothing of it is stored.
+/// The subscribers of this node or proxy, and the way to those elsewhere. Each message goes to all nodes and proxies, which reply how many
+/// got it. A subscriber that may have missed a message is disconnected (docs/adr/0036).
 /// </summary>
-/// <param name="self">This node.</param>
-/// <param name="random">Names this run of the process.</param>
-/// <param name="clock">The time.</param>
-/// <param name="counts">What is counted.</param>
-/// <param name="deadlines">Knows of large work in the cluster.</param>
-/// <param name="patienceMicros">How long another node or proxy may make no progress.</param>
-/// <param name="others">Who is told what is said here, as it is at each moment.</param>
-internal sealed class MessageHub(
-    NodeId self,
-    SeededRandom random,
-    RaftClock clock,
-    RequestCounts counts,
-    Deadlines deadlines,
-    long patienceMicros,
-    params IReadOnlyList<Peer>[] others)
+internal sealed class MessageHub
 {
-    /// <summary>How long a node waits for a peer that makes no progress.</summary>
-    public const long NodePatienceMicros = 500_000;
-
-    /// <summary>How long a proxy waits, whose node waits too.</summary>
-    public const long ProxyPatienceMicros = 2 * NodePatienceMicros;
-
-    private readonly ListenerTable _listeners = new(counts.Messages);
+    private readonly NodeId _self;
+    private readonly bool _isFirstEngine;
+    private readonly RaftClock _clock;
+    private readonly RequestCounts _counts;
+    private readonly IReadOnlyList<Peer>? _relay;
+    private readonly ListenerTable _listeners;
     private readonly Deliveries _deliveries = new();
     private readonly MessageOrder _order = new();
-    private readonly OpenQuestions _open = new(self, clock, deadlines, patienceMicros);
+    private readonly OpenQuestions _open;
+    private readonly MessageSender _sender;
+    private readonly SilenceMonitor _silence;
+
+    // A proxy's messages wait here until its former relay has replied, so that they don't overtake the earlier ones.
+    private readonly Queue<(EngineSession Session, byte[] Request)> _held = new();
+    private Peer? _usedRelay;
     private UserDirectory? _users;
-    private ulong _name;
-    private ulong _last;
+
+    public MessageHub(RequestPathSetup setup)
+    {
+        (_self, _clock, _counts, _relay) = (setup.Options.Self, setup.Clock, setup.Counts, setup.MessageRelay);
+        _isFirstEngine = setup.Peers.EngineIndex.IsFirst;
+        bool isProxy = _relay is not null;
+        _listeners = new ListenerTable(_counts.Messages);
+        _open = new OpenQuestions(_self, _clock, setup.Table.Deadlines, isProxy);
+        IReadOnlyList<Peer>[] targets = _relay is null ? [setup.Peers.All, setup.Proxies] : [_relay];
+        _sender = new MessageSender(_open, setup.Random.Fingerprint | 1, _clock, _counts.Messages, targets, isProxy);
+        _silence = new SilenceMonitor(setup.Peers, _clock, setup.Table.Deadlines, isProxy);
+    }
 
     /// <summary>Serves the broadcasts of other nodes, which travel like messages (docs/adr/0064).</summary>
     public INodeService? Service { get; set; }
@@ -49,29 +49,42 @@ internal sealed class MessageHub(
     /// <summary>Whether messages wait for <see cref="Deliver"/>.</summary>
     public bool HasUndelivered => !_deliveries.IsEmpty;
 
+    /// <inheritdoc cref="MessageSender.IsSettled"/>
+    public bool IsSettled => _sender.IsSettled;
+
+    private bool IsChangingRelay => _relay is [var relay] && relay != _usedRelay && !_open.IsEmpty;
+
+    /// <summary>Announces a step of a clean stop to the other nodes and the proxies.</summary>
+    public void Announce(LinkState state) => _sender.State = state;
+
     /// <summary>A client of this node asks something about channels.</summary>
     public void Ask(EngineSession session, in Request request)
     {
         if (Refuse(session, request) is { } problem)
         {
-            session.Refuse(self, request.Id, FaultCode.InvalidArgument, Outcome.NotApplied, problem);
+            session.Refuse(_self, request.Id, FaultCode.InvalidArgument, Outcome.NotApplied, problem);
             return;
         }
 
         switch (request.Operation)
         {
             case Operation.Subscribe:
-                _listeners.Add((ChannelKind)request.Argument, request.Key, session);
+                _listeners.Add((ChannelKind)request.Argument, request.Key, session, _clock.Micros);
                 break;
             case Operation.Unsubscribe:
                 _listeners.Remove((ChannelKind)request.Argument, request.Key, session);
                 break;
+            case Operation.Publish when _held.Count > 0 || IsChangingRelay:
+                var encoded = new ArrayBufferWriter<byte>(request.EncodedBytes);
+                request.Write(encoded);
+                _held.Enqueue((session, encoded.WrittenSpan.ToArray()));
+                return;
             default:
-                Carry(new Asker(session, null, request.Id), request, NextNumber(), toOthers: true);
+                CarryOwn(session, request);
                 return;
         }
 
-        session.Reply(new Reply { Id = request.Id, ServedBy = self, Outcome = Outcome.Done });
+        session.Reply(new Reply { Id = request.Id, ServedBy = _self, Outcome = Outcome.Done });
     }
 
     /// <summary>Messages and questions came from another node or proxy.</summary>
@@ -80,21 +93,31 @@ internal sealed class MessageHub(
     /// <param name="passesOn">Whether that is a proxy, which tells one node alone.</param>
     public void Receive(Peer from, ReadOnlySpan<byte> body, bool passesOn)
     {
-        while (Request.TryRead(body, out Request request, out int consumed) == OperationStatus.Done)
+        for (; Request.TryRead(body, out Request request, out int consumed) == OperationStatus.Done; body = body[consumed..])
         {
             var asker = new Asker(null, from, request.Id);
-            if (request.Operation == Operation.Listeners
-                || (request.Operation is Operation.Publish or Operation.Broadcast or MessageOverflow.Notice
-                    && _order.IsNew(request.Session, clock.Micros)))
+            if (LinkMark.From(request) is not { } mark)
             {
-                Carry(asker, request, request.Session, passesOn);
-            }
-            else
-            {
-                asker.Answer(new Reply { ServedBy = self, Outcome = Outcome.NotApplied });
+                ReceiveOne(asker, request, passesOn);
+                continue;
             }
 
-            body = body[consumed..];
+            if (mark.Receiver != _self || from.Incoming.IsOvertaken(mark))
+            {
+                return;
+            }
+
+            // A node that has left the cluster counts as a proxy, but still sends to all.
+            passesOn = false;
+            if (from.Incoming.Take(mark, _clock.Micros) is { } lostMicros)
+            {
+                _deliveries.AddLoss(LossNotice.AllChannels, default, lostMicros, _listeners);
+            }
+
+            if (request.Id != 0)
+            {
+                asker.Answer(new Reply { ServedBy = _self, Outcome = Outcome.Done });
+            }
         }
     }
 
@@ -106,6 +129,8 @@ internal sealed class MessageHub(
             _open.OnReply(from, reply);
             body = body[consumed..];
         }
+
+        ReleaseHeld();
     }
 
     /// <summary>Gives messages to those who listen here.</summary>
@@ -114,13 +139,24 @@ internal sealed class MessageHub(
     /// <summary>Time has passed: who has not answered by now is not waited for. And who listens is told when the users have changed.</summary>
     public void Tick(UserDirectory users, bool isIdle)
     {
-        _open.Tick(others);
-        _order.Tick(clock.Micros);
+        if (!_isFirstEngine)
+        {
+            return;
+        }
+
+        if (_silence.Tick())
+        {
+            _deliveries.AddLoss(LossNotice.AllChannels, default, _clock.Micros, _listeners);
+        }
+
+        _sender.Tick();
+        ReleaseHeld();
+        _order.Tick(_clock.Micros);
         Service?.Tick(isIdle);
         if (!ReferenceEquals(users, _users))
         {
             _users = users;
-            foreach (EngineSession session in _listeners.Sessions.Distinct().ToArray())
+            foreach (EngineSession session in _listeners.SubscribedBy(long.MaxValue).Distinct().ToArray())
             {
                 session.TellOfUsers();
             }
@@ -138,42 +174,81 @@ internal sealed class MessageHub(
         : request.Operation == Operation.Subscribe && !session.TakesMessages ? "this connection can't receive pub/sub messages"
         : null;
 
-    /// <summary>Other nodes drop what is older than what they have.</summary>
-    private SessionNumber NextNumber()
+    private void ReceiveOne(in Asker asker, in Request request, bool passesOn)
     {
-        _name = _name == 0 ? random.NextUInt64() | 1 : _name;
-        return new SessionNumber(_name, ++_last, 1);
+        if (request.Operation is Operation.Publish or LossNotice.Operation)
+        {
+            asker.Peer!.Incoming.Count();
+        }
+
+        if (request.Operation is Operation.Listeners or LossNotice.Operation
+            || (request.Operation is Operation.Publish or Operation.Broadcast && _order.IsNew(request.Session, _clock.Micros)))
+        {
+            Carry(asker, request, passesOn);
+        }
+        else
+        {
+            // The sender of a message treats an error as a loss.
+            asker.Refuse(_self, request.Operation == Operation.Publish ? FaultCode.Timeout : FaultCode.None, Outcome.NotApplied, default);
+        }
     }
 
-    private void Carry(in Asker asker, in Request request, in SessionNumber number, bool toOthers)
+    private void ReleaseHeld()
+    {
+        while (_held.Count > 0 && !IsChangingRelay)
+        {
+            (EngineSession session, byte[] encoded) = _held.Dequeue();
+            _ = Request.TryRead(encoded, out Request request, out _);
+            CarryOwn(session, request);
+        }
+    }
+
+    private void CarryOwn(EngineSession session, Request request)
+    {
+        var asker = new Asker(session, null, request.Id);
+        if (session.PublishesCommits && (request.Flags & LossNotice.Flag) != RequestFlags.None)
+        {
+            request = LossNotice.For((ChannelKind)request.Argument, request.Key);
+        }
+
+        _usedRelay = _relay is [var relay] && _open.IsEmpty ? relay : _usedRelay;
+        request.Session = _sender.NextNumber();
+        Carry(asker, request, toOthers: true);
+    }
+
+    // A commit can't be refused any more, and the nodes' own messages tolerate losses.
+    private bool IsCutOff(OpenQuestion question, in Request request) => request.Operation == Operation.Publish
+        && (_relay is null ? (_silence.IsIsolated || _sender.State == LinkState.Closed) && !question.IsOfCommit : _relay.Count == 0)
+        && !request.Key.SequenceEqual(ScriptChannel.Name);
+
+    private void Carry(in Asker asker, in Request request, bool toOthers)
     {
         var question = new OpenQuestion(asker, request.Operation);
+        if (toOthers && IsCutOff(question, request))
+        {
+            asker.Refuse(_self, FaultCode.NoLeader, Outcome.NotApplied, "most nodes can't be reached, so the message was not published"u8);
+            return;
+        }
+
         try
         {
             toOthers &= ServeLocally(question, request, isOwn: asker.Session is not null);
         }
-        catch (Exception failure) when (counts.Incidents.CanContain(failure))
+        catch (Exception failure) when (_counts.Incidents.CanContain(failure))
         {
             // All nodes get the same request, so it must not stop any of them.
-            counts.Incidents.InternalError("a pub/sub request", failure);
-            asker.Answer(new Reply
-            {
-                Fault = FaultCode.InvalidArgument,
-                Outcome = Outcome.NotApplied,
-                ServedBy = self,
-                Payload = "internal error; see the server's log"u8,
-            });
+            _counts.Incidents.InternalError("a pub/sub request", failure);
+            asker.Refuse(_self, FaultCode.InvalidArgument, Outcome.NotApplied, "internal error; see the server's log"u8);
             return;
         }
 
         if (toOthers)
         {
-            Spread(question, asker.Peer, request, number);
+            _sender.Spread(question, asker.Peer, request);
         }
-
-        if (question.Outstanding == 0)
+        else
         {
-            question.Finish(self);
+            question.Finish(_self, _clock.Micros);
         }
     }
 
@@ -187,14 +262,15 @@ internal sealed class MessageHub(
                 Service?.Handle(request.Value, replies);
             }
         }
-        else if (request.Operation == MessageOverflow.Notice)
+        else if (request.Operation == LossNotice.Operation)
         {
-            question.Add(DisconnectSubscribers((ChannelKind)request.Argument, request.Key));
+            long lostMicros = LossNotice.LatestMicros(request.TimeoutMs, _clock.Micros);
+            question.Add(_deliveries.AddLoss((ChannelKind)request.Argument, request.Key, lostMicros, _listeners));
         }
         else if (question.Names is null)
         {
             int receivers = _deliveries.Add((ChannelKind)request.Argument, request.Key, request.Value, _listeners);
-            counts.Messages.Publish(isOwn, receivers);
+            _counts.Messages.Publish(isOwn, receivers);
             question.Add(receivers);
         }
         else if (ListenerQuestion.TryRead(request.Value, out ListenerQuestion asked, out ReadOnlySpan<byte> names))
@@ -208,88 +284,5 @@ internal sealed class MessageHub(
         }
 
         return true;
-    }
-
-    // Returns how many would have got the message.
-    private int DisconnectSubscribers(ChannelKind kind, ReadOnlySpan<byte> channel)
-    {
-        List<(EngineSession Session, byte[]? Pattern)> receivers = [];
-        if (kind != MessageOverflow.AllChannels)
-        {
-            _listeners.Find(kind, channel, receivers);
-        }
-
-        IEnumerable<EngineSession> sessions =
-            kind == MessageOverflow.AllChannels ? _listeners.Sessions : receivers.Select(static receiver => receiver.Session);
-        foreach (EngineSession session in sessions.Distinct().ToArray())
-        {
-            session.OnMessageLost();
-        }
-
-        return receivers.Count;
-    }
-
-    private void Spread(OpenQuestion question, Peer? except, Request request, in SessionNumber number)
-    {
-        // What a node passes on for a proxy keeps the proxy's number in its order, and gets one of this node to be answered by.
-        request.Id = except is null ? number.Sequence : ++_last;
-        request.Session = number;
-        foreach (IReadOnlyList<Peer> peers in others)
-        {
-            for (int i = 0; i < peers.Count; i++)
-            {
-                Peer peer = peers[i];
-                if (peer != except && (request.Operation == Operation.Broadcast ? peer.TakesBroadcasts : peer.TakesMessages))
-                {
-                    Send(question, peer, request);
-                }
-            }
-        }
-
-        if (question.Outstanding > 0)
-        {
-            _open.Add(request.Id, question);
-        }
-    }
-
-    private void Send(OpenQuestion question, Peer peer, in Request request)
-    {
-        int bytes = request.EncodedBytes;
-        if (peer.HasRoomForMessage(bytes) is not { } hasRoom)
-        {
-            return;
-        }
-
-        if (hasRoom || peer.MessageAcks.AcknowledgedId >= peer.MessageOverflow?.FirstId)
-        {
-            peer.MessageOverflow = null;
-        }
-
-        // A message that is too large for a frame also exceeds the backlog of any subscriber.
-        if (hasRoom && !FrameBuilder.NeedsPieces(bytes))
-        {
-            Write(question, peer, request);
-            return;
-        }
-
-        Request fitted = request;
-        bool isSent = request.Operation is Operation.Publish or MessageOverflow.Notice
-            && (peer.MessageOverflow ??= new MessageOverflow(request.Id, peer.MessageReserveBytes)).TryFit(ref fitted);
-        if (isSent)
-        {
-            Write(question, peer, fitted);
-        }
-
-        if (!isSent || fitted.Operation != request.Operation)
-        {
-            counts.Messages.Drop();
-        }
-    }
-
-    private void Write(OpenQuestion question, Peer peer, in Request request)
-    {
-        request.Write(peer.Messages.BeginItem(request.EncodedBytes));
-        peer.Messages.EndItem();
-        _open.OnSent(question, peer, request);
     }
 }

@@ -23,6 +23,10 @@ internal readonly record struct Asker(EngineSession? Session, Peer? Peer, ulong 
             Peer!.ReplyToMessage(reply);
         }
     }
+
+    /// <summary>Replies with an error.</summary>
+    public void Refuse(NodeId self, FaultCode fault, Outcome outcome, ReadOnlySpan<byte> detail) =>
+        Answer(new Reply { ServedBy = self, Fault = fault, Outcome = outcome, Payload = detail });
 }
 
 /// <summary>A message, a broadcast or a query about subscribers, whose reply combines those of several nodes.</summary>
@@ -35,8 +39,14 @@ internal sealed class OpenQuestion(Asker asker, Operation operation)
     private long _number;
     private bool _hasTooMany;
 
+    /// <summary>The error for a message that a proxy's relay has not acknowledged.</summary>
+    public static ReadOnlySpan<byte> Unconfirmed => "the cluster didn't confirm the message; some subscribers may have got it"u8;
+
     /// <summary>Whether the request is a commit's message, for which the other requests of a partition wait (docs/adr/0075).</summary>
     public bool IsOfCommit => asker.Session is { PublishesCommits: true };
+
+    /// <summary>The channel, if the request is a message or a notice.</summary>
+    public (ChannelKind Kind, byte[] Name)? Channel { get; set; }
 
     /// <summary>How many of the awaited peers have not replied.</summary>
     public int Outstanding { get; private set; }
@@ -47,7 +57,10 @@ internal sealed class OpenQuestion(Asker asker, Operation operation)
     /// <summary>The replies so far, if the request is a broadcast.</summary>
     public ArrayBufferWriter<byte>? Replies { get; } = operation == Operation.Broadcast ? new() : null;
 
-    /// <summary>Records that a peer was sent the request, and whether the reply waits for that peer.</summary>
+    /// <summary>Whether there is a connection to any of them.</summary>
+    public bool AwaitsConnectedPeer => _pending!.Exists(static sent => sent.IsAwaited && sent.Peer.UnsentBulkBytes < long.MaxValue);
+
+    /// <summary>Records that a peer should get the request, and whether the reply waits for that peer.</summary>
     public void SentTo(Peer peer, bool isAwaited)
     {
         (_pending ??= []).Add((peer, isAwaited));
@@ -75,9 +88,15 @@ internal sealed class OpenQuestion(Asker asker, Operation operation)
     /// <summary>Adds what another node answered.</summary>
     public void Add(Peer from, in Reply reply)
     {
-        // A restarted proxy replies twice, because it also gets the requests for its predecessor at the same address.
+        // A restarted proxy before 0.5.0 replies twice, because it also gets the requests for its predecessor at the same address.
         if (!TryRemovePending(from))
         {
+            return;
+        }
+
+        if (reply.Fault != FaultCode.None && Channel is not null)
+        {
+            SentTo(from, isAwaited: false);
             return;
         }
 
@@ -92,8 +111,14 @@ internal sealed class OpenQuestion(Asker asker, Operation operation)
     }
 
     /// <summary>Gives the answer.</summary>
-    public void Finish(NodeId self)
+    public void Finish(NodeId self, long nowMicros)
     {
+        if (!TryReportMissed(nowMicros))
+        {
+            asker.Refuse(self, FaultCode.Timeout, Outcome.Unknown, Unconfirmed);
+            return;
+        }
+
         var reply = new Reply { ServedBy = self, Outcome = Outcome.Done, Number = _number };
         if (Replies is not null)
         {
@@ -129,6 +154,22 @@ internal sealed class OpenQuestion(Asker asker, Operation operation)
         }
 
         asker.Answer(reply);
+    }
+
+    // A proxy doesn't know who has missed a message, so its publisher gets an error.
+    private bool TryReportMissed(long nowMicros)
+    {
+        foreach ((Peer peer, _) in Channel is null ? [] : CollectionsMarshal.AsSpan(_pending))
+        {
+            if (peer.Outgoing is not { } link)
+            {
+                return false;
+            }
+
+            link.Miss(Channel!.Value.Kind, Channel.Value.Name, nowMicros);
+        }
+
+        return true;
     }
 
     private bool TryRemovePending(Peer peer)

@@ -9,24 +9,29 @@ namespace Holdfast.Runtime.Data.PubSub;
 
 /// <summary>
 /// The requests that wait for the replies of other nodes and proxies. They wait for as long as those make progress. The messages of commits
-/// wait for only one timeout, because they delay other clients.
+/// wait for only half a timeout, because they delay other clients.
 /// </summary>
 /// <param name="self">This node.</param>
 /// <param name="clock">The time.</param>
 /// <param name="deadlines">Knows of large work in the cluster.</param>
-/// <param name="timeoutMicros">How long a peer may make no progress.</param>
-internal sealed class OpenQuestions(NodeId self, RaftClock clock, Deadlines deadlines, long timeoutMicros)
+/// <param name="isProxy">Whether this is a proxy, whose relay has to wait too.</param>
+internal sealed class OpenQuestions(NodeId self, RaftClock clock, Deadlines deadlines, bool isProxy)
 {
-    /// <summary>A peer that is silent for longer is sent messages, but nobody waits for its replies.</summary>
+    /// <summary>How long a peer may make no progress. Its subscribers are then disconnected, so a short stall must not suffice.</summary>
+    private const long NodeTimeoutMicros = 2_000_000;
+
+    private const long ProxyTimeoutMicros = 3_000_000;
+
+    /// <summary>Nobody waits for the replies of a peer that is silent for longer.</summary>
     private const long SilentMicros = 2_500_000;
 
     /// <summary>
     /// A count of subscribers that leaves out a slow node is wrong, and scripts act on it. So a query waits until that node is silent.
     /// </summary>
-    private const long ExtraQueryMicros = SilentMicros - MessageHub.NodePatienceMicros;
+    private const long ExtraQueryMicros = SilentMicros - NodeTimeoutMicros;
 
     /// <summary>During large work, a healthy peer can have long turns, and its replies can wait behind much data.</summary>
-    private const int LargeWorkFactor = 5;
+    private const int LargeWorkPercent = 250;
 
     /// <summary>Ends the wait for a lost message while a snapshot keeps the peer's queue moving.</summary>
     private const long MaxWaitMicros = 30_000_000;
@@ -36,7 +41,20 @@ internal sealed class OpenQuestions(NodeId self, RaftClock clock, Deadlines dead
     private readonly Line _commits = new();
     private readonly Line _queries = new();
 
-    private long TimeoutMicros => Extend(deadlines.MayExtend(clock.Micros) ? LargeWorkFactor * timeoutMicros : timeoutMicros);
+    public bool IsEmpty => _open.Count == 0;
+
+    private long TimeoutMicros =>
+        Extend((isProxy ? ProxyTimeoutMicros : NodeTimeoutMicros) * (deadlines.MayExtend(clock.Micros) ? LargeWorkPercent : 100) / 100);
+
+    private long CommitTimeoutMicros => isProxy ? TimeoutMicros : TimeoutMicros / 2;
+
+    /// <summary>Whether a message would wait for a peer in vain. A hung peer thus costs one timeout, not one per message.</summary>
+    public bool IsLate(Peer peer, bool isOfCommit)
+    {
+        (MessageAcks acks, long nowMicros) = (peer.MessageAcks, clock.Micros);
+        return IsSilent(peer) || (acks.IsBehind(nowMicros)
+            && (nowMicros - acks.ProgressMicros >= TimeoutMicros || (isOfCommit && acks.LagMicros(nowMicros) >= CommitTimeoutMicros)));
+    }
 
     /// <summary>Records that a peer was sent a request.</summary>
     public void OnSent(OpenQuestion question, Peer peer, in Request request)
@@ -47,17 +65,18 @@ internal sealed class OpenQuestions(NodeId self, RaftClock clock, Deadlines dead
         }
 
         peer.MessageAcks.OnSent(request.Id, clock.Micros);
-
-        // Queries need all replies, so they wait for a late peer too.
-        bool isLate = request.Operation is Operation.Publish or MessageOverflow.Notice
-            && (clock.Micros - peer.MessageAcks.ProgressMicros >= TimeoutMicros
-                || (question.IsOfCommit && peer.MessageAcks.LagMicros(clock.Micros) >= TimeoutMicros));
-        question.SentTo(peer, isAwaited: !isLate && !IsSilent(peer));
+        question.SentTo(peer, isAwaited: !IsSilent(peer));
     }
 
     /// <summary>Keeps a request until the peers that it awaits have replied or are late.</summary>
     public void Add(ulong id, OpenQuestion question)
     {
+        if (question.Outstanding == 0)
+        {
+            question.Finish(self, clock.Micros);
+            return;
+        }
+
         _open.Add(id, question);
         (question.IsOfCommit ? _commits : question.Names is null ? _messages : _queries).Waiting.Enqueue((id, clock.Micros));
     }
@@ -71,7 +90,7 @@ internal sealed class OpenQuestions(NodeId self, RaftClock clock, Deadlines dead
             if (question.Outstanding == 0)
             {
                 _open.Remove(reply.Id);
-                question.Finish(self);
+                question.Finish(self, clock.Micros);
             }
         }
     }
@@ -84,10 +103,9 @@ internal sealed class OpenQuestions(NodeId self, RaftClock clock, Deadlines dead
             Array.ForEach(peers, SampleQueues);
         }
 
-        long limitMicros = TimeoutMicros;
-        FinishLate(_commits, limitMicros, maxMicros: limitMicros);
-        FinishLate(_messages, limitMicros, MaxWaitMicros);
-        FinishLate(_queries, Math.Max(limitMicros, Extend(timeoutMicros + ExtraQueryMicros)), MaxWaitMicros);
+        FinishLate(_commits, CommitTimeoutMicros, maxMicros: CommitTimeoutMicros);
+        FinishLate(_messages, TimeoutMicros, MaxWaitMicros);
+        FinishLate(_queries, TimeoutMicros + ExtraQueryMicros, MaxWaitMicros);
     }
 
     private long Extend(long micros) => clock.Timing.Extend(micros, roundTrips: 1);
@@ -113,13 +131,14 @@ internal sealed class OpenQuestions(NodeId self, RaftClock clock, Deadlines dead
             if (_open.TryGetValue(first.Id, out OpenQuestion? question))
             {
                 line.ProgressMicros = Math.Max(Math.Max(line.ProgressMicros, first.SentMicros), question.LastProgressMicros(first.Id));
-                if (clock.Micros - line.ProgressMicros < limitMicros && clock.Micros - first.SentMicros < maxMicros)
+                if (clock.Micros - line.ProgressMicros < limitMicros && clock.Micros - first.SentMicros < maxMicros
+                    && question.AwaitsConnectedPeer)
                 {
                     return;
                 }
 
                 _open.Remove(first.Id);
-                question.Finish(self);
+                question.Finish(self, clock.Micros);
             }
 
             line.Waiting.Dequeue();

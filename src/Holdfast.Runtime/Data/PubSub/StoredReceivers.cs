@@ -44,21 +44,21 @@ internal sealed class StoredReceivers
         _bytes += EntryBytes + items.Length;
     }
 
-    /// <summary>The items of a retry's first attempt, or <paramref name="unknown"/> if they aren't stored.</summary>
-    public byte[] Find(in SessionNumber number, byte[] unknown)
+    /// <summary>The items of a retry's first attempt, which have this length; null if they aren't stored.</summary>
+    public byte[]? Find(in SessionNumber number, int length)
     {
         if (_sessions.TryGetValue(number.Session, out Queue<(ulong Sequence, byte[] Items)>? commits))
         {
             foreach ((ulong sequence, byte[] items) in commits)
             {
                 // A native client can reuse a number for other messages.
-                if (sequence == number.Sequence && items.Length == unknown.Length)
+                if (sequence == number.Sequence && items.Length == length)
                 {
                     return items;
                 }
             }
         }
 
-        return unknown;
+        return null;
     }
 }

@@ -257,11 +257,11 @@ internal sealed class EngineSession(IRequestRouter router, IReplySink sink, bool
     }
 
     /// <inheritdoc cref="IMessageSink.OnMessageLost"/>
-    public void OnMessageLost()
+    public void OnMessageLost(bool isChannelKnown)
     {
         if (!IsClosed)
         {
-            ((IMessageSink)sink).OnMessageLost();
+            ((IMessageSink)sink).OnMessageLost(isChannelKnown);
         }
     }
 

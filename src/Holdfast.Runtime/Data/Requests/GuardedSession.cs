@@ -117,7 +117,7 @@ public class GuardedSession : IRequestSession, IReplySink, IBudgetedSink
             }
         }
 
-        public void OnMessageLost() => Notify(static subscriber => subscriber.OnMessageLost());
+        public void OnMessageLost(bool isChannelKnown) => Notify(subscriber => subscriber.OnMessageLost(isChannelKnown));
 
         public void OnUsersChanged() => Notify(static subscriber => subscriber.OnUsersChanged());
 

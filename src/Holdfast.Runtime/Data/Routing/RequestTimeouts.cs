@@ -33,6 +33,7 @@ internal sealed class RequestTimeouts(
             {
                 write.Retry?.Release();
                 write.Session.RefuseLate(self, write.Id, write.Operation, mayBeApplied: true);
+                replica.Messages?.Abandon(write);
             }
 
             _lateReads.Clear();

@@ -11,6 +11,7 @@ using Holdfast.Runtime.Data.Requests;
 using Holdfast.Runtime.Data.Routing.Leader;
 using Holdfast.Runtime.Data.Scripting;
 using Holdfast.Runtime.Data.Transactions;
+using Holdfast.Runtime.Peers;
 using Holdfast.Runtime.Peers.InterEngine;
 
 namespace Holdfast.Runtime.Data.Routing;
@@ -84,7 +85,7 @@ internal sealed class Router : IRequestRouter
         _deferrals = new Deferrals(_options, _table, _held);
         Waiters = new ReplicaWaiters(_options, _table, _held, _deferrals, locks, Postponed, Again, Release);
         Scripts = new ScriptRunner(services, Again, Waiters.Resume);
-        Transactions = new Coordinator(setup, this, Scripts, Again);
+        Transactions = new Coordinator(setup, this, Scripts, Again, _publisher);
         _spreadReads = new ReadOnlyTransactions(_options, _table, this, () => _nowMicros, Again);
         _batches = new BatchDispatcher(
             _options, _table, Counts, _spreadReads, Scripts, partition => _otherEngines?.Owns(partition) ?? true, Again);
@@ -183,6 +184,13 @@ internal sealed class Router : IRequestRouter
         Scripts.SetTime(_nowMicros);
         long deadlineMicros = _nowMicros + ((timeoutMs == 0 ? Limits.DefaultTimeoutMs : timeoutMs) * 1000L);
         Scripts.Begin(new ScriptCall(session, id, program, keys, deadlineMicros));
+    }
+
+    /// <summary>Stops publishing messages, and tells the other nodes and the proxies that they have them all.</summary>
+    public void CloseMessages()
+    {
+        _publisher.IsClosed = true;
+        _messages.Announce(LinkState.Closed);
     }
 
     /// <summary>Whether a request was routed since the last call.</summary>

@@ -1,6 +1,7 @@
 using System.Text;
 using Holdfast.Api;
 using Holdfast.Primitives;
+using Holdfast.Runtime.Data.PubSub;
 using Holdfast.Runtime.Data.Scripting.Copies;
 using Holdfast.Runtime.Data.Transactions;
 
@@ -546,10 +547,17 @@ internal sealed class ScriptRound(
 
         _phase = Phase.Confirming;
         Keys.EndAttempt();
-        services.Publisher.Publish(messages.Requests, receivers =>
+        services.Publisher.Publish(messages.Requests, (receivers, isDelivered) =>
         {
-            messages.ReportReceivers(receivers);
-            OnConfirmed(isConfirmed: true);
+            if (isDelivered)
+            {
+                messages.ReportReceivers(receivers);
+                OnConfirmed(isConfirmed: true);
+            }
+            else if (_phase == Phase.Confirming)
+            {
+                Refuse(new Reply { Fault = FaultCode.Timeout, Outcome = Outcome.Unknown, Payload = OpenQuestion.Unconfirmed });
+            }
         });
     }
 

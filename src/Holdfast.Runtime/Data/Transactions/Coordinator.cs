@@ -8,6 +8,7 @@ using Holdfast.Primitives;
 using Holdfast.Runtime.Control.Membership;
 using Holdfast.Runtime.Control.Time;
 using Holdfast.Runtime.Data.Groups;
+using Holdfast.Runtime.Data.PubSub;
 using Holdfast.Runtime.Data.Requests;
 using Holdfast.Runtime.Data.Routing;
 using Holdfast.Runtime.Data.Scripting;
@@ -61,11 +62,13 @@ internal sealed partial class Coordinator : IReplySink
     /// <param name="router">Brings steps to their partitions.</param>
     /// <param name="drafts">Runs the batches with data flow across partitions.</param>
     /// <param name="routeAgain">Brings a request to another node, since its home partition is not led here any more.</param>
-    public Coordinator(RequestPathSetup setup, IRequestRouter router, ScriptRunner drafts, Action<PendingRequest> routeAgain)
+    /// <param name="publisher">Publishes the messages of commits.</param>
+    public Coordinator(
+        RequestPathSetup setup, IRequestRouter router, ScriptRunner drafts, Action<PendingRequest> routeAgain, CommitPublisher publisher)
     {
         (_options, _table, _clock, _raftClock, _random) = (setup.Options, setup.Table, setup.WallClock, setup.Clock, setup.Random);
         (_drafts, _routeAgain) = (drafts, routeAgain);
-        _replies = new TransactionReplies(_options.Self);
+        _replies = new TransactionReplies(_options.Self, publisher);
         Recovery = new TransactionRecovery(_options.Bugs, _table, _clock, router, id => _all.Exists(transaction => transaction.Id == id));
         Session = new EngineSession(router, this, isForwarder: false) { IsCounted = false, IsOfTransactions = true };
     }

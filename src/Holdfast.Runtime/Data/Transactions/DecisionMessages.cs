@@ -60,15 +60,16 @@ internal static class DecisionMessages
     }
 
     /// <summary>Adds the receivers to a client's reply, if that is successful.</summary>
-    public static Reply AddReceivers(Transaction client, Reply reply) => client.HasMessages && reply.Fault == FaultCode.None
-        ? BatchMessages.WithReceivers(reply, client.Receivers ?? FindEarlierReceivers(client))
-        : reply;
-
-    private static byte[] FindEarlierReceivers(Transaction retry)
+    public static Reply AddReceivers(Transaction client, Reply reply, CommitPublisher publisher)
     {
-        Request request = retry.Request.Decode();
-        byte[] unknown = BatchMessages.UnknownReceivers(request.Messages);
-        return retry.Home.Messages?.Receivers.Find(request.Session, unknown) ?? unknown;
+        if (!client.HasMessages || reply.Fault != FaultCode.None)
+        {
+            return reply;
+        }
+
+        Request request = client.Request.Decode();
+        return BatchMessages.WithReceivers(
+            reply, client.Receivers ?? publisher.ReceiversOfRetry(client.Home.Messages?.Receivers, request.Session, request.Messages));
     }
 
     // A run on copies that fails is committed too, without changes.

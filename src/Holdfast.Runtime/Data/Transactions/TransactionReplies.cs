@@ -3,12 +3,13 @@ using System.Buffers.Binary;
 using System.Text;
 using Holdfast.Api;
 using Holdfast.Primitives;
+using Holdfast.Runtime.Data.PubSub;
 using Holdfast.Runtime.Data.Requests;
 
 namespace Holdfast.Runtime.Data.Transactions;
 
 /// <summary>Builds the replies to transactions, and sends each client exactly one.</summary>
-internal sealed class TransactionReplies(NodeId self)
+internal sealed class TransactionReplies(NodeId self, CommitPublisher publisher)
 {
     /// <summary>The first byte of a kept answer that holds the results of the partitions other than the home.</summary>
     private const byte ItemsMark = 0;
@@ -189,7 +190,7 @@ internal sealed class TransactionReplies(NodeId self)
         if (TryClose(transaction))
         {
             reply.RetryAfterMs = reply.Fault == FaultCode.None ? transaction.DelayMs : reply.RetryAfterMs;
-            transaction.Request.Session.ReplyToWrite(DecisionMessages.AddReceivers(transaction, reply));
+            transaction.Request.Session.ReplyToWrite(DecisionMessages.AddReceivers(transaction, reply, publisher));
         }
     }
 }

@@ -113,19 +113,21 @@ internal sealed class ClusterLink(EngineOptions options, Incarnation incarnation
     /// <summary>Keeps the current relay for as long as possible, which keeps messages in order.</summary>
     public void ChooseMessageRelay()
     {
-        if (_messageRelay is [var current] && CanRelay(current) && peers.All.Contains(current))
+        if (_messageRelay is [var current] && IsLastingRelay(current) && peers.All.Contains(current))
         {
             return;
         }
 
         _messageRelay.Clear();
-        if (peers.All.FirstOrDefault(CanRelay) is { } next)
+        if ((peers.All.FirstOrDefault(IsLastingRelay) ?? peers.All.FirstOrDefault(CanRelay)) is { } next)
         {
             _messageRelay.Add(next);
         }
     }
 
     private bool CanRelay(Peer node) => node.TakesMessages && node.TakesRequests && peers.IsUp(node);
+
+    private bool IsLastingRelay(Peer node) => CanRelay(node) && node.Incoming.State == LinkState.Open;
 
     private Peer? FindNode() => peers.All.FirstOrDefault(peer => peer.TakesRequests && peers.IsUp(peer));
 

@@ -11,7 +11,6 @@ using Holdfast.Runtime.Control.Users;
 using Holdfast.Runtime.Control.Views;
 using Holdfast.Runtime.Data;
 using Holdfast.Runtime.Data.Groups;
-using Holdfast.Runtime.Data.PubSub;
 using Holdfast.Runtime.Data.Routing;
 using Holdfast.Runtime.Durability.Space;
 using Holdfast.Runtime.Peers;
@@ -82,8 +81,7 @@ public sealed class ProxyEngine : IEngine
             Manifest = () => _manifest,
             Admission = new Admission(options.Self, memory, new Evictor(options.Self, noGroups, memory)) { Buffers = _budgets },
             SystemGroup = _cluster,
-            MessageTargets = [_cluster.MessageRelay],
-            MessageTimeoutMicros = MessageHub.ProxyPatienceMicros,
+            MessageRelay = _cluster.MessageRelay,
             Counts = new RequestCounts(),
         });
         _events = new ProxyEvents(_wallClock, random);
@@ -201,6 +199,7 @@ public sealed class ProxyEngine : IEngine
                 break;
             case FrameKind.Messages:
                 _requests.Messages.Receive(peer, body, passesOn: false);
+                _cluster.ChooseMessageRelay();
                 break;
             case FrameKind.MessageReplies:
                 _requests.Messages.HearReplies(peer, body);
@@ -292,6 +291,12 @@ public sealed class ProxyEngine : IEngine
     {
         _isStopping = true;
         _requests.Router.Slowed.End();
+    }
+
+    /// <inheritdoc/>
+    public void FinishStop()
+    {
+        // Nobody waits for a proxy's messages: each is acknowledged or fails.
     }
 
     /// <inheritdoc/>

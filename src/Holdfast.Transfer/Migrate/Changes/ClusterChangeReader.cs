@@ -21,7 +21,7 @@ internal sealed class ClusterChangeReader : IAsyncDisposable
     public ClusterChangeReader(IHoldfastClient client, string token, TimeProvider clock)
     {
         _clock = clock;
-        var options = new WatchOptions { From = token, Edits = true, Whole = true, FieldExpiry = true };
+        var options = new WatchOptions { From = token, Whole = true, FieldExpiry = true };
         _events = client.WatchAsync(options, _over.Token).GetAsyncEnumerator(_over.Token);
     }
 

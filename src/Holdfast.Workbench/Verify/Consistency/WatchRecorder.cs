@@ -37,7 +37,8 @@ internal sealed class WatchRecorder(IHoldfastClient client, KeyNames names, int 
             visit.CancelAfter(TimeSpan.FromMilliseconds(random.Spread(2_000, 3)));
             try
             {
-                await foreach (WatchEvent told in client.WatchAsync(new WatchOptions { Prefix = names.All, From = _token }, visit.Token))
+                var options = new WatchOptions { Prefix = names.All, From = _token, Edits = false };
+                await foreach (WatchEvent told in client.WatchAsync(options, visit.Token))
                 {
                     Take(told);
                 }

@@ -81,7 +81,7 @@ public sealed class ChannelTests : IDisposable
         IRequestSession session = _cluster[0].Engine.Open(_sink);
         _cluster.Network.Loses = static (_, _, frame) => frame.AsSpan().EndsWith("lost"u8);
         session.Submit(Say("news", "lost"));
-        for (int i = 0; i < 60; i++)
+        for (int i = 0; i < 210; i++)
         {
             _cluster.Steps(10);
             session.Submit(Say("news", "later"));
@@ -109,8 +109,8 @@ public sealed class ChannelTests : IDisposable
 
     [Theory]
     [InlineData(0, 0)]
-    [InlineData(300, 1)]
-    public void A_full_queue_disconnects_the_subscribers_that_miss_a_message_and_all_if_the_notices_fill_it_too(int channels, int losses)
+    [InlineData(600, 1)]
+    public void A_full_queue_disconnects_the_subscribers_that_miss_a_message_and_all_if_many_channels_do(int channels, int losses)
     {
         var missing = new ListeningSink(_cluster[1].Engine, "news");
         var quiet = new ListeningSink(_cluster[1].Engine, "weather");
@@ -119,15 +119,15 @@ public sealed class ChannelTests : IDisposable
         session.Submit(Say("other", new string('m', 18 << 20)));
         session.Submit(Say("weather", "rain"));
         session.Submit(Say("news", new string('m', 3 << 20)));
-        session.Submit(Say("news", "after the gap"));
         for (int i = 0; i < channels; i++)
         {
             session.Submit(Say($"{i}".PadRight(Limits.MaxChannelBytes), ""));
         }
 
-        _cluster.Until(() => _sink.Replies.Count == 5 + channels);
+        _cluster.Until(() => _sink.Replies.Count == 4 + channels);
+        _cluster.Steps(200);
 
-        Assert.Equal((1L, 1L, 0L), (_sink.Find(3)!.Number, _sink.Find(4)!.Number, _sink.Find(5)!.Number));
+        Assert.Equal((1L, 0L), (_sink.Find(3)!.Number, _sink.Find(4)!.Number));
         Assert.Equal((0, 1 + losses), (missing.Heard.Count, missing.Losses));
         Assert.Equal((1, losses), (quiet.Heard.Count, quiet.Losses));
         Assert.Equal(1, Publish(_cluster[0].Engine, "news", "with room again"));
@@ -188,7 +188,7 @@ public sealed class ChannelTests : IDisposable
     {
         var listener = new ListeningSink(_cluster[1].Engine, "news");
         _cluster[2].IsPaused = true;
-        Assert.Equal(1, Publish(_cluster[0].Engine, "news", "1", mostSteps: 600));
+        Assert.Equal(1, Publish(_cluster[0].Engine, "news", "1", mostSteps: 2_100));
         Assert.Equal(["1"], listener.Heard);
         _cluster.Steps(3_000);
         Assert.Equal(1, Publish(_cluster[0].Engine, "news", "2", mostSteps: 10));
@@ -217,7 +217,7 @@ public sealed class ChannelTests : IDisposable
         Assert.Equal(Messages, quick.Heard.Count);
         Assert.InRange(counts.Dropped, 1, Messages - 1);
         _cluster.Network.Bandwidth = (_, _) => long.MaxValue;
-        _cluster.Steps(30);
+        _cluster.Steps(200);
         Assert.Equal(Messages - counts.Dropped, slow.Heard.Count);
         Assert.Equal(quick.Heard.Take(slow.Heard.Count), slow.Heard);
         Assert.Equal((1, 0), (slow.Losses, quick.Losses));
@@ -305,6 +305,8 @@ public sealed class ChannelTests : IDisposable
             told += header.Kind == FrameKind.Messages ? 1 : 0;
             return header.Kind == FrameKind.Report;
         };
+        _cluster.Steps(200);
+        told = 0;
         for (uint node = 0; node < 3; node++)
         {
             _cluster.Crash(node);

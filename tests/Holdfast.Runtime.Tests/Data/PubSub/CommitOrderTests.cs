@@ -6,6 +6,7 @@ using Holdfast.Runtime.Data.Groups;
 using Holdfast.Runtime.Tests.Data.Scripting;
 using Holdfast.Runtime.Tests.Fakes;
 using Holdfast.Wire.Frames;
+using static Holdfast.Runtime.Tests.Fakes.TestNetwork;
 
 namespace Holdfast.Runtime.Tests.Data.PubSub;
 
@@ -166,6 +167,7 @@ public sealed class CommitOrderTests : IDisposable
 
         Assert.Equal(2, second.Items[0].Number);
         Assert.Equal(["first", "second"], _listener.Heard);
+        Assert.Equal(0, _listener.Losses);
     }
 
     [Fact]
@@ -255,7 +257,30 @@ public sealed class CommitOrderTests : IDisposable
         Cluster[caller].Disconnected(other => other == leader);
 
         Assert.All(sinks, sink => Assert.Equal(1, _scene.Client.Wait(sink).Items[operations.Length].Number));
-        Assert.Equal(transactions, _listener.Heard.Count);
+        Assert.Equal((transactions, 0), (_listener.Heard.Count, _listener.Losses));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_transaction_that_is_resent_to_a_new_leader_disconnects_the_subscribers_that_it_can_not_count(bool spansPartitions)
+    {
+        PartitionReplica old = _scene.LeaderOf(0);
+        uint node = old.Raft.Id.Node.Value, caller = (node + 1) % 3;
+        byte[][] operations = spansPartitions ? [Increment(_slowKey), Increment(_fastKey)] : [Increment(_slowKey)];
+        Cluster.Network.Loses = (from, _, frame) => from.Address == TestCluster.AddressOf(node) && KindOf(frame) == FrameKind.Replies;
+        BatchSink sink = Begin(operations, "once", caller);
+        Cluster.Until(() => _listener.Heard.Count == 1);
+        Cluster.Steps(SlowMs);
+
+        Assert.True(Cluster[node].Engine.TryTransfer(old, old.Raft.Configuration.Voters.First(voter => voter.Node.Value == caller)));
+        Cluster.Until(() => Cluster.LeaderOf(0) == caller);
+        Cluster.Network.Loses = static (_, _, _) => false;
+        Cluster[caller].Disconnected(other => other == TestCluster.AddressOf(node));
+
+        Assert.Equal(0, _scene.Client.Wait(sink).Items[operations.Length].Number);
+        Cluster.Steps(2 * SlowMs);
+        Assert.Equal(1, _listener.Losses);
     }
 
     [Fact]
@@ -263,11 +288,11 @@ public sealed class CommitOrderTests : IDisposable
     {
         Cluster.Network.Loses = (from, _, frame) => from.Address == ProxyAddress && KindOf(frame) == FrameKind.MessageReplies;
         long[] durations = [.. Enumerable.Range(0, 10).Select(_ => MeasureWrite())];
-        Assert.InRange(durations[0], 500, 700);
+        Assert.InRange(durations[0], 1_000, 1_200);
         Assert.All(durations[1..], static ms => Assert.InRange(ms, 0, SlowMs / 2));
 
         Cluster.Network.Loses = static (_, _, _) => false;
-        Cluster.Steps(2 * SlowMs);
+        Cluster.Steps(5 * SlowMs);
         Assert.InRange(MeasureWrite(), SlowMs, 2 * SlowMs);
     }
 
@@ -315,8 +340,6 @@ public sealed class CommitOrderTests : IDisposable
 
     private static byte[] Increment(string key) =>
         Encode(new Request { Operation = Operation.Increment, Key = Bytes(key), Argument = 1 });
-
-    private static FrameKind KindOf(byte[] frame) => PeerFrame.TryRead(frame, out PeerFrame header, out _) ? header.Kind : default;
 
     private long MeasureWrite()
     {

@@ -1,6 +1,7 @@
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Groups;
 using Holdfast.Runtime.Tests.Fakes;
+using Holdfast.Wire.Frames;
 
 namespace Holdfast.Runtime.Tests.Durability.Wal;
 
@@ -44,9 +45,9 @@ public sealed class LogMemoryTests : IDisposable
         Assert.True(_cluster[leader].Engine.TryTransfer(old, new ReplicaId(new NodeId(next), 0)));
         _cluster.Until(() => ReplicaOf(_cluster[next]).IsLeader);
         bool sentSnapshot = false;
-        _cluster.Network.Loses = (_, lane, _) =>
+        _cluster.Network.Loses = (_, lane, frame) =>
         {
-            sentSnapshot |= lane == TransportLane.Bulk;
+            sentSnapshot |= lane == TransportLane.Bulk && TestNetwork.KindOf(frame) == FrameKind.Consensus;
             return false;
         };
         _cluster.Restart(away);

@@ -117,6 +117,7 @@ internal sealed class WriteProposer(RequestPathSetup setup, ReplyRoom replyRoom,
         ref readonly Request request = ref write.Request;
         bool isInPieces = NeedsPieces(write);
         if (replica.Copying.BytesAfter(replica.Raft.Applied) >= MaxCopiedBytes
+            || (!request.Messages.IsEmpty && publisher.IsClosed)
             || !replyRoom.Admits(session, replica, request, out ReplyEstimate reply)
             || !setup.LogMemory!.Admits(replica, isInPieces || isApplied ? 0 : request.Value.Length, session.IsForwarder))
         {
