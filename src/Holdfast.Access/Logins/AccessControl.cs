@@ -209,7 +209,8 @@ public sealed class AccessControl(Func<UserDirectory> users, IAccessClock clock,
     }
 
     /// <summary>Whether a login is judged by the users as they are now, and has not ended.</summary>
-    public bool IsCurrent(Login login) => ReferenceEquals(login.Directory, Users) && (login.EndsMs == 0 || clock.UnixMs < login.EndsMs);
+    public bool IsCurrent(Login login) =>
+        ReferenceEquals(login.Directory, Users.Current) && (login.EndsMs == 0 || clock.UnixMs < login.EndsMs);
 
     /// <summary>The same login by the users as they are now; null when it holds no more.</summary>
     public Login? Renew(Login login)

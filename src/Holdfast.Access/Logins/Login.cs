@@ -24,7 +24,8 @@ public sealed class Login
 
     internal Login(UserDirectory directory, User user, Caller caller, LoginKind kind)
     {
-        Directory = directory;
+        Directory = directory.Current;
+        IsProvisional = directory.IsProvisional;
         User = user;
         Caller = caller;
         Kind = kind;
@@ -56,10 +57,10 @@ public sealed class Login
     public long EndsMs { get; internal init; }
 
     /// <inheritdoc cref="UserDirectory.IsProvisional"/>
-    public bool IsProvisional => Directory.IsProvisional;
+    public bool IsProvisional { get; }
 
     /// <summary>The version of the users that it was checked against.</summary>
-    public ulong UsersVersion => Directory.Version;
+    public ulong UsersVersion => Directory.Number;
 
     /// <summary>Whether another node authenticated the caller, so that this node knows only the user's name.</summary>
     internal bool IsDelegated { get; init; }
@@ -67,8 +68,8 @@ public sealed class Login
     /// <summary>Whether it outlasts the token that it began with; see <see cref="AccessControl.Extend"/>.</summary>
     internal bool IsExtended { get; init; }
 
-    /// <summary>The users that it was judged by.</summary>
-    internal UserDirectory Directory { get; }
+    /// <summary>The version of the users that it was checked against.</summary>
+    internal DirectoryVersion Directory { get; }
 
     /// <summary>The secret that it gave.</summary>
     internal SecretHash Secret { get; init; }

@@ -22,6 +22,11 @@ public sealed class SpaceRules
 
     /// <summary>The rules of a user, as of one version of the users.</summary>
     public SpaceRules(UserDirectory users, User user, SpaceName space)
+        : this(users.Current, user, space)
+    {
+    }
+
+    internal SpaceRules(DirectoryVersion users, User user, SpaceName space)
     {
         Space = space;
         SpaceAccess settings = users.AccessTo(space.ToString());

@@ -6,16 +6,13 @@ namespace Holdfast.Access;
 public sealed class UserDirectory
 {
     private readonly Dictionary<string, User> _users;
-    private readonly Dictionary<string, SpaceAccess> _spaces;
     private readonly Dictionary<SecretHash, List<(User User, Secret Secret)>> _secrets = [];
 
     /// <summary>The users of a version. The default one is there in any case.</summary>
     public UserDirectory(ulong version, IEnumerable<User> users, SessionKeys sessionKeys, IEnumerable<SpaceAccess>? spaces = null)
     {
-        Version = version;
+        Current = new(version, (spaces ?? []).ToDictionary(space => space.Keyspace, StringComparer.Ordinal));
         SessionKeys = sessionKeys;
-        _spaces = (spaces ?? []).ToDictionary(space => space.Keyspace, StringComparer.Ordinal);
-        HasPrivateSpace = _spaces.Values.Any(static space => space.IsPrivate);
         _users = users.ToDictionary(user => user.Name, StringComparer.Ordinal);
         _users.TryAdd(User.DefaultName, User.Open);
         Default = _users[User.DefaultName];
@@ -53,13 +50,13 @@ public sealed class UserDirectory
         field ??= [.. from user in All from one in user.Permissions.All from rule in one.Commands.Unknown select (user.Name, rule)];
 
     /// <summary>Grows with each change; 0 until the first.</summary>
-    public ulong Version { get; }
+    public ulong Version => Current.Number;
 
     /// <summary>Whether any secret has a slow hash.</summary>
     public bool HasShortPasswords { get; }
 
     /// <summary>Whether any space is private.</summary>
-    public bool HasPrivateSpace { get; }
+    public bool HasPrivateSpace => Current.HasPrivateSpace;
 
     /// <summary>What sessions of browsers are signed with.</summary>
     public SessionKeys SessionKeys { get; }
@@ -77,10 +74,12 @@ public sealed class UserDirectory
         select holders.Select(static holder => holder.User.Name).Order(StringComparer.Ordinal).AsEnumerable();
 
     /// <summary>The settings of the spaces whose access was ever changed, by name.</summary>
-    public IEnumerable<SpaceAccess> Spaces => _spaces.Values.OrderBy(space => space.Keyspace, StringComparer.Ordinal);
+    public IEnumerable<SpaceAccess> Spaces => Current.Spaces.OrderBy(space => space.Keyspace, StringComparer.Ordinal);
+
+    internal DirectoryVersion Current { get; }
 
     /// <summary>The access settings of a space.</summary>
-    public SpaceAccess AccessTo(string keyspace) => _spaces.GetValueOrDefault(keyspace) ?? new(keyspace, IsPrivate: false, []);
+    public SpaceAccess AccessTo(string keyspace) => Current.AccessTo(keyspace);
 
     /// <summary>The user of a name; null when there is none.</summary>
     public User? Find(string name) => _users.GetValueOrDefault(name);

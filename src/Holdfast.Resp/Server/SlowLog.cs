@@ -46,10 +46,16 @@ internal struct CommandStart
 /// <param name="ElapsedMicros">How long it took, from when it was taken until it was answered.</param>
 /// <param name="Spec">Its row.</param>
 /// <param name="Start">Its arguments.</param>
-/// <param name="Client">Who sent it.</param>
+/// <param name="Client">Who sent it. It is a copy, so that the entry doesn't keep a closed connection's memory.</param>
 /// <param name="Request">Where the time of its last request went; null where that is not known.</param>
 internal readonly record struct SlowCommand(
-    long Id, long UnixSeconds, long ElapsedMicros, CommandSpec Spec, CommandStart Start, RespClient Client, SlowRequest? Request);
+    long Id,
+    long UnixSeconds,
+    long ElapsedMicros,
+    CommandSpec Spec,
+    CommandStart Start,
+    (string RemoteAddress, string Name) Client,
+    SlowRequest? Request);
 
 /// <summary>The last commands that took long. Thread-safe.</summary>
 internal sealed class SlowLog
@@ -96,7 +102,7 @@ internal sealed class SlowLog
     {
         lock (_lock)
         {
-            _commands.Enqueue(new SlowCommand(_next++, unixSeconds, elapsedMicros, spec, start, client, request));
+            _commands.Enqueue(new SlowCommand(_next++, unixSeconds, elapsedMicros, spec, start, (client.RemoteAddress, client.Name), request));
             while (_commands.Count > MaxLength)
             {
                 _commands.Dequeue();

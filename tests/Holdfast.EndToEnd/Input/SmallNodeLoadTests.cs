@@ -68,6 +68,25 @@ public sealed class SmallNodeLoadTests
         }
     });
 
+    [Fact]
+    public Task Connections_do_not_keep_outdated_users() => RunAsync(clients: 1, async port =>
+    {
+        string[] patterns = [.. Enumerable.Range(0, 20).Select(static i => $"~tenant:{i}:*")];
+        List<Socket> clients = [];
+        try
+        {
+            while (clients.Count < 700)
+            {
+                clients.Add(await ConnectAsync(port));
+                await SendAsync(clients[^1], Encode(["ACL", "SETUSER", $"user{clients.Count}", "on", "+@all", .. patterns]));
+            }
+        }
+        finally
+        {
+            clients.ForEach(static client => client.Dispose());
+        }
+    });
+
     private static async Task RunAsync(int clients, Func<int, Task> load)
     {
         await using Cluster cluster = await SmallNodes.StartAsync(nodes: 1);
