@@ -22,7 +22,13 @@ internal static class CliApplication
     public static Task<int> RunAsync(IReadOnlyList<string> arguments, CliHost host, CancellationToken cancellationToken)
     {
         RootCommand root = CommandTree.OfProgram(host, firstWord: arguments.Count > 0 ? arguments[0] : null);
-        return RunAsync(root, arguments, host, Voice.OfProgram, cancellationToken);
+        Task<int> CheckAndInvokeAsync()
+        {
+            ArgumentText.Check(arguments);
+            return InvokeAsync(root, arguments, host, Voice.OfProgram, cancellationToken);
+        }
+
+        return ReportAsync(CheckAndInvokeAsync, host, Voice.OfProgram, cancellationToken);
     }
 
     /// <summary>Runs a command of <paramref name="root"/>.</summary>
