@@ -1,4 +1,6 @@
+using System.Net;
 using Holdfast.Api;
+using Microsoft.AspNetCore.Http;
 
 namespace Holdfast.Etcd;
 
@@ -16,7 +18,7 @@ internal static class ClusterService
         if (!view.Nodes.Any(node => node.Id == view.Self))
         {
             // This is a proxy, whose clients may not be able to reach the nodes.
-            string address = $"{scheme}://{call.Http.Request.Host}";
+            string address = $"{scheme}://{DialedAddressOf(call.Http)}";
             response.Members.Add(new Member { ID = response.Header.MemberId, Name = "proxy", ClientURLs = { address } });
             return ValueTask.FromResult(response);
         }
@@ -90,4 +92,10 @@ internal static class ClusterService
         port = port == 0 ? node.ClientPort : port;
         return port == 0 ? node.Address : $"{node.Address[..node.Address.LastIndexOf(':')]}:{port}";
     }
+
+    // Some clients send no usable authority.
+    private static string DialedAddressOf(HttpContext http) =>
+        http.Request.Host.Host is "" || http.Request.Host.Host.EndsWith(".invalid", StringComparison.Ordinal)
+            ? new IPEndPoint(http.Connection.LocalIpAddress ?? IPAddress.Loopback, http.Connection.LocalPort).ToString()
+            : http.Request.Host.ToString();
 }

@@ -55,11 +55,25 @@ public sealed class TokenLogins
                 : null;
     }
 
-    // After 'auth disable', etcd's clients keep sending their tokens, and etcd ignores them.
-    private bool IsIgnored(string token, string keyspace) =>
-        token.Length > 0 && _access.Users is var users && !users.AccessTo(keyspace).IsPrivate
-        && BrowserSession.ClaimedUserOf(token) is { } name && name.StartsWith(SpaceUsers.PrefixOf(keyspace), StringComparison.Ordinal)
-        && users.Find(name) is not { Member: null };
+    // etcd ignores tokens while authentication is off, and its clients keep sending theirs. The credentials of a cluster user still count.
+    private bool IsIgnored(string token, string keyspace)
+    {
+        UserDirectory users = _access.Users;
+        if (token.Length == 0 || users.AccessTo(keyspace).IsPrivate)
+        {
+            return false;
+        }
+
+        token = token.StartsWith(Scheme, StringComparison.OrdinalIgnoreCase) ? token[Scheme.Length..] : token;
+        if (BrowserSession.ClaimedUserOf(token) is not { } name)
+        {
+            return !users.Default.IsProtected && !token.Contains(' ') && users.HoldersOf(SecretText.Hash(token)).Count == 0;
+        }
+
+        return name.StartsWith(SpaceUsers.PrefixOf(keyspace), StringComparison.Ordinal)
+            ? users.Find(name) is not { Member: null }
+            : !users.Default.IsProtected && users.Find(name) is null;
+    }
 
     private ConnectionUser ConnectionOf(HttpContext http, string? keyspace) => ConnectionUser.Of(http, _access, _sessions, keyspace);
 }

@@ -9,6 +9,7 @@ using Holdfast.Rest.Calls;
 using Holdfast.Server.Logging;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 
@@ -40,6 +41,10 @@ internal static class HttpHost
         builder.WebHost.ConfigureKestrel(kestrel =>
         {
             kestrel.AddServerHeader = false;
+            kestrel.RequestHeaderEncodingSelector = AuthorityEncoding.Select;
+
+            // A proxy that terminates TLS passes on its client's :scheme.
+            kestrel.AllowAlternateSchemes = true;
 
             // Room for two of the longest keys, percent-encoded.
             kestrel.Limits.MaxRequestLineSize = 256 * 1024;
@@ -60,6 +65,12 @@ internal static class HttpHost
         builder.Services.AddSingleton(backups);
         builder.Services.AddHoldfastRest(options);
         WebApplication app = builder.Build();
+        app.Use(static next => http =>
+        {
+            // The connection decides, not the client's claim.
+            http.Request.Scheme = http.Features.Get<ITlsConnectionFeature>() is null ? Uri.UriSchemeHttp : Uri.UriSchemeHttps;
+            return next(http);
+        });
         app.Use(next => etcd.UseMonitoring(app.Services, next));
         app.Use(next => etcd.UseGrpc(app.Services, next));
         RestEndpoints.Map(app);

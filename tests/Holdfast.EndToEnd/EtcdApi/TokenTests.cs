@@ -8,6 +8,12 @@ public sealed class TokenTests(EtcdNode node)
     private static readonly GatewayError Denied = new(403, 7, "etcdserver: permission denied");
     private static readonly GatewayError InvalidToken = new(401, 16, "etcdserver: invalid auth token");
 
+    [Theory]
+    [InlineData("kXbQwTzLmNpRsUvY.12")]
+    [InlineData("Bearer eyJhbGciOiJSUzI1NiJ9.eyJ1c2VybmFtZSI6ImEifQ.c2ln")]
+    public async Task A_token_of_another_etcd_is_ignored_while_authentication_is_off(string token) =>
+        Assert.True(await (node.Gateway with { Token = token }).AcceptsAsync("kv/range", new { key = Utf8("ready") }));
+
     [Fact]
     public async Task A_token_gives_access_only_to_the_keys_of_its_user()
     {
