@@ -22,6 +22,7 @@ internal sealed class ControlReceiver(
     MapAnnouncer announcer,
     SystemFollower follower,
     DirectoryGuard directory,
+    SecondClusterGuard secondCluster,
     LevelRaiser levels,
     EventRecorder events,
     LoadHistory loads)
@@ -45,6 +46,10 @@ internal sealed class ControlReceiver(
         else if (parts.Node.IsSameCluster(header))
         {
             return ReceiveFromCluster(header, body);
+        }
+        else if (header.Kind == FrameKind.Report)
+        {
+            secondCluster.Receive(header, body);
         }
 
         return null;

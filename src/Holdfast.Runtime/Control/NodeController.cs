@@ -32,6 +32,7 @@ internal sealed class NodeController : INodeRole, IReplicaListener
     private readonly NodeProblems _problems;
     private readonly NodeReporter _reporter;
     private readonly DirectoryGuard _directory;
+    private readonly SecondClusterGuard _secondCluster;
     private readonly EventRecorder _events;
     private readonly ClusterFounder _founder;
     private readonly SystemFollower _follower;
@@ -77,7 +78,9 @@ internal sealed class NodeController : INodeRole, IReplicaListener
         _follower = new SystemFollower(parts, formation, _levels, _reporter, _events);
         _proxies = new ProxyService(_node, parts.Proxies, parts.PeerSessions, requests.Records, announcer, _reporter, _events);
         var joins = new JoinHandler(_node, groups, peers, formation, _founder, _levels, describer, parts.Proposer, clock);
-        _receiver = new ControlReceiver(parts, engineClock, joins, _proxies, announcer, _follower, _directory, _levels, _events, loads);
+        _secondCluster = new SecondClusterGuard(_node);
+        _receiver = new ControlReceiver(
+            parts, engineClock, joins, _proxies, announcer, _follower, _directory, _secondCluster, _levels, _events, loads);
 
         var readiness = new Readiness(_node, groups, peers, formation, totals, parts.OtherEngines, clock);
         _view = new NodeViewBuilder(
@@ -281,6 +284,7 @@ internal sealed class NodeController : INodeRole, IReplicaListener
     private void EnterCluster(Formation formation)
     {
         _node.ClusterTag = ClusterMaps.TagOf(formation);
+        _secondCluster.Check();
         if (_parts.Recovered.HasDamagedFiles)
         {
             // The cluster accepted this directory in their place, which it does only when a majority has all that they held.

@@ -202,6 +202,9 @@ public sealed record EngineOptions
     /// <summary>Whether the node accepts no peers once it has users, and so may have users while it is alone.</summary>
     public bool IsStandalone { get; init; }
 
+    /// <summary>How long a node with an empty directory waits before it forms a cluster, so that an existing one can reach it.</summary>
+    public long FormationDelayMicros { get; init; }
+
     /// <inheritdoc cref="Api.NodeView.SentinelPort"/>
     public int SentinelPort { get; init; }
 

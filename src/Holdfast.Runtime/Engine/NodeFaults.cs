@@ -43,6 +43,9 @@ public sealed class NodeStoppedException(string message, Exception? inner = null
     /// <summary>Whether the reason is that the directory is an older copy of itself.</summary>
     internal bool IsOlderCopy { get; init; }
 
+    /// <summary>Whether the reason is that another cluster has a node at this node's address. It must not serve after a restart.</summary>
+    public bool IsInSecondCluster { get; init; }
+
     /// <summary>Whether the reason is that an operator removed the node from its cluster, so that there is nothing left for it to do.</summary>
     public bool IsRemoved { get; init; }
 }

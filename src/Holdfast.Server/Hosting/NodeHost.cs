@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using System.Security.Cryptography;
+using System.Text;
 using Holdfast.Api;
 using Holdfast.Buffers;
 using Holdfast.Disk;
@@ -23,6 +24,9 @@ namespace Holdfast.Server.Hosting;
 /// </summary>
 internal sealed class NodeHost : IHost, IEngineChannel
 {
+    /// <summary>Has the reason why the directory must not serve, and is deleted by the operator.</summary>
+    private const string SecondClusterFile = "second-cluster";
+
     private readonly ServerOptions _options;
     private readonly Endpoint _address;
     private readonly NodeLog _log;
@@ -102,6 +106,11 @@ internal sealed class NodeHost : IHost, IEngineChannel
     public static async Task<NodeHost> StartAsync(
         NodeId self, ServerOptions options, ClientLimit clients, NodeLog log, Action<Exception> exit)
     {
+        if (Path.Combine(options.Data, SecondClusterFile) is var refusal && File.Exists(refusal))
+        {
+            throw new NodeStoppedException(await File.ReadAllTextAsync(refusal));
+        }
+
         MemoryGuard? guard = options.NodesInProcess == 1 ? MemoryGuard.OfProcess(exit) : null;
         ClusterSecret? secret = SecretFile.Read(options, makes: !options.Joins, log);
         TlsKeeper? tls = TlsKeeper.Start(options.Tls, log);
@@ -146,8 +155,26 @@ internal sealed class NodeHost : IHost, IEngineChannel
         return new(NodeBudget.DescribeOutOfMemory(logBytes, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes), failure);
     }
 
-    private void Fail(Exception failure) =>
-        _failed.TrySetResult(failure.GetBaseException() is OutOfMemoryException ? OutOfMemory(_options, failure) : failure);
+    private void Fail(Exception failure) => _failed.TrySetResult(
+        failure is NodeStoppedException { IsInSecondCluster: true } ? RefuseRestarts(failure)
+        : failure.GetBaseException() is OutOfMemoryException ? OutOfMemory(_options, failure)
+        : failure);
+
+    /// <summary>Otherwise each restart by a supervisor would acknowledge more writes, until the other cluster has connected.</summary>
+    private NodeStoppedException RefuseRestarts(Exception failure)
+    {
+        string message = $"{failure.Message}. To keep the separate cluster, remove this address from the other one, "
+            + $"and delete {Path.GetFullPath(Path.Combine(_options.Data, SecondClusterFile))}";
+        try
+        {
+            new DataFiles(_options.Data, _disk).Replace(SecondClusterFile, Encoding.UTF8.GetBytes(message));
+            return new(message, failure);
+        }
+        catch (IOException)
+        {
+            return new(failure.Message, failure);
+        }
+    }
 
     private void ListenToReplicaClients()
     {

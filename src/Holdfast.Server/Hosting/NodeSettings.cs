@@ -43,6 +43,9 @@ internal static class NodeSettings
     /// <summary>Room for the small requests of all clients, which don't count toward the share for requests.</summary>
     private const long UncountedRequestBytes = 128L << 20;
 
+    /// <summary>Within this time, a cluster connects again to a node that was down.</summary>
+    private static readonly long RedialMicros = new PeerTransportOptions().BackoffMaxMicros + 200_000;
+
     /// <summary>The program's version.</summary>
     public static string Version { get; } =
         typeof(NodeSettings).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion.Split('+')[0] ?? "0.0.0";
@@ -56,6 +59,7 @@ internal static class NodeSettings
         {
             Self = self,
             Joins = options.Joins,
+            FormationDelayMicros = options.Peers.Count == 0 && OwnAddress.IsChosen(options) ? RedialMicros : 0,
             Zone = options.Zone,
             Weight = options.Weight,
             DeadAfterMs = (long)(options.DeadAfter?.TotalMilliseconds ?? 0),

@@ -52,6 +52,9 @@ internal static class OwnAddress
         return options.AdvertisedPorts.GetValueOrDefault(port, shifted is > 0 and <= ushort.MaxValue ? shifted : port);
     }
 
+    /// <summary>Whether the operator has chosen an address for other machines, as for a lasting node and unlike for a test's.</summary>
+    public static bool IsChosen(FrontOptions options) => options.Advertise is not null || (options.OpenAddress is { } open && !IsAny(open));
+
     private static bool IsAny(IPAddress address) => address.Equals(IPAddress.Any) || address.Equals(IPAddress.IPv6Any);
 
     private static bool IsLoopback(string host) => host == ThisMachine || (IPAddress.TryParse(host, out IPAddress? address) && IPAddress.IsLoopback(address));

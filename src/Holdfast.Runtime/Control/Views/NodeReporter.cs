@@ -52,6 +52,11 @@ internal sealed class NodeReporter(EngineParts parts, DirectoryMarks marks, Leve
             report.Confirmed.Add(only.Confirmed);
         }
 
+        if (isFull)
+        {
+            report.Addresses.Add(parts.Peers.All.Select(static peer => peer.Member.Address).Prepend(_node.Manifest.Self.Address));
+        }
+
         ReadOnlySpan<byte> frame = _node.Frame(FrameKind.Report, report);
         foreach (Peer recipient in recipients)
         {
