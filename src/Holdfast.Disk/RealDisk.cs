@@ -8,6 +8,9 @@ namespace Holdfast.Disk;
 /// <summary>A data directory on a real disk, held exclusively from creation to disposal. Several threads may use it at once, one a file.</summary>
 public sealed class RealDisk : IDisk, IDisposable
 {
+    /// <summary>The file that a process holds while it uses the directory.</summary>
+    public const string LockFileName = DirectoryLock.FileName;
+
     private readonly string _root;
     private readonly bool _sync;
     private readonly SafeFileHandle _lock;

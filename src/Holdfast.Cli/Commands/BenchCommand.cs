@@ -4,6 +4,7 @@ using Holdfast.Cli.Hosting;
 using Holdfast.Cli.Output;
 using Holdfast.Cli.Settings;
 using Holdfast.Client;
+using Holdfast.Disk;
 using Holdfast.Primitives;
 using Holdfast.Server;
 using Holdfast.Workbench;

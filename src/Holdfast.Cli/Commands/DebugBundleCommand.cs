@@ -5,6 +5,7 @@ using Holdfast.Cli.Hosting;
 using Holdfast.Cli.Output;
 using Holdfast.Cli.Settings;
 using Holdfast.Client;
+using Holdfast.Disk;
 
 namespace Holdfast.Cli.Commands;
 

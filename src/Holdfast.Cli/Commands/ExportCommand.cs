@@ -7,6 +7,7 @@ using Holdfast.Cli.Hosting;
 using Holdfast.Cli.Output;
 using Holdfast.Cli.Settings;
 using Holdfast.Client;
+using Holdfast.Disk;
 using Holdfast.Transfer.Files;
 
 namespace Holdfast.Cli.Commands;

@@ -6,6 +6,7 @@ using Holdfast.Cli.Hosting;
 using Holdfast.Cli.Output;
 using Holdfast.Client;
 using Holdfast.Client.Calls;
+using Holdfast.Disk;
 using Holdfast.Transfer.Files;
 using Holdfast.Transfer.Formatting;
 

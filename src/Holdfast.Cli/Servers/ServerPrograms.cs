@@ -9,7 +9,7 @@ namespace Holdfast.Cli;
 internal sealed class ServerPrograms : IServerPrograms
 {
     public Task<int> RunServerAsync(ServerOptions options, CancellationToken cancellationToken) =>
-        UntilClosedAsync(stop => ServerProgram.RunAsync(options, stop), cancellationToken);
+        UntilClosedAsync(stop => ServerProgram.RunAsync(options with { RedisImporter = StartupImport.RunAsync }, stop), cancellationToken);
 
     public Task<int> RunProxyAsync(ProxyOptions options, CancellationToken cancellationToken) =>
         UntilClosedAsync(stop => ProxyProgram.RunAsync(options, stop), cancellationToken);

@@ -59,6 +59,16 @@ public sealed class PortListener : IDisposable
         return listener;
     }
 
+    /// <summary>Binds the addresses, and releases them again.</summary>
+    /// <exception cref="System.Net.Sockets.SocketException">One can't be bound.</exception>
+    public static void CheckFree(IReadOnlyList<IPEndPoint> addresses)
+    {
+        foreach (BoundAddress address in BoundAddress.BindAll(addresses, backlog: 1))
+        {
+            TcpSocket.Close(address.Fd);
+        }
+    }
+
     /// <summary>The addresses that it listens on, ports filled in.</summary>
     public IReadOnlyList<IPEndPoint> EndPoints { get; }
 

@@ -1,6 +1,9 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Text;
 using Holdfast.Access;
+using Holdfast.Resp.Pending;
 using Holdfast.Resp.Protocol;
+using Holdfast.Resp.Saving;
 using Holdfast.Resp.Sentinel;
 using Holdfast.Resp.Server;
 
@@ -8,12 +11,20 @@ namespace Holdfast.Resp.Commands;
 
 /// <summary>
 /// The commands that consoles, health checks and backup scripts use. A write is on the disks of a majority before it is acknowledged,
-/// so the commands that save have nothing left to do.
+/// so the commands that save have nothing left to do, unless the node's directory has an RDB file.
 /// </summary>
 internal static class OperatorCommands
 {
     /// <summary>SAVE.</summary>
-    public static void Save(RespSession session, in RespCommand command) => ConfirmSaved(session, "OK");
+    public static void Save(RespSession session, in RespCommand command)
+    {
+        if (TryStartSave(session, "OK", out Task<string?>? saving))
+        {
+            var reply = new SequentialReply { Number = session.NextNumber };
+            reply.AddWait(saving);
+            reply.Start(session);
+        }
+    }
 
     /// <summary>BGSAVE [SCHEDULE]. Clients compare the reply with Redis's text.</summary>
     public static void BackgroundSave(RespSession session, in RespCommand command)
@@ -24,15 +35,27 @@ internal static class OperatorCommands
             return;
         }
 
-        ConfirmSaved(session, $"Background saving {Progress(session)}");
+        string status = $"Background saving {Progress(session)}";
+        if (TryStartSave(session, status, out _))
+        {
+            session.Writer.Simple(status);
+        }
     }
 
     /// <summary>BGREWRITEAOF.</summary>
-    public static void RewriteLog(RespSession session, in RespCommand command) =>
+    public static void RewriteLog(RespSession session, in RespCommand command)
+    {
+        if (session.Server.Saver is { HasAppendOnlyFile: true })
+        {
+            session.Writer.Error("ERR the append-only file in this node's directory is from Redis, and is never updated; use BGSAVE"u8);
+            return;
+        }
+
         session.Writer.Simple($"Background append only file rewriting {Progress(session)}");
+    }
 
     /// <summary>
-    /// SHUTDOWN [NOSAVE|SAVE] [NOW] [FORCE] [ABORT], and Valkey's SAFE and FAILOVER. Every stop is graceful, so the options change nothing.
+    /// SHUTDOWN [NOSAVE|SAVE] [NOW] [FORCE] [ABORT], and Valkey's SAFE and FAILOVER. Every stop is graceful, so only SAVE has an effect.
     /// </summary>
     public static void Shutdown(RespSession session, in RespCommand command)
     {
@@ -48,12 +71,15 @@ internal static class OperatorCommands
         {
             session.Writer.Error("ERR No shutdown in progress."u8);
         }
+        else if (options.Contains("SAVE") && FindSaver(session) is { } saver)
+        {
+            var reply = new SequentialReply { Number = session.NextNumber, IsSilent = true, Finish = () => Stop(session) };
+            reply.AddWait(saver.SaveNextAsync());
+            reply.Start(session);
+        }
         else
         {
-            var deed = new Deed("cluster", "shutdown", "SHUTDOWN was called");
-            session.Server.Access.Note(deed, session.Login, AccessEvent.IsDone);
-            session.Context.CloseAfterReplies();
-            session.Server.Identity.RequestStop();
+            Stop(session);
         }
     }
 
@@ -151,9 +177,30 @@ internal static class OperatorCommands
     public static void AllocatorStatistics(RespSession session, in RespCommand command) =>
         session.Writer.Text(new MemoryReport(session.Server).DescribeAllocators());
 
-    private static void ConfirmSaved(RespSession session, string status)
+    private static void Stop(RespSession session)
     {
-        if (session.Server.Identity.SyncsWrites)
+        session.Server.Access.Note(new Deed("cluster", "shutdown", "SHUTDOWN was called"), session.Login, AccessEvent.IsDone);
+        session.Context.CloseAfterReplies();
+        session.Server.Identity.RequestStop();
+    }
+
+    private static DumpSaver? FindSaver(RespSession session) => session.Server.Saver?.FindStatus() is null ? null : session.Server.Saver;
+
+    /// <summary>Starts to write the RDB file. If it doesn't, it writes the command's reply.</summary>
+    private static bool TryStartSave(RespSession session, string status, [NotNullWhen(true)] out Task<string?>? saving)
+    {
+        saving = null;
+        DumpSaver? saver = FindSaver(session);
+        if (saver is not null && saver.TryStart(out saving))
+        {
+            return true;
+        }
+
+        if (saver is not null)
+        {
+            session.Writer.Error("ERR Background save already in progress"u8);
+        }
+        else if (session.Server.Identity.SyncsWrites)
         {
             session.Writer.Simple(status);
         }
@@ -161,6 +208,8 @@ internal static class OperatorCommands
         {
             session.Writer.Error("ERR this node runs with --fsync off, so it can't confirm that writes are on disk"u8);
         }
+
+        return false;
     }
 
     private static string Progress(RespSession session) => session.Replies.IsReplyIncomplete ? "scheduled" : "started";

@@ -8,7 +8,7 @@ internal static class OperatorRows
     private const CommandTraits Admin = CommandTraits.Admin | CommandTraits.NoScript;
     private const CommandTraits AnyTime = CommandTraits.Loading | CommandTraits.Stale;
     private const CommandTraits Saves = Admin | CommandTraits.NoAsyncLoading;
-    private const string NoFile = "writes no RDB file: every write is already on disk";
+    private const string NoFile = "writes an RDB file only if the data directory has one";
 
     /// <summary>The rows.</summary>
     public static IReadOnlyList<CommandSpec> All { get; } =
@@ -21,6 +21,7 @@ internal static class OperatorRows
         },
         new("bgsave", -1, Saves, OperatorCommands.BackgroundSave)
         {
+            ComesAfterReplies = true,
             Arguments = "[SCHEDULE]",
             Group = "server",
             Since = "1.0.0",
@@ -89,6 +90,7 @@ internal static class OperatorRows
         },
         new("save", 1, Saves | CommandTraits.NoMulti, OperatorCommands.Save)
         {
+            ComesAfterReplies = true,
             Group = "server",
             Since = "1.0.0",
             Summary = "Confirm that all acknowledged writes are on disk",

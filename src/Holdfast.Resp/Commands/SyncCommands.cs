@@ -96,7 +96,8 @@ internal static class SyncCommands
     private static void Sync(RespSession session, in RespCommand command)
     {
         SyncState state = session.Client.Sync;
-        string? error = !state.IsRdbOnly ? NoReplicas
+        string? error = state.IsForSave ? null
+            : !state.IsRdbOnly ? NoReplicas
             : !state.AcceptsEndMark ? "ERR send 'REPLCONF capa eof' before SYNC: the RDB file is sent with an end marker, not a length"
             : session.GetsPushes ? "ERR SYNC is not allowed on a connection that is subscribed or tracks keys"
             : null;
@@ -106,7 +107,7 @@ internal static class SyncCommands
             return;
         }
 
-        state.Transfer = new RdbTransfer(withKeys: !state.IsFunctionsOnly) { Number = session.NextNumber };
+        state.Transfer = new RdbTransfer(withKeys: !state.IsFunctionsOnly, isFramed: !state.IsForSave) { Number = session.NextNumber };
         session.Gather(state.Transfer, exclusive: true);
         state.Transfer.Start(session);
     }
@@ -123,6 +124,9 @@ internal sealed class SyncState
 
     /// <summary>Whether the client wants no keys.</summary>
     public bool IsFunctionsOnly { get; set; }
+
+    /// <summary>Whether the node itself writes the output to a file.</summary>
+    public bool IsForSave { get; set; }
 
     /// <summary>The last SYNC.</summary>
     public RdbTransfer? Transfer { get; set; }

@@ -14,7 +14,8 @@ namespace Holdfast.Resp.Pending;
 /// only after the client has taken the previous one. After a failure the file lacks its end mark, so the client reports an error.
 /// </summary>
 /// <param name="withKeys">False for a file that has only the libraries of functions.</param>
-internal sealed class RdbTransfer(bool withKeys) : GatheredReply
+/// <param name="isFramed">False for the file alone, without the marks around it.</param>
+internal sealed class RdbTransfer(bool withKeys, bool isFramed) : GatheredReply
 {
     private const int CutRequest = 0;
     private const int PageRequest = 1;
@@ -127,10 +128,13 @@ internal sealed class RdbTransfer(bool withKeys) : GatheredReply
     {
         _cut = cut;
         _file = new RdbFileWriter(session.Server.Functions.Current.Source.All.Select(library => library.Text));
+        if (isFramed)
+        {
+            // A value that contained the mark could end the transfer early, so it must not be guessable.
+            _mark = Encoding.ASCII.GetBytes(RandomNumberGenerator.GetHexString(40, lowercase: true));
+            session.Context.Output.Writer.Write([.. "$EOF:"u8, .. _mark, .. "\r\n"u8]);
+        }
 
-        // A value that contained the mark could end the transfer early, so it must not be guessable.
-        _mark = Encoding.ASCII.GetBytes(RandomNumberGenerator.GetHexString(40, lowercase: true));
-        session.Context.Output.Writer.Write([.. "$EOF:"u8, .. _mark, .. "\r\n"u8]);
         foreach (int partition in withKeys ? session.Covered(Operation.List) : [])
         {
             _waiting.Enqueue(new Place(new PartitionId((uint)partition), []));

@@ -18,6 +18,16 @@ internal sealed class SequentialReply : GatheredReply
     /// <summary>Runs on the session's thread after the last step has succeeded.</summary>
     public Action? Finish { get; init; }
 
+    /// <summary>Whether success has no reply.</summary>
+    public bool IsSilent { get; init; }
+
+    /// <summary>Adds a wait for a task, whose result is an error message, or null if it succeeded.</summary>
+    public void AddWait(Task<string?> task) => _steps.Enqueue((session, id) =>
+    {
+        IRespOutput output = session.Context.Output;
+        _ = task.ContinueWith(done => output.Post(() => session.OnReplies(Encode(id, done.Result))), TaskScheduler.Default);
+    });
+
     /// <summary>Adds work for the slow worker. The work returns an error message, or null if it succeeded.</summary>
     public void AddWork(Func<string?> work) => _steps.Enqueue((session, id) =>
     {
@@ -82,7 +92,13 @@ internal sealed class SequentialReply : GatheredReply
     }
 
     /// <inheritdoc/>
-    protected override void WriteResult(RespWriter writer) => writer.Ok();
+    protected override void WriteResult(RespWriter writer)
+    {
+        if (!IsSilent)
+        {
+            writer.Ok();
+        }
+    }
 
     private static byte[] Encode(ulong id, string? error)
     {

@@ -7,6 +7,7 @@ using Holdfast.Resp.Changes;
 using Holdfast.Resp.Clients;
 using Holdfast.Resp.Commands;
 using Holdfast.Resp.PubSub;
+using Holdfast.Resp.Saving;
 using Holdfast.Resp.Scripts;
 using Holdfast.Resp.Scripts.Functions;
 using Holdfast.Resp.Search;
@@ -150,6 +151,9 @@ public sealed class RespServer(IRequestGate gate, IClusterViewSource cluster, IR
     /// <summary>Saves the runtime settings for CONFIG REWRITE; null where nothing does. Set on the first engine's server.</summary>
     public RuntimeSettings? RuntimeSettings { get; set; }
 
+    /// <summary>Writes the RDB file; null without a data directory. Set before further engines are added.</summary>
+    public DumpSaver? Saver { get; set; }
+
     /// <summary>Runs work that is too slow for the event loop; null refuses such work.</summary>
     public ISlowWorker? Worker { get; init; }
 
@@ -243,6 +247,7 @@ public sealed class RespServer(IRequestGate gate, IClusterViewSource cluster, IR
             Libraries = Libraries,
             SharedSettings = SharedSettings,
             FoundingLevel = FoundingLevel,
+            Saver = Saver,
             Worker = Worker,
             ComputeWorker = ComputeWorker,
             Sentinel = Sentinel,

@@ -5,6 +5,7 @@ using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Resp.Commands;
 using Holdfast.Resp.Pending;
+using Holdfast.Resp.Saving;
 using Holdfast.Resp.Sentinel;
 
 namespace Holdfast.Resp.Server;
@@ -78,9 +79,9 @@ internal static class ServerInfo
     public static ExpiryTally Expired(RespServer server) =>
         PartitionsOf(server).Aggregate(default(ExpiryTally), static (sum, partition) => sum.Plus(partition.Expired));
 
-    /// <summary>The Unix time up to which all acknowledged writes are on disk: now, or the start if writes aren't synced.</summary>
-    public static long LastSave(RespServer server) =>
-        (server.Identity.SyncsWrites ? server.Clock.UnixTimeMicroseconds : server.StartedUnixMicros) / 1_000_000;
+    /// <summary>When the RDB file was saved. Without one, all acknowledged writes are on disk now, unless they aren't synced.</summary>
+    public static long LastSave(RespServer server) => server.Saver?.FindStatus()?.SavedSeconds
+        ?? (server.Identity.SyncsWrites ? server.Clock.UnixTimeMicroseconds : server.StartedUnixMicros) / 1_000_000;
 
     // The view is some 100 ms old, but a client expects INFO to show the write that it has just made.
     private static IEnumerable<PartitionView> PartitionsOf(RespServer server) =>
@@ -157,12 +158,15 @@ internal static class ServerInfo
         Line(text, "async_loading", 0);
 
         // A synced write is on disk before it is acknowledged. Without syncs, the last save is the start.
-        Line(text, "rdb_changes_since_last_save", server.Identity.SyncsWrites ? 0 : server.Identity.Memory?.AppliedWrites ?? 0);
-        Line(text, "rdb_bgsave_in_progress", 0);
-        Line(text, "rdb_last_save_time", LastSave(server));
-        Line(text, "rdb_last_bgsave_status", "ok");
-        Line(text, "rdb_last_bgsave_time_sec", -1);
-        Line(text, "rdb_current_bgsave_time_sec", -1);
+        DumpStatus? dump = server.Saver?.FindStatus();
+        long unsynced = server.Identity.SyncsWrites ? 0 : server.Identity.Memory?.AppliedWrites ?? 0;
+        long nowSeconds = server.Clock.UnixTimeMicroseconds / 1_000_000;
+        Line(text, "rdb_changes_since_last_save", dump?.ChangesAt(server) ?? unsynced);
+        Line(text, "rdb_bgsave_in_progress", dump is { IsSaving: true } ? 1 : 0);
+        Line(text, "rdb_last_save_time", dump?.SavedSeconds ?? LastSave(server));
+        Line(text, "rdb_last_bgsave_status", dump is { HasFailed: true } ? "err" : "ok");
+        Line(text, "rdb_last_bgsave_time_sec", dump?.LastDurationSeconds ?? -1);
+        Line(text, "rdb_current_bgsave_time_sec", dump is { IsSaving: true } ? nowSeconds - dump.StartedSeconds : -1);
         Line(text, "aof_enabled", 1);
         Line(text, "aof_rewrite_in_progress", 0);
         Line(text, "aof_rewrite_scheduled", 0);

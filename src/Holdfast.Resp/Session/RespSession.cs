@@ -240,6 +240,20 @@ public sealed partial class RespSession : IClientSink, IBudgetedSink, IDisposabl
         Flush(_output.WrittenBytes);
     }
 
+    /// <summary>Starts to write a plain RDB file to the output. It works even if SYNC is renamed or disabled.</summary>
+    internal void StartSave()
+    {
+        ReadOnlySpan<byte> input = "BGSAVE\r\n"u8;
+        Client.Sync.IsForSave = true;
+        BeginInput();
+        _parser.Read(input, out _);
+        RespCommand command = _parser.Command(input);
+        Replies.BeginCommand();
+        Execute(SyncCommands.Rows.First(static row => row.Name == "sync"), command, command);
+        Replies.EndCommand();
+        Flush(_output.WrittenBytes);
+    }
+
     /// <inheritdoc cref="SessionAccess.MayRead"/>
     internal bool MayRead(ReadOnlySpan<byte> key) => Access.MayRead(key);
 

@@ -162,7 +162,7 @@ internal sealed class FrontEnds : IAsyncDisposable
             files?.Directory ?? Path.GetTempPath());
 
         // Without a secret, a client could bypass the users by posing as a node.
-        bool RefusesPeers() => options.IsStandalone && engine.Users.Version > 0;
+        bool RefusesPeers() => options.IsStandalone && (engine.Users.Version > 0 || configured.IsPrivate);
         var restOptions = new RestOptions
         {
             AllowedHosts = [.. options.AllowedHosts, address.Host],
@@ -272,7 +272,11 @@ internal sealed class FrontEnds : IAsyncDisposable
     /// <summary>Starts to serve HTTP; the rest is served once the loop runs.</summary>
     public Task StartAsync()
     {
-        _users.Start(_configuredUsers, new LoopGate(_engines));
+        if (!_configuredUsers.IsPrivate)
+        {
+            _users.Start(_configuredUsers, new LoopGate(_engines));
+        }
+
         _loops[0].Resp.Start();
         _push = MetricsPush.Start(_options.OtlpEndpoint, _address.ToString(), _app.Services.GetRequiredService<NodeMetrics>(), _log);
         _backups.Start();

@@ -3,8 +3,10 @@ using System.Text.Json.Serialization;
 using Holdfast.Api;
 using Holdfast.Net.Loop;
 using Holdfast.Resp;
+using Holdfast.Resp.Saving;
 using Holdfast.Runtime;
 using Holdfast.Server.Logging;
+using Holdfast.Server.RedisData;
 using Microsoft.Extensions.Logging;
 
 namespace Holdfast.Server.Hosting;
@@ -33,6 +35,11 @@ internal sealed class RespUpkeep : ILoopWork
             files!.Replace(FileName, JsonSerializer.SerializeToUtf8Bytes(kept.ToArray(), SavedSettingsJson.Default.SavedSettingArray));
         var settings = new RuntimeSettings(server, files is null ? null : Save);
         server.RuntimeSettings = settings;
+        if (options is ServerOptions node && files is not null)
+        {
+            server.Saver = new DumpSaver(server, new DumpFile(node, files, log), work => loop.Post(new LoopWork(work)));
+        }
+
         List<Action> configured = Plan(settings, options);
         SavedSetting[] saved = Read(files);
         loop.Post(new LoopWork(() =>
@@ -65,6 +72,7 @@ internal sealed class RespUpkeep : ILoopWork
     {
         _loop.Schedule(SharedWakeUps.Next(_loop.NowMicros, PollMicros), this);
         _server.Sentinel.Poll();
+        _server.Saver?.Poll();
         if (_configuredEvents is { Length: > 0 }
             && _server.SharedSettings().Values.TryGetValue(SharedSettings.KeyspaceEvents, out string? set))
         {

@@ -38,6 +38,6 @@ internal sealed partial class AuthorityEncoding : Encoding
     private static string Decode(byte[] bytes, int index, int count) =>
         Latin1.GetString(bytes, index, count) is var text && Host().IsMatch(text) ? text : Substitute;
 
-    [GeneratedRegex(@"\A(?:[A-Za-z0-9!$&'()._~-]+|\[[0-9A-Fa-f:.]{3,}\])(?::[0-9]+)?\z")]
+    [GeneratedRegex(@"\A(?:[A-Za-z0-9!$&'()._~-]+|\[[0-9A-Fa-f:.]{3,}\])(?::[0-9]+)?\z", RegexOptions.NonBacktracking)]
     private static partial Regex Host();
 }

@@ -26,6 +26,15 @@ public sealed record ServerOptions : FrontOptions
     /// <summary>The directory of the node's data.</summary>
     public required string Data { get; init; }
 
+    /// <summary>The files of a Redis that the node replaces.</summary>
+    public RedisFileOptions RedisFiles { get; init; } = new();
+
+    /// <summary>Reads those files at the first start; null refuses to start on them.</summary>
+    public RedisImporter? RedisImporter { get; init; }
+
+    /// <summary>If set, the node serves only clients with this secret, and no peers. It stores no users.</summary>
+    internal string? PrivateSecret { get; init; }
+
     /// <summary>The number of partitions, 1 to 1,024; counts when a cluster is created, and never again.</summary>
     public int Partitions { get; init; } = 16;
 

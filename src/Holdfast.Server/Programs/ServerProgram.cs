@@ -5,6 +5,7 @@ using Holdfast.Primitives;
 using Holdfast.Runtime;
 using Holdfast.Server.Hosting;
 using Holdfast.Server.Logging;
+using Holdfast.Server.RedisData;
 using Holdfast.Server.Users;
 using Microsoft.Extensions.Logging;
 
@@ -39,9 +40,10 @@ public static class ServerProgram
         NodeId self;
         try
         {
+            FirstImport.RefuseInCluster(options);
             self = await NodeIdentity.FindAsync(options, output.For("new node"), cancellationToken);
         }
-        catch (Exception failure) when (failure is NodeStoppedException or DiskException or SocketException)
+        catch (Exception failure) when (failure is NodeStoppedException or IOException or UnauthorizedAccessException or SocketException)
         {
             return Fail(output, options.Id, failure.Message);
         }
@@ -86,7 +88,13 @@ public static class ServerProgram
                 log.MaxClientsLowered(options.MaxClients.Value, clients.Most);
             }
 
-            host = await NodeHost.StartAsync(self, options, clients, log, failure => Exit(output, log, failure));
+            void ExitAtOnce(Exception failure) => Exit(output, log, failure);
+            await FirstImport.RunAsync(self, options, log, ExitAtOnce, cancellationToken);
+            host = await NodeHost.StartAsync(self, options, clients, log, ExitAtOnce);
+        }
+        catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
+        {
+            return 0;
         }
         catch (NodeStoppedException removed) when (removed.IsRemoved)
         {
@@ -94,7 +102,7 @@ public static class ServerProgram
             TerminationMessage.WriteRemoved(removed.Message);
             return 0;
         }
-        catch (Exception failure) when (failure is NodeStoppedException or DiskException or SocketException)
+        catch (Exception failure) when (failure is NodeStoppedException or IOException or UnauthorizedAccessException or SocketException)
         {
             return Fail(output, self.Value, failure.Message);
         }

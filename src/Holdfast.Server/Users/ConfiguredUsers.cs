@@ -26,6 +26,7 @@ internal sealed class ConfiguredUsers
     private readonly ILogger _log;
     private readonly FirstAdministrator? _admin;
     private readonly UserConfigurationCheck _check;
+    private readonly UserDirectory? _privateUsers;
     private readonly bool _mayHaveUsers;
     private readonly IReadOnlyList<ConfiguredUser> _users;
     private readonly ConfiguredUserRecord _record;
@@ -44,6 +45,7 @@ internal sealed class ConfiguredUsers
         (_options, _files, _engine, _log) = (options, files, engine, log);
         _admin = options.AdminSecret is { } secret ? new FirstAdministrator(secret) : null;
         _check = new UserConfigurationCheck(options.Users, _admin);
+        _privateUsers = options is ServerOptions { PrivateSecret: { } only } ? UsersOf(only) : null;
         _mayHaveUsers = options.ProvesPeers || options.IsStandalone;
         _record = new ConfiguredUserRecord(files, log);
 
@@ -58,9 +60,13 @@ internal sealed class ConfiguredUsers
     /// <summary>Whether <see cref="ApplyAsync"/> has skipped a user that the cluster can store now, after an upgrade.</summary>
     public bool HasUsersToApply => ActiveLevel >= _awaitedLevel;
 
+    /// <summary>Whether only <see cref="ServerOptions.PrivateSecret"/> counts.</summary>
+    public bool IsPrivate => _privateUsers is not null;
+
     /// <summary>The users that the front ends go by.</summary>
     public UserDirectory Current =>
-        _admin is not null ? _admin.Restrict(_engine.Users)
+        _privateUsers is not null ? _privateUsers
+        : _admin is not null ? _admin.Restrict(_engine.Users)
         : _isPending ? UserDirectory.Locked
         : _mayHaveUsers && _engine.PartitionCount == 0 ? WhileStarting(_engine.Users)
         : _engine.Users;
@@ -132,6 +138,9 @@ internal sealed class ConfiguredUsers
 
     /// <summary>The node's copy may still lack the change that closed the cluster.</summary>
     private static UserDirectory WhileStarting(UserDirectory users) => users.Default.IsProtected ? users : UserDirectory.StatusOnly;
+
+    private static UserDirectory UsersOf(string secret) =>
+        new(0, [UserWords.Apply(User.Open, PasswordRules.Hash(User.Open, ["resetpass", ">" + secret], NewSalt)).User!], default);
 
     private static long NowMs() => DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
 

@@ -12,6 +12,8 @@ internal sealed class UnknownFields
 
     public bool IsEmpty => _counts.Count == 0;
 
+    public IEnumerable<string> Names => _counts.Keys;
+
     public void Add(string name)
     {
         if (_counts.Count < MostNames || _counts.ContainsKey(name))

@@ -81,7 +81,7 @@ internal sealed class RedisConfiguration
         _used.Add(CommandRenames.Name);
         options = CommandRenames.Apply(options, _directives, _warnings);
         CheckDurability(options);
-        options = AddMinReplicas(options);
+        options = AddMinReplicas(AddRedisFiles(options, hasRedisDefaults));
         SecurityChecks.RefuseUnsafe(options, hasRedisDefaults);
         WarnOfIgnored(options.Fsync);
         return _warnings.Count == 0 ? options : options with { Warnings = _warnings };
@@ -307,17 +307,30 @@ internal sealed class RedisConfiguration
                 _used.Add(options.Fsync ? name : throw directive.Error("contradicts --fsync off; remove one of them"));
             }
         }
+    }
 
-        string[] files =
-        [
-            Find("dbfilename")?.Value() ?? "dump.rdb", Find("appenddirname")?.Value() ?? "appendonlydir",
-            Find("appendfilename")?.Value() ?? "appendonly.aof",
-        ];
-        foreach (string path in files.Where(name => name.Length > 0).Select(name => Path.Combine(options.Data, name)).Where(Path.Exists))
+    private ServerOptions AddRedisFiles(ServerOptions options, bool hasRedisDefaults)
+    {
+        RedisFileOptions files = options.RedisFiles;
+        bool hasDirectory = _sources.Find(ServerSettings.OfServer.First(static setting => setting.Name == "data")) is not null;
+        List<Directive> saves = _directives.FindAll(static directive => directive.Name == "save");
+        files = files with
         {
-            _warnings.Add($"{path} holds Redis data, which a node doesn't load at startup; "
-                + "import it with 'holdfast import' if you haven't already");
+            // Without 'dir', Redis uses the working directory.
+            Folder = hasRedisDefaults && !hasDirectory ? "." : null,
+            DumpName = Use("dbfilename")?.Value() ?? files.DumpName,
+            AppendFolderName = Use("appenddirname")?.Value() ?? files.AppendFolderName,
+            AppendFileName = Use("appendfilename")?.Value() ?? files.AppendFileName,
+            AppendOnly = Find("appendonly")?.IsYes(),
+            LoadsTruncated = Use("aof-load-truncated")?.IsYes() ?? files.LoadsTruncated,
+            SavePoints = saves.Count > 0 ? RedisValues.SavePoints(saves) : files.SavePoints,
+        };
+        if (File.Exists(Path.Combine(files.Folder ?? options.Data, files.DumpName)))
+        {
+            _used.Add("save");
         }
+
+        return options with { RedisFiles = files };
     }
 
     // A write is on a majority before it is acknowledged, which satisfies any limit on the lag. As in Redis, a lag of 0 turns both off.

@@ -8,6 +8,22 @@ namespace Holdfast.Cli.Settings.RedisServer;
 /// <summary>Converts values from the notation of Redis to that of Holdfast's settings.</summary>
 internal static class RedisValues
 {
+    /// <summary>The pairs of all <c>save</c> directives since the last one without any.</summary>
+    public static List<(int Seconds, int Changes)> SavePoints(IEnumerable<Directive> saves)
+    {
+        static int? NumberOf(string word) => int.TryParse(word, NumberStyles.None, CultureInfo.InvariantCulture, out int n) ? n : null;
+        List<(int, int)> points = [];
+        foreach (Directive save in saves)
+        {
+            int[] numbers = [.. save.Words.SelectMany(static words => words.Split(' ')).Select(NumberOf).OfType<int>()];
+            points = numbers.Length == 0
+                ? []
+                : [.. points, .. numbers.Chunk(2).Where(static pair => pair.Length == 2).Select(static pair => (pair[0], pair[1]))];
+        }
+
+        return points;
+    }
+
     /// <summary>The value of <c>--max-memory</c>. In Redis, <c>1m</c> is 1,000,000 bytes and <c>1mb</c> is 1,048,576.</summary>
     public static string MaxMemory(Directive directive)
     {

@@ -43,4 +43,13 @@ internal static partial class ProcessEvents
 
     [LoggerMessage(1011, LogLevel.Warning, "can't reach the service manager at {Address} (NOTIFY_SOCKET): {Reason}")]
     public static partial void ServiceManagerUnreachable(this ILogger log, string address, string reason);
+
+    [LoggerMessage(1020, LogLevel.Information, "importing {File}; clients can connect when that is done")]
+    public static partial void ImportStarted(this ILogger log, string file);
+
+    [LoggerMessage(1021, LogLevel.Information, "imported {File}: {Summary}")]
+    public static partial void ImportFinished(this ILogger log, string file, string summary);
+
+    [LoggerMessage(1022, LogLevel.Error, "can't save {File}: {Reason}")]
+    public static partial void DumpNotSaved(this ILogger log, string file, string reason);
 }

@@ -1,12 +1,10 @@
-using Holdfast.Disk;
-
-namespace Holdfast.Cli.Output;
+namespace Holdfast.Disk;
 
 /// <summary>
 /// A file that is there whole or not at all: written beside its place, and renamed once it is on disk. What is no plain file, such as
 /// <c>/dev/null</c> or a named pipe, is written to as it is.
 /// </summary>
-internal sealed class AtomicFile : IAsyncDisposable
+public sealed class AtomicFile : IAsyncDisposable
 {
     /// <summary>The full path of <c>NUL</c> or a named pipe on Windows starts with this.</summary>
     private const string WindowsDevice = @"\\.\";
@@ -56,6 +54,15 @@ internal sealed class AtomicFile : IAsyncDisposable
         }
     }
 
+    /// <summary>Deletes the temporary files that crashed processes have left. Only for a path that no other process writes.</summary>
+    public static void DeleteLeftovers(string path)
+    {
+        foreach (string file in Directory.GetFiles(Path.GetDirectoryName(Path.GetFullPath(path))!, $".{Path.GetFileName(path)}.*.tmp"))
+        {
+            File.Delete(file);
+        }
+    }
+
     /// <summary>Puts the file in its place.</summary>
     public void Commit()
     {
@@ -74,6 +81,7 @@ internal sealed class AtomicFile : IAsyncDisposable
         _committed = true;
     }
 
+    /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
         await Stream.DisposeAsync();

@@ -1,0 +1,95 @@
+using System.Text;
+using Holdfast.Cli.Hosting;
+using Holdfast.Client;
+using Holdfast.Primitives;
+using Holdfast.Redis;
+using Holdfast.Server;
+using Holdfast.Transfer;
+using Holdfast.Transfer.Files;
+using Holdfast.Transfer.Files.Commands;
+using Holdfast.Transfer.Input;
+using Holdfast.Transfer.Replay;
+
+namespace Holdfast.Cli;
+
+/// <summary>Imports Redis's data at a node's first start. Unlike <c>holdfast import</c>, it fails if anything is left out.</summary>
+internal static class StartupImport
+{
+    private static readonly TimeSpan RetryFor = TimeSpan.FromSeconds(60);
+
+    /// <inheritdoc cref="RedisImporter"/>
+    public static async Task<string> RunAsync(RedisImportRequest request, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await ImportAsync(request, cancellationToken);
+        }
+        catch (Exception failure) when (failure is BadLineException or HoldfastException or FormatException or ImportStoppedException
+            or RdbFormatException or InvalidDataException or DecoderFallbackException or TransferException or RedisErrorException)
+        {
+            string reason = failure switch
+            {
+                BadLineException bad => $"line {bad.Line}: {bad.Message}",
+                RdbFormatException damaged => $"at byte {damaged.Offset}: {damaged.Message}",
+                HoldfastException refusal => FailureText.Of(refusal),
+                _ => failure.Message,
+            };
+            throw new IOException(reason, failure);
+        }
+    }
+
+    private static async Task<string> ImportAsync(RedisImportRequest request, CancellationToken cancellationToken)
+    {
+        await using Stream file = Open(request);
+        var options = new HoldfastClientOptions { Endpoints = [request.Node], User = "default", Secret = request.Secret };
+        await using var client = new HoldfastClient(options);
+        await using var target = new ImportTarget(options, RetryFor, TimeProvider.System);
+
+        // The role makes the import load the function libraries of a plain RDB file too.
+        string? skipped = null;
+        var source = new ImportSource
+        {
+            Form = FileFormat.Aof,
+            Role = AppendOnlyRole.Last,
+            SkipReport = new SkipReport(line => skipped ??= line),
+        };
+        var import = new FileImport(client, target, RetryFor, source, static _ => { }, static _ => { });
+        await import.RunAsync(file, cancellationToken);
+
+        // Before version 7, Redis logs SCRIPT LOAD. Clients load their scripts again.
+        string? loss = skipped is not null ? $"it would be incomplete ({skipped})"
+            : import.Unknown.Names.Any(static name => name != "SCRIPT") ? $"Holdfast can't store {import.Unknown}"
+            : import.CutOffLine is { } line && !request.LoadsTruncated ? $"it is truncated at line {line}, and aof-load-truncated is off"
+            : null;
+        string?[] summary =
+        [
+            Plural.Of(import.Records.Acknowledged, "key"),
+            import.Commands is { } commands ? Plural.Of(commands.Done, "command") : null,
+            import.CutOffLine is { } cut ? $"up to the incomplete command at line {cut}" : null,
+            import.Evictions.Summary,
+        ];
+        return loss is null ? string.Join(", ", summary.OfType<string>()) : throw new IOException(loss);
+    }
+
+    /// <summary>The importer detects formats, so it would take an emptied file for one without keys.</summary>
+    private static Stream Open(RedisImportRequest request)
+    {
+        if (!request.IsAppendOnly)
+        {
+            using FileStream dump = InputFile.Open(request.Path);
+            byte[] start = new byte[16];
+            return RdbFileReader.IsOne(start.AsSpan(0, dump.ReadAtLeast(start, start.Length, throwOnEndOfStream: false)))
+                ? InputFile.Open(request.Path)
+                : throw new FormatException("it is not an RDB file");
+        }
+
+        Stream input = AppendOnlyFiles.Open(request.Path).Input;
+        if (input is not JoinedFiles && Path.GetExtension(request.Path) == ".manifest")
+        {
+            input.Dispose();
+            throw new FormatException("the manifest lists no files");
+        }
+
+        return input;
+    }
+}
