@@ -201,6 +201,18 @@ public static class FeatureLevels
     /// <summary>The first level at which backups read and store long strings in parts.</summary>
     public const uint StringParts = 18;
 
+    /// <summary>The first level at which reads and claims of streams are cut short only by a byte limit that the call carries.</summary>
+    public const uint WholeStreamReads = 19;
+
+    /// <summary>The first level at which hashes of up to 512 fields keep their insertion order.</summary>
+    public const uint LongerOrderedHashes = 19;
+
+    /// <summary>The first level at which the cluster stores the settings for memory, streams and clients.</summary>
+    public const uint ServiceSettings = 19;
+
+    /// <summary>The first level at which every leader reports the progress of its followers on request.</summary>
+    public const uint FollowerProgress = 19;
+
     /// <summary>The first level at which keys may hold JSON documents.</summary>
     public const uint Documents = 18;
 

@@ -16,7 +16,7 @@ public readonly record struct MemorySettings(long MaxBytes, EvictionPolicy Polic
 /// <summary>The memory of a node's keys, as it is at this moment. For the engine's thread.</summary>
 public interface IMemoryControl
 {
-    /// <summary>What holds on this node. A change lasts until the node stops.</summary>
+    /// <summary>What holds on this node. A change lasts until the node stops, and <see cref="SharedSettings"/> override it.</summary>
     MemorySettings MemorySettings { get; set; }
 
     /// <summary>The bytes that keys and values take.</summary>

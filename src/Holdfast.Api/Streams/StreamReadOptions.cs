@@ -14,7 +14,7 @@ public enum StreamReadOptions : byte
     HasWaited = 2,
 
     /// <summary>
-    /// The argument of an XREADGROUP ends with a u32. The call delivers at most that many bytes times the number of its streams, or one
+    /// The argument ends with a u32. The call returns at most that many bytes times the number of its streams, or one
     /// entry. Unlike a command's result limit, this also holds when a transaction commits.
     /// </summary>
     HasByteLimit = 4,

@@ -20,6 +20,9 @@ internal abstract class CollectionEdit
     private const int MaxCompactItems = 128;
     private const int MaxCompactBytes = 40 << 10;
 
+    // From FeatureLevels.LongerOrderedHashes on, a compact hash may be this many times larger.
+    private const int HashFactor = 4;
+
     // What a long change needed is not kept for the next.
     private const int KeptBytes = 1 << 16;
 
@@ -32,6 +35,7 @@ internal abstract class CollectionEdit
     private int _maxLogBytes = MostTold;
     private bool _isUntold;
     private bool _mayBeCompact;
+    private bool _hasHashLimits;
     private CallScope? _scope;
 
     /// <summary>What the key holds, or is to hold.</summary>
@@ -69,7 +73,7 @@ internal abstract class CollectionEdit
     public bool IsLarge { get; protected set; }
 
     /// <summary>Whether it is short enough to be scanned in one step and, if it is a hash, to keep its insertion order.</summary>
-    public bool IsCompact => _mayBeCompact && HasCompactSize(Count, Bytes);
+    public bool IsCompact => _mayBeCompact && HasCompactSize(Count, Bytes, _hasHashLimits);
 
     /// <summary>What the record of a hash with field deadlines has after its head; default for all others.</summary>
     public virtual FieldTimes FieldTimes => default;
@@ -125,6 +129,10 @@ internal abstract class CollectionEdit
         _maxLogBytes = scope.Store.Options.IsScratch ? Limits.MaxBatchBytesAt(scope.Store.FeatureLevel) : MostTold;
         IsChanged = _isUntold = false;
         (IsKept, DeadlineMs, _mayBeCompact) = (true, null, scope.HasFieldExpiry);
+
+        // A scratch keyspace may hold a copy from a partition with a higher level. The lookups of a compact hash work in any order.
+        _hasHashLimits = type == KeyType.Hash
+            && (scope.Store.FeatureLevel >= FeatureLevels.LongerOrderedHashes || scope.Store.Options.IsScratch);
         (WasAbsent, NotifiesUnchanged) = (record.IsNone, false);
         Events.Clear();
         IsLarge = !record.IsNone && record.IsTree;
@@ -230,7 +238,8 @@ internal abstract class CollectionEdit
     public static int StoredBytesOf(ReadOnlySpan<byte> item) => ByteWriter.SizeOfVarint((uint)item.Length) + item.Length;
 
     /// <summary>Whether a collection of this size can be <see cref="IsCompact"/>.</summary>
-    public static bool HasCompactSize(long count, long bytes) => count <= MaxCompactItems && bytes <= MaxCompactBytes;
+    public static bool HasCompactSize(long count, long bytes, bool isHash) =>
+        count <= MaxCompactItems * (isHash ? HashFactor : 1) && bytes <= MaxCompactBytes * (isHash ? HashFactor : 1);
 
     /// <summary>Whether no record has the items.</summary>
     protected bool HasOwnItems(bool isStored) => IsChanged && !(IsLarge && isStored);

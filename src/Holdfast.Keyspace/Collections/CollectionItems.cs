@@ -25,7 +25,7 @@ internal static unsafe class CollectionItems
         (CollectionHead head, CollectionHead otherHead) = (collection.Collection, other.Collection);
         bool areSame = (head.Count, head.Bytes, head.Sum) == (otherHead.Count, otherHead.Bytes, otherHead.Sum)
             && collection.Value[CollectionHead.Size..].SequenceEqual(other.Value[CollectionHead.Size..]);
-        if (areSame && CollectionEdit.HasCompactSize(head.Count, head.Bytes))
+        if (areSame && CollectionEdit.HasCompactSize(head.Count, head.Bytes, collection.Type == KeyType.Hash))
         {
             // The sum of a compact hash doesn't cover the order of its fields.
             for (ItemCursor items = Of(collection), others = Of(other); areSame && items.MoveNext() && others.MoveNext();)
@@ -38,11 +38,10 @@ internal static unsafe class CollectionItems
     }
 
     /// <summary>Whether the elements are within the default limits of Redis 7.0 for a listpack. Redis also counts removed ones.</summary>
-    public static bool FitListpack(Record record)
+    public static bool FitListpack(Record record, int maxEntries = 128)
     {
-        const int MaxEntries = 128;
         const int MaxBytes = 64;
-        bool fits = CountOf(record) <= MaxEntries;
+        bool fits = CountOf(record) <= maxEntries;
         for (ItemCursor items = Of(record); fits && items.MoveNext();)
         {
             ReadOnlySpan<byte> name = StoredTypes.Of(record.Type).Split(items.Current, out ReadOnlySpan<byte> value);

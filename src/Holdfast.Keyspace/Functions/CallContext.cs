@@ -55,6 +55,9 @@ internal ref struct CallContext
     /// <summary>Mistakes for the simulator to find.</summary>
     public readonly PlantedBugs Bugs => _scope.Store.Options.Bugs;
 
+    /// <summary>Whether it is a read outside the log.</summary>
+    public readonly bool IsQuery => _scope.Frame.IsQuery;
+
     /// <summary>Whether the partition has reached a feature level.</summary>
     public readonly bool HasLevel(uint level) => _scope.Store.FeatureLevel >= level;
 
@@ -187,7 +190,7 @@ internal ref struct CallContext
 
     /// <summary>What Redis would most likely keep a collection as.</summary>
     public readonly ReadOnlySpan<byte> EncodingOf(in CallKey key, KeyType type) =>
-        StoredTypes.Of(type).EncodingOf(_scope.Find(key));
+        StoredTypes.Of(type).EncodingOf(_scope.Find(key), _scope.Store.FeatureLevel);
 
     /// <summary>Reports work besides <see cref="Get"/>, <see cref="Copy"/> and <see cref="Scratch"/>: bytes read, or other steps that take a few nanoseconds.</summary>
     public readonly void CountWork(long steps)

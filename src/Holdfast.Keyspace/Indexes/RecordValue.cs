@@ -44,7 +44,7 @@ internal sealed unsafe class RecordValue(ElementHasher hasher) : IStoredValue
 
     public bool TryGetField(scoped ReadOnlySpan<byte> name, out ReadOnlySpan<byte> value)
     {
-        bool isSorted = _record.IsTree && !CollectionEdit.HasCompactSize(Count, _record.Collection.Bytes);
+        bool isSorted = _record.IsTree && !CollectionEdit.HasCompactSize(Count, _record.Collection.Bytes, isHash: true);
         return TryRead(isSorted ? Search(name) : Scan(name), out _, out value);
     }
 

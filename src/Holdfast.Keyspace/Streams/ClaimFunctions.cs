@@ -1,4 +1,5 @@
 using Holdfast.Api;
+using Holdfast.Primitives;
 
 namespace Holdfast.Keyspace;
 
@@ -27,7 +28,9 @@ internal static class ClaimFunctions
     private static ApplyStatus Claim(ref CallContext call)
     {
         CallKey key = call.NextKey();
+        int? byteLimit = ReadByteLimit(ref call);
         var claim = new Claimant(call.Next(), call.Next(), call.NowMs, call.FollowsRedis8, call.Meter);
+        claim.Budget = new EntryBudget(call, byteLimit);
         ApplyStatus status = Open(call, key, claim, out StreamEdit stream);
         if (status != ApplyStatus.Applied)
         {
@@ -57,7 +60,7 @@ internal static class ClaimFunctions
             return status;
         }
 
-        if (call.NeedsDryRun(call.MemoryOf(key)) && call.IsOverResultLimit(claim.DryRun(stream.View, ids, ids.Count)))
+        if (claim.Budget.NeedsDryRun(call.MemoryOf(key)) && claim.DryRun(stream.View, ids, ids.Count).IsOverResultLimit)
         {
             return call.RefuseLength();
         }
@@ -75,6 +78,14 @@ internal static class ClaimFunctions
         claim.NoteAttempt(stream);
         claim.Write(call.Result, stream.View);
         return status;
+    }
+
+    private static int? ReadByteLimit(ref CallContext call)
+    {
+        CallContext rest = call;
+        int? limit = call.HasLevel(FeatureLevels.WholeStreamReads) ? ClaimLimit.Read(rest.Next()) : null;
+        call = limit is null ? call : rest;
+        return limit;
     }
 
     private static ApplyStatus ReadOption(ref CallContext call, scoped ref Claimant claim, ref StreamId lastId)
@@ -112,6 +123,7 @@ internal static class ClaimFunctions
     private static ApplyStatus AutoClaim(ref CallContext call)
     {
         CallKey key = call.NextKey();
+        int? byteLimit = ReadByteLimit(ref call);
         var claim = new Claimant(call.Next(), call.Next(), call.NowMs, call.FollowsRedis8, call.Meter);
         ApplyStatus status = ReadAutoClaim(ref call, ref claim, out StreamId start, out long count);
         if (status != ApplyStatus.Applied || (status = Open(call, key, claim, out StreamEdit stream)) != ApplyStatus.Applied)
@@ -119,10 +131,14 @@ internal static class ClaimFunctions
             return status;
         }
 
+        // The IDs of deleted entries and of JUSTID get up to half of the byte limit.
+        int maxIds = byteLimit / 2 / EntryBudget.BytesPerEntry ?? int.MaxValue;
+        int attempts = (int)Math.Min(count * AttemptsOfEach, Math.Min(maxIds, EntryBudget.MaxExamined(call)));
+        claim.Budget = new EntryBudget(call, byteLimit - (Math.Min(count, attempts + 1) * EntryBudget.BytesPerEntry));
+
         // With one more, where the next call goes on.
-        int attempts = (int)Math.Min(count * AttemptsOfEach, call.MaxDelivered());
         List<StreamId> ids = stream.View.IdsOf(stream.View.PendingOf(claim.Group, start, StreamId.Max).Take(attempts + 1), call.Meter);
-        if (call.NeedsDryRun(call.MemoryOf(key)) && call.IsOverResultLimit(claim.DryRun(stream.View, ids, count)))
+        if (claim.Budget.NeedsDryRun(call.MemoryOf(key)) && claim.DryRun(stream.View, ids, count).IsOverResultLimit)
         {
             return call.RefuseLength();
         }
@@ -203,12 +219,13 @@ internal static class ClaimFunctions
     {
         public long LeastIdleMs;
 
+        public EntryBudget Budget;
+
         /// <summary>What the count of deliveries becomes; negative: it goes on.</summary>
         public long Deliveries = -1;
 
         private readonly List<StreamId> _claimed = [];
         private readonly ulong _nowMs = nowMs;
-        private long _budget = StreamCalls.MostShownBytes;
 
         public ReadOnlySpan<byte> Group { get; } = group;
 
@@ -236,7 +253,7 @@ internal static class ClaimFunctions
                 return Verdict.Left;
             }
 
-            if (!ShowsIdsAlone && !StreamCalls.TryAfford(entry, ref _budget))
+            if (!ShowsIdsAlone && !Budget.TryAdd(entry))
             {
                 return Verdict.ResultIsFull;
             }
@@ -253,10 +270,10 @@ internal static class ClaimFunctions
             return Verdict.Claimed;
         }
 
-        /// <summary>The budget that would be left after claiming up to so many of these entries, less the IDs that come alone.</summary>
-        public readonly long DryRun(StreamView stream, List<StreamId> candidates, long count)
+        /// <summary>The budget as it would be after claiming up to so many of these entries.</summary>
+        public readonly EntryBudget DryRun(StreamView stream, List<StreamId> candidates, long count)
         {
-            (long budget, long ids) = (_budget, 0);
+            (EntryBudget budget, long ids) = (Budget, 0);
             for (int i = 0; i < candidates.Count && count > 0; i++)
             {
                 meter.Add(2 * WorkMeter.TreeSteps);
@@ -269,10 +286,11 @@ internal static class ClaimFunctions
 
                 bool showsEntry = exists && !ShowsIdsAlone;
                 ids += showsEntry ? 0 : 1;
-                count -= !showsEntry || StreamCalls.TryAfford(entry, ref budget) ? 1 : 0;
+                count -= !showsEntry || budget.TryAdd(entry) ? 1 : 0;
             }
 
-            return budget - (ids * StreamCalls.ResultBytesOfEntry);
+            budget.AddIds(ids);
+            return budget;
         }
 
         public readonly void NoteAttempt(StreamEdit stream)

@@ -42,11 +42,11 @@ internal static class ReadFunctions
             return call.RefuseSyntax();
         }
 
-        if (hasGroup && (options & (byte)StreamReadOptions.HasByteLimit) != 0 && call.HasLevel(FeatureLevels.ResultLimits)
-            && claim.Length >= sizeof(uint))
+        long? byteLimit = null;
+        if ((options & (byte)StreamReadOptions.HasByteLimit) != 0 && claim.Length >= sizeof(uint)
+            && (call.IsQuery || call.HasLevel(hasGroup ? FeatureLevels.ResultLimits : FeatureLevels.WholeStreamReads)))
         {
-            long maxBytes = (long)BinaryPrimitives.ReadUInt32LittleEndian(claim[^sizeof(uint)..]) * keys.KeysLeft;
-            reader.Reserve = Math.Max(StreamCalls.MostShownBytes - maxBytes, 0);
+            byteLimit = (long)BinaryPrimitives.ReadUInt32LittleEndian(claim[^sizeof(uint)..]) * keys.KeysLeft;
             claim = claim[..^sizeof(uint)];
         }
 
@@ -57,7 +57,9 @@ internal static class ReadFunctions
 
         reader.MinIdleMs = claim.IsEmpty ? null : BinaryPrimitives.ReadInt64LittleEndian(claim);
         reader.Options = (StreamReadOptions)options;
-        reader.Count = Math.Min(count > 0 ? count : long.MaxValue, hasGroup ? call.MaxDelivered() : long.MaxValue);
+        reader.Budget = new EntryBudget(call, byteLimit);
+        bool isCapped = hasGroup || call.HasLevel(FeatureLevels.WholeStreamReads);
+        reader.Count = Math.Min(count > 0 ? count : long.MaxValue, isCapped ? reader.Budget.MaxEntries : long.MaxValue);
         ApplyStatus status = reader.Consumer.Length > StreamItem.MaxNameBytes ? call.RefuseLongName() : Check(reader, keys, ids: call);
         if (status != ApplyStatus.Applied)
         {
@@ -134,17 +136,17 @@ internal static class ReadFunctions
     private static bool ExceedsResultLimit(scoped Reader reader, CallContext keys, CallContext ids)
     {
         long storedBytes = 0;
-        for (CallContext rest = keys; keys.ResultLimit > 0 && rest.KeysLeft > 0;)
+        for (CallContext rest = keys; rest.KeysLeft > 0;)
         {
             storedBytes += rest.MemoryOf(rest.NextKey());
         }
 
-        if (!keys.NeedsDryRun(storedBytes))
+        if (!reader.Budget.NeedsDryRun(storedBytes))
         {
             return false;
         }
 
-        while (keys.KeysLeft > 0)
+        while (keys.KeysLeft > 0 && !reader.Budget.IsOverResultLimit)
         {
             _ = reader.Open(ids, keys.NextKey(), ids.Next(), out StreamEdit? stream, out StreamId? after);
             if (stream is not null)
@@ -153,7 +155,7 @@ internal static class ReadFunctions
             }
         }
 
-        return ids.IsOverResultLimit(reader.Budget);
+        return reader.Budget.IsOverResultLimit;
     }
 
     private static ApplyStatus Peek(ref CallContext call)
@@ -199,9 +201,7 @@ internal static class ReadFunctions
 
     private ref struct Reader(WorkMeter meter)
     {
-        private long _budget = StreamCalls.MostShownBytes;
-
-        public readonly long Budget => _budget;
+        public EntryBudget Budget;
 
         public bool HasGroup { get; init; }
 
@@ -212,9 +212,6 @@ internal static class ReadFunctions
         public StreamReadOptions Options { get; set; }
 
         public long Count { get; set; }
-
-        /// <summary>The part of the budget that the call's byte limit keeps it from using.</summary>
-        public long Reserve { get; set; }
 
         /// <summary>The argument of CLAIM; null without that option.</summary>
         public long? MinIdleMs { get; set; }
@@ -362,8 +359,7 @@ internal static class ReadFunctions
         private List<StreamId> Afford(StreamView stream, List<StreamId> ids)
         {
             int count = 0;
-            while (count < ids.Count
-                && StreamCalls.TryAfford(stream.TryGetEntry(ids[count], out StreamItem next) ? next : default, ref _budget, Reserve))
+            while (count < ids.Count && Budget.TryAdd(stream.TryGetEntry(ids[count], out StreamItem next) ? next : default))
             {
                 meter.Add(WorkMeter.TreeSteps);
                 count++;
@@ -396,7 +392,7 @@ internal static class ReadFunctions
         {
             long count = 0;
             StreamCursor entries = stream.In(range);
-            while (entries.MoveNext() && StreamCalls.TryAfford(entries.Current, ref _budget, Reserve))
+            while (entries.MoveNext() && Budget.TryAdd(entries.Current))
             {
                 meter.Add(StreamView.ItemSteps);
                 count++;

@@ -7,29 +7,12 @@ namespace Holdfast.Keyspace;
 /// <summary>What all functions on streams read from their calls, and write to their results.</summary>
 internal static class StreamCalls
 {
-    /// <summary>
-    /// A result that may leave entries out has about so many bytes of them at most, and one entry at least. Part of what the log means: never changes.
-    /// </summary>
-    public const int MostShownBytes = 16 << 20;
-
-    /// <summary>How many times its stored size an entry takes in a result, at most.</summary>
-    private const int MaxResultGrowth = 8;
-
     /// <summary>How many changes of a tree it takes to deliver an entry, for <see cref="WriteEffort"/>.</summary>
     public const int ChangesPerDelivery = 4;
-
-    /// <summary>The maximum size of an entry in a result, without its fields.</summary>
-    public const int ResultBytesOfEntry = 64;
-
-    private const int MaxSmallDelivered = 10_000;
 
     // Of an ID or a name, as much as Redis reads or shows.
     private const int LongestId = 127;
     private const int LongestShown = 4096;
-
-    /// <summary>The most entries that one read or claim examines: more can't fit into its result. Replicas must agree on it.</summary>
-    public static int MaxDelivered(this in CallContext call) =>
-        call.HasLevel(FeatureLevels.LargerCalls) ? MostShownBytes / ResultBytesOfEntry : MaxSmallDelivered;
 
     /// <summary>As <see cref="CallContext.TryOpenList"/>, a stream.</summary>
     public static bool TryOpenStream(this in CallContext call, in CallKey key, out StreamEdit stream) => call.TryOpen(key, KeyType.Stream, out stream);
@@ -107,26 +90,6 @@ internal static class StreamCalls
 
     /// <summary>As much of an argument as an error shows.</summary>
     public static ReadOnlySpan<byte> Shorten(ReadOnlySpan<byte> argument) => argument[..Math.Min(argument.Length, LongestShown)];
-
-    /// <summary>Takes what an entry needs in a result from a budget that began as <see cref="MostShownBytes"/>; false when it doesn't fit.</summary>
-    /// <remarks>It leaves <paramref name="reserve"/> bytes of the budget. The first entry always fits.</remarks>
-    public static bool TryAfford(scoped in StreamItem entry, ref long budget, long reserve = 0)
-    {
-        long bytes = ResultBytesOfEntry + entry.Fields.Length + ((long)sizeof(uint) * StreamFields.Count(entry.Fields));
-        bool fits = bytes <= budget - reserve || budget == MostShownBytes;
-        budget -= fits ? bytes : 0;
-        return fits;
-    }
-
-    /// <summary>
-    /// Whether the entries that <see cref="TryAfford"/> has accepted exceed the result limit. A function that delivers entries checks this
-    /// with a dry run, because it can't be refused once it has changed something.
-    /// </summary>
-    public static bool IsOverResultLimit(this in CallContext call, long budget) => MostShownBytes - budget > call.ResultLimit;
-
-    /// <summary>Whether a result may exceed the result limit at all, so that it needs a dry run.</summary>
-    public static bool NeedsDryRun(this in CallContext call, long storedBytes) =>
-        call.ResultLimit > 0 && storedBytes > call.ResultLimit / MaxResultGrowth;
 
     /// <summary>How long ago a time was; zero for one that is still to come.</summary>
     public static long IdleSince(this in CallContext call, ulong timeMs) => (long)(call.NowMs - Math.Min(timeMs, call.NowMs));

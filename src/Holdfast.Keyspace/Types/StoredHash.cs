@@ -1,4 +1,5 @@
 using Holdfast.Api;
+using Holdfast.Primitives;
 
 namespace Holdfast.Keyspace;
 
@@ -9,8 +10,9 @@ internal sealed class StoredHash() : StoredMap<HashEdit>(KeyType.Hash)
     public override long LengthOf(Record record, ulong timeMs) =>
         CollectionItems.CountOf(record) - (record.HasDueFields(timeMs) ? FieldDeadlines.Of(record).CountDue(timeMs) : 0);
 
-    public override ReadOnlySpan<byte> EncodingOf(Record record) =>
-        !CollectionItems.FitListpack(record) ? "hashtable"u8 : record.HasFieldDeadlines ? "listpackex"u8 : "listpack"u8;
+    public override ReadOnlySpan<byte> EncodingOf(Record record, uint level) =>
+        !CollectionItems.FitListpack(record, level >= FeatureLevels.LongerOrderedHashes ? 512 : 128) ? "hashtable"u8
+        : record.HasFieldDeadlines ? "listpackex"u8 : "listpack"u8;
 
     public override bool IsValid(in EditItem step, long count, in CallContext call) => step.Step switch
     {

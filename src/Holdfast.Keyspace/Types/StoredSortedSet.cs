@@ -22,7 +22,8 @@ internal sealed class StoredSortedSet() : StoredType<SortedSetEdit>(KeyType.Sort
         return buffer;
     }
 
-    public override ReadOnlySpan<byte> EncodingOf(Record record) => CollectionItems.FitListpack(record) ? "listpack"u8 : "skiplist"u8;
+    public override ReadOnlySpan<byte> EncodingOf(Record record, uint level) =>
+        CollectionItems.FitListpack(record) ? "listpack"u8 : "skiplist"u8;
 
     public override bool IsValid(in EditItem step, long count, in CallContext call) => step.Step switch
     {

@@ -28,7 +28,7 @@ internal sealed class StoredStream() : StoredType<StreamEdit>(KeyType.Stream)
 
     public override long LengthOf(Record record, ulong timeMs) => StreamView.Of(record).Length;
 
-    public override ReadOnlySpan<byte> EncodingOf(Record record) => "stream"u8;
+    public override ReadOnlySpan<byte> EncodingOf(Record record, uint level) => "stream"u8;
 
     public override bool IsValid(in EditItem step, long count, in CallContext call) =>
         step.Step is EditStep.Add or EditStep.Put or EditStep.Take or EditStep.Trim

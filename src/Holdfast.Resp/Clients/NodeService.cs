@@ -30,7 +30,7 @@ internal sealed class NodeService(RespServer server) : INodeService
     {
         server.Pause.Expire(server.Clock);
         server.HotKeys.Expire(server.Clock);
-        server.Clients.CloseIdle(server.Clock);
+        server.Clients.CloseIdle(server.Clock, server.IdleTimeoutSeconds);
         server.Cursors.Expire();
         server.Monitors.Tick();
         if (!isIdle)

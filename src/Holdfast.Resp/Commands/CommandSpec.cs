@@ -234,7 +234,7 @@ internal sealed record CommandSpec(string Name, int Arity, CommandTraits Traits,
     /// <summary>Whether it may change the data.</summary>
     public bool IsWrite => (Traits & CommandTraits.Write) != CommandTraits.None;
 
-    /// <summary>Whether it may wait for another client. WAIT has the trait, as in Redis, but returns immediately.</summary>
+    /// <summary>Whether it may wait for another client. WAIT has the trait, as in Redis, but waits only for replicas.</summary>
     public bool MayBlock => (Traits & CommandTraits.Blocking) != CommandTraits.None && Keys.First > 0;
 
     /// <summary>Whether it takes so many arguments, its name included.</summary>

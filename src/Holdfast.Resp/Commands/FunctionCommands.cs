@@ -17,6 +17,7 @@ internal static class FunctionCommands
     /// <summary>A handler that asks for a function: the command's keys go first, then its other arguments.</summary>
     public static CommandHandler Of(Function function) => function.Signature().Seeded ? OfSeeded(function)
         : StreamSettings.AreTakenBy(function) ? OfStream(function)
+        : ClaimLimit.IsTakenBy(function) ? OfClaim(function)
         : (RespSession session, in RespCommand command) => Ask(session, ReplyShape.Result, function, command, default);
 
     /// <summary>As <see cref="Of"/>, of a function that takes elements from the first of several keys, and names it.</summary>
@@ -45,6 +46,13 @@ internal static class FunctionCommands
     /// <summary>As <see cref="Of"/>, with the node's stream settings behind the key.</summary>
     private static CommandHandler OfStream(Function function) => (RespSession session, in RespCommand command) =>
         Ask(session, ReplyShape.Result, function, command, session.Server.Streams.ArgumentFor(session.Server.Cluster));
+
+    /// <summary>As <see cref="Of"/>, with a <see cref="ClaimLimit"/> behind the key.</summary>
+    private static CommandHandler OfClaim(Function function) => (RespSession session, in RespCommand command) =>
+    {
+        int bytes = StreamCommands.EntryBytesLimit(session, FeatureLevels.WholeStreamReads, nameBytes: 0);
+        Ask(session, ReplyShape.Result, function, command, bytes > 0 ? ClaimLimit.ToArgument(bytes) : default);
+    };
 
     private static void Ask(RespSession session, ReplyShape shape, Function function, in RespCommand command, ReadOnlySpan<byte> extra)
     {

@@ -1,10 +1,7 @@
 using System.Text;
 using Holdfast.Api;
-using Holdfast.Primitives;
 using Holdfast.Resp.Pending;
 using Holdfast.Resp.Protocol;
-using Holdfast.Resp.PubSub;
-using Holdfast.Resp.Search;
 using Holdfast.Resp.Server;
 
 namespace Holdfast.Resp.Commands;
@@ -46,7 +43,7 @@ internal static class ServerCommands
         }
     }
 
-    /// <summary>CONFIG SET parameter value [parameter value ...]: all or nothing. Most can't be changed, so they have to be as they are to be.</summary>
+    /// <summary>CONFIG SET parameter value [parameter value ...]. It checks all values before it changes one.</summary>
     public static void ConfigSet(RespSession session, in RespCommand command)
     {
         if (command.Count % 2 == 1)
@@ -81,12 +78,13 @@ internal static class ServerCommands
                 continue;
             }
 
-            if (TryAddClusterChange(session, reply, name, command[i + 1]))
+            (string? unfit, string? planned, Action? change) = ConfigValues.Plan(session.Server, name, command[i + 1]);
+            if (planned is not null && ConfigValues.IsShared(session.Server, name))
             {
+                reply.AddRequest(Operation.SetSetting, () => (Encoding.ASCII.GetBytes(name), Encoding.ASCII.GetBytes(planned)));
                 continue;
             }
 
-            (string? unfit, Action? change) = ConfigValues.Plan(session.Server, name, command[i + 1]);
             if (change is not null)
             {
                 changes.Add(change);
@@ -129,20 +127,20 @@ internal static class ServerCommands
         session.Writer.Ok();
     }
 
-    /// <summary>WAIT numreplicas timeout: a write is on a majority of its replicas before it is answered, so there is nothing to wait for.</summary>
+    /// <summary>WAIT numreplicas timeout.</summary>
     public static void Wait(RespSession session, in RespCommand command)
     {
-        if (!IntegerText.TryParse(command[1], out _))
+        if (!IntegerText.TryParse(command[1], out long replicas))
         {
             session.Writer.Error(StringCommands.NotAnInteger);
         }
-        else if (IsTimeout(session, command[2]))
+        else if (IsTimeout(session, command[2], out long timeoutMs))
         {
-            session.Writer.Integer(AcknowledgingFollowers(session));
+            ReplicaWait.Start(session, replicas, timeoutMs, isAof: false);
         }
     }
 
-    /// <summary>WAITAOF numlocal numreplicas timeout. An acknowledged write is already on the disks of a majority.</summary>
+    /// <summary>WAITAOF numlocal numreplicas timeout.</summary>
     public static void WaitAof(RespSession session, in RespCommand command)
     {
         if (!IntegerText.TryParse(command[1], out long local))
@@ -161,49 +159,20 @@ internal static class ServerCommands
         {
             session.Writer.Error("ERR this node runs with --fsync off, so it can't confirm that writes are on disk"u8);
         }
-        else if (IsTimeout(session, command[3]))
+        else if (IsTimeout(session, command[3], out long timeoutMs))
         {
-            session.Writer.Array(2);
-            session.Writer.Integer(1);
-            session.Writer.Integer(AcknowledgingFollowers(session));
+            ReplicaWait.Start(session, replicas, timeoutMs, isAof: true);
         }
     }
 
-    private static int AcknowledgingFollowers(RespSession session)
+    private static bool IsTimeout(RespSession session, ReadOnlySpan<byte> text, out long timeout)
     {
-        ClusterView cluster = session.Server.Cluster.Current;
-        return Math.Min(cluster.Replicas, cluster.Nodes.Count) / 2;
-    }
-
-    private static bool IsTimeout(RespSession session, ReadOnlySpan<byte> text)
-    {
-        bool isNumber = IntegerText.TryParse(text, out long timeout);
+        bool isNumber = IntegerText.TryParse(text, out timeout);
         if (!isNumber || timeout < 0)
         {
             session.Writer.Error(isNumber ? "ERR timeout is negative"u8 : "ERR timeout is not an integer or out of range"u8);
         }
 
         return isNumber && timeout >= 0;
-    }
-
-    /// <summary>Adds the steps that set a valid value for the whole cluster; false if this node handles the setting itself.</summary>
-    private static bool TryAddClusterChange(RespSession session, SequentialReply reply, string name, ReadOnlySpan<byte> text)
-    {
-        uint level = session.Server.Cluster.Current.FeatureLevel?.Active ?? 0;
-        string? value = name switch
-        {
-            SharedSettings.KeyspaceEvents when level >= FeatureLevels.SharedSettings && KeyEventLetters.Read(text) is { } classes =>
-                KeyEventLetters.Write(classes),
-            SharedSettings.LuaNumberText => LuaNumberSetting.Read(text),
-            SharedSettings.PipelineOrder => PipelineOrderSetting.Read(text),
-            SharedSettings.SearchDialect => DialectSetting.Read(text),
-            _ => null,
-        };
-        if (value is not null)
-        {
-            reply.AddRequest(Operation.SetSetting, () => (Encoding.ASCII.GetBytes(name), Encoding.ASCII.GetBytes(value)));
-        }
-
-        return value is not null;
     }
 }

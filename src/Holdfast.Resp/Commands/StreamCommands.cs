@@ -12,7 +12,11 @@ internal static class StreamCommands
 {
     private const int MostStreams = 10_000;
 
-    /// <summary>A result names each stream besides about 16 MiB of entries. Longer names need a batch or several calls.</summary>
+    // What a reply needs besides entries and names: in all, and for each stream and its peek.
+    private const int ReplyOverheadBytes = 4096;
+    private const int StreamOverheadBytes = 256;
+
+    /// <summary>A result names each stream besides its entries. Longer names need a batch or several calls.</summary>
     private const int MaxNameBytesOfCall = 8 << 20;
 
     private const string Syntax = "ERR syntax error";
@@ -79,18 +83,35 @@ internal static class StreamCommands
         }
         else
         {
-            session.ReadStreams(query, milliseconds, isBatch: query.Keys.Length > 1 && !session.SplitsKeys(isWrite: hasGroup));
+            // One stream gets the whole limit. Several share it only after their complete reply has been refused.
+            bool isBatch = query.Keys.Length > 1 && !session.SplitsKeys(isWrite: hasGroup);
+            int limit = isBatch ? 0 : EntryBytesLimit(session, query);
+            session.ReadStreams(limit > 0 ? query.Within(limit, query.Keys.Length) : query, milliseconds, isBatch);
         }
     }
 
-    /// <summary>The size of a reply that a delivery must stay within; 0 if it needs no such limit.</summary>
-    public static int DeliveryLimit(RespSession session) =>
-        session.Server.Cluster.Latest is { FeatureLevel.Active: >= FeatureLevels.ResultLimits } cluster ? cluster.ReplyLimit : 0;
+    /// <summary>The bytes of entries at which a read must stop; 0 if the cluster can't limit it yet.</summary>
+    public static int EntryBytesLimit(RespSession session, StreamQuery query) => EntryBytesLimit(
+        session,
+        query.Group is null ? FeatureLevels.WholeStreamReads : FeatureLevels.ResultLimits,
+        query.Keys.Sum(static key => (long)key.Length + StreamOverheadBytes));
 
-    // A delivery that is too large would be refused every time, so the consumer could never get past its backlog.
+    /// <summary>
+    /// The same for a call that takes a limit from a feature level on. Without one, a reply that is too large would be refused every
+    /// time, and the consumer could never get past its backlog. A transaction or script keeps half of the reply for its other commands.
+    /// </summary>
+    public static int EntryBytesLimit(RespSession session, uint level, long nameBytes)
+    {
+        ClusterView cluster = session.Server.Cluster.Latest;
+        int reply = cluster.ReplyLimit > 0 ? cluster.ReplyLimit : Limits.MaxReplyBytes;
+        return !(cluster.FeatureLevel?.Active >= level) ? 0
+            : session.QueuingInto is not null || session.IsOfScript ? reply / 2
+            : (int)Math.Max(reply - nameBytes - ReplyOverheadBytes, 1);
+    }
+
     private static void ReadInOneCall(RespSession session, StreamQuery query)
     {
-        int limit = query.Group is null ? 0 : DeliveryLimit(session);
+        int limit = EntryBytesLimit(session, query);
         if (limit > 0 && session.QueuingInto is { } transaction)
         {
             transaction.TakeDelivery(query, limit);

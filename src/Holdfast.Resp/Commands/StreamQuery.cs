@@ -20,11 +20,8 @@ internal sealed record StreamQuery(byte[][] Keys, byte[][] Ids, byte[]? Group, b
     /// <summary>About how many bytes it may deliver per stream; null without such a limit.</summary>
     public int? BytesPerStream { get; private init; }
 
-    /// <summary>
-    /// This delivery, limited so that its share and those of so many streams in all fit into a reply. Half of the reply is left for
-    /// their names, and for a transaction's other commands.
-    /// </summary>
-    public StreamQuery Within(int replyLimit, int streams) => this with { BytesPerStream = replyLimit / 2 / streams };
+    /// <summary>This read, with each stream limited to its share of the bytes that so many streams have in all.</summary>
+    public StreamQuery Within(int bytes, int streams) => this with { BytesPerStream = bytes / streams };
 
     /// <summary>The call that reads all streams at one moment.</summary>
     public CallArguments ReadAll(long count) => Read(Keys, Ids, count, Options);

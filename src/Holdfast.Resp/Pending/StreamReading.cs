@@ -1,3 +1,4 @@
+using System.Text;
 using Holdfast.Access;
 using Holdfast.Api;
 using Holdfast.Primitives;
@@ -104,7 +105,7 @@ internal sealed class StreamReading : WaitingReply
         {
             TakeItems(session, reply.Payload);
         }
-        else
+        else if (reply.Fault == FaultCode.None || _isPeeking || !TryDeliverLess(session, reply))
         {
             TakeResult(session, part, reply, _isPeeking);
         }
@@ -169,10 +170,7 @@ internal sealed class StreamReading : WaitingReply
         var result = new ResultReader(reply.Payload);
         if (reply.Fault != FaultCode.None)
         {
-            if (isPeek || !TryDeliverLess(session, reply))
-            {
-                NoteError(stream, reply);
-            }
+            NoteError(stream, reply);
         }
         else if (isPeek)
         {
@@ -198,23 +196,17 @@ internal sealed class StreamReading : WaitingReply
     // A refusal would be repeated for every read, so the consumer could never get past its backlog.
     private bool TryDeliverLess(RespSession session, in Reply reply)
     {
-        int limit = IsWrite && StoredErrors.IsOverBudget(reply.Payload) ? StreamCommands.DeliveryLimit(session) : 0;
-        if (limit == 0 || _query.BytesPerStream is not null || (!IsBatch && _query.Keys.Length > 1))
+        bool isTooLong = StoredErrors.IsOverBudget(reply.Payload) || reply.Payload.SequenceEqual(StoredErrors.ResultTooLong)
+            || reply.Payload.SequenceEqual(StoredErrors.Explain(StoredErrors.ResultTooLong))
+            || Ascii.Equals(reply.Payload, LimitErrors.ReplyTooLong);
+        int limit = isTooLong && _query.BytesPerStream is null && IsBatch ? StreamCommands.EntryBytesLimit(session, _query) : 0;
+        if (limit > 0)
         {
-            return false;
-        }
-
-        _query = _query.Within(limit, _query.Keys.Length);
-        if (IsBatch)
-        {
+            _query = _query.Within(limit, _query.Keys.Length);
             ReadAll(session);
         }
-        else
-        {
-            Read(session, stream: 0);
-        }
 
-        return true;
+        return limit > 0;
     }
 
     private void PeekAll(RespSession session)

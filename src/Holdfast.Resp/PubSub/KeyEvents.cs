@@ -30,7 +30,11 @@ internal sealed class KeyEvents(ChangeFeed feed, Func<SharedSettings> shared) : 
     public KeyEventClasses Classes { get => FindSharedClasses() ?? field; set; }
 
     /// <summary>Whether events are named after the effect of a change, as in earlier versions, and not as in Redis.</summary>
-    public bool UsesLegacyNames { get; set; }
+    public bool UsesLegacyNames
+    {
+        get => shared().Values.TryGetValue(SharedSettings.EventNames, out string? names) ? names == "legacy" : field;
+        set;
+    }
 
     /// <summary>Whether <c>keymiss</c> events are on. Thread-safe.</summary>
     public bool WantsMisses => (Classes & KeyEventClasses.Miss) != KeyEventClasses.None;

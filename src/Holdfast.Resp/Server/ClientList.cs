@@ -13,8 +13,8 @@ internal sealed class ClientList(long idBase)
     private long _expectedReplyBytes;
     private long _nextIdleCheckMs;
 
-    /// <summary>Redis's <c>timeout</c>: the seconds after which an idle client is disconnected. Zero means never.</summary>
-    public long IdleTimeoutSeconds { get; set; }
+    /// <summary>The <c>timeout</c> that this process was configured with.</summary>
+    public long OwnIdleTimeoutSeconds { get; set; }
 
     /// <summary>How many there are.</summary>
     public int Count => _clients.Count;
@@ -54,9 +54,8 @@ internal sealed class ClientList(long idBase)
     public void AddExpectedReplyBytes(long bytes) => Interlocked.Add(ref _expectedReplyBytes, bytes);
 
     /// <summary>Disconnects the clients that have been idle for too long. Only one thread may call this.</summary>
-    public void CloseIdle(IRespClock clock)
+    public void CloseIdle(IRespClock clock, long seconds)
     {
-        long seconds = IdleTimeoutSeconds;
         if (seconds == 0 || clock.MonotonicMs < _nextIdleCheckMs)
         {
             return;

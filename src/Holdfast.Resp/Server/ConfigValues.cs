@@ -9,11 +9,13 @@ using Holdfast.Resp.Search;
 namespace Holdfast.Resp.Server;
 
 /// <summary>
-/// The settings of Redis that clients and tools ask for, with what holds here. A node takes its own settings when it starts, so of these only what it
-/// watches and its memory can be changed, until it ends, and what means nothing here.
+/// The settings of CONFIG GET and CONFIG SET. The cluster stores those that describe the data or the service. Those of a process's own
+/// diagnostics change only there. The others are fixed.
 /// </summary>
 internal static class ConfigValues
 {
+    private const string OneOf = "argument(s) must be one of the following: ";
+
     private static readonly (string Name, Func<RespServer, bool, string> Value)[] Own =
     [
         ("aclfile", (server, _) => server.Identity.AclFile),
@@ -25,16 +27,14 @@ internal static class ConfigValues
         ("daemonize", (_, _) => "no"),
         ("databases", (_, _) => KeyDatabase.Count.ToString(CultureInfo.InvariantCulture)),
         ("io-threads", (_, _) => "1"),
-        ("keyspace-event-names", (server, _) => server.KeyEvents.UsesLegacyNames ? "legacy" : "redis"),
+        (SharedSettings.EventNames, (server, _) => server.KeyEvents.UsesLegacyNames ? "legacy" : "redis"),
         ("lazyfree-lazy-user-flush", (_, _) => "yes"),
         ("lfu-decay-time", (_, _) => "1"),
         ("lfu-log-factor", (_, _) => "10"),
         (SharedSettings.LuaNumberText, (server, _) => LuaNumberSetting.ValueOf(server)),
         ("maxclients", (server, _) => Text(server.Identity.MaxClients)),
-        ("maxmemory", (server, _) => Text(server.Identity.MemorySettings.MaxBytes)),
         ("maxmemory-clients", (_, _) => "0"),
-        ("maxmemory-policy", (server, _) => server.Identity.MemorySettings.Policy.Name()),
-        ("maxmemory-samples", (server, _) => Text(server.Identity.MemorySettings.Samples)),
+        (SharedSettings.MemoryPolicy, (server, _) => MemoryOf(server).Policy.Name()),
         ("min-replicas-to-write", (server, _) => Text(server.Identity.MinReplicasToWrite)),
         ("min-slaves-to-write", (server, _) => Text(server.Identity.MinReplicasToWrite)),
         ("notify-keyspace-events", (server, _) => KeyEventLetters.Write(server.KeyEvents.Classes)),
@@ -49,93 +49,78 @@ internal static class ConfigValues
         ("slaveof", (_, _) => ""),
     ];
 
-    /// <summary>Those that can be changed.</summary>
-    private static readonly Changeable[] CanChange =
+    // Holdfast behaves as Redis does with these values. Each is also known by its name from before Redis 7.0.
+    private static readonly (string Name, string Value)[] Encodings =
+    [
+        ("hash-max-listpack-entries", "512"),
+        ("hash-max-listpack-value", "64"),
+        ("hll-sparse-max-bytes", "3000"),
+        ("list-compress-depth", "0"),
+        ("list-max-listpack-size", "-2"),
+        ("set-max-intset-entries", "512"),
+        ("zset-max-listpack-entries", "128"),
+        ("zset-max-listpack-value", "64"),
+    ];
+
+    private static readonly NumberSetting[] Numbers =
     [
         new("latency-monitor-threshold", static server => server.Latency.ThresholdMs, static (server, ms) => server.Latency.ThresholdMs = ms),
         new("slowlog-log-slower-than", static server => server.SlowLog.SlowerThanMicros, static (server, micros) => server.SlowLog.SlowerThanMicros = server.Slow.ThresholdMicros = micros, Least: -1),
         new("slowlog-max-len", static server => server.SlowLog.MaxLength, static (server, length) => server.SlowLog.MaxLength = length),
-        new("stream-idmp-duration", static server => server.Streams.Current.IdempotencySeconds,
-            static (server, seconds) => server.Streams.Change(old => old with { IdempotencySeconds = seconds }),
-            Least: 1, Most: StreamIdempotency.DurationLimit),
-        new("stream-idmp-maxsize", static server => server.Streams.Current.IdempotencyMessages,
-            static (server, count) => server.Streams.Change(old => old with { IdempotencyMessages = count }),
-            Least: 1, Most: StreamIdempotency.MessageLimit),
-        new("stream-node-max-bytes", static server => server.Streams.Current.BlockBytes,
+        new(SharedSettings.MaxMemory, static server => MemoryOf(server).MaxBytes,
+            static (server, bytes) => ChangeMemory(server, old => old with { MaxBytes = bytes }), IsSize: true),
+        new(SharedSettings.MemorySamples, static server => MemoryOf(server).Samples,
+            static (server, count) => ChangeMemory(server, old => old with { Samples = (int)count })),
+        new(SharedSettings.StreamIdempotencySeconds, static server => server.Streams.Current.IdempotencySeconds,
+            static (server, seconds) => server.Streams.Change(old => old with { IdempotencySeconds = seconds })),
+        new(SharedSettings.StreamIdempotencyMessages, static server => server.Streams.Current.IdempotencyMessages,
+            static (server, count) => server.Streams.Change(old => old with { IdempotencyMessages = count })),
+        new(SharedSettings.StreamBlockBytes, static server => server.Streams.Current.BlockBytes,
             static (server, bytes) => server.Streams.Change(old => old with { BlockBytes = bytes }), IsSize: true),
-        new("stream-node-max-entries", static server => server.Streams.Current.BlockEntries,
+        new(SharedSettings.StreamBlockEntries, static server => server.Streams.Current.BlockEntries,
             static (server, count) => server.Streams.Change(old => old with { BlockEntries = count })),
-        new("timeout", static server => server.Clients.IdleTimeoutSeconds, static (server, s) => server.Clients.IdleTimeoutSeconds = s,
-            Most: int.MaxValue),
-        new("tracking-table-max-keys", static server => server.Tracker.MaxKeys, static (server, keys) => server.Tracker.MaxKeys = keys),
-        .. FormLimits.All.SelectMany(static (limit, place) => from name in new[] { limit.Name, limit.OlderName }
-            where name is not null
-            select new Changeable(name, server => server.FormLimits[place], (server, value) => server.FormLimits[place] = value, limit.Least, limit.Most, limit.IsSize)),
+        new(SharedSettings.IdleTimeout, static server => server.IdleTimeoutSeconds,
+            static (server, seconds) => server.Clients.OwnIdleTimeoutSeconds = seconds),
+        new(SharedSettings.MaxTrackedKeys, static server => server.Tracker.MaxKeys, static (server, keys) => server.Tracker.MaxKeys = keys),
     ];
 
     private static readonly (string Name, Func<RespServer, bool, string> Value)[] Values =
     [
-        .. Own.Concat(CanChange.Select(static setting => (setting.Name, Value: (Func<RespServer, bool, string>)((server, _) => Text(setting.Get(server))))))
+        .. Own
+            .Concat(Numbers.Select(static setting => Row(setting.Name, (server, _) => Text(setting.Get(server)))))
+            .Concat(from setting in Encodings
+                    from name in new[] { setting.Name, setting.Name.Replace("listpack", "ziplist", StringComparison.Ordinal) }.Distinct()
+                    select Row(name, (_, _) => setting.Value))
             .OrderBy(static setting => setting.Name, StringComparer.Ordinal),
     ];
 
-    /// <summary>Why a setting can't have a value, in Redis's words, or what gives it that; both null: it can't be changed.</summary>
-    public static (string? Refusal, Action? Change) Plan(RespServer server, string name, ReadOnlySpan<byte> text)
+    /// <summary>Checks a value for a setting. All parts of the result are null if the setting is fixed.</summary>
+    public static SettingPlan Plan(RespServer server, string name, ReadOnlySpan<byte> text)
     {
-        if (name == "notify-keyspace-events")
+        string word = Encoding.Latin1.GetString(text).ToLowerInvariant();
+        return name switch
         {
-            return KeyEventLetters.Read(text) is { } classes
-                ? (null, () => server.KeyEvents.Classes = classes)
-                : ("Invalid event class character. Use 'Ag$lshzxeKEtmdnocSTIV'.", null);
-        }
-
-        if (name == SharedSettings.PipelineOrder)
-        {
-            return PipelineOrderSetting.Read(text) is { } order
-                ? (null, () => server.PipelineOrder.Value = order)
-                : ("argument(s) must be one of the following: partition, strict", null);
-        }
-
-        if (name == SharedSettings.SearchDialect)
-        {
-            return DialectSetting.Read(text) is { } dialect
-                ? (null, () => server.SearchDialect.Value = dialect)
-                : (DialectSetting.Refusal, null);
-        }
-
-        if (name == "keyspace-event-names")
-        {
-            bool isLegacy = Ascii.EqualsIgnoreCase(text, "legacy");
-            return isLegacy || Ascii.EqualsIgnoreCase(text, "redis")
-                ? (null, () => server.KeyEvents.UsesLegacyNames = isLegacy)
-                : ("argument(s) must be one of the following: redis, legacy", null);
-        }
-
-        if (name == SharedSettings.LuaNumberText)
-        {
-            // A node has no value of its own. CONFIG SET stores a valid one in the cluster.
-            return (LuaNumberSetting.Read(text) is null ? "argument(s) must be one of the following: redis, legacy" : null, null);
-        }
-
-        if (name is "maxmemory" or "maxmemory-policy" or "maxmemory-samples")
-        {
-            return server.Identity.Memory is { } memory ? PlanMemory(memory, name, text)
-                : Means(text, Array.Find(Own, setting => setting.Name == name).Value(server, false)) ? (null, null)
-                : ("a proxy holds no keys; set this parameter on each node", null);
-        }
-
-        // Producers would rely on a longer memory than new streams get.
-        if (name is "stream-idmp-duration" or "stream-idmp-maxsize"
-            && server.Cluster.Current.FeatureLevel is { Active: > 0 and < FeatureLevels.StreamSettings, HeldBackBy.Count: > 0 }
-            && !Means(text, Array.Find(Values, setting => setting.Name == name).Value(server, false)))
-        {
-            return ("the setting needs feature level 16; upgrade all nodes to raise it", null);
-        }
-
-        return Array.Find(CanChange, setting => setting.Name == name) is { } known
-            ? PlanNumber(text, known.IsSize, known.Least, known.Most, value => known.Set(server, value))
-            : (null, null);
+            _ when word == SharedSettings.Unset && SharedSettings.LevelOf(name, word) is not null => new(null, word, null),
+            SharedSettings.KeyspaceEvents => KeyEventLetters.Read(text) is { } classes
+                ? new(null, KeyEventLetters.Write(classes), () => server.KeyEvents.Classes = classes)
+                : new("Invalid event class character. Use 'Ag$lshzxeKEtmdnocSTIV'."),
+            SharedSettings.PipelineOrder => PlanWord(name, word, "partition, strict", () => server.PipelineOrder.Value = word),
+            SharedSettings.EventNames => PlanWord(name, word, "redis, legacy", () => server.KeyEvents.UsesLegacyNames = word == "legacy"),
+            SharedSettings.LuaNumberText => PlanWord(name, word, "redis, legacy", change: null),
+            SharedSettings.SearchDialect => DialectSetting.Read(text) is { } dialect
+                ? new(null, dialect, () => server.SearchDialect.Value = dialect)
+                : new(DialectSetting.Refusal),
+            SharedSettings.MemoryPolicy => EvictionPolicies.TryParse(word, out EvictionPolicy policy)
+                ? new(null, policy.Name(), () => ChangeMemory(server, old => old with { Policy = policy }))
+                : new(OneOf + "volatile-lru, volatile-lfu, volatile-random, volatile-ttl, volatile-lrm, "
+                    + "allkeys-lru, allkeys-lfu, allkeys-random, allkeys-lrm, noeviction"),
+            _ => Array.Find(Numbers, setting => setting.Name == name) is { } number ? PlanNumber(server, number, text) : default,
+        };
     }
+
+    /// <summary>Whether CONFIG SET stores a setting in the cluster. Clusters from before 0.3.0 keep their notifications per node.</summary>
+    public static bool IsShared(RespServer server, string name) => SharedSettings.LevelOf(name) is { } level
+        && (name != SharedSettings.KeyspaceEvents || server.Cluster.Current.FeatureLevel?.Active >= level);
 
     /// <summary>The settings that can be changed at this node, with their current values.</summary>
     public static IEnumerable<(string Name, string Value)> Changeables(RespServer server) => Values
@@ -170,22 +155,32 @@ internal static class ConfigValues
     public static bool Means(ReadOnlySpan<byte> text, string value) =>
         Ascii.EqualsIgnoreCase(text, value) || (TryReadSize(text, out long size) && Text(size) == value);
 
-    private static (string? Refusal, Action? Change) PlanMemory(IMemoryControl memory, string name, ReadOnlySpan<byte> text) => name switch
-    {
-        "maxmemory" => PlanNumber(text, isSize: true, 0, long.MaxValue, bytes => memory.MemorySettings = memory.MemorySettings with { MaxBytes = bytes }),
-        "maxmemory-samples" => PlanNumber(text, isSize: false, 1, MemorySettings.MaxSamples, count => memory.MemorySettings = memory.MemorySettings with { Samples = (int)count }),
-        _ when EvictionPolicies.TryParse(Encoding.ASCII.GetString(text), out EvictionPolicy policy) =>
-            (null, () => memory.MemorySettings = memory.MemorySettings with { Policy = policy }),
-        _ => ("argument(s) must be one of the following: volatile-lru, volatile-lfu, volatile-random, volatile-ttl, volatile-lrm, "
-            + "allkeys-lru, allkeys-lfu, allkeys-random, allkeys-lrm, noeviction", null),
-    };
+    private static (string Name, Func<RespServer, bool, string> Value) Row(string name, Func<RespServer, bool, string> value) =>
+        (name, value);
 
-    private static (string? Refusal, Action? Change) PlanNumber(ReadOnlySpan<byte> text, bool isSize, long least, long most, Action<long> set) =>
-        !(isSize ? TryReadSize(text, out long value) : IntegerText.TryParse(text, out value))
-            ? (isSize ? "argument must be a memory value" : "argument couldn't be parsed into an integer", null)
+    // A proxy has no memory of its own to limit, but shows what the cluster stores.
+    private static MemorySettings MemoryOf(RespServer server) => server.SharedSettings().Override(server.Identity.MemorySettings);
+
+    private static void ChangeMemory(RespServer server, Func<MemorySettings, MemorySettings> change)
+    {
+        if (server.Identity.Memory is { } memory)
+        {
+            memory.MemorySettings = change(memory.MemorySettings);
+        }
+    }
+
+    private static SettingPlan PlanWord(string name, string word, string choices, Action? change) =>
+        SharedSettings.LevelOf(name, word) is null ? new(OneOf + choices) : new(null, word, change);
+
+    private static SettingPlan PlanNumber(RespServer server, NumberSetting setting, ReadOnlySpan<byte> text)
+    {
+        (long least, long most) = SharedSettings.RangeOf(setting.Name) ?? (setting.Least, long.MaxValue);
+        return !(setting.IsSize ? TryReadSize(text, out long value) : IntegerText.TryParse(text, out value))
+            ? new(setting.IsSize ? "argument must be a memory value" : "argument couldn't be parsed into an integer")
             : value < least || value > most
-                ? (string.Create(CultureInfo.InvariantCulture, $"argument must be between {least} and {most} inclusive"), null)
-                : (null, () => set(value));
+                ? new(string.Create(CultureInfo.InvariantCulture, $"argument must be between {least} and {most} inclusive"))
+                : new(null, Text(value), () => setting.Set(server, value));
+    }
 
     private static bool TryReadSize(ReadOnlySpan<byte> text, out long size)
     {
@@ -206,7 +201,12 @@ internal static class ConfigValues
 
     private static string Text(long value) => value.ToString(CultureInfo.InvariantCulture);
 
-    /// <summary>A setting that can be changed.</summary>
-    private sealed record Changeable(
-        string Name, Func<RespServer, long> Get, Action<RespServer, long> Set, long Least = 0, long Most = long.MaxValue, bool IsSize = false);
+    private sealed record NumberSetting(
+        string Name, Func<RespServer, long> Get, Action<RespServer, long> Set, long Least = 0, bool IsSize = false);
 }
+
+/// <summary>The result of checking a value for a setting.</summary>
+/// <param name="Refusal">Why the value is invalid, in Redis's words.</param>
+/// <param name="Value">A valid value, in the form that the cluster stores.</param>
+/// <param name="Change">Makes it this process's own value.</param>
+internal readonly record struct SettingPlan(string? Refusal, string? Value = null, Action? Change = null);

@@ -1,4 +1,3 @@
-using System.Text;
 using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Redis;
@@ -15,12 +14,6 @@ internal static class LuaNumberSetting
     public static string ValueOf(RespServer server) => server.SharedSettings().Values.GetValueOrDefault(
         SharedSettings.LuaNumberText,
         server.FoundingLevel() >= FeatureLevels.NumberText ? SharedSettings.RedisNumbers : SharedSettings.LegacyNumbers);
-
-    /// <summary>The value that a text names, in any letter case; null if there is none.</summary>
-    public static string? Read(ReadOnlySpan<byte> text) =>
-        Ascii.EqualsIgnoreCase(text, SharedSettings.RedisNumbers) ? SharedSettings.RedisNumbers
-        : Ascii.EqualsIgnoreCase(text, SharedSettings.LegacyNumbers) ? SharedSettings.LegacyNumbers
-        : null;
 
     /// <summary>Writes a number into a buffer of <see cref="RedisDouble.MaxBytes"/>, and returns its text.</summary>
     public static ReadOnlySpan<byte> Format(double number, bool isLegacy, Span<byte> buffer) =>

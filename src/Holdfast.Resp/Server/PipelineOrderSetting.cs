@@ -1,4 +1,3 @@
-using System.Text;
 using Holdfast.Api;
 
 namespace Holdfast.Resp.Server;
@@ -17,10 +16,4 @@ internal sealed class PipelineOrderSetting(Func<SharedSettings> shared)
 
     /// <summary>Whether pipelined commands keep their order across partitions.</summary>
     public bool IsStrict => Value == SharedSettings.StrictOrder;
-
-    /// <summary>The value that a text names, in any letter case; null if there is none.</summary>
-    public static string? Read(ReadOnlySpan<byte> text) =>
-        Ascii.EqualsIgnoreCase(text, SharedSettings.StrictOrder) ? SharedSettings.StrictOrder
-        : Ascii.EqualsIgnoreCase(text, SharedSettings.PartitionOrder) ? SharedSettings.PartitionOrder
-        : null;
 }

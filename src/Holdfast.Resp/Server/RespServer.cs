@@ -93,6 +93,9 @@ public sealed class RespServer(IRequestGate gate, IClusterViewSource cluster, IR
     /// <summary>The open sessions.</summary>
     internal ClientList Clients { get; private init; } = new(identity.ClientIdBase);
 
+    /// <summary>The seconds after which an idle client is disconnected. Zero means never.</summary>
+    internal long IdleTimeoutSeconds => SharedSettings().Number(Api.SharedSettings.IdleTimeout) ?? Clients.OwnIdleTimeoutSeconds;
+
     /// <summary>Limits the pipelines of this engine's sessions.</summary>
     internal PipelineLoad PipelineLoad => field ??= new(Budget, Engines.Count);
 
@@ -182,7 +185,7 @@ public sealed class RespServer(IRequestGate gate, IClusterViewSource cluster, IR
     internal DialectSetting SearchDialect { get => field ??= new(SharedSettings); private init; }
 
     /// <summary>Which clients cache which keys.</summary>
-    internal Tracker Tracker { get => field ??= new Tracker(Changes, Budget.Bytes / 2); private init; }
+    internal Tracker Tracker { get => field ??= new Tracker(Changes, Budget.Bytes / 2, SharedSettings); private init; }
 
     /// <summary>The last commands that took long.</summary>
     internal SlowLog SlowLog { get; private init; } = new();
@@ -190,11 +193,8 @@ public sealed class RespServer(IRequestGate gate, IClusterViewSource cluster, IR
     /// <summary>When commands took so long that somebody wants to know.</summary>
     internal LatencyMonitor Latency { get; private init; } = new();
 
-    /// <summary>The settings that choose the forms of values in Redis.</summary>
-    internal FormLimits FormLimits { get; init; } = new();
-
     /// <summary>The settings for trimming and for new streams.</summary>
-    internal StreamConfig Streams { get; init; } = new();
+    internal StreamConfig Streams { get => field ??= new(SharedSettings); init; }
 
     /// <summary>The memory that the node's subscriptions use.</summary>
     internal SubscriptionMemory SubscriptionMemory { get; private init; } = new();
@@ -268,7 +268,6 @@ public sealed class RespServer(IRequestGate gate, IClusterViewSource cluster, IR
             Tracker = Tracker,
             SlowLog = SlowLog,
             Latency = Latency,
-            FormLimits = FormLimits,
             Streams = Streams,
             Budget = Budget,
             ScriptLimits = ScriptLimits,

@@ -23,8 +23,8 @@ public sealed class RuntimeSettings(RespServer server, Action<IReadOnlyList<Save
     /// <exception cref="FormatException">The value is not valid.</exception>
     public Action Plan(string name, string value) => ConfigValues.Plan(server, name, Encoding.UTF8.GetBytes(value)) switch
     {
-        (_, { } change) => change,
-        (var refusal, _) => throw new FormatException($"{name} can't be '{value}': {refusal ?? "it can't be changed"}"),
+        { Change: { } change } => change,
+        { Refusal: var refusal } => throw new FormatException($"{name} can't be '{value}': {refusal ?? "it can't be changed"}"),
     };
 
     /// <summary>The current values. Called on the first engine's thread.</summary>

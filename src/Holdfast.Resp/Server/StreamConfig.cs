@@ -3,26 +3,29 @@ using Holdfast.Primitives;
 
 namespace Holdfast.Resp.Server;
 
-/// <summary>The node's <see cref="StreamSettings"/>, as CONFIG SET has left them. Thread-safe.</summary>
-internal sealed class StreamConfig
+/// <summary>The <see cref="StreamSettings"/>. Values that the cluster stores override those of this process. Thread-safe.</summary>
+internal sealed class StreamConfig(Func<SharedSettings> shared)
 {
-    private readonly Lock _changing = new();
-    private volatile byte[]? _argument;
+    private volatile Snapshot _snapshot = new(StreamSettings.Default, SharedSettings.None, null);
 
-    /// <summary>The settings.</summary>
-    public StreamSettings Current => StreamSettings.Read(_argument) ?? StreamSettings.Default;
+    /// <summary>The settings in effect.</summary>
+    public StreamSettings Current => shared().Override(_snapshot.Own);
 
-    /// <summary>Changes some of the settings.</summary>
-    public void Change(Func<StreamSettings, StreamSettings> change)
-    {
-        lock (_changing)
-        {
-            StreamSettings next = change(Current);
-            _argument = next == StreamSettings.Default ? null : next.ToArgument();
-        }
-    }
+    /// <summary>Changes some of this process's own settings, at startup.</summary>
+    public void Change(Func<StreamSettings, StreamSettings> change) => _snapshot = new(change(_snapshot.Own), null, null);
 
     /// <summary>The argument that passes the settings to a function; null for the defaults, or while older nodes can't read it.</summary>
-    public byte[]? ArgumentFor(IClusterViewSource cluster) =>
-        _argument is { } argument && cluster.Latest.FeatureLevel is { Active: >= FeatureLevels.StreamSettings } ? argument : null;
+    public byte[]? ArgumentFor(IClusterViewSource cluster)
+    {
+        (Snapshot snapshot, SharedSettings stored) = (_snapshot, shared());
+        if (!ReferenceEquals(snapshot.Shared, stored))
+        {
+            StreamSettings settings = stored.Override(snapshot.Own);
+            _snapshot = snapshot = new(snapshot.Own, stored, settings == StreamSettings.Default ? null : settings.ToArgument());
+        }
+
+        return snapshot.Argument is { } argument && cluster.Latest.FeatureLevel?.Active >= FeatureLevels.StreamSettings ? argument : null;
+    }
+
+    private sealed record Snapshot(StreamSettings Own, SharedSettings? Shared, byte[]? Argument);
 }

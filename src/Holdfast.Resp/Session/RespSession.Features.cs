@@ -144,7 +144,14 @@ public sealed partial class RespSession : IMessageSink, ICommandHost, IPushHost
     void IPushHost.Abort(DisconnectReason reason) => Abort(reason);
 
     /// <inheritdoc/>
-    void IPushHost.Complete(ulong number) => Complete(number, Replies.Errors);
+    void IPushHost.Complete(ulong number)
+    {
+        Complete(number, Replies.Errors);
+
+        // The command may be part of a transaction, whose reply continues now.
+        _transactions?.ResumeReply();
+        _requests.Flush();
+    }
 
     private bool WaitsForReplies(CommandSpec? spec, in RespCommand command) => _scripts is { IsCollecting: true }
         ? !_scripts.CanAppend(spec, command)

@@ -5,7 +5,7 @@ using Holdfast.Resp.Changes;
 namespace Holdfast.Resp.Tracking;
 
 /// <summary>Matches the cluster's changes to the clients of this node that cache keys (docs/adr/0045). Used on the first engine's thread; any may read its counts.</summary>
-internal sealed class Tracker(ChangeFeed feed, long maxBytes) : IChangeReader
+internal sealed class Tracker(ChangeFeed feed, long maxBytes, Func<SharedSettings> shared) : IChangeReader
 {
     private readonly HashSet<TrackingClient> _clients = [];
     private readonly List<TrackingClient> _found = [];
@@ -25,15 +25,7 @@ internal sealed class Tracker(ChangeFeed feed, long maxBytes) : IChangeReader
     public int Clients => _clients.Count;
 
     /// <summary>The most keys in the table; zero is no bound. The default is that of Redis.</summary>
-    public long MaxKeys
-    {
-        get;
-        set
-        {
-            field = value;
-            Trim();
-        }
-    } = 1_000_000;
+    public long MaxKeys { get => shared().Number(SharedSettings.MaxTrackedKeys) ?? field; set; } = 1_000_000;
 
     private bool IsFull => (MaxKeys > 0 && Keys.Count > MaxKeys) || Keys.Bytes > maxBytes;
 

@@ -152,6 +152,19 @@ internal sealed partial class TrackingClient(
         IsException &= spec?.FullName.StartsWith("client|", StringComparison.Ordinal) == true;
     }
 
+    /// <summary>
+    /// A transaction has run CLIENT TRACKING after its commit. The keys that it read may have changed in between, so they are
+    /// invalidated at once.
+    /// </summary>
+    public void AfterStartInTransaction(IEnumerable<byte[]> readKeys)
+    {
+        (IsException, _isEmptied) = (false, false);
+        foreach (byte[] name in readKeys.Where(name => name.Length == 0 || !Has(TrackingOptions.Broadcast) || PrefixOf(name) >= 0))
+        {
+            Enqueue(name, Revision.None);
+        }
+    }
+
     /// <summary>The command at hand runs scripts whose reads are tracked. Only other scripts follow before it is answered.</summary>
     public void BeforeScripts() =>
         _scripts = (_scripts?.First ?? replies.Next, replies.Next, _scripts?.Position ?? _tracker.Recent.Hold());

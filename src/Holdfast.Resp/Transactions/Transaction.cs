@@ -24,7 +24,7 @@ internal sealed class Transaction(BufferBudget budget)
         $"ERR too large to apply atomically: the limit is {Limits.MaxBatchOperations} operations and {Limits.MaxBatchBytes >> 20} MiB");
 
     private BatchBuilder? _batch;
-    private List<(int At, StreamQuery Query, int ReplyLimit)>? _deliveries;
+    private List<(int At, StreamQuery Query, int MaxBytes)>? _deliveries;
     private byte[] _key = [];
     private int _checks;
     private int _unreadWatches;
@@ -265,10 +265,10 @@ internal sealed class Transaction(BufferBudget budget)
     }
 
     /// <summary>Takes an XREADGROUP that must fit into a reply of this size, together with the transaction's other ones.</summary>
-    public void TakeDelivery(StreamQuery query, int replyLimit)
+    public void TakeDelivery(StreamQuery query, int maxBytes)
     {
-        (_deliveries ??= []).Add((Batch.Bytes, query, replyLimit));
-        Take(ReplyShape.Streams, query.Within(replyLimit, query.Keys.Length).ReadAll(query.Count).ToRequest());
+        (_deliveries ??= []).Add((Batch.Bytes, query, maxBytes));
+        Take(ReplyShape.Streams, query.Within(maxBytes, query.Keys.Length).ReadAll(query.Count).ToRequest());
     }
 
     /// <summary>Gives each stream of the deliveries an equal share of the reply. Their number is known only at EXEC.</summary>
@@ -280,9 +280,9 @@ internal sealed class Transaction(BufferBudget budget)
         }
 
         int streams = _deliveries.Sum(static delivery => delivery.Query.Keys.Length);
-        foreach ((int at, StreamQuery query, int replyLimit) in _deliveries)
+        foreach ((int at, StreamQuery query, int maxBytes) in _deliveries)
         {
-            Batch.Replace(at, query.Within(replyLimit, streams).ReadAll(query.Count).ToRequest());
+            Batch.Replace(at, query.Within(maxBytes, streams).ReadAll(query.Count).ToRequest());
         }
     }
 

@@ -7,6 +7,7 @@ using Holdfast.Resp.Pending;
 using Holdfast.Resp.Protocol;
 using Holdfast.Resp.PubSub;
 using Holdfast.Resp.Scripts;
+using Holdfast.Resp.Tracking;
 
 namespace Holdfast.Resp.Transactions;
 
@@ -191,7 +192,7 @@ internal sealed class TransactionExecutor(
         }
     }
 
-    /// <inheritdoc cref="Tracking.OwnWrites.OnUnknownKeys"/>
+    /// <inheritdoc cref="OwnWrites.OnUnknownKeys"/>
     public void OnUnknownWrites(ulong number) => host.Tracking?.Writes.OnUnknownKeys(number);
 
     /// <summary>Undoes the SELECT of a transaction that was not applied.</summary>
@@ -220,6 +221,10 @@ internal sealed class TransactionExecutor(
             {
                 ReleaseSnapshot();
                 SetIncomplete(null, []);
+                if (queue.UntrackedReads is { } keys)
+                {
+                    host.Tracking?.AfterStartInTransaction(keys);
+                }
             }
 
             replies.EndCommand();
@@ -274,7 +279,8 @@ internal sealed class TransactionExecutor(
 
         // These two need a draft, which can't be combined with a listing below that level.
         bool runsAfterwards = spec.InTransaction == TransactionRule.Afterwards
-            || (!_queuesListings && spec.FullName is "object|idletime" or "object|freq");
+            || (!_queuesListings && spec.FullName is "object|idletime" or "object|freq")
+            || (spec.Handler == TrackingCommands.Caching && Current.Queue!.UntrackedReads is not null);
         Current.Queue!.UsesKeysAfterSwap |= Current.Queue.Swaps is not null && spec.Handler != KeyCommands.SwapDatabases
             && spec.IsData && !runsAfterwards;
         _hasFlush |= spec.InTransaction == TransactionRule.ChangesAll;
@@ -316,6 +322,15 @@ internal sealed class TransactionExecutor(
             if (context.ReportsMisses)
             {
                 Current.TakeLookups(KeyMisses.KeysReadBy(spec, command), context.Server);
+            }
+
+            if (Current.Queue.UntrackedReads is { } untracked && TrackingClient.IsRead(spec))
+            {
+                KeyArguments keys = spec.Keys.In(command);
+                for (int i = 0; i < keys.Count; i++)
+                {
+                    untracked.Add(KeyDatabase.NameOf(command[keys[i]]).ToArray());
+                }
             }
 
             host.Tracking?.OnCommand(spec, command, isQueued: true);

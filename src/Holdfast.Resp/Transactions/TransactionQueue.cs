@@ -69,6 +69,9 @@ internal sealed class TransactionQueue(int checks)
     /// <summary>Whether it has an OBJECT IDLETIME or OBJECT FREQ.</summary>
     public bool MeasuresUses { get; set; }
 
+    /// <summary>The keys that it reads after a queued CLIENT TRACKING; null if there is none. An empty key stands for any.</summary>
+    public List<byte[]>? UntrackedReads { get; private set; }
+
     /// <summary>One bit for each database that it flushes.</summary>
     public int FlushedDatabases { get; set; }
 
@@ -118,6 +121,7 @@ internal sealed class TransactionQueue(int checks)
     {
         _ofAll.Enqueue(command);
         (Messages ??= new()).Add(_commands.Count, _scripts.Count, command);
+        UntrackedReads ??= command.Spec.Handler == TrackingCommands.Tracking ? [] : null;
         IsFlushedLast |= command.Spec.InTransaction == TransactionRule.ChangesAll;
         _commands.Add(new QueuedCommand(ReplyForm.OfAll, default, default, 0));
         _keptBytes += command.Bytes;
@@ -138,6 +142,7 @@ internal sealed class TransactionQueue(int checks)
     public void Add(QueuedScript script)
     {
         _scripts.Add(script);
+        UntrackedReads?.Add([]);
         _commands.Add(new QueuedCommand(ReplyForm.Script, default, default, 0));
         _keptBytes += script.Run.Bytes;
     }

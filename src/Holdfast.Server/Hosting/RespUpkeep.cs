@@ -20,17 +20,15 @@ internal sealed class RespUpkeep : ILoopWork
     private readonly EventLoop _loop;
     private readonly RespServer _server;
     private readonly ILogger _log;
-    private string? _configuredEvents;
+    private SharedSettings _logged = SharedSettings.None;
 
-    private RespUpkeep(EventLoop loop, RespServer server, string? configuredEvents, ILogger log) =>
-        (_loop, _server, _configuredEvents, _log) = (loop, server, configuredEvents, log);
+    private RespUpkeep(EventLoop loop, RespServer server, ILogger log) => (_loop, _server, _log) = (loop, server, log);
 
     /// <summary>Checks the settings, and applies them when the loop starts.</summary>
     /// <exception cref="NodeStoppedException">A configured value is not valid, or the saved settings can't be read.</exception>
     public static void Start(FrontOptions options, DataFiles? files, EventLoop loop, RespServer server, ILogger log)
     {
-        string? events = options.RedisSettings.LastOrDefault(setting => setting.Name == SharedSettings.KeyspaceEvents).Value;
-        var upkeep = new RespUpkeep(loop, server, events, log);
+        var upkeep = new RespUpkeep(loop, server, log);
         void Save(IReadOnlyList<SavedSetting> kept) =>
             files!.Replace(FileName, JsonSerializer.SerializeToUtf8Bytes(kept.ToArray(), SavedSettingsJson.Default.SavedSettingArray));
         var settings = new RuntimeSettings(server, files is null ? null : Save);
@@ -73,11 +71,15 @@ internal sealed class RespUpkeep : ILoopWork
         _loop.Schedule(SharedWakeUps.Next(_loop.NowMicros, PollMicros), this);
         _server.Sentinel.Poll();
         _server.Saver?.Poll();
-        if (_configuredEvents is { Length: > 0 }
-            && _server.SharedSettings().Values.TryGetValue(SharedSettings.KeyspaceEvents, out string? set))
+        SharedSettings shared = _server.SharedSettings();
+        if (shared.Version != _logged.Version)
         {
-            _log.KeyspaceEventsOverridden(set);
-            _configuredEvents = null;
+            foreach ((string name, string value) in shared.Values.Except(_logged.Values))
+            {
+                _log.SharedSettingApplied(name, value);
+            }
+
+            _logged = shared;
         }
     }
 

@@ -64,7 +64,7 @@ internal sealed class RawConnection : IDisposable
     {
         using var bound = new CancellationTokenSource(Patience.Bound);
         var received = new StringBuilder();
-        byte[] buffer = new byte[4096];
+        byte[] buffer = new byte[1 << 20];
         try
         {
             while (!isEnough(received.ToString()) && await _socket.ReceiveAsync(buffer, bound.Token) is > 0 and int count)

@@ -124,14 +124,16 @@ public sealed class FieldExpiryTests
         Assert.Equal(ApplyStatus.InvalidArgument, older.Edit("h"u8.ToArray(), source.Describe("h")!));
     }
 
-    [Fact]
-    public void A_hash_of_128_long_fields_keeps_its_order_with_deadlines_in_snapshots_and_in_copies()
+    [Theory]
+    [InlineData(FeatureLevels.LongerOrderedHashes - 1, 128)]
+    [InlineData(FeatureLevels.LongerOrderedHashes, 512)]
+    public void A_compact_hash_of_long_fields_keeps_its_order_with_deadlines_in_snapshots_and_in_copies(uint level, int count)
     {
-        using var keyspace = new HashKeyspace();
-        string[] fields = [.. Enumerable.Range(0, 128).Select(i => $"{i * 37 % 131}".PadLeft(64, 'f'))];
+        using var keyspace = new HashKeyspace(level);
+        string[] fields = [.. Enumerable.Range(0, count).Select(i => $"{i * 37 % 521}".PadLeft(64, 'f'))];
         string pairs = string.Join(' ', fields.Select(field => $"{field} {field}"));
         keyspace.Call(Function.HSet, $"h {pairs}");
-        keyspace.Call(Function.HPExpireAt, $"h 100 FIELDS 128 {string.Join(' ', fields)}");
+        keyspace.Call(Function.HPExpireAt, $"h 100 FIELDS {count} {string.Join(' ', fields)}");
         keyspace.Reload();
         keyspace.Edit("copy"u8.ToArray(), keyspace.Describe("h")!);
         Assert.Equal(($"0 {pairs}", pairs), (keyspace.Call(Function.HScan, "h 0"), keyspace.Call(Function.HGetAll, "copy")));

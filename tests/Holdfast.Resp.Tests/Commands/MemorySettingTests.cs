@@ -11,14 +11,11 @@ public sealed class MemorySettingTests
     private readonly FakeMemory _memory = new();
 
     [Fact]
-    public void Config_set_changes_the_limit_and_the_policy_of_the_node()
+    public void Info_shows_the_limit_and_the_policy_of_the_node()
     {
         FakeConnection client = new FakeNode(memory: _memory).Connect();
+        _memory.MemorySettings = new MemorySettings(2 << 20, EvictionPolicy.AllKeysLfu, 10);
 
-        Assert.Equal("+OK\r\n", client.Call("CONFIG", "SET", "maxmemory", "2mb", "maxmemory-policy", "ALLKEYS-LFU", "maxmemory-samples", "10"));
-
-        Assert.Equal(new MemorySettings(2 << 20, EvictionPolicy.AllKeysLfu, 10), _memory.MemorySettings);
-        Assert.Equal("*2\r\n$16\r\nmaxmemory-policy\r\n$11\r\nallkeys-lfu\r\n", client.Call("CONFIG", "GET", "maxmemory-policy"));
         Assert.Contains("maxmemory:2097152\r\nmaxmemory_human:2.00M\r\nmaxmemory_policy:allkeys-lfu\r\n", client.Call("INFO", "memory"));
         Assert.Contains("used_memory:3145728\r\nused_memory_human:3.00M\r\n", client.Call("INFO", "memory"));
     }
@@ -28,13 +25,10 @@ public sealed class MemorySettingTests
     [InlineData("maxmemory-samples", "0", "argument must be between 1 and 64 inclusive")]
     public void A_value_that_is_refused_changes_none(string name, string value, string why)
     {
-        Assert.StartsWith($"{Failed}'{name}') - {why}", new FakeNode(memory: _memory).Connect().Call("CONFIG", "SET", "maxmemory", "2mb", name, value));
-        Assert.Equal(0, _memory.MemorySettings.MaxBytes);
+        var node = new FakeNode(memory: _memory);
+        Assert.StartsWith($"{Failed}'{name}') - {why}", node.Connect().Call("CONFIG", "SET", "maxmemory", "2mb", name, value));
+        Assert.Empty(node.Gate.Settings.Values);
     }
-
-    [Fact]
-    public void A_proxy_says_where_to_set_them() =>
-        Assert.Equal($"{Failed}'maxmemory') - a proxy holds no keys; set this parameter on each node\r\n", new FakeNode().Connect().Call("CONFIG", "SET", "maxmemory", "2mb"));
 
     [Fact]
     public void Evicted_keys_are_counted_since_the_statistics_were_reset()

@@ -22,6 +22,44 @@ public sealed class RuntimeSettingTests
         Assert.Equal(("gE", "7"), (Get(client, Events), Get(client, "slowlog-max-len")));
     }
 
+    [Theory]
+    [InlineData("maxmemory", "2mb", "2097152")]
+    [InlineData("maxmemory-policy", "ALLKEYS-LFU", "allkeys-lfu")]
+    [InlineData("maxmemory-samples", "10", "10")]
+    [InlineData("keyspace-event-names", "Legacy", "legacy")]
+    [InlineData("stream-idmp-duration", "7", "7")]
+    [InlineData("stream-idmp-maxsize", "7", "7")]
+    [InlineData("stream-node-max-bytes", "1k", "1000")]
+    [InlineData("stream-node-max-entries", "7", "7")]
+    [InlineData("timeout", "7", "7")]
+    [InlineData("tracking-table-max-keys", "7", "7")]
+    public void A_setting_of_the_service_is_stored_in_the_cluster_until_it_is_unset(string name, string text, string stored)
+    {
+        (FakeNode node, FakeNode other) = (new(), new());
+        using FakeConnection client = node.Connect(), reader = other.Connect();
+        string before = Get(client, name);
+
+        Assert.Equal("+OK\r\n", client.Call("CONFIG", "SET", name, text));
+        other.Gate.Settings = node.Gate.Settings;
+        Assert.Equal(stored, Get(reader, name));
+        Assert.Equal(FeatureLevels.ServiceSettings, SharedSettings.LevelOf(name, stored));
+
+        Assert.Equal("+OK\r\n", client.Call("CONFIG", "SET", name, "default"));
+        Assert.Equal(before, Get(client, name));
+    }
+
+    [Theory]
+    [InlineData("hash-max-listpack-entries", "512")]
+    [InlineData("zset-max-ziplist-value", "64")]
+    [InlineData("list-compress-depth", "0")]
+    public void An_encoding_setting_accepts_only_its_value(string name, string value)
+    {
+        using FakeConnection client = new FakeNode().Connect();
+
+        Assert.Equal("+OK\r\n", client.Call("CONFIG", "SET", name, value));
+        Assert.Contains($"fixed at '{value}'", client.Call("CONFIG", "SET", name, "1000"), StringComparison.Ordinal);
+    }
+
     [Fact]
     public void A_value_that_another_node_stored_overrides_the_configured_one()
     {

@@ -1,5 +1,6 @@
 using System.Text;
 using Holdfast.Api;
+using Holdfast.Primitives;
 using Holdfast.Resp.Commands;
 using Holdfast.Resp.Tests.Conformance;
 using Holdfast.Resp.Tests.Fakes;
@@ -37,7 +38,7 @@ public sealed class StreamCommandTests : IDisposable
 
         Assert.Equal(
             $"D300 0000 0100 06000000 0173 0167 0163 0137 {options} 013E".Replace(" ", "", StringComparison.Ordinal),
-            Convert.ToHexString(query.Within(replyLimit: 2 * 0x01020304, streams: 1).Read(0).ToRequest().Value));
+            Convert.ToHexString(query.Within(bytes: 0x01020304, streams: 1).Read(0).ToRequest().Value));
     }
 
     [Fact]
@@ -149,8 +150,18 @@ public sealed class StreamCommandTests : IDisposable
     }
 
     [Fact]
-    public void A_group_is_delivered_no_more_than_a_reply_holds()
+    public void A_group_gets_all_entries_that_a_reply_holds()
     {
+        Fill(entries: 3, bytes: 7 << 20);
+        _client.Send("XGROUP CREATE s g 0\r\n");
+        Assert.StartsWith("*1\r\n*2\r\n$1\r\ns\r\n*3\r\n", _client.Send("XREADGROUP GROUP g c STREAMS s >\r\n"), StringComparison.Ordinal);
+        Assert.StartsWith("*3\r\n$3\r\n0-0\r\n*3\r\n", _client.Send("XAUTOCLAIM s g d 0 0\r\n"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Below_level_19_a_group_gets_at_most_16_MiB()
+    {
+        _node.Gate.Level = FeatureLevels.WholeStreamReads - 1;
         Fill(entries: 3, bytes: 7 << 20);
         _client.Send("XGROUP CREATE s g 0\r\n");
         Assert.StartsWith("*1\r\n*2\r\n$1\r\ns\r\n*2\r\n", _client.Send("XREADGROUP GROUP g c STREAMS s >\r\n"), StringComparison.Ordinal);

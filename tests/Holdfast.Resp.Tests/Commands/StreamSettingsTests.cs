@@ -75,7 +75,6 @@ public sealed class StreamSettingsTests : IDisposable
         };
         Fill();
         Assert.Equal("+OK :200", Run("CONFIG SET stream-node-max-entries 10 stream-idmp-maxsize 100;XTRIM s MAXLEN ~ 7"));
-        Assert.Contains("needs feature level 16", Run("CONFIG SET stream-idmp-maxsize 5"), StringComparison.Ordinal);
 
         // A partition can reach the level a moment after the cluster.
         _cluster.Current = new NewestCluster().Current;

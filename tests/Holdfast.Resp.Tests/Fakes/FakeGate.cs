@@ -200,7 +200,7 @@ public sealed class FakeGate(int partitions = 4) : IRequestGate
         if (request.Operation == Operation.SetSetting)
         {
             (string name, string value) = (Encoding.UTF8.GetString(request.Key), Encoding.UTF8.GetString(request.Value));
-            Settings = new(Settings.Version + 1, new Dictionary<string, string>(Settings.Values) { [name] = value });
+            Settings = Settings.With(name, value);
         }
 
         if (request.Operation is Operation.SetUser or Operation.SetSetting)

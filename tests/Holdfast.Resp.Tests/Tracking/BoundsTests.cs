@@ -9,8 +9,8 @@ public sealed class BoundsTests : TrackingRig
     public void The_oldest_keys_are_invalidated_when_the_table_is_full()
     {
         Ask("CLIENT TRACKING ON;MGET a b c");
-        Assert.Equal(Invalidation("a"), Write("CONFIG SET tracking-table-max-keys 2"));
-        Assert.Equal(Absent + Invalidation("b"), Ask("GET d"));
+        Write("CONFIG SET tracking-table-max-keys 2");
+        Assert.Equal(Absent + Invalidation("a") + Invalidation("b"), Ask("GET d"));
         Assert.Contains("tracking_total_keys:2\r\n", Ask("INFO stats"), StringComparison.Ordinal);
     }
 

@@ -24,7 +24,7 @@ internal sealed class SettingRequests(NodeId self, SystemRecords records, ISyste
         if (change.CommittedMicros is null)
         {
             (string name, string value) = Read(change);
-            if (!IsSuperseded(change) || current.Values.GetValueOrDefault(name) != value)
+            if (!IsSuperseded(change) || current.Values.GetValueOrDefault(name, SharedSettings.Unset) != value)
             {
                 return Progress.Pending;
             }
@@ -45,17 +45,7 @@ internal sealed class SettingRequests(NodeId self, SystemRecords records, ISyste
     protected override (SystemCommand? Command, Fault? Fault) Plan(Change change)
     {
         (string name, string value) = Read(change);
-        (uint level, bool isValid) = name switch
-        {
-            SharedSettings.KeyspaceEvents => (FeatureLevels.SharedSettings, value.Length <= SharedSettings.MaxValueBytes),
-            SharedSettings.LuaNumberText =>
-                (FeatureLevels.NumberText, value is SharedSettings.RedisNumbers or SharedSettings.LegacyNumbers),
-            SharedSettings.PipelineOrder =>
-                (FeatureLevels.AtomicCommands, value is SharedSettings.PartitionOrder or SharedSettings.StrictOrder),
-            SharedSettings.SearchDialect => (FeatureLevels.SearchDialect, value is [>= '1' and <= '4']),
-            _ => (0u, false),
-        };
-        if (!isValid)
+        if (SharedSettings.LevelOf(name, value) is not { } level)
         {
             return (null, BadRequest("either this is not a cluster-wide setting, or the value is invalid"));
         }
@@ -65,9 +55,9 @@ internal sealed class SettingRequests(NodeId self, SystemRecords records, ISyste
             return (null, BadRequest("this setting can't be stored until all nodes run a version that supports it"));
         }
 
-        SortedDictionary<string, string> values = new(records.Settings.Values.ToDictionary(), StringComparer.Ordinal) { [name] = value };
-        var state = new SettingState { Version = records.Settings.Version + 1 };
-        state.Settings.Add(values.Select(static setting => new SettingRecord { Name = setting.Key, Value = setting.Value }));
+        SharedSettings next = records.Settings.With(name, value);
+        var state = new SettingState { Version = next.Version };
+        state.Settings.Add(next.Values.Select(static setting => new SettingRecord { Name = setting.Key, Value = setting.Value }));
         return (new SystemCommand { Settings = state }, null);
     }
 

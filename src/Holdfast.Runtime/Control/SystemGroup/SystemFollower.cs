@@ -221,6 +221,7 @@ internal sealed class SystemFollower(
         if (parts.Groups.System?.State.Settings is { } state && state.Version != _records.Settings.Version)
         {
             _records.SetSettings(state);
+            parts.Memory.Adopt(_records.Settings);
             reporter.Broadcast();
             _requests.Settings.Process();
         }

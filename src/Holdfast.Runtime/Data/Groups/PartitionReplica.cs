@@ -438,6 +438,7 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
                 Partition = Group.Partition,
                 Number = (long)StateIndex.Value,
                 Revision = new Revision(Raft.TermAt(StateIndex).Value),
+                Payload = request.Argument == FollowerProgress.Requested ? FollowerProgress.Encode(DescribeFollowers()) : default,
             }
             : GuardedRead.Run(Machine, request, slot, session.Incidents, out rest, notesUses: true);
         Machine.NoteUses(request, ref reply);
@@ -577,4 +578,11 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
 
     /// <inheritdoc/>
     public override OutgoingState BeginSnapshot() => new OutgoingKeyspace(Machine.State.BeginSnapshot());
+
+    private FollowerProgress[] DescribeFollowers() =>
+    [
+        .. from peer in Raft.Progress
+           where peer.Replica.Node != _self
+           select new FollowerProgress(peer.Replica.Node.Value, peer.Match.Value),
+    ];
 }

@@ -8,7 +8,7 @@ namespace Holdfast.Runtime.Data.Legacy;
 /// Recognizes the arguments that released functions accept only from a later feature level on. Below that level, the function would
 /// report a syntax error, which doesn't tell the user to upgrade.
 /// </summary>
-/// <remarks>Delete it once clusters below level 18 can no longer be upgraded.</remarks>
+/// <remarks>Delete it once clusters below level 19 can no longer be upgraded.</remarks>
 internal static class NewerOptions
 {
     /// <summary>The level that a call's arguments need; zero if they need none.</summary>
@@ -16,11 +16,16 @@ internal static class NewerOptions
         StreamSettings.AreTakenBy(call.Function) && call.ArgumentCount > 1
         && StreamSettings.Read(Skip(call.Arguments, 1).Next()) is not null
             ? FeatureLevels.StreamSettings
-            : HasByteLimit(call) ? FeatureLevels.ResultLimits
+            : call.Function == Function.XReadGroup && HasByteLimit(call, optionsAt: 3) ? FeatureLevels.ResultLimits
+            : (call.Function == Function.XRead && HasByteLimit(call, optionsAt: 1)) || HasClaimLimit(call) ? FeatureLevels.WholeStreamReads
             : AreOfRedis8(call) ? FeatureLevels.NewerRedis : 0;
 
-    private static bool HasByteLimit(in CallBody call) => call is { Function: Function.XReadGroup, HasRequiredArguments: true }
-        && Skip(call.Arguments, call.KeyCount + 3).Next() is [var options, _, ..] && (options & (byte)StreamReadOptions.HasByteLimit) != 0;
+    private static bool HasByteLimit(in CallBody call, int optionsAt) => call.HasRequiredArguments
+        && Skip(call.Arguments, call.KeyCount + optionsAt).Next() is [var options, _, ..]
+        && (options & (byte)StreamReadOptions.HasByteLimit) != 0;
+
+    private static bool HasClaimLimit(in CallBody call) =>
+        ClaimLimit.IsTakenBy(call.Function) && call.HasRequiredArguments && ClaimLimit.Read(Skip(call.Arguments, 1).Next()) is not null;
 
     private static bool AreOfRedis8(in CallBody call)
     {

@@ -22,6 +22,8 @@ internal sealed class MemoryManager
     private readonly IdlePartitions _idle = new();
     private readonly HistoryPool _histories;
     private volatile EngineMemory _measured = new();
+    private MemorySettings _own;
+    private SharedSettings _shared = SharedSettings.None;
     private long _tickArenaBytes;
     private long _receivedBytes;
 
@@ -55,23 +57,33 @@ internal sealed class MemoryManager
     /// <summary>The result of the last <see cref="Measure"/>. Thread-safe.</summary>
     public EngineMemory Measured => _measured;
 
+    /// <summary>The settings in effect. Setting them changes the node's own, which those of the cluster override.</summary>
     public MemorySettings Settings
     {
         get => new(Budget.MaxBytes, Evictor.Policy, Evictor.Samples);
         set
         {
-            (Budget.MaxBytes, Evictor.Policy, Evictor.Samples) = value;
-            _arena.Uses.CountsUses = value.Policy.IsByFrequency();
-            _arena.Uses.NotesOnlyChanges = value.Policy.IsByChange();
+            _own = value;
+            MemorySettings effective = _shared.Override(value);
+            (Budget.MaxBytes, Evictor.Policy, Evictor.Samples) = effective;
+            _arena.Uses.CountsUses = effective.Policy.IsByFrequency();
+            _arena.Uses.NotesOnlyChanges = effective.Policy.IsByChange();
         }
+    }
+
+    /// <summary>Applies the settings that the cluster stores.</summary>
+    public void Adopt(SharedSettings shared)
+    {
+        _shared = shared;
+        Settings = _own;
     }
 
     /// <summary>Called before any key is loaded.</summary>
     public void EnterCluster(ClusterMap map)
     {
-        if (Budget.MaxBytes == _options.MaxMemoryBytes && _options.MaxMemoryBytesIn(map) is var maxBytes && maxBytes != Budget.MaxBytes)
+        if (_own.MaxBytes == _options.MaxMemoryBytes)
         {
-            Budget.MaxBytes = maxBytes;
+            Settings = _own with { MaxBytes = _options.MaxMemoryBytesIn(map) };
         }
     }
 

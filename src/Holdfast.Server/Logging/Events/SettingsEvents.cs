@@ -28,9 +28,8 @@ internal static partial class SettingsEvents
         "dropped the saved value '{Value}' of {Setting}, because the configured value changed after CONFIG REWRITE")]
     public static partial void SavedSettingDropped(this ILogger log, string value, string setting);
 
-    [LoggerMessage(2006, LogLevel.Warning,
-        "the configured notify-keyspace-events is ignored, because CONFIG SET set it to '{Value}' for the whole cluster")]
-    public static partial void KeyspaceEventsOverridden(this ILogger log, string value);
+    [LoggerMessage(2006, LogLevel.Information, "{Setting} is '{Value}' for the whole cluster, which overrides any configured value")]
+    public static partial void SharedSettingApplied(this ILogger log, string setting, string value);
 
     [LoggerMessage(2007, LogLevel.Error, "metrics are not exported: {Variable} is not a URL such as http://collector:4318")]
     public static partial void OtlpEndpointInvalid(this ILogger log, string variable);

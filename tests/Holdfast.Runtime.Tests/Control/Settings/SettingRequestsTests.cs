@@ -76,6 +76,22 @@ public sealed class SettingRequestsTests : IDisposable
     }
 
     [Fact]
+    public void A_stored_memory_limit_overrides_that_of_every_node_until_it_is_unset()
+    {
+        long own = _cluster[1].Engine.MemorySettings.MaxBytes;
+        Assert.Equal(FaultCode.BadRequest, Wait(Submit(_cluster[0].Engine, "-1", SharedSettings.MaxMemory)));
+        Assert.Equal(FaultCode.None, Wait(Submit(_cluster[0].Engine, "8000000", SharedSettings.MaxMemory)));
+        Assert.All(_cluster.Nodes, node => Assert.Equal(8_000_000, node.Engine.MemorySettings.MaxBytes));
+
+        _cluster.Crash(1);
+        _cluster.Restart(1);
+        _cluster.Until(() => _cluster[1].Engine.MemorySettings.MaxBytes == 8_000_000);
+
+        Assert.Equal(FaultCode.None, Wait(Submit(_cluster[0].Engine, SharedSettings.Unset, SharedSettings.MaxMemory)));
+        _cluster.Until(() => _cluster.Nodes.All(node => node.Engine.MemorySettings.MaxBytes == own));
+    }
+
+    [Fact]
     public void An_unknown_setting_is_refused() => Assert.Equal(FaultCode.BadRequest, Wait(Submit(_cluster[0].Engine, "1", "other")));
 
     private static string? ValueAt(IEngine engine) => engine.Settings.Values.GetValueOrDefault(SharedSettings.KeyspaceEvents);
