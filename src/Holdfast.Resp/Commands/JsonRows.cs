@@ -73,7 +73,10 @@ internal static class JsonRows
         new(function, alias: alias, handler: HandlerOf(function))
         {
             Arguments = arguments,
-            Keys = KeyPositions.One(function.Row().IsWrite ? "RW access update" : "RO access"),
+            Keys = KeyPositions.One(
+                function is Function.JsonDel or Function.JsonClear or Function.JsonArrPop or Function.JsonArrTrim ? "RW access delete"
+                : function.Row().IsWrite ? "RW access update"
+                : "RO access"),
             Group = Group,
             Since = Since,
             Summary = summary,

@@ -41,6 +41,12 @@ public sealed class EtcdScreenTests(Browser browser, EtcdNode node) : IClassFixt
         await Expect(ValueOf(page)).ToHaveTextAsync("1st");
         await ScreensTests.ExpectFitAsync(page, "An etcd key", ColorScheme.Light);
 
+        foreach (string invalid in new[] { "abc", "-1" })
+        {
+            await page.GetByLabel("At revision").FillAsync(invalid);
+            await ExpectTextAsync(page, "This is not a revision");
+        }
+
         await page.GetByLabel("At revision").FillAsync(first);
         await Expect(page.GetByRole(AriaRole.Link, new() { Name = "/pods/000" })).ToBeVisibleAsync();
         await events.CallAsync("kv/compaction", new { revision = long.Parse(first, CultureInfo.InvariantCulture) + 1 });

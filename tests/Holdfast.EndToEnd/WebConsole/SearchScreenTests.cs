@@ -28,7 +28,12 @@ public sealed class SearchScreenTests(SteadyCluster steady, Browser browser)
         await Expect(main.GetByRole(AriaRole.Link, new() { Name = "wares/invalid" })).ToBeVisibleAsync();
         await Expect(page.GetByRole(AriaRole.Table, new() { Name = "Schema" })).ToContainTextAsync("FLOAT32 dim 5");
 
-        (string, string)[] queries = [("@price:[", "Syntax error"), ("absent", "No keys match"), ("@price:[1 99]", "1–25 of 26 results")];
+        // In the default dialect, the minus applies to both words.
+        (string, string)[] queries =
+        [
+            ("@price:[", "Syntax error"), ("-bold absent", "1–25 of 27 results"), ("-bold absent DIALECT 2", "No keys match"),
+            ("@price:[1 99]", "1–25 of 26 results"),
+        ];
         foreach ((string text, string shown) in queries)
         {
             await query.FillAsync(text);

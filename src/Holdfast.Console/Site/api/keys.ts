@@ -113,6 +113,18 @@ export async function countKeys(prefix: Key, most: number, question: Question = 
   return { keys: sum('keys'), bytes: sum('bytes'), expiring: sum('expiring'), complete: low.complete && high.complete };
 }
 
+/** The revision of a key of any type; null if it doesn't exist, or the user may not list keys. */
+export async function readRevision(key: Key, signal: AbortSignal): Promise<number | null> {
+  try {
+    const { response } = await askLeaders({ query: { ...keyParameters({ prefix: key }), limit: 1, preview: 1 }, signal });
+    const { items: [first] } = await response.json() as Schemas['Listing'];
+    return first && 'key' in first && readKey(first.key, first.key_encoding) === key ? first.revision : null;
+  } catch (failure) {
+    if (failure instanceof Problem && failure.status === 403) return null;
+    throw failure;
+  }
+}
+
 /** Where a browser finds a value, or all pairs under a prefix, by itself. */
 export const valueQuery = (key: Key): NonNullable<Question['query']> => keyParameters({ key });
 export const pairsQuery = (prefix: Key): NonNullable<Question['query']> => keyParameters({ prefix });

@@ -77,13 +77,25 @@ function fieldIn(result: Result): Field {
   return { name, source, type, options };
 }
 
-/** Reads only the schema's fields, since whole keys can be large. Dialect 3 returns all matches of a JSON path, in an array. */
-export async function readHits({ name, fields }: Index, { text, offset }: Query, signal: AbortSignal): Promise<Hits> {
-  const command: Command = [
-    'FT.SEARCH', argument(name), text.trim() || '*', 'RETURN', String(fields.length), ...fields.map((field) => argument(field.name)),
-    'LIMIT', String(offset), String(PAGE_ROWS), 'DIALECT', '3',
-  ];
-  const [reply] = await run(FIRST_DATABASE, [command], { signal, patienceMs: QUERY_TIMEOUT_MS });
-  const [total, ...rows] = listIn(reply);
-  return { total: Number(total), rows: pairsIn(rows).map(([key, values]) => ({ key: nameIn(key), values: mapIn(values) })) };
+/** The query runs in the server's default dialect, as in redis-cli, unless it ends with one such as `DIALECT 2`. */
+export async function readHits(index: Index, { text, offset }: Query, signal: AbortSignal): Promise<Hits> {
+  const [, query = '', dialect] = /^([^]*?)(?:\sDIALECT\s+(\d+))?$/i.exec(text.trim()) ?? [];
+  const options = ['NOCONTENT', 'LIMIT', String(offset), String(PAGE_ROWS), ...(dialect ? ['DIALECT', dialect] : [])];
+  const [total, ...names] = await search(index, [query || '*', ...options], signal);
+  const keys = names.map(nameIn);
+  const values = keys.length === 0 ? null : await readValues(index, keys, signal);
+  return { total: Number(total), rows: keys.map((key) => ({ key, values: mapIn(values?.get(key) ?? []) })) };
 }
+
+/** Reads only the schema's fields, since whole keys can be large. Dialect 3 returns all matches of a JSON path, in an array. */
+async function readValues(index: Index, keys: readonly Key[], signal: AbortSignal): Promise<ReadonlyMap<string, Result>> {
+  const counted = (names: readonly Key[]): Command => [String(names.length), ...names.map(argument)];
+  const [, ...rows] = await search(index, [
+    '*', 'INKEYS', ...counted(keys), 'RETURN', ...counted(index.fields.map(({ name }) => name)),
+    'LIMIT', '0', String(PAGE_ROWS), 'DIALECT', '3',
+  ], signal);
+  return mapIn(rows);
+}
+
+const search = async ({ name }: Index, words: Command, signal: AbortSignal): Promise<readonly Result[]> =>
+  listIn((await run(FIRST_DATABASE, [['FT.SEARCH', argument(name), ...words]], { signal, patienceMs: QUERY_TIMEOUT_MS }))[0]);

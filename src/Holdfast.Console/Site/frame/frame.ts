@@ -1,6 +1,6 @@
 // What stands around every screen: the cluster's name and state, the way to the screens, and notes on the connection.
 import { logOut, type Session } from '../api/session.js';
-import { currentBase } from '../api/nodes.js';
+import { baseOf, currentBase, home } from '../api/nodes.js';
 import { now, refresh } from '../cluster/live.js';
 import { judge, type Verdict } from '../cluster/verdict.js';
 import type { Cluster } from '../cluster/cluster.js';
@@ -17,6 +17,8 @@ import { link } from './page.js';
 import { may } from './rights.js';
 import { askToLogIn, currentSession, loggedOutSince } from './session.js';
 import { SCREENS, type ScreenRow } from './screens.js';
+
+const MAX_LINKS = 3;
 
 const place = (selector: string): HTMLElement => document.querySelector<HTMLElement>(selector)!;
 
@@ -68,6 +70,14 @@ function entry(row: ScreenRow, cluster: Cluster | null, verdict: Verdict | null)
       row.id === 'nodes' ? h('span', ' down') : h('span.hush', ' problems'))));
 }
 
+/** Nodes don't answer the page of a removed node, and the page can't reach nodes that joined after it was loaded. */
+function otherConsoles(cluster: Cluster | null): Child {
+  const others = cluster?.nodes.filter((node) => node.state === 'up' && baseOf(node.address) !== home).slice(-MAX_LINKS) ?? [];
+  return others.length > 0 && [' If this page’s node was removed, open the console on',
+    others.map(({ id, address: at }, index) =>
+      [index > 0 ? ', ' : ' ', h('a', { href: `${baseOf(at)}console/${location.hash}` }, `node ${id}`)]), '.'];
+}
+
 /** While the page can't reach the node that it came from, or any. */
 function note(): Child {
   const { cluster, silentSince, leftHome } = now();
@@ -81,7 +91,8 @@ function note(): Child {
   if (silentSince) {
     return h('div.note.bad', icon('bad'), h('span',
       `No node has responded since ${clock(silentSince)}. `
-      + `${cluster ? `The data shown is ${span(Date.now() - silentSince.getTime())} old.` : 'This page keeps retrying.'}`),
+      + `${cluster ? `The data shown is ${span(Date.now() - silentSince.getTime())} old.` : 'This page keeps retrying.'}`,
+      otherConsoles(cluster)),
       button('Retry now', { kind: 'small', onclick: () => void refresh() }));
   }
 

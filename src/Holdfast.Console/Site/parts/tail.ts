@@ -1,8 +1,10 @@
 // Keeps the newest lines of a subscription or of MONITOR. Memory, drawing and traffic stay bounded however much arrives.
 import { readKey } from '../api/key.js';
 import { listen } from '../api/messages.js';
+import { rest } from '../api/stream.js';
 import type { Page } from '../frame/page.js';
 import { allowance } from './allowance.js';
+import { Handover, OVERLAP_MS } from './handover.js';
 import { spell } from './keynames.js';
 
 export interface Line {
@@ -17,6 +19,12 @@ export type Entry = { readonly id: number } & (Line | { readonly gap: string });
 
 /** `flooded`: disconnected for a moment, because too much arrives. */
 export type TailState = 'stopped' | 'opening' | 'live' | 'lost' | 'flooded';
+
+interface Stream {
+  readonly connection: AbortController;
+  /** Set while another stream is about to replace it. */
+  next: Handover | null;
+}
 
 export const MAX_LINES = 500;
 const DRAW_MS = 250;
@@ -43,7 +51,12 @@ export class Tail {
   /** Newest first. */
   private entries: readonly Entry[] = [];
   private frozen: readonly Entry[] | null = null;
-  private connection: AbortController | null = null;
+  /** Ends all streams. */
+  private running = new AbortController();
+  private current: Stream | null = null;
+  /** Resolves when the last change of streams is complete. */
+  private changed: Promise<unknown> = Promise.resolve();
+  private path = '';
   private readonly allowance = allowance();
   private lastId = 0;
   private counted = 0;
@@ -70,26 +83,17 @@ export class Tail {
     return (this.frozen ?? this.entries).filter((entry) => 'gap' in entry || this.matches(entry));
   }
 
-  /** Replaces the current stream. Resolves with null once the new one runs or is stopped, or with the failure if it is refused. */
+  /**
+   * Replaces the current stream without a gap. Resolves with null once the new one runs or is stopped, or with the failure if it is
+   * refused. The current one then continues.
+   */
   start(path: string): Promise<unknown> {
-    this.disconnect();
-    this.connection = new AbortController();
-    const { signal } = this.connection;
-    this.failure = null;
+    const { signal } = this.running;
+    clearTimeout(this.resuming);
+    [this.failure, this.path] = [null, path];
     this.enter('opening');
     return new Promise((resolve) => {
-      const ready = (): void => {
-        if (this.state === 'lost') this.note('The connection was lost. Anything sent in the meantime is missing.');
-        this.enter('live');
-        resolve(null);
-      };
-      listen(path, { signal, ready, take: (data, size) => this.take(path, data, size), lost: () => this.enter('lost') }).then(
-        () => resolve(null),
-        (failure: unknown) => {
-          if (signal.aborted) return resolve(null);
-          this.stop(failure);
-          return resolve(failure);
-        });
+      this.changed = this.changed.then(() => (signal.aborted ? resolve(null) : this.replace(path, signal, resolve)));
     });
   }
 
@@ -126,7 +130,48 @@ export class Tail {
     return this.filter === '' || text.toLowerCase().includes(this.filter) || source.toLowerCase().includes(this.filter);
   }
 
-  private take(path: string, data: readonly string[], size: number): void {
+  private async replace(path: string, running: AbortSignal, started: (failure: unknown) => void): Promise<void> {
+    const old = this.current;
+    const stream: Stream = { connection: new AbortController(), next: null };
+    const signal = AbortSignal.any([running, stream.connection.signal]);
+    const handover = old && (old.next = new Handover());
+    let isLost = false;
+    const failure = await new Promise((resolve) => {
+      const ready = (): void => {
+        if (isLost) this.note('The connection was lost. Anything sent in the meantime is missing.');
+        if (this.path === path) this.enter('live');
+        resolve(null);
+      };
+      const take = (data: readonly string[], size: number): void => {
+        const fresh = handover?.fromNew(data) ?? data;
+        stream.next?.fromOld(fresh);
+        this.take(fresh, stream.next ? 0 : size);
+      };
+      const lost = (): void => {
+        isLost = true;
+        this.enter('lost');
+        resolve(null);
+      };
+      listen(path, { signal, ready, take, lost }).then(() => resolve(null), (refusal: unknown) => {
+        if (!signal.aborted && (old === null || this.current === stream)) this.stop(refusal);
+        resolve(running.aborted && this.failure === null ? null : refusal);
+      });
+    });
+    started(failure);
+    if (running.aborted) return;
+    if (old && failure !== null) {
+      old.next = null;
+      return;
+    }
+
+    this.current = stream;
+    if (!old || !handover) return;
+    await rest(OVERLAP_MS, running);
+    old.connection.abort();
+    if (!running.aborted) this.take(handover.end(), 0);
+  }
+
+  private take(data: readonly string[], size: number): void {
     // Lines are filtered as they arrive, so that other traffic doesn't push the matches out.
     const lines = data.map(this.parse).filter((line) => this.matches(line));
     this.counted += data.length;
@@ -136,7 +181,7 @@ export class Tail {
     this.disconnect();
     this.note('Too much arrived at once, so this page skipped some of it.');
     this.enter('flooded');
-    this.resuming = setTimeout(() => void this.start(path), this.allowance.restMs());
+    this.resuming = setTimeout(() => void this.start(this.path), this.allowance.restMs());
   }
 
   private add(news: readonly (Line | { readonly gap: string })[]): void {
@@ -150,7 +195,8 @@ export class Tail {
 
   private disconnect(): void {
     clearTimeout(this.resuming);
-    this.connection?.abort();
+    this.running.abort();
+    [this.running, this.current] = [new AbortController(), null];
   }
 
   private enter(state: TailState): void {

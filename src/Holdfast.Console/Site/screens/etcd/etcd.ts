@@ -33,7 +33,7 @@ export function etcd(page: Page): Screen {
   let typing = 0;
   function moved(): void {
     clearTimeout(typing);
-    typed = { prefix: spell(here().prefix), revision: String(here().revision || '') };
+    typed = { prefix: spell(here().prefix), revision: page.ask.get('revision') ?? '' };
   }
 
   function type(changes: Partial<typeof typed>): void {
@@ -42,7 +42,7 @@ export function etcd(page: Page): Screen {
     typing = setTimeout(() => {
       const place = here();
       replaceAddress(placeLink(place, {
-        prefix: typedKey(typed.prefix, place.prefix), from: NO_KEY, revision: readRevision(typed.revision), at: 0,
+        prefix: typedKey(typed.prefix, place.prefix), from: NO_KEY, revision: readRevision(typed.revision) ?? place.revision, at: 0,
       }));
       page.redraw();
     }, TYPING_PAUSE_MS);
@@ -67,12 +67,15 @@ export function etcd(page: Page): Screen {
     const place = here();
     const space = keyspaces.find(({ name }) => name === place.keyspace);
     if (!space) return h('div.page', head('etcd'), h('section.panel', withoutKeyspace()));
-    const isOpen = Boolean(place.key || place.lease);
+    const isInvalid = place.list === 'keys' && readRevision(typed.revision) === null;
+    const isOpen = !isInvalid && Boolean(place.key || place.lease);
     return h('div.keys.etcd', { 'data-open': isOpen },
-      h('section.list', { 'aria-label': 'List' }, tools(place), lists.map((list) => list(place))),
+      h('section.list', { 'aria-label': 'List' }, tools(place), isInvalid
+        ? h('div', { role: 'alert' }, blank('bad', 'This is not a revision', 'Enter a whole number, or nothing for the current revision.'))
+        : lists.map((list) => list(place))),
       h('section.detail', { 'aria-label': 'Details' }, h('div.in', { key: `${place.lease} ${place.key}` },
         go('Back', placeLink(place, CLOSED), { kind: 'quiet small narrow-only back', mark: 'back' }),
-        details.map((detail) => detail(place) || null), !isOpen && [summary(space), keyspacesPanel(keyspaces)])));
+        !isInvalid && details.map((detail) => detail(place) || null), !isOpen && [summary(space), keyspacesPanel(keyspaces)])));
   }
 
   function withoutKeyspace(): Child {

@@ -33,15 +33,16 @@ export function readPlace(ask: URLSearchParams, firstKeyspace: string): Place {
     list: ask.get('list') === 'leases' ? 'leases' : 'keys',
     prefix: key('prefix'),
     from: key('from'),
-    revision: readRevision(ask.get('revision') ?? ''),
+    revision: readRevision(ask.get('revision') ?? '') ?? 0,
     key: key('key'),
-    at: readRevision(ask.get('at') ?? ''),
+    at: readRevision(ask.get('at') ?? '') ?? 0,
     lease: /^[0-9a-f]{1,16}$/.exec(ask.get('lease') ?? '')?.[0].padStart(16, '0') ?? '',
   };
 }
 
-/** Zero for anything but a revision. Commas are allowed, because the page shows revisions with them. */
-export const readRevision = (text: string): number => Number(/^\d{1,15}$/.exec(text.replaceAll(',', '').trim())?.[0] ?? 0);
+/** Zero for an empty text, and null for an invalid one. Commas are allowed, because the page shows revisions with them. */
+export const readRevision = (text: string): number | null =>
+  (/^(\d{0,15}|\d{1,3}(,\d{3}){1,4})$/.test(text.trim()) ? Number(text.replaceAll(',', '')) : null);
 
 export function placeLink(place: Place, changes: Partial<Place> = {}): string {
   const { keyspace, list, prefix, from, revision, key, at, lease } = { ...place, ...changes };

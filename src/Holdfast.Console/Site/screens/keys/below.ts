@@ -22,7 +22,8 @@ import { mayDeleteAll, mayReadBelow, readable } from './rights.js';
 import { download } from './value/download.js';
 
 export interface Below {
-  render(prefix: Key): Child;
+  /** `isFiltered`: whether the list shows only one type of keys. */
+  render(prefix: Key, isFiltered: boolean): Child;
   /** Counts again. */
   refresh(): void;
 }
@@ -31,17 +32,18 @@ export function below(page: Page, databases: Databases, cleared: () => void): Be
   let counted: { readonly prefix: Key; readonly count: CountBody | null; readonly failure: unknown } | null = null;
   let asking = new AbortController();
 
-  function count(prefix: Key): void {
+  /** Resolves to null if the count failed, or another one has replaced it. */
+  async function count(prefix: Key): Promise<CountBody | null> {
     asking.abort();
     asking = new AbortController();
     const { signal } = asking;
     counted = { prefix, count: counted?.prefix === prefix ? counted.count : null, failure: null };
-    const done = (now: NonNullable<typeof counted>): void => {
-      if (signal.aborted) return;
-      counted = now;
-      page.redraw();
-    };
-    countKeys(prefix, MOST_COUNTED, { signal }).then((answer) => done({ prefix, count: answer, failure: null }), (failure: unknown) => done({ prefix, count: null, failure }));
+    const result = await countKeys(prefix, MOST_COUNTED, { signal })
+      .then((answer) => ({ count: answer, failure: null }), (failure: unknown) => ({ count: null, failure }));
+    if (signal.aborted) return null;
+    counted = { prefix, ...result };
+    page.redraw();
+    return result.count;
   }
 
   page.end.addEventListener('abort', () => asking.abort());
@@ -49,25 +51,28 @@ export function below(page: Page, databases: Databases, cleared: () => void): Be
   const changed = (): void => {
     page.redraw();
     if (counted && clearingOf(counted.prefix) === null) {
-      count(counted.prefix);
+      void count(counted.prefix);
       cleared();
     }
   };
 
   const where = (prefix: Key): string => (databaseOf(prefix) !== 0 || databases.hasOthers ? ` in database ${databaseOf(prefix)}` : '');
 
-  function ask(prefix: Key, now: CountBody): void {
+  async function ask(prefix: Key): Promise<void> {
+    const now = await count(prefix);
+    if (now === null) return;
     const title = `Delete ${amount(now)}`;
     dialog(`${title}?`, (close) => [
-      h('p', 'All keys with the prefix ', h('code', brief(prefix)), where(prefix), ' will be deleted. This can’t be undone.'),
+      h('p', 'All keys with the prefix ', h('code', brief(prefix)), where(prefix),
+        ' will be deleted, including any that are added from now on. This can’t be undone.'),
       typed(spellName(prefix), title, () => void clear(prefix, left(now), changed), close),
     ]);
   }
 
   return {
-    refresh: () => { if (counted) count(counted.prefix); },
-    render: (prefix) => {
-      if (counted?.prefix !== prefix) count(prefix);
+    refresh: () => { if (counted) void count(counted.prefix); },
+    render: (prefix, isFiltered) => {
+      if (counted?.prefix !== prefix) void count(prefix);
       const now = counted?.count ?? null;
       const running = clearingOf(prefix);
       const isShared = spansDatabases(prefix) && databases.hasOthers;
@@ -82,7 +87,8 @@ export function below(page: Page, databases: Databases, cleared: () => void): Be
           button(isShared ? 'Export all databases' : 'Export', { mark: 'load', title: 'Export as JSON that `holdfast import` can read',
             onclick: () => void download(pairsQuery(prefix), 'keys.json') }),
           now !== null && now.keys > 0 && running === null && mayDeleteAll(page.session, prefix)
-            && button('Delete them all…', { mark: 'trash', kind: 'danger', onclick: () => ask(prefix, now) })),
+            && (isFiltered ? h('span.dim', 'These figures and actions cover all types. To delete the keys, remove the type filter.')
+              : button('Delete them all…', { mark: 'trash', kind: 'danger', onclick: () => void ask(prefix) }))),
         unsaved(page),
         lately(page),
         listing !== null && h('div.field', h('span.label', 'Equivalent command'), h('div', command(listing))),

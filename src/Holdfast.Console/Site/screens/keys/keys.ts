@@ -68,7 +68,7 @@ export function keys(page: Page): Screen {
       h('section.detail', { 'aria-label': open === null ? 'Summary' : 'Key' },
         h('div.in', { key: open === null ? 'all' : `key ${open}` },
           go('Keys', keysLink({ prefix: list.prefix }), { kind: 'quiet small narrow-only back', mark: 'back' }),
-          open === null ? all.render(list.prefix) : one.render()))),
+          open === null ? all.render(list.prefix, list.isFiltered) : one.render()))),
   };
 }
 

@@ -1,7 +1,7 @@
 // Each node knows only the requests that it received, so the screen queries every node and merges the replies.
 import type { NodeBody } from '../../api/cluster.js';
 import { askJson, askJsonAt, type Question } from '../../api/http.js';
-import { baseOf, currentBase } from '../../api/nodes.js';
+import { baseOf, currentBase, home } from '../../api/nodes.js';
 import { NoAnswer, Problem } from '../../api/problem.js';
 import type { Cluster } from '../../cluster/cluster.js';
 import { explain, inset } from '../../parts/failures.js';
@@ -38,6 +38,18 @@ export async function gather<T extends object>(cluster: Cluster, path: string, q
     replies: [...replies].map(([node, body]) => ({ node, body })).sort(byNode),
     failures: failures.filter(({ node }) => (node === null ? replies.size === 0 : !replies.has(node))).sort(byNode),
   };
+}
+
+/** The page's security policy lists the nodes that existed when it was loaded, so only a reload can reach a node that joined later. */
+export function reloadForNewNodes(signal: AbortSignal): void {
+  addEventListener('securitypolicyviolation', ({ effectiveDirective, blockedURI, originalPolicy }) => {
+    if (effectiveDirective !== 'connect-src' || currentBase() !== home) return;
+    // In a large cluster, the policy can't list all nodes, and a reload changes nothing.
+    const entry = `holdfast.blocked.${new URL(blockedURI).host}`;
+    if (sessionStorage.getItem(entry) === originalPolicy) return;
+    sessionStorage.setItem(entry, originalPolicy);
+    location.reload();
+  }, { signal });
 }
 
 const byNode = (a: { node: number | null }, b: { node: number | null }): number => (a.node ?? -1) - (b.node ?? -1);

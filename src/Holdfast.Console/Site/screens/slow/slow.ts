@@ -7,7 +7,7 @@ import { h, type Child } from '../../view/elements.js';
 import { commandRates } from './commands.js';
 import { findingsOf, hints, remember, type Finding } from './hints.js';
 import { HotKeysPanel } from './hotkeys.js';
-import { gather, missing, type Gathered } from './nodes.js';
+import { gather, missing, reloadForNewNodes, type Gathered } from './nodes.js';
 import { slowRequests, type SlowBody } from './requests.js';
 
 const INTERVAL_MS = 5000;
@@ -19,6 +19,7 @@ export function slow(page: Page): Screen {
   let traffic: Gathered<Traffic> | null = null;
   let counted: readonly Finding[] = [];
   let dueAt = 0;
+  reloadForNewNodes(page.end);
 
   async function refresh(): Promise<void> {
     if (dueAt === Infinity) return;

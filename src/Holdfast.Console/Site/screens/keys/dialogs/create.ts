@@ -4,7 +4,7 @@ import { COMMANDS_TO_CREATE_DOCUMENT, createDocument, DOCUMENT_TYPE } from '../.
 import { commandsToCreate, createCollection } from '../../../api/edits.js';
 import type { KeyType } from '../../../api/elements.js';
 import type { Key } from '../../../api/key.js';
-import { isOutdated, readValue, writeValue } from '../../../api/keys.js';
+import { isOutdated, writeValue } from '../../../api/keys.js';
 import type { Session } from '../../../api/session.js';
 import { button } from '../../../parts/buttons.js';
 import { acts, liveDialog, type Live } from '../../../parts/dialogs.js';
@@ -17,7 +17,7 @@ import { bytesField, elementFields } from '../collections/fields.js';
 import { EMPTY_INPUT, parseInput, type ElementInput } from '../collections/input.js';
 import { documentField } from '../documents/field.js';
 import { expiryFields, expiryOf, NEVER, type ExpiryChoice } from '../editing/expiry.js';
-import { areSame, bytesOfEdited, PLAIN } from '../editing/shape.js';
+import { bytesOfEdited, PLAIN } from '../editing/shape.js';
 import { unwritten } from '../parts.js';
 import { mayRun } from '../rights.js';
 import { nounOf, TYPE_NAMES, typeName } from '../types.js';
@@ -121,8 +121,6 @@ async function createString(key: Key, bytes: Uint8Array<ArrayBuffer>, expires: n
     return true;
   } catch (failure) {
     if (!isOutdated(failure)) throw failure;
-    // An answer may have got lost, and this be the key that was created before. A key of another type can't be read.
-    const there = await readValue(key).catch(() => null);
-    return there !== null && areSame(there.bytes, bytes);
+    return false;
   }
 }

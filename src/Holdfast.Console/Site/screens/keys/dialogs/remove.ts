@@ -3,14 +3,13 @@ import type { Key } from '../../../api/key.js';
 import { deleteValue, isOutdated, readValue, writeValue, type Stored } from '../../../api/keys.js';
 import { button } from '../../../parts/buttons.js';
 import { acts, dialog } from '../../../parts/dialogs.js';
-import { explain, refusal } from '../../../parts/failures.js';
+import { explain } from '../../../parts/failures.js';
 import { brief } from '../../../parts/keynames.js';
 import { toast } from '../../../parts/toasts.js';
 import { h } from '../../../view/elements.js';
 import { render } from '../../../view/render.js';
 import { num } from '../../../view/text.js';
-import { unwritten } from '../parts.js';
-import { confirm } from './confirm.js';
+import { confirm, notDone } from './confirm.js';
 
 /** Deletes a key that still has the revision that was seen. `changed` is called after that, and after it was undone. */
 export function removeKey(stored: Stored, { deleted, restored }: { deleted: () => void; restored: () => void }): void {
@@ -19,17 +18,12 @@ export function removeKey(stored: Stored, { deleted, restored }: { deleted: () =
   const place = h('div');
   const remove = async (close: () => void): Promise<void> => {
     try {
-      await deleteValue(stored.key, stored.revision).catch(async (failure: unknown) => {
-        // What is gone by now needs no deletion: an answer may have got lost.
-        if (!isOutdated(failure) || await readValue(stored.key) !== null) throw failure;
-      });
+      await deleteSeen(stored.key, stored.revision);
       close();
       deleted();
       toast(`Deleted ${name}`, isWhole ? ['Undo', () => void restore(stored, restored)] : undefined);
     } catch (failure) {
-      render(place, isOutdated(failure)
-        ? refusal('Nothing was deleted.', 'The key has changed since you opened it. Review it, then try again.')
-        : unwritten(failure, 'deleted'));
+      render(place, notDone(failure, 'deleted'));
     }
   };
   dialog('Delete this key?', (close) => [
@@ -41,16 +35,26 @@ export function removeKey(stored: Stored, { deleted, restored }: { deleted: () =
   ]);
 }
 
-/** Deletes a key that holds no string. `has` says how much goes with it. */
-export function removeCollection(key: Key, has: string, deleted: (key: Key) => void): void {
+/** Deletes a key that holds no string. `has` says how much goes with it. With a revision, the key must still have it. */
+export function removeCollection(key: Key, has: string, deleted: (key: Key) => void, revision: number | null = null): void {
   confirm('Delete this key?', h('p', h('code', brief(key)), ` has ${has}. This can’t be undone.`), 'Delete', 'deleted', async () => {
-    await deleteKey(key);
+    await (revision === null ? deleteKey(key) : deleteSeen(key, revision));
     deleted(key);
     return `Deleted ${brief(key)}`;
   });
 }
 
+async function deleteSeen(key: Key, revision: number): Promise<void> {
+  try {
+    await deleteValue(key, revision);
+  } catch (failure) {
+    // A key that is gone by now needs no deletion. One of another type can't be read as a value.
+    if (!isOutdated(failure) || await readValue(key, { first: 1 }).catch(() => 'exists') !== null) throw failure;
+  }
+}
+
 async function restore(stored: Stored, restored: () => void): Promise<void> {
+  if (stored.expires !== null && stored.expires <= Date.now()) return toast(`${brief(stored.key)} has expired, so it was not restored`);
   try {
     await writeValue(stored.key, stored.bytes, stored.expires, 'absent');
     toast(`Restored ${brief(stored.key)}`);

@@ -1,5 +1,6 @@
 import type { Named } from '../../../api/commands.js';
 import { readMatches, readSize, ROOT, type Matches } from '../../../api/documents.js';
+import { readRevision } from '../../../api/keys.js';
 import { Problem } from '../../../api/problem.js';
 
 /** A larger document is read again only on request, because a path may visit all of it. */
@@ -18,6 +19,8 @@ let lastId = 0;
 /** The JSON document that is open, and the part of it that is shown. */
 export class OpenDocument {
   size = 0;
+  /** The key's revision just before the selection was read. */
+  revision: number | null = null;
   selection: Selection | null = null;
   typedPath = ROOT;
   /** Why the path could not be read. */
@@ -41,9 +44,10 @@ export class OpenDocument {
     this.size = await readSize(this.of, ROOT, { signal });
     const { wanted } = this;
     if (wanted.isRead && (!this.isLive || this.fault !== null)) return;
+    const revision = await readRevision(this.of.key, signal);
     this.fault = wanted.path.startsWith(ROOT) ? await this.select(wanted.path, signal) : 'Enter a path that begins with $.';
     if (this.fault !== null) this.selection = null;
-    wanted.isRead = true;
+    [this.revision, wanted.isRead] = [revision, true];
   }
 
   /** Returns the server's error if it refuses the path. */

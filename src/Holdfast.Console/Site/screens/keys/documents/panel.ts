@@ -24,7 +24,7 @@ export function documentPanel(page: Page, here: OpenKey, json: OpenDocument, { c
   const { selection, size } = json;
   const matches = selection?.matches;
   const edit = editAction(page, json, changed);
-  const remove = (): void => removeCollection(here.key, `${bytes(size)} of JSON`, deleted);
+  const remove = (): void => removeCollection(here.key, `${bytes(size)} of JSON`, deleted, json.revision);
   return [
     h('div.row', h('dl.facts', fact('Type', 'JSON'), fact('Size', bytes(size)), expiryFact(session, here, changed)),
       h('span.row.push',

@@ -43,6 +43,10 @@ export class KeyList {
     page.end.addEventListener('abort', () => this.listing.close());
   }
 
+  get isFiltered(): boolean {
+    return this.listing.type !== null;
+  }
+
   get prefix(): Key {
     return this.listing.prefix;
   }

@@ -34,7 +34,7 @@ export function createUser({ role, kind: first = 'program', made }: { role: Role
     nameFault = name ? null : 'Enter a name.';
     weak = kind === 'person' ? passwordFault(password) : null;
     fault = null;
-    if (!nameFault && !weak) await send();
+    if (!nameFault && !weak && may.mistake === null) await send();
     opened.draw();
   };
 

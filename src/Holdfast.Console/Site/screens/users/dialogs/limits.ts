@@ -10,11 +10,13 @@ const FIELDS: readonly (readonly [keyof Limits, string])[] = [['requests',
   'Requests per second'], ['bytes', 'Bytes per second'], ['connections', 'Connections']];
 const UNITS: Readonly<Record<string, number>> = { '': 1, k: 1024, m: 1024 ** 2, g: 1024 ** 3 };
 
-/** 500, 10 MiB; nothing is no limit. Null when it can't be read. */
-function read(text: string): number | null {
-  const [, number, unit = ''] = /^([\d.,]+)\s*(?:bytes|([kmg])(?:i?b)?)?$/i.exec(text.trim()) ?? [];
-  const value = Math.round(Number((number ?? '').replaceAll(',', '')) * UNITS[unit.toLowerCase()]!);
-  return text.trim() === '' ? 0 : number !== undefined && Number.isSafeInteger(value) ? value : null;
+/** Reads 500, 1,500 or 1.5 MiB. Empty is no limit. Null for anything else, such as a decimal comma or a fraction without a unit. */
+export function read(text: string): number | null {
+  if (text.trim() === '') return 0;
+  const [, number, unit = ''] = /^((?:[1-9]\d{0,2}(?:,\d{3})+|\d+)(?:\.\d+)?)\s*(?:bytes|([kmg])(?:i?b)?)?$/i.exec(text.trim()) ?? [];
+  const exact = Number(number?.replaceAll(',', '')) * UNITS[unit.toLowerCase()]!;
+  const value = unit === '' || exact < 1 ? exact : Math.round(exact);
+  return Number.isSafeInteger(value) && (unit !== '' || !number?.includes('.')) ? value : null;
 }
 
 /** Exactly what is there, so that saving it again changes nothing. */
@@ -50,7 +52,8 @@ export function changeLimits(user: User, changed: () => void): void {
     fault,
     h('p', 'Each node enforces the limits separately and rejects requests that exceed them. Leave a field empty for no limit.'),
     FIELDS.map(([id, title]) => field(title, plainInput(`limit-${id}`, texts[id], (text) => { texts[id] = text; }, { placeholder: 'no limit', autofocus: id === 'requests' }),
-      { fault: isTried && read(texts[id]) === null ? 'Enter a number, 0 or greater.' : null, hint: id === 'bytes' && 'Such as 10 MiB' })),
+      { fault: isTried && read(texts[id]) === null ? 'Enter a whole number, or a size such as 1.5 MiB.' : null,
+        hint: id === 'bytes' && 'Such as 10 MiB' })),
     acts(button('Cancel', { onclick: () => opened.close() }), button('Change the limits', { kind: 'primary', type: 'submit' })),
   ];
   const opened = liveDialog(`Limits of ${user.name}`, () => content, { submit: () => void save() });

@@ -27,6 +27,8 @@ export const rightsOf = (user: User): readonly string[] => user.rules.filter((ru
 export interface Rights {
   /** What the fields ask for. */
   readonly change: UserChange;
+  /** Why the prefixes were probably not meant literally; null if they were. */
+  readonly mistake: string | null;
   /** The user as it would be; null while that is not known, or can't be. */
   readonly preview: User | null;
   /** Asks the cluster for the preview, after a pause in typing. */
@@ -54,11 +56,14 @@ export function rights({ start, name, isNew, redraw }: RightsOptions): Rights {
   let asked = new AbortController();
 
   const change = (): UserChange => (role === OWN ? { rules: [...CLEAN, ...words(own)] } : { role, prefixes: words(prefixes) });
+  const mistake = (): string | null => (role !== OWN && words(prefixes).some((one) => /[*,]/.test(one) && !start.prefixes?.includes(one))
+    ? 'Write prefixes without * and commas, such as shop/ stock/. To match those characters, use custom ACL rules.'
+    : null);
   const ask = async (signal: AbortSignal): Promise<void> => {
     const [user, failure] = await rehearse(name(), change(), isNew, signal).then((made) => [made, null] as const, (thrown: unknown) => [null, thrown] as const);
     if (signal.aborted) return;
-    preview = user;
-    fault = failure instanceof Problem ? failure.detail : failure instanceof Error ? failure.message : null;
+    preview = mistake() === null ? user : null;
+    fault = mistake() ?? (failure instanceof Problem ? failure.detail : failure instanceof Error ? failure.message : null);
     redraw();
   };
   const settle = (): Promise<void> => {
@@ -100,6 +105,7 @@ export function rights({ start, name, isNew, redraw }: RightsOptions): Rights {
 
   return {
     get change() { return change(); },
+    get mistake() { return mistake(); },
     get preview() { return preview; },
     look,
     settle,
