@@ -34,12 +34,12 @@ public sealed class CompleteCommandTests(ITestOutputHelper output)
         await using Cluster cluster = await Cluster.StartAsync(output, nodes: 1, "--max-buffer-memory", budget);
         using RawConnection client = await RawConnection.OpenAsync(cluster.PortOf(0));
         string value = new('x', 250_000);
-        foreach (string id in Ids)
+        foreach ((string key, string id) in Ids.SelectMany(static id => new[] { ("a", id), ("b", id) }))
         {
-            await CallAsync(client, $"*5\r\n$4\r\nXADD\r\n$1\r\na\r\n${id.Length}\r\n{id}\r\n$1\r\nf\r\n${value.Length}\r\n{value}");
+            await CallAsync(client, $"*5\r\n$4\r\nXADD\r\n$1\r\n{key}\r\n${id.Length}\r\n{id}\r\n$1\r\nf\r\n${value.Length}\r\n{value}");
         }
 
-        await CallAsync(client, "COPY a b\r\nXGROUP CREATE a g 0");
+        await CallAsync(client, "XGROUP CREATE a g 0");
         string[] commands =
         [
             "XREAD STREAMS a 0", "XREAD BLOCK 0 STREAMS a 0", $"XREAD COUNT {Entries / 2} STREAMS a b 0 0",
