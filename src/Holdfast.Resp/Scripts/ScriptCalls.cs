@@ -36,6 +36,7 @@ internal sealed class ScriptCalls : IRespOutput
             Access = server.Access,
             Streams = server.Streams,
             FoundingLevel = server.FoundingLevel,
+            FormLimits = server.FormLimits,
         };
     }
 

@@ -49,19 +49,6 @@ internal static class ConfigValues
         ("slaveof", (_, _) => ""),
     ];
 
-    // Holdfast behaves as Redis does with these values. Each is also known by its name from before Redis 7.0.
-    private static readonly (string Name, string Value)[] Encodings =
-    [
-        ("hash-max-listpack-entries", "512"),
-        ("hash-max-listpack-value", "64"),
-        ("hll-sparse-max-bytes", "3000"),
-        ("list-compress-depth", "0"),
-        ("list-max-listpack-size", "-2"),
-        ("set-max-intset-entries", "512"),
-        ("zset-max-listpack-entries", "128"),
-        ("zset-max-listpack-value", "64"),
-    ];
-
     private static readonly NumberSetting[] Numbers =
     [
         new("latency-monitor-threshold", static server => server.Latency.ThresholdMs, static (server, ms) => server.Latency.ThresholdMs = ms),
@@ -82,15 +69,18 @@ internal static class ConfigValues
         new(SharedSettings.IdleTimeout, static server => server.IdleTimeoutSeconds,
             static (server, seconds) => server.Clients.OwnIdleTimeoutSeconds = seconds),
         new(SharedSettings.MaxTrackedKeys, static server => server.Tracker.MaxKeys, static (server, keys) => server.Tracker.MaxKeys = keys),
+        .. FormLimits.All.SelectMany(static (limit, index) =>
+            from name in new[] { limit.Name, limit.OlderName }
+            where name is not null
+            select new NumberSetting(
+                name, server => server.FormLimits[index], (server, value) => server.FormLimits[index] = value, limit.Least, limit.Most,
+                limit.IsSize)),
     ];
 
     private static readonly (string Name, Func<RespServer, bool, string> Value)[] Values =
     [
         .. Own
             .Concat(Numbers.Select(static setting => Row(setting.Name, (server, _) => Text(setting.Get(server)))))
-            .Concat(from setting in Encodings
-                    from name in new[] { setting.Name, setting.Name.Replace("listpack", "ziplist", StringComparison.Ordinal) }.Distinct()
-                    select Row(name, (_, _) => setting.Value))
             .OrderBy(static setting => setting.Name, StringComparer.Ordinal),
     ];
 
@@ -174,7 +164,7 @@ internal static class ConfigValues
 
     private static SettingPlan PlanNumber(RespServer server, NumberSetting setting, ReadOnlySpan<byte> text)
     {
-        (long least, long most) = SharedSettings.RangeOf(setting.Name) ?? (setting.Least, long.MaxValue);
+        (long least, long most) = SharedSettings.RangeOf(setting.Name) ?? (setting.Least, setting.Most);
         return !(setting.IsSize ? TryReadSize(text, out long value) : IntegerText.TryParse(text, out value))
             ? new(setting.IsSize ? "argument must be a memory value" : "argument couldn't be parsed into an integer")
             : value < least || value > most
@@ -202,7 +192,8 @@ internal static class ConfigValues
     private static string Text(long value) => value.ToString(CultureInfo.InvariantCulture);
 
     private sealed record NumberSetting(
-        string Name, Func<RespServer, long> Get, Action<RespServer, long> Set, long Least = 0, bool IsSize = false);
+        string Name, Func<RespServer, long> Get, Action<RespServer, long> Set, long Least = 0, long Most = long.MaxValue,
+        bool IsSize = false);
 }
 
 /// <summary>The result of checking a value for a setting.</summary>

@@ -48,18 +48,6 @@ public sealed class RuntimeSettingTests
         Assert.Equal(before, Get(client, name));
     }
 
-    [Theory]
-    [InlineData("hash-max-listpack-entries", "512")]
-    [InlineData("zset-max-ziplist-value", "64")]
-    [InlineData("list-compress-depth", "0")]
-    public void An_encoding_setting_accepts_only_its_value(string name, string value)
-    {
-        using FakeConnection client = new FakeNode().Connect();
-
-        Assert.Equal("+OK\r\n", client.Call("CONFIG", "SET", name, value));
-        Assert.Contains($"fixed at '{value}'", client.Call("CONFIG", "SET", name, "1000"), StringComparison.Ordinal);
-    }
-
     [Fact]
     public void A_value_that_another_node_stored_overrides_the_configured_one()
     {

@@ -83,6 +83,7 @@ public sealed class ScriptCallTests
     private static FakeConnection Connect()
     {
         FakeConnection client = new FakeNode().Connect();
+        client.Call("CONFIG", "SET", "zset-max-listpack-entries", "1");
         client.Call("RPUSH", "list", "a", "b");
         client.Call("ZADD", "sorted", "1", "a", "2", "b");
         return client;

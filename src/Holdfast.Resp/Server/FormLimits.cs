@@ -1,0 +1,39 @@
+namespace Holdfast.Resp.Server;
+
+/// <summary>A setting by which Redis chooses the form that it keeps a value in.</summary>
+/// <param name="Name">Its name.</param>
+/// <param name="OlderName">The name that it had before Redis 7.0, and still goes by; null: it has one.</param>
+/// <param name="Initial">What it is in Redis unless it is set.</param>
+/// <param name="Least">The least that it may be.</param>
+/// <param name="Most">The most that it may be.</param>
+/// <param name="IsSize">Whether it is a number of bytes, which may have a unit.</param>
+internal sealed record FormLimit(string Name, string? OlderName, long Initial, long Least = 0, long Most = long.MaxValue, bool IsSize = false);
+
+/// <summary>
+/// The settings by which Redis chooses the form that it keeps a value in. Here each type has a form of its own, so they change nothing; what is set is kept for
+/// programs that read it back. Thread-safe.
+/// </summary>
+internal sealed class FormLimits
+{
+    private readonly long[] _values = [.. All.Select(static limit => limit.Initial)];
+
+    /// <summary>All of them.</summary>
+    public static IReadOnlyList<FormLimit> All { get; } =
+    [
+        new("hash-max-listpack-entries", "hash-max-ziplist-entries", 512),
+        new("hash-max-listpack-value", "hash-max-ziplist-value", 64, IsSize: true),
+        new("hll-sparse-max-bytes", null, 3000, IsSize: true),
+        new("list-compress-depth", null, 0, Most: int.MaxValue),
+        new("list-max-listpack-size", "list-max-ziplist-size", -2, Least: int.MinValue, Most: int.MaxValue),
+        new("set-max-intset-entries", null, 512),
+        new("zset-max-listpack-entries", "zset-max-ziplist-entries", 128),
+        new("zset-max-listpack-value", "zset-max-ziplist-value", 64, IsSize: true),
+    ];
+
+    /// <summary>What the setting at a place in <see cref="All"/> is.</summary>
+    public long this[int place]
+    {
+        get => Volatile.Read(ref _values[place]);
+        set => Volatile.Write(ref _values[place], value);
+    }
+}
