@@ -40,6 +40,7 @@ public sealed class OldDataTests(ITestOutputHelper output)
     [InlineData("data-d284eec.tar.gz", 16, "stream settings, a refused XSETID and a hash that expired as it was created, in its log")]
     [InlineData("data-e80bc64.tar.gz", 17, "two etcd keyspaces with history, compactions and leases, in snapshots and log")]
     [InlineData("data-7d3be12.tar.gz", 18, "marks of watched absent keys and transactions that limits aborted, in snapshots and log")]
+    [InlineData("data-75560dd.tar.gz", 19, "settings, selectors, logouts, long ordered hashes and claims, in snapshots and log")]
     public async Task A_directory_of_an_earlier_version_is_read_written_and_read_again(string fixture, int level, string has)
     {
         output.WriteLine($"a directory with {has}");
