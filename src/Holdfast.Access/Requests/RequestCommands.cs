@@ -58,10 +58,10 @@ public static class RequestCommands
         _ => Of(request.Operation),
     };
 
-    /// <summary>What the plainest request of an operation needs.</summary>
+    /// <summary>The commands that the simplest request of an operation needs.</summary>
     public static RequiredCommands? Of(Operation operation) => ByOperation[(int)operation];
 
-    /// <summary>What a call of a function needs.</summary>
+    /// <summary>The commands that a call of a function needs.</summary>
     public static RequiredCommands? Of(Function function) => ByFunction[function];
 
     // Only a range within one prefix of key names needs less than a flush.

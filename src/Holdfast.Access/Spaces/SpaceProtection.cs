@@ -9,7 +9,7 @@ public static class SpaceProtection
     public const string UsersNeedLogin = "an etcd keyspace is private, so users can't be changed without a login; "
         + "log in as an administrator, or create one with 'holdfast user reset' on a node's machine";
 
-    /// <summary>The refusal of a request; null if it may go on to the check of its command and keys.</summary>
+    /// <summary>The refusal of a request; null if only its command and keys remain to be checked.</summary>
     /// <remarks>A batch needs no check, because it can contain none of these requests.</remarks>
     public static Fault? Refuse(Login login, in Request request)
     {

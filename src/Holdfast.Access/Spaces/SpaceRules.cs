@@ -11,7 +11,7 @@ namespace Holdfast.Access;
 /// </summary>
 public sealed class SpaceRules
 {
-    /// <summary>What a key pattern must start with to apply to any space.</summary>
+    /// <summary>The prefix that a key pattern needs to apply to any space.</summary>
     internal static readonly byte[] CommonPrefix = [.. "etcd:"u8];
 
     private static readonly CommandWord Read = new("etcd|read", CommandCategories.Read);

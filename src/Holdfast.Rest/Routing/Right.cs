@@ -92,7 +92,7 @@ internal sealed class Right
         return _alternatives.Length == 0;
     }
 
-    /// <summary>What a user who doesn't have it is told that it lacks.</summary>
+    /// <summary>The name of the right in a refusal.</summary>
     public string MissingFor(User user) =>
         string.Join("' or '", _alternatives.Select(commands => commands.FindMissing(user.Permissions)).Distinct());
 
