@@ -103,7 +103,7 @@ public enum Operation : byte
 
     /// <summary>
     /// Up to which entry the leader has applied the partition's log: the reply's number is its index, and the reply's revision its term. A replica that has applied as
-    /// much answers linearizable reads that came before it asked. On request, the payload lists the <see cref="FollowerProgress"/>.
+    /// much answers linearizable reads that came before it asked. On request, the payload lists the progress of each follower.
     /// </summary>
     ReadIndex = 23,
 

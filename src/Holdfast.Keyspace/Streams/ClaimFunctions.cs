@@ -1,5 +1,6 @@
 using Holdfast.Api;
 using Holdfast.Primitives;
+using Holdfast.Redis;
 
 namespace Holdfast.Keyspace;
 

@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using Holdfast.Api;
 using Holdfast.Buffers;
 using Holdfast.Primitives;
+using Holdfast.Redis;
 using Holdfast.Resp.Pending;
 using Holdfast.Resp.Protocol;
 using Holdfast.Resp.Scripts;

@@ -4,6 +4,7 @@ using Holdfast.Backup.Keeping;
 using Holdfast.Backup.Restoring;
 using Holdfast.Backup.Stores;
 using Holdfast.Backup.Tests.Fakes;
+using Holdfast.Primitives;
 
 namespace Holdfast.Backup.Tests.Deleting;
 
@@ -222,7 +223,7 @@ public sealed class DeletionGateTests : IAsyncLifetime, IDisposable
         _cluster.ChangeView = view => view with
         {
             Backups = (schedule with { Every = TimeSpan.FromDays(1) }).ToString(),
-            FeatureLevel = view.FeatureLevel! with { Active = view.FeatureLevel.Active - (hasOlderNodes ? 1U : 0) },
+            FeatureLevel = view.FeatureLevel! with { Active = hasOlderNodes ? FeatureLevels.PartitionBackups - 1 : FeatureLevels.Newest },
         };
     }
 

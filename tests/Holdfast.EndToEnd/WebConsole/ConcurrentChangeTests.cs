@@ -28,10 +28,11 @@ public sealed class ConcurrentChangeTests(SteadyCluster steady, Browser browser,
         const int Count = 450;
         Task publishing = Task.Run(async () =>
         {
-            for (int i = 0; i < Count; i++)
+            // The page keeps few messages, so they are spread over the time that the changes take.
+            using var rate = new PeriodicTimer(TimeSpan.FromMilliseconds(5));
+            for (int i = 0; i < Count && await rate.WaitForNextTickAsync(); i++)
             {
                 await Other.CommandAsync($"""["PUBLISH","busy","{i}"]""");
-                await Task.Delay(4);
             }
         });
         await SubscribeAsync("quiet");

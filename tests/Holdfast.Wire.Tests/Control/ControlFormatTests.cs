@@ -181,6 +181,7 @@ public class ControlFormatTests
         NodeRecord.told_zone=7 String
         NodeRecord.weight=3 UInt32
         NodeRecord.zone=2 String
+        NodeReport.addresses=95 String repeated
         NodeReport.asks=15 Bool
         NodeReport.backup=27 Message BackupReport
         NodeReport.buffer_budget_bytes=71 Int64
@@ -318,6 +319,7 @@ public class ControlFormatTests
         SystemSnapshot.newest_map=4 Message ClusterMap
         SystemSnapshot.settings=40 Message SettingState
         SystemSnapshot.users=5 Message UserState
+        UserRecord.ended_sessions=11 Int64 repeated
         UserRecord.keyspace=9 String
         UserRecord.max_bytes=6 Int64
         UserRecord.max_connections=7 Int32

@@ -4,6 +4,7 @@ using Holdfast.Consensus;
 using Holdfast.Keyspace;
 using Holdfast.Placement;
 using Holdfast.Primitives;
+using Holdfast.Redis;
 using Holdfast.Runtime.Control.Membership;
 using Holdfast.Runtime.Control.Time;
 using Holdfast.Runtime.Data.PubSub;

@@ -1,6 +1,7 @@
 using System.Text;
 using Holdfast.Api;
 using Holdfast.Primitives;
+using Holdfast.Redis;
 
 namespace Holdfast.Runtime.Data.Legacy;
 

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
+using Holdfast.Api;
 
-namespace Holdfast.Api;
+namespace Holdfast.Redis;
 
 /// <summary>
 /// The byte limit of an XCLAIM or XAUTOCLAIM, as an extra argument directly after the key. It works like

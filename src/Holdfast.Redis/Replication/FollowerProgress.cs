@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
+using Holdfast.Api;
 
-namespace Holdfast.Api;
+namespace Holdfast.Redis;
 
 /// <summary>How much of a partition's log a follower has stored, in the reply to <see cref="Operation.ReadIndex"/>.</summary>
 /// <param name="Node">The follower's node.</param>
