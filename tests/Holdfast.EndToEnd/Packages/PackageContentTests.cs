@@ -13,6 +13,7 @@ public sealed class PackageContentTests(PackageFolder packages)
     private const string PlantedBugs = "PlantedBugs";
 
     private static readonly byte[] ReturnFalse = [(byte)ILOpCode.Ldc_i4_0, (byte)ILOpCode.Ret];
+    private static readonly byte[] ReturnNull = [(byte)ILOpCode.Ldnull, (byte)ILOpCode.Ret];
 
     [Fact]
     public void The_client_contains_neither_planted_bugs_nor_the_RDB_codec()
@@ -39,9 +40,11 @@ public sealed class PackageContentTests(PackageFolder packages)
             Assert.False(type.IsPublic);
             PackedMethod[] switches = [.. type.Methods.Where(IsSwitch)];
             Assert.NotEmpty(switches);
-            Assert.Empty(switches.Where(method => !method.Code.SequenceEqual(ReturnFalse)).Select(method => method.Name));
+            Assert.Empty(switches.Where(method => !IsAlwaysOff(method)).Select(method => method.Name));
         });
     }
+
+    private static bool IsAlwaysOff(PackedMethod method) => method.Code.SequenceEqual(ReturnFalse) || method.Code.SequenceEqual(ReturnNull);
 
     private static bool IsSwitch(PackedMethod method) =>
         method.Name.StartsWith("get_", StringComparison.Ordinal) && method.Name != "get_EqualityContract";
