@@ -7,11 +7,12 @@ namespace Holdfast.Resp.Server;
 /// <param name="Least">The least that it may be.</param>
 /// <param name="Most">The most that it may be.</param>
 /// <param name="IsSize">Whether it is a number of bytes, which may have a unit.</param>
-internal sealed record FormLimit(string Name, string? OlderName, long Initial, long Least = 0, long Most = long.MaxValue, bool IsSize = false);
+internal sealed record FormLimit(
+    string Name, string? OlderName, long Initial, long Least = 0, long Most = long.MaxValue, bool IsSize = false);
 
 /// <summary>
-/// The settings by which Redis chooses the form that it keeps a value in. Here each type has a form of its own, so they change nothing; what is set is kept for
-/// programs that read it back. Thread-safe.
+/// Redis's encoding settings. Each type has its own encoding here, so they change nothing. The values are kept for programs that read them
+/// back. Thread-safe.
 /// </summary>
 internal sealed class FormLimits
 {

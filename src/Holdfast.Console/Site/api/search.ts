@@ -79,7 +79,7 @@ function fieldIn(result: Result): Field {
 
 /** The query runs in the server's default dialect, as in redis-cli, unless it ends with one such as `DIALECT 2`. */
 export async function readHits(index: Index, { text, offset }: Query, signal: AbortSignal): Promise<Hits> {
-  const [, query = '', dialect] = /^([^]*?)(?:\sDIALECT\s+(\d+))?$/i.exec(text.trim()) ?? [];
+  const [, query = '', dialect] = /^(.*?)(?:\sDIALECT\s+(\d+))?$/is.exec(text.trim()) ?? [];
   const options = ['NOCONTENT', 'LIMIT', String(offset), String(PAGE_ROWS), ...(dialect ? ['DIALECT', dialect] : [])];
   const [total, ...names] = await search(index, [query || '*', ...options], signal);
   const keys = names.map(nameIn);

@@ -134,7 +134,10 @@ export class Tail {
     const old = this.current;
     const stream: Stream = { connection: new AbortController(), next: null };
     const signal = AbortSignal.any([running, stream.connection.signal]);
-    const handover = old && (old.next = new Handover());
+    const handover = old && new Handover();
+    if (old) {
+      old.next = handover;
+    }
     let isLost = false;
     const failure = await new Promise((resolve) => {
       const ready = (): void => {
