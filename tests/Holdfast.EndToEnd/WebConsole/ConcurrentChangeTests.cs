@@ -121,7 +121,7 @@ public sealed class ConcurrentChangeTests(SteadyCluster steady, Browser browser,
     public async Task A_pattern_or_a_list_with_commas_is_refused_as_a_prefix()
     {
         IPage page = await browser.OpenAsync(steady.Nodes, 0, "users");
-        await PressAsync(page, "New user…");
+        await page.GetByRole(AriaRole.Button, new() { Name = "New user…" }).First.ClickAsync();
         foreach (string mistake in new[] { "shop/*", "shop/, stock/" })
         {
             await page.GetByLabel("Only keys with prefix").FillAsync(mistake);
