@@ -202,8 +202,11 @@ public sealed record EngineOptions
     /// <summary>Whether the node accepts no peers once it has users, and so may have users while it is alone.</summary>
     public bool IsStandalone { get; init; }
 
-    /// <summary>How long a node with an empty directory waits before it forms a cluster, so that an existing one can reach it.</summary>
-    public long FormationDelayMicros { get; init; }
+    /// <summary>How long a node with an empty directory holds requests, so that a cluster that it belonged to can reach it first.</summary>
+    public long FirstStartDelayMicros { get; init; }
+
+    /// <summary>Called on any thread when a replica skips a damaged entry of 0.4.0.</summary>
+    public Action<PartitionId, LogIndex>? OnDamagedEntry { get; init; }
 
     /// <inheritdoc cref="Api.NodeView.SentinelPort"/>
     public int SentinelPort { get; init; }

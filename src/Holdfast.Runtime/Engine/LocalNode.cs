@@ -18,6 +18,7 @@ namespace Holdfast.Runtime;
 internal sealed class LocalNode(EngineOptions options, RecoveredNode recovered, ManifestKeeper manifest, GroupSet groups, long nowMicros)
 {
     private volatile int _partitionCount;
+    private long? _heldUntilMicros;
 
     // Stand in for the replica of group 0 on engines that don't have it.
     private uint _publishedLevel;
@@ -74,6 +75,13 @@ internal sealed class LocalNode(EngineOptions options, RecoveredNode recovered, 
 
     /// <summary>Whether the disk hangs or is far slower than most others, so that other nodes should lead.</summary>
     public bool IsDiskBehind { get; set; }
+
+    /// <summary>
+    /// Whether a group must not serve clients yet, because of <see cref="EngineOptions.FirstStartDelayMicros"/>. The delay starts at the
+    /// first call, when the node's port is open.
+    /// </summary>
+    public bool IsHeld(Replica replica, long nowMicros) =>
+        nowMicros < (_heldUntilMicros ??= nowMicros + options.FirstStartDelayMicros) && replica.BeganEmpty;
 
     /// <summary>The engine of this node that is responsible for a group.</summary>
     public int EngineOf(GroupId group) => EngineIndex.EngineOf(group, (int)(Manifest.Formation?.Settings.Partitions ?? 0));

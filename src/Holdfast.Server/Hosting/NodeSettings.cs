@@ -43,8 +43,14 @@ internal static class NodeSettings
     /// <summary>Room for the small requests of all clients, which don't count toward the share for requests.</summary>
     private const long UncountedRequestBytes = 128L << 20;
 
-    /// <summary>Within this time, a cluster connects again to a node that was down.</summary>
-    private static readonly long RedialMicros = new PeerTransportOptions().BackoffMaxMicros + 200_000;
+    /// <summary>The longest pause between attempts to connect to a peer. It is short, because every first start waits for it.</summary>
+    private const long RedialMicros = 250_000;
+
+    /// <summary>For the handshake and the first report on a new connection.</summary>
+    private const long GreetingMicros = 250_000;
+
+    /// <summary>A machine that was down refused no connection, so TCP sends the pending attempt again only after this time.</summary>
+    private const long SynRetryMicros = 1_000_000;
 
     /// <summary>The program's version.</summary>
     public static string Version { get; } =
@@ -59,7 +65,8 @@ internal static class NodeSettings
         {
             Self = self,
             Joins = options.Joins,
-            FormationDelayMicros = options.Peers.Count == 0 && OwnAddress.IsChosen(options) ? RedialMicros : 0,
+            FirstStartDelayMicros = options.Peers.Count > 0 || options.PrivateSecret is not null ? 0
+                : RedialMicros + GreetingMicros + (OwnAddress.IsLoopback(address.Host) ? 0 : SynRetryMicros),
             Zone = options.Zone,
             Weight = options.Weight,
             DeadAfterMs = (long)(options.DeadAfter?.TotalMilliseconds ?? 0),
@@ -110,6 +117,7 @@ internal static class NodeSettings
         return defaults with
         {
             PeerBytes = PeerBytesOf(budget),
+            BackoffMaxMicros = RedialMicros,
             HeartbeatMicros = Math.Max(defaults.HeartbeatMicros, (long)timing.HeartbeatInterval.TotalMicroseconds),
             ConnectTimeoutMicros = Math.Max(defaults.ConnectTimeoutMicros, (long)timing.ElectionTimeout.TotalMicroseconds),
         };

@@ -52,12 +52,11 @@ internal static class OwnAddress
         return options.AdvertisedPorts.GetValueOrDefault(port, shifted is > 0 and <= ushort.MaxValue ? shifted : port);
     }
 
-    /// <summary>Whether the operator has chosen an address for other machines, as for a lasting node and unlike for a test's.</summary>
-    public static bool IsChosen(FrontOptions options) => options.Advertise is not null || (options.OpenAddress is { } open && !IsAny(open));
+    /// <summary>Whether only this machine can reach a host.</summary>
+    public static bool IsLoopback(string host) =>
+        host == ThisMachine || (IPAddress.TryParse(host, out IPAddress? address) && IPAddress.IsLoopback(address));
 
     private static bool IsAny(IPAddress address) => address.Equals(IPAddress.Any) || address.Equals(IPAddress.IPv6Any);
-
-    private static bool IsLoopback(string host) => host == ThisMachine || (IPAddress.TryParse(host, out IPAddress? address) && IPAddress.IsLoopback(address));
 
     private static async Task<string> HostOfAsync(FrontOptions options, int port)
     {

@@ -19,6 +19,9 @@ internal abstract class TestMachine(TestNetwork network, string address) : ITran
         return new PeerHandle(_opened.Count - 1);
     }
 
+    /// <summary>Reports a new connection to an address, as the real transport does after a restart there.</summary>
+    public void Reconnect(string to) => Engine.PeerConnected(new PeerHandle(_opened.LastIndexOf(to)), TransportLane.Liveness);
+
     public void Close(PeerHandle peer) => _opened[peer.Value] = null;
 
     public bool Send(PeerHandle peer, TransportLane lane, ReadOnlySpan<byte> frame) =>

@@ -28,8 +28,6 @@ internal sealed class FormationMachine
     private readonly Action<Action<Manifest>, Action> _save;
     private readonly HelloTokens _questions;
     private readonly PeerList _list;
-    private readonly long _delayMicros;
-    private long? _startMicros;
     private Formation? _proposed;
     private bool _isWriting;
     private bool _isForming;
@@ -54,7 +52,6 @@ internal sealed class FormationMachine
         _proposed = manifest.Proposed;
         Formed = manifest.Formation;
         _isForming = Formed is not null;
-        _delayMicros = _isForming ? 0 : options.FormationDelayMicros;
         _hasJoined = manifest.HasJoined;
         _settings = _proposed?.Settings ?? Formations.SettingsOf(options);
         _questions = new HelloTokens(manifest.Mark?.Start ?? 0);
@@ -122,8 +119,7 @@ internal sealed class FormationMachine
     public void Tick(long nowMicros)
     {
         SeedConnections.Tick(nowMicros);
-        _startMicros ??= nowMicros + _delayMicros;
-        if (IsOver || IsEverywhere || nowMicros < _nextMicros || nowMicros < _startMicros)
+        if (IsOver || IsEverywhere || nowMicros < _nextMicros)
         {
             return;
         }

@@ -6,17 +6,17 @@ using Holdfast.Wire.Frames;
 namespace Holdfast.Runtime.Control.Bootstrap;
 
 /// <summary>
-/// Stops a node whose cluster has taken the place of nodes of another. That happens when the founders of a cluster that has grown lose
-/// their disks: their settings don't name the later nodes, so they form a new cluster. The later nodes keep connecting to them.
+/// Stops a node that has formed a new cluster at an address that belongs to an existing one. That happens when the first nodes of a grown
+/// cluster lose their disks: their settings don't list the nodes that joined later. Those nodes keep connecting, which reveals the mistake.
 /// </summary>
 internal sealed class SecondClusterGuard(LocalNode node)
 {
     private (ulong Tag, string[] Addresses)? _other;
 
-    /// <summary>Takes a report that is not from this node's cluster, or came before it had one.</summary>
+    /// <summary>Handles a report from another cluster, or one that arrived before this node had formed its own.</summary>
     public void Receive(in PeerFrame header, ReadOnlySpan<byte> body)
     {
-        // A sender among the configured peers takes part in the formation. If it has a cluster, this node joins that.
+        // Configured peers are no conflict: if one of them already has a cluster, this node joins it.
         if (header.ClusterTag != 0 && NodeReports.TryRead(body, out NodeReport? report) && report.Addresses is [var sender, ..]
             && node.Options.Peers.All(peer => NodeAddress.Of(peer).IsSurelyNot(NodeAddress.Of(sender))))
         {
@@ -33,7 +33,7 @@ internal sealed class SecondClusterGuard(LocalNode node)
             return;
         }
 
-        // A sole node may have moved since its map was written.
+        // A single node's address may have changed since the cluster map was written, so use the current one.
         Member self = node.Manifest.Self;
         IEnumerable<Member> peers = ClusterNodes.MembersOf(node.Manifest).Where(member => member.Id != self.Id);
         HashSet<NodeAddress> own = [.. peers.Append(self).Select(static member => NodeAddress.Of(member.Address))];

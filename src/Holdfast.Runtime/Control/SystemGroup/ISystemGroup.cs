@@ -11,6 +11,9 @@ internal interface ISystemGroup
     /// <inheritdoc cref="LocalNode.SupportedLevel"/>
     uint SupportedLevel { get; }
 
+    /// <summary>Whether the changes of clients must wait. See <see cref="LocalNode.IsHeld"/>.</summary>
+    bool IsHeld(long nowMicros) => false;
+
     /// <summary>
     /// Sends a command toward the leader of group 0. It may be lost, and has no effect if another change to the same record commits
     /// first. The caller watches the record and retries.

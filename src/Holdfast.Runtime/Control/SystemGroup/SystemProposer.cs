@@ -33,6 +33,9 @@ internal sealed class SystemProposer(LocalNode node, GroupSet groups, PeerTable 
     public Peer? Leader => groups.System?.Raft.Leader is { } leader ? peers.Find(leader.Node) : null;
 
     /// <inheritdoc/>
+    public bool IsHeld(long nowMicros) => groups.System is { } system && node.IsHeld(system, nowMicros);
+
+    /// <inheritdoc/>
     public void Propose(SystemCommand command)
     {
         if (groups.System is not { IsLeader: true } system)

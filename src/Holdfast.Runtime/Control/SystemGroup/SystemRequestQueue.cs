@@ -119,7 +119,7 @@ internal abstract class SystemRequestQueue(NodeId self, ISystemGroup group, Raft
                 : new Fault(FaultCode.Timeout, Outcome.NotApplied, "the system group has no leader"));
         }
 
-        if (NowMicros < change.RetryMicros && !IsSuperseded(change))
+        if (group.IsHeld(NowMicros) || (NowMicros < change.RetryMicros && !IsSuperseded(change)))
         {
             return Progress.Pending;
         }

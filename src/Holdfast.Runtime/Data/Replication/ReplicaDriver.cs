@@ -51,7 +51,8 @@ internal sealed class ReplicaDriver(
         groups.TakeDue(clock.Ticks, _due);
         foreach (Replica replica in _due)
         {
-            if (node.Participates && clock.Micros >= node.CampaignFromMicros && !DefersForSlowDisk(replica) && !DefersForLoad(replica))
+            if (node.Participates && clock.Micros >= node.CampaignFromMicros && !DefersForFirstStart(replica)
+                && !DefersForSlowDisk(replica) && !DefersForLoad(replica))
             {
                 Tick(replica);
             }
@@ -139,6 +140,9 @@ internal sealed class ReplicaDriver(
             timing.OnLeaderTimedOut(replica, leader);
         }
     }
+
+    /// <summary>Requests wait for a partition's leader. Group 0 is elected at once, because they would fail without its map.</summary>
+    private bool DefersForFirstStart(Replica replica) => node.IsHeld(replica, clock.Micros) && replica is PartitionReplica;
 
     private bool DefersForSlowDisk(Replica replica) =>
         node.IsDiskBehind && !replica.IsLeader && clock.Micros - replica.LastLedMicros < ElectionMicros(clock.Timing) + SlowDiskDelayMicros;
