@@ -5,6 +5,12 @@ namespace Holdfast.Api;
 /// <summary>The part of a front end that serves <see cref="Operation.Broadcast"/>. Called on the first engine's thread.</summary>
 public interface INodeService
 {
+    /// <summary>
+    /// The argument of a <see cref="Operation.Broadcast"/> or <see cref="Operation.Listeners"/> that fails unless every node and proxy
+    /// replies or is known to be down. Versions before 0.5.0 ignore it.
+    /// </summary>
+    const long RequiresAll = 1;
+
     /// <summary>Handles another node's request. It must not submit requests, and must ignore one that it doesn't know.</summary>
     void Handle(ReadOnlySpan<byte> request, IBufferWriter<byte> reply);
 

@@ -45,7 +45,13 @@ internal sealed class ListenersReply(ListenersShape shape, byte[][] asked) : Gat
 
         session.Gather(this, exclusive: false);
         Outstanding = 1;
-        session.Send(new Request { Operation = Operation.Listeners, Value = question.WrittenSpan, Id = RequestId.Of(Number, 0) });
+        session.Send(new Request
+        {
+            Operation = Operation.Listeners,
+            Value = question.WrittenSpan,
+            Argument = INodeService.RequiresAll,
+            Id = RequestId.Of(Number, 0),
+        });
     }
 
     /// <inheritdoc/>

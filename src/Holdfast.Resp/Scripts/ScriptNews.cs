@@ -68,7 +68,10 @@ internal sealed class ScriptNewsReply(byte[] text, string? hash) : GatheredReply
     }
 
     /// <inheritdoc/>
-    protected override bool IsResult(FaultCode fault) => true;
+    protected override bool IsResult(FaultCode fault) => hash is not null;
+
+    /// <inheritdoc/>
+    protected override byte[] OnFault(in Reply reply) => FaultText.Of(reply.Fault, reply.Outcome, reply.Payload, isWrite: true);
 
     /// <inheritdoc/>
     protected override bool Take(RespSession session, int part, in Reply reply) => false;

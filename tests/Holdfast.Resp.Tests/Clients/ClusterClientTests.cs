@@ -24,6 +24,20 @@ public sealed class ClusterClientTests : IDisposable
         _worker.Dispose();
     }
 
+    [Theory]
+    [InlineData("CLIENT LIST", "-TRYAGAIN not-applied: slow:1")]
+    [InlineData("CLIENT KILL ID 101", "-UNKNOWN outcome unknown: slow:1")]
+    [InlineData("CLIENT UNBLOCK 101", "-UNKNOWN outcome unknown: slow:1")]
+    [InlineData("CLIENT PAUSE 10 WRITE", "-UNKNOWN outcome unknown: slow:1")]
+    [InlineData("CLIENT UNPAUSE", "-UNKNOWN outcome unknown: slow:1")]
+    public void A_command_that_missed_a_slow_node_fails_with_its_address(string command, string error)
+    {
+        var node = new FakeNode { Gate = { HasSlowNode = true } };
+        using FakeConnection client = node.Connect();
+
+        Assert.Equal(error + "\r\n", client.Send(command + "\r\n"));
+    }
+
     [Fact]
     public void The_list_has_the_clients_of_all_nodes()
     {

@@ -94,6 +94,9 @@ public sealed class FakeGate(int partitions = 4) : IRequestGate
     /// <summary>The other nodes, which get broadcasts.</summary>
     public List<INodeService> Others { get; } = [];
 
+    /// <summary>Whether a node doesn't reply to broadcasts.</summary>
+    public bool HasSlowNode { get; set; }
+
     public int Broadcasts { get; private set; }
 
     /// <summary>How many keys a page of a listing holds.</summary>
@@ -156,6 +159,11 @@ public sealed class FakeGate(int partitions = 4) : IRequestGate
     private byte[] Broadcast(in Request request)
     {
         Broadcasts++;
+        if (HasSlowNode && request.Argument == INodeService.RequiresAll)
+        {
+            return Encode(new Reply { Id = request.Id, Fault = FaultCode.Timeout, Outcome = Outcome.Unknown, Payload = "slow:1"u8 });
+        }
+
         ArrayBufferWriter<byte> replies = new();
         foreach (INodeService other in Others)
         {

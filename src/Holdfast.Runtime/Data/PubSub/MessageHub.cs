@@ -174,6 +174,11 @@ internal sealed class MessageHub
         : request.Operation == Operation.Subscribe && !session.TakesMessages ? "this connection can't receive pub/sub messages"
         : null;
 
+    // The empty message is SCRIPT FLUSH. A node that misses SCRIPT LOAD replies NOSCRIPT, which clients handle.
+    private static bool RequiresAll(in Request request) => request.Operation == Operation.Publish
+        ? request.Value.IsEmpty && request.Key.SequenceEqual(ScriptChannel.Name)
+        : request is { Operation: Operation.Broadcast or Operation.Listeners, Argument: INodeService.RequiresAll };
+
     private void ReceiveOne(in Asker asker, in Request request, bool passesOn)
     {
         if (request.Operation is Operation.Publish or LossNotice.Operation)
@@ -223,7 +228,7 @@ internal sealed class MessageHub
 
     private void Carry(in Asker asker, in Request request, bool toOthers)
     {
-        var question = new OpenQuestion(asker, request.Operation);
+        var question = new OpenQuestion(asker, request.Operation) { RequiresAll = RequiresAll(request) };
         if (toOthers && IsCutOff(question, request))
         {
             asker.Refuse(_self, FaultCode.NoLeader, Outcome.NotApplied, "most nodes can't be reached, so the message was not published"u8);

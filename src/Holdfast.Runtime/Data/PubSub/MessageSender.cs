@@ -58,6 +58,11 @@ internal sealed class MessageSender(
                 bool isTaken = request.Operation == Operation.Broadcast ? peer.TakesBroadcasts : peer.TakesMessages;
                 bool isSent = isMessage ? TrySendMessage(question, peer, request) : isTaken && fits && TrySend(question, peer, request);
 
+                if (isTaken && !isSent)
+                {
+                    open.OnUnsent(question, peer);
+                }
+
                 // What can't reach a node that is down is no sign of overload.
                 if (!(isSent && fits) && isTaken && peer.UnsentBulkBytes < long.MaxValue)
                 {

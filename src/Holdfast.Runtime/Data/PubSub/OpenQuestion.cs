@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Runtime.InteropServices;
+using System.Text;
 using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Requests;
@@ -38,12 +39,16 @@ internal sealed class OpenQuestion(Asker asker, Operation operation)
     private List<(Peer Peer, bool IsAwaited)>? _pending;
     private long _number;
     private bool _hasTooMany;
+    private byte[]? _incomplete;
 
     /// <summary>The error for a message that a proxy's relay has not acknowledged.</summary>
     public static ReadOnlySpan<byte> Unconfirmed => "the cluster didn't confirm the message; some subscribers may have got it"u8;
 
     /// <summary>Whether the request is a commit's message, for which the other requests of a partition wait (docs/adr/0075).</summary>
     public bool IsOfCommit => asker.Session is { PublishesCommits: true };
+
+    /// <summary>Whether the request fails unless every peer replies or is down.</summary>
+    public bool RequiresAll { get; init; }
 
     /// <summary>The channel, if the request is a message or a notice.</summary>
     public (ChannelKind Kind, byte[] Name)? Channel { get; set; }
@@ -66,6 +71,14 @@ internal sealed class OpenQuestion(Asker asker, Operation operation)
         (_pending ??= []).Add((peer, isAwaited));
         Outstanding += isAwaited ? 1 : 0;
     }
+
+    /// <summary>The addresses of the awaited peers that have not replied, except those that are gone.</summary>
+    public string[] FindMissing(Func<Peer, bool> isGone) =>
+        [.. _pending!.Where(sent => sent.IsAwaited && !isGone(sent.Peer)).Select(static sent => sent.Peer.Address)];
+
+    /// <summary>Makes the request fail, because the peers at these addresses have not replied.</summary>
+    public void Fail(string[] missing) =>
+        _incomplete ??= Encoding.UTF8.GetBytes($"the node or proxy at {string.Join(" and ", missing)} didn't reply in time");
 
     /// <summary>When an awaited peer last made progress. One that has acknowledged a later request has lost this one.</summary>
     public long LastProgressMicros(ulong id)
@@ -94,6 +107,13 @@ internal sealed class OpenQuestion(Asker asker, Operation operation)
             return;
         }
 
+        if (RequiresAll && reply is { Fault: FaultCode.Timeout, Payload.IsEmpty: false })
+        {
+            // A proxy's relay names the peers that it is missing.
+            _incomplete = reply.Payload.ToArray();
+            return;
+        }
+
         if (reply.Fault != FaultCode.None && Channel is not null)
         {
             SentTo(from, isAwaited: false);
@@ -113,9 +133,9 @@ internal sealed class OpenQuestion(Asker asker, Operation operation)
     /// <summary>Gives the answer.</summary>
     public void Finish(NodeId self, long nowMicros)
     {
-        if (!TryReportMissed(nowMicros))
+        if (!TryReportMissed(nowMicros) || _incomplete is not null)
         {
-            asker.Refuse(self, FaultCode.Timeout, Outcome.Unknown, Unconfirmed);
+            asker.Refuse(self, FaultCode.Timeout, Outcome.Unknown, _incomplete is null ? Unconfirmed : _incomplete);
             return;
         }
 

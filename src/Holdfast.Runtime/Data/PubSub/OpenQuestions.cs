@@ -68,6 +68,15 @@ internal sealed class OpenQuestions(NodeId self, RaftClock clock, Deadlines dead
         question.SentTo(peer, isAwaited: !IsSilent(peer));
     }
 
+    /// <summary>Records that a peer has no connection or no room for a request. The timeout shows whether it has crashed.</summary>
+    public void OnUnsent(OpenQuestion question, Peer peer)
+    {
+        if (question.RequiresAll && !IsSilent(peer) && peer.Incoming.State != LinkState.Closed)
+        {
+            question.SentTo(peer, isAwaited: true);
+        }
+    }
+
     /// <summary>Keeps a request until the peers that it awaits have replied or are late.</summary>
     public void Add(ulong id, OpenQuestion question)
     {
@@ -78,7 +87,8 @@ internal sealed class OpenQuestions(NodeId self, RaftClock clock, Deadlines dead
         }
 
         _open.Add(id, question);
-        (question.IsOfCommit ? _commits : question.Names is null ? _messages : _queries).Waiting.Enqueue((id, clock.Micros));
+        Line line = question.IsOfCommit ? _commits : question.Names is null && !question.RequiresAll ? _messages : _queries;
+        line.Waiting.Enqueue((id, clock.Micros));
     }
 
     public void OnReply(Peer from, in Reply reply)
@@ -112,6 +122,9 @@ internal sealed class OpenQuestions(NodeId self, RaftClock clock, Deadlines dead
 
     private bool IsSilent(Peer peer) => clock.Micros - peer.LastHeardMicros >= SilentMicros;
 
+    // Without its relay, a proxy has the replies of no other node.
+    private bool IsGone(Peer peer) => !isProxy && peer.UnsentBulkBytes == long.MaxValue && IsSilent(peer);
+
     private void SampleQueues(IReadOnlyList<Peer> peers)
     {
         for (int i = 0; i < peers.Count; i++)
@@ -131,10 +144,16 @@ internal sealed class OpenQuestions(NodeId self, RaftClock clock, Deadlines dead
             if (_open.TryGetValue(first.Id, out OpenQuestion? question))
             {
                 line.ProgressMicros = Math.Max(Math.Max(line.ProgressMicros, first.SentMicros), question.LastProgressMicros(first.Id));
+                string[] missing = question.RequiresAll ? question.FindMissing(IsGone) : [];
                 if (clock.Micros - line.ProgressMicros < limitMicros && clock.Micros - first.SentMicros < maxMicros
-                    && question.AwaitsConnectedPeer)
+                    && (missing.Length > 0 || question.AwaitsConnectedPeer))
                 {
                     return;
+                }
+
+                if (missing.Length > 0)
+                {
+                    question.Fail(missing);
                 }
 
                 _open.Remove(first.Id);

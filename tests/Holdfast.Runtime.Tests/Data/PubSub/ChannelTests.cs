@@ -287,6 +287,52 @@ public sealed class ChannelTests : IDisposable
         Assert.Equal("ad", Broadcast(engines[1]));
     }
 
+    [Theory]
+    [InlineData(Operation.Broadcast, false)]
+    [InlineData(Operation.Broadcast, true)]
+    [InlineData(Operation.Listeners, false)]
+    [InlineData(Operation.Listeners, true)]
+    [InlineData(Operation.Publish, false)]
+    [InlineData(Operation.Publish, true)]
+    public void A_request_for_all_nodes_names_one_that_hangs_until_it_counts_as_down(Operation operation, bool isAtProxy)
+    {
+        IEngine engine = isAtProxy ? Started("proxy:1", 0).Engine : _cluster[0].Engine;
+        _cluster[2].IsPaused = true;
+
+        KeptReply failed = Await(SendToAll(engine, operation));
+        Assert.Equal(FaultCode.Timeout, failed.Fault);
+        Assert.Equal($"the node or proxy at {TestCluster.AddressOf(2)} didn't reply in time", failed.Payload);
+        Assert.Equal(FaultCode.None, Await(SendToAll(engine, operation)).Fault);
+    }
+
+    [Fact]
+    public void A_request_for_all_nodes_waits_for_a_slow_one()
+    {
+        _cluster[2].Engine.NodeService = new NamedService((byte)'c');
+        _cluster[2].IsPaused = true;
+        RecordingSink sink = SendToAll(_cluster[0].Engine, Operation.Broadcast);
+        _cluster.Steps(2_200);
+        _cluster[2].IsPaused = false;
+
+        Assert.Equal("c", Await(sink).Payload);
+    }
+
+    [Theory]
+    [InlineData(Operation.Broadcast)]
+    [InlineData(Operation.Listeners)]
+    [InlineData(Operation.Publish)]
+    public void A_request_for_all_nodes_fails_for_a_broken_link_but_not_for_a_crashed_node(Operation operation)
+    {
+        _cluster.Network.CutOff(TestCluster.AddressOf(2));
+        RecordingSink sink = SendToAll(_cluster[0].Engine, operation);
+        _cluster.Steps(1_000);
+        _cluster.Network.Reconnect(TestCluster.AddressOf(2));
+        Assert.Contains(TestCluster.AddressOf(2), Await(sink).Payload, StringComparison.Ordinal);
+
+        _cluster.Crash(2);
+        Assert.Equal(FaultCode.None, Await(SendToAll(_cluster[0].Engine, operation)).Fault);
+    }
+
     [Fact]
     public void A_native_client_can_not_broadcast()
     {
@@ -317,6 +363,26 @@ public sealed class ChannelTests : IDisposable
         Assert.Equal(0, Publish(_cluster[0].Engine, "news", "hello", mostSteps: 1));
         Assert.Equal("", Broadcast(_cluster[0].Engine));
         Assert.Equal(0, told);
+    }
+
+    // As CLIENT LIST, PUBSUB NUMSUB or SCRIPT FLUSH do.
+    private static RecordingSink SendToAll(IEngine engine, Operation operation)
+    {
+        var query = new ArrayBufferWriter<byte>();
+        new ListenerQuestion(ChannelKind.Channel, ByName: true, OnlyHere: false).Write(query);
+        ListenerQuestion.WriteName(query, "a"u8);
+        Request request = operation == Operation.Publish
+            ? new() { Operation = operation, Key = ScriptChannel.Name, Argument = (long)ChannelKind.Shard }
+            : new() { Operation = operation, Value = query.WrittenSpan, Argument = INodeService.RequiresAll };
+        var sink = new FrontEndSink();
+        engine.Open(sink).Submit(Fakes.Requests.Encode(request));
+        return sink.Replies;
+    }
+
+    private KeptReply Await(RecordingSink sink)
+    {
+        _cluster.Until(() => sink.Replies.Count > 0);
+        return sink.Replies[0];
     }
 
     private string Broadcast(IEngine engine)
