@@ -213,6 +213,9 @@ public static class FeatureLevels
     /// <summary>The first level at which every leader reports the progress of its followers on request.</summary>
     public const uint FollowerProgress = 19;
 
+    /// <summary>The first level at which every node accepts reads that don't count as uses of their keys.</summary>
+    public const uint NoTouch = 19;
+
     /// <summary>The first level at which keys may hold JSON documents.</summary>
     public const uint Documents = 18;
 

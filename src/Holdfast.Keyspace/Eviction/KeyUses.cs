@@ -16,6 +16,13 @@ public sealed class KeyUses
 
     internal KeyUses(RecordStore store, UseClock uses) => (_store, _uses) = (store, uses);
 
+    /// <inheritdoc cref="UseClock.IsPaused"/>
+    public bool IsPaused
+    {
+        get => _uses.IsPaused;
+        set => _uses.IsPaused = value;
+    }
+
     /// <summary>Whether a call of a function counts as a use of its keys.</summary>
     public static bool IsUse(Function function) => function is not (Function.ObjectEncoding or Function.MemoryUsage or Function.Exists);
 

@@ -35,6 +35,9 @@ public sealed class UseClock
     /// <summary>Whether only a change of a key counts as a use. A read doesn't, nor does a write that changes nothing.</summary>
     public bool NotesOnlyChanges { get; set; }
 
+    /// <summary>Whether the current read doesn't count as a use.</summary>
+    internal bool IsPaused { get; set; }
+
     /// <summary>Seconds since the node started.</summary>
     public long Seconds
     {
@@ -49,7 +52,7 @@ public sealed class UseClock
     internal void Note(Record record)
     {
         uint use = CountsUses ? Counted(record.Use) : _second;
-        if (use != record.Use && !NotesOnlyChanges)
+        if (use != record.Use && !NotesOnlyChanges && !IsPaused)
         {
             record.Use = use;
         }

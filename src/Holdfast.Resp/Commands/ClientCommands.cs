@@ -111,7 +111,7 @@ internal static class ClientCommands
     public static void NoEvict(RespSession session, in RespCommand command) =>
         session.Client.NoEvict = ReadSwitch(session, command[2]) ?? session.Client.NoEvict;
 
-    /// <summary>CLIENT NO-TOUCH ON|OFF, which only sets the flag in CLIENT LIST.</summary>
+    /// <summary>CLIENT NO-TOUCH ON|OFF.</summary>
     public static void NoTouch(RespSession session, in RespCommand command) =>
         session.Client.NoTouch = ReadSwitch(session, command[2]) ?? session.Client.NoTouch;
 

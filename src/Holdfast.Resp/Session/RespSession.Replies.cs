@@ -140,6 +140,11 @@ public sealed partial class RespSession
             request.Flags |= RequestFlags.Stale;
         }
 
+        if (Client.NoTouch && IsNoTouchRead(request))
+        {
+            request.Flags |= RequestFlags.NoTouch;
+        }
+
         Replies.CountRequest(request.EncodedBytes);
         if (isPacked)
         {
@@ -151,6 +156,12 @@ public sealed partial class RespSession
             _requests.Send(request);
         }
     }
+
+    // As in Redis, TOUCH counts as a use even after CLIENT NO-TOUCH ON.
+    private bool IsNoTouchRead(in Request request) =>
+        request.Operation is Operation.Get or Operation.Measure or Operation.Query or Operation.Batch
+        && Replies.Spec is { Name: not "touch" } spec && (spec.Traits & CommandTraits.ReadOnly) != CommandTraits.None
+        && Server.Cluster.Current.FeatureLevel?.Active >= FeatureLevels.NoTouch;
 
     // The engine keeps order only within a partition. Across partitions, either the packer does or later commands wait.
     private void SendOrdered(ref Request request, bool isOverPartitions)
@@ -174,8 +185,8 @@ public sealed partial class RespSession
         int? lane = HasKeysOverPartitions ? null : LaneOf(spec, command);
         bool leavesLane = lane != _requests.Lane;
 
-        // A huge command fits into no pack, and the packer would only copy it.
-        bool joinsPack = leavesLane && isPlain && (lane is not null || InTransaction || spec.SendsOneRequest)
+        // A huge command fits into no pack, and the packer would only copy it. Reads in a pack count as uses of their keys.
+        bool joinsPack = leavesLane && isPlain && !Client.NoTouch && (lane is not null || InTransaction || spec.SendsOneRequest)
             && command.Bytes < SharedArrays.MinBytes && CanPack();
         _isPacked = joinsPack && HasKeysOverPartitions;
         if (Replies.Count > 0 && !joinsPack && (leavesLane || StartsAfterReplies(spec) || (!isPlain && _requests.Packer is not null)))

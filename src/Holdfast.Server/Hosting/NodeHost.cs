@@ -56,6 +56,7 @@ internal sealed class NodeHost : IHost, IEngineChannel
         EngineOptions engineOptions = NodeSettings.EngineOptionsOf(self, options, address, _disk.TotalBytes, budget) with
         {
             CheckMemory = guard is null ? null : guard.Check,
+            OnDamagedEntry = (partition, index) => log.DamagedEntrySkipped(partition.Value, index.Value),
         };
         var workers = new PoolWorkers(NodeSettings.RecoveryThreadsOf(Environment.ProcessorCount, budget.Bytes, engineOptions.Engines));
         long segmentBytes = NodeSettings.SegmentBytesFor(_disk.FreeBytes / engineOptions.Engines);

@@ -52,6 +52,9 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
     /// <summary>Whether the engine has the memory to put a command of this size together while its pieces arrive.</summary>
     public Func<int, bool>? HasRoomForPieces { get; init; }
 
+    /// <inheritdoc cref="EngineOptions.OnDamagedEntry"/>
+    public Action<PartitionId, LogIndex>? OnDamagedEntry { get; init; }
+
     /// <summary>Proposals that wait for their commit.</summary>
     public WriteQueue Writes { get; } = new();
 
@@ -179,6 +182,11 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
                 if (!isCommand)
                 {
                     Machine.State.Pieces.Update(next[i], HasRoomForPieces);
+                }
+
+                if (next[i].WasRepaired(entry))
+                {
+                    OnDamagedEntry?.Invoke(Group.Partition, entry.Id.Index);
                 }
 
                 base.Apply(new ReadOnlySpan<Entry>(in entry));
@@ -431,6 +439,7 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
     public void Answer(EngineSession session, in Request request, Slot slot)
     {
         ISlicedRead? rest = null;
+        Machine.State.Uses.IsPaused = (request.Flags & RequestFlags.NoTouch) != RequestFlags.None;
         Reply reply = request.Operation == Operation.ReadIndex
             ? new Reply
             {
@@ -443,6 +452,7 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
             }
             : GuardedRead.Run(Machine, request, slot, session.Incidents, out rest, notesUses: true);
         Machine.NoteUses(request, ref reply);
+        Machine.State.Uses.IsPaused = false;
         if (request.IsOnSpace())
         {
             SpaceReads.Stamp(ref reply, new EntryId(AppliedTerm, StateIndex));

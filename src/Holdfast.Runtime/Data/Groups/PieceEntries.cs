@@ -18,6 +18,10 @@ internal static class PieceEntries
         : entry.CompletesCommand() ? new Entry(entry.Id, EntryKind.Command, state.Pieces.Assemble(Piece.Read(entry.Data.Span), Allocate))
         : entry;
 
+    /// <summary>Whether <see cref="Resolve"/> has replaced the damaged command of a logged entry.</summary>
+    public static bool WasRepaired(this in Entry logged, in Entry resolved) =>
+        logged.Kind == EntryKind.Command && !resolved.Data.Equals(logged.Data);
+
     /// <summary>Stores or removes pieces for an entry. Called after <see cref="Resolve"/>, and before the command is applied.</summary>
     public static void Update(this PieceStore pieces, in Entry entry, Func<int, bool>? hasRoom)
     {

@@ -68,8 +68,13 @@ internal sealed class ReadOnlyTransactions : IReplySink
     public bool HasWork => _joining is not null || (_overdrawn is null && _waiting.Count > 0);
 
     /// <summary>The request that reads one partition's operations of a batch with these flags.</summary>
-    public static Request RequestFor(PartitionId partition, ReadOnlySpan<byte> operations, RequestFlags flags) =>
-        new() { Operation = Operation.ReadBatch, Partition = partition, Value = operations, Flags = flags & RequestFlags.Sequential };
+    public static Request RequestFor(PartitionId partition, ReadOnlySpan<byte> operations, RequestFlags flags) => new()
+    {
+        Operation = Operation.ReadBatch,
+        Partition = partition,
+        Value = operations,
+        Flags = flags & (RequestFlags.Sequential | RequestFlags.NoTouch),
+    };
 
     /// <summary>Splits a valid batch by partition; null if one of its operations has keys in several.</summary>
     public SpreadRead? TrySplit(in Request batch, SlotRanges ranges)

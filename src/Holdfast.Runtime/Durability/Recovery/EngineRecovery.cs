@@ -127,7 +127,7 @@ internal sealed class EngineRecovery(IDisk disk, EngineOptions options, Manifest
     {
         SnapshotReader? snapshot = _snapshots!.OpenNewest(StoredGroup.Of(group, HostedReplicas.Find(manifest, group) ?? default));
         Invariant.Require((snapshot?.Info.Id.Index ?? LogIndex.Zero) == recovered.SnapshotIndex, "a state is loaded from the snapshot that its log goes on from");
-        return recovered.Load = new GroupLoad(group, recovered, snapshot);
+        return recovered.Load = new GroupLoad(group, recovered, snapshot) { OnDamagedEntry = options.OnDamagedEntry };
     }
 
     private RecoveredLog ReadFiles(IWorkers? workers)

@@ -58,6 +58,7 @@ internal sealed class GroupStarter(
             Pace = new CopyPace(clock, options.MaxLogBytesForCopies, options.LargeRequestBytes),
             Machine = { Bugs = options.Bugs, MaxReadBytes = options.Budget.Replies.MaxClientBytes },
             HasRoomForPieces = HasRoomForPieces,
+            OnDamagedEntry = options.OnDamagedEntry,
             Cuts = { MaxBytes = options.MaxCutBytesOf(table.Ranges!.Partitions) },
         };
         GoOn(replica, group);

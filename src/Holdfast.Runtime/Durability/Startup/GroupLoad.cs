@@ -32,6 +32,9 @@ internal sealed class GroupLoad(GroupId group, RecoveredGroup recovered, Snapsho
     /// <summary>The group.</summary>
     public GroupId Group => group;
 
+    /// <inheritdoc cref="EngineOptions.OnDamagedEntry"/>
+    public Action<PartitionId, LogIndex>? OnDamagedEntry { get; init; }
+
     /// <summary>The bytes that it is loaded from.</summary>
     public long Bytes { get; } = recovered.StoredBytes;
 
@@ -166,6 +169,11 @@ internal sealed class GroupLoad(GroupId group, RecoveredGroup recovered, Snapsho
         foreach (ref readonly Entry logged in entries)
         {
             Entry entry = Keyspace?.Resolve(logged) ?? logged;
+            if (logged.WasRepaired(entry))
+            {
+                OnDamagedEntry?.Invoke(group.Partition, entry.Id.Index);
+            }
+
             Keyspace?.Pieces.Update(logged, hasRoom: null);
             if (entry.Kind == EntryKind.Command)
             {

@@ -52,4 +52,8 @@ internal static partial class ProcessEvents
 
     [LoggerMessage(1022, LogLevel.Error, "can't save {File}: {Reason}")]
     public static partial void DumpNotSaved(this ILogger log, string file, string reason);
+
+    [LoggerMessage(1023, LogLevel.Warning,
+        "skipped entry {Index} in the log of partition {Partition}, which an older version damaged; its write was never acknowledged")]
+    public static partial void DamagedEntrySkipped(this ILogger log, uint partition, ulong index);
 }

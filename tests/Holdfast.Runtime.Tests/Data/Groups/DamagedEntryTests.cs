@@ -42,6 +42,25 @@ public sealed class DamagedEntryTests
         Assert.All(ReplicasOf(cluster), static replica => Assert.Equal(2, replica.Machine.State.Count));
     }
 
+    [Fact]
+    public void A_skipped_entry_is_reported_once_live_and_once_at_each_start()
+    {
+        List<(PartitionId, LogIndex)> skipped = [];
+        using var cluster = TestCluster.Formed(1, partitions: 1, options => options with
+        {
+            MaxFeatureLevel = UncheckedLevel,
+            OnDamagedEntry = (partition, index) => skipped.Add((partition, index)),
+        });
+        Assert.Equal(ProposeResult.Accepted, LeaderOf(cluster).Raft.Propose([.. Put, .. Put], out EntryId damaged));
+        Assert.True(Send(cluster, Fakes.Requests.Put(1, "after", "2")).IsDone);
+        Assert.Equal([(new PartitionId(0), damaged.Index)], skipped);
+
+        cluster.Crash(0);
+        cluster.Restart(0);
+        Assert.Equal("2", Send(cluster, Fakes.Requests.Get(1, "after")).Payload);
+        Assert.Equal([skipped[0], skipped[0]], skipped);
+    }
+
     [Theory]
     [MemberData(nameof(Leftovers))]
     public void A_finish_behind_leftovers_is_kept(byte[] leftovers)
