@@ -10,7 +10,6 @@ internal static class RedisConstants
     /// <summary>Adds it.</summary>
     public static void Fill(LuaTable redis)
     {
-        redis.Set("log", static call => { });
         (string Name, double Value)[] levels = [("LOG_DEBUG", 0), ("LOG_VERBOSE", 1), ("LOG_NOTICE", 2), ("LOG_WARNING", 3)];
         foreach ((string name, double value) in levels)
         {

@@ -19,6 +19,9 @@ internal sealed class ScriptHost
     /// <summary>Garbage counts in the node's budget until it is measured, and would make other scripts wait.</summary>
     private const long MaxGarbageBytes = 64 << 20;
 
+    /// <summary>The work of formatting the longest message of <c>redis.log</c>.</summary>
+    private const int LogCost = 500;
+
     private readonly RespOptions _options;
     private readonly RespServer _server;
     private readonly CommandText _command = new();
@@ -105,7 +108,7 @@ internal sealed class ScriptHost
         _calls = new ScriptCalls(_options, _server, _lua);
         _lua.SetGlobalTable("redis", Offer);
         _lua.SetGlobalTable("os", os => os.Set("clock", call => call.Push(_server.Clock.ThreadCpuMicros / 1e6)));
-        _register = new FunctionRegister(_lua);
+        _register = new FunctionRegister(_lua, Log);
     }
 
     private LuaValue RunScript(ScriptRun run, LuaLimits limits)
@@ -142,12 +145,20 @@ internal sealed class ScriptHost
         redis.Set("breakpoint", static call => call.Push(false));
         redis.Set("debug", static call => { });
         redis.Set("acl_check_cmd", MayCall);
+        redis.Set("log", Log);
         RedisConstants.Fill(redis);
         (string Name, double Value)[] constants = [("REPL_NONE", 0), ("REPL_AOF", 1), ("REPL_SLAVE", 2), ("REPL_REPLICA", 2), ("REPL_ALL", 3)];
         foreach ((string name, double value) in constants)
         {
             redis.Set(name, new LuaValue(value));
         }
+    }
+
+    // Each call of a function loads its library again, which must not repeat the messages of FUNCTION LOAD.
+    private void Log(LuaCall call)
+    {
+        _budget!.Charge(LogCost + call.Count);
+        ScriptLog.Write(call, _register.IsOpen ? null : _server.ScriptLog);
     }
 
     private void Hash(LuaCall call)

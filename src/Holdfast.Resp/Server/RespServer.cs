@@ -63,6 +63,9 @@ public sealed class RespServer(IRequestGate gate, IClusterViewSource cluster, IR
     /// <summary>Counts and logs internal errors and forced disconnects.</summary>
     public Incidents Incidents { get; init; } = new();
 
+    /// <summary>Takes the messages of <c>redis.log</c> on any thread; null if the process has no log.</summary>
+    public Action<ScriptLogLevel, string>? ScriptLog { get; init; }
+
     /// <summary>The time.</summary>
     public IRespClock Clock { get; } = clock;
 
@@ -167,7 +170,7 @@ public sealed class RespServer(IRequestGate gate, IClusterViewSource cluster, IR
     public SentinelService Sentinel { get => field ??= new(this); private init; }
 
     /// <summary>The functions that they have.</summary>
-    internal FunctionStore Functions => field ??= new FunctionStore(Libraries, 2 * Budget.Scripts.LimitBytes);
+    internal FunctionStore Functions => field ??= new FunctionStore(Libraries, 2 * Budget.Scripts.LimitBytes, new LibraryLoader(ScriptLog));
 
     /// <summary>The changes of all partitions, while somebody here needs them. Who does is served by the first engine.</summary>
     internal ChangeFeed Changes { get => field ??= new(Gate, Clock, Incidents); private init; }
@@ -247,6 +250,7 @@ public sealed class RespServer(IRequestGate gate, IClusterViewSource cluster, IR
             FlushGate = FlushGate,
             RefusedConnections = RefusedConnections,
             Incidents = Incidents,
+            ScriptLog = ScriptLog,
             Libraries = Libraries,
             SharedSettings = SharedSettings,
             FoundingLevel = FoundingLevel,

@@ -138,6 +138,7 @@ internal sealed class FrontEnds : IAsyncDisposable
             Worker = worker,
             ComputeWorker = new SlowWorker(engine.Requests.Incidents),
             Incidents = engine.Requests.Incidents,
+            ScriptLog = new ScriptMessages(log, TimeProvider.System).Write,
             FlushGate = (databases, partition) => deletions.WaitAsync(PlannedDeletion.OfDatabases(databases, partition)),
             RefusedConnections = () => clients.Refused,
         };

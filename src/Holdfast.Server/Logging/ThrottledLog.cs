@@ -8,10 +8,10 @@ namespace Holdfast.Server.Logging;
 internal sealed class ThrottledLog(ILogger log, TimeProvider time)
 {
     private readonly Lock _lock = new();
-    private readonly Dictionary<string, (long Timestamp, int Skipped)> _kinds = [];
+    private readonly Dictionary<string, (long Timestamp, int Logged, int Skipped)> _kinds = [];
 
-    /// <summary>The logger for one line; null if its kind was logged within the interval. Kinds must come from a short list.</summary>
-    public ILogger? Admit(string kind, TimeSpan interval)
+    /// <summary>The logger for one line; null if its kind has had its lines in the interval. Kinds must come from a short list.</summary>
+    public ILogger? Admit(string kind, TimeSpan interval, int lines = 1)
     {
         if (log.IsEnabled(LogLevel.Debug))
         {
@@ -20,9 +20,12 @@ internal sealed class ThrottledLog(ILogger log, TimeProvider time)
 
         lock (_lock)
         {
-            bool isSkipped = _kinds.TryGetValue(kind, out (long Timestamp, int Skipped) last)
+            bool isInInterval = _kinds.TryGetValue(kind, out (long Timestamp, int Logged, int Skipped) last)
                 && time.GetElapsedTime(last.Timestamp) < interval;
-            _kinds[kind] = isSkipped ? (last.Timestamp, last.Skipped + 1) : (time.GetTimestamp(), 0);
+            bool isSkipped = isInInterval && last.Logged >= lines;
+            _kinds[kind] = isSkipped ? last with { Skipped = last.Skipped + 1 }
+                : isInInterval ? last with { Logged = last.Logged + 1 }
+                : (time.GetTimestamp(), 1, 0);
             return isSkipped ? null : last.Skipped == 0 ? log : new WithSuppressed(log, last.Skipped);
         }
     }

@@ -43,6 +43,24 @@ public sealed class IncidentLogTests
         Assert.Equal(2, lines.Count);
     }
 
+    [Fact]
+    public void A_kind_may_have_several_lines_in_an_interval_and_the_rest_is_counted()
+    {
+        List<string> lines = [];
+        var clock = new Clock();
+        var log = new ThrottledLog(TestLog.To(lines.Add), clock);
+        void Write(string text) => log.Admit("script", TimeSpan.FromSeconds(1), lines: 100)?.ScriptWarning(text);
+        for (int i = 0; i < 150; i++)
+        {
+            Write($"{i}");
+        }
+
+        clock.Seconds++;
+        Write("later");
+
+        Assert.Equal(["script: 99", "script: later (50 similar messages suppressed)"], lines[99..]);
+    }
+
     private sealed class Clock : TimeProvider
     {
         public long Seconds { get; set; }

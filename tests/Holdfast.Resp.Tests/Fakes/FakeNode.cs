@@ -78,8 +78,12 @@ public sealed class FakeNode
             FoundingLevel = () => FoundingLevel,
             Worker = Worker,
             ComputeWorker = computeWorker,
+            ScriptLog = (level, text) => ScriptMessages.Add($"{level}: {text}"),
         };
     }
+
+    /// <summary>What scripts have logged.</summary>
+    public List<string> ScriptMessages { get; } = [];
 
     public FakeGate Gate { get; }
 

@@ -13,14 +13,14 @@ internal sealed class FunctionRegister
     private static readonly SearchValues<byte> NameBytes = SearchValues.Create("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_"u8);
 
     private readonly Dictionary<string, DeclaredFunction> _functions = new(StringComparer.Ordinal);
-    private bool _isOpen;
 
-    /// <summary>The register of a state.</summary>
-    public FunctionRegister(LuaState lua)
+    /// <summary>The register of a state. <paramref name="log"/> implements <c>redis.log</c>.</summary>
+    public FunctionRegister(LuaState lua, HostFunction log)
     {
         LuaTable redis = lua.NewGuardedTable(table =>
         {
             table.Set("register_function", Register);
+            table.Set("log", log);
             RedisConstants.Fill(table);
         });
         Offered = lua.NewGuardedTable(globals => globals.Set("redis", new LuaValue(redis)));
@@ -29,6 +29,9 @@ internal sealed class FunctionRegister
     /// <summary>The globals that it finds.</summary>
     public LuaTable Offered { get; }
 
+    /// <summary>Whether a library is being loaded.</summary>
+    public bool IsOpen { get; private set; }
+
     /// <summary>What is registered.</summary>
     public IReadOnlyCollection<DeclaredFunction> All => _functions.Values;
 
@@ -36,20 +39,20 @@ internal sealed class FunctionRegister
     public void Open()
     {
         _functions.Clear();
-        _isOpen = true;
+        IsOpen = true;
     }
 
     /// <summary>It is loaded; gives one of its functions.</summary>
     public LuaValue Close(string name)
     {
-        _isOpen = false;
+        IsOpen = false;
         return _functions.TryGetValue(name, out DeclaredFunction? function) ? function.Callback : default;
     }
 
     /// <summary>Forgets all.</summary>
     public void Clear()
     {
-        _isOpen = false;
+        IsOpen = false;
         _functions.Clear();
     }
 
@@ -58,7 +61,7 @@ internal sealed class FunctionRegister
 
     private void Register(LuaCall call)
     {
-        if (!_isOpen)
+        if (!IsOpen)
         {
             throw Refusal(call, "redis.register_function can only be called on FUNCTION LOAD command");
         }

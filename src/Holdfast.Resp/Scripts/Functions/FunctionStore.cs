@@ -5,7 +5,7 @@ namespace Holdfast.Resp.Scripts.Functions;
 /// <summary>The functions of the cluster, as this node knows them, and the changes that clients want. Thread-safe.</summary>
 /// <param name="libraries">The libraries as the node knows them.</param>
 /// <param name="maxCompileBytes">The memory for compiling a new library.</param>
-internal sealed class FunctionStore(Func<FunctionLibraries> libraries, long maxCompileBytes)
+internal sealed class FunctionStore(Func<FunctionLibraries> libraries, long maxCompileBytes, LibraryLoader loader)
 {
     private volatile FunctionCatalog _catalog = FunctionCatalog.Empty;
 
@@ -17,14 +17,12 @@ internal sealed class FunctionStore(Func<FunctionLibraries> libraries, long maxC
             // Two threads may make the same twice, which does no harm.
             FunctionLibraries known = libraries();
             FunctionCatalog catalog = _catalog;
-            return ReferenceEquals(catalog.Source, known) ? catalog : _catalog = catalog.Follow(known, Loader);
+            return ReferenceEquals(catalog.Source, known) ? catalog : _catalog = catalog.Follow(known, loader);
         }
     }
 
-    private LibraryLoader Loader { get; init; } = new();
-
     /// <summary>A store that has other libraries, and compiles only those that this one lacks.</summary>
-    public FunctionStore With(FunctionLibraries others) => new(() => others, maxCompileBytes) { _catalog = Current, Loader = Loader };
+    public FunctionStore With(FunctionLibraries others) => new(() => others, maxCompileBytes, loader) { _catalog = Current };
 
     /// <summary>What adds a library.</summary>
     /// <exception cref="FunctionRefusedException">It can't be added.</exception>
@@ -37,7 +35,7 @@ internal sealed class FunctionStore(Func<FunctionLibraries> libraries, long maxC
             throw new FunctionRefusedException($"Library '{header.Name}' already exists");
         }
 
-        LoadedLibrary library = Loader.Load(header, text, maxCompileBytes);
+        LoadedLibrary library = loader.Load(header, text, maxCompileBytes);
         CheckNames([library], now.Libraries.Where(other => other.Name != library.Name));
         return new LibraryChange(now.Source.Version) { Put = [new FunctionLibrary(library.Name, library.Text)] };
     }
@@ -61,7 +59,7 @@ internal sealed class FunctionStore(Func<FunctionLibraries> libraries, long maxC
         List<LoadedLibrary> restored = [];
         foreach (byte[] text in texts)
         {
-            LoadedLibrary library = Loader.Load(LibraryHeader.Read(text), text, maxCompileBytes);
+            LoadedLibrary library = loader.Load(LibraryHeader.Read(text), text, maxCompileBytes);
             CheckNames([library], restored);
             restored.Add(restored.Exists(other => other.Name == library.Name) ? throw new FunctionRefusedException($"Library '{library.Name}' already exists") : library);
         }

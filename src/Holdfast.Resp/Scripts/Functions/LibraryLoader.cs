@@ -3,7 +3,7 @@ using Holdfast.Lua;
 namespace Holdfast.Resp.Scripts.Functions;
 
 /// <summary>Finds out which functions a library has. Thread-safe.</summary>
-internal sealed class LibraryLoader
+internal sealed class LibraryLoader(Action<ScriptLogLevel, string>? log)
 {
     /// <summary>Each call of a function loads its library, so that takes a small part of what a call may take.</summary>
     private static readonly LuaLimits Limits = new(Steps: 1_000_000, MemoryBytes: 16 << 20);
@@ -35,7 +35,7 @@ internal sealed class LibraryLoader
         lock (_lock)
         {
             _lua ??= new LuaState();
-            _register ??= new FunctionRegister(_lua);
+            _register ??= new FunctionRegister(_lua, call => ScriptLog.Write(call, log));
             try
             {
                 _register.Open();

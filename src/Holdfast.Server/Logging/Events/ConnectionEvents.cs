@@ -22,4 +22,13 @@ internal static partial class ConnectionEvents
 
     [LoggerMessage(4005, LogLevel.Error, "internal error in {Subject}, please report it")]
     public static partial void InternalError(this ILogger log, string subject, Exception exception);
+
+    [LoggerMessage(4010, LogLevel.Debug, "script: {Text}")]
+    public static partial void ScriptDebug(this ILogger log, string text);
+
+    [LoggerMessage(4011, LogLevel.Information, "script: {Text}")]
+    public static partial void ScriptNotice(this ILogger log, string text);
+
+    [LoggerMessage(4012, LogLevel.Warning, "script: {Text}")]
+    public static partial void ScriptWarning(this ILogger log, string text);
 }
