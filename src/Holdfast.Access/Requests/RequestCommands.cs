@@ -3,7 +3,7 @@ using Holdfast.Primitives;
 
 namespace Holdfast.Access;
 
-/// <summary>The Redis commands that each request of the native protocol equals. HTTP and .NET clients need the rights to them.</summary>
+/// <summary>Maps native requests to the equivalent Redis commands. HTTP and .NET clients need permission to run those.</summary>
 public static class RequestCommands
 {
     private static readonly RequiredCommands FlushDatabase = RequiredCommands.Of("flushdb");
@@ -16,32 +16,32 @@ public static class RequestCommands
     private static readonly RequiredCommands[] ListByType = ByType("list");
     private static readonly RequiredCommands[] WatchByType = ByType("changes");
 
-    /// <summary>To list or count keys without their values.</summary>
+    /// <summary>Required to list or count keys without their values.</summary>
     public static RequiredCommands ListNames { get; } = RequiredCommands.Of("scan").Named("list");
 
-    /// <summary>To delete the keys with a prefix.</summary>
+    /// <summary>Required to delete the keys with a prefix.</summary>
     public static RequiredCommands DeletePrefix { get; } = RequiredCommands.Of("scan", "del").Named("clear");
 
-    /// <summary>To delete all keys of a numbered database.</summary>
+    /// <summary>Required to delete all keys of a numbered database.</summary>
     public static RequiredCommands DeleteDatabase { get; } = RequiredCommands.Of("flushdb").Named("clear");
 
-    /// <summary>To delete all keys.</summary>
+    /// <summary>Required to delete all keys.</summary>
     public static RequiredCommands DeleteAll { get; } = RequiredCommands.Of("flushall").Named("clear");
 
-    // After the members above, which they are made of.
+    // Declared after the members above, because static initializers run in order.
     private static RequiredCommands?[] ByOperation { get; } =
         [.. Enumerable.Range(0, byte.MaxValue + 1).Select(static number => Define((Operation)number))];
 
     private static Dictionary<Function, RequiredCommands?> ByFunction { get; } =
         FunctionTable.All.ToDictionary(static function => function, Define);
 
-    /// <summary>To list keys with the values of one type.</summary>
+    /// <summary>Required to list keys with the values of one type.</summary>
     public static RequiredCommands ListValues(KeyType type = KeyType.String) => ListByType[(int)type];
 
-    /// <summary>To watch keys, with the changes to values of one type.</summary>
+    /// <summary>Required to watch keys, including the changes to values of one type.</summary>
     public static RequiredCommands Watch(KeyType type = KeyType.String) => WatchByType[(int)type];
 
-    /// <summary>What a request needs; null if only nodes and unrestricted users may send it. A batch needs what its parts need.</summary>
+    /// <summary>The required commands; null if only nodes and unrestricted users may send it. A batch requires those of its parts.</summary>
     public static RequiredCommands? Of(in Request request) => request.Operation switch
     {
         Operation.Call or Operation.Query =>
@@ -58,13 +58,13 @@ public static class RequestCommands
         _ => Of(request.Operation),
     };
 
-    /// <summary>The commands that the simplest request of an operation needs.</summary>
+    /// <summary>The commands that an operation requires without any options.</summary>
     public static RequiredCommands? Of(Operation operation) => ByOperation[(int)operation];
 
-    /// <summary>The commands that a call of a function needs.</summary>
+    /// <summary>The commands that a function call requires.</summary>
     public static RequiredCommands? Of(Function function) => ByFunction[function];
 
-    // Only a range within one prefix of key names needs less than a flush.
+    // Any range that is not within a single key prefix requires the permission to flush.
     private static RequiredCommands ToDelete(ReadOnlySpan<byte> start, ReadOnlySpan<byte> end)
     {
         if (end.IsEmpty || start.Length < end.Length || !start.StartsWith(end[..^1]) || start[end.Length - 1] + 1 != end[^1])
@@ -96,7 +96,7 @@ public static class RequestCommands
         Operation.Place => ChangeLayout("cluster|meet", "cluster|forget"),
         Operation.SetUser or Operation.SetSetting => new(CommandWord.Of(operation.Row())),
 
-        // A front end checks the keys of these before it sends them, which can't be done from the request alone.
+        // Front ends check the keys of these before sending them. The request alone doesn't have enough information.
         Operation.Script or Operation.Effects or Operation.Listing or Operation.Listeners or Operation.ReadIndex => null,
         _ => operation.Row().IsAdmin ? null : new(CommandWord.Of(operation.Row())),
     };
@@ -109,7 +109,7 @@ public static class RequestCommands
         _ => new(CommandWord.Of(function.Row())),
     };
 
-    // Applications get +cluster for their clients' sake, so that alone must not be enough.
+    // Applications are often given +cluster for their client libraries, so that permission alone must not suffice.
     private static RequiredCommands ChangeLayout(params string[] commands) =>
         new RequiredCommands([CommandWord.Of(Operation.Place.Row()), .. commands.Select(CommandWord.Of)]).Named("place");
 

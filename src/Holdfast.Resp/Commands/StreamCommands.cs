@@ -12,11 +12,11 @@ internal static class StreamCommands
 {
     private const int MostStreams = 10_000;
 
-    // What a reply needs besides entries and names: in all, and for each stream and its peek.
+    // The overhead of a reply besides entries and names: once per reply, and per stream, including its peek.
     private const int ReplyOverheadBytes = 4096;
     private const int StreamOverheadBytes = 256;
 
-    /// <summary>A result names each stream besides its entries. Longer names need a batch or several calls.</summary>
+    /// <summary>The room for stream names in a result. Longer names require a batch or several calls.</summary>
     private const int MaxNameBytesOfCall = 8 << 20;
 
     private const string Syntax = "ERR syntax error";
@@ -90,14 +90,14 @@ internal static class StreamCommands
         }
     }
 
-    /// <summary>The bytes of entries at which a read must stop; 0 if the cluster can't limit it yet.</summary>
+    /// <summary>The byte limit for the entries of a read; 0 if the cluster doesn't support limits yet.</summary>
     public static int EntryBytesLimit(RespSession session, StreamQuery query) => EntryBytesLimit(
         session,
         query.Group is null ? FeatureLevels.WholeStreamReads : FeatureLevels.ResultLimits,
         query.Keys.Sum(static key => (long)key.Length + StreamOverheadBytes));
 
     /// <summary>
-    /// The same for a call that takes a limit from a feature level on. Without one, a reply that is too large would be refused every
+    /// The byte limit for a call that supports one from a given feature level. Without it, an oversized reply would be refused every
     /// time, and the consumer could never get past its backlog. A transaction or script keeps half of the reply for its other commands.
     /// </summary>
     public static int EntryBytesLimit(RespSession session, uint level, long nameBytes)
