@@ -78,6 +78,12 @@ internal static class ServerCommands
                 continue;
             }
 
+            if (name == "save" && session.Server.Saver?.PlanRules(Encoding.Latin1.GetString(command[i + 1])) is { } setRules)
+            {
+                changes.Add(setRules);
+                continue;
+            }
+
             (string? unfit, string? planned, Action? change) = ConfigValues.Plan(session.Server, name, command[i + 1]);
             if (planned is not null && ConfigValues.IsShared(session.Server, name))
             {

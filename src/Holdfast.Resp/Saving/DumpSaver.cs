@@ -1,8 +1,10 @@
+using System.Globalization;
+
 namespace Holdfast.Resp.Saving;
 
 /// <summary>Keeps the RDB file in the node's directory current, if there is one. One save runs at a time. Thread-safe.</summary>
 /// <param name="server">The server of the first engine.</param>
-/// <param name="files">The file.</param>
+/// <param name="files">Access to the RDB file.</param>
 /// <param name="post">Runs work on the first engine's thread.</param>
 public sealed class DumpSaver(RespServer server, IRedisFiles files, Action<Action> post)
 {
@@ -11,9 +13,15 @@ public sealed class DumpSaver(RespServer server, IRedisFiles files, Action<Actio
     private readonly Lock _lock = new();
     private DumpStatus? _status = StatusOf(files);
     private Task<string?> _running = Task.FromResult<string?>(null);
+    private volatile IReadOnlyList<(int Seconds, int Changes)> _savePoints = files.SavePoints;
 
     /// <inheritdoc cref="IRedisFiles.HasAppendOnlyFile"/>
     internal bool HasAppendOnlyFile => files.HasAppendOnlyFile;
+
+    /// <summary>The value of CONFIG GET save: the rules that are in effect.</summary>
+    internal string Rules => files.OwnsDump
+        ? string.Join(' ', _savePoints.Select(static point => FormattableString.Invariant($"{point.Seconds} {point.Changes}")))
+        : "";
 
     private long NowSeconds => server.Clock.UnixTimeMicroseconds / 1_000_000;
 
@@ -27,13 +35,23 @@ public sealed class DumpSaver(RespServer server, IRedisFiles files, Action<Actio
         }
 
         (long seconds, long changes) = (NowSeconds - status.SavedSeconds, status.ChangesAt(server));
-        if (files.SavePoints.Any(point => seconds >= point.Seconds && changes >= point.Changes) && files.OwnsDump)
+        if (_savePoints.Any(point => seconds >= point.Seconds && changes >= point.Changes) && files.OwnsDump)
         {
             TryStart(out _);
         }
     }
 
-    /// <summary>Null while there has been no file. One that a backup job has moved away is written again.</summary>
+    /// <summary>Returns the action for CONFIG SET save; null if the rules are malformed, or there is no file to apply them to.</summary>
+    internal Action? PlanRules(string text)
+    {
+        static int Parse(string word) => int.TryParse(word, NumberStyles.None, CultureInfo.InvariantCulture, out int number) ? number : -1;
+        int[] numbers = [.. text.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(Parse)];
+        return numbers.Length % 2 == 1 || numbers.Contains(-1) || (numbers.Length > 0 && !files.OwnsDump)
+            ? null
+            : () => _savePoints = [.. numbers.Chunk(2).Select(static pair => (pair[0], pair[1]))];
+    }
+
+    /// <summary>Returns null until a file has been seen. After that, saving continues even if a backup job moves the file away.</summary>
     internal DumpStatus? FindStatus()
     {
         lock (_lock)
@@ -42,7 +60,7 @@ public sealed class DumpSaver(RespServer server, IRedisFiles files, Action<Actio
         }
     }
 
-    /// <summary>Starts a save unless one is in progress, and gives the one that runs. Its result is its error, or null.</summary>
+    /// <summary>Starts a save unless one is in progress. The task of the running save returns its error message, or null.</summary>
     internal bool TryStart(out Task<string?> running)
     {
         lock (_lock)
@@ -71,7 +89,7 @@ public sealed class DumpSaver(RespServer server, IRedisFiles files, Action<Actio
         return await running;
     }
 
-    // The file may lack writes from before this start, which count as one.
+    // The file may lack writes from before this start, so begin with one unsaved change.
     private static DumpStatus? StatusOf(IRedisFiles files) =>
         files.FindDumpTime() is { } written ? new DumpStatus(written.ToUnixTimeSeconds(), SavedWrites: -1) : null;
 
@@ -104,9 +122,9 @@ public sealed class DumpSaver(RespServer server, IRedisFiles files, Action<Actio
     }
 }
 
-/// <summary>What LASTSAVE and INFO report of the RDB file.</summary>
+/// <summary>The state of the RDB file, for LASTSAVE and INFO.</summary>
 /// <param name="SavedSeconds">The Unix time of the last successful save.</param>
-/// <param name="SavedWrites">How many writes the node had applied when that began.</param>
+/// <param name="SavedWrites">How many writes the node had applied when that save started.</param>
 internal sealed record DumpStatus(long SavedSeconds, long SavedWrites)
 {
     public bool IsSaving { get; init; }

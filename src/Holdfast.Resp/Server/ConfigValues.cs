@@ -44,7 +44,7 @@ internal static class ConfigValues
         ("replicaof", (_, _) => ""),
         ("requirepass", (_, _) => ""),
         ("sanitize-dump-payload", (_, _) => "yes"),
-        ("save", (_, _) => ""),
+        ("save", (server, _) => server.Saver?.Rules ?? ""),
         (SharedSettings.SearchDialect, (server, _) => server.SearchDialect.Value),
         ("slaveof", (_, _) => ""),
     ];

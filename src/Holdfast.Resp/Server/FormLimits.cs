@@ -1,18 +1,19 @@
 namespace Holdfast.Resp.Server;
 
-/// <summary>A setting by which Redis chooses the form that it keeps a value in.</summary>
+/// <summary>One of Redis's encoding settings.</summary>
 /// <param name="Name">Its name.</param>
-/// <param name="OlderName">The name that it had before Redis 7.0, and still goes by; null: it has one.</param>
-/// <param name="Initial">What it is in Redis unless it is set.</param>
-/// <param name="Least">The least that it may be.</param>
-/// <param name="Most">The most that it may be.</param>
+/// <param name="OlderName">Its alias from before Redis 7.0, if it has one.</param>
+/// <param name="Initial">Redis's default.</param>
+/// <param name="Least">The lowest valid value.</param>
+/// <param name="Most">The highest valid value.</param>
 /// <param name="IsSize">Whether it is a number of bytes, which may have a unit.</param>
+/// <param name="KeepsOrder">Whether replies are ordered up to this limit. Holdfast keeps that order only up to Redis's default.</param>
 internal sealed record FormLimit(
-    string Name, string? OlderName, long Initial, long Least = 0, long Most = long.MaxValue, bool IsSize = false);
+    string Name, string? OlderName, long Initial, long Least = 0, long Most = long.MaxValue, bool IsSize = false, bool KeepsOrder = false);
 
 /// <summary>
 /// Redis's encoding settings. Each type has its own encoding here, so they change nothing. The values are kept for programs that read them
-/// back. Thread-safe.
+/// back, but never promise an order that replies don't have. Thread-safe.
 /// </summary>
 internal sealed class FormLimits
 {
@@ -21,12 +22,12 @@ internal sealed class FormLimits
     /// <summary>All of them.</summary>
     public static IReadOnlyList<FormLimit> All { get; } =
     [
-        new("hash-max-listpack-entries", "hash-max-ziplist-entries", 512),
-        new("hash-max-listpack-value", "hash-max-ziplist-value", 64, IsSize: true),
+        new("hash-max-listpack-entries", "hash-max-ziplist-entries", 512, KeepsOrder: true),
+        new("hash-max-listpack-value", "hash-max-ziplist-value", 64, IsSize: true, KeepsOrder: true),
         new("hll-sparse-max-bytes", null, 3000, IsSize: true),
         new("list-compress-depth", null, 0, Most: int.MaxValue),
         new("list-max-listpack-size", "list-max-ziplist-size", -2, Least: int.MinValue, Most: int.MaxValue),
-        new("set-max-intset-entries", null, 512),
+        new("set-max-intset-entries", null, 512, KeepsOrder: true),
         new("zset-max-listpack-entries", "zset-max-ziplist-entries", 128),
         new("zset-max-listpack-value", "zset-max-ziplist-value", 64, IsSize: true),
     ];
@@ -35,6 +36,6 @@ internal sealed class FormLimits
     public long this[int place]
     {
         get => Volatile.Read(ref _values[place]);
-        set => Volatile.Write(ref _values[place], value);
+        set => Volatile.Write(ref _values[place], All[place].KeepsOrder ? Math.Min(value, All[place].Initial) : value);
     }
 }

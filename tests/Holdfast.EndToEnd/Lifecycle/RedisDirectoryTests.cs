@@ -86,6 +86,22 @@ public sealed class RedisDirectoryTests : IDisposable
         Assert.Equal("$3\r\nnew\r\n", await RunRedisAsync("GET k"));
     }
 
+    [RedisFact]
+    public async Task Config_shows_and_changes_the_save_rules_of_an_imported_file()
+    {
+        await RunRedisAsync("SET k old\r\nSAVE");
+        await using NodeProcess node = await ServeAsync("--save", "900 1");
+
+        Assert.EndsWith("\r\n900 1\r\n", await SendAsync("CONFIG GET save"), StringComparison.Ordinal);
+        Assert.StartsWith("-ERR", await SendAsync("CONFIG SET save 900"), StringComparison.Ordinal);
+        Assert.Equal("+OK\r\n*2\r\n$4\r\nsave\r\n$0\r\n\r\n", await SendAsync("CONFIG SET save \"\"\r\nCONFIG GET save"));
+        Assert.Equal("+OK\r\n+OK\r\n", await SendAsync("SET k new\r\nCONFIG SET save \"1 1\""));
+        await Patience.UntilAsync(
+            "the file is replaced",
+            async () => (await File.ReadAllTextAsync(_folder["dump.rdb"])).Contains("new", StringComparison.Ordinal),
+            () => node.Log);
+    }
+
     [Fact]
     public async Task A_save_keeps_a_file_that_was_never_imported_and_reports_failures()
     {

@@ -125,6 +125,18 @@ public sealed class ServerCommandTests : IDisposable
     public void Config_set_agrees_to_what_is_so_already(string expected, params string[] settings) =>
         Assert.Equal(expected + "\r\n", _client.Call(["CONFIG", "SET", .. settings]));
 
+    [Theory]
+    [InlineData("hash-max-listpack-entries", "1000", "512")]
+    [InlineData("hash-max-ziplist-entries", "100", "100")]
+    [InlineData("hash-max-listpack-value", "1kb", "64")]
+    [InlineData("set-max-intset-entries", "1000", "512")]
+    [InlineData("zset-max-listpack-entries", "1000", "1000")]
+    public void An_encoding_setting_is_accepted_but_promises_no_more_order_than_is_kept(string name, string value, string shown)
+    {
+        Assert.Equal("+OK\r\n", _client.Call("CONFIG", "SET", name, value));
+        Assert.EndsWith($"\r\n{shown}\r\n", _client.Call("CONFIG", "GET", name), StringComparison.Ordinal);
+    }
+
     [Fact]
     public void Info_counts_each_command_and_the_keys_that_were_read()
     {

@@ -50,7 +50,7 @@ public sealed class RedisConformanceTests
         "CLIENT KILL ID 999 SKIPME foo", "CLIENT KILL USER nobody", "CLIENT KILL TYPE foo", "CLIENT KILL FOO bar", "CLIENT LIST ID x",
         "CLIENT LIST ID 999", "CLIENT LIST TYPE foo", "CLIENT LIST TYPE pubsub", "CLIENT LIST FOO", "CLIENT LIST TYPE", "CLIENT ID x",
         "CONFIG", "CONFIG FOO", "CONFIG GET", "CONFIG GET save", "CONFIG GET maxmemory", "CONFIG GET databases", "CONFIG GET nothing-such",
-        "CONFIG GET hash-max-ziplist-value", "CONFIG SET hash-max-ziplist-value 1kb", "CONFIG GET hash-max-listpack-value", "CONFIG SET hash-max-listpack-value -1", "CONFIG SET hash-max-listpack-entries 1k",
+        "CONFIG GET hash-max-ziplist-value", "CONFIG SET zset-max-ziplist-value 1kb", "CONFIG SET hash-max-ziplist-value 32", "CONFIG GET hash-max-listpack-value", "CONFIG SET hash-max-listpack-value -1", "CONFIG SET hash-max-listpack-entries 1k",
         "CONFIG GET list-max-listpack-size", "CONFIG SET list-max-listpack-size -5 list-max-ziplist-size 99999999999", "CONFIG GET list-max-ziplist-size", "CONFIG SET list-compress-depth -1", "CONFIG SET list-compress-depth 2", "CONFIG GET list-compress-depth",
         "CONFIG GET set-max-intset-entries", "CONFIG GET zset-max-ziplist-entries", "CONFIG SET zset-max-ziplist-entries 0", "CONFIG GET zset-max-listpack-entries", "CONFIG GET zset-max-listpack-value", "CONFIG GET hll-sparse-max-bytes",
         "CONFIG RESETSTAT", "CONFIG RESETSTAT x", "COMMAND COUNT x", "COMMAND FOO", "COMMAND INFO nothing", "COMMAND LIST FILTERBY FOO bar",
