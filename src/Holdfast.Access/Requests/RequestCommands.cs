@@ -41,7 +41,7 @@ public static class RequestCommands
     /// <summary>Required to watch keys, including the changes to values of one type.</summary>
     public static RequiredCommands Watch(KeyType type = KeyType.String) => WatchByType[(int)type];
 
-    /// <summary>The required commands; null if only nodes and unrestricted users may send it. A batch requires those of its parts.</summary>
+    /// <summary>The required commands; null if only nodes and unrestricted users may send it. A batch needs those of its parts.</summary>
     public static RequiredCommands? Of(in Request request) => request.Operation switch
     {
         Operation.Call or Operation.Query =>

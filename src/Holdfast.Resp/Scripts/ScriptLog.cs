@@ -24,7 +24,7 @@ internal static class ScriptLog
 {
     private const int MaxBytes = 1024;
 
-    /// <summary>Logs the arguments that are strings or numbers, separated by spaces. A longer message is cut, and ends with "...".</summary>
+    /// <summary>Logs the arguments that are strings or numbers, separated by spaces. A long message is cut, and ends in "...".</summary>
     /// <remarks>Unlike in Redis, a call without a valid level is no error, because stored libraries may have one.</remarks>
     public static void Write(LuaCall call, Action<ScriptLogLevel, string>? log)
     {
