@@ -13,5 +13,6 @@ public sealed class SearchException(string message) : FormatException(message)
         new($"ERR {subject} exceeds the limit of {limit} {unit}");
 
     /// <summary>The start of a client's text, for a message.</summary>
-    public static string Quote(ReadOnlySpan<byte> text) => Encoding.UTF8.GetString(text[..Math.Min(text.Length, MaxQuotedBytes)]);
+    public static string Quote(ReadOnlySpan<byte> text, int maxBytes = MaxQuotedBytes) =>
+        Encoding.UTF8.GetString(text[..Math.Min(text.Length, maxBytes)]);
 }

@@ -26,6 +26,9 @@ internal sealed class AndClause(List<Clause> parts) : Clause
             || ((query.Phrases ??= []).TryGetValue(this, out bool areClose) ? areClose : query.Phrases[this] = AreClose(query));
     }
 
+    public override bool? MatchesWithout(QueryContext query, IndexField field) =>
+        parts.Aggregate(Slop is null && !IsInOrder ? true : default(bool?), (all, part) => all & part.MatchesWithout(query, field));
+
     public override double Score(QueryContext query)
     {
         double score = 0;

@@ -72,6 +72,9 @@ internal abstract class Clause
 
     public abstract bool Matches(QueryContext query);
 
+    /// <summary>Whether a row matches that lacks the terms of a field; null if that may depend on them.</summary>
+    public virtual bool? MatchesWithout(QueryContext query, IndexField field) => Matches(query);
+
     /// <summary>The score of a row that matches.</summary>
     public virtual double Score(QueryContext query) => 0;
 
@@ -89,6 +92,8 @@ internal sealed class AllClause : Clause
 internal sealed class NotClause(Clause inner) : Clause
 {
     public override bool Matches(QueryContext query) => !inner.Matches(query);
+
+    public override bool? MatchesWithout(QueryContext query, IndexField field) => !inner.MatchesWithout(query, field);
 }
 
 /// <summary>Matches every key, and only adds to the score.</summary>

@@ -33,6 +33,9 @@ internal sealed class OrClause(List<Clause> parts) : Clause
         return false;
     }
 
+    public override bool? MatchesWithout(QueryContext query, IndexField field) =>
+        parts.Aggregate((bool?)false, (any, part) => any | part.MatchesWithout(query, field));
+
     public override double Score(QueryContext query)
     {
         double score = 0;

@@ -15,6 +15,9 @@ internal sealed class StoredPhraseClause(byte[] phrase, Clause? indexed, IndexFi
     public override bool Matches(QueryContext query) => indexed?.Matches(query) != false
         && ((query.Phrases ??= []).TryGetValue(this, out bool isStored) ? isStored : query.Phrases[this] = IsStored(query));
 
+    public override bool? MatchesWithout(QueryContext query, IndexField field) =>
+        indexed?.MatchesWithout(query, field) == false ? false : null;
+
     public override double Score(QueryContext query) => Weight * (indexed?.Score(query) ?? 0);
 
     public override void AddPositions(QueryContext query, List<int> positions) => indexed?.AddPositions(query, positions);

@@ -13,6 +13,10 @@ internal class TermClause(TermRange terms) : Clause
 
     public override bool Matches(QueryContext query) => First(query) >= 0;
 
+    public override bool? MatchesWithout(QueryContext query, IndexField field) => Reads(field) ? null : Matches(query);
+
+    protected virtual bool Reads(IndexField field) => terms.Start[1] == field.Number;
+
     /// <summary>The position of the row's first term in the range; -1 if there is none.</summary>
     protected int First(QueryContext query)
     {
@@ -52,6 +56,8 @@ internal sealed class WordClause(TermRange terms, IndexField[]? fields, int numb
         _ = Frequency(query, positions);
         query.RequirePositions(positions.Count);
     }
+
+    protected override bool Reads(IndexField field) => fields is null ? field.Type == FieldType.Text : Array.IndexOf(fields, field) >= 0;
 
     // The occurrences, weighted by their fields; null if there are none.
     private double? Frequency(QueryContext query, List<int>? positions)

@@ -25,6 +25,8 @@ internal sealed class VectorClause : Clause
 
     public override bool Matches(QueryContext query) => Distance(query, _radius) is not null;
 
+    public override bool? MatchesWithout(QueryContext query, IndexField field) => field.Number == Field.Number ? null : Matches(query);
+
     /// <summary>The distance of the current row; null if it has no vector within the radius and a further bound.</summary>
     public double? Distance(QueryContext query, double bound = double.PositiveInfinity)
     {

@@ -22,12 +22,17 @@ public sealed class PartitionSearch
     public long Bytes => _query.Bytes + _best.Bytes + _writer.Bytes;
 
     /// <summary>Returns the encoded result.</summary>
-    /// <exception cref="FormatException">The result exceeds a limit.</exception>
+    /// <exception cref="FormatException">The result exceeds a limit, or may lack a key.</exception>
     public ArraySegment<byte> Run()
     {
         if (_request.Result == IndexResult.Statistics)
         {
             return CountWords();
+        }
+
+        if (_totals.InvalidKeys > 0)
+        {
+            UnindexedKeys.RequireNoMatch(_query, _search.Filter);
         }
 
         if (_request.Result == IndexResult.AnyHits)

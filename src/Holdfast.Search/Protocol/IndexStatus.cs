@@ -9,7 +9,7 @@ public sealed record IndexStatus
     /// <summary>The keys that queries can find.</summary>
     public long Keys { get; init; }
 
-    /// <summary>The keys that are left out because of an invalid value.</summary>
+    /// <summary>The keys that have an invalid value, or exceed a limit.</summary>
     public long InvalidKeys { get; init; }
 
     /// <summary>The terms and vectors of all keys.</summary>

@@ -15,6 +15,9 @@ internal enum Section : byte
     /// <summary>A tag, number or location, or an empty text.</summary>
     Value,
     Missing,
+
+    /// <summary>The key exceeds a limit. The bytes are the number of the field that has no terms, or empty if no field has any.</summary>
+    Unindexed,
     Deadline,
 }
 

@@ -5,7 +5,7 @@ namespace Holdfast.Search;
 
 /// <summary>
 /// A copy of everything that an index has for one key, except vectors. A row holds the key's slot, name and score, its text length plus
-/// one (zero if it has an invalid value), and its terms in order. Each term is followed by its occurrences: a field number and a position.
+/// one (zero unless it is fully indexed), and its terms in order. Each term is followed by its occurrences: a field number and a position.
 /// </summary>
 internal sealed class IndexRow
 {

@@ -4,7 +4,7 @@ namespace Holdfast.Search;
 public readonly record struct IndexTotals(long Keys, long InvalidKeys, long TextLength);
 
 /// <summary>Keeps one partition's part of an index equal to its keys, one key at a time.</summary>
-/// <remarks>A key that needs more than <c>maxKeyBytes</c> of working memory is left out, like one with an invalid value.</remarks>
+/// <remarks>A key that needs more than <c>maxKeyBytes</c> of memory is marked for <see cref="UnindexedKeys"/>.</remarks>
 public sealed class IndexWriter(IndexDefinition definition, IItemTree tree, IIndexHost host, long maxKeyBytes)
 {
     private KeyAnalyzer? _analyzer;

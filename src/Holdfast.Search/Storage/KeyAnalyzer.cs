@@ -15,6 +15,7 @@ internal sealed class KeyAnalyzer(IndexDefinition definition, IIndexHost host, l
     private readonly TermList _terms = new(host, maxBytes);
     private readonly ByteBuffer _word = new();
     private readonly ByteBuffer _row = new();
+    private IndexField? _currentField;
     private int _position;
     private int _gapAfter;
     private long _textLength;
@@ -26,7 +27,7 @@ internal sealed class KeyAnalyzer(IndexDefinition definition, IIndexHost host, l
     public Dictionary<IndexField, ByteBuffer> Vectors { get; } =
         definition.Fields.Where(static field => field.Vector is not null).ToDictionary(static field => field, static _ => new ByteBuffer());
 
-    /// <summary>Returns why the key is left out of the index, if it is.</summary>
+    /// <summary>Returns why the key can't be indexed, if it can't.</summary>
     public string? Analyze(long id, ushort slot, ReadOnlySpan<byte> key, IStoredValue? stored)
     {
         Clear();
@@ -35,25 +36,20 @@ internal sealed class KeyAnalyzer(IndexDefinition definition, IIndexHost host, l
             return null;
         }
 
-        (string? error, double score) = (null, 0);
-        try
+        FormatException? error = TryAddFields(stored, skipped: null, out double score);
+        if (error is not (null or InvalidValueException))
         {
-            score = AddFields(new FieldReader(stored, host, maxBytes));
-        }
-        catch (FormatException invalid)
-        {
-            Clear();
-            (error, _textLength) = (invalid.Message, -1);
+            AddOtherFields(stored, _currentField);
         }
 
         if (stored.NextDeadlineMs is > 0 and var deadlineMs)
         {
-            _terms.Add(Section.Deadline, 0, Numbers.ToSortable(deadlineMs, stackalloc byte[sizeof(double)]));
+            _terms.AddUncounted(Section.Deadline, 0, Numbers.ToSortable(deadlineMs, stackalloc byte[sizeof(double)]));
         }
 
-        IndexRow.WriteHead(id, slot, key, (float)score, _textLength, _row);
+        IndexRow.WriteHead(id, slot, key, (float)score, error is null ? _textLength : -1, _row);
         _terms.MoveTo(_row);
-        return error;
+        return error?.Message;
     }
 
     public void Clear()
@@ -68,23 +64,50 @@ internal sealed class KeyAnalyzer(IndexDefinition definition, IIndexHost host, l
         }
     }
 
-    private static SearchException Invalid(IndexField field, ReadOnlySpan<byte> value) => new(field.Vector is { } format
+    private static InvalidValueException Invalid(IndexField field, ReadOnlySpan<byte> value) => new(field.Vector is { } format
         ? $"Invalid vector for field `{field.Name}`: expected {format.Dimensions} numbers ({format.Bytes} bytes)"
         : $"Invalid {field.Type.ToString().ToLowerInvariant()} value for field `{field.Name}`: '{SearchException.Quote(value)}'");
 
+    private FormatException? TryAddFields(IStoredValue stored, IndexField? skipped, out double score)
+    {
+        try
+        {
+            score = AddFields(new FieldReader(stored, host, maxBytes), skipped);
+            return null;
+        }
+        catch (FormatException error)
+        {
+            Clear();
+            score = 0;
+            return error;
+        }
+    }
+
+    // Redis would index the key, so queries that may match it must fail. The terms of its other fields show which ones don't.
+    private void AddOtherFields(IStoredValue stored, IndexField? overLimit)
+    {
+        FormatException? error = TryAddFields(stored, overLimit, out _);
+        if (error is not InvalidValueException)
+        {
+            _terms.AddUncounted(Section.Unindexed, 0, error is null && overLimit is not null ? [overLimit.Number] : []);
+        }
+    }
+
     // Returns the key's score.
-    private double AddFields(FieldReader reader)
+    private double AddFields(FieldReader reader, IndexField? skipped)
     {
         foreach (IndexField field in definition.Fields)
         {
             host.Meter(IndexLayout.LookupSteps / 2);
-            _gapAfter = _position;
-            if (!field.Has(FieldOptions.NoIndex) && !TryAddField(field, ref reader) && field.Has(FieldOptions.IndexMissing))
+            (_currentField, _gapAfter) = (field, _position);
+            if (field.Number != skipped?.Number && !field.Has(FieldOptions.NoIndex) && !TryAddField(field, ref reader)
+                && field.Has(FieldOptions.IndexMissing))
             {
                 _terms.Add(Section.Missing, field.Number, default);
             }
         }
 
+        _currentField = null;
         return definition.ScoreField is { } source && reader.TryReadFirst(source, out ReadOnlySpan<byte> text)
             && Numbers.TryParse(text, out double score) && float.IsFinite((float)score)
                 ? score
@@ -238,4 +261,7 @@ internal sealed class KeyAnalyzer(IndexDefinition definition, IIndexHost host, l
             }
         }
     }
+
+    /// <summary>A value that Redis rejects too. Any other error is a limit of Holdfast.</summary>
+    private sealed class InvalidValueException(string message) : FormatException(message);
 }

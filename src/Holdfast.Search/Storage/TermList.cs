@@ -44,7 +44,18 @@ internal sealed class TermList : IComparer<TermList.Occurrence>
     {
         _host.Meter(TermSteps + (bytes.Length / 8));
         Count(bytes.Length);
-        int start = _queue.Count < MaxTerms ? _bytes.Length : throw new SearchException($"The key has more than {MaxTerms} terms");
+        if (_queue.Count >= MaxTerms)
+        {
+            throw new SearchException($"The key has more than {MaxTerms} terms");
+        }
+
+        AddUncounted(section, field, bytes, position);
+    }
+
+    /// <summary>Adds a short term that the row needs even at its limits.</summary>
+    public void AddUncounted(Section section, byte field, ReadOnlySpan<byte> bytes, int position = 0)
+    {
+        int start = _bytes.Length;
         Span<byte> term = _bytes.Extend(IndexLayout.TermHeadBytes + bytes.Length);
         (term[0], term[1]) = ((byte)section, position == 0 ? field : (byte)0);
         bytes.CopyTo(term[IndexLayout.TermHeadBytes..]);

@@ -12,26 +12,54 @@ public sealed class IndexMemoryTests
     [Theory]
     [InlineData("TEXT", "ab ", 400_000)]
     [InlineData("TAG", "x", 3_000_000)]
-    public void A_hash_that_needs_too_much_memory_is_an_indexing_failure(string type, string part, int count)
+    public void A_hash_that_needs_too_much_memory_fails_queries_until_it_shrinks(string type, string part, int count)
     {
         using var keyspace = new IndexedPartitions($"SCHEMA f {type}", resultLimit: ResultLimit);
         keyspace.ApplyToAll(Call(Function.HSet, "small", "f", "hello"));
         keyspace.ApplyToAll(Call(Function.HSet, "large", "f", string.Concat(Enumerable.Repeat(part, count))));
 
-        AssertOnlyLargeKeyFails(keyspace, "--max-buffer-memory");
+        AssertLargeKeyFails(keyspace, "--max-buffer-memory");
         keyspace.ApplyToAll(Call(Function.HSet, "large", "f", "shorter"));
         Assert.Equal(2, keyspace.Search(["*"]).Total);
     }
 
     [Fact]
-    public void A_document_with_too_many_values_is_an_indexing_failure()
+    public void A_document_with_too_many_values_fails_queries()
     {
         using var keyspace = new IndexedPartitions("ON JSON SCHEMA $[*][*] AS n NUMERIC", resultLimit: ResultLimit);
         string row = $"[{string.Join(',', Enumerable.Repeat(1, 30_000))}]";
         keyspace.ApplyToAll(Call(Function.JsonSet, "small", "$", "[[1]]"));
         keyspace.ApplyToAll(Call(Function.JsonSet, "large", "$", $"[{string.Join(',', Enumerable.Repeat(row, 10))}]"));
 
-        AssertOnlyLargeKeyFails(keyspace, "memory");
+        AssertLargeKeyFails(keyspace, "memory");
+    }
+
+    [Fact]
+    public void A_query_fails_only_if_it_may_match_a_key_that_is_not_indexed()
+    {
+        using var keyspace = new IndexedPartitions("SCHEMA title TEXT body TEXT INDEXMISSING org TAG n NUMERIC", resultLimit: ResultLimit);
+        keyspace.ApplyToAll(Call(Function.HSet, "small", "title", "hello", "body", "the text", "org", "a", "n", "1"));
+        keyspace.ApplyToAll(Call(Function.HSet, "large", "title", "other", "body", new string('x', 3_000_000), "org", "b", "n", "2"));
+
+        string[] certain = ["@org:{a}", "@title:hello", "text @n:[1 1]", "-@org:{b}", "@org:{a} | @n:[7 8]", "\"the text\" @org:{a}"];
+        Assert.All(certain, query => Assert.Equal("1\nsmall", Show(keyspace.Search([query, "NOCONTENT", "DIALECT", "2"]))));
+        string[] uncertain = ["text", "-@body:text", "@org:{b}", "@org:{a} | @body:te*", "\"the text\"", "-ismissing(@body)", "~text"];
+        Assert.All(uncertain, query => Assert.Throws<SearchException>(() => keyspace.Search([query, "LIMIT", "0", "0", "DIALECT", "2"])));
+
+        // Redis leaves out a key with an invalid value, whatever its size.
+        keyspace.ApplyToAll(Call(Function.HSet, "large", "n", "many"));
+        Assert.Equal(1, keyspace.Search(["*"]).Total);
+    }
+
+    [Fact]
+    public void A_key_with_two_fields_that_are_not_indexed_fails_all_queries()
+    {
+        using var keyspace = new IndexedPartitions("SCHEMA f TAG g TAG", resultLimit: ResultLimit);
+        keyspace.ApplyToAll(Call(Function.HSet, "large", "f", new string('x', 3_000_000), "g", new string('y', 3_000_000)));
+
+        Assert.Throws<SearchException>(() => keyspace.Search(["@g:{yy*}"]));
+        keyspace.ApplyToAll(Call(Function.HDel, "large", "f", "g"));
+        Assert.Equal(0, keyspace.Search(["@g:{yy*}"]).Total);
     }
 
     [Fact]
@@ -84,9 +112,9 @@ public sealed class IndexMemoryTests
         Assert.Contains(Enumerable.Range(0, 1_000), _ => !read.Step() && !read.IsStarved);
     }
 
-    private static void AssertOnlyLargeKeyFails(IndexedPartitions keyspace, string reason)
+    private static void AssertLargeKeyFails(IndexedPartitions keyspace, string reason)
     {
-        Assert.Equal("1\nsmall", Show(keyspace.Search(["*", "NOCONTENT"])));
+        Assert.Contains("key 'large'", Assert.Throws<SearchException>(() => keyspace.Search(["*"])).Message, StringComparison.Ordinal);
         var status = IndexStatus.Read(keyspace.Read(0, keyspace.Request() with { Result = IndexResult.Status }));
         Assert.Equal((1, "large", ""), (status.InvalidKeys, Text(status.LastErrorKey), status.Failure));
         Assert.Contains(reason, status.LastError, StringComparison.Ordinal);
