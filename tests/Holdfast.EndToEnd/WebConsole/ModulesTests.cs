@@ -35,6 +35,9 @@ public sealed class ModulesTests(SteadyCluster steady, Browser browser)
     public Task Rules_confirmations_and_logins_follow_the_nodes() => HoldAsync("rules", "risks", "requests");
 
     [FactNeeding(Browser.Program)]
+    public Task A_change_of_streams_shows_every_event_or_a_gap() => HoldAsync("handover");
+
+    [FactNeeding(Browser.Program)]
     public Task Chart_labels_leave_the_lines_free() => HoldAsync("charts");
 
     [FactNeeding(Browser.Program)]

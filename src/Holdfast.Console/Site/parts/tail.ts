@@ -134,7 +134,7 @@ export class Tail {
     const old = this.current;
     const stream: Stream = { connection: new AbortController(), next: null };
     const signal = AbortSignal.any([running, stream.connection.signal]);
-    const handover = old && new Handover();
+    const handover = old && new Handover(() => this.note('The subscriptions changed. A repeated message may be missing here.'));
     if (old) {
       old.next = handover;
     }
