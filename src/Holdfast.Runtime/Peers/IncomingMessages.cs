@@ -1,6 +1,6 @@
 namespace Holdfast.Runtime.Peers;
 
-/// <summary>What has arrived of a node's <see cref="OutgoingMessages"/>.</summary>
+/// <summary>Counts the messages received from a node's <see cref="OutgoingMessages"/>, to detect losses.</summary>
 internal sealed class IncomingMessages
 {
     private ulong _link;
@@ -10,13 +10,13 @@ internal sealed class IncomingMessages
     /// <summary>The state in the last mark.</summary>
     public LinkState State { get; private set; }
 
-    // A node before 0.5.0 sends no marks, and can't say that it stops.
+    // A node before 0.5.0 sends no marks, so it can't announce a clean stop.
     private bool IsOpen => _link != 0 && State != LinkState.Closed;
 
-    /// <summary>Whether a mark came late over an earlier connection. Its frame was reported as lost.</summary>
+    /// <summary>Whether a mark arrived late on an old connection. Its frame was already reported as lost.</summary>
     public bool IsOvertaken(in LinkMark mark) => mark.Link == _link && mark.Count < _count;
 
-    /// <summary>Takes a mark. If messages may be missing before it, returns the latest time of their loss.</summary>
+    /// <summary>Records a mark. If messages before it may be missing, returns the latest time at which they were lost.</summary>
     public long? Take(in LinkMark mark, long nowMicros)
     {
         bool isNew = mark.Link != _link;
@@ -30,7 +30,7 @@ internal sealed class IncomingMessages
     /// <summary>Counts a message or notice that follows a mark.</summary>
     public void Count() => _count++;
 
-    /// <summary>Whether a silence that began at this time may hide messages, and was not reported yet.</summary>
+    /// <summary>Whether messages may have been lost since the node became silent. True only once for each start time.</summary>
     public bool TakeSilence(long sinceMicros)
     {
         bool isNew = IsOpen && _reportedSilenceMicros != sinceMicros;

@@ -5,15 +5,15 @@ using Holdfast.Runtime.Peers;
 namespace Holdfast.Runtime.Data.PubSub;
 
 /// <summary>
-/// Notices nodes that fall silent without having closed their links. Such a node may have crashed between a commit and its messages, or
-/// may be publishing behind a broken connection.
+/// Detects nodes that stop sending without closing their links. Such a node may have crashed after a commit, before it sent the commit's
+/// messages. It may also still be publishing while its connection is broken.
 /// </summary>
 internal sealed class SilenceMonitor(PeerTable nodes, RaftClock clock, Deadlines deadlines, bool isProxy)
 {
     private const long SilentMicros = 3_000_000;
     private const long SilentDuringLargeWorkMicros = 10_000_000;
 
-    /// <summary>After such a pause of this engine, what the others have sent may still be unread.</summary>
+    /// <summary>After this engine has stalled for this long, frames from other nodes may still be unread.</summary>
     private const long PauseMicros = 1_000_000;
 
     private readonly long _startedMicros = clock.Micros;
@@ -21,10 +21,10 @@ internal sealed class SilenceMonitor(PeerTable nodes, RaftClock clock, Deadlines
     private long _nextCheckMicros;
     private long _nextIsolationMicros;
 
-    /// <summary>Whether most nodes are silent. They may go on without this one, and neither side gets the other's messages.</summary>
+    /// <summary>Whether most nodes are silent. They may continue without this node, and neither side gets the other's messages.</summary>
     public bool IsIsolated { get; private set; }
 
-    /// <summary>Returns whether messages may have been lost: once for each silence, and repeatedly while isolated.</summary>
+    /// <summary>True if messages may have been lost: once when a node becomes silent, and repeatedly while this one is isolated.</summary>
     public bool Tick()
     {
         long nowMicros = clock.Micros;
