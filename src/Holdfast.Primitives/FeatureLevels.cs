@@ -207,6 +207,9 @@ public static class FeatureLevels
     /// <summary>The first level at which hashes of up to 512 fields keep their insertion order.</summary>
     public const uint LongerOrderedHashes = 19;
 
+    /// <summary>The first level at which the history lists the fields of an expired hash, or says that the list is incomplete.</summary>
+    public const uint ListedExpiredFields = 19;
+
     /// <summary>The first level at which the cluster stores the settings for memory, streams and clients.</summary>
     public const uint ServiceSettings = 19;
 

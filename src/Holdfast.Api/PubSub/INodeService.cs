@@ -14,6 +14,13 @@ public interface INodeService
     /// <summary>Handles another node's request. It must not submit requests, and must ignore one that it doesn't know.</summary>
     void Handle(ReadOnlySpan<byte> request, IBufferWriter<byte> reply);
 
+    /// <summary>Reports that broadcasts with a key may not have arrived here. It must not submit requests.</summary>
+    /// <param name="key">Their <see cref="Request.Key"/>, or empty for all keys. An unknown key must be ignored.</param>
+    void OnLost(ReadOnlySpan<byte> key)
+    {
+        // Broadcasts without a key are not tracked.
+    }
+
     /// <summary>Called many times per second. It may submit requests.</summary>
     /// <param name="isIdle">Whether the node's data has not changed since the last call, so that only timeouts can be due.</param>
     void Tick(bool isIdle);

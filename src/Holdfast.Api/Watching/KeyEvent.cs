@@ -16,7 +16,7 @@ public enum KeyEvent : byte
     /// <summary>Redis has no event for the change.</summary>
     None = 1,
 
-    /// <summary>Only for declaring a function whose code chooses the events.</summary>
+    /// <summary>Declares a function whose code chooses the events. As a cause, it replaces those that a commit had no room for.</summary>
     Varies = 2,
 
     // These follow from the kind of a change or from the key's prior value.

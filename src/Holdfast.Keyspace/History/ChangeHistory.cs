@@ -166,6 +166,10 @@ internal sealed unsafe partial class ChangeHistory
         }
     }
 
+    /// <summary>Adds that a hash loses fields which no edit lists, for subkey notifications. The deletion must follow.</summary>
+    public void AddUnlistedFields(ReadOnlySpan<byte> key, ulong timeMs) =>
+        AddEvents(Last.Next, key, [.. ChangeItem.FinalEditPrefix, (byte)KeyType.Hash, (byte)EditStep.Untold], timeMs);
+
     /// <summary>The entry's value for an edit that has emptied a collection; null if subkey notifications don't need it.</summary>
     public byte[]? FinalEditOf(CollectionEdit edit) => Causes.IsOn && !_isScratch && edit is { Type: KeyType.Hash, Replaces: false }
         ? [.. ChangeItem.FinalEditPrefix, .. edit.Log]

@@ -1,5 +1,6 @@
 using System.Buffers;
 using Holdfast.Api;
+using Holdfast.Primitives;
 
 namespace Holdfast.Keyspace;
 
@@ -14,6 +15,9 @@ internal sealed class ExpirySweep(RecordStore store, CallScope scope, SessionTab
     /// only once in this many ms. Part of what the log means: never changes.
     /// </summary>
     private const ulong FieldSweepMs = 100;
+
+    /// <summary>Of an expired hash, this much is listed even beyond the budgets. Part of what the log means: never changes.</summary>
+    private const int MinFieldListBytes = 256 << 10;
 
     /// <summary>The earliest deadline of anything that is stored; zero if there is none.</summary>
     public ulong NextDeadlineMs =>
@@ -108,7 +112,9 @@ internal sealed class ExpirySweep(RecordStore store, CallScope scope, SessionTab
         var log = new ArrayBufferWriter<byte>();
         EditLog.Begin(KeyType.Hash, log);
         ItemCursor fields = FieldDeadlines.Of(hash).From(0);
-        for (; left > 0 && bytes > 0 && fields.MoveNext() && fields.Index < hash.Collection.Count; left--)
+        int minLogBytes = store.FeatureLevel >= FeatureLevels.ListedExpiredFields ? MinFieldListBytes : 0;
+        long unlisted = hash.Collection.Count;
+        for (; unlisted > 0 && ((left > 0 && bytes > 0) || log.WrittenCount < minLogBytes) && fields.MoveNext(); left--, unlisted--)
         {
             EditLog.Add(new EditItem { Step = EditStep.Expire, Name = fields.Current[FieldDeadlines.DeadlineSize..] }, log);
             bytes -= fields.Current.Length;
@@ -119,6 +125,11 @@ internal sealed class ExpirySweep(RecordStore store, CallScope scope, SessionTab
         edited.Revision = store.Clock.NextRevision();
         store.History.AddEdit(edited, log.WrittenSpan, TimeMs);
         Table.Records.Free(edited);
+        if (unlisted > 0 && minLogBytes > 0)
+        {
+            store.History.AddUnlistedFields(hash.Key, TimeMs);
+        }
+
         Remove(hash, ChangeKind.Delete);
     }
 

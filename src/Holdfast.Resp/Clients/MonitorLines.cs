@@ -18,20 +18,28 @@ internal sealed class MonitorLines
         [.. Enumerable.Range(' ', '~' - ' ' + 1).Where(static c => c is not ('"' or '\\')).Select(static c => (byte)c)]);
 
     private ArrayBufferWriter<byte> _bytes = new();
+    private bool _isTruncated;
 
     /// <summary>The lines, each a simple string of RESP.</summary>
     public ReadOnlySpan<byte> Written => _bytes.WrittenSpan;
 
-    /// <summary>Adds a command, unless it is administrative or the lines are at their limit.</summary>
+    /// <summary>Adds a command, unless it is administrative. At the limit, one last line says that the rest is truncated.</summary>
     public void Add(long unixMicros, int database, string source, CommandSpec spec, in RespCommand command)
     {
-        if ((spec.Traits & CommandTraits.Admin) != CommandTraits.None || _bytes.WrittenCount >= MaxBytes)
+        if ((spec.Traits & CommandTraits.Admin) != CommandTraits.None || _isTruncated)
         {
             return;
         }
 
         (long seconds, long micros) = Math.DivRem(unixMicros, 1_000_000);
         Encoding.UTF8.GetBytes(string.Create(CultureInfo.InvariantCulture, $"+{seconds}.{micros:D6} [{database} {source}]"), _bytes);
+        _isTruncated = _bytes.WrittenCount >= MaxBytes;
+        if (_isTruncated)
+        {
+            _bytes.Write(" \"... (truncated)\"\r\n"u8);
+            return;
+        }
+
         int room = MaxCommandBytes;
         int secrets = 0;
         for (int i = 0; i < command.Count && room > 0; i++)
@@ -60,6 +68,7 @@ internal sealed class MonitorLines
     {
         _bytes = _bytes.Capacity > KeptBytes ? new() : _bytes;
         _bytes.ResetWrittenCount();
+        _isTruncated = false;
     }
 
     private static int SecretsAfter(CommandSpec spec, ReadOnlySpan<byte> argument) =>

@@ -1,3 +1,4 @@
+using Holdfast.Api;
 using Holdfast.Resp.Server;
 
 namespace Holdfast.Resp.Clients;
@@ -97,29 +98,48 @@ internal sealed class MonitorList(BroadcastQueue broadcasts, IRespClock clock)
     /// <summary>Gives lines to this node's monitors. The node's own lines also go to other nodes, if those have monitors.</summary>
     public void Deliver(ReadOnlySpan<byte> lines, bool isRemote)
     {
-        if (_local is { Length: > 0 } monitors && Interlocked.Read(ref _postedBytes) < BroadcastQueue.MaxQueuedBytes)
+        if (Interlocked.Read(ref _postedBytes) >= BroadcastQueue.MaxQueuedBytes)
         {
-            Post(monitors, lines.ToArray(), isRemote);
+            PostLoss(isRemote);
+        }
+        else if (_local.Length > 0)
+        {
+            byte[] copy = lines.ToArray();
+            Post(isRemote, copy.Length, session => session.WriteMonitorLines(copy));
         }
 
-        if (!isRemote && _hasRemote && broadcasts.HasRoom)
+        if (!isRemote && _hasRemote)
         {
-            broadcasts.Send([(byte)NodeRequestKind.MonitorLines, .. lines]);
+            broadcasts.SendEvents(NodeRequestKind.MonitorLines, lines);
         }
     }
 
-    // All monitors are served by the first engine, so one post serves them all.
-    private void Post(RespClient[] monitors, byte[] lines, bool isRemote)
+    /// <summary>Disconnects the monitors that may have missed lines of this node, or of another one.</summary>
+    public void PostLoss(bool isRemote) => Post(isRemote, bytes: 0, static session =>
     {
-        Interlocked.Add(ref _postedBytes, lines.Length);
+        if (session.Context.IsOpen)
+        {
+            ((IPushHost)session).Abort(DisconnectReason.MessagesLost);
+        }
+    });
+
+    // All monitors are served by the first engine, so one post serves them all.
+    private void Post(bool isRemote, int bytes, Action<RespSession> work)
+    {
+        if (_local is not { Length: > 0 } monitors)
+        {
+            return;
+        }
+
+        Interlocked.Add(ref _postedBytes, bytes);
         monitors[0].Post(() =>
         {
-            Interlocked.Add(ref _postedBytes, -lines.Length);
+            Interlocked.Add(ref _postedBytes, -bytes);
             foreach (RespClient client in monitors)
             {
                 if (client.Monitor == MonitorScope.Cluster || (client.Monitor == MonitorScope.Node && !isRemote))
                 {
-                    client.Session!.WriteMonitorLines(lines);
+                    work(client.Session!);
                 }
             }
         });

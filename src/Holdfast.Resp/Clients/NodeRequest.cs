@@ -29,6 +29,9 @@ internal enum NodeRequestKind : byte
 
     /// <summary>The keys of <c>keymiss</c> events.</summary>
     KeyMisses = 8,
+
+    /// <summary>The sender has dropped broadcasts. One byte follows: their kind.</summary>
+    Dropped = 10,
 }
 
 /// <summary>Encodes broadcasts: a kind, followed by arguments, each with its length as a little-endian u32.</summary>
@@ -47,6 +50,9 @@ internal static class NodeRequest
 
         return bytes;
     }
+
+    /// <summary>The key of the broadcasts of a kind, with which receivers learn of their loss. It is a channel name in notices.</summary>
+    public static byte[] KeyOf(NodeRequestKind kind) => [0, (byte)kind];
 
     /// <summary>The arguments that follow the kind.</summary>
     public static List<string> ReadArguments(ReadOnlySpan<byte> body)

@@ -19,9 +19,27 @@ internal sealed class NodeService(RespServer server) : INodeService
         {
             server.KeyEvents.PostMisses(keys);
         }
+        else if (request is [(byte)NodeRequestKind.Dropped, byte dropped])
+        {
+            OnLost(NodeRequest.KeyOf((NodeRequestKind)dropped));
+        }
         else if (request is [byte kind, .. ReadOnlySpan<byte> body])
         {
             reply.Write(Handle((NodeRequestKind)kind, NodeRequest.ReadArguments(body)));
+        }
+    }
+
+    /// <inheritdoc/>
+    public void OnLost(ReadOnlySpan<byte> key)
+    {
+        if (key.IsEmpty || key.SequenceEqual(NodeRequest.KeyOf(NodeRequestKind.MonitorLines)))
+        {
+            server.Monitors.PostLoss(isRemote: true);
+        }
+
+        if (key.IsEmpty || key.SequenceEqual(NodeRequest.KeyOf(NodeRequestKind.KeyMisses)))
+        {
+            server.KeyEvents.PostMissesLost();
         }
     }
 
@@ -33,6 +51,7 @@ internal sealed class NodeService(RespServer server) : INodeService
         server.Clients.CloseIdle(server.Clock, server.IdleTimeoutSeconds);
         server.Cursors.Expire();
         server.Monitors.Tick();
+        server.Broadcasts.ReportDrops();
         if (!isIdle)
         {
             server.MemoryPeak.Observe(server.Identity.Memory?.UsedMemoryBytes ?? 0);

@@ -11,13 +11,13 @@ internal sealed record FieldEvent(KeyEvent Event, List<byte[]> Fields);
 /// </summary>
 internal sealed class FieldEvents
 {
-    private readonly HashSet<KeyEvent> _events = [];
+    private readonly List<KeyEvent> _events = [];
     private byte[] _key = [];
     private ulong _revision;
     private byte[] _finalEdit = [];
 
-    /// <summary>Takes the next entry and its events. Returns the events with fields that this entry completes.</summary>
-    public List<FieldEvent> Take(in ChangeItem change, List<KeyEvent> events)
+    /// <summary>Takes the next entry. Returns the events with fields that it completes, or null if the history lacks some fields.</summary>
+    public List<FieldEvent>? Take(in ChangeItem change)
     {
         if (change.Revision.Value != _revision || !change.Key.SequenceEqual(_key))
         {
@@ -25,7 +25,8 @@ internal sealed class FieldEvents
             _finalEdit = [];
         }
 
-        _events.UnionWith(events);
+        List<KeyEvent> events = RecordedEvents.Of(change);
+        _events.AddRange(events);
 
         // A hash that one command creates and empties has no change, so its events are the last entry.
         bool isTransient = _finalEdit.Length > 0 && events is [KeyEvent.New, .., KeyEvent.Del];
@@ -33,48 +34,108 @@ internal sealed class FieldEvents
         {
             (_revision, _key) = (change.Revision.Value, change.Key.ToArray());
             _finalEdit = change.FinalEdit.IsEmpty ? _finalEdit : change.FinalEdit.ToArray();
-            return [];
+
+            // No event follows in these cases: fields expired that no edit lists, or a script created and deleted the hash.
+            return change.FinalEdit is [_, (byte)EditStep.Untold] || HasLostSteps() ? null : [];
         }
 
         // RENAME, COPY and RESTORE also log fields, but have no event of the hash class.
-        ReadOnlySpan<byte> log = change.Kind == ChangeKind.Edit ? change.Value : _finalEdit;
-        List<FieldEvent> found = !log.IsEmpty && _events.Any(static keyEvent => keyEvent.Type() == KeyType.Hash) ? Read(log) : [];
+        List<FieldEvent>? found = !_events.Exists(IsOfHash) ? []
+            : HasLostSteps() ? null
+            : Read(change.Kind == ChangeKind.Edit ? change.Value : _finalEdit);
         (_revision, _finalEdit) = (0, []);
         return found;
     }
 
-    private List<FieldEvent> Read(ReadOnlySpan<byte> log)
+    private static bool IsOfHash(KeyEvent keyEvent) => keyEvent.Type() == KeyType.Hash;
+
+    // The log doesn't show which command wrote a field.
+    private static KeyEvent KindOf(KeyEvent keyEvent) => keyEvent is KeyEvent.HIncrBy or KeyEvent.HIncrByFloat ? KeyEvent.HSet : keyEvent;
+
+    private static KeyEvent? KindOf(in EditItem item) => item.Step switch
     {
-        // A script's commands share one log, which doesn't show which of them wrote a field.
-        KeyEvent[] writes = [.. _events.Where(static keyEvent => keyEvent is KeyEvent.HSet or KeyEvent.HIncrBy or KeyEvent.HIncrByFloat)];
-        KeyEvent write = writes is [var only] ? only : KeyEvent.HSet;
-        List<FieldEvent> found = [];
-        for (var reader = new EditReader(log); reader.Type == KeyType.Hash && reader.TryRead(out EditItem item);)
-        {
-            if (EventOf(item, write) is not { } keyEvent)
-            {
-                continue;
-            }
-
-            FieldEvent? group = found.Find(known => known.Event == keyEvent);
-            if (group is null)
-            {
-                found.Add(group = new FieldEvent(keyEvent, []));
-            }
-
-            group.Fields.Add(item.Name.ToArray());
-        }
-
-        return found;
-    }
-
-    private static KeyEvent? EventOf(in EditItem item, KeyEvent write) => item.Step switch
-    {
-        EditStep.Put => write,
+        EditStep.Put => KeyEvent.HSet,
         EditStep.Take => KeyEvent.HDel,
         EditStep.Deadline when item.Cause != DeadlineCause.Kept => KeyEvent.HExpire,
         EditStep.Persist => KeyEvent.HPersist,
         EditStep.Expire => KeyEvent.HExpired,
         _ => null,
     };
+
+    /// <summary>Groups the neighbors that have the same kind.</summary>
+    private static List<(KeyEvent Kind, List<T> Items)> RunsOf<T>(IEnumerable<(KeyEvent Kind, T Item)> items)
+    {
+        List<(KeyEvent Kind, List<T> Items)> runs = [];
+        foreach ((KeyEvent kind, T item) in items)
+        {
+            if (runs.Count == 0 || runs[^1].Kind != kind)
+            {
+                runs.Add((kind, []));
+            }
+
+            runs[^1].Items.Add(item);
+        }
+
+        return runs;
+    }
+
+    // A script commits only the steps since it last removed or replaced the hash.
+    private bool HasLostSteps() => _finalEdit.Length == 0 && _events.SkipWhile(static keyEvent => !IsOfHash(keyEvent))
+        .Any(static keyEvent => !IsOfHash(keyEvent) && keyEvent is not (KeyEvent.Expire or KeyEvent.Persist));
+
+    private List<FieldEvent>? Read(ReadOnlySpan<byte> log)
+    {
+        // A log that builds the whole hash has fields that no event wrote, unless the events have created the hash.
+        bool isCopy = _events.Exists(static one => one is KeyEvent.RenameTo or KeyEvent.MoveTo or KeyEvent.CopyTo or KeyEvent.Restore);
+        List<(KeyEvent Kind, byte[] Field)> steps = [];
+        for (var reader = new EditReader(log); reader.Type == KeyType.Hash && reader.TryRead(out EditItem item);)
+        {
+            if (isCopy || item.Step == EditStep.Untold || (item.Step == EditStep.Clear && !_events.Contains(KeyEvent.New)))
+            {
+                return null;
+            }
+
+            if (KindOf(item) is { } kind)
+            {
+                steps.Add((kind, item.Name.ToArray()));
+            }
+        }
+
+        return Assign(steps);
+    }
+
+    /// <summary>Assigns the steps to the events. A script's commands share one log, without boundaries between them.</summary>
+    private List<FieldEvent>? Assign(List<(KeyEvent Kind, byte[] Field)> steps)
+    {
+        List<(KeyEvent Kind, List<KeyEvent> Items)> eventRuns = RunsOf(_events.Where(IsOfHash).Select(static one => (KindOf(one), one)));
+        List<KeyEvent> kinds = eventRuns.ConvertAll(static run => run.Kind);
+
+        // One command, such as HSETEX, can alternate between the steps of its events.
+        bool areDistinct = kinds.Distinct().Count() == kinds.Count;
+        List<(KeyEvent Kind, List<byte[]> Items)> fieldRuns = RunsOf<byte[]>(
+            areDistinct && kinds.Count > 1 ? steps.OrderBy(step => kinds.IndexOf(step.Kind)) : steps);
+        if (!fieldRuns.Select(static run => run.Kind).SequenceEqual(kinds))
+        {
+            return null;
+        }
+
+        List<FieldEvent> found = [];
+        foreach (((_, List<KeyEvent> events), (_, List<byte[]> fields)) in eventRuns.Zip(fieldRuns))
+        {
+            if (events.Count == fields.Count)
+            {
+                found.AddRange(events.Zip(fields, static (keyEvent, field) => new FieldEvent(keyEvent, [field])));
+            }
+            else if (events.Distinct().Count() == 1)
+            {
+                found.Add(new FieldEvent(events[0], fields));
+            }
+            else
+            {
+                return null;
+            }
+        }
+
+        return found;
+    }
 }

@@ -14,6 +14,9 @@ namespace Holdfast.Resp.PubSub;
 /// </summary>
 internal sealed class KeyEvents(ChangeFeed feed, Func<SharedSettings> shared) : IChangeReader
 {
+    private static readonly KeyEvent[] HashEvents =
+        [KeyEvent.HSet, KeyEvent.HIncrBy, KeyEvent.HIncrByFloat, KeyEvent.HDel, KeyEvent.HExpire, KeyEvent.HPersist, KeyEvent.HExpired];
+
     private readonly HashSet<Subscriptions> _listeners = [];
     private readonly HashSet<Subscriptions> _fieldListeners = [];
     private readonly Queue<(Subscriptions Subscriber, ulong Command)> _starting = new();
@@ -89,8 +92,14 @@ internal sealed class KeyEvents(ChangeFeed feed, Func<SharedSettings> shared) : 
     /// <summary>Publishes the keys of a <see cref="KeyMissBatch"/> to this node's subscribers. Thread-safe.</summary>
     public void PostMisses(ReadOnlySpan<byte> misses)
     {
-        if (_anyListener is not { } listener || !WantsMisses || Interlocked.Read(ref _postedBytes) >= BroadcastQueue.MaxQueuedBytes)
+        if (_anyListener is not { } listener || !WantsMisses)
         {
+            return;
+        }
+
+        if (Interlocked.Read(ref _postedBytes) >= BroadcastQueue.MaxQueuedBytes)
+        {
+            PostMissesLost();
             return;
         }
 
@@ -107,16 +116,36 @@ internal sealed class KeyEvents(ChangeFeed feed, Func<SharedSettings> shared) : 
         });
     }
 
+    /// <summary>Disconnects this node's subscribers that may get <c>keymiss</c> events. Thread-safe.</summary>
+    public void PostMissesLost()
+    {
+        if (_anyListener is not { } listener || !WantsMisses)
+        {
+            return;
+        }
+
+        byte[][] channels = [.. Enumerable.Range(0, KeyDatabase.Count).Select(
+            static database => Encoding.ASCII.GetBytes(string.Create(CultureInfo.InvariantCulture, $"__keyevent@{database}__:keymiss")))];
+        listener.Client.Post(() => Disconnect(_listeners, (kind, name) =>
+            (IsOn(KeyEventClasses.Keyspace) && MayMatch(kind, name, "__keyspace@"u8))
+            || (IsOn(KeyEventClasses.Keyevent) && Array.Exists(channels, channel => Matches(kind, name, channel)))));
+    }
+
     /// <inheritdoc/>
     public void OnChange(in ChangeItem change)
     {
+        if (RecordedEvents.AreOmitted(change))
+        {
+            OnGap();
+            return;
+        }
+
         ReadOnlySpan<byte> key = KeyDatabase.NameOf(change.Key);
         string database = KeyDatabase.Of(change.Key).ToString(CultureInfo.InvariantCulture);
         KeyEventClasses wanted = Classes == KeyEventClasses.None ? KeyEventClasses.All : Classes;
         List<KeyEvent> events = UsesLegacyNames ? InferredEvents.Of(change) : RecordedEvents.Of(change);
-        bool wantsFields = _fieldListeners.Count > 0 && (wanted & KeyEventClasses.Hash) != KeyEventClasses.None
-            && (Classes == KeyEventClasses.None || (Classes & KeyEventClasses.Subkeys) != KeyEventClasses.None);
-        List<FieldEvent>? fieldEvents = wantsFields ? _fieldEvents.Take(change, events) : null;
+        bool wantsFields = _fieldListeners.Count > 0 && IsOn(KeyEventClasses.Hash) && IsOn(KeyEventClasses.Subkeys);
+        List<FieldEvent>? fieldEvents = wantsFields ? _fieldEvents.Take(change) : null;
         foreach (KeyEvent keyEvent in events)
         {
             if ((wanted & KeyEventLetters.ClassOf(keyEvent)) != KeyEventClasses.None)
@@ -130,16 +159,14 @@ internal sealed class KeyEvents(ChangeFeed feed, Func<SharedSettings> shared) : 
         }
 
         PublishFields(fieldEvents, fieldEvents?.Count ?? 0, database, key);
+        if (wantsFields && fieldEvents is null)
+        {
+            OnFieldsLost(database, key.ToArray());
+        }
     }
 
     /// <inheritdoc/>
-    public void OnGap()
-    {
-        foreach (Subscriptions subscriber in _listeners.ToArray())
-        {
-            subscriber.OnKeyEventsLost(toAllPatterns: Classes != KeyEventClasses.None);
-        }
-    }
+    public void OnGap() => Disconnect(_listeners, static (_, _) => true);
 
     /// <inheritdoc/>
     public void OnPause()
@@ -155,6 +182,9 @@ internal sealed class KeyEvents(ChangeFeed feed, Func<SharedSettings> shared) : 
     private static bool MayMatch(ChannelKind kind, ReadOnlySpan<byte> name, ReadOnlySpan<byte> prefix) =>
         (kind != ChannelKind.Shard && name.StartsWith(prefix))
         || (kind == ChannelKind.Pattern && prefix.StartsWith(GlobPattern.LiteralPrefix(name)));
+
+    private static bool Matches(ChannelKind kind, ReadOnlySpan<byte> name, ReadOnlySpan<byte> channel) =>
+        kind == ChannelKind.Pattern ? GlobPattern.Matches(name, channel) : name.SequenceEqual(channel);
 
     private static byte[] WithLength(ReadOnlySpan<byte> name) =>
         [.. Encoding.ASCII.GetBytes(name.Length.ToString(CultureInfo.InvariantCulture)), (byte)':', .. name];
@@ -172,6 +202,35 @@ internal sealed class KeyEvents(ChangeFeed feed, Func<SharedSettings> shared) : 
         {
             feed.Remove(this);
         }
+    }
+
+    private bool IsOn(KeyEventClasses kind) => Classes == KeyEventClasses.None || (Classes & kind) != KeyEventClasses.None;
+
+    private void Disconnect(IEnumerable<Subscriptions> subscribers, Func<ChannelKind, byte[], bool> isAffected)
+    {
+        foreach (Subscriptions subscriber in subscribers.ToArray())
+        {
+            subscriber.OnKeyEventsLost((kind, name) => Reach(kind, name) && isAffected(kind, name));
+        }
+    }
+
+    /// <summary>Disconnects the subscribers that may get subkey messages for a key.</summary>
+    private void OnFieldsLost(string database, byte[] key)
+    {
+        byte[] Channel(string prefix, ReadOnlySpan<byte> rest) => [.. Encoding.ASCII.GetBytes($"__subkey{prefix}@{database}__:"), .. rest];
+
+        List<(KeyEventClasses Class, byte[] Name)> channels = [(KeyEventClasses.SubkeySpace, Channel("space", key))];
+        foreach (KeyEvent keyEvent in HashEvents)
+        {
+            byte[] name = Encoding.ASCII.GetBytes(keyEvent.Describe().Name!);
+            channels.Add((KeyEventClasses.SubkeyEvent, Channel("event", name)));
+            channels.Add((KeyEventClasses.SubkeySpaceEvent, Channel("spaceevent", [.. name, (byte)'|', .. key])));
+        }
+
+        byte[] itemPrefix = Channel("spaceitem", [.. key, (byte)'\n']);
+        Disconnect(_fieldListeners.Where(subscriber => subscriber.MayRead(key)), (kind, name) =>
+            channels.Exists(channel => IsOn(channel.Class) && Matches(kind, name, channel.Name))
+            || (IsOn(KeyEventClasses.SubkeyItem) && MayMatch(kind, name, itemPrefix)));
     }
 
     private void Publish(ReadOnlySpan<byte> eventName, string database, ReadOnlySpan<byte> key)
@@ -212,7 +271,7 @@ internal sealed class KeyEvents(ChangeFeed feed, Func<SharedSettings> shared) : 
 
     private void Tell(KeyEventClasses kind, string prefix, ReadOnlySpan<byte> of, ReadOnlySpan<byte> text, ReadOnlySpan<byte> key)
     {
-        if (Classes != KeyEventClasses.None && (Classes & kind) == KeyEventClasses.None)
+        if (!IsOn(kind))
         {
             return;
         }

@@ -11,26 +11,29 @@ internal sealed class KeyMissLookup(List<byte[]> keys, KeyMissBatch? ofScript) :
 {
     private readonly KeyMissBatch _misses = ofScript ?? new();
     private int _sent;
+    private bool _isIncomplete;
 
     /// <summary>Starts the lookups for a command that is about to run, if it reads keys.</summary>
     public static void Start(RespSession session, CommandSpec spec, in RespCommand command)
     {
         // Outside a script, lookups beyond the first window would run after the connection's later commands, and hold memory meanwhile.
         KeyMissBatch? ofScript = (session.Server.Gate as CopiesGate)?.Misses;
-        if (KeyMisses.KeysReadBy(spec, command, ofScript is null ? KeyScatter.Window : int.MaxValue) is { Count: > 0 } keys)
+        if (KeyMisses.KeysReadBy(spec, command, ofScript is null ? KeyScatter.Window + 1 : int.MaxValue) is { Count: > 0 } keys)
         {
-            var lookup = new KeyMissLookup(keys, ofScript) { Number = session.NextNumber };
+            bool isCut = ofScript is null && keys.Count > KeyScatter.Window;
+            var lookup = new KeyMissLookup(isCut ? keys[..^1] : keys, ofScript) { Number = session.NextNumber, _isIncomplete = isCut };
             session.Gather(lookup, exclusive: false);
             lookup.Continue(session);
         }
     }
 
-    /// <summary>A failed lookup only loses an event. The command reports its own failures.</summary>
+    /// <summary>A failed lookup only affects the subscribers. The command reports its own failures.</summary>
     protected override bool IsResult(FaultCode fault) => true;
 
     /// <inheritdoc/>
     protected override bool Take(RespSession session, int part, in Reply reply)
     {
+        _isIncomplete |= reply.Fault != FaultCode.None;
         if (reply.Fault == FaultCode.None && (reply.Flags & ReplyFlags.Found) == ReplyFlags.None)
         {
             _misses.Add(keys[part]);
@@ -52,6 +55,10 @@ internal sealed class KeyMissLookup(List<byte[]> keys, KeyMissBatch? ofScript) :
         if (Outstanding == 0 && ofScript is null)
         {
             KeyMisses.Publish(session.Server, _misses);
+            if (_isIncomplete)
+            {
+                KeyMisses.ReportLoss(session.Server);
+            }
         }
     }
 

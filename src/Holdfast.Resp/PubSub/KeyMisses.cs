@@ -42,12 +42,20 @@ internal static class KeyMisses
         }
 
         server.KeyEvents.PostMisses(misses.Written);
-        if (server.Broadcasts.HasRoom)
+        server.Broadcasts.SendEvents(NodeRequestKind.KeyMisses, misses.Written);
+        if (misses.IsFull)
         {
-            server.Broadcasts.Send([(byte)NodeRequestKind.KeyMisses, .. misses.Written]);
+            ReportLoss(server);
         }
 
         misses.Clear();
+    }
+
+    /// <summary>Disconnects the event's subscribers on all nodes, because a miss may have gone unreported.</summary>
+    public static void ReportLoss(RespServer server)
+    {
+        server.KeyEvents.PostMissesLost();
+        server.Broadcasts.RecordDrop(NodeRequestKind.KeyMisses);
     }
 
     private static bool Reads(CommandSpec spec, in RespCommand command, int key) => spec.FullName switch

@@ -6,6 +6,10 @@ namespace Holdfast.Resp.PubSub;
 /// <summary>Expands the recorded causes of a change to the events that Redis publishes for the key, in Redis's order.</summary>
 internal static class RecordedEvents
 {
+    /// <summary>Whether an entry says that the commit which follows had no room for its causes.</summary>
+    public static bool AreOmitted(in ChangeItem change) =>
+        change is { Kind: ChangeKind.Events, Value.Length: ChangeCause.Size } && ChangeCause.Read(change.Value).First == KeyEvent.Varies;
+
     public static List<KeyEvent> Of(in ChangeItem change)
     {
         List<KeyEvent> events = [];

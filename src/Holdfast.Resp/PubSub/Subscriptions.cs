@@ -99,15 +99,17 @@ internal sealed class Subscriptions(SessionContext context, SessionAccess access
         }
     }
 
-    /// <summary>Disconnects the client if it may have missed a keyspace event.</summary>
-    /// <param name="toAllPatterns">See <see cref="OnKeyEvent"/>.</param>
-    public void OnKeyEventsLost(bool toAllPatterns)
+    /// <summary>Disconnects the client if one of its subscriptions may have missed a keyspace event.</summary>
+    public void OnKeyEventsLost(Func<ChannelKind, byte[], bool> isAffected)
     {
-        if (context.IsOpen && (toAllPatterns || Kinds.Any(kind => Channels[kind].Any(static name => KeyEvents.IsOurs(name)))))
+        if (context.IsOpen && Kinds.Any(kind => Channels[kind].Any(name => isAffected(kind, name))))
         {
             host.Abort(DisconnectReason.MessagesLost);
         }
     }
+
+    /// <summary>Whether the client may get the events of a key; true while its permissions are outdated.</summary>
+    public bool MayRead(ReadOnlySpan<byte> key) => !access.IsCurrent || access.MayRead(key);
 
     /// <summary>Completes a command that waited for the change feed to start.</summary>
     public void OnFeedStarted(ulong number)

@@ -17,5 +17,8 @@ internal sealed class BackupBroadcasts(DeletionGate deletions, INodeService othe
     }
 
     /// <inheritdoc/>
+    public void OnLost(ReadOnlySpan<byte> key) => others.OnLost(key);
+
+    /// <inheritdoc/>
     public void Tick(bool isIdle) => others.Tick(isIdle);
 }

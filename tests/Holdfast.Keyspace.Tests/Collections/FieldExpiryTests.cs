@@ -83,6 +83,24 @@ public sealed class FieldExpiryTests
         Assert.Equal((10, 1001UL), (keyspace.ChangesAfter(before).Count, keyspace.State.NextDeadlineMs));
     }
 
+    [Theory]
+    [InlineData(FeatureLevels.ListedExpiredFields, 1_000, true, false)]
+    [InlineData(FeatureLevels.ListedExpiredFields, 40_000, false, true)]
+    [InlineData(FeatureLevels.ListedExpiredFields - 1, 1_000, false, false)]
+    public void An_expired_hash_lists_its_fields_or_marks_the_list_as_incomplete(uint level, int fields, bool isListed, bool isMarked)
+    {
+        using var keyspace = new HashKeyspace(level);
+        keyspace.Call(Function.HSetEx, $"h PXAT 100 FIELDS {fields} {Fields(fields, " v")}");
+        Revision before = keyspace.State.Revision;
+        keyspace.Advance(100, limit: 10);
+        keyspace.Reload();
+
+        List<(ChangeKind Kind, byte[] Key, byte[] Log)> changes = keyspace.ChangesAfter(before, withEvents: true);
+        Assert.Equal(isListed, Steps(changes[0].Log).Split(", ").Length == fields);
+        Assert.Equal(isMarked, changes[1].Log is [0, 0, (byte)KeyType.Hash, (byte)EditStep.Untold]);
+        Assert.Equal(ChangeKind.Delete, changes[^1].Kind);
+    }
+
     [Fact]
     public void The_history_tells_deadlines_persists_and_expiries_apart()
     {

@@ -66,10 +66,11 @@ internal sealed class HashKeyspace : IDisposable
     }
 
     /// <summary>The changes after a revision.</summary>
-    public List<(ChangeKind Kind, byte[] Key, byte[] Log)> ChangesAfter(Revision revision)
+    public List<(ChangeKind Kind, byte[] Key, byte[] Log)> ChangesAfter(Revision revision, bool withEvents = false)
     {
         var changes = new ChangeList([]);
-        State.ReadChanges(new ChangeQuery { After = revision, MaxBytes = long.MaxValue, MaxScannedBytes = long.MaxValue }, ref changes);
+        var query = new ChangeQuery { After = revision, MaxBytes = long.MaxValue, MaxScannedBytes = long.MaxValue };
+        State.ReadChanges(query with { WithEvents = withEvents }, ref changes);
         return changes.All;
     }
 

@@ -1,4 +1,6 @@
+using System.Text;
 using System.Text.RegularExpressions;
+using Holdfast.Resp.Clients;
 using Holdfast.Resp.Tests.Fakes;
 
 namespace Holdfast.Resp.Tests.Clients;
@@ -99,6 +101,39 @@ public sealed partial class MonitorTests : IDisposable
         _monitor.UnsentBytes = new RespOptions().MaxWaitingMessageBytes + 1;
         Assert.Equal("+PONG\r\n", _client.Call("PING"));
         Assert.True(_monitor.IsCutOff);
+    }
+
+    [Fact]
+    public void A_monitor_is_disconnected_when_another_node_drops_lines()
+    {
+        // Without replies, the broadcasts stay queued.
+        _there.Gate.Others.Clear();
+        byte[] lines = new byte[1 << 20];
+        for (long bytes = 0; bytes <= BroadcastQueue.MaxQueuedBytes; bytes += lines.Length)
+        {
+            _there.Server.Monitors.Deliver(lines, isRemote: false);
+        }
+
+        _there.Gate.Others.Add(_here.Server.NodeService);
+        _there.Tick(10);
+        Assert.Equal(("", true), (_monitor.Take(), _monitor.IsCutOff));
+    }
+
+    [Theory]
+    [InlineData("", true)]
+    [InlineData("\0\u0007", true)]
+    [InlineData("news", false)]
+    public void A_monitor_is_disconnected_when_its_lines_are_lost_between_nodes(string lostKey, bool isDisconnected)
+    {
+        _here.Server.NodeService.OnLost(Encoding.ASCII.GetBytes(lostKey));
+        Assert.Equal(("", isDisconnected), (_monitor.Take(), _monitor.IsCutOff));
+    }
+
+    [Fact]
+    public void A_long_script_ends_with_a_line_that_says_it_is_truncated()
+    {
+        _client.Call("EVAL", "for i = 1, 12 do redis.call('ECHO', string.rep('x', 1000000)) end", "0");
+        Assert.EndsWith("[0 lua] \"... (truncated)\"\r\n", _monitor.Take());
     }
 
     [Fact]

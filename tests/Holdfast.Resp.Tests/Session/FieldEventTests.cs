@@ -1,4 +1,6 @@
+using Holdfast.Api;
 using Holdfast.Primitives;
+using Holdfast.Resp.PubSub;
 using Holdfast.Resp.Tests.Fakes;
 
 namespace Holdfast.Resp.Tests.Session;
@@ -41,6 +43,50 @@ public sealed class FieldEventTests : IDisposable
     }
 
     [Theory]
+    [InlineData("hset k c 1;hset k d 1", "hset|1:c hset|1:d")]
+    [InlineData("hset k c 1 d 1;hset k e 1", "hset|1:c,1:d,1:e")]
+    [InlineData("hset k c 1;hdel k c a;hset k c 2", "hset|1:c hdel|1:c,1:a hset|1:c")]
+    [InlineData("hset k c 1;hincrby k a 1;hexpire k 100 fields 1 a", "hset|1:c hincrby|1:a hexpire|1:a")]
+    [InlineData("del k;hset k c 1", "hset|1:c")]
+    [InlineData("hset k c 1 d 1;hincrby k a 1", null)]
+    [InlineData("hdel k a bb", null)]
+    [InlineData("hset k c 1;del k;hset k d 1 e 1", null)]
+    [InlineData("hset k c 1;rename k j", null)]
+    [InlineData("rename k j;rename j k;hset k c 1", null)]
+    public void A_script_names_all_fields_or_disconnects_the_subscribers(string commands, string? messages)
+    {
+        _listener.Send("SUBSCRIBE __subkeyspace@0__:k\r\n");
+        RunScript(commands);
+        string received = string.Join(' ', _listener.Take().Split("\r\n").Where((_, line) => line % 7 == 6));
+        Assert.Equal((messages ?? "", messages is null), (received, _listener.IsCutOff));
+    }
+
+    [Theory]
+    [InlineData("SUBSCRIBE __subkeyspace@0__:t", true)]
+    [InlineData("SUBSCRIBE __subkeyevent@0__:hset", true)]
+    [InlineData("SUBSCRIBE \"__subkeyspaceitem@0__:t\\nf\"", true)]
+    [InlineData("PSUBSCRIBE __subkeyspaceevent@*|t", true)]
+    [InlineData("SUBSCRIBE __subkeyspace@0__:k __subkeyevent@1__:hset __keyspace@0__:t", false)]
+    [InlineData("PSUBSCRIBE __subkeyspace@*:user:* *", false)]
+    public void Lost_fields_disconnect_only_the_subscribers_that_could_get_them(string subscribe, bool isDisconnected)
+    {
+        _listener.Send(subscribe + "\r\n");
+        RunScript("hset t f 1;del t");
+        _listener.Take();
+        Assert.Equal(isDisconnected, _listener.IsCutOff);
+    }
+
+    [Fact]
+    public void A_write_that_is_too_large_for_its_list_of_fields_disconnects_the_subscribers()
+    {
+        byte[] log = [(byte)KeyType.Hash, (byte)EditStep.Put, 1, (byte)'f', 0, (byte)EditStep.Untold];
+        ChangeItem Edit(byte[] steps) => new() { Kind = ChangeKind.Edit, Key = "k"u8, Value = steps, Cause = new(KeyEvent.HSet) };
+
+        Assert.Single(new FieldEvents().Take(Edit(log[..^1]))!);
+        Assert.Null(new FieldEvents().Take(Edit(log)));
+    }
+
+    [Theory]
     [InlineData(FeatureLevels.TransientHashes, "new hset hset|1:c hdel hdel|1:c del")]
     [InlineData(FeatureLevels.TransientHashes - 1, "new hset hdel del")]
     public void A_hash_that_is_created_and_emptied_at_once_names_its_fields_from_level_16_on(uint level, string messages)
@@ -67,4 +113,7 @@ public sealed class FieldEventTests : IDisposable
         _writer.Send("HDEL k a bb\r\n");
         Assert.Equal(messages, string.Join(' ', _listener.Send("").Split("\r\n").Where((_, line) => line % 9 is 6 or 8)));
     }
+
+    private void RunScript(string commands) => Assert.Equal("$-1\r\n", _writer.Call(
+        "EVAL", string.Concat(commands.Split(';').Select(static call => $"redis.call('{string.Join("','", call.Split(' '))}') ")), "0"));
 }

@@ -44,11 +44,22 @@ public sealed class KeyMissTests
     public void Only_reads_that_run_count_and_they_see_earlier_writes(string commands, string keys) =>
         Assert.Equal(keys, Run(Subscribe, commands.Replace(";", "\r\n", StringComparison.Ordinal)).Published);
 
-    [Fact]
-    public void Only_the_first_keys_of_a_long_command_are_looked_up()
+    [Theory]
+    [InlineData(256, false)]
+    [InlineData(257, true)]
+    public void A_command_with_too_many_keys_to_look_up_disconnects_the_subscribers_of_all_nodes(int keys, bool isDisconnected)
     {
-        string[] keys = [.. Enumerable.Range(100, 300).Select(static number => $"k{number}")];
-        Assert.Equal(string.Join(' ', keys[..256]), Run(Subscribe, "MGET " + string.Join(' ', keys)).Published);
+        (FakeNode here, FakeNode there) = FakeNode.Pair();
+        using FakeConnection reader = here.Connect(), local = here.Connect(), remote = there.Connect(), unrelated = there.Connect();
+        local.Send(Subscribe);
+        remote.Send("CONFIG SET notify-keyspace-events AEm\r\nSUBSCRIBE __keyevent@0__:keymiss\r\n");
+        unrelated.Send("SUBSCRIBE __keyevent@0__:expired news\r\n");
+
+        reader.Send($"MGET {string.Join(' ', Enumerable.Range(0, keys))}\r\n");
+        here.Tick(10);
+
+        Assert.Equal(256, remote.Take().Split("keymiss").Length - 1);
+        Assert.Equal((isDisconnected, isDisconnected, false), (local.IsCutOff, remote.IsCutOff, unrelated.IsCutOff));
     }
 
     [Fact]

@@ -111,7 +111,7 @@ internal sealed class MessageHub
             passesOn = false;
             if (from.Incoming.Take(mark, _clock.Micros) is { } lostMicros)
             {
-                _deliveries.AddLoss(LossNotice.AllChannels, default, lostMicros, _listeners);
+                AddLoss(LossNotice.AllChannels, default, lostMicros);
             }
 
             if (request.Id != 0)
@@ -146,7 +146,7 @@ internal sealed class MessageHub
 
         if (_silence.Tick())
         {
-            _deliveries.AddLoss(LossNotice.AllChannels, default, _clock.Micros, _listeners);
+            AddLoss(LossNotice.AllChannels, default, _clock.Micros);
         }
 
         _sender.Tick();
@@ -179,6 +179,16 @@ internal sealed class MessageHub
         ? request.Value.IsEmpty && request.Key.SequenceEqual(ScriptChannel.Name)
         : request is { Operation: Operation.Broadcast or Operation.Listeners, Argument: INodeService.RequiresAll };
 
+    private int AddLoss(ChannelKind kind, ReadOnlySpan<byte> channel, long lostMicros)
+    {
+        if (kind == LossNotice.AllChannels || (kind == LossNotice.Broadcasts && !channel.IsEmpty))
+        {
+            Service?.OnLost(channel);
+        }
+
+        return _deliveries.AddLoss(kind, channel, lostMicros, _listeners);
+    }
+
     private void ReceiveOne(in Asker asker, in Request request, bool passesOn)
     {
         if (request.Operation is Operation.Publish or LossNotice.Operation)
@@ -194,7 +204,7 @@ internal sealed class MessageHub
         else
         {
             // The sender of a message treats an error as a loss.
-            asker.Refuse(_self, request.Operation == Operation.Publish ? FaultCode.Timeout : FaultCode.None, Outcome.NotApplied, default);
+            asker.Refuse(_self, LossNotice.Covers(request) ? FaultCode.Timeout : FaultCode.None, Outcome.NotApplied, default);
         }
     }
 
@@ -222,7 +232,8 @@ internal sealed class MessageHub
     }
 
     // A commit can't be refused any more, and the nodes' own messages tolerate losses.
-    private bool IsCutOff(OpenQuestion question, in Request request) => request.Operation == Operation.Publish
+    private bool IsCutOff(OpenQuestion question, in Request request) =>
+        LossNotice.Covers(request) && request.Operation != LossNotice.Operation
         && (_relay is null ? (_silence.IsIsolated || _sender.State == LinkState.Closed) && !question.IsOfCommit : _relay.Count == 0)
         && !request.Key.SequenceEqual(ScriptChannel.Name);
 
@@ -270,7 +281,7 @@ internal sealed class MessageHub
         else if (request.Operation == LossNotice.Operation)
         {
             long lostMicros = LossNotice.LatestMicros(request.TimeoutMs, _clock.Micros);
-            question.Add(_deliveries.AddLoss((ChannelKind)request.Argument, request.Key, lostMicros, _listeners));
+            question.Add(AddLoss((ChannelKind)request.Argument, request.Key, lostMicros));
         }
         else if (question.Names is null)
         {

@@ -4,12 +4,12 @@ using Holdfast.Runtime.Peers;
 
 namespace Holdfast.Runtime.Data.PubSub;
 
-/// <summary>Sends messages, broadcasts and queries to the other nodes and proxies, and reports to each what it has missed.</summary>
+/// <summary>Sends messages, broadcasts and queries to the other nodes and proxies, and notifies each of lost messages.</summary>
 /// <param name="open">The requests that wait for replies.</param>
-/// <param name="name">Identifies this run of the process; odd.</param>
-/// <param name="clock">The time.</param>
-/// <param name="counts">What is counted.</param>
-/// <param name="targets">Live lists of the receivers.</param>
+/// <param name="name">An odd number that identifies this run of the process.</param>
+/// <param name="clock">The engine's clock.</param>
+/// <param name="counts">The pub/sub metrics.</param>
+/// <param name="targets">The receivers. The lists change as peers join and leave.</param>
 /// <param name="isProxy">Whether this is a proxy, whose only receiver is its relay.</param>
 internal sealed class MessageSender(
     OpenQuestions open, ulong name, RaftClock clock, MessageCounts counts, IReadOnlyList<Peer>[] targets, bool isProxy)
@@ -18,33 +18,34 @@ internal sealed class MessageSender(
     private ulong _links;
     private long? _publishedMicros;
 
-    /// <summary>What the node is doing. Its links close only when no request waits.</summary>
+    /// <summary>Whether the node is stopping. Its links close only when no request is in flight.</summary>
     public LinkState State { get; set; }
 
-    /// <summary>Whether all peers that respond know the <see cref="State"/>, and what they have missed.</summary>
+    /// <summary>Whether every responsive peer has acknowledged the <see cref="State"/> and all loss notices.</summary>
     public bool IsSettled => targets.All(peers => peers.All(
         peer => peer.Outgoing is not { } link || link.IsSettled(State) || !CanProbe(peer) || open.IsLate(peer, isOfCommit: true)));
 
     private LinkState StateToSend => State == LinkState.Closed && !open.IsEmpty ? LinkState.Stopping : State;
 
-    /// <summary>Receivers drop a message that is older than one that they have.</summary>
+    /// <summary>The next sequence number. Receivers drop a message that arrives after one with a higher number.</summary>
     public SessionNumber NextNumber() => new(name, ++_lastId, 1);
 
-    /// <summary>Sends a request to all but the peer that it came from, and finishes the question when they have replied.</summary>
+    /// <summary>Sends a request to all peers except its source, and completes it when they have replied.</summary>
     public void Spread(OpenQuestion question, Peer? except, Request request)
     {
-        // What a node passes on for a proxy keeps the proxy's number for its order, and gets an id of this node.
+        // A relayed request keeps the proxy's sequence number for ordering, but gets a request ID from this node.
         request.Id = except is null ? request.Session.Sequence : ++_lastId;
         bool isMessage = request.Operation is Operation.Publish or LossNotice.Operation;
         bool fits = !FrameBuilder.NeedsPieces(request.EncodedBytes + LinkMark.MaxBytes);
         if (isMessage && !fits)
         {
-            // It also exceeds the backlog of any subscriber. As in Redis, those are counted and disconnected.
+            // The message would also exceed any subscriber's output limit. As in Redis, subscribers are counted and disconnected.
             request.Operation = LossNotice.Operation;
             request.Value = default;
         }
 
         request.TimeoutMs = isMessage ? 0 : request.TimeoutMs;
+        bool isTracked = LossNotice.Covers(request);
         foreach (IReadOnlyList<Peer> peers in targets)
         {
             for (int i = 0; i < peers.Count; i++)
@@ -57,13 +58,22 @@ internal sealed class MessageSender(
 
                 bool isTaken = request.Operation == Operation.Broadcast ? peer.TakesBroadcasts : peer.TakesMessages;
                 bool isSent = isMessage ? TrySendMessage(question, peer, request) : isTaken && fits && TrySend(question, peer, request);
+                if (isTracked)
+                {
+                    question.Channel ??= (isMessage ? (ChannelKind)request.Argument : LossNotice.Broadcasts, request.Key.ToArray());
+                }
 
                 if (isTaken && !isSent)
                 {
                     open.OnUnsent(question, peer);
                 }
 
-                // What can't reach a node that is down is no sign of overload.
+                if (isTracked && !isSent)
+                {
+                    RecordMiss(question, peer);
+                }
+
+                // A drop counts as overload only while the peer is connected.
                 if (!(isSent && fits) && isTaken && peer.UnsentBulkBytes < long.MaxValue)
                 {
                     counts.Drop();
@@ -75,7 +85,7 @@ internal sealed class MessageSender(
         open.Add(request.Id, question);
     }
 
-    /// <summary>Ends the waits that have timed out, and probes the peers that have not acknowledged everything.</summary>
+    /// <summary>Completes the requests that have timed out, and probes the peers that have not acknowledged everything.</summary>
     public void Tick()
     {
         open.Tick(targets);
@@ -101,7 +111,7 @@ internal sealed class MessageSender(
             peer.Outgoing = new OutgoingMessages(peer, name + (2 * ++_links));
             if (_publishedMicros is { } micros)
             {
-                // The peer may have had subscribers before this node knew of it.
+                // The peer may have had subscribers before this node discovered it.
                 peer.Outgoing.Miss(LossNotice.AllChannels, default, micros);
             }
         }
@@ -111,23 +121,25 @@ internal sealed class MessageSender(
 
     private bool TrySendMessage(OpenQuestion question, Peer peer, in Request request)
     {
-        (ChannelKind kind, byte[] channel) = question.Channel ??= ((ChannelKind)request.Argument, request.Key.ToArray());
-        OutgoingMessages? link = LinkTo(peer);
         bool isSent = peer.TakesMessages && !open.IsLate(peer, question.IsOfCommit && !isProxy) && peer.TryTakeRoom(request);
         if (isSent)
         {
             Write(question, peer, request);
         }
-        else if (link is null)
+
+        return isSent;
+    }
+
+    private void RecordMiss(OpenQuestion question, Peer peer)
+    {
+        if (LinkTo(peer) is { } link)
         {
-            question.SentTo(peer, isAwaited: false);
+            link.Miss(question.Channel!.Value.Kind, question.Channel.Value.Name, clock.Micros);
         }
         else
         {
-            link.Miss(kind, channel, clock.Micros);
+            question.SentTo(peer, isAwaited: false);
         }
-
-        return isSent;
     }
 
     private bool TrySend(OpenQuestion question, Peer peer, in Request request)

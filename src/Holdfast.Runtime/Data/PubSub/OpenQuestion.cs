@@ -50,7 +50,7 @@ internal sealed class OpenQuestion(Asker asker, Operation operation)
     /// <summary>Whether the request fails unless every peer replies or is down.</summary>
     public bool RequiresAll { get; init; }
 
-    /// <summary>The channel, if the request is a message or a notice.</summary>
+    /// <summary>The channel that a notice names if a peer misses the request; null if it gets none.</summary>
     public (ChannelKind Kind, byte[] Name)? Channel { get; set; }
 
     /// <summary>How many of the awaited peers have not replied.</summary>

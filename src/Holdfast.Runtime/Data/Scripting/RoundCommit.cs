@@ -48,6 +48,9 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
     /// <summary>How many operations it has, without those that only describe events.</summary>
     public int OperationCount { get; private set; }
 
+    /// <summary>How many operations it has if its events are dropped, which leaves up to one marker in each partition.</summary>
+    public int MinOperationCount => OperationCount + Math.Min(_events, _used.Count);
+
     /// <summary>How much longer than a small commit it may take to lock its keys on busy nodes: 0.1 s per MB or 1,000 operations.</summary>
     public long TransferMicros => (Bytes / 10) + (100L * OperationCount);
 
@@ -633,9 +636,12 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
             }
         }
 
+        /// <summary>Replaces the causes with one marker, which disconnects the subscribers to keyspace notifications.</summary>
         public void DropEvents()
         {
-            var kept = new ChunkedBuffer();
+            Span<byte> marker = stackalloc byte[ChangeCause.Size];
+            new ChangeCause(KeyEvent.Varies).Write(marker);
+            (ChunkedBuffer kept, bool isMarked) = (new(), false);
             foreach (ReadOnlyMemory<byte> chunk in Accepted)
             {
                 ReadOnlySpan<byte> rest = chunk.Span;
@@ -644,6 +650,11 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
                     if (operation.Operation != Operation.Call || CallBody.FunctionOf(operation.Value) != Function.Notify)
                     {
                         kept.WriteWhole(rest[..consumed]);
+                    }
+                    else if (!isMarked)
+                    {
+                        isMarked = true;
+                        NotifyCall.Of(operation.Key, marker, operations: 0).Write(kept);
                     }
                 }
             }

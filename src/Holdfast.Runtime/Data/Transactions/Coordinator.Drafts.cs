@@ -66,7 +66,7 @@ internal sealed partial class Coordinator
     {
         PartitionId home = transaction.Home.Group.Partition;
         int maxOperations = Limits.MaxBatchOperationsAt(transaction.Level);
-        if (commit.OperationCount > maxOperations)
+        if (commit.MinOperationCount > maxOperations)
         {
             AbandonDraft(transaction, LimitErrors.ChangesTooLarge(maxOperations, Limits.MaxBatchBytesAt(transaction.Level)));
             return;

@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Text;
 using Holdfast.Api;
 using Holdfast.Primitives;
@@ -106,6 +107,31 @@ public sealed class CompletenessTests : IDisposable
         _cluster.Steps(SilenceSteps);
 
         Assert.Equal((1, 0, 0, 0), (missing.Losses, unrelated.Losses, elsewhere.Losses, later.Losses));
+    }
+
+    [Theory]
+    [InlineData("lines", true)]
+    [InlineData("lines", false)]
+    [InlineData("", true)]
+    public void A_node_learns_that_it_has_missed_a_broadcast_with_a_key(string key, bool isCutOff)
+    {
+        RecordingService missing = new(), other = new();
+        (_cluster[2].Engine.NodeService, _cluster[1].Engine.NodeService) = (missing, other);
+        _cluster.Network.LosesBetween = (_, to) => !isCutOff && to == TestCluster.AddressOf(2);
+        if (isCutOff)
+        {
+            _cluster.Network.CutOff(TestCluster.AddressOf(2));
+        }
+
+        _cluster[0].Engine.Open(other).Submit(
+            Fakes.Requests.Encode(new Request { Operation = Operation.Broadcast, Key = Encoding.UTF8.GetBytes(key) }));
+        _cluster.Steps(500);
+        _cluster.Network.LosesBetween = static (_, _) => false;
+        _cluster.Network.Reconnect(TestCluster.AddressOf(2));
+        _cluster.Steps(SilenceSteps);
+
+        Assert.Equal(key.Length == 0 ? [] : [$"lost {key}"], missing.Calls);
+        Assert.Equal(["broadcast"], other.Calls);
     }
 
     [Fact]
@@ -274,5 +300,28 @@ public sealed class CompletenessTests : IDisposable
     {
         _cluster.Until(() => _sink.Find(id) is not null);
         return _sink.Find(id)!;
+    }
+
+    private sealed class RecordingService : INodeService, IReplySink, IMessageSink
+    {
+        public List<string> Calls { get; } = [];
+
+        public void Handle(ReadOnlySpan<byte> request, IBufferWriter<byte> reply) => Calls.Add("broadcast");
+
+        public void OnLost(ReadOnlySpan<byte> key) => Calls.Add($"lost {Encoding.UTF8.GetString(key)}");
+
+        public void Tick(bool isIdle)
+        {
+        }
+
+        public void OnReplies(ReadOnlySpan<byte> replies)
+        {
+        }
+
+        public void OnMessage(in PublishedMessage message) => Assert.Fail("it has no subscription");
+
+        public void OnUsersChanged()
+        {
+        }
     }
 }
