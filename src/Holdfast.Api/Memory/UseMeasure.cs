@@ -24,6 +24,9 @@ public enum UseMeasure : byte
 /// <summary>How the uses of a key are told.</summary>
 public static class UseMeasures
 {
+    /// <summary>The flag of a read that doesn't count as a use of its keys. No bit is free, so it reuses one of writes.</summary>
+    public const RequestFlags NoTouch = RequestFlags.IfDestinationAbsent;
+
     /// <summary>The length of what <see cref="Restored"/> makes.</summary>
     public const int RestoredBytes = 1 + sizeof(uint);
 

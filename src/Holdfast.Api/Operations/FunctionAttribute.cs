@@ -52,7 +52,7 @@ internal class ReadAttribute(string name, uint level, int keys, int arguments) :
         OtherAccess = KeyAccess.Read,
         ShowsValues = ShowsValues,
         IsCheck = IsCheck,
-        Refuses = ~(RequestFlags.Stale | RequestFlags.NoTouch),
+        Refuses = ~(RequestFlags.Stale | UseMeasures.NoTouch),
     };
 }
 

@@ -307,9 +307,6 @@ public enum RequestFlags : ushort
     /// <summary>A copy or rename only when the destination is absent.</summary>
     IfDestinationAbsent = 1 << 11,
 
-    /// <summary>A read doesn't count as a use of its keys. It shares its bit with a flag of writes, because no bit is free.</summary>
-    NoTouch = IfDestinationAbsent,
-
     /// <summary>
     /// A batch of which only a failed check prevents the rest; its checks come first. Without: any operation that fails prevents all.
     /// </summary>

@@ -67,7 +67,7 @@ public static class OperationTable
         new("read-batch", OperationPlace.Request, KeyUse.None)
         {
             Command = "exec", IsAdmin = true, Level = FeatureLevels.MergedRounds,
-            Refuses = ~(RequestFlags.Sequential | RequestFlags.IfRevision | RequestFlags.NoTouch),
+            Refuses = ~(RequestFlags.Sequential | RequestFlags.IfRevision | UseMeasures.NoTouch),
         },
         Unknown,
         Unknown,

@@ -142,7 +142,7 @@ public sealed partial class RespSession
 
         if (Client.NoTouch && IsNoTouchRead(request))
         {
-            request.Flags |= RequestFlags.NoTouch;
+            request.Flags |= UseMeasures.NoTouch;
         }
 
         Replies.CountRequest(request.EncodedBytes);

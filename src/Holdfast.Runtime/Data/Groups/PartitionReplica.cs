@@ -439,7 +439,7 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
     public void Answer(EngineSession session, in Request request, Slot slot)
     {
         ISlicedRead? rest = null;
-        Machine.State.Uses.IsPaused = (request.Flags & RequestFlags.NoTouch) != RequestFlags.None;
+        Machine.State.Uses.IsPaused = (request.Flags & UseMeasures.NoTouch) != RequestFlags.None;
         Reply reply = request.Operation == Operation.ReadIndex
             ? new Reply
             {

@@ -73,7 +73,7 @@ internal sealed class ReadOnlyTransactions : IReplySink
         Operation = Operation.ReadBatch,
         Partition = partition,
         Value = operations,
-        Flags = flags & (RequestFlags.Sequential | RequestFlags.NoTouch),
+        Flags = flags & (RequestFlags.Sequential | UseMeasures.NoTouch),
     };
 
     /// <summary>Splits a valid batch by partition; null if one of its operations has keys in several.</summary>
