@@ -103,11 +103,14 @@ internal static class StreamCommands
     public static int EntryBytesLimit(RespSession session, uint level, long nameBytes)
     {
         ClusterView cluster = session.Server.Cluster.Latest;
-        int reply = cluster.ReplyLimit > 0 ? cluster.ReplyLimit : Limits.MaxReplyBytes;
+        int reply = ReplyBytesLimit(cluster);
         return !(cluster.FeatureLevel?.Active >= level) ? 0
             : session.QueuingInto is not null || session.IsOfScript ? reply / 2
             : (int)Math.Max(reply - nameBytes - ReplyOverheadBytes, 1);
     }
+
+    /// <summary>The largest reply of the smallest node.</summary>
+    public static int ReplyBytesLimit(ClusterView cluster) => cluster.ReplyLimit > 0 ? cluster.ReplyLimit : Limits.MaxReplyBytes;
 
     private static void ReadInOneCall(RespSession session, StreamQuery query)
     {

@@ -47,6 +47,10 @@ internal abstract class GatheredReply
         {
             _applied |= Take(session, part, reply);
         }
+        else if (TryResend(session, reply))
+        {
+            return;
+        }
         else if (!Failed || (reply.Outcome == Outcome.Unknown && _errorOutcome != Outcome.Unknown))
         {
             _errorOutcome = reply.Outcome;
@@ -92,6 +96,9 @@ internal abstract class GatheredReply
 
     /// <summary>Takes a reply without a fault; true when its request changed something.</summary>
     protected abstract bool Take(RespSession session, int part, in Reply reply);
+
+    /// <summary>Sends another request in place of one that failed; false if the fault stands.</summary>
+    protected virtual bool TryResend(RespSession session, in Reply reply) => false;
 
     /// <summary>Takes a fault that fails the command, and returns the error for the client.</summary>
     protected virtual byte[] OnFault(in Reply reply) => FaultText.Of(reply.Fault, reply.Outcome, reply.Payload, IsWrite);

@@ -75,6 +75,9 @@ internal sealed class Transaction(BufferBudget budget)
     /// <summary>Whether an operation changes state.</summary>
     public bool IsWrite { get; private set; }
 
+    /// <summary>Whether it has a read of streams from <see cref="TakeDelivery"/>.</summary>
+    public bool HasDeliveries => _deliveries is not null;
+
     /// <summary>Whether its keys, with the watched ones, are in several partitions.</summary>
     public bool IsOverPartitions { get; private set; }
 
@@ -264,7 +267,7 @@ internal sealed class Transaction(BufferBudget budget)
         }
     }
 
-    /// <summary>Takes an XREADGROUP that must fit into a reply of this size, together with the transaction's other ones.</summary>
+    /// <summary>Takes an XREAD or XREADGROUP. After <see cref="ShareReply"/>, all of them together stay within this size.</summary>
     public void TakeDelivery(StreamQuery query, int maxBytes)
     {
         (_deliveries ??= []).Add((Batch.Bytes, query, maxBytes));
@@ -274,17 +277,12 @@ internal sealed class Transaction(BufferBudget budget)
     /// <summary>Gives each stream of the deliveries an equal share of the reply. Their number is known only at EXEC.</summary>
     public void ShareReply()
     {
-        if (_deliveries is not { Count: > 1 })
-        {
-            return;
-        }
-
-        int streams = _deliveries.Sum(static delivery => delivery.Query.Keys.Length);
-        foreach ((int at, StreamQuery query, int maxBytes) in _deliveries)
-        {
-            Batch.Replace(at, query.Within(maxBytes, streams).ReadAll(query.Count).ToRequest());
-        }
+        int streams = _deliveries?.Sum(static delivery => delivery.Query.Keys.Length) ?? 0;
+        ReplaceDeliveries((query, maxBytes) => query.Within(maxBytes, streams));
     }
+
+    /// <summary>Lets each stream take this many bytes instead of its share. The transaction may then exceed its reply.</summary>
+    public void LimitEachStream(int bytes) => ReplaceDeliveries((query, _) => query.Within(bytes, streams: 1));
 
     /// <summary>Takes a listing that covers this many partitions.</summary>
     public void Take(ListingReply reply, in Request listing, int partitions)
@@ -370,6 +368,9 @@ internal sealed class Transaction(BufferBudget budget)
 
         return _refusal;
     }
+
+    private void ReplaceDeliveries(Func<StreamQuery, int, StreamQuery> limit) => _deliveries?.ForEach(delivery =>
+        Batch.Replace(delivery.At, limit(delivery.Query, delivery.MaxBytes).ReadAll(delivery.Query.Count).ToRequest()));
 
     private void Add(in Request request)
     {

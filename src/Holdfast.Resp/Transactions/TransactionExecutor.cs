@@ -72,7 +72,8 @@ internal sealed class TransactionExecutor(
     /// that sends an unconditional batch and does nothing else.
     /// </summary>
     public bool IsPlain(CommandSpec spec) => spec.InTransaction != TransactionRule.AtOnce
-        || (spec.Handler == TransactionCommands.Exec && !_hasSelect && !Current.IsWatching && Current.Queue!.IsOnlyBatch);
+        || (spec.Handler == TransactionCommands.Exec && !_hasSelect && !Current.IsWatching && !Current.HasDeliveries
+            && Current.Queue!.IsOnlyBatch);
 
     /// <summary>Queues a command and replies QUEUED, or replies with an error and makes EXEC fail.</summary>
     public void Queue(CommandSpec spec, in RespCommand command)
@@ -358,8 +359,17 @@ internal sealed class TransactionExecutor(
             Outstanding = 1,
         };
         bool isDeferred = DeferredBatch.IsNeeded(queue);
-        replies.Add(reply, exclusive: _hasSelect || isDeferred);
         batch.Id = RequestId.Of(reply.Number, 0);
+        ClusterView cluster = context.Server.Cluster.Latest;
+        bool mayResend = Current.HasDeliveries && _queuesListings && cluster.FeatureLevel?.Active >= FeatureLevels.WholeStreamReads;
+        if (mayResend)
+        {
+            // Streams share the reply only after their complete entries have been refused. This changes the batch in place.
+            reply.SetFallback(batch);
+            Current.LimitEachStream(StreamCommands.ReplyBytesLimit(cluster));
+        }
+
+        replies.Add(reply, exclusive: _hasSelect || isDeferred || mayResend);
         if (isDeferred)
         {
             reply.Deferred = new DeferredBatch(queue, reply, batch);

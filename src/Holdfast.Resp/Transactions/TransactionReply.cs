@@ -1,3 +1,4 @@
+using System.Buffers;
 using Holdfast.Access;
 using Holdfast.Api;
 using Holdfast.Resp.Commands;
@@ -14,6 +15,7 @@ internal sealed class TransactionReply(TransactionExecutor executor, Transaction
     private HeldReply _items;
     private bool _checkFailed;
     private bool _isEncoding;
+    private ArrayBufferWriter<byte>? _fallback;
 
     /// <summary>Its run, if it has scripts or a SWAPDB. Older clusters may use a <see cref="DatabaseSwap"/> instead.</summary>
     public TransactionRun? Run { get; init; }
@@ -42,6 +44,13 @@ internal sealed class TransactionReply(TransactionExecutor executor, Transaction
         }
     }
 
+    /// <summary>Copies a batch to send instead if a limit refuses the transaction. Later commands must wait for this reply.</summary>
+    public void SetFallback(in Request batch)
+    {
+        _fallback = new ArrayBufferWriter<byte>(batch.EncodedBytes);
+        batch.Write(_fallback);
+    }
+
     /// <inheritdoc/>
     public override Deed? Describe(CommandSpec spec) =>
         queue.AuditedCommand is { } command && !_checkFailed ? RequestAudit.DescribeFlush(command) : null;
@@ -51,6 +60,21 @@ internal sealed class TransactionReply(TransactionExecutor executor, Transaction
 
     /// <inheritdoc/>
     protected override bool IsResult(FaultCode fault) => fault == FaultCode.ConditionFailed;
+
+    /// <inheritdoc/>
+    protected override bool TryResend(RespSession session, in Reply reply)
+    {
+        if (_fallback is not { } fallback || reply.Outcome != Outcome.NotApplied || !LimitErrors.IsLimit(reply.Fault, reply.Payload))
+        {
+            return false;
+        }
+
+        _fallback = null;
+        _ = Request.TryRead(fallback.WrittenSpan, out Request batch, out _);
+        Outstanding++;
+        session.Send(batch, mayBeStale: false);
+        return true;
+    }
 
     /// <inheritdoc/>
     protected override byte[] OnFault(in Reply reply)
@@ -70,6 +94,7 @@ internal sealed class TransactionReply(TransactionExecutor executor, Transaction
     /// <inheritdoc/>
     protected override bool Take(RespSession session, int part, in Reply reply)
     {
+        _fallback = null;
         if (_isEncoding)
         {
             _items = session.Replies.HoldInPlace(queue.OnDumpsEncoded());

@@ -36,6 +36,32 @@ public sealed class StreamBacklogTests
     public void A_delivery_fits_into_the_smallest_replica() =>
         AssertDelivered("{a}s", static redis => redis.Exec(Read("{a}s")), isSmall: static engine => engine.Self.Value == 2);
 
+    [Theory]
+    [InlineData("XREAD STREAMS {a}s 0")]
+    [InlineData("XREAD STREAMS {a}s {b}t {c}t 0 0 0")]
+    [InlineData("XREADGROUP GROUP g c STREAMS {a}s >")]
+    public void A_transaction_gets_all_entries_that_fit_into_its_reply(string read)
+    {
+        const int Fitting = 20;
+        using var redis = new RedisScene(static engine => engine with { Budget = new BufferBudget(SmallBudgetBytes) });
+        redis.Call("XGROUP CREATE {a}s g 0 MKSTREAM");
+        Array.ForEach([.. Enumerable.Range(1, Fitting)], id => redis.Call($"XADD {{a}}s {id} f x*10000"));
+
+        Assert.Equal(Fitting, redis.Exec(read, "XREAD STREAMS {b}s {c}s 0 0").Count('x') / 10_000);
+    }
+
+    [Fact]
+    public void A_transaction_that_is_resent_with_shares_applies_once()
+    {
+        int reads = 0;
+        AssertDelivered("{a}s {b}s", redis =>
+        {
+            string reply = redis.Exec("INCR reads", Read("{a}s"), Read("{b}s"));
+            Assert.Equal(redis.Call($"INCRBY expected{++reads} {reads}"), redis.Call("INCRBY reads 0"));
+            return reply;
+        });
+    }
+
     private static string Read(string names, string options = "") =>
         $"XREADGROUP GROUP g c {options}STREAMS {names} {string.Join(' ', names.Split(' ').Select(static _ => '>'))}";
 
