@@ -27,6 +27,7 @@ internal sealed class MessageHub
     private readonly SilenceMonitor _silence;
 
     // A proxy's messages wait here until its former relay has replied, so that they don't overtake the earlier ones.
+    // Those of a starting node wait for its connections, or the subscribers of the other nodes would miss them and be disconnected.
     private readonly Queue<(EngineSession Session, byte[] Request)> _held = new();
     private Peer? _usedRelay;
     private UserDirectory? _users;
@@ -54,6 +55,8 @@ internal sealed class MessageHub
 
     private bool IsChangingRelay => _relay is [var relay] && relay != _usedRelay && !_open.IsEmpty;
 
+    private bool MustHold => IsChangingRelay || (_isFirstEngine && _sender.IsConnecting);
+
     /// <summary>Announces a step of a clean stop to the other nodes and the proxies.</summary>
     public void Announce(LinkState state) => _sender.State = state;
 
@@ -74,7 +77,7 @@ internal sealed class MessageHub
             case Operation.Unsubscribe:
                 _listeners.Remove((ChannelKind)request.Argument, request.Key, session);
                 break;
-            case Operation.Publish when _held.Count > 0 || IsChangingRelay:
+            case Operation.Publish when (_relay is not null || !session.PublishesCommits) && (_held.Count > 0 || MustHold):
                 var encoded = new ArrayBufferWriter<byte>(request.EncodedBytes);
                 request.Write(encoded);
                 _held.Enqueue((session, encoded.WrittenSpan.ToArray()));
@@ -210,7 +213,7 @@ internal sealed class MessageHub
 
     private void ReleaseHeld()
     {
-        while (_held.Count > 0 && !IsChangingRelay)
+        while (_held.Count > 0 && !MustHold)
         {
             (EngineSession session, byte[] encoded) = _held.Dequeue();
             _ = Request.TryRead(encoded, out Request request, out _);

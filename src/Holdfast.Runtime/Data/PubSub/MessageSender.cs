@@ -9,14 +9,18 @@ namespace Holdfast.Runtime.Data.PubSub;
 /// <param name="name">An odd number that identifies this run of the process.</param>
 /// <param name="clock">The engine's clock.</param>
 /// <param name="counts">The pub/sub metrics.</param>
-/// <param name="targets">The receivers. The lists change as peers join and leave.</param>
+/// <param name="targets">The receivers, nodes first. The lists change as peers join and leave.</param>
 /// <param name="isProxy">Whether this is a proxy, whose only receiver is its relay.</param>
 internal sealed class MessageSender(
     OpenQuestions open, ulong name, RaftClock clock, MessageCounts counts, IReadOnlyList<Peer>[] targets, bool isProxy)
 {
+    /// <summary>How long a node that has just started waits for connections to the others.</summary>
+    private const long StartMicros = 2_000_000;
+
     private ulong _lastId;
     private ulong _links;
     private long? _publishedMicros;
+    private long? _firstTickMicros;
 
     /// <summary>Whether the node is stopping. Its links close only when no request is in flight.</summary>
     public LinkState State { get; set; }
@@ -24,6 +28,9 @@ internal sealed class MessageSender(
     /// <summary>Whether every responsive peer has acknowledged the <see cref="State"/> and all loss notices.</summary>
     public bool IsSettled => targets.All(peers => peers.All(
         peer => peer.Outgoing is not { } link || link.IsSettled(State) || !CanProbe(peer) || open.IsLate(peer, isOfCommit: true)));
+
+    /// <summary>Whether this node has just started, and a message would miss a node that it is still connecting to.</summary>
+    public bool IsConnecting { get; private set; } = !isProxy;
 
     private LinkState StateToSend => State == LinkState.Closed && !open.IsEmpty ? LinkState.Stopping : State;
 
@@ -88,6 +95,9 @@ internal sealed class MessageSender(
     /// <summary>Completes the requests that have timed out, and probes the peers that have not acknowledged everything.</summary>
     public void Tick()
     {
+        _firstTickMicros ??= clock.Micros;
+        IsConnecting = IsConnecting && clock.Micros - _firstTickMicros < StartMicros
+            && targets[0].Any(static node => node.Report is null || node.UnsentBulkBytes == long.MaxValue);
         open.Tick(targets);
         foreach (IReadOnlyList<Peer> peers in targets)
         {

@@ -359,6 +359,8 @@ public sealed class ChannelTests : IDisposable
             _cluster.Restart(node);
         }
 
+        // A starting node waits two seconds for the reports, which a real older node sends too.
+        _cluster.Steps(2_100);
         _cluster.Until(() => _cluster[0].Engine.PartitionCount > 0);
         Assert.Equal(0, Publish(_cluster[0].Engine, "news", "hello", mostSteps: 1));
         Assert.Equal("", Broadcast(_cluster[0].Engine));

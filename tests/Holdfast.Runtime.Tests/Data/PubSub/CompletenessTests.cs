@@ -242,6 +242,29 @@ public sealed class CompletenessTests : IDisposable
         void PublishUntil(Func<bool> condition) => _cluster.Until(() => condition() || Publish(_proxy.Engine) == 0);
     }
 
+    [Theory]
+    [InlineData(false, 2)]
+    [InlineData(true, 1)]
+    public void A_message_at_a_starting_node_waits_briefly_for_its_connections(bool isOneCutOff, int receivers)
+    {
+        ListeningSink subscriber = new(_cluster[1].Engine, "news"), other = new(_cluster[2].Engine, "news");
+        Engine stopping = _cluster[0].Engine;
+        stopping.PrepareStop();
+        _cluster.Until(() => stopping.IsQuiet);
+        stopping.FinishStop();
+        _cluster.Until(() => stopping.IsQuiet);
+        _cluster.Crash(0);
+        if (isOneCutOff)
+        {
+            _cluster.Network.CutOff(TestCluster.AddressOf(2));
+        }
+
+        _cluster.Restart(0);
+
+        Assert.Equal(receivers, Wait(Publish(_cluster[0].Engine)).Number);
+        Assert.Equal((1, 0, receivers - 1), (subscriber.Heard.Count, subscriber.Losses, other.Heard.Count));
+    }
+
     private static T Pick<T>(SeededRandom random, T[] items) => items[random.Next(items.Length)];
 
     private static byte[] Message(ulong id) => Fakes.Requests.Encode(
