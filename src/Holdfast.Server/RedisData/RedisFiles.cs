@@ -34,6 +34,12 @@ internal sealed class RedisFiles(ServerOptions options)
     {
         string? dump = File.Exists(Dump) ? Dump : null;
         string[] parts = ListAppendOnly();
+        if (parts.Length == 0 && dump is null && FindUnderOtherName() is { } other)
+        {
+            throw new NodeStoppedException($"{other} looks like Redis data, but doesn't have the default name. To import it, set "
+                + "dbfilename, or appenddirname and appendfilename, as Redis had them. To start empty, move it to another directory");
+        }
+
         if (parts.Length == 0 || (_names.AppendOnly == false && dump is not null))
         {
             return dump;
@@ -48,9 +54,26 @@ internal sealed class RedisFiles(ServerOptions options)
         }
 
         // CONFIG SET may have turned the append-only file on, or its flag was dropped because a node doesn't need it.
-        return dump is not null && parts.Max(File.GetLastWriteTimeUtc) <= File.GetLastWriteTimeUtc(dump)
+        // Redis 8 updates the manifest after its last save.
+        return dump is not null && parts.All(part => part == known[0] || File.GetLastWriteTimeUtc(part) <= File.GetLastWriteTimeUtc(dump))
             ? dump
             : throw new NodeStoppedException(
                 $"{log} has Redis's newest data, but appendonly is not on; add '--appendonly yes' to import it, or move it away");
+    }
+
+    // With configured names, other files belong to other servers that share the directory. Redis's temporary files are incomplete.
+    private string? FindUnderOtherName()
+    {
+        var defaults = new RedisFileOptions();
+        if (!Directory.Exists(_folder) || (_names.DumpName, _names.AppendFolderName, _names.AppendFileName)
+            != (defaults.DumpName, defaults.AppendFolderName, defaults.AppendFileName))
+        {
+            return null;
+        }
+
+        var oneLevelDown = new EnumerationOptions { RecurseSubdirectories = true, MaxRecursionDepth = 1 };
+        return Directory.EnumerateFiles(_folder, "*.rdb").Concat(Directory.EnumerateFiles(_folder, "*.aof"))
+            .Concat(Directory.EnumerateFiles(_folder, "*.incr.aof", oneLevelDown))
+            .FirstOrDefault(static path => !Path.GetFileName(path).StartsWith("temp-", StringComparison.Ordinal));
     }
 }

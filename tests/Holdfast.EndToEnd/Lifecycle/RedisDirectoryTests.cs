@@ -30,6 +30,26 @@ public sealed class RedisDirectoryTests : IDisposable
         }
     }
 
+    [RedisTheory]
+    [InlineData("appendonly.aof.manifest", true)]
+    [InlineData("appendonly.aof.1.incr.aof", false)]
+    public async Task The_RDB_file_is_imported_unless_the_append_only_file_has_newer_commands(string newest, bool isImported)
+    {
+        await RunRedisAsync("SET n 41\r\nSAVE", "--appendonly", "yes");
+        File.SetLastWriteTimeUtc(_folder["dump.rdb"], DateTime.UtcNow.AddMinutes(1));
+        File.SetLastWriteTimeUtc(_folder[$"appendonlydir/{newest}"], DateTime.UtcNow.AddMinutes(2));
+
+        await using NodeProcess node = isImported ? await ServeAsync() : Start([]);
+        if (isImported)
+        {
+            Assert.Equal(":42\r\n", await SendAsync("INCR n"));
+        }
+        else
+        {
+            Assert.Equal(1, await node.ExitAsync());
+        }
+    }
+
     [Fact]
     public async Task A_start_finishes_the_move_of_a_complete_import()
     {
@@ -52,9 +72,12 @@ public sealed class RedisDirectoryTests : IDisposable
     [InlineData("appendonly.aof", "*3\r\n$6\r\nBF.ADD\r\n$1\r\nk\r\n$1\r\nv\r\n", "BF.ADD")]
     [InlineData("appendonly.aof", "*2\r\n$4\r\nINCR\r\n$1\r\nn\r\n*2\r\n", "truncated", "--aof-load-truncated", "no")]
     [InlineData("appendonly.aof", "*2\r\n$4\r\nINCR\r\n$1\r\nn\r\n", "--appendonly yes", "--appendonly", "no")]
+    [InlineData("dump-6379.rdb", "REDIS0009", "dbfilename")]
+    [InlineData("aof/my.1.incr.aof", "", "appenddirname")]
     [InlineData("dump.rdb", "REDIS0009", "holdfast import", "--id", "0", "--peers", "localhost:1")]
     public async Task Data_that_is_not_imported_stops_the_start(string file, string content, string reason, params string[] flags)
     {
+        Directory.CreateDirectory(Path.GetDirectoryName(_folder[file])!);
         await File.WriteAllTextAsync(_folder[file], content);
         await using NodeProcess node = Start(flags);
 
