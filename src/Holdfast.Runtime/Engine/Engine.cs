@@ -214,6 +214,9 @@ public sealed partial class Engine : IEngine, IMemoryControl
     /// <inheritdoc/>
     public bool IsLightlyLoaded => _requests.Load.IsLight;
 
+    /// <summary>Whether <see cref="EngineOptions.FirstStartDelayMicros"/> has yet to pass.</summary>
+    public bool IsInFirstStartDelay => _parts.Node.IsInFirstStartDelay(_clock.Raft.Micros);
+
     /// <inheritdoc/>
     public bool IsHeavilyLoaded => _requests.Load.IsHeavy;
 

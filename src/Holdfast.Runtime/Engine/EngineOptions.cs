@@ -205,6 +205,9 @@ public sealed record EngineOptions
     /// <summary>How long a node with an empty directory holds requests, so that a cluster that it belonged to can reach it first.</summary>
     public long FirstStartDelayMicros { get; init; }
 
+    /// <summary>Whether the delay applies although the directory is not empty, because the previous start ended during its delay.</summary>
+    public bool RepeatsFirstStart { get; init; }
+
     /// <summary>Called on any thread when a replica skips a damaged entry of 0.4.0.</summary>
     public Action<PartitionId, LogIndex>? OnDamagedEntry { get; init; }
 

@@ -76,12 +76,12 @@ internal sealed class LocalNode(EngineOptions options, RecoveredNode recovered, 
     /// <summary>Whether the disk hangs or is far slower than most others, so that other nodes should lead.</summary>
     public bool IsDiskBehind { get; set; }
 
-    /// <summary>
-    /// Whether a group must not serve clients yet, because of <see cref="EngineOptions.FirstStartDelayMicros"/>. The delay starts at the
-    /// first call, when the node's port is open.
-    /// </summary>
+    /// <summary>Whether <see cref="EngineOptions.FirstStartDelayMicros"/> lasts. It starts at the first call, with the port open.</summary>
+    public bool IsInFirstStartDelay(long nowMicros) => nowMicros < (_heldUntilMicros ??= nowMicros + options.FirstStartDelayMicros);
+
+    /// <summary>Whether a group must not serve clients yet, because this is the node's first start.</summary>
     public bool IsHeld(Replica replica, long nowMicros) =>
-        nowMicros < (_heldUntilMicros ??= nowMicros + options.FirstStartDelayMicros) && replica.BeganEmpty;
+        IsInFirstStartDelay(nowMicros) && (replica.BeganEmpty || options.RepeatsFirstStart);
 
     /// <summary>The engine of this node that is responsible for a group.</summary>
     public int EngineOf(GroupId group) => EngineIndex.EngineOf(group, (int)(Manifest.Formation?.Settings.Partitions ?? 0));

@@ -19,9 +19,10 @@ namespace Holdfast.Server.Hosting;
 /// <param name="Transport">How other nodes are reached.</param>
 /// <param name="Log">Is told of connections that fail.</param>
 /// <param name="Fail">Ends the node.</param>
+/// <param name="FirstStart">Decides whether a peer with another secret stops the node.</param>
 internal sealed record NodeParts(
     ServerOptions Options, EngineOptions Engine, IDisk Disk, Func<long> DiskBytes, PeerTransportOptions Transport, ILogger Log,
-    Action<Exception> Fail);
+    Action<Exception> Fail, FirstStartGuard FirstStart);
 
 /// <summary>One engine of a node with all that it has to itself: a loop's thread, connections to the other nodes, and threads for its log and snapshots.</summary>
 internal sealed class EngineHost : IDisposable
@@ -51,6 +52,13 @@ internal sealed class EngineHost : IDisposable
         Loaded = new Inbox<StateLoad>(_loop, Engine.Complete);
         Engine.MeasureCpu = new CpuMeter(CpuMeter.FindCores()).Measure;
         reporter.Attach(Engine.Requests.Incidents);
+        reporter.OnOtherSecret = peer =>
+        {
+            if (node.FirstStart.IsOn && Engine.IsInFirstStartDelay)
+            {
+                task.Fail(node.FirstStart.Stop(peer));
+            }
+        };
         task.Attach(Engine, _lanes);
         _loop.SetTask(task);
         _monitor = new DiskMonitor(node.Disk, node.DiskBytes, _lanes, _loop, Engine, node.Fail);

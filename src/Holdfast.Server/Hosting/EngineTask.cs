@@ -29,6 +29,9 @@ internal sealed class EngineTask(Strangers strangers, ShortSlices? slices) : ILo
         _lanes = lanes;
     }
 
+    /// <summary>Ends the loop with a failure before the engine runs again. Called on the loop's thread.</summary>
+    public void Fail(Exception failure) => _failure ??= ExceptionDispatchInfo.Capture(failure);
+
     /// <inheritdoc/>
     public void Begin(long nowMicros)
     {
@@ -82,7 +85,7 @@ internal sealed class EngineTask(Strangers strangers, ShortSlices? slices) : ILo
         }
         catch (Exception failure) when (failure is not InvariantViolationException)
         {
-            _failure = ExceptionDispatchInfo.Capture(failure);
+            Fail(failure);
             return null;
         }
     }

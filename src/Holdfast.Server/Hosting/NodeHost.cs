@@ -41,7 +41,7 @@ internal sealed class NodeHost : IHost, IEngineChannel
 
     private NodeHost(
         NodeId self, ServerOptions options, Endpoint address, ClusterSecret? secret, TlsKeeper? tls, ClientLimit clients, NodeLog log,
-        MemoryGuard? guard)
+        MemoryGuard? guard, FirstStartGuard firstStart)
     {
         _tls = tls;
         _options = options;
@@ -56,6 +56,7 @@ internal sealed class NodeHost : IHost, IEngineChannel
         EngineOptions engineOptions = NodeSettings.EngineOptionsOf(self, options, address, _disk.TotalBytes, budget) with
         {
             CheckMemory = guard is null ? null : guard.Check,
+            RepeatsFirstStart = firstStart.IsRepeated,
             OnDamagedEntry = (partition, index) => log.DamagedEntrySkipped(partition.Value, index.Value),
         };
         var workers = new PoolWorkers(NodeSettings.RecoveryThreadsOf(Environment.ProcessorCount, budget.Bytes, engineOptions.Engines));
@@ -63,7 +64,7 @@ internal sealed class NodeHost : IHost, IEngineChannel
         RecoveredNode recovered = NodeRecovery.Open(disk, engineOptions, arena, segmentBytes, options.Fsync, random, workers);
         RecoveryReport = recovered.Report;
         PeerTransportOptions transport = NodeSettings.TransportOptionsOf(options.Timing, budget) with { Secret = secret, Tls = tls?.Settings };
-        var parts = new NodeParts(options, engineOptions, disk, () => _disk.TotalBytes, transport, log, Fail);
+        var parts = new NodeParts(options, engineOptions, disk, () => _disk.TotalBytes, transport, log, Fail, firstStart);
         var counts = new RequestCounts();
         InterEnginePorts? PortsOf(EngineIndex seat) => seat.Count == 1 ? null : new InterEnginePorts(this, seat.IsFirst ? counts : counts.AddPart());
         _engines = [.. recovered.Others.Prepend(recovered).Select(part => new EngineHost(parts, part, random.Fork(), PortsOf(part.EngineIndex)))];
@@ -113,12 +114,14 @@ internal sealed class NodeHost : IHost, IEngineChannel
         }
 
         MemoryGuard? guard = options.NodesInProcess == 1 ? MemoryGuard.OfProcess(exit) : null;
+        var firstStart = new FirstStartGuard(options);
         ClusterSecret? secret = SecretFile.Read(options, makes: !options.Joins, log);
         TlsKeeper? tls = TlsKeeper.Start(options.Tls, log);
         try
         {
-            var host = new NodeHost(self, options, await OwnAddress.OfAsync(options), secret, tls, clients, log, guard);
+            var host = new NodeHost(self, options, await OwnAddress.OfAsync(options), secret, tls, clients, log, guard, firstStart);
             await host._front.StartAsync();
+            firstStart.ClearMarker();
             Array.ForEach(host._engines, static engine => engine.Start());
             return host;
         }

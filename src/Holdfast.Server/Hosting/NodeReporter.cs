@@ -17,6 +17,9 @@ internal sealed class NodeReporter(ILogger log, Action<Exception> fatal) : INetw
     private readonly ThrottledLog _log = new(log, TimeProvider.System);
     private Incidents _incidents = new();
 
+    /// <summary>Gets the host of each peer that was refused for its secret. Set before the loop runs.</summary>
+    public Action<string>? OnOtherSecret { get; set; }
+
     /// <summary>Logs the engine's incidents, and counts those of the loop with them. Called before the loop runs.</summary>
     public void Attach(Incidents incidents)
     {
@@ -33,6 +36,11 @@ internal sealed class NodeReporter(ILogger log, Action<Exception> fatal) : INetw
     /// <inheritdoc/>
     public void OnRefused(IPEndPoint? remote, RefusalReason reason)
     {
+        if (reason == RefusalReason.SecretUnknown)
+        {
+            OnOtherSecret?.Invoke(remote?.Address.ToString() ?? NameOf(remote));
+        }
+
         DisconnectReason? disconnect = reason switch
         {
             RefusalReason.Silent => DisconnectReason.Silent,

@@ -35,6 +35,23 @@ public sealed class FirstStartTests : IDisposable
     }
 
     [Fact]
+    public void A_repeated_first_start_has_the_delay_again()
+    {
+        StartFirstNode();
+        _cluster.Steps(200);
+        _cluster.Crash(0);
+
+        TestNode node = StartFirstNode(isRepeated: true);
+        SendAll(node);
+        _cluster.Steps(800);
+        Assert.Empty(_sink.Replies);
+        Assert.True(node.Engine.IsInFirstStartDelay);
+
+        _cluster.Until(() => _sink.Replies.Count == 3);
+        Assert.False(node.Engine.IsInFirstStartDelay);
+    }
+
+    [Fact]
     public void The_wiped_first_node_of_a_grown_cluster_stops_before_it_has_replied()
     {
         StartFirstNode();
@@ -51,9 +68,10 @@ public sealed class FirstStartTests : IDisposable
         Assert.Empty(_sink.Replies);
     }
 
-    private TestNode StartFirstNode()
+    private TestNode StartFirstNode(bool isRepeated = false)
     {
-        TestNode node = _cluster.Start(0, _cluster.Options(0, nodes: 1, partitions: 1) with { FirstStartDelayMicros = 1_000_000 });
+        TestNode node = _cluster.Start(
+            0, _cluster.Options(0, nodes: 1, partitions: 1) with { FirstStartDelayMicros = 1_000_000, RepeatsFirstStart = isRepeated });
         _cluster.Until(() => node.Engine.PartitionCount > 0);
         return node;
     }
