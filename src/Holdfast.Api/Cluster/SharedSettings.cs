@@ -103,7 +103,7 @@ public sealed record SharedSettings(ulong Version, IReadOnlyDictionary<string, s
         StreamIdempotencySeconds => (1, StreamIdempotency.DurationLimit),
         StreamIdempotencyMessages => (1, StreamIdempotency.MessageLimit),
         IdleTimeout => (0, int.MaxValue),
-        _ => null,
+        _ => EncodingLimit.Find(name) is { } limit && limit.Name == name ? (limit.Least, limit.Most) : null,
     };
 
     /// <summary>The stored value of a setting that is a number; null if there is none.</summary>
@@ -137,5 +137,5 @@ public sealed record SharedSettings(ulong Version, IReadOnlyDictionary<string, s
     }
 
     private static long? ParseNumber(string text) =>
-        long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out long number) ? number : null;
+        long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out long number) ? number : null;
 }

@@ -84,6 +84,7 @@ internal static class ServerCommands
                 continue;
             }
 
+            name = EncodingLimit.Find(name)?.Name ?? name;
             (string? unfit, string? planned, Action? change) = ConfigValues.Plan(session.Server, name, command[i + 1]);
             if (planned is not null && ConfigValues.IsShared(session.Server, name))
             {

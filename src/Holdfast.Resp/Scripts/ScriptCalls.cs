@@ -36,7 +36,6 @@ internal sealed class ScriptCalls : IRespOutput
             Access = server.Access,
             Streams = server.Streams,
             FoundingLevel = server.FoundingLevel,
-            FormLimits = server.FormLimits,
         };
     }
 

@@ -69,12 +69,11 @@ internal static class ConfigValues
         new(SharedSettings.IdleTimeout, static server => server.IdleTimeoutSeconds,
             static (server, seconds) => server.Clients.OwnIdleTimeoutSeconds = seconds),
         new(SharedSettings.MaxTrackedKeys, static server => server.Tracker.MaxKeys, static (server, keys) => server.Tracker.MaxKeys = keys),
-        .. FormLimits.All.SelectMany(static (limit, index) =>
+        .. EncodingLimit.All.SelectMany(static limit =>
             from name in new[] { limit.Name, limit.OlderName }
             where name is not null
             select new NumberSetting(
-                name, server => server.FormLimits[index], (server, value) => server.FormLimits[index] = value, limit.Least, limit.Most,
-                limit.IsSize)),
+                name, server => limit.ValueIn(server.SharedSettings()), Set: null, limit.Least, limit.Most, limit.IsSize)),
     ];
 
     private static readonly (string Name, Func<RespServer, bool, string> Value)[] Values =
@@ -108,13 +107,18 @@ internal static class ConfigValues
         };
     }
 
-    /// <summary>Whether CONFIG SET stores a setting in the cluster. Clusters from before 0.3.0 keep their notifications per node.</summary>
+    /// <summary>
+    /// Whether CONFIG SET stores a setting in the cluster. Clusters from before 0.3.0 keep their notifications per node. Those from before
+    /// 0.5.0 accept encoding settings without storing them.
+    /// </summary>
     public static bool IsShared(RespServer server, string name) => SharedSettings.LevelOf(name) is { } level
-        && (name != SharedSettings.KeyspaceEvents || server.Cluster.Current.FeatureLevel?.Active >= level);
+        && ((name != SharedSettings.KeyspaceEvents && EncodingLimit.Find(name) is null)
+            || server.Cluster.Current.FeatureLevel?.Active >= level);
 
     /// <summary>The settings that can be changed at this node, with their current values.</summary>
     public static IEnumerable<(string Name, string Value)> Changeables(RespServer server) => Values
         .Select(setting => (setting.Name, Value: setting.Value(server, false)))
+        .Where(static setting => EncodingLimit.Find(setting.Name) is null)
         .Where(setting => Plan(server, setting.Name, Encoding.ASCII.GetBytes(setting.Value)).Change is not null);
 
     /// <summary>The settings whose names match any of the patterns, each once, by name.</summary>
@@ -169,7 +173,7 @@ internal static class ConfigValues
             ? new(setting.IsSize ? "argument must be a memory value" : "argument couldn't be parsed into an integer")
             : value < least || value > most
                 ? new(string.Create(CultureInfo.InvariantCulture, $"argument must be between {least} and {most} inclusive"))
-                : new(null, Text(value), () => setting.Set(server, value));
+                : new(null, Text(value), () => setting.Set?.Invoke(server, value));
     }
 
     private static bool TryReadSize(ReadOnlySpan<byte> text, out long size)
@@ -192,7 +196,7 @@ internal static class ConfigValues
     private static string Text(long value) => value.ToString(CultureInfo.InvariantCulture);
 
     private sealed record NumberSetting(
-        string Name, Func<RespServer, long> Get, Action<RespServer, long> Set, long Least = 0, long Most = long.MaxValue,
+        string Name, Func<RespServer, long> Get, Action<RespServer, long>? Set, long Least = 0, long Most = long.MaxValue,
         bool IsSize = false);
 }
 

@@ -196,9 +196,6 @@ public sealed class RespServer(IRequestGate gate, IClusterViewSource cluster, IR
     /// <summary>When commands took so long that somebody wants to know.</summary>
     internal LatencyMonitor Latency { get; private init; } = new();
 
-    /// <summary>The settings that choose the forms of values in Redis.</summary>
-    internal FormLimits FormLimits { get; init; } = new();
-
     /// <summary>The settings for trimming and for new streams.</summary>
     internal StreamConfig Streams { get => field ??= new(SharedSettings); init; }
 
@@ -275,7 +272,6 @@ public sealed class RespServer(IRequestGate gate, IClusterViewSource cluster, IR
             Tracker = Tracker,
             SlowLog = SlowLog,
             Latency = Latency,
-            FormLimits = FormLimits,
             Streams = Streams,
             Budget = Budget,
             ScriptLimits = ScriptLimits,

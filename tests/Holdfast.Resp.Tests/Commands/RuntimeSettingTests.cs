@@ -33,6 +33,8 @@ public sealed class RuntimeSettingTests
     [InlineData("stream-node-max-entries", "7", "7")]
     [InlineData("timeout", "7", "7")]
     [InlineData("tracking-table-max-keys", "7", "7")]
+    [InlineData("hash-max-listpack-entries", "7", "7")]
+    [InlineData("list-max-listpack-size", "-5", "-5")]
     public void A_setting_of_the_service_is_stored_in_the_cluster_until_it_is_unset(string name, string text, string stored)
     {
         (FakeNode node, FakeNode other) = (new(), new());
@@ -46,6 +48,15 @@ public sealed class RuntimeSettingTests
 
         Assert.Equal("+OK\r\n", client.Call("CONFIG", "SET", name, "default"));
         Assert.Equal(before, Get(client, name));
+    }
+
+    [Fact]
+    public void An_encoding_setting_is_accepted_during_an_upgrade_and_keeps_its_value()
+    {
+        using FakeConnection client = NodeAt(FeatureLevels.ServiceSettings - 1).Connect();
+
+        Assert.Equal("+OK\r\n", client.Call("CONFIG", "SET", "zset-max-ziplist-entries", "7"));
+        Assert.Equal("128", Get(client, "zset-max-ziplist-entries"));
     }
 
     [Fact]

@@ -1,6 +1,9 @@
-namespace Holdfast.Resp.Server;
+namespace Holdfast.Api;
 
-/// <summary>One of Redis's encoding settings.</summary>
+/// <summary>
+/// One of Redis's encoding settings. Each type has its own encoding here, so they change nothing. The cluster stores their values for
+/// programs that read them back.
+/// </summary>
 /// <param name="Name">Its name.</param>
 /// <param name="OlderName">Its alias from before Redis 7.0, if it has one.</param>
 /// <param name="Initial">Redis's default.</param>
@@ -8,19 +11,11 @@ namespace Holdfast.Resp.Server;
 /// <param name="Most">The highest valid value.</param>
 /// <param name="IsSize">Whether it is a number of bytes, which may have a unit.</param>
 /// <param name="KeepsOrder">Whether replies are ordered up to this limit. Holdfast keeps that order only up to Redis's default.</param>
-internal sealed record FormLimit(
-    string Name, string? OlderName, long Initial, long Least = 0, long Most = long.MaxValue, bool IsSize = false, bool KeepsOrder = false);
-
-/// <summary>
-/// Redis's encoding settings. Each type has its own encoding here, so they change nothing. The values are kept for programs that read them
-/// back, but never promise an order that replies don't have. Thread-safe.
-/// </summary>
-internal sealed class FormLimits
+public sealed record EncodingLimit(
+    string Name, string? OlderName, long Initial, long Least = 0, long Most = long.MaxValue, bool IsSize = false, bool KeepsOrder = false)
 {
-    private readonly long[] _values = [.. All.Select(static limit => limit.Initial)];
-
     /// <summary>All of them.</summary>
-    public static IReadOnlyList<FormLimit> All { get; } =
+    public static IReadOnlyList<EncodingLimit> All { get; } =
     [
         new("hash-max-listpack-entries", "hash-max-ziplist-entries", 512, KeepsOrder: true),
         new("hash-max-listpack-value", "hash-max-ziplist-value", 64, IsSize: true, KeepsOrder: true),
@@ -32,10 +27,9 @@ internal sealed class FormLimits
         new("zset-max-listpack-value", "zset-max-ziplist-value", 64, IsSize: true),
     ];
 
-    /// <summary>What the setting at a place in <see cref="All"/> is.</summary>
-    public long this[int place]
-    {
-        get => Volatile.Read(ref _values[place]);
-        set => Volatile.Write(ref _values[place], All[place].KeepsOrder ? Math.Min(value, All[place].Initial) : value);
-    }
+    /// <summary>The setting with this name or alias; null if there is none.</summary>
+    public static EncodingLimit? Find(string name) => All.FirstOrDefault(limit => limit.Name == name || limit.OlderName == name);
+
+    /// <summary>The value to show. It never promises an order that replies don't have.</summary>
+    public long ValueIn(SharedSettings settings) => Math.Min(settings.Number(Name) ?? Initial, KeepsOrder ? Initial : Most);
 }
