@@ -82,6 +82,9 @@ public interface IKeyCopies
     /// <summary>The program ends without effect: nothing that it did counts.</summary>
     void GiveUp();
 
+    /// <summary>Discards the run, so that the program starts again. False if these copies can't do that.</summary>
+    bool TryRestart() => false;
+
     /// <summary>
     /// Executes requests and writes a reply for each. Besides requests on keys, these may be <see cref="Operation.Listeners"/>, and
     /// <see cref="Operation.List"/> and <see cref="Operation.Scan"/>, which cover all partitions and show no values. A program that is not

@@ -52,6 +52,15 @@ internal static class FunctionCommands
     private static CommandHandler OfClaim(Function function) => (RespSession session, in RespCommand command) =>
     {
         int bytes = StreamCommands.EntryBytesLimit(session, FeatureLevels.WholeStreamReads, nameBytes: 0);
+        if (bytes > 0 && session.QueuingInto is { } transaction)
+        {
+            (byte[][] key, byte[][] others) = (command.Copy(1, 2), command.Copy(2, command.Count));
+            transaction.TakeDelivery(
+                ReplyShape.Result, streams: 1, bytes,
+                limit => new CallArguments(function, key, [ClaimLimit.ToArgument(limit), .. others]).ToRequest());
+            return;
+        }
+
         Ask(session, ReplyShape.Result, function, command, bytes > 0 ? ClaimLimit.ToArgument(bytes) : default);
     };
 

@@ -3,6 +3,7 @@ using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Resp.Pending;
 using Holdfast.Resp.Protocol;
+using Holdfast.Resp.Scripts;
 using Holdfast.Resp.Transactions;
 
 namespace Holdfast.Resp.Commands;
@@ -98,14 +99,15 @@ internal static class StreamCommands
 
     /// <summary>
     /// The byte limit for a call that supports one from a given feature level. Without it, an oversized reply would be refused every
-    /// time, and the consumer could never get past its backlog. A transaction or script keeps half of the reply for its other commands.
+    /// time, and the consumer could never get past its backlog. A transaction or script that has exceeded a limit is repeated with half of
+    /// the reply, which leaves room for its other commands.
     /// </summary>
     public static int EntryBytesLimit(RespSession session, uint level, long nameBytes)
     {
         ClusterView cluster = session.Server.Cluster.Latest;
         int reply = ReplyBytesLimit(cluster);
         return !(cluster.FeatureLevel?.Active >= level) ? 0
-            : session.QueuingInto is not null || session.IsOfScript ? reply / 2
+            : session.QueuingInto is not null || (session.Server.Gate is CopiesGate script && !script.TryReadWholeStreams()) ? reply / 2
             : (int)Math.Max(reply - nameBytes - ReplyOverheadBytes, 1);
     }
 
@@ -117,12 +119,13 @@ internal static class StreamCommands
         int limit = EntryBytesLimit(session, query);
         if (limit > 0 && session.QueuingInto is { } transaction)
         {
-            transaction.TakeDelivery(query, limit);
+            transaction.TakeDelivery(
+                ReplyShape.Streams, query.Keys.Length, limit, bytes => query.Within(bytes, streams: 1).ReadAll(query.Count).ToRequest());
             return;
         }
 
-        query = limit > 0 ? query.Within(limit, query.Keys.Length) : query;
-        session.Ask(ReplyShape.Streams, query.ReadAll(query.Count).ToRequest());
+        StreamQuery limited = limit > 0 ? query.Within(limit, query.Keys.Length) : query;
+        session.Ask(ReplyShape.Streams, limited.ReadAll(query.Count).ToRequest());
     }
 
     // Each stream takes up to two operations. An operation names its key twice, and repeats the group and the consumer.

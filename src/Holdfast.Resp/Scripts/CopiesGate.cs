@@ -16,6 +16,9 @@ internal sealed class CopiesGate(IRequestGate store) : IRequestGate, IRequestSes
     /// <summary>The copies of the present run; null between runs.</summary>
     public IKeyCopies? Copies { get; set; }
 
+    /// <summary>The script that is running; null between runs.</summary>
+    public ScriptRun? Run { get; set; }
+
     /// <summary>The budget of the present run; null between runs.</summary>
     public ScriptBudget? Budget { get; set; }
 
@@ -91,6 +94,18 @@ internal sealed class CopiesGate(IRequestGate store) : IRequestGate, IRequestSes
 
             _delivered.Clear();
         }
+    }
+
+    /// <summary>Whether a read of streams may be as large as a whole reply. If so, the budget records it.</summary>
+    public bool TryReadWholeStreams()
+    {
+        if (Run is not { HalvesStreamReads: false } run || Budget is null)
+        {
+            return false;
+        }
+
+        Budget.AddStreamReader(run);
+        return true;
     }
 
     /// <summary>Forgets the replies that were not delivered.</summary>

@@ -44,6 +44,7 @@ internal sealed class ScriptBudget(ScriptLimits limits, IRespClock? clock, IKeyC
     private long _reportAtCost = ReportedCost;
     private long _dataBytes;
     private long _outputBytes;
+    private HashSet<ScriptRun>? _streamReaders;
 
     /// <summary>The nanoseconds that the run has taken so far. Each stretch counts as estimated, or as measured if that is more.</summary>
     public long Cost { get; private set; }
@@ -130,6 +131,28 @@ internal sealed class ScriptBudget(ScriptLimits limits, IRespClock? clock, IKeyC
         _outputBytes += bytes;
         RequireOutputFits(_outputBytes);
         Charge(bytes);
+    }
+
+    /// <summary>Records a script that has read streams up to the size of a whole reply.</summary>
+    public void AddStreamReader(ScriptRun run) => (_streamReaders ??= []).Add(run);
+
+    /// <summary>
+    /// Restarts a run that has exceeded a limit, with smaller reads of streams. An error would keep a consumer from ever getting past its
+    /// backlog. False if there is no such read to make smaller.
+    /// </summary>
+    public bool TryRestartWithSmallerReads()
+    {
+        if (_streamReaders is null || copies?.TryRestart() != true)
+        {
+            return false;
+        }
+
+        foreach (ScriptRun run in _streamReaders)
+        {
+            run.HalvesStreamReads = true;
+        }
+
+        return true;
     }
 
     private void MeasureCpuTime(long threadMicros)

@@ -63,7 +63,7 @@ internal sealed class ScriptCalls : IRespOutput
         }
 
         (_gate.Copies, _gate.Messages, _gate.Misses, _gate.Seed) = (copies, run.Messages, run.Report?.Misses, run.Seed);
-        _gate.IsQueuedCommand = run.IsQueuedCommand;
+        (_gate.Run, _gate.IsQueuedCommand) = (run, run.IsQueuedCommand);
         _session.Client.Database = run.Database;
     }
 
@@ -111,7 +111,7 @@ internal sealed class ScriptCalls : IRespOutput
     /// <summary>Ends a run.</summary>
     public void End()
     {
-        (_gate.Copies, _gate.Budget, _gate.Messages, _gate.Misses) = (null, null, null, null);
+        (_gate.Run, _gate.Copies, _gate.Budget, _gate.Messages, _gate.Misses) = (null, null, null, null, null);
         _reply.Clear();
         if (_isInCommand)
         {

@@ -74,6 +74,11 @@ internal sealed class ScriptHost
         }
         catch (Exception exceeded) when (exceeded is LuaLimitException or ScriptLimitException)
         {
+            if (budget.TryRestartWithSmallerReads())
+            {
+                return;
+            }
+
             copies.GiveUp();
             result.Clear();
             string cause = exceeded is LuaLimitException { Limit: LuaLimit.Memory } ? Limits.MemoryError : exceeded.Message;

@@ -80,6 +80,9 @@ internal sealed class ScriptRun(ScriptCaller caller, StoredScript script, byte[]
     /// <summary>Whether the last run was denied a command. The caller's node then runs it, so that its ACL LOG shows that.</summary>
     public bool WasDenied { get; set; }
 
+    /// <summary>Whether its reads of streams get only half of a reply, because a run with complete reads has exceeded a limit.</summary>
+    public bool HalvesStreamReads { get; set; }
+
     /// <summary>What the last run gave, as a reply.</summary>
     public ChunkedBuffer Result => _result;
 

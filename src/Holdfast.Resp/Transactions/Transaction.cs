@@ -24,7 +24,7 @@ internal sealed class Transaction(BufferBudget budget)
         $"ERR too large to apply atomically: the limit is {Limits.MaxBatchOperations} operations and {Limits.MaxBatchBytes >> 20} MiB");
 
     private BatchBuilder? _batch;
-    private List<(int At, StreamQuery Query, int MaxBytes)>? _deliveries;
+    private List<(int At, int Streams, int MaxBytes, Func<int, Request> Build)>? _deliveries;
     private byte[] _key = [];
     private int _checks;
     private int _unreadWatches;
@@ -75,7 +75,7 @@ internal sealed class Transaction(BufferBudget budget)
     /// <summary>Whether an operation changes state.</summary>
     public bool IsWrite { get; private set; }
 
-    /// <summary>Whether it has a read of streams from <see cref="TakeDelivery"/>.</summary>
+    /// <summary>Whether it has a read or claim from <see cref="TakeDelivery"/>.</summary>
     public bool HasDeliveries => _deliveries is not null;
 
     /// <summary>Whether its keys, with the watched ones, are in several partitions.</summary>
@@ -267,22 +267,25 @@ internal sealed class Transaction(BufferBudget budget)
         }
     }
 
-    /// <summary>Takes an XREAD or XREADGROUP. After <see cref="ShareReply"/>, all of them together stay within this size.</summary>
-    public void TakeDelivery(StreamQuery query, int maxBytes)
+    /// <summary>
+    /// Takes a read or claim of stream entries, whose request is built from the byte limit of each stream. After <see cref="ShareReply"/>,
+    /// all of them together stay within <paramref name="maxBytes"/>.
+    /// </summary>
+    public void TakeDelivery(ReplyShape shape, int streams, int maxBytes, Func<int, Request> build)
     {
-        (_deliveries ??= []).Add((Batch.Bytes, query, maxBytes));
-        Take(ReplyShape.Streams, query.Within(maxBytes, query.Keys.Length).ReadAll(query.Count).ToRequest());
+        (_deliveries ??= []).Add((Batch.Bytes, streams, maxBytes, build));
+        Take(shape, build(maxBytes / streams));
     }
 
     /// <summary>Gives each stream of the deliveries an equal share of the reply. Their number is known only at EXEC.</summary>
     public void ShareReply()
     {
-        int streams = _deliveries?.Sum(static delivery => delivery.Query.Keys.Length) ?? 0;
-        ReplaceDeliveries((query, maxBytes) => query.Within(maxBytes, streams));
+        int streams = _deliveries?.Sum(static delivery => delivery.Streams) ?? 0;
+        ReplaceDeliveries(maxBytes => maxBytes / streams);
     }
 
     /// <summary>Lets each stream take this many bytes instead of its share. The transaction may then exceed its reply.</summary>
-    public void LimitEachStream(int bytes) => ReplaceDeliveries((query, _) => query.Within(bytes, streams: 1));
+    public void LimitEachStream(int bytes) => ReplaceDeliveries(_ => bytes);
 
     /// <summary>Takes a listing that covers this many partitions.</summary>
     public void Take(ListingReply reply, in Request listing, int partitions)
@@ -369,8 +372,8 @@ internal sealed class Transaction(BufferBudget budget)
         return _refusal;
     }
 
-    private void ReplaceDeliveries(Func<StreamQuery, int, StreamQuery> limit) => _deliveries?.ForEach(delivery =>
-        Batch.Replace(delivery.At, limit(delivery.Query, delivery.MaxBytes).ReadAll(delivery.Query.Count).ToRequest()));
+    private void ReplaceDeliveries(Func<int, int> limit) =>
+        _deliveries?.ForEach(delivery => Batch.Replace(delivery.At, delivery.Build(limit(delivery.MaxBytes))));
 
     private void Add(in Request request)
     {

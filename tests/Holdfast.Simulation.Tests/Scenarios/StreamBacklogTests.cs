@@ -30,7 +30,7 @@ public sealed class StreamBacklogTests
     [InlineData("{a}s")]
     [InlineData("{a}s {b}s {c}s")]
     public void A_script_gets_past_such_a_backlog(string names) =>
-        AssertDelivered(names, redis => redis.Eval($"return redis.call('{Read(names).Replace(" ", "', '", StringComparison.Ordinal)}')"));
+        AssertDelivered(names, redis => redis.Eval($"return {CallOf(Read(names))}"));
 
     [Fact]
     public void A_delivery_fits_into_the_smallest_replica() =>
@@ -50,6 +50,39 @@ public sealed class StreamBacklogTests
         Assert.Equal(Fitting, redis.Exec(read, "XREAD STREAMS {b}s {c}s 0 0").Count('x') / 10_000);
     }
 
+    [Theory]
+    [InlineData("XREAD STREAMS {a}s 0")]
+    [InlineData("XREADGROUP GROUP g c STREAMS {a}s 0")]
+    [InlineData("XAUTOCLAIM {a}s g d 0 0")]
+    [InlineData("XCLAIM {a}s g d 0 1 2 3 4 5 6 7 8 9 10 11 12 13 14 15 16 17 18 19 20")]
+    public void Scripts_and_transactions_get_as_many_entries_as_from_a_range(string read)
+    {
+        const int Fitting = 20;
+        using var redis = new RedisScene(static engine => engine with { Budget = new BufferBudget(SmallBudgetBytes) });
+        redis.Call("XGROUP CREATE {a}s g 0 MKSTREAM");
+        Array.ForEach([.. Enumerable.Range(1, Fitting)], id => redis.Call($"XADD {{a}}s {id} f x*10000"));
+        redis.Call(Read("{a}s"));
+
+        Assert.Equal(Fitting, redis.Eval($"return {CallOf(read)}").Count('x') / 10_000);
+        Assert.Equal(Fitting, redis.Exec(read).Count('x') / 10_000);
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1_000_000)]
+    public void A_script_that_can_not_hold_all_entries_gets_fewer_and_applies_once(int steps)
+    {
+        int reads = 0;
+        AssertDelivered("{a}s", redis =>
+        {
+            // The loop makes it a long script, and the long string stands for any limit that only the larger read exceeds.
+            string reply = redis.Eval($"redis.call('INCR', 'reads') for i = 1, {steps} do end local found = {CallOf(Read("{a}s"))} "
+                + "if found and #found[1][2] > 15 then string.rep('y', 2^30 + 1) end return found");
+            Assert.Equal(redis.Call($"INCRBY expected{++reads} {reads}"), redis.Call("INCRBY reads 0"));
+            return reply;
+        });
+    }
+
     [Fact]
     public void A_transaction_that_is_resent_with_shares_applies_once()
     {
@@ -61,6 +94,8 @@ public sealed class StreamBacklogTests
             return reply;
         });
     }
+
+    private static string CallOf(string command) => $"redis.call('{command.Replace(" ", "', '", StringComparison.Ordinal)}')";
 
     private static string Read(string names, string options = "") =>
         $"XREADGROUP GROUP g c {options}STREAMS {names} {string.Join(' ', names.Split(' ').Select(static _ => '>'))}";

@@ -237,6 +237,13 @@ internal sealed class Workspace : IKeyCopies, IDisposable
     public void GiveUp() => IsGivenUp = true;
 
     /// <inheritdoc/>
+    public bool TryRestart()
+    {
+        Interrupt();
+        return true;
+    }
+
+    /// <inheritdoc/>
     public bool MayContinue(long cost) => !(IsInterrupted |= !(Slices?.MayContinue(cost) ?? cost < MaxScriptCost));
 
     /// <inheritdoc/>
