@@ -37,7 +37,7 @@ public sealed class RuntimeSettingTests
     [InlineData("list-max-listpack-size", "-5", "-5")]
     public void A_setting_of_the_service_is_stored_in_the_cluster_until_it_is_unset(string name, string text, string stored)
     {
-        (FakeNode node, FakeNode other) = (new(), new());
+        (FakeNode node, FakeNode other) = (NodeAt(FeatureLevels.ServiceSettings), new());
         using FakeConnection client = node.Connect(), reader = other.Connect();
         string before = Get(client, name);
 

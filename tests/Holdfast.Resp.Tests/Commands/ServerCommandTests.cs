@@ -133,8 +133,9 @@ public sealed class ServerCommandTests : IDisposable
     [InlineData("zset-max-listpack-entries", "1000", "1000")]
     public void An_encoding_setting_is_accepted_but_promises_no_more_order_than_is_kept(string name, string value, string shown)
     {
-        Assert.Equal("+OK\r\n", _client.Call("CONFIG", "SET", name, value));
-        Assert.EndsWith($"\r\n{shown}\r\n", _client.Call("CONFIG", "GET", name), StringComparison.Ordinal);
+        using FakeConnection client = new FakeNode(cluster: new NewestCluster()).Connect();
+        Assert.Equal("+OK\r\n", client.Call("CONFIG", "SET", name, value));
+        Assert.EndsWith($"\r\n{shown}\r\n", client.Call("CONFIG", "GET", name), StringComparison.Ordinal);
     }
 
     [Fact]
