@@ -21,6 +21,12 @@ public interface INodeService
         // Broadcasts without a key are not tracked.
     }
 
+    /// <summary>Reports that a proxy has gone silent, so its last broadcasts may be lost. It must not submit requests.</summary>
+    void OnProxyGone()
+    {
+        // Most broadcasts have a sender that waits for the replies.
+    }
+
     /// <summary>Called many times per second. It may submit requests.</summary>
     /// <param name="isIdle">Whether the node's data has not changed since the last call, so that only timeouts can be due.</param>
     void Tick(bool isIdle);

@@ -15,6 +15,7 @@ internal sealed class MonitorFeed(MonitorList monitors, IRespClock clock)
     /// <summary>Records an authorized command that is about to be executed or queued.</summary>
     public void Record(RespSession session, CommandSpec spec, in RespCommand command)
     {
+        monitors.OnCommand();
         if (monitors.IsOn)
         {
             Add(session, spec, command);

@@ -31,6 +31,7 @@ internal sealed class MonitorList(BroadcastQueue broadcasts, IRespClock clock)
     private volatile RespClient[] _local = [];
     private volatile bool _hasRemote;
     private volatile bool _isOn;
+    private volatile bool _hasUnsentCommands;
     private long _remoteUntilMs;
     private long _announceAtMs;
     private long _postedBytes;
@@ -38,11 +39,15 @@ internal sealed class MonitorList(BroadcastQueue broadcasts, IRespClock clock)
     /// <summary>Whether any node has a monitor.</summary>
     public bool IsOn => _isOn;
 
+    private bool HasClusterMonitor => _local.Any(static client => client.Monitor == MonitorScope.Cluster);
+
     /// <summary>Adds a monitor.</summary>
     public void Add(RespClient client, MonitorScope scope)
     {
         lock (_lock)
         {
+            // MONITOR makes the first announcement itself, and a repeated one must not overtake it.
+            _announceAtMs = HasClusterMonitor ? _announceAtMs : clock.MonotonicMs + AnnounceMs;
             client.Monitor = scope;
             (_local, _isOn) = ([.. _local, client], true);
         }
@@ -64,12 +69,37 @@ internal sealed class MonitorList(BroadcastQueue broadcasts, IRespClock clock)
         }
     }
 
+    /// <summary>Called for each command of this node's clients.</summary>
+    public void OnCommand()
+    {
+        if (!_hasUnsentCommands && !_hasRemote)
+        {
+            _hasUnsentCommands = true;
+        }
+    }
+
     /// <summary>Records that another node has a monitor.</summary>
-    public void RenewRemote()
+    /// <param name="isRepeated">Whether it was announced before. If this node didn't know, the monitor has missed its commands.</param>
+    public void RenewRemote(bool isRepeated)
     {
         lock (_lock)
         {
-            (_remoteUntilMs, _hasRemote, _isOn) = (clock.MonotonicMs + LeaseMs, true, true);
+            if (isRepeated && !_hasRemote && _hasUnsentCommands)
+            {
+                broadcasts.RecordDrop(NodeRequestKind.MonitorLines);
+            }
+
+            (_remoteUntilMs, _hasRemote, _isOn, _hasUnsentCommands) = (clock.MonotonicMs + LeaseMs, true, true, false);
+        }
+    }
+
+    /// <summary>Disconnects the monitors of the whole cluster, because a proxy is gone and may not have sent its last lines.</summary>
+    public void OnProxyGone()
+    {
+        PostLoss(isRemote: true);
+        if (_hasRemote)
+        {
+            broadcasts.RecordDrop(NodeRequestKind.MonitorLines);
         }
     }
 
@@ -88,10 +118,10 @@ internal sealed class MonitorList(BroadcastQueue broadcasts, IRespClock clock)
             _isOn = _hasRemote || _local.Length > 0;
         }
 
-        if (nowMs >= _announceAtMs && _local.Any(static client => client.Monitor == MonitorScope.Cluster))
+        if (nowMs >= _announceAtMs && HasClusterMonitor)
         {
             _announceAtMs = nowMs + AnnounceMs;
-            broadcasts.Send(NodeRequest.Encode(NodeRequestKind.Monitoring));
+            broadcasts.Send(NodeRequest.Encode(NodeRequestKind.Monitoring, "repeated"));
         }
     }
 

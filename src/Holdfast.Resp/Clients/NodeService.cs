@@ -44,6 +44,9 @@ internal sealed class NodeService(RespServer server) : INodeService
     }
 
     /// <inheritdoc/>
+    public void OnProxyGone() => server.Monitors.OnProxyGone();
+
+    /// <inheritdoc/>
     public void Tick(bool isIdle)
     {
         server.Pause.Expire(server.Clock);
@@ -77,7 +80,7 @@ internal sealed class NodeService(RespServer server) : INodeService
                 server.Pause.End();
                 break;
             case (NodeRequestKind.Monitoring, _):
-                server.Monitors.RenewRemote();
+                server.Monitors.RenewRemote(isRepeated: arguments.Count > 0);
                 break;
             default:
                 break;

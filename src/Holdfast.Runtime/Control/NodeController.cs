@@ -76,7 +76,8 @@ internal sealed class NodeController : INodeRole, IReplicaListener
         var announcer = new MapAnnouncer(_node, groups, formation.SeedConnections, clock);
         _founder = new ClusterFounder(formation, groups, options.MaxValueBytes);
         _follower = new SystemFollower(parts, formation, _levels, _reporter, _events);
-        _proxies = new ProxyService(_node, parts.Proxies, parts.PeerSessions, requests.Records, announcer, _reporter, _events);
+        _proxies = new ProxyService(
+            _node, parts.Proxies, parts.PeerSessions, requests.Records, announcer, _reporter, _events, requests.Messages);
         var joins = new JoinHandler(_node, groups, peers, formation, _founder, _levels, describer, parts.Proposer, clock);
         _secondCluster = new SecondClusterGuard(_node);
         _receiver = new ControlReceiver(

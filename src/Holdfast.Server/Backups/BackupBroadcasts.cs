@@ -20,5 +20,8 @@ internal sealed class BackupBroadcasts(DeletionGate deletions, INodeService othe
     public void OnLost(ReadOnlySpan<byte> key) => others.OnLost(key);
 
     /// <inheritdoc/>
+    public void OnProxyGone() => others.OnProxyGone();
+
+    /// <inheritdoc/>
     public void Tick(bool isIdle) => others.Tick(isIdle);
 }

@@ -83,8 +83,6 @@ public sealed partial class MonitorTests : IDisposable
     public void A_node_sends_lines_only_while_another_announces_a_monitor()
     {
         _there.Tick(5_000);
-        _client.Call("PING");
-        Assert.Equal(0, _there.Gate.Broadcasts);
         _here.Tick(1_000);
         _client.Call("PING");
         Assert.Equal(1, _there.Gate.Broadcasts);
@@ -93,6 +91,33 @@ public sealed partial class MonitorTests : IDisposable
         _there.Tick(5_000);
         _client.Call("PING");
         Assert.Equal((1, ""), (_there.Gate.Broadcasts, _monitor.Take()));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_monitor_is_disconnected_if_a_node_served_commands_before_it_knew_of_the_monitor(bool hasServed)
+    {
+        _there.Tick(5_000);
+        if (hasServed)
+        {
+            _client.Call("PING");
+        }
+
+        Assert.Equal(0, _there.Gate.Broadcasts);
+        _here.Tick(1_000);
+        _there.Tick(10);
+        Assert.Equal(("", hasServed), (_monitor.Take(), _monitor.IsCutOff));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_monitor_is_disconnected_when_any_node_loses_a_proxy(bool isOwnNode)
+    {
+        (isOwnNode ? _here : _there).Server.NodeService.OnProxyGone();
+        _there.Tick(10);
+        Assert.Equal(("", true), (_monitor.Take(), _monitor.IsCutOff));
     }
 
     [Fact]

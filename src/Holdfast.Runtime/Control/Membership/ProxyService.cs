@@ -1,6 +1,7 @@
 using Holdfast.Runtime.Control.Events;
 using Holdfast.Runtime.Control.SystemGroup;
 using Holdfast.Runtime.Control.Views;
+using Holdfast.Runtime.Data.PubSub;
 using Holdfast.Runtime.Peers;
 using Holdfast.Wire.Control;
 using Holdfast.Wire.Frames;
@@ -15,7 +16,8 @@ internal sealed class ProxyService(
     SystemRecords records,
     MapAnnouncer announcer,
     NodeReporter reporter,
-    EventRecorder events)
+    EventRecorder events,
+    MessageHub messages)
 {
     private (ulong Map, uint Level, ulong Users, ulong Libraries, ulong Settings) _announced;
 
@@ -62,7 +64,11 @@ internal sealed class ProxyService(
         }
     }
 
-    public void RemoveSilent() => proxies.ForgetSilent(sessions.Close);
+    public void RemoveSilent() => proxies.ForgetSilent(proxy =>
+    {
+        sessions.Close(proxy);
+        messages.Service?.OnProxyGone();
+    });
 
     /// <summary>Returns null if there are too many proxies, or if the address is malformed.</summary>
     private Peer? Register(in PeerFrame header, ProxyHello hello)

@@ -135,6 +135,19 @@ public sealed class CompletenessTests : IDisposable
     }
 
     [Fact]
+    public void A_node_learns_that_a_proxy_is_gone()
+    {
+        var service = new RecordingService();
+        _cluster[1].Engine.NodeService = service;
+        _cluster.Steps(SilenceSteps);
+        Assert.Empty(service.Calls);
+
+        _cluster.Network.CutOff(ProxyAddress);
+        _cluster.Steps(4 * SilenceSteps);
+        Assert.Equal(["proxy gone"], service.Calls);
+    }
+
+    [Fact]
     public void A_lost_frame_disconnects_a_subscriber_before_it_gets_a_later_message()
     {
         var subscriber = new ListeningSink(_cluster[1].Engine, "news");
@@ -332,6 +345,8 @@ public sealed class CompletenessTests : IDisposable
         public void Handle(ReadOnlySpan<byte> request, IBufferWriter<byte> reply) => Calls.Add("broadcast");
 
         public void OnLost(ReadOnlySpan<byte> key) => Calls.Add($"lost {Encoding.UTF8.GetString(key)}");
+
+        public void OnProxyGone() => Calls.Add("proxy gone");
 
         public void Tick(bool isIdle)
         {
