@@ -83,7 +83,8 @@ internal sealed class BroadcastQueue(IRequestGate gate) : IReplySink, IMessageSi
     {
         var request = new Request { Operation = Operation.Broadcast, Value = value };
         request.Key = tracked is { } kind ? NodeRequest.KeyOf(kind) : [];
-        request.Id = (Interlocked.Increment(ref _lastRequest) << 32) | ((ulong)tracked.GetValueOrDefault() << KindShift) | (uint)value.Length;
+        request.Id = (Interlocked.Increment(ref _lastRequest) << 32)
+            | ((ulong)tracked.GetValueOrDefault() << KindShift) | (uint)value.Length;
         var encoded = new ArrayBufferWriter<byte>(request.EncodedBytes);
         request.Write(encoded);
         Interlocked.Add(ref _sentBytes, value.Length);
