@@ -102,8 +102,11 @@ public sealed record SharedSettings(ulong Version, IReadOnlyDictionary<string, s
         MemorySamples => (1, MemorySettings.MaxSamples),
         StreamIdempotencySeconds => (1, StreamIdempotency.DurationLimit),
         StreamIdempotencyMessages => (1, StreamIdempotency.MessageLimit),
-        IdleTimeout => (0, int.MaxValue),
-        _ => EncodingLimit.Find(name) is { } limit && limit.Name == name ? (limit.Least, limit.Most) : null,
+        IdleTimeout or "list-compress-depth" => (0, int.MaxValue),
+        "list-max-listpack-size" => (int.MinValue, int.MaxValue),
+        "hash-max-listpack-entries" or "hash-max-listpack-value" or "hll-sparse-max-bytes" or "set-max-intset-entries"
+            or "zset-max-listpack-entries" or "zset-max-listpack-value" => (0, long.MaxValue),
+        _ => null,
     };
 
     /// <summary>The stored value of a setting that is a number; null if there is none.</summary>

@@ -72,8 +72,7 @@ internal static class ConfigValues
         .. EncodingLimit.All.SelectMany(static limit =>
             from name in new[] { limit.Name, limit.OlderName }
             where name is not null
-            select new NumberSetting(
-                name, server => limit.ValueIn(server.SharedSettings()), Set: null, limit.Least, limit.Most, limit.IsSize)),
+            select new NumberSetting(name, server => limit.ValueIn(server.SharedSettings()), Set: null, IsSize: limit.IsSize)),
     ];
 
     private static readonly (string Name, Func<RespServer, bool, string> Value)[] Values =
@@ -168,7 +167,7 @@ internal static class ConfigValues
 
     private static SettingPlan PlanNumber(RespServer server, NumberSetting setting, ReadOnlySpan<byte> text)
     {
-        (long least, long most) = SharedSettings.RangeOf(setting.Name) ?? (setting.Least, setting.Most);
+        (long least, long most) = SharedSettings.RangeOf(setting.Name) ?? (setting.Least, long.MaxValue);
         return !(setting.IsSize ? TryReadSize(text, out long value) : IntegerText.TryParse(text, out value))
             ? new(setting.IsSize ? "argument must be a memory value" : "argument couldn't be parsed into an integer")
             : value < least || value > most
@@ -196,8 +195,7 @@ internal static class ConfigValues
     private static string Text(long value) => value.ToString(CultureInfo.InvariantCulture);
 
     private sealed record NumberSetting(
-        string Name, Func<RespServer, long> Get, Action<RespServer, long>? Set, long Least = 0, long Most = long.MaxValue,
-        bool IsSize = false);
+        string Name, Func<RespServer, long> Get, Action<RespServer, long>? Set, long Least = 0, bool IsSize = false);
 }
 
 /// <summary>The result of checking a value for a setting.</summary>

@@ -1,5 +1,6 @@
 using Holdfast.Api;
 using Holdfast.Primitives;
+using Holdfast.Resp.Server;
 using Holdfast.Resp.Tests.Fakes;
 
 namespace Holdfast.Resp.Tests.Commands;
@@ -49,6 +50,10 @@ public sealed class RuntimeSettingTests
         Assert.Equal("+OK\r\n", client.Call("CONFIG", "SET", name, "default"));
         Assert.Equal(before, Get(client, name));
     }
+
+    [Fact]
+    public void The_cluster_can_store_every_encoding_setting() =>
+        Assert.All(EncodingLimit.All, static limit => Assert.Equal(FeatureLevels.ServiceSettings, SharedSettings.LevelOf(limit.Name)));
 
     [Fact]
     public void An_encoding_setting_is_accepted_during_an_upgrade_and_keeps_its_value()
