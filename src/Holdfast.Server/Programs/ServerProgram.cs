@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using Holdfast.Api;
+using Holdfast.Keyspace;
 using Holdfast.Net.Listening;
 using Holdfast.Primitives;
 using Holdfast.Runtime;
@@ -19,6 +20,7 @@ public static class ServerProgram
     /// <summary>Runs a node until it is told to stop or can't go on. Gives the exit status: 0 stopped as asked, 1 failed.</summary>
     public static async Task<int> RunAsync(ServerOptions options, CancellationToken cancellationToken)
     {
+        SystemHeap.LimitArenas();
         using var output = new ProcessLog("server", options.Log);
         foreach (string warning in options.Warnings)
         {
