@@ -1,24 +1,17 @@
-using System.Runtime.CompilerServices;
-using System.Runtime.InteropServices;
-
 namespace Holdfast.Net.Loop;
 
-/// <summary>A piece of output that waits. Its memory doesn't move, so its address can be given to the kernel.</summary>
-internal sealed unsafe class OutputChunk
+/// <summary>
+/// A piece of output that waits. It is pinned only while it is sent: the pinned heap is never compacted, so a burst of output would
+/// leave it full of holes that nothing else can use.
+/// </summary>
+internal sealed class OutputChunk(int size)
 {
     internal const int StandardBytes = 16 * 1024;
 
-    internal readonly byte[] Bytes;
-    internal readonly byte* Address;
+    internal readonly byte[] Bytes = GC.AllocateUninitializedArray<byte>(size);
     internal int Sent;
     internal int Written;
     internal OutputChunk? Next;
-
-    internal OutputChunk(int size)
-    {
-        Bytes = GC.AllocateUninitializedArray<byte>(size, pinned: true);
-        Address = (byte*)Unsafe.AsPointer(ref MemoryMarshal.GetArrayDataReference(Bytes));
-    }
 
     /// <summary>The output that this chunk stands for, if it has no bytes of its own.</summary>
     internal DeferredOutput? Deferred { get; init; }

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Runtime.InteropServices;
 using Holdfast.Buffers;
 using Holdfast.Net.Linux;
 using Holdfast.Primitives;
@@ -174,21 +175,30 @@ internal sealed unsafe class OutputQueue(LoopConnection owner) : IDirectWriter
     private static int SendOne(int fd, OutputChunk chunk, out int offered)
     {
         offered = chunk.Pending;
-        return TcpSocket.Send(fd, chunk.Address + chunk.Sent, offered);
+        return TcpSocket.Send(fd, chunk.Bytes.AsSpan(chunk.Sent, offered));
     }
 
     private int SendMany(int fd, int maxBytes, out int offered)
     {
         Libc.IoVector* vectors = stackalloc Libc.IoVector[MaxVectors];
+        Span<PinnedGCHandle<byte[]>> pins = stackalloc PinnedGCHandle<byte[]>[MaxVectors];
         int count = 0;
         offered = 0;
         for (OutputChunk? chunk = _first; chunk is { Deferred: null } && count < MaxVectors && offered < maxBytes; chunk = chunk.Next)
         {
-            vectors[count++] = new Libc.IoVector { Base = chunk.Address + chunk.Sent, Length = chunk.Pending };
+            pins[count] = new PinnedGCHandle<byte[]>(chunk.Bytes);
+            vectors[count] = new Libc.IoVector { Base = pins[count].GetAddressOfArrayData() + chunk.Sent, Length = chunk.Pending };
             offered += chunk.Pending;
+            count++;
         }
 
-        return TcpSocket.Send(fd, vectors, count);
+        int sent = TcpSocket.Send(fd, vectors, count);
+        foreach (ref PinnedGCHandle<byte[]> pin in pins[..count])
+        {
+            pin.Dispose();
+        }
+
+        return sent;
     }
 
     private void Drop(int sent)
