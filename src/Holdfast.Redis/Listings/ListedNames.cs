@@ -37,13 +37,6 @@ public sealed class ListedNames(int capacity = 0)
         Count++;
     }
 
-    /// <summary>Removes all names.</summary>
-    public void Clear()
-    {
-        _payload.ResetWrittenCount();
-        Count = 0;
-    }
-
     /// <summary>Whether the names are more than a KEYS may return.</summary>
     public bool Exceeds(ListingQuery query) => Count > query.MaxKeys || Bytes > query.MaxBytes;
 }

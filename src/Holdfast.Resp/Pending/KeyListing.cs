@@ -19,7 +19,6 @@ internal sealed class KeyListing(ListingQuery query) : DatabaseRead(query)
     private readonly byte[] _start = query.Prefix;
     private readonly byte[] _end = KeyRange.EndOfPrefix(query.Prefix);
     private readonly GlobMatcher _matcher = new(query.Pattern, Limits.MaxKeyBytes);
-    private readonly ListedNames _matches = new();
 
     // The matches of each page, which count in the budget for replies.
     private readonly List<HeldReply> _pages = [];
@@ -73,6 +72,7 @@ internal sealed class KeyListing(ListingQuery query) : DatabaseRead(query)
         bool hasKeys = reply.Number > 0;
         ReadOnlySpan<byte> page = hasKeys ? reply.Payload : default;
         ReadOnlySpan<byte> last = hasKeys ? default : reply.Payload;
+        var matches = new ListedNames();
         while (!Failed && PageItem.TryRead(ref page, out PageItem item))
         {
             last = item.Key;
@@ -80,14 +80,13 @@ internal sealed class KeyListing(ListingQuery query) : DatabaseRead(query)
             if (KeyDatabase.Of(item.Key) == Query.Database && _matcher.Matches(name) && session.MayRead(name)
                 && Moment?.Has(item.Key) != false)
             {
-                Keep(name);
+                Keep(name, matches);
             }
         }
 
-        if (_matches.Count > 0)
+        if (matches.Count > 0)
         {
-            _pages.Add(session.Replies.HoldInPlace(_matches.Payload.ToArray()));
-            _matches.Clear();
+            _pages.Add(session.Replies.HoldInPlace(matches.Payload.ToArray()));
         }
 
         if (!Failed && (reply.Flags & ReplyFlags.More) != ReplyFlags.None)
@@ -112,7 +111,7 @@ internal sealed class KeyListing(ListingQuery query) : DatabaseRead(query)
         }
     }
 
-    private void Keep(ReadOnlySpan<byte> key)
+    private void Keep(ReadOnlySpan<byte> key, ListedNames matches)
     {
         _bytes += key.Length;
         if (_count++ + Added.Count >= Query.MaxKeys || _bytes > Query.MaxBytes)
@@ -121,7 +120,7 @@ internal sealed class KeyListing(ListingQuery query) : DatabaseRead(query)
         }
         else if (!IsTrial)
         {
-            _matches.Add(key);
+            matches.Add(key);
         }
     }
 

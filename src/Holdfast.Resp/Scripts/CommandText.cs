@@ -26,6 +26,9 @@ internal sealed class CommandText
         _arguments = _arguments.Length < count ? new ArgumentRange[count] : _arguments;
     }
 
+    /// <summary>Drops the memory of a large command.</summary>
+    public void End() => Scratch.ReleaseIfLarge(ref _bytes);
+
     /// <summary>Adds an argument.</summary>
     public void Add(ReadOnlySpan<byte> argument)
     {

@@ -102,6 +102,7 @@ internal sealed class ScriptHost
             _lua.Reset();
             _register.Clear();
             _calls.End();
+            _command.End();
             (_run, _budget, budget.Lua) = (null, null, null);
         }
     }

@@ -1,5 +1,6 @@
 using System.Buffers;
 using Holdfast.Api;
+using Holdfast.Buffers;
 using Holdfast.Primitives;
 using Holdfast.Resp.Pending;
 using Holdfast.Resp.Transactions;
@@ -26,7 +27,7 @@ internal sealed class TransactionRun(byte[] operations, byte[] key, IReadOnlyLis
 {
     // The positions of the queued messages among all messages of the last run.
     private readonly List<int> _positions = [];
-    private readonly ArrayBufferWriter<byte> _batch = new();
+    private ArrayBufferWriter<byte> _batch = new();
     private ArrayBufferWriter<byte> _reply = new();
     private ArrayBufferWriter<byte> _items = new();
 
@@ -219,7 +220,11 @@ internal sealed class TransactionRun(byte[] operations, byte[] key, IReadOnlyLis
 
         const RequestFlags Flags = RequestFlags.Sequential | RequestFlags.AnySlot;
         bool isDone = TrySend(copies, new Request { Operation = Operation.Batch, Flags = Flags, Key = key, Value = part });
-        _items.Write(isDone ? _reply.WrittenSpan[Reply.HeaderBytes..] : default);
+        ReadOnlySpan<byte> items = isDone ? _reply.WrittenSpan[Reply.HeaderBytes..] : default;
+        items.CopyTo(_items.GetSpan(items.Length));
+        _items.Advance(items.Length);
+        Scratch.ReleaseIfLarge(ref _batch);
+        Scratch.ReleaseIfLarge(ref _reply);
         return isDone;
     }
 

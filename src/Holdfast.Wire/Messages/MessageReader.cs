@@ -11,19 +11,16 @@ public sealed class MessageReader
 {
     private readonly List<Entry> _entries = [];
     private Entry[] _entryArray = [];
-    private byte[] _body = [];
     private ReadOnlyMemory<byte> _rest;
 
-    /// <summary>Begins with a body, which is copied.</summary>
-    public void Begin(ReadOnlySpan<byte> body)
-    {
-        if (_body.Length < body.Length)
-        {
-            _body = GC.AllocateUninitializedArray<byte>(Math.Max(body.Length, 64 * 1024));
-        }
+    /// <summary>Begins with a body, which must not change until <see cref="End"/>.</summary>
+    public void Begin(ReadOnlyMemory<byte> body) => _rest = body;
 
-        body.CopyTo(_body);
-        _rest = _body.AsMemory(0, body.Length);
+    /// <summary>Drops all references to the body, which may be large.</summary>
+    public void End()
+    {
+        _rest = default;
+        ClearEntries();
     }
 
     /// <summary>Reads the next message. False at the end, and where the body is malformed: then <paramref name="malformed"/> is set.</summary>
@@ -93,7 +90,7 @@ public sealed class MessageReader
 
     private ReadOnlyMemory<Entry> ReadEntries(ReadOnlyMemory<byte> payload, out bool ok)
     {
-        _entries.Clear();
+        ClearEntries();
         ok = EntryBlock.TryDecode(payload, _entries);
         if (_entryArray.Length < _entries.Count)
         {
@@ -102,6 +99,12 @@ public sealed class MessageReader
 
         _entries.CopyTo(_entryArray);
         return _entryArray.AsMemory(0, _entries.Count);
+    }
+
+    private void ClearEntries()
+    {
+        _entryArray.AsSpan(0, _entries.Count).Clear();
+        _entries.Clear();
     }
 
     private static bool TryReadSnapshotChunk(ulong configurationLength, ReadOnlyMemory<byte> payload, ref Message message)

@@ -41,7 +41,7 @@ public class MessageTests
         var reader = new MessageReader();
         for (int length = 1; length < bytes.Length; length++)
         {
-            reader.Begin(bytes.AsSpan(0, length));
+            reader.Begin(bytes.AsMemory(0, length));
             Assert.False(reader.TryRead(out _, out _, out bool malformed));
             Assert.True(malformed);
         }

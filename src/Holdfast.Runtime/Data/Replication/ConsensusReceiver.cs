@@ -1,3 +1,4 @@
+using Holdfast.Buffers;
 using Holdfast.Consensus;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Groups;
@@ -21,7 +22,9 @@ internal sealed class ConsensusReceiver(
 
     public void ReceiveMessages(Peer peer, ReadOnlySpan<byte> body)
     {
-        _reader.Begin(body);
+        byte[] copy = BufferPool.Rent(body.Length);
+        body.CopyTo(copy);
+        _reader.Begin(copy.AsMemory(0, body.Length));
         while (_reader.TryRead(out GroupId group, out Message message, out _))
         {
             if (message.From.Node != peer.Id)
@@ -56,6 +59,9 @@ internal sealed class ConsensusReceiver(
                 }
             }
         }
+
+        _reader.End();
+        BufferPool.Return(copy);
     }
 
     public void ReceiveHeartbeats(Peer peer, ReadOnlySpan<byte> body, bool isIdle)

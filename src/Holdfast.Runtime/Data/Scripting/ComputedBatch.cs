@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Buffers.Binary;
 using System.Text;
 using Holdfast.Api;
+using Holdfast.Buffers;
 using Holdfast.Keyspace;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Requests;
@@ -23,9 +24,9 @@ internal sealed class ComputedBatch : DraftJob
     private readonly EngineOptions _options;
     private readonly byte[] _request;
     private readonly ReplyHandler _onReply;
-    private readonly ArrayBufferWriter<byte> _items = new();
     private readonly ArrayBufferWriter<byte> _reply = new();
     private readonly BatchBuilder _next = new();
+    private ArrayBufferWriter<byte> _items = new();
     private int _done;
 
     /// <summary>A job that has not run yet.</summary>
@@ -123,6 +124,7 @@ internal sealed class ComputedBatch : DraftJob
         reply.Revision = reply.Fault == FaultCode.None || Workspace.IsOwn(reply.Revision) ? Revision.None : reply.Revision;
         _reply.ResetWrittenCount();
         reply.Write(_reply);
+        Scratch.ReleaseIfLarge(ref _items);
     }
 
     private Reply Execute(Workspace workspace, scoped Request batch)

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Buffers.Binary;
 using System.Text;
 using Holdfast.Api;
+using Holdfast.Keyspace;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Requests;
 using Holdfast.Runtime.Data.Transactions;
@@ -179,7 +180,7 @@ internal sealed class ScriptCall(EngineSession? session, ulong id, IKeyProgram? 
 
         BinaryPrimitives.WriteInt32LittleEndian(_reply.GetSpan(sizeof(int)), buffer.WrittenCount);
         _reply.Advance(sizeof(int));
-        _reply.Write(buffer.WrittenSpan);
+        _reply.Append(buffer.WrittenSpan);
         return true;
     }
 
