@@ -26,6 +26,7 @@ public sealed class BudgetShare(string name, long limitBytes)
     private Reservation? _overdrawn;
     private long _used;
     private long _waits;
+    private volatile bool _isTight;
 
     /// <summary>Its label in the metrics.</summary>
     public string Name => name;
@@ -49,18 +50,40 @@ public sealed class BudgetShare(string name, long limitBytes)
     public long Waits => Volatile.Read(ref _waits);
 
     /// <summary>Whether it is full, or claims wait.</summary>
-    public bool IsContended => UsedBytes >= limitBytes || _waiting.Count > 0;
+    public bool IsContended => UsedBytes >= GrantedBytes || _waiting.Count > 0;
 
     /// <summary>Called on any thread after claims were granted, for those who poll their claims.</summary>
     public Action? OnGranted { get; set; }
 
     internal int Holders => _holders.Count;
 
+    /// <summary>How much is granted without the overdraft.</summary>
+    private long GrantedBytes => _isTight ? limitBytes / 4 : limitBytes;
+
     /// <summary>Whether this much more would fit now. Anything up to <see cref="MaxClientBytes"/> fits into an empty share.</summary>
-    public bool HasRoom(long bytes) => UsedBytes is var used && (used + bytes <= limitBytes || (used == 0 && bytes <= MaxClientBytes));
+    public bool HasRoom(long bytes) => UsedBytes is var used && (used + bytes <= GrantedBytes || (used == 0 && bytes <= MaxClientBytes));
 
     /// <summary>Counts a wait that needed no claim.</summary>
     public void CountWait() => Interlocked.Increment(ref _waits);
+
+    /// <inheritdoc cref="BufferBudget.SetTight"/>
+    internal void SetTight(bool isTight)
+    {
+        if (isTight == _isTight)
+        {
+            return;
+        }
+
+        List<Claim>? granted;
+        lock (_lock)
+        {
+            _isTight = isTight;
+            _overdrawn = _used <= GrantedBytes ? null : _overdrawn;
+            granted = GrantWaiting();
+        }
+
+        Notify(granted);
+    }
 
     internal void Add(Reservation reservation, long bytes)
     {
@@ -78,7 +101,7 @@ public sealed class BudgetShare(string name, long limitBytes)
     {
         lock (_lock)
         {
-            bool fits = _used + bytes <= limitBytes;
+            bool fits = _used + bytes <= GrantedBytes;
             if (fits)
             {
                 Resize(reservation, bytes);
@@ -193,7 +216,7 @@ public sealed class BudgetShare(string name, long limitBytes)
             _holders.Remove(node);
         }
 
-        if (bytes < 0 && (_used <= limitBytes || (reservation == _overdrawn && reservation.Bytes <= Math.Min(RepaidBytes, limitBytes))))
+        if (bytes < 0 && (_used <= GrantedBytes || (reservation == _overdrawn && reservation.Bytes <= Math.Min(RepaidBytes, limitBytes))))
         {
             _overdrawn = null;
         }
@@ -201,7 +224,7 @@ public sealed class BudgetShare(string name, long limitBytes)
 
     private bool TryGrant(Claim claim)
     {
-        if (_used + claim.Bytes > limitBytes && (_overdrawn ??= claim.Reservation) != claim.Reservation)
+        if (_used + claim.Bytes > GrantedBytes && (_overdrawn ??= claim.Reservation) != claim.Reservation)
         {
             return false;
         }

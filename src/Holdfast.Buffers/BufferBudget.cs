@@ -54,6 +54,12 @@ public sealed class BufferBudget(long bytes)
     /// <summary>The largest reply that is put together from several values.</summary>
     public long MaxReplyBytes => Math.Max(bytes / 4, RequestSlackBytes);
 
+    /// <summary>
+    /// What long calls, or requests across partitions, may hold of replies that are not complete. Beyond it, they finish one at a time.
+    /// It is small, because <see cref="Replies"/> doesn't count this memory.
+    /// </summary>
+    public long UnfinishedReplyBytes => bytes / 16;
+
     /// <summary>The largest frame that is put together from pieces. It holds the longest string that a reply may have.</summary>
     public long MaxAssembledBytes => Replies.MaxClientBytes + RequestSlackBytes;
 
@@ -66,6 +72,18 @@ public sealed class BufferBudget(long bytes)
     public static string DescribeTooLarge(string subject, long maxBytes) => string.Create(
         CultureInfo.InvariantCulture,
         $"{subject} exceeds the {maxBytes} bytes that this node can buffer; give the node more memory, or raise --max-buffer-memory");
+
+    /// <summary>
+    /// While the heap is nearly full, the shares grant only a quarter of their size, so large requests, replies and scripts go one at a
+    /// time. Their copies are not counted, and only a measurement of the heap shows when there are too many.
+    /// </summary>
+    public void SetTight(bool isTight)
+    {
+        Requests.SetTight(isTight);
+        Replies.SetTight(isTight);
+        Scripts.SetTight(isTight);
+        QueryCopies.SetTight(isTight);
+    }
 
     /// <summary>Disconnects the clients that have stalled while others wait. Call it every <see cref="BudgetShare.SweepMicros"/>.</summary>
     public void Sweep()

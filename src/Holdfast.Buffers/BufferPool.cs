@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Numerics;
+using Holdfast.Primitives;
 
 namespace Holdfast.Buffers;
 
@@ -48,7 +49,7 @@ public static class BufferPool
             }
         }
 
-        byte[] array = GC.AllocateUninitializedArray<byte>(size);
+        byte[] array = LargeArrays.Allocate(size);
         Prepare?.Invoke(array.AsSpan(0, length));
         return array;
     }

@@ -84,7 +84,7 @@ public sealed class ChunkedBuffer(int leastBytes = 256) : IBufferWriter<byte>
             return this[0].Span;
         }
 
-        byte[] joined = GC.AllocateUninitializedArray<byte>(checked((int)Length));
+        byte[] joined = LargeArrays.Allocate(checked((int)Length));
         CopyTo(new FixedBuffer(joined));
         return joined;
     }

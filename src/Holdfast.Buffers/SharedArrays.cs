@@ -1,3 +1,5 @@
+using Holdfast.Primitives;
+
 namespace Holdfast.Buffers;
 
 /// <summary>
@@ -7,8 +9,11 @@ namespace Holdfast.Buffers;
 /// </summary>
 public static class SharedArrays
 {
-    /// <summary>Shorter contents are not shared: copying them between pooled arrays is quick, and leaves no garbage.</summary>
-    public const int MinBytes = 24 << 20;
+    /// <summary>
+    /// Shorter contents are not shared: copying them between pooled arrays is quick, and leaves no garbage. A small heap has no room for
+    /// a dozen copies, so it shares shorter ones.
+    /// </summary>
+    public static readonly int MinBytes = (int)Math.Clamp(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 96, 1 << 20, 24 << 20);
 
     private static readonly Lock Lock = new();
     private static readonly List<Entry> Entries = [];
@@ -30,7 +35,7 @@ public static class SharedArrays
 
     /// <summary>Memory to fill and then to <see cref="Add"/>. If it is huge, there is room for a header before it.</summary>
     public static ArraySegment<byte> Allocate(int length, int headerBytes) => length < MinBytes
-        ? GC.AllocateUninitializedArray<byte>(length)
+        ? LargeArrays.Allocate(length)
         : new ArraySegment<byte>(BufferPool.Rent(headerBytes + length), headerBytes, length);
 
     /// <summary>Finds huge bytes within a shared array.</summary>

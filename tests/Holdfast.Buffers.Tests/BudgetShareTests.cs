@@ -38,6 +38,21 @@ public sealed class BudgetShareTests
     }
 
     [Fact]
+    public void While_the_heap_is_tight_large_claims_are_granted_one_at_a_time()
+    {
+        using Reservation first = new(Share), second = new(Share), third = new(Share);
+        _budget.SetTight(true);
+        Claim[] claims = [first.Claim(3 * MiB, null), second.Claim(3 * MiB, null), third.Claim(3 * MiB, null)];
+        Assert.Equal([true, false, false], claims.Select(claim => claim.IsGranted));
+
+        first.Dispose();
+        Assert.Equal([true, true, false], claims.Select(claim => claim.IsGranted));
+
+        _budget.SetTight(false);
+        Assert.True(claims[2].IsGranted);
+    }
+
+    [Fact]
     public void A_client_that_gets_the_overdraft_gets_its_other_claims_too()
     {
         using Reservation full = Hold(8 * MiB), overdrawn = Hold(MiB), listing = new(Share), other = new(Share);

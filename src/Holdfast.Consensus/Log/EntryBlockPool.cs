@@ -47,7 +47,8 @@ public sealed class EntryBlockPool(long maxIdleBytes, int blockBytes = EntryBloc
         RentedBytes += size;
         if (TakeIdle(size) is not { } block)
         {
-            return new EntryBlocks.Block(GC.AllocateUninitializedArray<byte>(size, pinned: size == BlockBytes));
+            return new EntryBlocks.Block(
+                size == BlockBytes ? GC.AllocateUninitializedArray<byte>(size, pinned: true) : LargeArrays.Allocate(size));
         }
 
         IdleBytes -= size;

@@ -72,7 +72,7 @@ public sealed class EntryBlocks(EntryBlockPool? pool = null)
         }
 
         int size = Math.Max(needed, Math.Min(_nextSize, _largestBlock));
-        _current = size >= _largestBlock && pool is not null ? pool.Rent(size) : new Block(GC.AllocateUninitializedArray<byte>(size));
+        _current = size >= _largestBlock && pool is not null ? pool.Rent(size) : new Block(LargeArrays.Allocate(size));
         _nextSize = Math.Min(_nextSize * 2, _largestBlock);
         return _current;
     }

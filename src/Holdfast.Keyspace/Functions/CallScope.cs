@@ -57,7 +57,7 @@ internal sealed class CallScope(RecordStore store, RecordEditor editor, Collecti
         CountWork(length);
         if (_buffer.Length < length)
         {
-            _buffer = GC.AllocateUninitializedArray<byte>(length);
+            _buffer = LargeArrays.Allocate(length);
         }
 
         return _buffer.AsSpan(0, length);

@@ -120,7 +120,8 @@ public sealed class ResultBuffer : IBufferWriter<byte>
     {
         long size = Math.Max(LeastBytes, Math.Max(2L * WrittenCount, (long)WrittenCount + bytes));
         int room = size <= MaxCopiedBytes ? 0 : RoomBytes;
-        byte[] larger = GC.AllocateUninitializedArray<byte>((int)Math.Min(size + (2 * room), Array.MaxLength));
+        byte[] larger = LargeArrays.Allocate((int)Math.Min(size + (2 * room), Array.MaxLength));
+        meter?.AddAllocation(larger.Length - _bytes.Length);
         LargeCopies.Prepare(larger);
         meter?.Prefault(larger.AsSpan(room + WrittenCount, bytes));
         for (int copied = 0; copied < WrittenCount; copied += CopyChunkBytes)

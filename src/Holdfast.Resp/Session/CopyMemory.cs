@@ -36,7 +36,7 @@ internal sealed class CopyMemory(SessionContext context, int bytes)
 
     /// <summary>The memory for a request whose value has about this length; 0 unless that is huge.</summary>
     public static int BytesForBody(long length) =>
-        length is >= SharedArrays.MinBytes and <= Limits.MaxBatchBytes ? (int)length + Limits.MaxKeyBytes + HeaderBytes : 0;
+        length >= SharedArrays.MinBytes && length <= Limits.MaxBatchBytes ? (int)length + Limits.MaxKeyBytes + HeaderBytes : 0;
 
     /// <summary>Touches the next slice, or returns true if none is left.</summary>
     public bool TryPrepare()

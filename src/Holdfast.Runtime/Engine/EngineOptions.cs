@@ -65,8 +65,11 @@ public sealed record EngineOptions
     /// <summary>The size of those pieces. Other writes wait behind the few that are in flight.</summary>
     public int PieceBytes { get; init; } = 256 << 10;
 
-    /// <summary>A longer request or reply travels between nodes in pieces. That costs a copy, but other frames can pass it.</summary>
-    public int MaxWholeBytes { get; init; } = 17 << 20;
+    /// <summary>
+    /// A longer request or reply travels between nodes in pieces. That costs its receiver a copy, but other frames can pass it, and its
+    /// sender needs no copy of a shared array.
+    /// </summary>
+    public int MaxWholeBytes { get; init; } = Math.Min(17 << 20, SharedArrays.MinBytes);
 
     /// <summary>Once the results of the writes that have passed a slow forwarded one take this much, the partition may free them.</summary>
     public int ReleaseBytes { get; init; } = 1 << 20;

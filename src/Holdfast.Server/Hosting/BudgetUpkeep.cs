@@ -1,6 +1,7 @@
 using Holdfast.Buffers;
 using Holdfast.Keyspace;
 using Holdfast.Net.Loop;
+using Holdfast.Primitives;
 
 namespace Holdfast.Server.Hosting;
 
@@ -12,6 +13,7 @@ internal sealed class BudgetUpkeep(BufferBudget budget, EventLoop loop) : ILoopW
     /// <summary>Sizes the buffer pool, wakes the engines when memory is free, and looks for stalled clients from now on.</summary>
     public static void Start(BufferBudget budget, int nodesInProcess, IReadOnlyList<EventLoop> loops)
     {
+        LargeArrays.BeforeAllocation = HeapGovernor.Check;
         BufferPool.Prepare = LargeCopies.Prepare;
         BufferPool.MaxIdleBytes = Math.Min(MaxIdlePoolBytes, budget.Bytes / 6 * nodesInProcess);
         var wake = new LoopWork(static () => { });

@@ -39,7 +39,7 @@ internal sealed class EngineHost : IDisposable
         var reporter = new NodeReporter(node.Log, node.Fail);
         _loop = new EventLoop(NodeSettings.LoopOptionsOf(node.Options, node.Engine, name, reporter));
         ShortSlices? slices = NodeSettings.SlicesOf(node.Options);
-        var task = new EngineTask(new Strangers(hasSecret: node.Transport.Secret is not null), slices);
+        var task = new EngineTask(new Strangers(hasSecret: node.Transport.Secret is not null), slices, node.Engine.Budget);
         _transport = new PeerTransport(_loop, node.Transport, task);
         var completed = new Inbox<DiskWork>(_loop, work => Engine!.Complete(work));
         var logSyncs = new LatencyCounts();

@@ -1,4 +1,5 @@
 using System.Runtime.ExceptionServices;
+using Holdfast.Buffers;
 using Holdfast.Disk;
 using Holdfast.Net.Linux;
 using Holdfast.Net.Loop;
@@ -11,7 +12,8 @@ namespace Holdfast.Server.Hosting;
 /// <summary>Lends the loop's thread to the engine: ticks, then carries out what the iteration's inputs led to.</summary>
 /// <param name="strangers">Is told of nodes with another secret.</param>
 /// <param name="slices">Gets the loop's thread, and is on unless the load is heavy. Null leaves time slices as they are.</param>
-internal sealed class EngineTask(Strangers strangers, ShortSlices? slices) : ILoopTask, IFrameReceiver, IPeerObserver
+/// <param name="budget">Is tightened while the heap is nearly full.</param>
+internal sealed class EngineTask(Strangers strangers, ShortSlices? slices, BufferBudget budget) : ILoopTask, IFrameReceiver, IPeerObserver
 {
     private IEngine? _engine;
     private DiskLanes? _lanes;
@@ -65,6 +67,7 @@ internal sealed class EngineTask(Strangers strangers, ShortSlices? slices) : ILo
         }
 
         HeapGovernor.Check();
+        budget.SetTight(HeapGovernor.IsTight);
         if (engine.IsHeavilyLoaded != _wasHeavilyLoaded)
         {
             SwitchSlices(engine.IsHeavilyLoaded);

@@ -1,4 +1,5 @@
 using Holdfast.Buffers;
+using Holdfast.Primitives;
 
 namespace Holdfast.Server.Hosting;
 
@@ -13,9 +14,12 @@ internal static class HeapGovernor
     private static long s_thresholdBytes = TargetBytes;
     private static long s_nextCheckAllocatedBytes;
 
+    /// <summary>Whether compacting has not brought the heap down to its target.</summary>
+    public static bool IsTight { get; private set; }
+
     private static long TargetBytes => LimitBytes / 20 * 9;
 
-    /// <summary>Call it in every iteration of an event loop. It is cheap until enough has been allocated to reach the threshold.</summary>
+    /// <summary>Call it in every turn of a loop, and before large allocations. It is cheap while the heap has room.</summary>
     public static void Check()
     {
         if (GC.GetTotalAllocatedBytes() >= Volatile.Read(ref s_nextCheckAllocatedBytes))
@@ -32,13 +36,15 @@ internal static class HeapGovernor
             if (used >= s_thresholdBytes)
             {
                 BufferPool.Clear();
-                GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
+                LargeArrays.Compact();
                 used = GC.GetTotalMemory(forceFullCollection: false);
 
                 // Otherwise, a heap that is really in use would be collected all the time.
                 s_thresholdBytes = Math.Max(TargetBytes, used + (LimitBytes / 7));
+                IsTight = true;
             }
 
+            IsTight &= used >= TargetBytes;
             Volatile.Write(ref s_nextCheckAllocatedBytes, GC.GetTotalAllocatedBytes() + Math.Max(s_thresholdBytes - used, LimitBytes / 64));
         }
     }

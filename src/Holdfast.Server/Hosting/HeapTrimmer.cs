@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Holdfast.Keyspace;
+using Holdfast.Primitives;
 
 namespace Holdfast.Server.Hosting;
 
@@ -85,7 +86,7 @@ internal sealed class HeapTrimmer(IReadOnlyList<IHost> hosts)
         if (live <= MaxLiveBytes)
         {
             // Only this mode returns the memory.
-            GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
+            LargeArrays.Compact();
         }
 
         SystemHeap.Trim();

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Holdfast.Buffers;
 using Holdfast.Keyspace;
+using Holdfast.Primitives;
 using Holdfast.Runtime;
 
 namespace Holdfast.Server.Hosting;
@@ -71,7 +72,7 @@ internal sealed class MemoryGuard(long limitBytes, Func<(long Resident, long Nat
     private static void Release()
     {
         BufferPool.Clear();
-        GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
+        LargeArrays.Compact();
         SystemHeap.Trim();
     }
 }

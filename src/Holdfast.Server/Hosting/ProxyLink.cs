@@ -25,9 +25,9 @@ internal sealed class ProxyLink : IDisposable
     /// <param name="log">Is told of connections that fail.</param>
     public ProxyLink(FrontOptions options, Endpoint address, ClusterSecret? secret, TlsSettings? tls, ILogger log)
     {
-        _task = new EngineTask(new Strangers(hasSecret: secret is not null), NodeSettings.SlicesOf(options));
-        var reporter = new NodeReporter(log, failure => _failed.TrySetResult(failure));
         Budget = NodeBudget.Of(options);
+        _task = new EngineTask(new Strangers(hasSecret: secret is not null), NodeSettings.SlicesOf(options), Budget);
+        var reporter = new NodeReporter(log, failure => _failed.TrySetResult(failure));
         EngineOptions engine = NodeSettings.EngineOptionsOf(options, address, Budget);
         Loop = new EventLoop(NodeSettings.LoopOptionsOf(options, engine, "holdfast proxy", reporter));
         var transport = new PeerTransportOptions { Secret = secret, Tls = tls, PeerBytes = NodeSettings.PeerBytesOf(Budget) };

@@ -1,3 +1,5 @@
+using Holdfast.Primitives;
+
 namespace Holdfast.Server.Hosting;
 
 /// <summary>What reading a large directory leaves in the collected heap, which would keep that memory for as long as the process runs.</summary>
@@ -11,7 +13,7 @@ internal static class RecoveryGarbage
     {
         if (GC.GetTotalAllocatedBytes() > LeastBytes)
         {
-            GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
+            LargeArrays.Compact();
         }
     }
 }

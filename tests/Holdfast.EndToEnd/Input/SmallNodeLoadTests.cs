@@ -55,6 +55,26 @@ public sealed class SmallNodeLoadTests
         await SendAsync(client, Encode("EVAL", "return redis.call('set', KEYS[1], ARGV[1])", "1", "a", new string('x', 2_400_000)));
     });
 
+    [Fact]
+    public Task Large_requests_of_different_kinds_fit_into_three_nodes_together()
+    {
+        string[] commands =
+        [
+            Encode("MGET", "a", "b"),
+            Encode("DUMP", "a"),
+            Encode("SET", "c", new string('c', 2_500_000)),
+            Encode("MSET", "d", new string('d', 1_200_000), "e", new string('e', 1_200_000)),
+            Encode("EVAL", "return redis.call('get', KEYS[1])", "1", "b"),
+            Encode("MULTI") + Encode("GET", "a") + Encode("INCR", "n") + Encode("EXEC"),
+        ];
+        return RunAsync(clients: 12, nodes: 3, load: port => Task.WhenAll(commands.Select(async command =>
+        {
+            using Socket client = await ConnectAsync(port);
+            await SendAsync(client, command);
+            await SendAsync(client, command);
+        })));
+    }
+
     [Theory]
     [InlineData("EVAL", "0")]
     [InlineData("SCRIPT LOAD", "")]
@@ -87,16 +107,16 @@ public sealed class SmallNodeLoadTests
         }
     });
 
-    private static async Task RunAsync(int clients, Func<int, Task> load)
+    private static async Task RunAsync(int clients, Func<int, Task> load, int nodes = 1)
     {
-        await using Cluster cluster = await SmallNodes.StartAsync(nodes: 1);
+        await using Cluster cluster = await SmallNodes.StartAsync(nodes);
         await cluster.PutAsync(0, "small", "value");
         await cluster.PutAsync(0, "a", new string('a', 2_500_000));
         await cluster.PutAsync(0, "b", new string('b', 2_500_000));
 
-        await Task.WhenAll(Enumerable.Range(0, clients).Select(_ => load(cluster.PortOf(0))));
+        await Task.WhenAll(Enumerable.Range(0, clients).Select(client => load(cluster.PortOf(client % nodes))));
 
-        Assert.False(cluster[0].HasExited, cluster[0].Log);
+        Assert.All(Enumerable.Range(0, nodes), node => Assert.False(cluster[node].HasExited, cluster[node].Log));
         Assert.DoesNotContain("internal error", cluster.Story(), StringComparison.Ordinal);
     }
 

@@ -167,6 +167,23 @@ public sealed class LongCallTests : IDisposable
     }
 
     [Fact]
+    public void A_dump_counts_what_it_has_collected_as_working_memory()
+    {
+        const int Fields = 5000;
+        string value = new('v', 200);
+        ApplyToBoth(Stored(Call(Function.HSet, 1, ["h", .. Enumerable.Range(0, Fields).SelectMany(i => new object[] { i, value })])));
+        Command query = Call(Function.Describe, 1, "h");
+        using LongCall call = _sliced.Calls.BeginQuery(query.Value, query.Slots, nowMs: 0);
+        long maxBytes = 0;
+        while (!call.Step())
+        {
+            maxBytes = Math.Max(maxBytes, call.WorkingBytes);
+        }
+
+        Assert.InRange(maxBytes, Fields * value.Length, 4 * Fields * value.Length);
+    }
+
+    [Fact]
     public void A_dump_that_ran_early_is_not_used_once_a_field_has_expired()
     {
         string value = new('v', 200);

@@ -2,6 +2,7 @@ using System.Runtime.InteropServices;
 using Holdfast.Buffers;
 using Holdfast.Consensus;
 using Holdfast.Keyspace;
+using Holdfast.Primitives;
 
 namespace Holdfast.Runtime.Data.Groups;
 
@@ -52,7 +53,7 @@ internal static class PieceEntries
             return BufferPool.Rent(length);
         }
 
-        byte[] command = GC.AllocateUninitializedArray<byte>(length);
+        byte[] command = LargeArrays.Allocate(length);
         LargeCopies.Prepare(command);
         return command;
     }

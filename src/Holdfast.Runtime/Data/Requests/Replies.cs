@@ -16,7 +16,7 @@ internal static class Replies
     {
         if (!SharedArrays.TryClaimHeader(reply.Payload, Reply.HeaderBytes, out ArraySegment<byte> encoded))
         {
-            encoded = GC.AllocateUninitializedArray<byte>(Reply.HeaderBytes + reply.Payload.Length);
+            encoded = LargeArrays.Allocate(Reply.HeaderBytes + reply.Payload.Length);
             LargeCopies.Prepare(encoded);
             reply.Payload.CopyTo(encoded[Reply.HeaderBytes..]);
             SharedArrays.Add(encoded);

@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Text;
 using Holdfast.Api;
 using Holdfast.Keyspace;
+using Holdfast.Primitives;
 
 namespace Holdfast.Runtime.Data.Transactions;
 
@@ -41,7 +42,7 @@ internal static class KeyContent
     /// <summary>The call that does what a log says, and sets the key's deadline.</summary>
     public static byte[] Edit(ReadOnlySpan<byte> key, ReadOnlySpan<byte> log, ulong deadlineMs)
     {
-        byte[] body = GC.AllocateUninitializedArray<byte>(SizeOfEdit(key, log));
+        byte[] body = LargeArrays.Allocate(SizeOfEdit(key, log));
         LargeCopies.Prepare(body);
         WriteEdit(key, log, deadlineMs, body);
         return body;

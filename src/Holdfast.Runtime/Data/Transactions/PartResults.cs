@@ -7,7 +7,7 @@ namespace Holdfast.Runtime.Data.Transactions;
 internal static class PartResults
 {
     /// <summary>Whether an engine may hold this much in all.</summary>
-    public static bool Fit(EngineOptions options, long bytes) => bytes <= options.Budget.Replies.LimitBytes / options.Engines;
+    public static bool Fit(EngineOptions options, long bytes) => bytes <= options.Budget.UnfinishedReplyBytes / options.Engines;
 
     /// <summary>Whether a part is kept in any case.</summary>
     public static bool IsSmall(EngineOptions options, int partBytes) => partBytes <= options.Budget.Replies.UncountedBytes;

@@ -8,7 +8,7 @@ namespace Holdfast.Runtime.Tests.Data.Groups;
 public sealed class LongCallMemoryTests
 {
     [Fact]
-    public void Long_reads_that_hold_more_than_the_largest_reply_finish_one_after_another()
+    public void Long_reads_that_hold_more_than_their_part_of_the_budget_finish_one_after_another()
     {
         const int ParsedPathBytes = 64 * 20_000;
         using var cluster = TestCluster.Formed(
