@@ -170,7 +170,7 @@ public sealed class LongCallTests : IDisposable
     public void A_dump_counts_what_it_has_collected_as_working_memory()
     {
         const int Fields = 5000;
-        string value = new('v', 200);
+        string value = new('v', 1000);
         ApplyToBoth(Stored(Call(Function.HSet, 1, ["h", .. Enumerable.Range(0, Fields).SelectMany(i => new object[] { i, value })])));
         Command query = Call(Function.Describe, 1, "h");
         using LongCall call = _sliced.Calls.BeginQuery(query.Value, query.Slots, nowMs: 0);
