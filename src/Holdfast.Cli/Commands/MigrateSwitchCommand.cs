@@ -32,6 +32,7 @@ internal sealed class MigrateSwitchCommand : ClientCommand
     {
         Options.Add(Hold);
         Options.Add(Lost);
+        Options.Add(AcceptLoss.Flag);
     }
 
     protected override async Task<int> RunAsync(Invocation call, CancellationToken cancellationToken)
@@ -66,7 +67,7 @@ internal sealed class MigrateSwitchCommand : ClientCommand
 
         bool isLost = call.Flags.GetValue(Lost);
         TimeSpan hold = isLost ? TimeSpan.Zero : call.Flags.GetValue(Hold) ?? UsualHold;
-        await new SwitchRequest(hold).PutAsync(call.Client, cancellationToken);
+        await new SwitchRequest(hold) { Accepted = call.NewLosses().Accepted }.PutAsync(call.Client, cancellationToken);
         record = await AwaitAsync(call, record.Note, cancellationToken);
         if (record.State != MigrationState.Switched)
         {

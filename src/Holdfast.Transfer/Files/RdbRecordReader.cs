@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Redis;
+using Holdfast.Transfer.Inventory;
 using Holdfast.Transfer.Replay;
 
 namespace Holdfast.Transfer.Files;
@@ -54,8 +55,11 @@ internal sealed class RdbRecordReader(UnknownFields unknown, SkipReport skipRepo
             isBase |= IsAppendOnlyBase(item);
             if (item.Kind == RdbItemKind.UnknownKey || (item.Kind == RdbItemKind.Library && !PassesLibraries) || item.Left.Length > 0)
             {
-                unknown.Add(item.Kind == RdbItemKind.Library ? "function libraries" : item.Kind == RdbItemKind.UnknownKey
-                    ? $"keys of type {item.Left}" : item.Left);
+                unknown.Add(
+                    item.Kind == RdbItemKind.Library ? "function libraries"
+                    : item.Kind == RdbItemKind.UnknownKey ? $"keys of type {item.Left}"
+                    : item.Left,
+                    item.Kind == RdbItemKind.Library ? InventoryItem.Functions : InventoryItem.Keys);
             }
 
             if (item.Kind == RdbItemKind.Indexes && !PassesIndexes)

@@ -1,4 +1,5 @@
 using Holdfast.Transfer.Formatting;
+using Holdfast.Transfer.Inventory;
 
 namespace Holdfast.Transfer.Files;
 
@@ -8,14 +9,31 @@ internal sealed class UnknownFields
     private const int MostNames = 20;
 
     private readonly Dictionary<string, long> _counts = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, InventoryItem> _lost = new(StringComparer.Ordinal);
     private long _others;
 
     public bool IsEmpty => _counts.Count == 0;
 
     public IEnumerable<string> Names => _counts.Keys;
 
-    public void Add(string name)
+    /// <summary>Adds the names that stand for lost data.</summary>
+    public void ReportTo(Losses losses)
     {
+        foreach ((string name, InventoryItem item) in _lost)
+        {
+            losses.Add(item, $"skipped {PlainText.Quoted(name)}");
+        }
+    }
+
+    /// <param name="name">The field, command or type.</param>
+    /// <param name="lost">The item that is incomplete without it; null if it holds no data.</param>
+    public void Add(string name, InventoryItem? lost = null)
+    {
+        if (lost is { } item && (_lost.Count < MostNames || !_lost.ContainsValue(item)))
+        {
+            _lost[name] = item;
+        }
+
         if (_counts.Count < MostNames || _counts.ContainsKey(name))
         {
             _counts[name] = _counts.GetValueOrDefault(name) + 1;

@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Text;
 using Holdfast.Api;
 using Holdfast.Client;
+using Holdfast.Transfer.Inventory;
 
 namespace Holdfast.Transfer.Migrate.Following;
 
@@ -13,22 +14,33 @@ internal sealed record SwitchRequest(TimeSpan Hold)
     /// <summary>For how long it is valid: a follower looks each second.</summary>
     public static TimeSpan Patience { get; } = TimeSpan.FromSeconds(15);
 
-    /// <summary>Asks.</summary>
-    public Task PutAsync(IHoldfastClient client, CancellationToken cancellationToken) => client.PutAsync(
-        Migration.SwitchKey, Encoding.ASCII.GetBytes(((long)Hold.TotalMilliseconds).ToString(CultureInfo.InvariantCulture)), new WriteOptions { TimeToLive = Patience, RetryUnknown = true }, cancellationToken);
+    /// <summary>The items that the operator accepts to lose.</summary>
+    public IReadOnlyCollection<InventoryItem> Accepted { get; init; } = [];
+
+    /// <summary>Stores the request: the hold in ms, a space, and the accepted losses.</summary>
+    public Task PutAsync(IHoldfastClient client, CancellationToken cancellationToken)
+    {
+        string text = string.Create(CultureInfo.InvariantCulture, $"{(long)Hold.TotalMilliseconds} {InventoryItems.Format(Accepted)}");
+        var options = new WriteOptions { TimeToLive = Patience, RetryUnknown = true };
+        return client.PutAsync(Migration.SwitchKey, Encoding.ASCII.GetBytes(text), options, cancellationToken);
+    }
 
     /// <summary>Takes a request, if there is one.</summary>
     public static async Task<SwitchRequest?> TakeAsync(IHoldfastClient client, CancellationToken cancellationToken)
     {
         try
         {
-            if (await client.GetAsync(Migration.SwitchKey, cancellationToken: cancellationToken) is not { } request || !Utf8Parser.TryParse(request.Value, out long holdMs, out _))
+            if (await client.GetAsync(Migration.SwitchKey, cancellationToken: cancellationToken) is not { } request
+                || !Utf8Parser.TryParse(request.Value, out long holdMs, out int length))
             {
                 return null;
             }
 
             await client.DeleteAsync(Migration.SwitchKey, cancellationToken: cancellationToken);
-            return new SwitchRequest(TimeSpan.FromMilliseconds(holdMs));
+            return new SwitchRequest(TimeSpan.FromMilliseconds(holdMs))
+            {
+                Accepted = InventoryItems.Parse(Encoding.ASCII.GetString(request.Value[length..])) ?? [],
+            };
         }
         catch (HoldfastException failure) when (failure.Code.Row().IsPassing)
         {
