@@ -66,7 +66,7 @@ internal sealed class RestFrontEnd : IDisposable
         _browserRules = new BrowserRules(options);
         _nodePages = new NodePages(cluster);
         var changes = new PlacementChanges(_calls);
-        var described = new ClusterCalls(cluster, options.Joining, _isStopping);
+        var described = new ClusterCalls(cluster, options.Joining, backups.Place, _isStopping);
         Metrics = new NodeMetrics(cluster, requests, watchCounts, options);
         Routes = new ResourceTable(
             gate,

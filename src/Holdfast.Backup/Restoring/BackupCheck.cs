@@ -31,7 +31,7 @@ internal static class BackupCheck
         int all = plan.Parts.Sum(static part => part.Manifest.Files.Count);
         await foreach (ReplayedBlock read in Replay.ReadAsync(store, plan, copyLast: true, cancellation))
         {
-            keys?.Take(read);
+            await (keys?.TakeAsync(read, cancellation) ?? Task.CompletedTask);
             edited?.Look(read);
             await (stints?.RestAsync(cancellation) ?? ValueTask.CompletedTask);
             progress?.Report(new BackupProgress("checking", read.Done, all, "files"));

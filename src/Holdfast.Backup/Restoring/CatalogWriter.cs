@@ -6,7 +6,10 @@ using Holdfast.Search;
 namespace Holdfast.Backup.Restoring;
 
 /// <summary>Restores index definitions. They replace the indexes and aliases with the same names; the others stay.</summary>
-internal sealed class CatalogWriter(ClusterCalls calls, byte[] encoded)
+/// <param name="calls">The cluster.</param>
+/// <param name="encoded">The definitions in the backup.</param>
+/// <param name="keepsExisting">Whether the cluster's indexes and aliases stay in any case.</param>
+internal sealed class CatalogWriter(ClusterCalls calls, byte[] encoded, bool keepsExisting)
 {
     private const int MaxAttempts = 20;
 
@@ -42,12 +45,13 @@ internal sealed class CatalogWriter(ClusterCalls calls, byte[] encoded)
 
     private IndexCatalog Merge(IndexCatalog current)
     {
-        bool IsFree(byte[] name) => _restored.IndexOf(name) < 0;
-        IEnumerable<CatalogEntry> kept = current.Entries.Where(entry => IsFree(entry.Name))
+        (IndexCatalog preferred, IndexCatalog other) = keepsExisting ? (current, _restored) : (_restored, current);
+        bool IsFree(byte[] name) => preferred.IndexOf(name) < 0;
+        IEnumerable<CatalogEntry> kept = other.Entries.Where(entry => IsFree(entry.Name))
             .Select(entry => new CatalogEntry(entry.Name, entry.Arguments, Array.FindAll(entry.Aliases, IsFree)));
         try
         {
-            return IndexCatalog.Of([.. kept, .. _restored.Entries]);
+            return IndexCatalog.Of([.. kept, .. preferred.Entries]);
         }
         catch (SearchException overLimit)
         {

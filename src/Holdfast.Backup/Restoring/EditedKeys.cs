@@ -44,6 +44,9 @@ internal sealed class EditedKeys
     /// <summary>Whether a key holds only a part of its collection between two of its writes.</summary>
     public bool IsInParts(ReadOnlySpan<byte> key) => _inParts.Count > 0 && _inParts.GetAlternateLookup<ReadOnlySpan<byte>>().Contains(key);
 
+    /// <summary>Whether a key's last change builds on earlier ones.</summary>
+    public bool EndsWithStep(ReadOnlySpan<byte> key) => _stories.TryGetValue(HashOf(key), out Story story) && story.Begin < story.Last;
+
     /// <summary>Whether the next change is to be made, and with which deadline.</summary>
     /// <param name="change">The change.</param>
     /// <param name="continues">Whether it builds on elements that an earlier change wrote.</param>

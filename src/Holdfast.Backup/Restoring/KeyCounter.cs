@@ -7,7 +7,8 @@ namespace Holdfast.Backup.Restoring;
 /// </summary>
 /// <param name="wanted">Which keys are restored.</param>
 /// <param name="now">Keys that expire by this time don't count.</param>
-internal sealed class KeyCounter(RestoredKeys wanted, DateTimeOffset now)
+/// <param name="missing">Finds out which of them the cluster lacks, if that is needed.</param>
+internal sealed class KeyCounter(RestoredKeys wanted, DateTimeOffset now, MissingKeys? missing = null)
 {
     private readonly ulong _nowMs = (ulong)Math.Max(0, now.ToUnixTimeMilliseconds());
     private readonly Dictionary<UInt128, bool> _changed = [];
@@ -26,7 +27,7 @@ internal sealed class KeyCounter(RestoredKeys wanted, DateTimeOffset now)
 
     /// <summary>Takes the next block.</summary>
     /// <exception cref="Cluster.BackupRefusedException">A key would be too long under its new name.</exception>
-    public void Take(in ReplayedBlock read)
+    public Task TakeAsync(in ReplayedBlock read, CancellationToken cancellation)
     {
         ReadOnlySpan<byte> rest = read.Block.Changes.Span;
         while (ChangeItem.TryRead(ref rest, out ChangeItem change))
@@ -47,13 +48,17 @@ internal sealed class KeyCounter(RestoredKeys wanted, DateTimeOffset now)
                 UInt128 key = EditedKeys.HashOf(name);
                 Count += (exists ? 1 : 0) - (_changed.GetValueOrDefault(key) ? 1 : 0);
                 _changed[key] = exists;
+                missing?.Add(name, change.Revision, exists);
             }
             else if (_changed.Count == 0 || !_changed.ContainsKey(EditedKeys.HashOf(name)))
             {
                 // The parts of a large collection are adjacent, and the last one has the deadline.
                 Count += (exists ? 1 : 0) - (_isLastCounted && name.AsSpan().SequenceEqual(_lastCopied) ? 1 : 0);
                 (_lastCopied, _isLastCounted) = (name, exists);
+                missing?.Add(name, change.Revision, exists);
             }
         }
+
+        return missing?.LookUpAsync(cancellation) ?? Task.CompletedTask;
     }
 }

@@ -11,7 +11,7 @@ namespace Holdfast.Backup.Restoring;
 /// </summary>
 internal sealed class PartitionWriter(ClusterCalls calls, EvictionCounter evictions, TimeProvider clock)
 {
-    private const int MaxOperations = 1_000;
+    private const int MaxOperations = KeyBatches.MaxKeys;
     private const int MaxBytes = 1 << 20;
 
     // A node extends a string of this length in place. It would build a shorter or absent one on its managed heap.
@@ -97,18 +97,6 @@ internal sealed class PartitionWriter(ClusterCalls calls, EvictionCounter evicti
         }
     }
 
-    private static List<bool> FoundIn(byte[] answer)
-    {
-        var found = new List<bool>();
-        ReadOnlySpan<byte> items = ClusterCalls.ReplyOf(answer).Payload;
-        while (BatchItem.TryRead(ref items, out BatchItem item))
-        {
-            found.Add((item.Flags & BatchItemFlags.Found) != BatchItemFlags.None);
-        }
-
-        return found;
-    }
-
     // A string that grows part by part gets up to twice the memory that it needs.
     private void Allocate(byte[] name, long length)
     {
@@ -183,7 +171,7 @@ internal sealed class PartitionWriter(ClusterCalls calls, EvictionCounter evicti
                 bool hasEdits = writes.Exists(static write =>
                     write.Operation is Operation.Call or Operation.Expire || write.Value.Length == PageItem.StringPartBytes);
                 byte[] answer = await RunAsync(batch, hasEdits, cancellation);
-                _emptied = open is not null && !FoundIn(answer)[^1] ? open : null;
+                _emptied = open is not null && !KeyBatches.FoundIn(answer)[^1] ? open : null;
                 _evicted.ExceptWith(_evicted.Count == 0 ? []
                     : writes.Where(static write => !write.Continues).Select(static write => EditedKeys.HashOf(write.Key)));
                 return;
@@ -214,8 +202,7 @@ internal sealed class PartitionWriter(ClusterCalls calls, EvictionCounter evicti
 
     private async Task<List<Write>> RemoveAbsentAsync(List<Write> required, CancellationToken cancellation)
     {
-        List<bool> found = FoundIn(await RunAsync(
-            [.. required.Select(static write => new Write(Operation.Measure, write.Key, []))], hasSession: false, cancellation));
+        List<bool> found = await calls.FindAsync(required.ConvertAll(static write => write.Key), cancellation);
         foreach (Write absent in required.Where((_, i) => !found[i]))
         {
             // A hash also disappears when all its fields expire, and is then right to start again. Evictions are reported late.

@@ -17,11 +17,20 @@ public sealed record RestoreOptions
     /// <summary>Whether to report what would happen, and change nothing.</summary>
     public bool IsDryRun { get; init; }
 
-    /// <summary>The keys that begin with this; empty for all.</summary>
+    /// <summary>The only database to restore. Null means database 0 if there is a prefix or pattern, and otherwise all.</summary>
+    public int? Database { get; init; }
+
+    /// <summary>Selects the keys with this prefix; empty for all.</summary>
     public ReadOnlyMemory<byte> Prefix { get; init; }
 
-    /// <summary>What the names of the restored keys get in front; empty for nothing.</summary>
+    /// <summary>Selects the keys that match this glob pattern; empty for all.</summary>
+    public ReadOnlyMemory<byte> Pattern { get; init; }
+
+    /// <summary>A prefix to add to the name of each restored key, within its database.</summary>
     public ReadOnlyMemory<byte> Into { get; init; }
+
+    /// <summary>Whether to restore only what the cluster lacks, and leave everything else as it is.</summary>
+    public bool OnlyMissing { get; init; }
 
     /// <summary>Whether keys that are where the restored ones go are deleted first. Else they are a reason to refuse.</summary>
     public bool Replaces { get; init; }

@@ -14,6 +14,9 @@ public sealed record RestoreResult(string Cluster, DateTimeOffset Time, long Key
     /// <summary>The number of puts and deletions that were replayed.</summary>
     public long Written { get; init; }
 
+    /// <summary>In a restore of missing keys, the number of selected keys that exist and stay as they are.</summary>
+    public long Kept { get; init; }
+
     /// <summary>The number of keys, restored or not, that the cluster evicted meanwhile.</summary>
     public long Evicted { get; init; }
 
@@ -43,7 +46,8 @@ public sealed record RestoreResult(string Cluster, DateTimeOffset Time, long Key
         [
             Source,
             Point is null ? null : $"point {Point}",
-            options.Prefix.IsEmpty ? null : $"prefix '{Encoding.UTF8.GetString(options.Prefix.Span)}'",
+            new RestoredKeys(options).Describe(),
+            options.OnlyMissing ? "only missing keys" : null,
             options.Into.IsEmpty ? null : $"into '{Encoding.UTF8.GetString(options.Into.Span)}'",
             string.Create(CultureInfo.InvariantCulture, $"keys restored: {Keys}, deleted: {Deleted}"),
             Evicted == 0 ? null : string.Create(CultureInfo.InvariantCulture, $"keys evicted: {Evicted}"),

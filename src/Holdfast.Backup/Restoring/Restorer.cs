@@ -16,7 +16,6 @@ namespace Holdfast.Backup.Restoring;
 internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeProvider clock, IProgress<BackupProgress> progress)
 {
     private const int SessionKeyBytes = 32;
-    private const int CountStep = 10_000;
 
     /// <summary>For all partitions together. A request takes about three times its bytes while it is built and sent.</summary>
     private const long MaxBufferedBytes = 4 << 20;
@@ -26,7 +25,11 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
     private readonly ClusterCalls _calls = new(cluster, clock);
     private readonly EditedKeys _edited = new();
     private readonly StagedKeys _staged = new(new ClusterCalls(cluster, clock));
+    private readonly AbsentKeyWriter _absent = new(new ClusterCalls(cluster, clock), clock);
     private Dictionary<SpaceName, SpaceWriter> _spaces = [];
+
+    // Null unless only missing keys are restored.
+    private MissingKeys? _missing;
 
     /// <summary>Runs after all checks and before the first change. It gets the expected result, and may add to it.</summary>
     public Func<RestoreResult, Task<RestoreResult>> BeforeChange { get; init; } = Task.FromResult;
@@ -39,7 +42,8 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
     {
         string source = await BackupList.FindClusterAsync(store, options.Cluster, cancellation);
         var place = new RestoredKeys(options);
-        var keys = new KeyCounter(place, clock.GetUtcNow());
+        _missing = options.OnlyMissing ? new MissingKeys(_calls) : null;
+        var keys = new KeyCounter(place, clock.GetUtcNow(), _missing);
         RestorePlan plan = await SoundPlans.FindAsync(store, source, options, keys, _edited, progress, cancellation);
         if (plan.Point is { } newest && options.Point is { } name && name != newest && source == cluster.View.Id
             && await DeletionPoints.HasLaterAsync(_calls, newest, cancellation))
@@ -50,17 +54,27 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
                 + $"as it was before an earlier deletion, use the restore point {newest}");
         }
 
-        RequireFeatureLevel(plan, keys.Spaces);
-        var protection = new SpaceProtectionPlan(plan.Users, cluster.Users, options, keys.Spaces);
-        protection.CheckClient();
-        await CheckSpacesAsync(keys.Spaces, options, cancellation);
-        CatalogWriter? indexes = place.AreAll && plan.Indexes.Length > 0 ? new CatalogWriter(_calls, plan.Indexes) : null;
-        await (indexes?.CheckAsync(cancellation) ?? Task.CompletedTask);
-        long inTheWay = place.HasKeys ? await CountExistingAsync(place, options.Replaces, cancellation) : 0;
-        IReadOnlyList<UserChange> users = (options.WithSettings ? plan.Users?.Users : null) ?? [];
-        var result = new RestoreResult(source, plan.Time, keys.Count, inTheWay, [.. users.Select(static user => user.Name)])
+        if (place.IsSelection && keys.Count == 0)
         {
-            Spaces = keys.SpaceNames,
+            throw new NoBackupException(
+                $"no key matches the selection ({place.Describe()}) in the backup as of {plan.Time:yyyy-MM-dd'T'HH:mm:ss.fff'Z'}, "
+                + "or all that match have expired; check the database, and choose a time at which the keys existed");
+        }
+
+        RequireFeatureLevel(plan, keys.Spaces);
+        IReadOnlyList<SpaceName> spaces = options.OnlyMissing ? await FindUnusedAsync(keys.Spaces, cancellation) : keys.Spaces;
+        var protection = new SpaceProtectionPlan(plan.Users, cluster.Users, options, spaces);
+        protection.CheckClient();
+        await CheckSpacesAsync(spaces, options, cancellation);
+        CatalogWriter? indexes = place.HasIndexes && plan.Indexes.Length > 0 ? new(_calls, plan.Indexes, options.OnlyMissing) : null;
+        await (indexes?.CheckAsync(cancellation) ?? Task.CompletedTask);
+        long inTheWay = place.HasKeys && !options.OnlyMissing ? await CountExistingAsync(place, options.Replaces, cancellation) : 0;
+        IReadOnlyList<UserChange> users = (options.WithSettings ? plan.Users?.Users : null) ?? [];
+        long restored = _missing?.Count ?? keys.Count;
+        var result = new RestoreResult(source, plan.Time, restored, inTheWay, [.. users.Select(static user => user.Name)])
+        {
+            Kept = keys.Count - restored,
+            Spaces = [.. spaces.Select(static space => space.ToString())],
             Point = plan.Point,
             IsExact = plan.IsExact,
         };
@@ -71,7 +85,7 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
 
         result = await BeforeChange(result);
         await ProtectSpacesAsync(protection, cancellation);
-        _spaces = keys.Spaces.ToDictionary(static space => space, space => new SpaceWriter(_calls, clock, space));
+        _spaces = spaces.ToDictionary(static space => space, space => new SpaceWriter(_calls, clock, space));
         try
         {
             return await ApplyAsync(plan, place, options, indexes, result, cancellation);
@@ -80,7 +94,8 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
         {
             // By then, the latest backup may hold the incomplete state.
             string moment = plan.Point is { } point ? $"--point {point}" : $"--at {(options.At ?? plan.Time).UtcDateTime:O}";
-            string detail = $"the restore is incomplete (repeat it with --replace {moment}): {refused.Message}";
+            string mode = options.OnlyMissing ? "--missing" : "--replace";
+            string detail = $"the restore is incomplete (repeat it with {mode} {moment}): {refused.Message}";
             throw new BackupRefusedException(refused.Fault with { Outcome = Outcome.Unknown, Detail = detail });
         }
     }
@@ -93,7 +108,9 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
         RestoreResult result,
         CancellationToken cancellation)
     {
-        long deleted = options.Replaces && place.HasKeys ? await ClearAsync(place, cancellation) : 0;
+        long deleted = options.Replaces && place.HasKeys
+            ? await new PresentKeys(_calls, place).DeleteAsync(await _calls.ReadPositionsAsync(cancellation), cancellation)
+            : 0;
         if (result.Cluster != cluster.View.Id && place.HasKeys)
         {
             // Whoever remembers a revision of the old cluster, as a condition or in a cache, must not find it here with another value.
@@ -101,7 +118,8 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
         }
 
         var evictions = new EvictionCounter(cluster, clock);
-        long written = await WriteAsync(plan, place, evictions, cancellation);
+        (long written, long kept) = await WriteAsync(plan, place, evictions, cancellation);
+        result = result with { Keys = result.Keys - kept, Kept = result.Kept + kept };
         if (evictions.Count is > 0 and long evicted)
         {
             long left = place.HasKeys ? await CountExistingAsync(place, replaces: true, cancellation) : 0;
@@ -113,7 +131,9 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
             [.. spaceAccess.Select(static space => new SpaceAccessChange(SpaceAccessAction.Restore, Restored: space).In(space.Keyspace))],
             cancellation);
         await PublishSpacesAsync(options.Replaces, cancellation);
-        if (place.AreAll && plan.Libraries is { All.Count: > 0 } libraries)
+        FunctionLibrary[] libraries = [.. ((place.AreAll ? plan.Libraries?.All : null) ?? [])
+            .Where(library => !options.OnlyMissing || !cluster.Libraries.All.Any(present => present.Name == library.Name))];
+        if (libraries.Length > 0)
         {
             await RestoreLibrariesAsync(libraries, cancellation);
         }
@@ -150,16 +170,18 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
             throw new NoBackupException($"the backup has no etcd keyspace named '{wanted}' at that time");
         }
 
-        foreach (SpaceName space in options.Replaces ? [] : spaces)
+        if (!options.Replaces && spaces.Except(await FindUnusedAsync(spaces, cancellation)).FirstOrDefault() is { } used)
         {
-            if ((await _calls.CallAsync(SpaceCalls.Size(space), session: default, cancellation)).Result.IsInUse)
-            {
-                throw Refusal(
-                    FaultCode.AlreadyExists,
-                    $"the etcd keyspace '{space}' is not empty: overwrite it with --replace, or leave it out with --no-etcd");
-            }
+            throw Refusal(
+                FaultCode.AlreadyExists,
+                $"the etcd keyspace '{used}' is not empty: overwrite it with --replace, or leave it out with --no-etcd");
         }
     }
+
+    private async Task<List<SpaceName>> FindUnusedAsync(IReadOnlyList<SpaceName> spaces, CancellationToken cancellation) =>
+        await spaces.ToAsyncEnumerable()
+            .Where(async (space, token) => !(await _calls.CallAsync(SpaceCalls.Size(space), session: default, token)).Result.IsInUse)
+            .ToListAsync(cancellation);
 
     private async Task ProtectSpacesAsync(SpaceProtectionPlan protection, CancellationToken cancellation)
     {
@@ -181,11 +203,13 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
 
     private async Task<long> CountExistingAsync(RestoredKeys place, bool replaces, CancellationToken cancellation)
     {
-        long count = await SumAsync(partition => CountAsync(partition, place, stopAtFirst: !replaces, cancellation));
-        return count == 0 || replaces ? count : throw Refusal(
-            FaultCode.AlreadyExists,
-            "keys already exist where the backup would be restored: restore under another prefix with --into, "
-            + "or delete them first with --replace");
+        var present = new PresentKeys(_calls, place);
+        return replaces ? await present.CountAsync(cancellation)
+            : !await present.AnyAsync(cancellation) ? 0
+            : throw Refusal(
+                FaultCode.AlreadyExists,
+                "keys already exist where the backup would be restored: keep them with --missing, overwrite them with --replace, "
+                + "or restore under another prefix with --into");
     }
 
     private async Task PublishSpacesAsync(bool replaces, CancellationToken cancellation)
@@ -209,66 +233,12 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
         await Task.WhenAny(Task.WhenAll(_spaces.Values.Select(space => space.DiscardAsync(timeout.Token))));
     }
 
-    private async Task<long> SumAsync(Func<PartitionId, Task<long>> work) =>
-        (await Task.WhenAll(Enumerable.Range(0, _calls.Partitions).Select(partition => work(new PartitionId((uint)partition))))).Sum();
-
     private Task RaiseRevisionsAsync(ulong revision, CancellationToken cancellation) => _calls.AskAllAsync(
         partition => new Request { Operation = Operation.RaiseRevision, Partition = partition, Revision = new Revision(revision) }, static _ => true, cancellation);
 
-    /// <summary>Counts the keys of a partition that are where the restored ones go.</summary>
-    private async Task<long> CountAsync(PartitionId partition, RestoredKeys place, bool stopAtFirst, CancellationToken cancellation)
-    {
-        byte[] range = CountedKeys.Write(place.End);
-        byte[] start = place.Start;
-        long count = 0;
-        do
-        {
-            byte[] answer = await _calls.AskAsync(
-                new Request { Operation = Operation.CountRange, Partition = partition, Key = start, Value = range, Argument = CountStep },
-                cancellation);
-            bool isRead = KeyTally.TryRead(ClusterCalls.ReplyOf(answer).Payload, out KeyTally tally);
-            Invariant.Require(isRead, "a count replies with a tally");
-            (count, start) = (count + tally.Keys, tally.Next);
-        }
-        while (start.Length > 0 && !(stopAtFirst && count > 0));
-        return count;
-    }
-
-    private async Task<long> ClearAsync(RestoredKeys place, CancellationToken cancellation)
-    {
-        // A deletion with a bound leaves no restore point. One would become the newest before-clear, and hide the accident's point.
-        ulong[] now = await _calls.ReadPositionsAsync(cancellation);
-        return await SumAsync(partition => ClearAsync(partition, place, new Revision(now[partition.Value]), cancellation));
-    }
-
-    private async Task<long> ClearAsync(PartitionId partition, RestoredKeys place, Revision bound, CancellationToken cancellation)
-    {
-        long deleted = 0;
-        byte[] start = place.Start;
-        bool more;
-        do
-        {
-            byte[] answer = await _calls.AskAsync(
-                new Request
-                {
-                    Operation = Operation.Clear,
-                    Partition = partition,
-                    Key = start,
-                    Value = place.End,
-                    Revision = bound,
-                    Argument = Limits.MaxSmallBatchOperations,
-                },
-                cancellation);
-            Reply reply = ClusterCalls.ReplyOf(answer);
-            more = (reply.Flags & ReplyFlags.More) != ReplyFlags.None;
-            (start, bound) = (reply.Payload.ToArray(), reply.Revision);
-            deleted += reply.Number;
-        }
-        while (more);
-        return deleted;
-    }
-
-    private async Task<long> WriteAsync(RestorePlan plan, RestoredKeys place, EvictionCounter evictions, CancellationToken cancellation)
+    /// <summary>Returns the number of writes, and of the missing keys that clients have created meanwhile.</summary>
+    private async Task<(long Written, long Kept)> WriteAsync(
+        RestorePlan plan, RestoredKeys place, EvictionCounter evictions, CancellationToken cancellation)
     {
         PartitionWriter[] writers = [.. Enumerable.Range(0, _calls.Partitions).Select(_ => new PartitionWriter(_calls, evictions, clock))];
         int all = plan.Parts.Sum(static part => part.Manifest.Files.Count);
@@ -278,13 +248,16 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
             {
                 await WriteAsync(read, place, writers, cancellation);
                 await Task.WhenAll(_spaces.Values.Where(static space => space.IsDue).Select(space => space.SendAsync(cancellation)));
+                await (_absent.IsDue ? _absent.SendAsync(cancellation) : Task.CompletedTask);
                 progress.Report(new BackupProgress("restoring", read.Done, all, "files"));
             }
 
             await Task.WhenAll(writers.Select(writer => writer.FlushAsync(cancellation)));
+            await _absent.SendAsync(cancellation);
             await evictions.SettleAsync(cancellation);
             await Task.WhenAll(writers.Select(writer => writer.DeleteIncompleteAsync(hasFailed: false, cancellation)));
-            await _staged.PublishAsync(cancellation);
+            long kept = await _staged.PublishAsync(keepsExisting: _missing is not null, cancellation);
+            return (writers.Sum(static writer => writer.Count) + _absent.Count, kept + _absent.Kept);
         }
         catch
         {
@@ -295,8 +268,6 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
             await DiscardSpacesAsync();
             throw;
         }
-
-        return writers.Sum(static writer => writer.Count);
     }
 
     private async Task WriteAsync(ReplayedBlock read, RestoredKeys place, PartitionWriter[] writers, CancellationToken cancellation)
@@ -324,15 +295,26 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
         full = null;
         while (full is null && ChangeItem.TryRead(ref changes, out ChangeItem change))
         {
-            if (read.Includes(change) && place.NameOf(change) is { } name && _edited.Counts(ref change, out bool continues))
+            if (read.Includes(change) && place.NameOf(change) is { } name
+                && _missing?.Contains(name) != false && _edited.Counts(ref change, out bool continues))
             {
-                name = _edited.IsInParts(change.Key) ? _staged.NameOf(name) : name;
-                PartitionWriter writer = writers[cluster.PartitionOf(name)];
-                full = writer.Add(name, change, continues) ? writer : null;
+                // A client may create a missing key at any time, so it has to appear in one conditional step.
+                bool isStaged = _edited.IsInParts(change.Key) || (_missing is not null && _edited.EndsWithStep(change.Key));
+                if (isStaged || _missing is null)
+                {
+                    name = isStaged ? _staged.NameOf(name) : name;
+                    PartitionWriter writer = writers[cluster.PartitionOf(name)];
+                    full = writer.Add(name, change, continues) ? writer : null;
+                }
+                else if (_missing.TakeLast(name, change.Revision))
+                {
+                    _absent.Add(name, change);
+                }
             }
-            else if (read.Includes(change) && place.SpaceOf(change) is { } space && _edited.Counts(ref change, out _))
+            else if (read.Includes(change) && place.SpaceOf(change) is { } space
+                && _spaces.TryGetValue(space, out SpaceWriter? draft) && _edited.Counts(ref change, out _))
             {
-                _spaces[space].Add(change);
+                draft.Add(change);
             }
         }
 
@@ -347,9 +329,9 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
     }
 
     /// <summary>Each takes the place of the one of its name; others stay.</summary>
-    private async Task RestoreLibrariesAsync(FunctionLibraries libraries, CancellationToken cancellation)
+    private async Task RestoreLibrariesAsync(FunctionLibrary[] libraries, CancellationToken cancellation)
     {
-        byte[] change = JsonSerializer.SerializeToUtf8Bytes(new LibraryChange(cluster.Libraries.Version) { Put = libraries.All }, LibraryJson.Default.LibraryChange);
+        byte[] change = JsonSerializer.SerializeToUtf8Bytes(new LibraryChange(cluster.Libraries.Version) { Put = libraries }, LibraryJson.Default.LibraryChange);
         await _calls.AskAsync(new Request { Operation = Operation.SetLibraries, Value = change }, cancellation);
     }
 

@@ -23,7 +23,7 @@ internal sealed class BackupVerifyCommand : Command
         Options.Add(RestoreCommand.Cluster);
         Options.Add(RestoreCommand.At);
         Options.Add(RestoreCommand.Point);
-        Validators.Add(RestoreCommand.RefuseTimeWithPoint);
+        Validators.Add(RestoreCommand.CheckTime);
         SetAction(RunAsync);
     }
 
@@ -38,7 +38,7 @@ internal sealed class BackupVerifyCommand : Command
             var options = new RestoreOptions
             {
                 Cluster = flags.GetValue(RestoreCommand.Cluster),
-                At = flags.GetValue(RestoreCommand.At),
+                At = RestoreCommand.TimeOf(flags, _host.Clock),
                 Point = flags.GetValue(RestoreCommand.Point),
             };
             (string cluster, DateTimeOffset time, long keys, IReadOnlyList<string> keyspaces) =

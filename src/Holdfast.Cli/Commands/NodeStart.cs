@@ -1,4 +1,5 @@
 using System.Net;
+using Holdfast.Cli.Shell;
 using Holdfast.Client;
 using Holdfast.Server;
 
@@ -22,7 +23,8 @@ internal static class NodeStart
         string reach = own.Host == Endpoint.Default.Host ? ""
             : IPAddress.TryParse(own.Host, out IPAddress? address) && IPAddress.IsLoopback(address) ? $" --advertise {own}"
             : $" --bind ::{(IsGuarded(joining) ? "" : " --insecure")} --advertise {own}";
-        return $"{ProgramName.Typed} server --id {node} --port {own.Port}{reach}{GuardOf(joining)} --join {string.Join(',', joined)}";
+        string flags = string.Concat((joining?.Flags ?? []).Select(static word => $" {ShellWords.Quote(word)}"));
+        return $"{ProgramName.Typed} server --id {node} --port {own.Port}{reach}{GuardOf(joining)}{flags} --join {string.Join(',', joined)}";
     }
 
     /// <summary>Else a node refuses to listen beyond its machine, unless it is told that this is meant.</summary>

@@ -4,6 +4,7 @@ using System.Globalization;
 using System.Text.Json;
 using Holdfast.Cli.Backups;
 using Holdfast.Cli.Hosting;
+using Holdfast.Cli.Settings;
 using Holdfast.Cli.Shell;
 using Holdfast.Primitives;
 using Holdfast.Rest.Backups;
@@ -13,6 +14,21 @@ namespace Holdfast.Cli.Commands;
 /// <summary><c>restore</c></summary>
 internal sealed class RestoreCommand : BackupCommand
 {
+    private static readonly Option<int?> Database = Switches.Parsed(
+        "--db", "Restore only this database [default: all, or 0 with --prefix or --pattern]", "n",
+        Parsers.Between(0, KeyDatabase.Count - 1), $"a number from 0 to {KeyDatabase.Count - 1}");
+
+    private static readonly Option<string?> Pattern = new("--pattern")
+    {
+        Description = "Restore only keys that match this pattern, as for KEYS",
+        HelpName = "glob",
+    };
+
+    private static readonly Option<bool> Missing = new("--missing")
+    {
+        Description = "Restore only keys that don't exist now, and leave the others as they are",
+    };
+
     private static readonly Option<string?> KeyPrefix = new("--prefix")
     {
         Description = "Restore only keys with this prefix",
@@ -56,13 +72,21 @@ internal sealed class RestoreCommand : BackupCommand
     public RestoreCommand(CliHost host)
         : base(host, "restore", "Restore a backup into this cluster. The number of nodes and partitions may differ from the original.")
     {
-        Option[] options = [Cluster, At, Point, KeyPrefix, Into, Keyspace, NoEtcd, Replace, WithUsers, DryRun, Yes, Switches.Json];
+        Option[] options =
+            [Cluster, At, Point, Database, KeyPrefix, Pattern, Into, Keyspace, NoEtcd, Missing, Replace, WithUsers, DryRun, Yes, Switches.Json];
         foreach (Option option in options)
         {
             Options.Add(option);
         }
 
-        Validators.Add(RefuseTimeWithPoint);
+        Validators.Add(CheckTime);
+        Validators.Add(static result =>
+        {
+            if (result.GetValue(Missing) && result.GetValue(Replace))
+            {
+                result.AddError("--missing and --replace cannot be used together");
+            }
+        });
     }
 
     /// <summary>The cluster that a backup is of.</summary>
@@ -73,10 +97,11 @@ internal sealed class RestoreCommand : BackupCommand
     };
 
     /// <summary>The moment that is wanted.</summary>
-    public static Option<DateTimeOffset?> At { get; } = Switches.Parsed<DateTimeOffset>(
-        "--at", "Use the latest restore point at or before this time [default: the latest]", "time",
-        static (string text, out DateTimeOffset value) => DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out value),
-        "a time such as 2026-03-04T05:06:07Z");
+    public static Option<string?> At { get; } = new("--at")
+    {
+        Description = "Use the latest restore point at or before this time, such as 2026-03-04T05:06:07Z or -1d [default: the latest]",
+        HelpName = "time",
+    };
 
     /// <summary>The named restore point that is wanted.</summary>
     public static Option<string?> Point { get; } = new("--point")
@@ -87,8 +112,17 @@ internal sealed class RestoreCommand : BackupCommand
         HelpName = "name",
     };
 
-    public static void RefuseTimeWithPoint(CommandResult result)
+    /// <summary>The time that <see cref="At"/> names, if any.</summary>
+    public static DateTimeOffset? TimeOf(ParseResult flags, TimeProvider clock) =>
+        flags.GetValue(At) is { } text && RestoreTime.TryParse(text, clock.GetUtcNow(), out DateTimeOffset time) ? time : null;
+
+    public static void CheckTime(CommandResult result)
     {
+        if (result.GetResult(At)?.Tokens is [var token] && !RestoreTime.TryParse(token.Value, DateTimeOffset.UnixEpoch, out _))
+        {
+            result.AddError($"--at: '{token.Value}' is not {RestoreTime.Forms}");
+        }
+
         if (result.GetResult(At) is { Implicit: false } && result.GetResult(Point) is { Implicit: false })
         {
             result.AddError("--at and --point cannot be used together");
@@ -99,9 +133,10 @@ internal sealed class RestoreCommand : BackupCommand
     {
         ParseResult flags = call.Flags;
         var what = new RestoreBody(
-            flags.GetValue(Cluster), flags.GetValue(At), flags.GetValue(KeyPrefix), flags.GetValue(Into), Encoding: null,
+            flags.GetValue(Cluster), Exactly(TimeOf(flags, call.Host.Clock)), flags.GetValue(KeyPrefix), flags.GetValue(Into), Encoding: null,
             flags.GetValue(Replace), flags.GetValue(WithUsers), flags.GetValue(Point),
-            flags.GetValue(Keyspace), flags.GetValue(NoEtcd) ? false : null);
+            flags.GetValue(Keyspace), flags.GetValue(NoEtcd) ? false : null,
+            flags.GetValue(Database), flags.GetValue(Pattern), flags.GetValue(Missing) ? true : null);
         bool isDryRun = flags.GetValue(DryRun);
         if (!isDryRun && (what.Replace || what.Users) && !flags.GetValue(Yes) && call.Host.Terminal is { } terminal)
         {
@@ -114,7 +149,7 @@ internal sealed class RestoreCommand : BackupCommand
             }
 
             // Newer backups may have been written while the operator was reading.
-            DateTimeOffset? at = preview.Point is null ? what.At ?? preview.Time : null;
+            string? at = preview.Point is null ? what.At ?? Exactly(preview.Time) : null;
             what = what with { Cluster = preview.Cluster, Point = preview.Point, At = at };
         }
 
@@ -131,6 +166,9 @@ internal sealed class RestoreCommand : BackupCommand
         return ExitStatus.Done;
     }
 
+    private static string? Exactly(DateTimeOffset? time) =>
+        time?.ToString("yyyy-MM-dd'T'HH:mm:ss.FFFFFFFzzz", CultureInfo.InvariantCulture);
+
     private static void Print(Invocation call, RestoredBody result)
     {
         string users = result.Users > 0 ? $", with {Plural.Of(result.Users, "user")}" : "";
@@ -142,7 +180,11 @@ internal sealed class RestoreCommand : BackupCommand
         }
 
         string be = result.DryRun ? "would be " : "";
-        if (result is { Keys: { } keys, Deleted: { } deleted })
+        if (result is { Keys: { } missing, Kept: { } kept })
+        {
+            call.Say($"{Plural.Of(missing, "missing key")} {be}restored, {Plural.Of(kept, "existing key")} {be}left unchanged");
+        }
+        else if (result is { Keys: { } keys, Deleted: { } deleted })
         {
             call.Say($"{Plural.Of(deleted, "key")} {be}deleted, {Plural.Of(keys, "key")} {be}restored");
         }
@@ -171,6 +213,8 @@ internal sealed class RestoreCommand : BackupCommand
         [
             result is { Keys: 0, Deleted: > 0, Evicted: null }
                 ? "the backup has no matching keys at the chosen restore point; 'holdfast backup list' shows other restore points" : null,
+            result is { Keys: 0, Kept: not null }
+                ? "no key of that backup is missing now; to undo a deletion, choose a time before it with --at or --point" : null,
             result is { Exact: false, Point: not null }
                 ? "this restore point is incomplete: the writes made just before the keys were deleted are missing" : null,
             result is { Exact: false, Point: null }

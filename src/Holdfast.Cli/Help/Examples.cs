@@ -68,7 +68,11 @@ internal static class Examples
         ["backup list"] = [""],
         ["backup schedule"] = ["--every 30s --keep 30d"],
         ["backup verify"] = ["--backups s3://my-bucket/holdfast"],
-        ["restore"] = ["", "--point before-flushall --replace --dry-run", "--at 2026-03-04T05:06:07Z --prefix shop/ --into restored/"],
+        ["restore"] =
+        [
+            "", "--at -1d --prefix cart: --missing --dry-run", "--point before-flushdb --db 2 --missing",
+            "--point before-flushall --replace --dry-run", "--at 2026-03-04T05:06:07Z --prefix shop/ --into restored/",
+        ],
         ["migrate check"] = ["redis://old:6379"],
         ["migrate follow"] = ["redis://old:6379"],
         ["migrate compare"] = ["redis://old:6379 --sample 10000"],

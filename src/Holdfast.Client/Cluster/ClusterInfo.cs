@@ -64,7 +64,11 @@ public sealed class LeadersInfo
 /// <param name="Authority">Whether certificates are checked by <c>--tls-ca</c>.</param>
 /// <param name="PeerCertificate">The name for <c>--peer-certificate</c>; null where none is needed.</param>
 /// <param name="ClusterSecret">Whether there is a secret to prove.</param>
-public sealed record JoiningInfo(string Tls, bool Authority, string? PeerCertificate, bool ClusterSecret);
+public sealed record JoiningInfo(string Tls, bool Authority, string? PeerCertificate, bool ClusterSecret)
+{
+    /// <summary>Further arguments for a node's command line: the backup location and the memory limit. Null if there are none.</summary>
+    public IReadOnlyList<string>? Flags { get; init; }
+}
 
 /// <summary>How the backups of a cluster stand.</summary>
 /// <param name="Until">All that was acknowledged before can be restored; null before the first backup is whole.</param>

@@ -16,6 +16,9 @@ public static class StagingKey
     /// <summary>Five hexadecimal digits reach every slot.</summary>
     private const int Digits = 5;
 
+    /// <summary>For each slot, the first number whose digits hash to it.</summary>
+    private static readonly int[] NumbersByChecksum = FindNumbers();
+
     /// <summary>
     /// The name for a key. It has the key's slot under every <see cref="PartitionBy"/>, which a rename needs to take any size. The only
     /// exception is a hash tag or first level that ends beyond the first 4,000 bytes.
@@ -30,15 +33,23 @@ public static class StagingKey
         Span<byte> digits = name.AsSpan(^Digits);
 
         // The checksum is linear, so the digits change it by their own checksum.
-        int difference = SlotHash.Crc16(name) ^ SlotHash.Crc16(key);
-        for (int number = 0; number.TryFormat(digits, out _, "x5", CultureInfo.InvariantCulture); number++)
+        int difference = (SlotHash.Crc16(name) ^ SlotHash.Crc16(key)) % Slot.Count;
+        WriteDigits(NumbersByChecksum[difference], digits);
+        return name;
+    }
+
+    private static void WriteDigits(int number, Span<byte> digits) => number.TryFormat(digits, out _, "x5", CultureInfo.InvariantCulture);
+
+    private static int[] FindNumbers()
+    {
+        int[] numbers = new int[Slot.Count];
+        Span<byte> digits = stackalloc byte[Digits];
+        for (int number = (1 << (4 * Digits)) - 1; number >= 0; number--)
         {
-            if ((SlotHash.Crc16(digits) ^ difference) % Slot.Count == 0)
-            {
-                return name;
-            }
+            WriteDigits(number, digits);
+            numbers[SlotHash.Crc16(digits) % Slot.Count] = number;
         }
 
-        throw Invariant.Unreachable("the digits reach every slot");
+        return numbers;
     }
 }

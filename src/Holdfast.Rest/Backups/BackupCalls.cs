@@ -78,37 +78,15 @@ internal sealed class BackupCalls(BackupService backups, PlacementChanges change
     public async ValueTask<Problem?> RestoreAsync(RestCall call)
     {
         (Problem? malformed, RestoreBody? body) = await JsonBody.ReadAsync(call, RestJson.Default.RestoreBody);
-        byte[] prefix = [];
-        byte[] into = [];
         bool isDryRun = false;
-        SpaceName? space = null;
+        var options = new RestoreOptions();
         if ((malformed ?? call.Query.Check(DryRun) ?? call.Query.ReadFlag(DryRun, out isDryRun)
-            ?? ReadKey("prefix", body!.Prefix, body.Encoding, ref prefix)
-            ?? ReadKey("into", body.Into, body.Encoding, ref into)
-            ?? ReadKeyspace(body, ref space)) is { } refusal)
+            ?? RestoreRequest.Read(body!, DateTimeOffset.UtcNow, out options)) is { } refusal)
         {
             return refusal;
         }
 
-        if (body is { At: not null, Point: not null })
-        {
-            return Problem.Of(FaultCode.BadRequest, "Specify either 'at' or 'point', not both.");
-        }
-
-        var options = new RestoreOptions
-        {
-            Cluster = body!.Cluster,
-            At = body.At,
-            Point = body.Point,
-            Prefix = prefix,
-            Into = into,
-            Replaces = body.Replace,
-            Space = space,
-            SkipsSpaces = body.Etcd == false,
-            WithSettings = body.Users,
-            IsDryRun = isDryRun,
-            IsAnonymous = call.Login.User.IsAnonymous,
-        };
+        options = options with { IsDryRun = isDryRun, IsAnonymous = call.Login.User.IsAnonymous };
         var audit = new RestoreAudit(access, call.Login, options);
         return await LongWork.AnswerAsync(call, RestJson.Default.RestoredBody, async (progress, cancellation) =>
         {
@@ -116,7 +94,7 @@ internal sealed class BackupCalls(BackupService backups, PlacementChanges change
             return new RestoredBody(
                 done.Cluster, done.Time, done.Written, done.Users.Count, done.Keys, done.Deleted, done.Users, isDryRun, done.Point,
                 done.IsExact, done.UndoPoint, done.UndoProblem, done.Spaces.Count > 0 ? done.Spaces : null,
-                done.Evicted > 0 ? done.Evicted : null);
+                done.Evicted > 0 ? done.Evicted : null, options.OnlyMissing ? done.Kept : null);
         });
     }
 
@@ -139,31 +117,6 @@ internal sealed class BackupCalls(BackupService backups, PlacementChanges change
         value = isRead ? TimeSpan.FromMilliseconds(milliseconds) : value;
         return isRead ? null : Problem.Of(FaultCode.BadRequest,
             $"'{name}' must be a duration in whole seconds of at least {least.TotalSeconds:0}s, such as 30s, 12h or 14d.");
-    }
-
-    private static Problem? ReadKeyspace(RestoreBody body, ref SpaceName? space) =>
-        body.Keyspace is null ? null
-        : body is not { Prefix: null or "", Into: null or "", Etcd: not false }
-            ? Problem.Of(FaultCode.BadRequest, "'keyspace' can't be combined with 'prefix', 'into' or \"etcd\":false.")
-        : SpaceName.TryParse(body.Keyspace, out space) ? null
-        : Problem.Of(FaultCode.BadRequest, $"'keyspace' is invalid: {SpaceName.Rule}.");
-
-    private static Problem? ReadKey(string name, string? text, string? encoding, ref byte[] value)
-    {
-        try
-        {
-            value = encoding switch
-            {
-                null or "utf8" => Encoding.UTF8.GetBytes(text ?? ""),
-                "base64" => Convert.FromBase64String(text ?? ""),
-                _ => throw new FormatException(),
-            };
-            return value.Length <= Limits.MaxKeyBytes ? null : Problem.Of(FaultCode.KeyTooLarge, $"'{name}' has more than {Limits.MaxKeyBytes} bytes.");
-        }
-        catch (FormatException)
-        {
-            return Problem.Of(FaultCode.BadRequest, $"'encoding' must be 'utf8' or 'base64', and '{name}' must use that encoding.");
-        }
     }
 
     private static BackupScheduleBody Describe(BackupSchedule schedule) =>

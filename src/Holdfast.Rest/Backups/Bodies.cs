@@ -51,18 +51,21 @@ public sealed record BackupBody(
 
 /// <summary>The body of <c>POST /v1/restore</c>.</summary>
 /// <param name="Cluster">The cluster that the backup is of; left out when there are those of one only.</param>
-/// <param name="At">The newest moment up to this time; left out for the newest of all.</param>
+/// <param name="At">The newest moment up to this <see cref="RestoreTime"/>; left out for the newest of all.</param>
 /// <param name="Prefix">Only keys that begin so.</param>
 /// <param name="Into">What the restored keys get in front.</param>
-/// <param name="Encoding">Of the prefix and what goes in front: <c>utf8</c> or <c>base64</c>.</param>
+/// <param name="Encoding">Of the prefix, the pattern and what goes in front: <c>utf8</c> or <c>base64</c>.</param>
 /// <param name="Replace">Whether keys that are there are deleted first.</param>
 /// <param name="Users">Whether the users, and the cluster's name and label, are restored, too.</param>
 /// <param name="Point">A named restore point, instead of a time.</param>
 /// <param name="Keyspace">The one etcd keyspace to restore, without any other keys.</param>
 /// <param name="Etcd">False to leave the etcd keyspaces out.</param>
+/// <param name="Database">Only the keys of this database. A prefix or pattern without it selects in database 0.</param>
+/// <param name="Pattern">Only keys that match this glob pattern.</param>
+/// <param name="Missing">True to restore only what the cluster lacks.</param>
 public sealed record RestoreBody(
-    string? Cluster, DateTimeOffset? At, string? Prefix, string? Into, string? Encoding, bool Replace = false, bool Users = false,
-    string? Point = null, string? Keyspace = null, bool? Etcd = null);
+    string? Cluster, string? At, string? Prefix, string? Into, string? Encoding, bool Replace = false, bool Users = false,
+    string? Point = null, string? Keyspace = null, bool? Etcd = null, int? Database = null, string? Pattern = null, bool? Missing = null);
 
 /// <summary>A line of long work that goes on.</summary>
 public sealed record ProgressBody(
@@ -84,4 +87,5 @@ public sealed record RestoredBody(
     string? UndoPoint,
     string? UndoProblem,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] IReadOnlyList<string>? Keyspaces = null,
-    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] long? Evicted = null);
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] long? Evicted = null,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] long? Kept = null);

@@ -2,13 +2,14 @@ using Holdfast.Api;
 using Holdfast.Rest.Calls;
 using Holdfast.Rest.Json;
 using Holdfast.Rest.Problems;
+using Holdfast.Rest.Routing;
 
 namespace Holdfast.Rest.Cluster;
 
 /// <summary>
 /// What the node knows of its cluster and of itself. Nothing is asked of the store, so these answer while it can't. Thread-safe.
 /// </summary>
-internal sealed class ClusterCalls(IClusterViewSource source, Func<JoiningNeeds>? joining, CancellationToken stopping)
+internal sealed class ClusterCalls(IClusterViewSource source, Func<JoiningNeeds>? joining, string? backups, CancellationToken stopping)
 {
     /// <summary><c>GET /v1/cluster</c>.</summary>
     public async ValueTask<Problem?> ClusterAsync(RestCall call)
@@ -29,7 +30,7 @@ internal sealed class ClusterCalls(IClusterViewSource source, Func<JoiningNeeds>
             view.System,
             view.Leaders,
             view.FeatureLevel,
-            joining?.Invoke(),
+            joining is null ? null : joining() with { Flags = JoiningFlags.Of(view, backups, Right.Backup.IsOf(call.Login.User)) },
             view.Backup);
         await call.Response.WriteJsonAsync(200, body, RestJson.Default.ClusterBody);
         return null;

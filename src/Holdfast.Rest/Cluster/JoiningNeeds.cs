@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Holdfast.Primitives;
 
 namespace Holdfast.Rest.Cluster;
@@ -7,4 +8,9 @@ namespace Holdfast.Rest.Cluster;
 /// <param name="Authority">Whether certificates have to come from an authority of the operator's.</param>
 /// <param name="PeerCertificate">The name that the certificates of all nodes have; null where they need none.</param>
 /// <param name="ClusterSecret">Whether there is a secret to prove.</param>
-public sealed record JoiningNeeds(TlsMode Tls, bool Authority, string? PeerCertificate, bool ClusterSecret);
+public sealed record JoiningNeeds(TlsMode Tls, bool Authority, string? PeerCertificate, bool ClusterSecret)
+{
+    /// <summary>Further arguments for a node's command line (<see cref="JoiningFlags"/>).</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? Flags { get; init; }
+}

@@ -1,6 +1,8 @@
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization.Metadata;
 using Holdfast.Access;
+using Holdfast.Primitives;
+using Holdfast.Rest.Backups;
 using Holdfast.Rest.Cluster;
 using Holdfast.Rest.Sessions;
 using Holdfast.Rest.Users;
@@ -26,6 +28,15 @@ internal static class FieldConstraints
         {
             schema["minItems"] = 2;
             schema["maxItems"] = 2;
+        }
+        else if (field.Name == "at" && owner == typeof(RestoreBody))
+        {
+            schema["description"] = $"Either {RestoreTime.Forms}";
+        }
+        else if (field.Name == "database" && owner == typeof(RestoreBody))
+        {
+            schema["minimum"] = 0;
+            schema["maximum"] = KeyDatabase.Count - 1;
         }
     }
 

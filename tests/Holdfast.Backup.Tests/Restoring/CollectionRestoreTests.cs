@@ -68,6 +68,12 @@ public sealed class CollectionRestoreTests : IDisposable
             RestoreResult result = await RestoreAsync(other, new RestoreOptions { Cluster = Id, At = time });
             Assert.Equal(pairs, other.All());
             Assert.Equal(pairs.Count, result.Keys);
+
+            Array.ForEach([.. pairs.Where(_ => random.Next(2) == 0).Select(static pair => pair.Split('=')[0])], other.Delete);
+            int missing = pairs.Count - other.All().Count;
+            result = await RestoreAsync(other, new RestoreOptions { Cluster = Id, At = time, OnlyMissing = true });
+            Assert.Equal(pairs, other.All());
+            Assert.Equal(missing, result.Keys);
         }
     }
 

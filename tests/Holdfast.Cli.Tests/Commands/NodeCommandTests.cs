@@ -58,6 +58,16 @@ public sealed class NodeCommandTests
     }
 
     [Fact]
+    public async Task A_new_node_is_started_with_the_flags_that_the_cluster_names()
+    {
+        _cli.Client.Joining = new JoiningInfo("off", false, null, ClusterSecret: false) { Flags = ["--backups", "/my backups"] };
+        _cli.Client.Operations.Enqueue(Running);
+        Assert.Equal(0, await _cli.RunAsync("node", "add", "d:1"));
+
+        Assert.Contains(" --backups \"/my backups\" --join", _cli.Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Each_command_asks_for_what_it_says()
     {
         string[][] lines =

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Holdfast.Cli.Tests.Support;
 
 namespace Holdfast.Cli.Tests.Commands;
@@ -70,6 +71,32 @@ public sealed class RestoreCommandTests : IDisposable
     public async Task A_time_and_a_point_exclude_each_other()
     {
         await RunAsync(2, terminal: null, "--at", "2030-01-02", "--point", "before-clear");
+        Assert.Empty(Calls());
+    }
+
+    [Fact]
+    public async Task A_selection_of_missing_keys_is_sent_with_an_absolute_time()
+    {
+        _server.Answer(Restore, Result + ""","keys":1,"deleted":0,"kept":2}""");
+        var cli = new CliRun();
+        DateTimeOffset earliest = DateTimeOffset.UtcNow.AddDays(-1);
+
+        Assert.Equal(
+            0, await cli.RunAsync("restore", "--at", "-1d", "--db", "2", "--pattern", "a*", "--missing", "--endpoint", _server.Address));
+
+        JsonNode sent = JsonNode.Parse(Assert.Single(_server.Changes)[Restore.Length..])!;
+        Assert.InRange((DateTimeOffset)sent["at"]!, earliest, DateTimeOffset.UtcNow.AddDays(-1));
+        Assert.Equal((2, "a*", true), ((int)sent["database"]!, (string?)sent["pattern"], (bool)sent["missing"]!));
+        Assert.Contains("1 missing key restored, 2 existing keys left unchanged", cli.Output, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("--missing")]
+    [InlineData("--db=16")]
+    [InlineData("--at=-1w")]
+    public async Task An_invalid_selection_is_a_usage_error(string flag)
+    {
+        Assert.Contains(flag.Split('=')[0], (await RunAsync(2, terminal: null, flag)).Error, StringComparison.Ordinal);
         Assert.Empty(Calls());
     }
 

@@ -11,64 +11,103 @@ namespace Holdfast.EndToEnd.WebConsole;
 public sealed class BackupsTests(Browser browser, ITestOutputHelper output)
 {
     [FactNeeding(Browser.Program)]
-    public async Task A_key_that_was_deleted_comes_back_beside_the_others_and_then_in_their_place()
+    public async Task A_restore_has_the_time_that_the_dialog_showed_although_later_backups_follow()
     {
         using var folder = new TemporaryFolder();
         await using Cluster cluster = await Cluster.StartAsync(output, 1, "--backups", folder["backups"]);
         await cluster.PutAsync(0, "shop/lamp", "bright");
         await cluster.PutAsync(0, "shop/table", "round");
+        (await cluster.HoldfastAsync(0, ["backup", "now"])).Succeeded();
         IPage page = await browser.OpenAsync(cluster, 0, "backups");
-
-        // The newest moment stays the one before the mistake.
-        await Button(page, "Pause").ClickAsync();
-        await Expect(page.GetByText("Backups are paused").First).ToBeVisibleAsync();
-        await Button(page, "Back up now").ClickAsync();
-        await Expect(page.GetByText("Backed up and verified: ")).ToBeVisibleAsync();
-        using (await cluster.Clients[0].DeleteAsync("shop/lamp"))
-        {
-            Assert.Null(await cluster.Clients[0].GetAsync("shop/lamp"));
-        }
-
-        await ScreensTests.ExpectFitAsync(page, "Backups", ColorScheme.Light);
-        ILocator dialog = await AskToRestoreAsync(page);
+        ILocator dialog = await OpenRestoreAsync(page, "until");
         await ScreensTests.ExpectFitAsync(page, "Restore", ColorScheme.Dark);
-        await dialog.GetByLabel("Add this prefix to each key").FillAsync("before/");
-        await Button(dialog, "Restore").ClickAsync();
-        await Expect(dialog.GetByText("Restored the data of this cluster as of")).ToBeVisibleAsync();
-        Assert.Equal((null, "bright"), (await cluster.Clients[0].GetAsync("shop/lamp"), await cluster.Clients[0].GetAsync("before/shop/lamp")));
+
+        (await cluster.Clients[0].DeleteAsync("shop/lamp")).Dispose();
+        await cluster.PutAsync(0, "shop/table", "square");
+        (await cluster.HoldfastAsync(0, ["backup", "now"])).Succeeded();
+        await dialog.GetByLabel("Only keys that match").FillAsync("nothing*");
+        await Button(dialog, "Preview…").ClickAsync();
+        await Expect(dialog.GetByText("No key matches the selection")).ToBeVisibleAsync();
+        await dialog.GetByLabel("Only keys that match").FillAsync("shop/*");
+        ILocator preview = await PreviewAsync(page, dialog, "1 missing key will be restored and 1 existing key left unchanged");
+        await Button(preview, "Restore").ClickAsync();
+        await Expect(dialog.GetByText("1 key restored, 1 left unchanged")).ToBeVisibleAsync();
+        Assert.Equal(("bright", "square"), await ReadShopAsync(cluster));
         await Button(dialog, "Close").ClickAsync();
+        await ScreensTests.ExpectFitAsync(page, "Backups", ColorScheme.Light);
 
-        dialog = await AskToRestoreAsync(page);
-        await dialog.GetByLabel("Add this prefix to each key").FillAsync("");
-        await Button(dialog, "Restore").ClickAsync();
-        await Expect(dialog.GetByText("Keys already exist at the destination.")).ToBeVisibleAsync();
-        await dialog.GetByLabel("Replace").CheckAsync();
-        await Button(dialog, "Restore…").ClickAsync();
-        ILocator last = page.GetByRole(AriaRole.Dialog, new() { Name = "Replace these keys?" });
-        await Expect(last.GetByText("1 key will be deleted and 2 keys restored")).ToBeVisibleAsync();
-        await Expect(Button(last, "Delete and restore")).ToBeDisabledAsync();
-        await last.GetByRole(AriaRole.Textbox).FillAsync("shop/");
-        await Button(last, "Delete and restore").ClickAsync();
-        await Expect(dialog.GetByText("Restored the data of this cluster as of")).ToBeVisibleAsync();
-        Assert.Equal("bright", await cluster.Clients[0].GetAsync("shop/lamp"));
-
-        // The newest restore point is the one before the last restore.
+        // The restore point undoes that restore.
         await page.ReloadAsync();
-        await page.GetByRole(AriaRole.Button, new() { Name = "Restore… before-restore" }).First.ClickAsync();
-        await dialog.GetByLabel("Add this prefix to each key").FillAsync("undone/");
-        await Button(dialog, "Restore").ClickAsync();
-        await Expect(dialog.GetByText("3 keys restored")).ToBeVisibleAsync();
-        Assert.Equal((null, "round"),
-            (await cluster.Clients[0].GetAsync("undone/shop/lamp"), await cluster.Clients[0].GetAsync("undone/shop/table")));
+        dialog = await OpenRestoreAsync(page, "before-restore");
+        await dialog.GetByLabel("Only keys with prefix").FillAsync("shop/");
+        await dialog.GetByLabel("Replace").CheckAsync();
+        preview = await PreviewAsync(page, dialog, "1 key restored");
+        await Expect(Button(preview, "Delete and restore")).ToBeDisabledAsync();
+        await preview.GetByRole(AriaRole.Textbox).FillAsync("shop/");
+        await Button(preview, "Delete and restore").ClickAsync();
+        await Expect(dialog.GetByText("Restored the data of this cluster as of")).ToBeVisibleAsync();
+        Assert.Equal((null, "square"), await ReadShopAsync(cluster));
     }
 
-    private static async Task<ILocator> AskToRestoreAsync(IPage page)
+    [FactNeeding(Browser.Program)]
+    public async Task The_restore_point_of_a_deletion_selects_what_was_deleted()
     {
-        await page.GetByRole(AriaRole.Button, new() { Name = "Restore…" }).First.ClickAsync();
-        ILocator dialog = page.GetByRole(AriaRole.Dialog, new() { Name = "Restore", Exact = true });
-        await dialog.GetByLabel("Only keys with prefix").FillAsync("shop/");
-        return dialog;
+        using var folder = new TemporaryFolder();
+        await using Cluster cluster = await Cluster.StartAsync(output, 1, "--backups", folder["backups"], "--max-memory", "64MiB");
+        await cluster.PutAsync(0, "shop/lamp", "bright");
+        IPage page = await browser.OpenAsync(cluster, 0, "backups");
+        Assert.Equal("OK", await RunInDatabase1Async(page, "SET", "order", "paid"));
+        (await cluster.HoldfastAsync(0, ["backup", "now"])).Succeeded();
+        Assert.Equal("OK", await RunInDatabase1Async(page, "FLUSHDB"));
+        (await cluster.HoldfastAsync(0, ["clear", "shop/", "--yes"])).Succeeded();
+        (await cluster.HoldfastAsync(0, ["restore", "--point", "before-clear", "--missing", "--dry-run"])).Succeeded();
+        await page.ReloadAsync();
+
+        ILocator dialog = await OpenRestoreAsync(page, "before-flushdb");
+        await Expect(dialog.GetByLabel("Database", new() { Exact = true })).ToHaveValueAsync("1");
+        await Button(await PreviewAsync(page, dialog, "1 missing key will be restored"), "Restore").ClickAsync();
+        await Button(dialog, "Close").ClickAsync();
+        Assert.Equal(("paid", null), (await RunInDatabase1Async(page, "GET", "order"), await cluster.Clients[0].GetAsync("shop/lamp")));
+
+        dialog = await OpenRestoreAsync(page, "before-clear");
+        await Expect(dialog.GetByLabel("Only keys with prefix")).ToHaveValueAsync("shop/");
+        await dialog.GetByLabel("Restore the users, too").CheckAsync();
+        ILocator preview = await PreviewAsync(page, dialog, "1 missing key will be restored");
+        await Expect(Button(preview, "Restore")).ToBeDisabledAsync();
+        await Button(preview, "Cancel").ClickAsync();
+        await Button(dialog, "Cancel").ClickAsync();
+
+        await Button(page, "Change…").ClickAsync();
+        await page.GetByLabel("Back up changes every").FillAsync("2d");
+        await page.GetByLabel("Keep for").FillAsync("1m");
+        await Expect(page.GetByText("but changes are backed up only every")).ToBeVisibleAsync();
+        await Button(page, "Cancel").ClickAsync();
+
+        await page.EvaluateAsync("location.hash = '#/nodes'");
+        await page.GetByRole(AriaRole.Button, new() { Name = "Add a node" }).First.ClickAsync();
+        await Expect(page.GetByRole(AriaRole.Dialog)).ToContainTextAsync($"--backups {folder["backups"]} --max-memory 64MiB");
     }
+
+    private static async Task<ILocator> OpenRestoreAsync(IPage page, string row)
+    {
+        await page.GetByRole(AriaRole.Button, new() { Name = $"Restore… {row}" }).First.ClickAsync();
+        return page.GetByRole(AriaRole.Dialog, new() { Name = "Restore", Exact = true });
+    }
+
+    private static async Task<ILocator> PreviewAsync(IPage page, ILocator dialog, string expected)
+    {
+        await Button(dialog, "Preview…").ClickAsync();
+        ILocator preview = page.GetByRole(AriaRole.Dialog, new() { Name = "keys?" });
+        await Expect(preview).ToContainTextAsync(expected);
+        return preview;
+    }
+
+    private static async Task<(string?, string?)> ReadShopAsync(Cluster cluster) =>
+        (await cluster.Clients[0].GetAsync("shop/lamp"), await cluster.Clients[0].GetAsync("shop/table"));
+
+    private static Task<string> RunInDatabase1Async(IPage page, params string[] command) => page.EvaluateAsync<string>(
+        "async (words) => (await (await fetch('/v1/command?database=1', { method: 'POST', body: JSON.stringify(words) })).json()).result",
+        command);
 
     private static ILocator Button(IPage page, string name) => page.GetByRole(AriaRole.Button, new() { Name = name, Exact = true });
 

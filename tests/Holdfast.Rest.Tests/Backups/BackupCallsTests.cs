@@ -31,6 +31,33 @@ public sealed class BackupCallsTests : HostedTest
         Assert.Equal((shown, scope), (BackupCalls.Describe(point, shop).Scope, BackupCalls.Describe(point, User.Open).Scope));
     }
 
+    [Theory]
+    [InlineData("""{"database":16}""", "'database'")]
+    [InlineData("""{"database":-1}""", "'database'")]
+    [InlineData("""{"at":"-1w"}""", "-1d")]
+    [InlineData("""{"at":"03/04"}""", "'at'")]
+    [InlineData("""{"at":"-1d","point":"before-clear"}""", "not both")]
+    [InlineData("""{"missing":true,"replace":true}""", "not both")]
+    [InlineData("""{"pattern":"*","encoding":"base64"}""", "'pattern'")]
+    [InlineData("""{"keyspace":"default","database":0}""", "be combined")]
+    public async Task An_invalid_restore_is_refused_with_its_cause(string body, string cause)
+    {
+        Answer answer = await Host.SendAsync("POST", "/v1/restore", Bytes(body));
+        Assert.Equal(400, answer.Status);
+        Assert.Contains(cause, answer.Text, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("-1d", 24 * 60)]
+    [InlineData("-90m", 90)]
+    [InlineData("1970-01-01T01:00:00+02:00", 60)]
+    [InlineData("1969-12-31T23:59:00", 1)]
+    public void The_time_of_a_restore_is_relative_or_absolute(string at, int minutesAgo)
+    {
+        Assert.Null(RestoreRequest.Read(new RestoreBody(null, at, null, null, null), DateTimeOffset.UnixEpoch, out RestoreOptions options));
+        Assert.Equal(DateTimeOffset.UnixEpoch.AddMinutes(-minutesAgo), options.At);
+    }
+
     [Fact]
     public async Task A_change_of_the_schedule_keeps_what_it_does_not_name()
     {

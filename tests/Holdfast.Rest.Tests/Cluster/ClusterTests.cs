@@ -46,6 +46,16 @@ public sealed class ClusterTests : HostedTest
             StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(true, 64 << 20, "--backups /backups --max-memory 64MiB --maxmemory-policy allkeys-lru")]
+    [InlineData(false, 5_000_000, "--backups LOCATION --max-memory 5000000 --maxmemory-policy allkeys-lru")]
+    public void A_new_node_gets_the_backup_location_and_the_memory_limit(bool showsLocation, long limit, string flags)
+    {
+        ClusterView view = Host.Cluster.Current;
+        view = view with { Nodes = [.. view.Nodes.Select(node => node with { MaxMemoryBytes = limit, MaxmemoryPolicy = "allkeys-lru" })] };
+        Assert.Equal(flags.Split(' '), JoiningFlags.Of(view, "/backups", showsLocation));
+    }
+
     [Fact]
     public async Task What_a_new_node_needs_is_told_without_the_secret()
     {

@@ -26,7 +26,8 @@ export function startOf(cluster: Cluster, { address, id, zone, weight }: NewNode
   const others = cluster.nodes.filter((node) => node.state === 'up' && node.id !== id && node.address !== address).map((node) => node.address).slice(0, MOST_JOINED);
   const parts = [
     'holdfast server', id !== undefined && `--id ${id}`, `--port ${portOf(address)}`, ...reach(cluster, address), zone && `--zone ${quote(zone)}`,
-    weight !== undefined && weight !== 1 && `--weight ${weight}`, `--join ${quote(others.join(','))}`,
+    weight !== undefined && weight !== 1 && `--weight ${weight}`, ...(cluster.about.joining?.flags ?? []).map(quote),
+    `--join ${quote(others.join(','))}`,
   ];
   return parts.filter(Boolean).join(' ');
 }

@@ -172,7 +172,7 @@ const TELL: Readonly<Record<string, Tell>> = {
   'contradiction': () => ({ level: 'bad', title: 'The Raft logs of two nodes conflict', standsAlone: true }),
   'backup-failing': ({ about: { backup } }, { what }) => ({
     title: 'Backups have been failing',
-    effect: `Data written ${backup?.until ? `after ${clock(new Date(backup.until))}` : 'so far'} is not backed up. ${sentence(what)}`,
+    effect: `${backup?.until ? `Data written after ${clock(new Date(backup.until))}` : 'New data'} is not backed up. ${sentence(what)}`,
     acts: [['Show the backups', '#/backups']],
   }),
   'backup-paused': () => ({ title: 'Backups have been paused', acts: [['Show the backups', '#/backups']] }),

@@ -8,7 +8,7 @@ import { explain, refusal, unread } from '../../parts/failures.js';
 import { blank, bones, head } from '../../parts/panels.js';
 import { h, type Child } from '../../view/elements.js';
 import { bytes, plural } from '../../view/text.js';
-import { momentPanels } from './moments.js';
+import { momentPanels, rangesOf, type Moments } from './moments.js';
 import { askToRestore } from './restore.js';
 import { schedulePanel } from './schedule.js';
 import { standing } from './standing.js';
@@ -46,6 +46,8 @@ export function backups(page: Page): Screen {
     changed();
   };
 
+  const restore = (row: Moments): void => askToRestore(row, () => rangesOf(page.cluster, known, row.cluster), page.redraw);
+
   const body = (): Child => {
     if (isWithoutPlace(failure)) return h('section.panel', noPlace(page));
     if (!known && failure === null) return h('section.panel', bones(6));
@@ -53,7 +55,7 @@ export function backups(page: Page): Screen {
       showWork('backup', page.redraw), showWork('restore', page.redraw),
       standing(page.cluster, known),
       known && failure !== null && refusal('The list of backups could not be refreshed.', explain(failure)),
-      known ? [momentPanels(page.cluster, known, (moments) => askToRestore(page, moments, page.redraw)), schedulePanel(page, known.schedule, changed)]
+      known ? [momentPanels(page.cluster, known, restore), schedulePanel(page, known.schedule, changed)]
       : h('section.panel', unread('The list of backups could not be loaded', failure, () => void read())),
     ];
   };

@@ -7,6 +7,7 @@ import { brief } from '../../parts/keynames.js';
 import { ACTIONS, badge, blank, panel, table, type Column } from '../../parts/panels.js';
 import { h, type Child } from '../../view/elements.js';
 import { bytes, clock, num } from '../../view/text.js';
+import { deletedAfter } from './selection.js';
 import { isRunning } from './work.js';
 
 /** A range of time that can be restored, or one named point. */
@@ -14,7 +15,6 @@ export interface Moments {
   readonly point?: Point;
   readonly cluster: string;
   readonly isOwn: boolean;
-  readonly isNewest: boolean;
   readonly from: Date;
   readonly until: Date;
 }
@@ -25,15 +25,21 @@ const POINT_COLUMNS: readonly Column[] = ['Just before', 'Time', ['Keys', 'r des
 type Range = Moments & { readonly copy: Copy };
 type Restore = (moments: Moments) => void;
 
-export function momentPanels(cluster: Cluster, { clusters }: BackupsBody, restore: Restore): Child {
-  const { id, backup } = cluster.about;
-  const momentsOf = (source: string, copies: readonly Copy[]): readonly Range[] => copies.map((copy, at) => {
-    const isOwn = source === id;
+/** The ranges of one cluster's backups, the newest first. */
+export function rangesOf({ about: { id, backup } }: Cluster, known: BackupsBody | null, source: string): readonly Range[] {
+  const isOwn = source === id;
+  return (known?.clusters.find((one) => one.id === source)?.backups ?? []).map((copy, at) => {
     // While nothing changes nothing is written, and yet later moments can be restored.
-    const times = [copy.from, copy.until, isOwn && at === 0 ? backup?.until : null].flatMap((time) => (time ? [new Date(time).getTime()] : []));
-    return { copy, cluster: source, isOwn, isNewest: at === 0, from: new Date(copy.from), until: new Date(Math.max(...times)) };
+    const times = [copy.from, copy.until, isOwn && at === 0 ? backup?.until : null];
+    const until = new Date(Math.max(...times.flatMap((time) => (time ? [new Date(time).getTime()] : []))));
+    return { copy, cluster: source, isOwn, from: new Date(copy.from), until };
   });
-  const own = momentsOf(id ?? '', clusters.find((one) => one.id === id)?.backups ?? []);
+}
+
+export function momentPanels(cluster: Cluster, known: BackupsBody, restore: Restore): Child {
+  const { id } = cluster.about;
+  const { clusters } = known;
+  const own = rangesOf(cluster, known, id ?? '');
   const points = clusters.find((one) => one.id === id)?.points ?? [];
   const missing = clusters.find((one) => one.id === id)?.missing_points ?? [];
   return [
@@ -43,7 +49,7 @@ export function momentPanels(cluster: Cluster, { clusters }: BackupsBody, restor
     missing.length > 0 && panel('Missing restore points', { text: 'The backups have a gap there, so these points can’t be restored.' },
       h('div.in.stack', missing.map(({ name }) => h('div', h('code', name))))),
     clusters.filter((one) => one.id !== id && one.backups.length > 0).map((one) => [
-      panel('Backups of another cluster', { text: h('code', one.id) }, rows(momentsOf(one.id, one.backups), restore)),
+      panel('Backups of another cluster', { text: h('code', one.id) }, rows(rangesOf(cluster, known, one.id), restore)),
       one.points && one.points.length > 0
         && panel('Restore points of the other cluster', { text: h('code', one.id) }, pointRows(one.id, false, one.points, restore)),
     ]),
@@ -62,7 +68,7 @@ const rows = (moments: readonly Range[], restore: Restore): HTMLElement => table
 const pointRows = (cluster: string, isOwn: boolean, points: readonly Point[], restore: Restore): HTMLElement =>
   table(POINT_COLUMNS, points.map((point) => {
     const time = new Date(point.time);
-    const onclick = (): void => restore({ point, cluster, isOwn, isNewest: false, from: time, until: time });
+    const onclick = (): void => restore({ point, cluster, isOwn, from: time, until: time });
     return h('tr', { key: point.name },
       h('td', causeOf(point)), h('td.num', clock(time), !point.exact && h('span.dim', ' (latest writes missing)')),
       h('td.r.desk', point.keys === null ? '–' : num(point.keys)),
@@ -70,7 +76,12 @@ const pointRows = (cluster: string, isOwn: boolean, points: readonly Point[], re
         'Restore…', { kind: 'small', 'data-row': true, 'aria-label': `Restore… ${point.name}`, disabled: isRunning('restore'), onclick })));
   }));
 
-function causeOf({ cause, scope }: Point): Child {
-  if (cause === 'clear') return scope ? ['Deletion of ', h('code', brief(keyOf(scope)))] : 'Deletion of all keys';
+function causeOf(point: Point): Child {
+  const { cause, scope } = point;
+  if (cause === 'clear') {
+    const { database, prefix } = deletedAfter(point);
+    return ['Deletion of ', prefix ? h('code', brief(keyOf(prefix))) : 'all keys', database ? ` in database ${database}` : null];
+  }
+
   return cause === 'restore' ? 'A restore' : `${cause.toUpperCase()}${scope && ` of database ${scope}`}`;
 }

@@ -4,12 +4,12 @@ import type { Page } from '../../frame/page.js';
 import { locked, may } from '../../frame/rights.js';
 import { button } from '../../parts/buttons.js';
 import { acts, liveDialog } from '../../parts/dialogs.js';
-import { attempt, explain, refusal } from '../../parts/failures.js';
+import { attempt, explain, inset, refusal } from '../../parts/failures.js';
 import { field, plainInput } from '../../parts/fields.js';
 import { panel } from '../../parts/panels.js';
 import { toast } from '../../parts/toasts.js';
 import { h, type Child } from '../../view/elements.js';
-import { readable, typedTime } from './times.js';
+import { durationMs, readable, typedTime } from './times.js';
 
 type Time = 'every' | 'copy_every' | 'keep';
 
@@ -35,10 +35,16 @@ export function schedulePanel(page: Page, schedule: Schedule, changed: () => voi
     button('Change…', { mark: 'edit', kind: 'small', onclick: () => change(schedule, changed) }),
   ] : locked(page.session, 'change the schedule');
   const fact = (name: string, what: string): HTMLElement => h('div', h('dt', name), h('dd.num', what));
-  return panel('Schedule', { text: schedule.paused && 'Paused for the whole cluster.', tools }, h('div.in', h('dl.facts',
+  return panel('Schedule', { text: schedule.paused && 'Paused for the whole cluster.', tools }, h('div.in.stack', h('dl.facts',
     fact('Changes',
       `every ${readable(schedule.every)}`), fact('Full backup',
-      `every ${readable(schedule.copy_every)}`), fact('Kept for', readable(schedule.keep)))));
+      `every ${readable(schedule.copy_every)}`), fact('Kept for', readable(schedule.keep))), warning(schedule)));
+}
+
+function warning({ every, keep }: Readonly<Record<Time, string>>): Child {
+  return durationMs(keep) < durationMs(every) && inset('warn',
+    `Backups are kept for ${readable(keep)}, but changes are backed up only every ${readable(every)}. `
+    + 'You can then restore little more than the latest backup, which may already contain a mistake.');
 }
 
 function change(schedule: Schedule, changed: () => void): void {
@@ -63,13 +69,18 @@ function change(schedule: Schedule, changed: () => void): void {
 
     opened.draw();
   };
+  const type = (id: Time) => (text: string): void => {
+    texts[id] = text;
+    opened.draw();
+  };
   const content = (): Child => [
     fault,
-    FIELDS.map(([id, title, hint, least]) => field(title, plainInput(`schedule-${id}`, texts[id], (text) => { texts[id] = text; }, { autofocus: id === 'every' }), {
+    FIELDS.map(([id, title, hint, least]) => field(title, plainInput(`schedule-${id}`, texts[id], type(id), { autofocus: id === 'every' }), {
       hint, fault: isTried && typedTime(texts[id], least) === null
         ? `Enter a duration of at least ${least === MINUTE_MS ? '1m' : '1s'}, such as 30s, 12h or 14d.`
         : null,
     })),
+    warning(texts),
     acts(button('Cancel', { onclick: () => opened.close() }), button('Change the schedule', { kind: 'primary', type: 'submit' })),
   ];
   const opened = liveDialog('Backup schedule', () => content, { submit: () => void save() });

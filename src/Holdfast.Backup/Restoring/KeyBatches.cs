@@ -1,0 +1,36 @@
+using Holdfast.Api;
+using Holdfast.Backup.Cluster;
+
+namespace Holdfast.Backup.Restoring;
+
+/// <summary>What the batches of a restore share.</summary>
+internal static class KeyBatches
+{
+    /// <summary>The maximum number of keys in one batch.</summary>
+    public const int MaxKeys = 1_000;
+
+    /// <summary>For each of some keys of one partition, whether it exists.</summary>
+    public static async Task<List<bool>> FindAsync(this ClusterCalls calls, IReadOnlyList<byte[]> keys, CancellationToken cancellation)
+    {
+        var batch = new BatchBuilder();
+        foreach (byte[] key in keys)
+        {
+            batch.Add(new Request { Operation = Operation.Measure, Key = key });
+        }
+
+        return FoundIn(await calls.AskAsync(batch.ToRequest(keys[0], anySlot: true), cancellation));
+    }
+
+    /// <summary>For each operation of a batch, whether it found its key.</summary>
+    public static List<bool> FoundIn(byte[] answer)
+    {
+        var found = new List<bool>();
+        ReadOnlySpan<byte> items = ClusterCalls.ReplyOf(answer).Payload;
+        while (BatchItem.TryRead(ref items, out BatchItem item))
+        {
+            found.Add((item.Flags & BatchItemFlags.Found) != BatchItemFlags.None);
+        }
+
+        return found;
+    }
+}
