@@ -24,7 +24,8 @@ internal static class NodeStart
             : IPAddress.TryParse(own.Host, out IPAddress? address) && IPAddress.IsLoopback(address) ? $" --advertise {own}"
             : $" --bind ::{(IsGuarded(joining) ? "" : " --insecure")} --advertise {own}";
         string flags = string.Concat((joining?.Flags ?? []).Select(static word => $" {ShellWords.Quote(word)}"));
-        return $"{ProgramName.Typed} server --id {node} --port {own.Port}{reach}{GuardOf(joining)}{flags} --join {string.Join(',', joined)}";
+        return $"{ProgramName.Typed} server --id {node} --port {own.Port}{reach}{GuardOf(joining)}{flags}"
+            + $" --join {string.Join(',', joined)}";
     }
 
     /// <summary>Else a node refuses to listen beyond its machine, unless it is told that this is meant.</summary>

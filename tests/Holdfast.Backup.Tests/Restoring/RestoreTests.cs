@@ -101,6 +101,7 @@ public sealed class RestoreTests : IDisposable
     public async Task Libraries_of_functions_come_back_with_all_keys_and_not_with_a_part()
     {
         BackupWork work = NewWork();
+        _cluster.Put("a", "1");
         _cluster.Load("early", "text");
         await work.BeginCopyAsync(default);
         await work.WaitAsync(TimeSpan.FromSeconds(10), default);

@@ -176,7 +176,7 @@ public sealed class SelectionTests : IDisposable
 
         Assert.Equal(["dropped old", "changed new"], target.Indexes());
         Assert.Equal(["new", "old"], target.Libraries.All.OrderBy(static library => library.Name, StringComparer.Ordinal)
-            .Select(static library => Encoding.UTF8.GetString(library.Source)));
+            .Select(static library => Encoding.UTF8.GetString(library.Text.Span)));
         Assert.Equal(["removed"], result.Spaces);
         Assert.Equal(["lease 2", "lease 1"], [.. target.ContentOf(SpaceName.Default), .. target.ContentOf(removed)]);
     }

@@ -91,7 +91,7 @@ public sealed class SpaceRestoreTests : IDisposable
         await BackUpAsync();
         Put("a", "2");
         foreach (RestoreOptions options in (RestoreOptions[])
-            [new() { SkipsSpaces = true }, new() { Prefix = KeyDatabase.Others.ToArray() }, new() { Into = "x/"u8.ToArray() }])
+            [new() { SkipsSpaces = true }, new() { Database = 0 }, new() { Into = "x/"u8.ToArray() }])
         {
             Assert.Empty((await RestoreAsync(_cluster, options with { Replaces = true })).Spaces);
             Assert.Equal(["a=2 2 3 2 0"], _cluster.ContentOf(Space));
@@ -100,6 +100,7 @@ public sealed class SpaceRestoreTests : IDisposable
         Assert.Equal(["plain=1", "x/plain=1"], _cluster.All());
         Assert.True(SpaceName.TryParse("other", out SpaceName? other));
         await Assert.ThrowsAsync<NoBackupException>(() => RestoreAsync(_cluster, new() { Space = other }));
+        await Assert.ThrowsAsync<NoBackupException>(() => RestoreAsync(_cluster, new() { Prefix = KeyDatabase.Others.ToArray() }));
     }
 
     [Fact]

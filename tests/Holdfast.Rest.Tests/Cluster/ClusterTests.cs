@@ -51,8 +51,8 @@ public sealed class ClusterTests : HostedTest
     [InlineData(false, 5_000_000, "--backups LOCATION --max-memory 5000000 --maxmemory-policy allkeys-lru")]
     public void A_new_node_gets_the_backup_location_and_the_memory_limit(bool showsLocation, long limit, string flags)
     {
-        ClusterView view = Host.Cluster.Current;
-        view = view with { Nodes = [.. view.Nodes.Select(node => node with { MaxMemoryBytes = limit, MaxmemoryPolicy = "allkeys-lru" })] };
+        NodeView limited = Node(2) with { MaxMemoryBytes = limit, MaxmemoryPolicy = "allkeys-lru" };
+        ClusterView view = Host.Cluster.Current with { Nodes = [Node(1), limited] };
         Assert.Equal(flags.Split(' '), JoiningFlags.Of(view, "/backups", showsLocation));
     }
 

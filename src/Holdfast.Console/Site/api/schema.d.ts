@@ -1,6 +1,6 @@
 // Generated from the OpenAPI document. To update it, run:
 // HOLDFAST_REWRITE=1 dotnet test tests/Holdfast.Rest.Tests --filter ConsoleTypes
-// Checksum: 6dc66a15ea8f923f6cebb1031978194d0264ab071693a892b599c683ff29eb84
+// Checksum: 3ac1f93384734013796e6acafb5a8102912b20816f8cf225f50af0a77ed40162
 
 export type paths = Record<string, never>;
 export type webhooks = Record<string, never>;
@@ -271,6 +271,7 @@ export interface components {
                 readonly authority: boolean;
                 readonly peer_certificate: string | null;
                 readonly cluster_secret: boolean;
+                readonly flags?: readonly string[];
             };
             readonly backup?: {
                 /** Format: date-time */
@@ -690,7 +691,7 @@ export interface components {
         };
         readonly Restore: {
             readonly cluster?: string | null;
-            /** Format: date-time */
+            /** @description Either a time such as 2026-03-04T05:06:07Z, or a relative one such as -30m, -12h or -1d */
             readonly at?: string | null;
             readonly prefix?: string | null;
             readonly into?: string | null;
@@ -705,6 +706,12 @@ export interface components {
             readonly keyspace?: string | null;
             /** @default null */
             readonly etcd?: boolean | null;
+            /** @default null */
+            readonly database?: number | null;
+            /** @default null */
+            readonly pattern?: string | null;
+            /** @default null */
+            readonly missing?: boolean | null;
         };
         readonly Restored: {
             readonly cluster: string;
@@ -724,6 +731,8 @@ export interface components {
             readonly keyspaces?: readonly string[];
             /** @default null */
             readonly evicted?: number;
+            /** @default null */
+            readonly kept?: number;
         };
         readonly Session: {
             readonly user: string;

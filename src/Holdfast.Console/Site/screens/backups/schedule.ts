@@ -75,7 +75,8 @@ function change(schedule: Schedule, changed: () => void): void {
   };
   const content = (): Child => [
     fault,
-    FIELDS.map(([id, title, hint, least]) => field(title, plainInput(`schedule-${id}`, texts[id], type(id), { autofocus: id === 'every' }), {
+    FIELDS.map(([id, title, hint, least]) => field(title,
+      plainInput(`schedule-${id}`, texts[id], type(id), { autofocus: id === 'every' }), {
       hint, fault: isTried && typedTime(texts[id], least) === null
         ? `Enter a duration of at least ${least === MINUTE_MS ? '1m' : '1s'}, such as 30s, 12h or 14d.`
         : null,

@@ -18,7 +18,8 @@ export function standing(cluster: Cluster, known: BackupsBody | null): Child {
   const until = backup?.until ?? listed;
   const [level, text, more] = judge(cluster, known?.schedule.paused ?? false, until !== undefined);
   const none = known && until === undefined ? 'not yet' : 'unknown';
-  const moment = (time: string | null | undefined, absent: string): Child => (time ? [clock(new Date(time)), h('span.dim', ` (${ago(time)})`)] : absent);
+  const moment = (time: string | null | undefined, absent: string): Child =>
+    (time ? [clock(new Date(time)), h('span.dim', ` (${ago(time)})`)] : absent);
   return [
     // The way here is of no use here.
     troublesOf(cluster).filter(({ key }) => key.startsWith(FAILING)).map((one) => trouble({ ...one, acts: [] })),
