@@ -15,6 +15,9 @@ public interface IBackupCluster
     /// <summary>Its libraries of functions.</summary>
     FunctionLibraries Libraries { get; }
 
+    /// <summary>The settings that it stores for all nodes.</summary>
+    SharedSettings Settings { get; }
+
     /// <summary>The partition that a key is in.</summary>
     int PartitionOf(ReadOnlySpan<byte> key);
 

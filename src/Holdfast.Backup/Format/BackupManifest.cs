@@ -57,6 +57,9 @@ public sealed record BackupManifest
     /// <summary>What the cluster is for; null while nobody said.</summary>
     public string? Label { get; init; }
 
+    /// <summary>The shared settings when it was written; null if there are none, and in backups of 0.4.0 and earlier.</summary>
+    public IReadOnlyDictionary<string, string>? Settings { get; init; }
+
     /// <summary>The version of the program that wrote it.</summary>
     public required string Version { get; init; }
 

@@ -12,7 +12,16 @@ internal static class ManifestFiles
     public static BackupManifest New(IBackupCluster cluster, BackupKind kind, DateTimeOffset time)
     {
         ClusterView view = cluster.View;
-        return new BackupManifest { Kind = kind, Cluster = view.Id!, Name = view.Name, Label = view.Label, Version = view.Version, Time = time };
+        return new BackupManifest
+        {
+            Kind = kind,
+            Cluster = view.Id!,
+            Name = view.Name,
+            Label = view.Label,
+            Settings = cluster.Settings.Values is { Count: > 0 } settings ? settings : null,
+            Version = view.Version,
+            Time = time,
+        };
     }
 
     /// <summary>Writes a manifest, whose files are all there, and reads back what was written.</summary>

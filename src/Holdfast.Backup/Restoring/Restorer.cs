@@ -139,6 +139,7 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
         }
 
         await (indexes?.WriteAsync(cancellation) ?? Task.CompletedTask);
+        await (place.AreAll ? SettingsWriter.WriteAsync(_calls, plan.Parts.Last().Manifest, cancellation) : Task.CompletedTask);
         if (options.WithSettings)
         {
             await RestoreNameAsync(plan.Parts.Last().Manifest, cancellation);

@@ -27,6 +27,7 @@ internal sealed class ChangeStream(ClusterCalls calls, IBackupStore store, TimeP
 
     private long _usersVersion = -1;
     private ulong _librariesVersion;
+    private ulong _settingsVersion;
 
     /// <summary>The catalog that a restore of <see cref="Reached"/> would find; null if that is not certain.</summary>
     private ulong? _indexesId = start.Indexes?.Id;
@@ -66,7 +67,9 @@ internal sealed class ChangeStream(ClusterCalls calls, IBackupStore store, TimeP
         FunctionLibraries? libraries = calls.Cluster.Libraries is { } loaded && loaded.Version != _librariesVersion ? loaded : null;
         IndexCatalog? indexes = await calls.ReadIndexesAsync(cancellation);
         bool hasNewIndexes = HasNewIndexes(indexes, Sampler?.Between(Reached, new Moment(before, now, ClusterMs: 0)) ?? []);
-        if (now.AsSpan().SequenceEqual(Reached.Positions) && users is null && libraries is null && !hasNewIndexes && !IsForUndo)
+        ulong settingsVersion = calls.Cluster.Settings.Version;
+        if (now.AsSpan().SequenceEqual(Reached.Positions) && users is null && libraries is null && !hasNewIndexes && !IsForUndo
+            && settingsVersion == _settingsVersion)
         {
             Reached = Reached with { Time = before };
             return null;
@@ -92,6 +95,7 @@ internal sealed class ChangeStream(ClusterCalls calls, IBackupStore store, TimeP
                 Moment end = moment with { Indexes = indexes };
                 if (await WriteAsync(end, overflows, maxStringBytes, users, libraries, cancellation) is { } manifest)
                 {
+                    _settingsVersion = settingsVersion;
                     return manifest;
                 }
             }

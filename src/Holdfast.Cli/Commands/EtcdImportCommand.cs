@@ -173,10 +173,13 @@ internal sealed class EtcdImportCommand : EtcdCommand
         bool isPrivate = await source.NeedsLoginAsync(cancellationToken);
         async Task SendAsync(IReadOnlyList<SpaceLease> leases, IReadOnlyList<SpaceKeyValue> keys, long? revision)
         {
-            IEnumerable<ImportedLeaseBody> granted = leases.Select(static lease => new ImportedLeaseBody(lease.Id, lease.Seconds));
-            IEnumerable<ImportedKeyBody> items = keys.Select(static item =>
-                new ImportedKeyBody(item.Key, item.Value, item.CreateRevision, item.ModRevision, item.Version, item.Lease));
-            var part = new ImportPartBody(state?.Id, [.. granted], [.. items], revision, call.Flags.GetValue(Replace), isPrivate);
+            ImportPartBody part = KeyspaceApi.PartOf(leases, keys) with
+            {
+                Id = state?.Id,
+                Revision = revision,
+                Replace = call.Flags.GetValue(Replace),
+                Private = isPrivate,
+            };
             state = await keyspaces.ImportAsync(space, part, cancellationToken);
         }
 

@@ -4,11 +4,13 @@ using System.IO.Compression;
 using System.Text;
 using Holdfast.Api;
 using Holdfast.Cli.Hosting;
+using Holdfast.Cli.Http;
 using Holdfast.Cli.Output;
 using Holdfast.Cli.Settings;
 using Holdfast.Client;
 using Holdfast.Disk;
 using Holdfast.Transfer.Files;
+using Holdfast.Transfer.Inventory;
 
 namespace Holdfast.Cli.Commands;
 
@@ -31,7 +33,7 @@ internal sealed class ExportCommand : ClientCommand
 
     private static readonly Option<string?> KeyPrefix = new("--prefix")
     {
-        Description = "Export only keys with this prefix",
+        Description = "Export only the keys with this prefix, and nothing else; \"\" selects all keys",
         HelpName = "prefix",
     };
 
@@ -43,11 +45,12 @@ internal sealed class ExportCommand : ClientCommand
     static ExportCommand() => Format.OneOf("json", "csv", "redis", "consul");
 
     public ExportCommand(CliHost host)
-        : base(host, "export", "Export a consistent snapshot of the keys and values to a file, sorted by key", patient: true)
+        : base(host, "export", "Export a consistent snapshot of the keys, and the cluster's other data, to a file", patient: true)
     {
         Arguments.Add(Target);
         Options.Add(Format);
         Options.Add(KeyPrefix);
+        Options.Add(AcceptLoss.Flag);
         this.AddFreshness();
         Options.Add(ClientSettings.RetryFor.CreateFlag());
     }
@@ -66,12 +69,39 @@ internal sealed class ExportCommand : ClientCommand
             WithElements = true,
         };
         options = options with { Snapshot = !options.Stale && options.MaxStaleness is null && !options.FromReplica };
-        var exporter = new Exporter();
+        HoldfastClientOptions cluster =
+            await SecretOwner.AddToAsync(ClientSettings.Options(call.Settings, patient: true), cancellationToken);
+        await using ClusterInventory? inventory = call.Flags.GetValue(KeyPrefix) is null
+            ? ClusterHttp.OpenInventory(call.Client, cluster, isStale: options.Stale || options.MaxStaleness is not null)
+            : null;
+        Losses losses = call.NewLosses();
+        await RetryAsync(call, new Exporter(inventory, losses), path, form, options, cancellationToken);
+        if (inventory is not null && !losses.Accepts(InventoryItem.Users) && await HasUsersAsync(inventory, cancellationToken))
+        {
+            await call.Host.Error.WriteLineAsync("holdfast: users are not exported; a backup keeps them");
+        }
+
+        AcceptLoss.Check(call, losses, "export");
+        return ExitStatus.Done;
+    }
+
+    // A cluster that refuses to list its users has some.
+    private static async Task<bool> HasUsersAsync(ClusterInventory inventory, CancellationToken cancellationToken)
+    {
+        int count = 0;
+        return await InventorySource.TryAsync(
+            async () => count = (await inventory.ListAsync(InventoryItem.Users, cancellationToken)).Count) is not null || count > 1;
+    }
+
+    private static async Task RetryAsync(
+        Invocation call, Exporter exporter, string path, FileFormat form, ListOptions options, CancellationToken cancellationToken)
+    {
         for (int attempt = 1; ; attempt++)
         {
             try
             {
-                return await ExportAsync(call, exporter, path, form, options, cancellationToken);
+                await ExportAsync(call, exporter, path, form, options, cancellationToken);
+                return;
             }
             catch (HoldfastException failure) when (options.Snapshot && failure.Code == FaultCode.Unsupported)
             {
@@ -98,13 +128,14 @@ internal sealed class ExportCommand : ClientCommand
 
     private static IRecordWriter WriterOf(FileFormat form, TimeProvider clock) => form switch
     {
-        FileFormat.Csv => new CsvRecordWriter(),
+        FileFormat.Csv => new CsvRecordWriter(clock),
         FileFormat.Consul => new ConsulRecordWriter(),
         FileFormat.Redis => new RespRecordWriter(clock),
         _ => new JsonRecordWriter(clock),
     };
 
-    private static async Task<int> ExportAsync(Invocation call, Exporter exporter, string path, FileFormat form, ListOptions options, CancellationToken cancellationToken)
+    private static async Task ExportAsync(
+        Invocation call, Exporter exporter, string path, FileFormat form, ListOptions options, CancellationToken cancellationToken)
     {
         var progress = new ProgressLine(call.Host.Error, call.Host.ErrorIsTerminal, call.Host.Clock, "pairs");
         using IRecordWriter writer = WriterOf(form, call.Host.Clock);
@@ -137,11 +168,8 @@ internal sealed class ExportCommand : ClientCommand
             progress.Clear();
         }
 
-        await OmittedIndexes.WarnAsync(call, isStale: !options.Snapshot, cancellationToken);
-
         // Standard output is the data's when it goes there.
         string seconds = progress.Elapsed.TotalSeconds.ToString("0.0", CultureInfo.InvariantCulture);
         await (path == "-" ? call.Host.Error : call.Host.Out).WriteLineAsync($"{count} exported, {seconds} s");
-        return ExitStatus.Done;
     }
 }

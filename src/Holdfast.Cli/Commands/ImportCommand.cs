@@ -11,6 +11,7 @@ using Holdfast.Redis;
 using Holdfast.Transfer.Files;
 using Holdfast.Transfer.Files.Commands;
 using Holdfast.Transfer.Input;
+using Holdfast.Transfer.Inventory;
 using Holdfast.Transfer.Replay;
 
 namespace Holdfast.Cli.Commands;
@@ -81,6 +82,7 @@ internal sealed class ImportCommand : ClientCommand
         Options.Add(Columns);
         Options.Add(TextEncoding);
         Options.Add(FromLine);
+        Options.Add(AcceptLoss.Flag);
         Options.Add(ClientSettings.RetryFor.CreateFlag());
     }
 
@@ -113,7 +115,9 @@ internal sealed class ImportCommand : ClientCommand
         {
             HasStartLine = call.Flags.GetValue(FromLine) is not null,
         };
-        var import = new FileImport(call.Client, target, retryFor, source, progress.Show, progress.Show);
+        await using ClusterInventory cluster = ClusterHttp.OpenInventory(call.Client, options with { Timeout = retryFor });
+        Losses losses = call.NewLosses();
+        var import = new FileImport(cluster, target, retryFor, source, losses, progress.Show, progress.Show);
         try
         {
             await import.RunAsync(file ?? call.Host.Input, cancellationToken);
@@ -149,7 +153,8 @@ internal sealed class ImportCommand : ClientCommand
             ? $"{(records > 0 ? $"{records} imported, " : "")}{Plural.Of(commands.Done, "command")} executed, "
                 + $"{target.Retries} retried, {seconds} s"
             : $"{records} imported, {call.Client.Retries} retried, {seconds} s");
-        return source.SkipReport.HasKeys || import.CutOffLine is not null ? ExitStatus.Failed : ExitStatus.Done;
+        AcceptLoss.Check(call, losses, "import");
+        return import.CutOffLine is not null && !losses.Accepts(InventoryItem.Keys) ? ExitStatus.Failed : ExitStatus.Done;
     }
 
     private static (Stream Input, AppendOnlyRole Role) Open(string path)

@@ -7,8 +7,11 @@ using Holdfast.Cli.Settings;
 using Holdfast.Client;
 using Holdfast.Redis;
 using Holdfast.RedisClient;
+using Holdfast.Transfer.Inventory;
 using Holdfast.Transfer.Migrate;
+using Holdfast.Transfer.Migrate.Changes;
 using Holdfast.Transfer.Migrate.Comparing;
+using Holdfast.Transfer.Redis;
 
 namespace Holdfast.Cli.Commands;
 
@@ -22,12 +25,16 @@ internal sealed class MigrateCompareCommand : ClientCommand
     private static readonly Option<uint?> Limit = Switches.Number<uint>("--limit",
         $"Maximum number of differing keys to list [default: {DefaultLimit}]", "a number of keys");
 
+    private static readonly Option<bool> Users = new("--users") { Description = "Also compare the users of two Holdfast clusters" };
+
     public MigrateCompareCommand(CliHost host)
-        : base(host, "compare", "Compare the keys on a Redis server with those in the cluster. Writes may continue on both.")
+        : base(host, "compare", "Compare the data of a Redis server or another cluster with this one. Writes may continue on both.")
     {
         OldServer.AddTo(this);
         Options.Add(Sample);
         Options.Add(Limit);
+        Options.Add(Users);
+        Options.Add(AcceptLoss.Flag);
         Options.Add(Switches.Json);
     }
 
@@ -36,14 +43,23 @@ internal sealed class MigrateCompareCommand : ClientCommand
         HoldfastClientOptions cluster =
             await SecretOwner.AddToAsync(ClientSettings.Options(call.Settings, patient: false), cancellationToken);
         var progress = new ProgressLine(call.Host.Error, call.Host.ErrorIsTerminal, call.Host.Clock, "keys");
+        HoldfastClientOptions? other = OldServer.HoldfastIn(call, cluster);
+        other = other is null ? null : await SecretOwner.AddToAsync(other, cancellationToken);
+        Task<RedisLink> OpenOldAsync(CancellationToken stop) =>
+            other is null ? OldServer.OpenAsync(call, stop) : RedisLink.OpenAsync(other, stop);
         ComparisonResult found;
+        IReadOnlyList<InventoryDifference> others;
         try
         {
-            await MigrationLogin.CheckAsync(OldServer.AddressIn(call), cluster, cancellationToken);
-            TimeSpan later = await TellStateAsync(call, cluster, cancellationToken);
+            await (other is null ? MigrationLogin.CheckAsync(OldServer.AddressIn(call), cluster, cancellationToken) : Task.CompletedTask);
+            Migration? migration = await ReadMigrationAsync(call, cluster, cancellationToken);
             var comparison = new Comparison(
-                async stop => new ServerPair(await OldServer.OpenAsync(call, stop), await RedisLink.OpenAsync(cluster, stop)), later, call.Flags.GetValue(Sample), call.Host.Clock, progress.Show);
+                async stop => new ServerPair(await OpenOldAsync(stop), await RedisLink.OpenAsync(cluster, stop)),
+                TimeSpan.FromMilliseconds(migration?.LaterMs ?? 0), call.Flags.GetValue(Sample), call.Host.Clock, progress.Show);
             found = await comparison.RunAsync(cancellationToken);
+            IEnumerable<InventoryItem> items = ItemsOf(call, migration, withRevision: other is not null);
+            others = await CompareOthersAsync(
+                call, cluster, other ?? await FindClusterAsync(call, cluster, cancellationToken), items, cancellationToken);
         }
         catch (Exception failure) when (failure is IOException or RedisErrorException)
         {
@@ -54,7 +70,7 @@ internal sealed class MigrateCompareCommand : ClientCommand
             progress.Clear();
         }
 
-        var report = ComparisonReport.Of(found, call.Flags.GetValue(Limit) ?? DefaultLimit);
+        var report = ComparisonReport.Of(found, others, call.Flags.GetValue(Limit) ?? DefaultLimit);
         if (call.Json)
         {
             call.Say(JsonSerializer.Serialize(report, ComparisonJson.Default.ComparisonReport));
@@ -67,13 +83,64 @@ internal sealed class MigrateCompareCommand : ClientCommand
         return report.Same ? ExitStatus.Done : ExitStatus.Failed;
     }
 
-    /// <summary>A cluster that has only some of the keys yet can't be the same. Gives how much later its keys expire.</summary>
-    private static async Task<TimeSpan> TellStateAsync(Invocation call, HoldfastClientOptions cluster, CancellationToken cancellationToken)
+    private static IEnumerable<InventoryItem> ItemsOf(Invocation call, Migration? migration, bool withRevision)
+    {
+        bool isPending = migration is { State: not MigrationState.Switched } && HoldfastAddress.Is(migration.From);
+        if (isPending)
+        {
+            call.Host.Error.WriteLine(
+                "etcd keyspaces, functions, indexes and settings are copied at the switch: to check them, compare again after it");
+        }
+
+        IEnumerable<InventoryItem> items =
+            InventoryCopy.Items.Where(item => !isPending && (withRevision || item != InventoryItem.Revision));
+        return (call.Flags.GetValue(Users) ? items.Append(InventoryItem.Users) : items).Except(call.NewLosses().Accepted);
+    }
+
+    private static async Task<IReadOnlyList<InventoryDifference>> CompareOthersAsync(
+        Invocation call, HoldfastClientOptions cluster, HoldfastClientOptions? other, IEnumerable<InventoryItem> items,
+        CancellationToken cancellationToken)
+    {
+        await using ClusterInventory here = ClusterHttp.OpenInventory(call.Client, cluster);
+        if (other is null)
+        {
+            return call.Flags.GetValue(Users)
+                ? throw new UsageException("--users needs another Holdfast cluster; 'migrate check' lists the users of a Redis")
+                : await new InventoryComparison(new RedisInventory(stop => OldServer.OpenAsync(call, stop)), here)
+                    .RunAsync(items.Intersect([InventoryItem.Functions, InventoryItem.Indexes]), cancellationToken);
+        }
+
+        await using ClientLease old = call.Host.Connect(other);
+        await using ClusterInventory there = ClusterHttp.OpenInventory(old.Client, other);
+        return await new InventoryComparison(there, here).RunAsync(items, cancellationToken);
+    }
+
+    /// <summary>The options for a Holdfast cluster that was given by a Redis URL; null if the server is a Redis.</summary>
+    private static async Task<HoldfastClientOptions?> FindClusterAsync(
+        Invocation call, HoldfastClientOptions cluster, CancellationToken cancellationToken)
+    {
+        await using RedisLink old = await OldServer.OpenAsync(call, cancellationToken);
+        RedisReply info = await old.CallAsync(["INFO", "server"], cancellationToken);
+        RedisAddress address = OldServer.AddressIn(call);
+        return new RedisInfo(info.Text ?? "").Text("holdfast_version") is null ? null : cluster with
+        {
+            Endpoints = [address.Endpoint],
+            UseTls = address.UseTls,
+            User = address.User ?? (address.Secret is null ? null : "default"),
+            Secret = address.Secret,
+            AuthorityFile = address.AuthorityFile,
+            ClientCertificates = address.ClientCertificates,
+        };
+    }
+
+    /// <summary>The cluster's migration, if it has one. Warns if that has not copied all keys yet.</summary>
+    private static async Task<Migration?> ReadMigrationAsync(
+        Invocation call, HoldfastClientOptions cluster, CancellationToken cancellationToken)
     {
         await using RedisLink here = await RedisLink.OpenAsync(cluster, cancellationToken);
         if ((await here.CallAsync(["GET", Migration.Key], cancellationToken)).OrThrow().Bytes is not { } bytes)
         {
-            return TimeSpan.Zero;
+            return null;
         }
 
         var record = Migration.Parse(bytes);
@@ -83,6 +150,6 @@ internal sealed class MigrateCompareCommand : ClientCommand
                 "the initial copy is still in progress: keys that are not copied yet will show as missing in the cluster");
         }
 
-        return TimeSpan.FromMilliseconds(record.LaterMs);
+        return record;
     }
 }

@@ -4,6 +4,7 @@ using Holdfast.Cli.Http;
 using Holdfast.Cli.Output;
 using Holdfast.Cli.Settings;
 using Holdfast.Client;
+using Holdfast.Transfer.Inventory;
 using Holdfast.Transfer.Migrate.Changes;
 using Holdfast.Transfer.Migrate.Following;
 
@@ -35,7 +36,11 @@ internal sealed class MigrateFollowCommand : ClientCommand
         {
             other = await SecretOwner.AddToAsync(other, cancellationToken);
             await using ClientLease old = call.Host.Connect(other);
-            await new HoldfastFollower(call.Host.Clock, call.Client, options, other, progress).RunAsync(old.Client, replace, cancellationToken);
+            await using ClusterInventory source = ClusterHttp.OpenInventory(old.Client, other);
+            await using ClusterInventory target = ClusterHttp.OpenInventory(call.Client, options);
+            var inventory = new InventoryCopy(source, other, target, options);
+            await new HoldfastFollower(call.Host.Clock, call.Client, options, other, inventory, progress)
+                .RunAsync(old.Client, replace, cancellationToken);
             return ExitStatus.Done;
         }
 

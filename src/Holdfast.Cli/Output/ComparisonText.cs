@@ -1,5 +1,6 @@
 using System.Globalization;
 using Holdfast.Primitives;
+using Holdfast.Transfer.Inventory;
 using Holdfast.Transfer.Migrate.Comparing;
 using Spectre.Console;
 
@@ -37,6 +38,21 @@ internal static class ComparisonText
             Tables.Write(console, output, differences);
         }
 
+        if (report.Others.Count > 0)
+        {
+            Table others = Tables.TableOf("differs", "kind", "name", "how");
+            foreach (InventoryDifference one in report.Others)
+            {
+                others.AddRow(
+                    Tables.Cell(NameOf(one.Kind), Color.Red),
+                    Tables.Cell(one.Item.Name(), null),
+                    Tables.Cell(one.Name, null),
+                    Tables.Cell(one.How, null));
+            }
+
+            Tables.Write(console, output, others);
+        }
+
         if (report.Written > 0)
         {
             output.WriteLine(
@@ -61,7 +77,8 @@ internal static class ComparisonText
         string different = Plural.Grouped(report.Different, "key differs", "keys differ");
         return !report.Ended ? $"{different} among the first {Count(report.Compared)}; the remaining keys were not compared."
             : report.Different > 0 ? $"{different}; {Plural.Grouped(report.Compared, "was", "were")} compared."
-            : !report.Same ? "The key counts differ."
+            : report.Counts.Any(static count => count.Differs) ? "The key counts differ."
+            : !report.Same ? $"No key differs, but other data does; {Plural.Grouped(report.Compared, "key was", "keys were")} compared."
             : $"Nothing differs; {Plural.Grouped(report.Compared, "key was", "keys were")} compared.";
     }
 }

@@ -1,5 +1,6 @@
 using System.Text;
 using Holdfast.Cli.Hosting;
+using Holdfast.Cli.Http;
 using Holdfast.Client;
 using Holdfast.Primitives;
 using Holdfast.Redis;
@@ -8,6 +9,7 @@ using Holdfast.Transfer;
 using Holdfast.Transfer.Files;
 using Holdfast.Transfer.Files.Commands;
 using Holdfast.Transfer.Input;
+using Holdfast.Transfer.Inventory;
 using Holdfast.Transfer.Replay;
 
 namespace Holdfast.Cli;
@@ -44,8 +46,8 @@ internal static class StartupImport
         var options = new HoldfastClientOptions { Endpoints = [request.Node], User = "default", Secret = request.Secret };
         await using var client = new HoldfastClient(options);
         await using var target = new ImportTarget(options, RetryFor, TimeProvider.System);
-
-        // The role makes the import load the function libraries of a plain RDB file too.
+        await using ClusterInventory cluster = ClusterHttp.OpenInventory(client, options);
+        var losses = new Losses();
         string? skipped = null;
         var source = new ImportSource
         {
@@ -53,12 +55,11 @@ internal static class StartupImport
             Role = AppendOnlyRole.Last,
             SkipReport = new SkipReport(line => skipped ??= line),
         };
-        var import = new FileImport(client, target, RetryFor, source, static _ => { }, static _ => { });
+        var import = new FileImport(cluster, target, RetryFor, source, losses, static _ => { }, static _ => { });
         await import.RunAsync(file, cancellationToken);
 
-        // Before version 7, Redis logs SCRIPT LOAD. Clients load their scripts again.
         string? loss = skipped is not null ? $"it would be incomplete ({skipped})"
-            : import.Unknown.Names.Any(static name => name != "SCRIPT") ? $"Holdfast can't store {import.Unknown}"
+            : losses.Summary is { } lost ? $"it would be incomplete ({lost})"
             : import.CutOffLine is { } line && !request.LoadsTruncated ? $"it is truncated at line {line}, and aof-load-truncated is off"
             : null;
         string?[] summary =

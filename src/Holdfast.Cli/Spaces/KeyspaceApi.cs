@@ -16,6 +16,12 @@ internal sealed class KeyspaceApi(HoldfastClientOptions options) : IDisposable
 {
     private readonly HttpClient _http = Open(options);
 
+    /// <summary>A part of an import with these leases and keys.</summary>
+    public static ImportPartBody PartOf(IEnumerable<SpaceLease> leases, IEnumerable<SpaceKeyValue> keys) => new(
+        Leases: [.. leases.Select(static lease => new ImportedLeaseBody(lease.Id, lease.Seconds))],
+        Keys: [.. keys.Select(static key =>
+            new ImportedKeyBody(key.Key, key.Value, key.CreateRevision, key.ModRevision, key.Version, key.Lease))]);
+
     public Task<KeyspacesBody> ListAsync(CancellationToken cancellationToken) =>
         CallAsync(HttpMethod.Get, "", [], KeyspaceJson.Default.KeyspacesBody, cancellationToken);
 

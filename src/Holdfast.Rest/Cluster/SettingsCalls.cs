@@ -26,6 +26,9 @@ internal sealed class SettingsCalls(Func<Task<SettingsBody>> read)
 /// <param name="Runtime">The current values of the settings that CONFIG SET can change.</param>
 public sealed record SettingsBody(uint? Node, IReadOnlyDictionary<string, string> Startup, IReadOnlyDictionary<string, string> Runtime)
 {
+    /// <summary>The settings that the cluster stores for all nodes; null from 0.4.0.</summary>
+    public IReadOnlyDictionary<string, string>? Shared { get; init; }
+
     /// <summary>No settings.</summary>
     public static SettingsBody Empty { get; } = new(null, new Dictionary<string, string>(), new Dictionary<string, string>());
 }

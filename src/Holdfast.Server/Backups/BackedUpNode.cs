@@ -7,7 +7,9 @@ using Holdfast.Server.Hosting;
 namespace Holdfast.Server.Backups;
 
 /// <summary>This node's cluster, as backups need it.</summary>
-internal sealed class BackedUpNode(IRequestGate gate, IRouteMap routes, IClusterViewSource views, AccessControl access, Func<FunctionLibraries> libraries) : IBackupCluster
+internal sealed class BackedUpNode(
+    IRequestGate gate, IRouteMap routes, IClusterViewSource views, AccessControl access, Func<FunctionLibraries> libraries,
+    Func<SharedSettings> settings) : IBackupCluster
 {
     /// <inheritdoc/>
     public ClusterView View => views.Current;
@@ -19,6 +21,9 @@ internal sealed class BackedUpNode(IRequestGate gate, IRouteMap routes, ICluster
 
     /// <inheritdoc/>
     public FunctionLibraries Libraries => libraries();
+
+    /// <inheritdoc/>
+    public SharedSettings Settings => settings();
 
     /// <inheritdoc/>
     public int PartitionOf(ReadOnlySpan<byte> key) => (int)routes.PartitionOf(routes.SlotOf(key)).Value;

@@ -120,7 +120,7 @@ internal sealed class FrontEnds : IAsyncDisposable
             ClientIdBase = Random.Shared.NextInt64(RespIdentity.MaxClientIdBase),
         };
         _backups = new BackupService(
-            new BackedUpNode(gate, engine.Routes, engine.View, _access, () => engine.Libraries),
+            new BackedUpNode(gate, engine.Routes, engine.View, _access, () => engine.Libraries, () => engine.Settings),
             options.Backups is { } place ? BackupStores.Open(place) : null, TimeProvider.System, log.Report,
             shown => engine.Backup = shown);
         DeletionGate deletions = _backups.Deletions;
@@ -340,7 +340,10 @@ internal sealed class FrontEnds : IAsyncDisposable
     {
         var runtime = new TaskCompletionSource<Dictionary<string, string>>(TaskCreationOptions.RunContinuationsAsynchronously);
         loop.Post(new LoopWork(() => runtime.SetResult(resp.RuntimeSettings!.Read())));
-        return new SettingsBody(_options is ServerOptions ? view.Current.Self : null, SettingsReport.Of(_options), await runtime.Task);
+        return new SettingsBody(_options is ServerOptions ? view.Current.Self : null, SettingsReport.Of(_options), await runtime.Task)
+        {
+            Shared = resp.SharedSettings().Values,
+        };
     }
 
     /// <summary>The engines take turns with new clients.</summary>

@@ -21,7 +21,7 @@ internal static class CollectionFormat
     /// <param name="log">An <see cref="EditLog"/> that builds it.</param>
     /// <param name="from">The first element of the part.</param>
     /// <param name="timeToLive">How long it lives; null for ever, and of all parts but the last.</param>
-    /// <param name="nowMs">The time from which the TTLs of hash fields count.</param>
+    /// <param name="nowMs">The time from which the TTLs count.</param>
     public static void Write(
         IBufferWriter<byte> output, Utf8JsonWriter writer, ReadOnlySpan<byte> key, ReadOnlySpan<byte> log, long from, TimeSpan? timeToLive,
         long nowMs)
@@ -40,14 +40,7 @@ internal static class CollectionFormat
             writer.WriteNumber("from", from);
         }
 
-        if (timeToLive is { } left)
-        {
-            writer.WriteNumber("ttl", (long)left.TotalMilliseconds);
-        }
-
-        writer.WriteEndObject();
-        writer.Flush();
-        output.Write("\n"u8);
+        RecordJson.End(output, writer, timeToLive, nowMs);
     }
 
     /// <summary>The <see cref="EditLog"/> that makes what an object says.</summary>

@@ -12,14 +12,14 @@ namespace Holdfast.Transfer.Files;
 /// <summary>
 /// Writes CSV with a header. Keys and values that are not text, or that a spreadsheet would run as a formula, are in base64.
 /// </summary>
-internal sealed partial class CsvRecordWriter : IRecordWriter
+internal sealed partial class CsvRecordWriter(TimeProvider clock) : IRecordWriter
 {
     private static readonly SearchValues<byte> Special = SearchValues.Create("\",;\t|\r\n"u8);
 
     /// <summary>The character that <see cref="CsvRecordReader"/> takes for damage.</summary>
     private static ReadOnlySpan<byte> NoCharacter => [0xEF, 0xBF, 0xBF];
 
-    public void Begin(IBufferWriter<byte> output) => output.Write("key,value,ttl,encoding,key_encoding\n"u8);
+    public void Begin(IBufferWriter<byte> output) => output.Write("key,value,ttl,encoding,key_encoding,expires_at_ms\n"u8);
 
     public void Write(IBufferWriter<byte> output, ListItem item)
     {
@@ -36,8 +36,12 @@ internal sealed partial class CsvRecordWriter : IRecordWriter
         WriteField(output, item.Key, isKeyText);
         output.Write(","u8);
         WriteField(output, item.Value, isValueText);
-        string left = item.TimeToLive is { } time ? ((long)time.TotalMilliseconds).ToString(CultureInfo.InvariantCulture) : string.Empty;
-        Encoding.UTF8.GetBytes($",{left},{(isValueText ? "" : "base64")},{(isKeyText ? "" : "base64")}\n", output);
+        long? leftMs = (long?)item.TimeToLive?.TotalMilliseconds;
+        long? deadlineMs = clock.GetUtcNow().ToUnixTimeMilliseconds() + leftMs;
+        Encoding.UTF8.GetBytes(
+            string.Create(
+                CultureInfo.InvariantCulture, $",{leftMs},{(isValueText ? "" : "base64")},{(isKeyText ? "" : "base64")},{deadlineMs}\n"),
+            output);
     }
 
     public void End(IBufferWriter<byte> output)

@@ -21,21 +21,17 @@ internal sealed class DumpFile(Stream input, ImportSource source, UnknownFields 
         var records = new RdbRecordReader(unknown, source.SkipReport, source.Clock)
         {
             MayGoOn = true,
-            PassesLibraries = isAppendOnly,
+            IsPartOfLog = isAppendOnly,
             Later = hasCommands ? PostponedDeadlines.OfImport : null,
         };
-        var content = new ImportContent(RecordsAsync(records, cancellationToken))
-        {
-            Libraries = isAppendOnly ? summary.Libraries : [],
-            HasPostponedDeadlines = hasCommands,
-        };
+        var content = new ImportContent(RecordsAsync(records, cancellationToken)) { HasPostponedDeadlines = hasCommands };
         if (summary.Tail is not { } tail)
         {
             return content;
         }
 
         CommandFile commands = await CommandsAsync(tail, new UnknownFields(), cancellationToken);
-        return (source.FromLine > tail.Line ? content with { Records = AsyncEnumerable.Empty<KeyRecord>(), Libraries = [] } : content) with
+        return (source.FromLine > tail.Line ? content with { Records = AsyncEnumerable.Empty<KeyRecord>() } : content) with
         {
             OpenCommands = () => CommandsAsync(tail, unknown, cancellationToken),
             Mark = await commands.FindMarkAsync(cancellationToken),

@@ -3,6 +3,7 @@ using System.IO.Pipelines;
 using System.Runtime.CompilerServices;
 using System.Text;
 using Holdfast.Transfer.Input;
+using Holdfast.Transfer.Inventory;
 
 namespace Holdfast.Transfer.Files;
 
@@ -50,7 +51,7 @@ internal sealed class EtcdFields(UnknownFields unknown)
                     record?.Set(RecordField.Value, Unquoted(value, line));
                     break;
                 case "Lease" when value != "0":
-                    unknown.Add("lease");
+                    unknown.Add("lease", InventoryItem.Deadlines);
                     break;
                 case "Count":
                     isWhole = true;

@@ -1,37 +1,27 @@
 using System.Buffers;
 using Holdfast.Api;
 using Holdfast.Client;
+using Holdfast.Transfer.Inventory;
 
 namespace Holdfast.Transfer.Files;
 
-/// <summary>Writes keys to a stream, many in one write.</summary>
-internal sealed class Exporter
+/// <summary>Writes keys and the rest of a cluster's inventory to a stream, many in one write.</summary>
+/// <param name="inventory">Reads what is not a key; null for an export of selected keys.</param>
+/// <param name="losses">Takes what can't be read or written.</param>
+internal sealed class Exporter(InventorySource? inventory, Losses losses)
 {
     private const int WriteBytes = 256 * 1024;
 
-    /// <summary>False while all that came is still held back, so that the work can begin anew.</summary>
+    /// <summary>False while all output is still buffered, so that the export can start again.</summary>
     public bool HasWritten { get; private set; }
 
-    /// <summary>Writes all keys; gives how many.</summary>
+    /// <summary>Writes everything, and returns the number of keys.</summary>
     public async Task<long> WriteAsync(
         IAsyncEnumerable<ListItem> items, IRecordWriter writer, Stream output, Action<long> progress, CancellationToken cancellationToken)
     {
         var buffer = new ArrayBufferWriter<byte>(WriteBytes);
-        writer.Begin(buffer);
-        long count = 0;
-        await foreach (ListItem item in items.JoinDocumentsAsync(cancellationToken))
+        async ValueTask FlushIfFullAsync()
         {
-            try
-            {
-                writer.Write(buffer, item);
-            }
-            catch (FormatException failure) when (item.Type == KeyType.Json)
-            {
-                throw ListedDocuments.Unreadable(item, failure);
-            }
-
-            count += item.Next == 0 ? 1 : 0;
-            progress(count);
             if (buffer.WrittenCount >= WriteBytes)
             {
                 HasWritten = true;
@@ -40,9 +30,59 @@ internal sealed class Exporter
             }
         }
 
+        // Revisions and settings mean something only to another cluster.
+        bool isForCluster = writer is JsonRecordWriter;
+        async Task AddAsync(InventoryRecord record)
+        {
+            if (isForCluster || !record.IsEmptyKeyspace)
+            {
+                writer.Write(buffer, record);
+                await FlushIfFullAsync();
+            }
+        }
+
+        Task WriteItemAsync(InventoryItem item) =>
+            inventory is null || (item is InventoryItem.Revision or InventoryItem.Settings && !isForCluster)
+                ? Task.CompletedTask
+                : inventory.ReadAsync(item, AddAsync, losses, cancellationToken);
+
+        // An import raises the revision before it writes keys. The rest comes last, so that 0.4.0 imports all keys before it stops there.
+        writer.Begin(buffer);
+        await WriteItemAsync(InventoryItem.Revision);
+        long count = 0;
+        await foreach (ListItem item in items.JoinDocumentsAsync(cancellationToken))
+        {
+            count += TryWrite(writer, buffer, item) && item.Next == 0 ? 1 : 0;
+            progress(count);
+            await FlushIfFullAsync();
+        }
+
+        foreach (InventoryItem item in InventoryItems.All.Except([InventoryItem.Revision, InventoryItem.Users]))
+        {
+            await WriteItemAsync(item);
+        }
+
         writer.End(buffer);
         await output.WriteAsync(buffer.WrittenMemory, cancellationToken);
         await output.FlushAsync(cancellationToken);
         return count;
+    }
+
+    private bool TryWrite(IRecordWriter writer, IBufferWriter<byte> output, ListItem item)
+    {
+        try
+        {
+            writer.Write(output, item);
+            return true;
+        }
+        catch (FormatException failure) when (item.Type == KeyType.Json)
+        {
+            throw ListedDocuments.Unreadable(item, failure);
+        }
+        catch (TransferException refusal) when (losses.Accepts(InventoryItem.Keys))
+        {
+            losses.Add(InventoryItem.Keys, refusal.Message);
+            return false;
+        }
     }
 }

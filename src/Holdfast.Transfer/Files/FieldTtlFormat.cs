@@ -9,10 +9,13 @@ using Holdfast.Transfer.Input;
 
 namespace Holdfast.Transfer.Files;
 
-/// <summary>The member <c>"field_ttl":{"field":30000}</c> of a hash's record. Like <c>ttl</c>, it counts from the import.</summary>
+/// <summary>The member <c>"field_ttl":{"field":30000}</c> of a hash's record. It counts from the import, or from a given time.</summary>
 internal static class FieldTtlFormat
 {
     public const string Name = "field_ttl";
+
+    /// <summary>The member with the time from which the TTLs count, in ms since the Unix epoch.</summary>
+    public const string StartName = "field_ttl_since_ms";
 
     /// <summary>Writes the member for the deadlines in a log, if it has any.</summary>
     public static void Write(Utf8JsonWriter writer, ReadOnlySpan<byte> log, bool isText, long nowMs)
@@ -33,11 +36,12 @@ internal static class FieldTtlFormat
         }
 
         writer.WriteEndObject();
+        writer.WriteNumber(StartName, nowMs);
     }
 
-    /// <summary>The log of a hash, followed by steps that have the member's TTLs as their deadlines.</summary>
+    /// <summary>The log of a hash, followed by steps whose deadlines are the start plus the member's TTLs.</summary>
     /// <exception cref="BadLineException">The member is invalid.</exception>
-    public static byte[] AddTo(byte[] log, ReadOnlySpan<byte> json, bool isBase64, long line)
+    public static byte[] AddTo(byte[] log, ReadOnlySpan<byte> json, long startMs, bool isBase64, long line)
     {
         var reader = new Utf8JsonReader(json, JsonSource.Options);
         var steps = new EditReader(log);
@@ -67,8 +71,8 @@ internal static class FieldTtlFormat
             reader.Read();
             if (reader.TokenType != JsonTokenType.Null)
             {
-                ulong ttlMs = (ulong)Math.Min(MillisecondsOf(ref reader, line), EditLog.MaxFieldDeadlineMs);
-                EditLog.Add(EditItem.OfDeadline(field, ttlMs, DeadlineCause.Put), deadlines);
+                ulong deadlineMs = Math.Min((ulong)startMs + (ulong)MillisecondsOf(ref reader, line), EditLog.MaxFieldDeadlineMs);
+                EditLog.Add(EditItem.OfDeadline(field, deadlineMs, DeadlineCause.Put), deadlines);
             }
         }
 

@@ -1,16 +1,23 @@
-using System.Text;
+using System.Runtime.CompilerServices;
 using Holdfast.Client;
+using Holdfast.Primitives;
+using Holdfast.Redis;
 using Holdfast.Transfer.Eviction;
 using Holdfast.Transfer.Files.Commands;
 using Holdfast.Transfer.Input;
+using Holdfast.Transfer.Inventory;
+using Holdfast.Transfer.Migrate.Indexes;
 using Holdfast.Transfer.Replay;
 
 namespace Holdfast.Transfer.Files;
 
-/// <summary>Imports what a file has: its records, its functions and its commands, in this order.</summary>
+/// <summary>Imports what a file has: its records, and then its commands. What the cluster can't take becomes a loss.</summary>
 internal sealed class FileImport(
-    IHoldfastClient client, ImportTarget target, TimeSpan retryFor, ImportSource source, Action<long> showCount, Action<string> showStatus)
+    ClusterInventory cluster, ImportTarget target, TimeSpan retryFor, ImportSource source, Losses losses, Action<long> showCount,
+    Action<string> showStatus)
 {
+    private readonly IHoldfastClient _client = cluster.Client;
+    private readonly InventoryWriter _others = new(cluster, losses);
     private EvictionGuard? _guard;
 
     public UnknownFields Unknown { get; } = new();
@@ -18,7 +25,7 @@ internal sealed class FileImport(
     public EvictionReport Evictions { get; } = new(source.Clock);
 
     public Importer Records =>
-        field ??= new(client, retryFor, source.SkipReport, Evictions, source.Clock) { OnKey = key => _guard?.Add(key) };
+        field ??= new(_client, retryFor, source.SkipReport, Evictions, source.Clock) { OnKey = key => _guard?.Add(key) };
 
     /// <summary>What runs the commands; null until they begin.</summary>
     public CommandSender? Commands { get; private set; }
@@ -39,20 +46,11 @@ internal sealed class FileImport(
             await target.CheckAsync(cancellationToken);
         }
 
-        await Evictions.UpdateAsync(client, cancellationToken);
+        await Evictions.UpdateAsync(_client, cancellationToken);
         _guard = content.OpenCommands is null ? null : BeginGuard();
 
-        // Before the keys, which may fill the memory. Redis loads a file in the same order.
-        foreach (byte[] library in content.Libraries)
-        {
-            if (await target.LoadAsync(library, cancellationToken) is { IsError: true } refusal)
-            {
-                source.SkipReport.AddCommand(new ReplayCommand([Encoding.ASCII.GetBytes("FUNCTION"), library], 0), refusal.Text!);
-            }
-        }
-
         HasPostponedDeadlines = content.HasPostponedDeadlines;
-        await Records.RunAsync(content.Records, showCount, cancellationToken);
+        await Records.RunAsync(KeysOfAsync(content.Records, cancellationToken), showCount, cancellationToken);
         source.SkipReport.Missing.Add(Records.Oversized);
         if (content.OpenCommands is { } open)
         {
@@ -61,13 +59,74 @@ internal sealed class FileImport(
 
         if (HasPostponedDeadlines && source.Role != AppendOnlyRole.Continued)
         {
-            await new DeadlineRestorer(client, PostponedDeadlines.OfImport, since: null)
+            await new DeadlineRestorer(_client, PostponedDeadlines.OfImport, since: null)
                 .RunAsync(done => showStatus($"{done:N0} expiration times"), cancellationToken);
             HasPostponedDeadlines = false;
         }
 
         await target.RemoveMarkAsync(cancellationToken);
-        await Evictions.SettleAsync(client, cancellationToken);
+        await Evictions.SettleAsync(_client, cancellationToken);
+        CollectLosses();
+    }
+
+    private void CollectLosses()
+    {
+        _others.Complete();
+        Unknown.ReportTo(losses);
+        if (source.SkipReport.HasKeys)
+        {
+            losses.Add(InventoryItem.Keys, "skipped the keys named above");
+        }
+
+        foreach (string name in source.SkipReport.Names.Where(static name => name != "SCRIPT"))
+        {
+            losses.Add(InventoryItems.OfCommand(name), $"skipped {name} commands");
+        }
+    }
+
+    /// <summary>Returns the records of keys, and writes the others in their place in the file.</summary>
+    private async IAsyncEnumerable<KeyRecord> KeysOfAsync(
+        IAsyncEnumerable<KeyRecord> records, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        await foreach (KeyRecord record in records.WithCancellation(cancellationToken))
+        {
+            if (record.Other is { } other)
+            {
+                await (other.ToCommands() is [_, ..] commands
+                    ? DefineAsync(other, commands, cancellationToken)
+                    : _others.WriteAsync(other, cancellationToken));
+            }
+
+            if (record.Key.Length > 0)
+            {
+                yield return record;
+            }
+        }
+    }
+
+    private async Task DefineAsync(InventoryRecord record, IReadOnlyList<byte[][]> commands, CancellationToken cancellationToken)
+    {
+        foreach (byte[][] words in commands)
+        {
+            if (await target.DefineAsync(words, cancellationToken) is { IsError: true } refusal
+                && !(words == commands[0] && await HasIndexAsync(record, cancellationToken)))
+            {
+                losses.Add(record.Item, $"{record}: {refusal.Text}");
+                return;
+            }
+        }
+    }
+
+    /// <summary>Whether the record is an index that exists with the same definition, as after an earlier import.</summary>
+    private async Task<bool> HasIndexAsync(InventoryRecord record, CancellationToken cancellationToken)
+    {
+        if (record is not { Item: InventoryItem.Indexes, Arguments: [var name, ..] arguments })
+        {
+            return false;
+        }
+
+        RedisReply info = await target.DefineAsync([CommandWords.Word("FT.INFO"), name], cancellationToken);
+        return RedisInventory.RecordOf(new IndexInfo(name, info)).Arguments?.SequenceEqual(arguments, BytesComparer.Instance) == true;
     }
 
     private EvictionGuard BeginGuard()

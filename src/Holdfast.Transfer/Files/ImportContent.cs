@@ -2,7 +2,7 @@ using Holdfast.Transfer.Files.Commands;
 
 namespace Holdfast.Transfer.Files;
 
-/// <summary>The records, function libraries and commands of an opened file.</summary>
+/// <summary>The records and commands of an opened file.</summary>
 /// <param name="Records">Its records, in their order.</param>
 internal sealed record ImportContent(IAsyncEnumerable<KeyRecord> Records)
 {
@@ -11,9 +11,6 @@ internal sealed record ImportContent(IAsyncEnumerable<KeyRecord> Records)
 
     /// <summary>The <see cref="CommandFile.Mark"/> of the commands, where records come before them.</summary>
     public byte[]? Mark { get; init; }
-
-    /// <summary>The libraries of functions to load before the commands.</summary>
-    public IReadOnlyList<byte[]> Libraries { get; init; } = [];
 
     /// <summary>Whether the records have postponed deadlines.</summary>
     public bool HasPostponedDeadlines { get; init; }

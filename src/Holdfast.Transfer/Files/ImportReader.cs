@@ -84,11 +84,20 @@ internal static class ImportReader
             OpenCommands = () => Task.FromResult(new CommandFile(text, firstLine: 1, beginning, unknown) { Kind = kind }),
         };
 
-        ImportContent From(IAsyncEnumerable<KeyRecord> records) => new(records.Where(record => record.Line >= source.FromLine));
+        ImportContent From(IAsyncEnumerable<KeyRecord> records) => new(
+            from record in records
+            where record.Line >= source.FromLine
+            select HasExpired(record, source.Clock) ? record with { Key = [] } : record into live
+            where live.Key.Length > 0 || live.Other is not null
+            select live);
 
         async Task<ImportContent> CsvAsync() => From(new CsvRecordReader(
             source.Columns is { } names ? await CsvLayout.FindAsync(head, names, source.FromLine) : await CsvLayout.FindAsync(head), unknown).ReadAsync(text, cancellationToken));
     }
+
+    // The last part of a large collection must still be written, so that it removes the earlier ones.
+    private static bool HasExpired(KeyRecord record, TimeProvider clock) =>
+        record.DeadlineMs > 0 && record.DeadlineMs <= clock.GetUtcNow().ToUnixTimeMilliseconds() && !record.IsLaterPart;
 
     private static CommandFileKind KindOf(string head, ImportSource source)
     {

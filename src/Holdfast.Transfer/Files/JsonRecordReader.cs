@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Runtime.CompilerServices;
 using Holdfast.Transfer.Input;
+using Holdfast.Transfer.Inventory;
 
 namespace Holdfast.Transfer.Files;
 
@@ -122,7 +123,8 @@ internal sealed class JsonRecordReader(JsonSource source, UnknownFields unknown,
     /// <summary>Whether the text is one object that is no record itself.</summary>
     private async ValueTask<bool> IsOneObjectAsync(CancellationToken cancellationToken)
     {
-        static bool IsRecordField(string name) => RecordFields.Of(name).Field is RecordField.Key or RecordField.Value;
+        static bool IsRecordField(string name) =>
+            name == InventoryRecord.Member || RecordFields.Of(name).Field is RecordField.Key or RecordField.Value;
         (List<string> names, bool isLast) = await source.LookAsync(
             names => names.Exists(IsRecordField) || IsEtcds(names) || names.Count > ManyNames, cancellationToken);
         return isLast && !names.Exists(IsRecordField);

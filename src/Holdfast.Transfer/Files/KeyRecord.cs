@@ -1,4 +1,5 @@
 using Holdfast.Api;
+using Holdfast.Transfer.Inventory;
 
 namespace Holdfast.Transfer.Files;
 
@@ -14,6 +15,9 @@ internal readonly record struct KeyRecord(byte[] Key, byte[] Value, TimeSpan? Ti
 
     /// <summary>When the key expires, in ms since the Unix epoch, if that is known in the place of its time to live; else zero.</summary>
     public long DeadlineMs { get; init; }
+
+    /// <summary>What the line holds besides a key. A line with nothing else has an empty <see cref="Key"/>.</summary>
+    public InventoryRecord? Other { get; init; }
 
     /// <summary>Whether the deadlines of hash fields in the value count from the time of the import.</summary>
     public bool HasFieldTtls { get; init; }

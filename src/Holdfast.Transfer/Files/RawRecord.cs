@@ -6,6 +6,7 @@ using Holdfast.Api;
 using Holdfast.Redis;
 using Holdfast.Transfer.Formatting;
 using Holdfast.Transfer.Input;
+using Holdfast.Transfer.Inventory;
 
 namespace Holdfast.Transfer.Files;
 
@@ -25,6 +26,11 @@ internal sealed class RawRecord(long line)
     /// <summary>The JSON of <see cref="FieldTtlFormat"/>.</summary>
     public byte[]? FieldTtls { get; set; }
 
+    /// <summary>The time from which <see cref="FieldTtls"/> count, as it stands there.</summary>
+    public byte[]? FieldTtlStart { get; set; }
+
+    public InventoryRecord? Other { get; set; }
+
     public bool Has(RecordField field) => _fields[(int)field] is not null;
 
     public void Set(RecordField field, byte[] text) => _fields[(int)field] = text;
@@ -33,15 +39,22 @@ internal sealed class RawRecord(long line)
     /// <exception cref="BadLineException">It makes no sense; the message says why.</exception>
     public KeyRecord ToRecord()
     {
+        if (Other is not null && !Has(RecordField.Key))
+        {
+            return new KeyRecord([], [], null, line) { Other = Other };
+        }
+
         byte[] key = Decoded(RecordField.Key, "key", RecordField.KeyEncoding, "key_encoding");
         if (key.Length is 0 or > Limits.MaxKeyBytes)
         {
             throw Bad($"the key has {key.Length} bytes; keys must be 1 to {Limits.MaxKeyBytes} bytes long");
         }
 
-        return !Has(RecordField.Value) && Collection is { } collection
+        KeyRecord record = !Has(RecordField.Value) && Collection is { } collection
             ? ToCollection(key, collection.Type, collection.Json)
             : new KeyRecord(key, Decoded(RecordField.Value, "value", RecordField.Encoding, "encoding"), TimeToLive(), line);
+        long deadlineMs = TimeOf(WordOf(RecordField.Deadline), RecordFields.DeadlineName);
+        return record with { TimeToLive = deadlineMs > 0 ? null : record.TimeToLive, DeadlineMs = deadlineMs, Other = Other };
     }
 
     private KeyRecord ToCollection(byte[] key, CollectionType type, byte[] json)
@@ -50,10 +63,12 @@ internal sealed class RawRecord(long line)
         try
         {
             byte[] log = CollectionFormat.Read(type, json, FirstElement(), isBase64);
-            return new KeyRecord(key, FieldTtls is null ? log : FieldTtlFormat.AddTo(log, FieldTtls, isBase64, line), TimeToLive(), line)
+            long startMs = TimeOf(FieldTtlStart is null ? null : Encoding.UTF8.GetString(FieldTtlStart), FieldTtlFormat.StartName);
+            log = FieldTtls is null ? log : FieldTtlFormat.AddTo(log, FieldTtls, startMs, isBase64, line);
+            return new KeyRecord(key, log, TimeToLive(), line)
             {
                 Type = type.Number,
-                HasFieldTtls = FieldTtls is not null,
+                HasFieldTtls = FieldTtls is not null && startMs == 0,
             };
         }
         catch (FormatException invalid)
@@ -74,6 +89,11 @@ internal sealed class RawRecord(long line)
         "base64" => true,
         _ => throw Bad($"the \"{name}\" is neither \"utf8\" nor \"base64\""),
     };
+
+    /// <summary>Zero if the field is absent. A spreadsheet's 1.8E+12 has lost its precision, and is refused.</summary>
+    private long TimeOf(string? text, string name) => text is null ? 0
+        : long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out long time) && time > 0 ? time
+        : throw Bad($"the \"{name}\" is '{text}', but it must be a positive whole number of milliseconds since 1970");
 
     private long FirstElement() => From is null ? 0
         : long.TryParse(From, NumberStyles.None, CultureInfo.InvariantCulture, out long from) ? from

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using System.Text;
 using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Redis;
@@ -18,7 +19,10 @@ internal sealed class RdbRecordReader(UnknownFields unknown, SkipReport skipRepo
     /// <summary>How deadlines are postponed because commands follow; null if none do.</summary>
     public PostponedDeadlines? Later { get; init; }
 
-    /// <summary>Whether the caller loads the libraries of functions.</summary>
+    /// <summary>Whether it is read as the start of an append-only file.</summary>
+    public bool IsPartOfLog { get; init; }
+
+    /// <summary>Whether the caller has loaded the function libraries. Otherwise they come as records.</summary>
     public bool PassesLibraries { get; init; }
 
     /// <summary>Whether the caller creates the search indexes.</summary>
@@ -53,17 +57,19 @@ internal sealed class RdbRecordReader(UnknownFields unknown, SkipReport skipRepo
         await foreach (RdbFileItem item in ItemsAsync(input, Later is null ? NowMs : 0, MayGoOn ? ignore : null, cancellationToken))
         {
             isBase |= IsAppendOnlyBase(item);
-            if (item.Kind == RdbItemKind.UnknownKey || (item.Kind == RdbItemKind.Library && !PassesLibraries) || item.Left.Length > 0)
+            if (item.Kind == RdbItemKind.UnknownKey || item.Left.Length > 0)
             {
-                unknown.Add(
-                    item.Kind == RdbItemKind.Library ? "function libraries"
-                    : item.Kind == RdbItemKind.UnknownKey ? $"keys of type {item.Left}"
-                    : item.Left,
-                    item.Kind == RdbItemKind.Library ? InventoryItem.Functions : InventoryItem.Keys);
+                unknown.Add(item.Kind == RdbItemKind.UnknownKey ? $"keys of type {item.Left}" : item.Left, InventoryItem.Keys);
+            }
+
+            if (item.Kind == RdbItemKind.Library && !PassesLibraries)
+            {
+                yield return new KeyRecord([], [], null, Line: 0) { Other = LibraryOf(item.Value) };
             }
 
             if (item.Kind == RdbItemKind.Indexes && !PassesIndexes)
             {
+                unknown.Add("search indexes", InventoryItem.Indexes);
                 skipReport.Warn("skipped the definitions of search indexes: run FT.CREATE again, or use 'holdfast migrate follow'");
             }
 
@@ -74,7 +80,7 @@ internal sealed class RdbRecordReader(UnknownFields unknown, SkipReport skipRepo
 
             // All parts of a key are taken or none, and it must not expire before the last has come.
             long deadlineMs = Later?.Move(item.DeadlineMs) ?? item.DeadlineMs;
-            isSkipped = isFirstPart ? Skips(item, deadlineMs, warnsOfExpiry: isBase && !PassesLibraries) : isSkipped;
+            isSkipped = isFirstPart ? Skips(item, deadlineMs, warnsOfExpiry: isBase && !PassesLibraries && !IsPartOfLog) : isSkipped;
             isFirstPart = item.IsLast;
             if (!isSkipped)
             {
@@ -91,6 +97,10 @@ internal sealed class RdbRecordReader(UnknownFields unknown, SkipReport skipRepo
     }
 
     private long NowMs => clock.GetUtcNow().ToUnixTimeMilliseconds();
+
+    /// <summary>The code starts with a line such as <c>#!lua name=shop</c>.</summary>
+    private static InventoryRecord LibraryOf(byte[] code) =>
+        new(InventoryItem.Functions, Encoding.UTF8.GetString(code).Split('\n', 2)[0].Split("name=")[^1].Trim()) { Code = code };
 
     private static bool IsAppendOnlyBase(RdbFileItem item) => (Property(item, "aof-base"u8) ?? Property(item, "aof-preamble"u8)) == 1;
 

@@ -11,6 +11,7 @@ internal enum RecordField
     KeyEncoding,
     Encoding,
     TimeToLive,
+    Deadline,
 
     /// <summary>Listings have it; an imported record gets a new one.</summary>
     Revision,
@@ -19,6 +20,9 @@ internal enum RecordField
 /// <summary>Looks up a field by its name, ignoring case.</summary>
 internal static class RecordFields
 {
+    /// <summary>The unit is in the name, because other programs' files have an <c>expires_at</c> in seconds.</summary>
+    public const string DeadlineName = "expires_at_ms";
+
     private static readonly Dictionary<string, RecordField> Names = new(StringComparer.Ordinal)
     {
         ["key"] = RecordField.Key,
@@ -26,6 +30,7 @@ internal static class RecordFields
         ["key_encoding"] = RecordField.KeyEncoding,
         ["encoding"] = RecordField.Encoding,
         ["ttl"] = RecordField.TimeToLive,
+        [DeadlineName] = RecordField.Deadline,
         ["revision"] = RecordField.Revision,
     };
 

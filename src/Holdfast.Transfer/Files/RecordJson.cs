@@ -6,17 +6,20 @@ using System.Text.Unicode;
 using Holdfast.Redis;
 using Holdfast.Transfer.Formatting;
 using Holdfast.Transfer.Input;
+using Holdfast.Transfer.Inventory;
 
 namespace Holdfast.Transfer.Files;
 
 /// <summary>
 /// A record as an object: <c>{"key":"k","value":"v"}</c>, with <c>"key_encoding":"base64"</c> and <c>"encoding":"base64"</c> for a key and a
-/// value that are not UTF-8, and <c>"ttl":30000</c>, in ms, for one that expires.
+/// value that are not UTF-8, and a <c>ttl</c> and an <c>expires_at_ms</c> for one that expires.
 /// </summary>
 internal static class RecordJson
 {
     /// <summary>Writes a record and the end of its line.</summary>
-    public static void Write(IBufferWriter<byte> output, Utf8JsonWriter writer, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, TimeSpan? timeToLive)
+    public static void Write(
+        IBufferWriter<byte> output, Utf8JsonWriter writer, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, TimeSpan? timeToLive,
+        long nowMs)
     {
         writer.Reset(output);
         writer.WriteStartObject();
@@ -30,9 +33,16 @@ internal static class RecordJson
             writer.WriteString("encoding", "base64");
         }
 
+        End(output, writer, timeToLive, nowMs);
+    }
+
+    /// <summary>Writes a record's expiry, and ends its line. Versions before 0.5.0 read only the <c>ttl</c>.</summary>
+    public static void End(IBufferWriter<byte> output, Utf8JsonWriter writer, TimeSpan? timeToLive, long nowMs)
+    {
         if (timeToLive is { } left)
         {
             writer.WriteNumber("ttl", (long)left.TotalMilliseconds);
+            writer.WriteNumber(RecordFields.DeadlineName, nowMs + (long)left.TotalMilliseconds);
         }
 
         writer.WriteEndObject();
@@ -71,6 +81,14 @@ internal static class RecordJson
             {
                 record.FieldTtls = Compact(ref reader, line);
             }
+            else if (name == FieldTtlFormat.StartName && reader.TokenType != JsonTokenType.Null)
+            {
+                record.FieldTtlStart = ValueOf(ref reader, name, line);
+            }
+            else if (name == InventoryRecord.Member)
+            {
+                record.Other = ReadOther(ref reader, line);
+            }
             else if (record.From is null && name == "from" && reader.TokenType == JsonTokenType.Number)
             {
                 record.From = ValueOf(ref reader, name, line);
@@ -79,7 +97,7 @@ internal static class RecordJson
             {
                 if (dialect?.IsLoss(name, reader) != false)
                 {
-                    unknown.Add(name);
+                    unknown.Add(name, dialect == JsonDialect.Etcd && name == "lease" ? InventoryItem.Deadlines : null);
                 }
 
                 reader.Skip();
@@ -118,6 +136,20 @@ internal static class RecordJson
         record.Set(RecordField.Key, name);
         record.Set(RecordField.Value, ValueOf(ref reader, Encoding.UTF8.GetString(name), line));
         return record.ToRecord();
+    }
+
+    private static InventoryRecord ReadOther(ref Utf8JsonReader reader, long line)
+    {
+        try
+        {
+            return JsonSerializer.Deserialize(ref reader, InventoryJson.Default.InventoryRecord) is { IsValid: true } other
+                ? other
+                : throw new JsonException();
+        }
+        catch (JsonException)
+        {
+            throw new BadLineException(line, $"the \"{InventoryRecord.Member}\" is damaged, or from a newer version of Holdfast");
+        }
     }
 
     private static void AddUnknown(RawRecord record, UnknownFields unknown)

@@ -4,6 +4,7 @@ using Holdfast.Client;
 using Holdfast.Placement;
 using Holdfast.Primitives;
 using Holdfast.Redis;
+using Holdfast.Transfer.Inventory;
 using Holdfast.Transfer.Migrate.Changes;
 
 namespace Holdfast.Transfer.Files;
@@ -27,14 +28,7 @@ internal sealed class RespRecordWriter(TimeProvider clock) : IRecordWriter
 
     public void Write(IBufferWriter<byte> output, ListItem item)
     {
-        int database = KeyDatabase.Of(item.Key);
-        if (database != _database)
-        {
-            // A file that starts with SELECT in capitals is imported as an append-only file, whose transactions may be split.
-            _writer.Add("select", database);
-            _database = database;
-        }
-
+        Select(KeyDatabase.Of(item.Key));
         RedisWord key = NameOf(item.Key);
         List<RedisWord[]> commands = item is { From: 0, Next: 0 } && CommandsOf(key, item) is { Count: <= MaxTransactionCommands } whole
             ? whole
@@ -45,6 +39,17 @@ internal sealed class RespRecordWriter(TimeProvider clock) : IRecordWriter
         }
 
         WriteAll(commands.Count > 1 ? [["MULTI"], .. commands, ["EXEC"]] : commands);
+        output.Write(_writer.Written.Span);
+        _writer.Clear();
+    }
+
+    public void Write(IBufferWriter<byte> output, InventoryRecord record)
+    {
+        IReadOnlyList<byte[][]> commands = record.ToCommands() is [_, ..] some
+            ? some
+            : throw new TransferException("Redis commands can't hold it, but a .jsonl file can");
+        Select(0);
+        WriteAll([.. commands.Select(static words => Array.ConvertAll(words, static word => (RedisWord)word))]);
         output.Write(_writer.Written.Span);
         _writer.Clear();
     }
@@ -101,6 +106,16 @@ internal sealed class RespRecordWriter(TimeProvider clock) : IRecordWriter
         // RENAME fails for a hash whose fields have all expired, so a temporary field keeps it.
         RedisWord[] rename = ["RENAME", staging, key];
         return _hasFieldExpiry ? [["HSET", staging, KeyCommands.UniqueWord, ""], rename, ["HDEL", key, KeyCommands.UniqueWord]] : [rename];
+    }
+
+    private void Select(int database)
+    {
+        if (database != _database)
+        {
+            // A file that starts with SELECT in capitals is imported as an append-only file, whose transactions may be split.
+            _writer.Add("select", database);
+            _database = database;
+        }
     }
 
     private void WriteAll(List<RedisWord[]> commands) => commands.ForEach(command => _writer.Add(command));

@@ -15,6 +15,9 @@ internal sealed class Losses(params IReadOnlyCollection<InventoryItem> accepted)
         ? $"{Describe(lost)}. To accept this loss, add --accept-loss {InventoryItems.Format(lost.Select(static loss => loss.Item))}"
         : null;
 
+    /// <summary>Names the losses that were not accepted; null if there are none.</summary>
+    public string? Summary => Select(isAccepted: false) is [_, ..] lost ? Describe(lost) : null;
+
     /// <summary>Names the losses that were accepted; null if there are none.</summary>
     public string? AcceptedSummary => Select(isAccepted: true) is [_, ..] lost ? Describe(lost) : null;
 

@@ -40,6 +40,8 @@ internal sealed class StoredCluster : IBackupCluster, IDisposable
 
     public FunctionLibraries Libraries => _store.Libraries;
 
+    public SharedSettings Settings => SharedSettings.None;
+
     /// <summary>Comes before each request of a backup or restore.</summary>
     public Action? WhenAsked { get; set; }
 

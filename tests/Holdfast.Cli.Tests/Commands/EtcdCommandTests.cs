@@ -122,7 +122,7 @@ public sealed class EtcdCommandTests(ServedNode node) : IClassFixture<ServedNode
         Assert.Equal(0, (await link.CallAsync(["DBSIZE"], default)).Number);
         Assert.Equal(("", "(null)"), ((await node.AskAsync("KEYS *")).Replace("(null)", ""), await node.AskAsync("RANDOMKEY")));
         Assert.DoesNotContain("db0", await node.AskAsync("INFO keyspace"), StringComparison.Ordinal);
-        Assert.Empty((await RunAsync(0, ["export", "-"])).Output);
+        Assert.Empty((await RunAsync(0, ["export", "-", "--prefix", ""])).Output);
         Assert.Contains("is not empty", (await ImportAsync(1, "default", Dump)).Error, StringComparison.Ordinal);
     }
 

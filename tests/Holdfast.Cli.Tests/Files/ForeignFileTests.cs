@@ -70,9 +70,12 @@ public sealed class ForeignFileTests
         {
             var cli = new CliRun { Input = text };
             int status = await cli.RunAsync(["import", "-", .. flags]);
-            Assert.True(status == 0, cli.Error);
+
+            // A key without its lease would never expire.
+            Assert.True(status == (lost == "lease" ? 1 : 0), cli.Error);
             Assert.Equal(pairs, await cli.Client.PlainAsync());
-            Assert.Equal($"holdfast: ignored unknown fields or commands: \"{lost}\" (1×)\n", cli.Error);
+            Assert.StartsWith($"holdfast: ignored unknown fields or commands: \"{lost}\" (1×)\n", cli.Error, StringComparison.Ordinal);
+            Assert.Equal(0, await cli.RunAsync(["import", "-", "--accept-loss", "deadlines", .. flags]));
         }
     }
 

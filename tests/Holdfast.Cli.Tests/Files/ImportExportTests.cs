@@ -13,7 +13,7 @@ public sealed class ImportExportTests : IDisposable
     public void Dispose() => _directory.Dispose();
 
     [Theory]
-    [InlineData("all.csv", "", "key,value,ttl,encoding,key_encoding\na,\"1,\"\"\",,,\nb/c,/w==,,base64,\n")]
+    [InlineData("all.csv", "", "key,value,ttl,encoding,key_encoding,expires_at_ms\na,\"1,\"\"\",,,,\nb/c,/w==,,base64,,\n")]
     [InlineData("all", "consul", "[\n{\"key\":\"a\",\"flags\":0,\"value\":\"MSwi\"},\n{\"key\":\"b/c\",\"flags\":0,\"value\":\"/w==\"}\n]\n")]
     [InlineData("all.CSV", "json", "{\"key\":\"a\",\"value\":\"1,\\\"\"}\n{\"key\":\"b/c\",\"value\":\"/w==\",\"encoding\":\"base64\"}\n")]
     public async Task The_name_or_a_flag_chooses_the_format_and_an_import_takes_it_back(string name, string format, string text)
@@ -30,7 +30,7 @@ public sealed class ImportExportTests : IDisposable
         Assert.Equal(await cli.Client.PlainAsync(), await to.Client.PlainAsync());
 
         Assert.Equal(0, await cli.RunAsync("export", "-", "--format", "csv", "--prefix", "b/"));
-        Assert.EndsWith("key_encoding\nb/c,/w==,,base64,\n", cli.Output, StringComparison.Ordinal);
+        Assert.EndsWith("expires_at_ms\nb/c,/w==,,base64,,\n", cli.Output, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -65,7 +65,6 @@ public sealed class FieldExpiryTests
         await cluster.AskAsync("PEXPIREAT", "small", await AskAsync(redis, "PEXPIRETIME", "small"));
         await KeyspaceSnapshot.AssertSameAsync(redis.Endpoint, node.Endpoint);
 
-        // TTLs in JSON count from the import.
         await cluster.GiveAsync("FLUSHALL");
         await RunAsync(node, "import", directory.PathOf("all.jsonl"));
         Assert.Matches(@"^(8\d{3}|9000) (4\d{3}|5000) -1$", await cluster.AskAsync("HTTL", "small", "FIELDS", "3", "a", "c", "d"));

@@ -62,7 +62,7 @@ public sealed class IndexMigrationTests
     }
 
     [Fact]
-    public async Task An_import_warns_only_if_the_dump_has_indexes()
+    public async Task An_import_fails_only_if_the_dump_has_indexes()
     {
         using var directory = new TemporaryDirectory();
         await using SampleNode node = await SampleNode.StartAsync(KeyType.Json);
@@ -70,26 +70,38 @@ public sealed class IndexMigrationTests
         {
             await File.WriteAllBytesAsync(directory.PathOf("dump.rdb"), MockSearchRedis.Dump(indexes));
             var cli = new CliRun { HasNodes = true };
-            Assert.Equal(0, await cli.RunAsync("import", directory.PathOf("dump.rdb"), "--endpoint", $"{node.Node.Endpoint}"));
-            Assert.Equal(indexes, cli.Error.AsSpan().Count("search indexes"));
+            Assert.Equal(indexes, await cli.RunAsync("import", directory.PathOf("dump.rdb"), "--endpoint", $"{node.Node.Endpoint}"));
+            Assert.Equal(indexes, cli.Error.AsSpan().Count("--accept-loss indexes"));
         }
+
+        await node.RunAsync("import", directory.PathOf("dump.rdb"), "--accept-loss", "indexes");
+    }
+
+    [Theory]
+    [InlineData("aof", "_FT._CREATEIFNX")]
+    [InlineData("redis", "FT.CREATE")]
+    public async Task A_file_of_commands_creates_its_indexes_and_names_those_that_fail(string format, string create)
+    {
+        string[] commands =
+            ["HSET a color red", $"{create} goods SCHEMA color TAG", $"{create} bad SCHEMA color NONSENSE", "HSET b color red"];
+        await using SampleNode node = await SampleNode.StartAsync(KeyType.Json);
+        var cli = new CliRun { HasNodes = true, Input = string.Concat(commands.Select(MockSearchRedis.Encode)) };
+
+        Assert.Equal(1, await cli.RunAsync("import", "-", "--format", format, "--endpoint", $"{node.Node.Endpoint}", "--timeout", "60s"));
+        Assert.Matches("(?s)skipped FT.CREATE bad.*--accept-loss indexes\n", cli.Error);
+        Assert.Equal(2, await CountAsync(node, "goods", "@color:{red}"));
     }
 
     [Fact]
     [Trait("Tier", "Extended")]
-    public async Task An_export_names_the_omitted_indexes_that_its_user_may_list()
+    public async Task An_export_fails_if_its_user_may_not_list_the_indexes()
     {
-        using var directory = new TemporaryDirectory();
-        string secretFile = directory.Write("secret", "a-cluster-secret-that-is-long-enough");
-        await using SampleNode node = await SampleNode.StartAsync(KeyType.Json, options => options with { ClusterSecretFile = secretFile });
-        Assert.StartsWith("0 exported", await ExportAsync(node), StringComparison.Ordinal);
-
+        await using SampleNode node = await SampleNode.StartAsync(KeyType.Json);
         await node.CallAsync("FT.CREATE", "goods", "SCHEMA", "n", "NUMERIC");
         await node.CallAsync("ACL", "SETUSER", "searcher", "on", ">secret-of-the-searcher", "~*", "+@read", "+info", "+@search");
         await node.CallAsync("ACL", "SETUSER", "reader", "on", ">secret-of-the-reader", "~*", "+@read", "+info", "-@search");
-        Assert.Contains("(goods); a backup keeps them", await ExportAsync(node), StringComparison.Ordinal);
-        Assert.Contains("(goods)", await ExportAsync(node, "searcher"), StringComparison.Ordinal);
-        Assert.StartsWith("0 exported", await ExportAsync(node, "reader"), StringComparison.Ordinal);
+        Assert.Contains("users are not exported", await ExportAsync(node, "searcher"), StringComparison.Ordinal);
+        Assert.EndsWith("--accept-loss indexes\n", await ExportAsync(node, "reader", status: 1), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -126,7 +138,7 @@ public sealed class IndexMigrationTests
         Assert.StartsWith("0 exported", await ExportAsync(node), StringComparison.Ordinal);
     }
 
-    private static async Task<string> ExportAsync(SampleNode node, string? user = null)
+    private static async Task<string> ExportAsync(SampleNode node, string? user = null, int status = 0)
     {
         var cli = new CliRun { HasNodes = true };
         if (user is not null)
@@ -134,7 +146,7 @@ public sealed class IndexMigrationTests
             (cli.Variables["HOLDFAST_USER"], cli.Variables["HOLDFAST_SECRET"]) = (user, $"secret-of-the-{user}");
         }
 
-        Assert.True(await cli.RunAsync("export", "-", "--endpoint", $"{node.Node.Endpoint}", "--timeout", "60s") == 0, cli.Error);
+        Assert.True(await cli.RunAsync("export", "-", "--endpoint", $"{node.Node.Endpoint}", "--timeout", "60s") == status, cli.Error);
         return cli.Error;
     }
 

@@ -30,7 +30,7 @@ internal sealed class MockSearchRedis : IDisposable
 
     public void Dispose() => _listener.Dispose();
 
-    private static string Encode(string array) => Encode(new Queue<string>(array.ReplaceLineEndings(" ").Split(' ')));
+    public static string Encode(string array) => Encode(new Queue<string>(array.ReplaceLineEndings(" ").Split(' ')));
 
     private static string Encode(Queue<string> words)
     {

@@ -204,13 +204,13 @@ public sealed class TypeContractTests : IDisposable
 
     [Theory]
     [MemberData(nameof(Hidden))]
-    public async Task A_hidden_type_is_neither_counted_nor_exported_nor_flushed(KeyType type)
+    public async Task A_hidden_type_is_neither_counted_nor_listed_nor_flushed(KeyType type)
     {
         await using SampleNode node = await SampleNode.StartAsync(type);
         string expected = await node.FillAsync();
 
         Assert.Equal(0, (await node.CallAsync("DBSIZE")).Number);
-        Assert.Empty(await node.RunAsync("export", "-"));
+        Assert.Empty(await node.RunAsync("export", "-", "--prefix", ""));
         await node.CallAsync("FLUSHALL");
         Assert.Equal(expected, await node.ReadAllAsync());
     }

@@ -176,7 +176,8 @@ internal sealed class Cluster : IAsyncDisposable
     public async Task<SortedDictionary<string, string>> ExportAsync(int id, params string[] flags)
     {
         Ended ended = null!;
-        await UntilAsync("the node answers", async () => (ended = await HoldfastAsync(id, ["export", "-", "--timeout", "60s", .. flags])).Status != Unreachable);
+        string[] export = ["export", "-", "--prefix", "", "--timeout", "60s", .. flags];
+        await UntilAsync("the node answers", async () => (ended = await HoldfastAsync(id, export)).Status != Unreachable);
         ended.Succeeded();
         var pairs = new SortedDictionary<string, string>(StringComparer.Ordinal);
         foreach (string line in ended.Out.Split('\n', StringSplitOptions.RemoveEmptyEntries))

@@ -13,6 +13,8 @@ internal sealed class NoBackups(IClusterViewSource source) : IBackupCluster
 
     public FunctionLibraries Libraries => FunctionLibraries.None;
 
+    public SharedSettings Settings => SharedSettings.None;
+
     public int PartitionOf(ReadOnlySpan<byte> key) => 0;
 
     public Task<byte[]> AskAsync(ReadOnlyMemory<byte> request, CancellationToken cancellation) => throw new InvalidOperationException("nothing is backed up");

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Text;
 using System.Text.Json;
+using System.Text.RegularExpressions;
 using Holdfast.Api;
 using Holdfast.Transfer.Files;
 using Holdfast.Transfer.Formatting;
@@ -27,10 +28,22 @@ public class CollectionFormatTests
     {
         KeyRecord record = Assert.Single(await ReadAsync(line));
         long from = line.Contains("from", StringComparison.Ordinal) ? 70000 : 0;
-        Assert.Equal(line + "\n", Written(record, from));
+        Assert.Equal(line + "\n", Regex.Replace(Written(record, from), ""","(expires_at_ms|field_ttl_since_ms)":[0-9]+""", ""));
+    }
+
+    [Fact]
+    public async Task Absolute_times_replace_the_ttls()
+    {
+        KeyRecord record = Assert.Single(await ReadAsync(
+            """{"key":"k","hash":{"f":"v"},"field_ttl":{"f":5},"field_ttl_since_ms":1000,"ttl":7,"expires_at_ms":9000000000000}"""));
+        Assert.Equal((null, 9000000000000, false), (record.TimeToLive, record.DeadlineMs, record.HasFieldTtls));
+        Assert.Contains("""{"f":1005}""", Written(record, from: 0), StringComparison.Ordinal);
     }
 
     [Theory]
+    [InlineData("""{"key":"k","set":["a"],"expires_at_ms":1.8E+12}""", "whole number of milliseconds")]
+    [InlineData("""{"$holdfast":{"item":"functions","name":"shop"}}""", "is damaged")]
+    [InlineData("""{"$holdfast":{"item":"future","name":"shop"}}""", "newer version")]
     [InlineData("""{"key":"k","list":{"a":1}}""", "\"list\" must be a JSON array")]
     [InlineData("""{"key":"k","hash":["a"]}""", "\"hash\" must be a JSON object")]
     [InlineData("""{"key":"k","hash":{"f":"v"},"field_ttl":{"g":5}}""", "names the field g")]

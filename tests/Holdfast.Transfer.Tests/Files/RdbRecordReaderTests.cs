@@ -40,12 +40,13 @@ public sealed class RdbRecordReaderTests
     [InlineData("redis-7.0.15.rdb", false)]
     [InlineData("redis-8.8.0.rdb", true)]
     [InlineData("valkey-9.1.0.rdb", true)]
-    public async Task All_keys_are_read_and_what_there_is_none_of_here_is_named(string file, bool hasFields)
+    public async Task All_keys_and_function_libraries_are_read(string file, bool hasFields)
     {
         var unknown = new UnknownFields();
         string[] expected = [.. (hasFields ? $"{Keys}\n{Fields}" : Keys).Split('\n')];
         Assert.Equal(expected.Order(StringComparer.Ordinal), (await ReadAsync(Read(file), unknown)).Order(StringComparer.Ordinal));
-        Assert.Contains("\"function libraries\" (1×)", unknown.ToString(), StringComparison.Ordinal);
+        ImportContent content = await ImportReader.OpenAsync(new MemoryStream(Read(file)), new ImportSource(), unknown, default);
+        Assert.Single(await content.Records.Where(static record => record.Other?.Code is not null).ToListAsync());
     }
 
     [Fact]
@@ -137,7 +138,8 @@ public sealed class RdbRecordReaderTests
     private static async Task<List<string>> ReadAsync(byte[] file, UnknownFields unknown)
     {
         List<string> records = [];
-        await foreach (KeyRecord record in (await ImportReader.OpenAsync(new MemoryStream(file), new ImportSource(), unknown, default)).Records)
+        ImportContent content = await ImportReader.OpenAsync(new MemoryStream(file), new ImportSource(), unknown, default);
+        await foreach (KeyRecord record in content.Records.Where(static record => record.Other is null))
         {
             List<string> elements = [];
             if (record.Type != KeyType.String)

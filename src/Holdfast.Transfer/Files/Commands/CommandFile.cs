@@ -98,8 +98,10 @@ internal sealed class CommandFile(PipeReader text, long firstLine, string head, 
 
                     transaction = null;
                     break;
-                case var name when CommandNames.IsLeftOut(name) && !(IsLog && name is "FUNCTION"):
-                    unknown.Add(name);
+
+                // A definition would split the transaction of a script.
+                case var name when CommandNames.IsLeftOut(name) || (CommandNames.IsDefinition(name) && !IsLog && transaction is not null):
+                    unknown.Add(name, CommandNames.LossOf(name));
                     break;
                 default:
                     Mark = Mark.Length > 0 ? Mark : MarkOf(command);

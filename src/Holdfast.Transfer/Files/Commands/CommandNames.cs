@@ -1,5 +1,7 @@
 using System.Collections.Frozen;
 using Holdfast.Api;
+using Holdfast.Transfer.Inventory;
+using Holdfast.Transfer.Replay;
 
 namespace Holdfast.Transfer.Files.Commands;
 
@@ -19,20 +21,26 @@ internal static class CommandNames
 
     /// <summary>Others that such a file may begin with.</summary>
     private static readonly FrozenSet<string> Further =
-        Set("SELECT SWAPDB EVAL FCALL FUNCTION SCRIPT BITOP MSETEX AUTH HELLO CLIENT CONFIG GET HGETALL XGROUP");
+        Set("SELECT SWAPDB EVAL FCALL FUNCTION SCRIPT BITOP MSETEX AUTH HELLO CLIENT CONFIG GET HGETALL XGROUP FT.CREATE");
 
     /// <summary>Those that stand alone on a line.</summary>
     private static readonly FrozenSet<string> Alone = Set("MULTI EXEC DISCARD FLUSHALL FLUSHDB PING QUIT");
 
-    /// <summary>
-    /// They are about the connection that they are sent on, or about what there is none of here: functions,
-    /// arrays and vector sets.
-    /// </summary>
-    private static readonly FrozenSet<string> WithoutUse = Set("""
-        AUTH HELLO CLIENT RESET QUIT EXIT PING ECHO WATCH UNWATCH READONLY READWRITE ASKING MONITOR SUBSCRIBE PSUBSCRIBE SSUBSCRIBE UNSUBSCRIBE PUNSUBSCRIBE SUNSUBSCRIBE
-        FUNCTION SCRIPT
-        ARSET ARMSET ARDEL ARDELRANGE ARINSERT ARRING ARSEEK VADD VREM VSETATTR
+    /// <summary>Commands that store nothing: they are about their connection or the script cache, or only read an index.</summary>
+    private static readonly FrozenSet<string> WithoutData = Set("""
+        AUTH HELLO CLIENT RESET QUIT EXIT PING ECHO WATCH UNWATCH READONLY READWRITE ASKING MONITOR SCRIPT
+        SUBSCRIBE PSUBSCRIBE SSUBSCRIBE UNSUBSCRIBE PUNSUBSCRIBE SUNSUBSCRIBE FT.SEARCH FT.AGGREGATE FT.INFO FT._LIST
         """);
+
+    /// <summary>The writes to arrays and vector sets, which Holdfast lacks.</summary>
+    private static readonly FrozenSet<string> OfOtherTypes = Set("ARSET ARMSET ARDEL ARDELRANGE ARINSERT ARRING ARSEEK VADD VREM VSETATTR");
+
+    /// <summary>Whether it changes function libraries or index definitions.</summary>
+    public static bool IsDefinition(string name) => name == "FUNCTION" || IndexCommands.PublicName(name) is not null;
+
+    /// <summary>What is lost if it is left out; null for nothing. The commands of JSON that are left out only read.</summary>
+    public static InventoryItem? LossOf(string name) =>
+        WithoutData.Contains(name) || name.StartsWith("JSON.", StringComparison.Ordinal) ? null : InventoryItems.OfCommand(name);
 
     /// <summary>Whether its first word is a key.</summary>
     public static bool IsOfKey(string name) => KeyWrites.ContainsKey(name) || OtherKeyWrites.Contains(name);
@@ -41,7 +49,8 @@ internal static class CommandNames
     public static bool IsFunctionOfOneKey(string name) => KeyWrites.TryGetValue(name, out Function write) && write.Signature().Keys == 1;
 
     /// <summary>Whether an import leaves it out. A name with a dot belongs to a module, unless a function has it.</summary>
-    public static bool IsLeftOut(string name) => (WithoutUse.Contains(name) || name.Contains('.')) && !IsOfKey(name);
+    public static bool IsLeftOut(string name) =>
+        (WithoutData.Contains(name) || OfOtherTypes.Contains(name) || name.Contains('.')) && !IsOfKey(name) && !IsDefinition(name);
 
     /// <summary>Whether a text consists of commands, by its first lines: the first and most others begin with the name of one.</summary>
     public static bool Begin(string head)

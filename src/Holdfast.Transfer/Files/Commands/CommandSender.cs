@@ -89,6 +89,26 @@ internal sealed class CommandSender(
         }
     }
 
+    /// <summary>The mark doesn't record a definition, so a resumed import may repeat it.</summary>
+    private async Task DefineAsync(ReplayCommand command, CancellationToken cancellationToken)
+    {
+        byte[][] words = command is { Name: "FUNCTION", Words: [var name, var verb, var code] } && CommandWords.Is(verb, "LOAD")
+            ? [name, verb, CommandWords.Word("REPLACE"), code]
+            : command.Words;
+        if (await target.DefineAsync(words, cancellationToken) is not { IsError: true, Text: { } error })
+        {
+            Done++;
+        }
+        else if (IndexCommands.IsRepeated(command, error))
+        {
+            skipReport.Warn($"line {command.Line} changed nothing: {error}");
+        }
+        else
+        {
+            skipReport.AddCommand(command, error);
+        }
+    }
+
     private string RefusalOf(int commands) =>
         commands == 1 ? target.Refusal : $"the transaction with this command was not executed: {target.Refusal}";
 
@@ -96,6 +116,16 @@ internal sealed class CommandSender(
     {
         for (int count = commands.Count; commands.Count > 0;)
         {
+            int definition = commands.FindIndex(0, count, static command => CommandNames.IsDefinition(command.Name));
+            if (definition == 0)
+            {
+                await DefineAsync(commands[0], cancellationToken);
+                commands.RemoveAt(0);
+                count = commands.Count;
+                continue;
+            }
+
+            count = definition > 0 ? definition : count;
             ReplayOutcome outcome = await guard.ApplyAsync(commands[..count], commands[count - 1].After, cancellationToken);
             if (outcome.Replies is not { } replies)
             {

@@ -101,10 +101,10 @@ internal sealed class ImportTarget(HoldfastClientOptions options, TimeSpan retry
             cancellationToken);
     }
 
-    /// <summary>Loads a library of functions; returns the reply.</summary>
+    /// <summary>Runs a command that defines a library or an index, and so can't be in a transaction. Returns the reply.</summary>
     /// <exception cref="ImportStoppedException">The cluster's memory is full.</exception>
-    public Task<RedisReply> LoadAsync(byte[] library, CancellationToken cancellationToken) => RetryAsync(
-        async link => await link.CallAsync(["FUNCTION", "LOAD", "REPLACE", library], cancellationToken) is var reply
+    public Task<RedisReply> DefineAsync(byte[][] words, CancellationToken cancellationToken) => RetryAsync(
+        async link => await link.CallAsync(Array.ConvertAll(words, static word => (RedisWord)word), cancellationToken) is var reply
             && reply.IsError && (IsTransient(reply.Text!) || IsMemoryFull(reply.Text!)) ? reply.OrThrow() : reply,
         cancellationToken);
 
@@ -114,7 +114,7 @@ internal sealed class ImportTarget(HoldfastClientOptions options, TimeSpan retry
     /// <summary>Other errors than those for limits mean that the cluster had keys of its own, which must not be deleted.</summary>
     public void CheckFailure(ReplayCommand command, string error)
     {
-        bool isTolerated = (command.Name == "FUNCTION" && !IsMemoryFull(error))
+        bool isTolerated = (CommandNames.IsDefinition(command.Name) && !IsMemoryFull(error))
             || SizeErrors.Any(text => error.Contains(text, StringComparison.Ordinal))
             || (MayLackKeys && (error.StartsWith("ERR no such key", StringComparison.Ordinal) || error == "ERR Bad data format"));
         if (!isTolerated)

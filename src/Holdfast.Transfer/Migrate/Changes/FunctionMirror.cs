@@ -43,7 +43,8 @@ internal static class FunctionMirror
         return error;
     }
 
-    private static Dictionary<string, byte[]> LibrariesIn(RedisReply list)
+    /// <summary>The code of each library in a reply to <c>FUNCTION LIST WITHCODE</c>.</summary>
+    public static Dictionary<string, byte[]> LibrariesIn(RedisReply list)
     {
         static RedisReply Field(RedisReply library, string name) => library.Items.Chunk(2).First(pair => pair[0].Text == name)[1];
         return list.Items.ToDictionary(library => Field(library, "library_name").Text!, library => Field(library, "library_code").Bytes!);

@@ -2,10 +2,9 @@ using System.Globalization;
 using Holdfast.Api;
 using Holdfast.Client;
 using Holdfast.Primitives;
-using Holdfast.Redis;
 using Holdfast.RedisClient;
+using Holdfast.Transfer.Inventory;
 using Holdfast.Transfer.Migrate.Following;
-using Holdfast.Transfer.Migrate.Indexes;
 
 namespace Holdfast.Transfer.Migrate.Changes;
 
@@ -14,8 +13,11 @@ namespace Holdfast.Transfer.Migrate.Changes;
 /// <param name="cluster">The cluster that takes over.</param>
 /// <param name="options">How it is reached.</param>
 /// <param name="oldOptions">How the other one is reached.</param>
+/// <param name="inventory">Copies everything but the keys.</param>
 /// <param name="progress">Receives messages for the operator.</param>
-internal sealed class HoldfastFollower(TimeProvider clock, IHoldfastClient cluster, HoldfastClientOptions options, HoldfastClientOptions oldOptions, ITransferProgress progress)
+internal sealed class HoldfastFollower(
+    TimeProvider clock, IHoldfastClient cluster, HoldfastClientOptions options, HoldfastClientOptions oldOptions, InventoryCopy inventory,
+    ITransferProgress progress)
 {
     private static readonly TimeSpan Look = TimeSpan.FromSeconds(1);
 
@@ -69,6 +71,13 @@ internal sealed class HoldfastFollower(TimeProvider clock, IHoldfastClient clust
             throw new TransferException($"the cluster already has {Plural.Grouped(keys, "key")}: add --replace to empty it first");
         }
 
+        if (!replace && await inventory.FindKeyspaceInUseAsync(cancellationToken) is { } keyspace)
+        {
+            throw new TransferException($"{keyspace} is not empty in this cluster: add --replace to replace it at the switch");
+        }
+
+        // No copied key may get a revision that a client remembers from the old cluster. The switch repeats this, and reports a failure.
+        await inventory.RunAsync([InventoryItem.Revision], new Losses(), static () => Task.CompletedTask, cancellationToken);
         var place = new CopyPosition(await WatchPosition.NowAsync(old, cancellationToken)) { Left = [.. Enumerable.Range(0, from.Partitions).Select(partition => (uint)partition)] };
         await target.BeginAsync(new Migration(_from, MigrationState.Copying, place.ToString()), [new KeyCommand([], 0, ["FLUSHALL"])], cancellationToken);
         progress.Log(string.Create(CultureInfo.InvariantCulture,
@@ -119,7 +128,10 @@ internal sealed class HoldfastFollower(TimeProvider clock, IHoldfastClient clust
 
         await copy.SetAsync(record => record with { State = MigrationState.Switching, Note =
             "is waiting for the last changes" }, cancellationToken);
-        string? trouble = request.Hold == TimeSpan.Zero ? null : await AwaitLastAsync(old, copy, cancellationToken);
+        var losses = new Losses(request.Accepted);
+        string? trouble = request.Hold == TimeSpan.Zero
+            ? await ContinueAboveAsync(copy, losses, cancellationToken)
+            : await FinishAsync(old, copy, losses, cancellationToken);
         if (trouble is not null)
         {
             progress.Log($"the switch did not happen: {trouble}");
@@ -128,60 +140,66 @@ internal sealed class HoldfastFollower(TimeProvider clock, IHoldfastClient clust
         }
 
         string since = await WatchPosition.NowAsync(cluster, cancellationToken);
-        string note = $"has all changes that {_from} {(request.Hold == TimeSpan.Zero ? "sent before it was lost" : "had acknowledged")}";
+        string note = $"has all changes that {_from} {(request.Hold == TimeSpan.Zero ? "sent before it was lost" : "had acknowledged")}"
+            + (request.Hold == TimeSpan.Zero ? ", but not its etcd keyspaces, functions, indexes or settings" : "")
+            + (losses.AcceptedSummary is { } accepted ? $"; accepted loss: {accepted}" : "");
         await copy.SetAsync(record => record with { State = MigrationState.Switched, Since = since, Note = note }, cancellationToken);
         progress.Log($"the cluster has taken over: it {note}");
         return true;
     }
 
-    /// <summary>Takes all that the other cluster has acknowledged; says why not, if so.</summary>
-    private async Task<string?> AwaitLastAsync(IHoldfastClient old, ClusterCopy copy, CancellationToken cancellationToken)
+    /// <summary>Raises the revisions above the last ones that a lost cluster reported. Returns why it couldn't; null if it could.</summary>
+    private async Task<string?> ContinueAboveAsync(ClusterCopy copy, Losses losses, CancellationToken cancellationToken)
     {
-        long began = clock.GetTimestamp();
-        if (await CopyFunctionsAsync(cancellationToken) is { } refusal)
+        await inventory.RaiseRevisionsAsync((long)CopyPosition.PositionsOf(copy.Place.Token).Max(), losses, cancellationToken);
+        return losses.Refusal;
+    }
+
+    /// <summary>Copies the last changes and the rest of the inventory. Returns why clients can't switch; null if they can.</summary>
+    private async Task<string?> FinishAsync(IHoldfastClient old, ClusterCopy copy, Losses losses, CancellationToken cancellationToken)
+    {
+        // 'migrate switch' gives up if the record stops changing.
+        long updated = clock.GetTimestamp();
+        async Task ShowProgressAsync()
         {
-            return $"can't copy the function libraries: {refusal}";
+            if (clock.GetElapsedTime(updated) >= Look)
+            {
+                updated = clock.GetTimestamp();
+                await copy.SetAsync(static record => record, cancellationToken);
+            }
         }
 
-        // What comes between the two is written by somebody who hasn't stopped.
-        long writes = -1;
-        for (int look = 0; look < 2; look++)
+        if ((await CatchUpAsync(old, copy, expectedWrites: null, cancellationToken)
+            ?? await CatchUpAsync(old, copy, copy.Writes, cancellationToken)) is { } trouble)
         {
-            string end = await WatchPosition.AfterAcknowledgedAsync(old, cancellationToken);
-            while (!copy.Has(end))
-            {
-                if (clock.GetElapsedTime(began) > CatchUp)
-                {
-                    return $"the last changes did not arrive within {CatchUp.TotalSeconds} s";
-                }
-
-                await copy.StepAsync(Look, cancellationToken);
-            }
-
-            if (writes >= 0 && copy.Writes != writes)
-            {
-                return $"{_from} is still receiving writes: stop your applications first";
-            }
-
-            writes = copy.Writes;
+            return trouble;
         }
 
         // After the last changes, since a flush among them would drop the indexes.
-        return await CopyIndexesAsync(cancellationToken) is { } error ? $"can't copy the search indexes: {error}" : null;
+        await inventory.RunAsync(InventoryCopy.Items, losses, ShowProgressAsync, cancellationToken);
+        return losses.Refusal
+            ?? await CatchUpAsync(old, copy, copy.Writes, cancellationToken)
+            ?? (!losses.Accepts(InventoryItem.Etcd) && await inventory.FindChangedKeyspaceAsync(cancellationToken) is { } keyspace
+                ? $"{keyspace} changed while it was copied: stop its clients first"
+                : null);
     }
 
-    private async Task<string?> CopyIndexesAsync(CancellationToken cancellationToken)
+    /// <summary>Applies all that the old cluster has acknowledged. Returns why not, or that it has more writes than expected.</summary>
+    private async Task<string?> CatchUpAsync(
+        IHoldfastClient old, ClusterCopy copy, long? expectedWrites, CancellationToken cancellationToken)
     {
-        await using RedisLink from = await RedisLink.OpenAsync(oldOptions, cancellationToken);
-        await using RedisLink to = await LinkAsync(cancellationToken);
-        return await IndexMirror.RunAsync(from, to, replaces: true, cancellationToken);
-    }
+        long began = clock.GetTimestamp();
+        string end = await WatchPosition.AfterAcknowledgedAsync(old, cancellationToken);
+        while (!copy.Has(end))
+        {
+            if (clock.GetElapsedTime(began) > CatchUp)
+            {
+                return $"the last changes did not arrive within {CatchUp.TotalSeconds} s";
+            }
 
-    /// <summary>Copies the function libraries. Returns why it couldn't; null if it could.</summary>
-    private async Task<string?> CopyFunctionsAsync(CancellationToken cancellationToken)
-    {
-        await using RedisLink from = await RedisLink.OpenAsync(oldOptions, cancellationToken);
-        await using RedisLink to = await LinkAsync(cancellationToken);
-        return await FunctionMirror.RunAsync(from, to, deletes: true, cancellationToken);
+            await copy.StepAsync(Look, cancellationToken);
+        }
+
+        return copy.Writes > expectedWrites ? $"{_from} is still receiving writes: stop your applications first" : null;
     }
 }

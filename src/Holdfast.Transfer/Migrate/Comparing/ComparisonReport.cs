@@ -30,9 +30,13 @@ internal sealed record ComparisonReport
     /// <summary>Some of the keys that differ.</summary>
     public required IReadOnlyList<ReportedDifference> Differences { get; init; }
 
-    public static ComparisonReport Of(ComparisonResult found, uint limit) => new()
+    /// <summary>What differs besides the keys.</summary>
+    public required IReadOnlyList<InventoryDifference> Others { get; init; }
+
+    public static ComparisonReport Of(ComparisonResult found, IReadOnlyList<InventoryDifference> others, uint limit) => new()
     {
-        Same = found.Same,
+        Same = found.Same && others.Count == 0,
+        Others = others,
         Ended = found.Ended,
         Compared = found.Compared,
         Different = found.Differences.Count,

@@ -1,0 +1,29 @@
+using System.Text;
+using Holdfast.Api;
+using Holdfast.Backup.Cluster;
+using Holdfast.Backup.Format;
+
+namespace Holdfast.Backup.Restoring;
+
+/// <summary>Restores the shared settings of a backup.</summary>
+internal static class SettingsWriter
+{
+    /// <summary>
+    /// Gives another cluster the settings that it has not stored itself. Its own stay, as do those of the backup's cluster: an operator
+    /// may just have raised <c>maxmemory</c> to make room for the restore.
+    /// </summary>
+    public static async Task WriteAsync(ClusterCalls calls, BackupManifest newest, CancellationToken cancellation)
+    {
+        if (newest.Settings is null || newest.Cluster == calls.Cluster.View.Id)
+        {
+            return;
+        }
+
+        foreach ((string name, string value) in newest.Settings.Where(setting => !calls.Cluster.Settings.Values.ContainsKey(setting.Key)))
+        {
+            await calls.AskAsync(
+                new Request { Operation = Operation.SetSetting, Key = Encoding.UTF8.GetBytes(name), Value = Encoding.UTF8.GetBytes(value) },
+                cancellation);
+        }
+    }
+}
