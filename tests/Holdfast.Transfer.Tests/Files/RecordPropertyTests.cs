@@ -11,6 +11,9 @@ namespace Holdfast.Transfer.Tests.Files;
 /// <summary>What holds for any file of records, in every form that <c>import</c> reads, and for what is left of one that was damaged.</summary>
 public sealed class RecordPropertyTests
 {
+    /// <summary>Far in the future, so that no key has expired when it is read.</summary>
+    private const long NowMs = 9_000_000_000_000;
+
     private static readonly int Count = LongRun.Count(600, 3_000);
 
     [Fact]
@@ -23,8 +26,8 @@ public sealed class RecordPropertyTests
             byte[] key = Damage.Bytes(random, 1, 12);
             byte[] value = random.Chance(0.5) ? Damage.Bytes(random, 0, 40) : Encoding.UTF8.GetBytes(RecordFile.Text(random, 0));
             TimeSpan? timeToLive = random.Chance(0.5) ? TimeSpan.FromMilliseconds(random.Next(1, int.MaxValue)) : null;
-            RecordJson.Write(file, writer, key, value, timeToLive);
-            return Describe(new KeyRecord(key, value, timeToLive, line));
+            RecordJson.Write(file, writer, key, value, timeToLive, NowMs);
+            return Describe(new KeyRecord(key, value, null, line) { DeadlineMs = NowMs + (long?)timeToLive?.TotalMilliseconds ?? 0 });
         })];
 
         Assert.Equal(written, Read(file.WrittenSpan.ToArray(), random));
@@ -83,5 +86,5 @@ public sealed class RecordPropertyTests
     }
 
     private static string Describe(KeyRecord record) =>
-        $"{record.Line}: {PlainText.Of(record.Key)} = {PlainText.Of(record.Value)}, {record.TimeToLive}";
+        $"{record.Line}: {PlainText.Of(record.Key)} = {PlainText.Of(record.Value)}, {record.TimeToLive} {record.DeadlineMs}";
 }
