@@ -34,7 +34,8 @@ public sealed class RestoreCommandTests : IDisposable
         Assert.Equal([Preview], Calls());
         await RunAsync(0, new FakeTerminal("y"));
         Assert.Equal([Preview, Preview, Restore], Calls());
-        Assert.Contains("""{"cluster":"ab","at":"2030-01-02T03:04:05.678+00:00",""", _server.Changes.Last(), StringComparison.Ordinal);
+        JsonNode sent = JsonNode.Parse(_server.Changes.Last()[Restore.Length..])!;
+        Assert.Equal(("ab", "2030-01-02T03:04:05.678+00:00"), ((string?)sent["cluster"], (string?)sent["at"]));
     }
 
     [Fact]

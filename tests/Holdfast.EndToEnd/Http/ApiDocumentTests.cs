@@ -122,7 +122,7 @@ public sealed class ApiDocumentTests
         ("GET /v1/backups", "/v1/backups", null, 200, null),
         ("PATCH /v1/backups", "/v1/backups", """{"every":"30s"}""", 200, null),
         ("POST /v1/backups", "/v1/backups", null, 200, null),
-        ("POST /v1/restore", "/v1/restore", """{"database":0,"pattern":"*","missing":true,"at":"-0s"}""", 200, null),
+        ("POST /v1/restore", "/v1/restore", """{"missing":true,"etcd":false}""", 200, null),
         ("POST /v1/restore", "/v1/restore", """{"prefix":"none"}""", 404, null),
         ("POST /v1/restore", "/v1/restore", """{"cluster":"none"}""", 404, null),
     ];

@@ -83,9 +83,9 @@ public sealed class BackupsTests(Browser browser, ITestOutputHelper output)
         await Expect(page.GetByText("but changes are backed up only every")).ToBeVisibleAsync();
         await Button(page, "Cancel").ClickAsync();
 
-        await page.EvaluateAsync("location.hash = '#/nodes'");
-        await page.GetByRole(AriaRole.Button, new() { Name = "Add a node" }).First.ClickAsync();
-        await Expect(page.GetByRole(AriaRole.Dialog)).ToContainTextAsync($"--backups {folder["backups"]} --max-memory 64MiB");
+        await page.EvaluateAsync("location.hash = '#/nodes?plan=add'");
+        await Expect(page.GetByRole(AriaRole.Dialog, new() { Name = "Add a node" }))
+            .ToContainTextAsync($"--backups {folder["backups"]} --max-memory 64MiB");
     }
 
     private static async Task<ILocator> OpenRestoreAsync(IPage page, string row)

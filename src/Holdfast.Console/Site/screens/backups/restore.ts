@@ -71,7 +71,7 @@ export function askToRestore(row: Moments, ranges: () => readonly Moments[], cha
     const mode = (value: boolean): (() => void) => () => { replaces = value; opened.draw(); };
     return [
       showWork('restore'), showWork('preview'), when.render(),
-      h('div.stack', { key: 'keys' },
+      h('div.drawn', { key: 'keys' },
         selectionFields(selection, (next) => { selection = next; opened.draw(); }),
         field('Add this prefix to each key',
           plainInput('restore-into', into, (text) => { into = text; opened.draw(); }, { placeholder: 'nothing' }),

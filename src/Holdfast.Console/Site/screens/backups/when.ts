@@ -54,7 +54,7 @@ export class When {
       this.draw();
     };
     const oninput = (event: Event): void => { this.time = (event.target as HTMLInputElement).value; };
-    return h('div.stack', { key: 'when' },
+    return h('div.drawn', { key: 'when' },
       h('div', choice('Point in time', modes, this.mode, choose)),
       this.mode === 'time' && field('Time',
         h('input', { key: 'time', id: 'restore-time', type: 'datetime-local', step: 1, value: this.time, oninput }),
