@@ -13,7 +13,9 @@ public static class SharedArrays
     /// Shorter contents are not shared: copying them between pooled arrays is quick, and leaves no garbage. A small heap has no room for
     /// a dozen copies, so it shares shorter ones.
     /// </summary>
-    public static readonly int MinBytes = (int)Math.Clamp(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 96, 1 << 20, 24 << 20);
+    public static readonly int MinBytes = (int)Math.Clamp(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 96, 1 << 20, AmpleMinBytes);
+
+    private const int AmpleMinBytes = 24 << 20;
 
     private static readonly Lock Lock = new();
     private static readonly List<Entry> Entries = [];
@@ -21,7 +23,8 @@ public static class SharedArrays
     /// <summary>Shares contents if they are huge. The caller gives up the array, including the unused bytes before the contents.</summary>
     public static void Add(ArraySegment<byte> contents)
     {
-        if (contents.Count < MinBytes)
+        // A small heap is better off with one more copy than with an array that is half empty.
+        if (contents.Count < MinBytes || (contents.Count < AmpleMinBytes && contents.Array!.Length > contents.Count / 3 * 4))
         {
             return;
         }

@@ -90,7 +90,7 @@ internal sealed class EngineSession(IRequestRouter router, IReplySink sink, bool
     public bool HasRoom => IsClosed || (_whole is null or { Count: 0 } && HasRoomForLongRead && _postponedReads.HasRoom(sink));
 
     /// <summary>Whether another of its reads may run in slices.</summary>
-    public bool HasRoomForLongRead => LongReads < (isForwarder ? 4 * MaxLongReads : MaxLongReads);
+    public bool HasRoomForLongRead => LongReads < (isForwarder ? _postponedReads.MaxForwardedLongReads : MaxLongReads);
 
     /// <summary>Whether the caller has taken enough of the replies before.</summary>
     public bool TakesReplies => IsClosed || sink.HasRoom;

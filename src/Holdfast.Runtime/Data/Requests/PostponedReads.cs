@@ -47,6 +47,9 @@ internal sealed class PostponedReads(long budgetBytes)
     /// <summary>How many bytes of short replies may pass long ones in one turn, or be added to a forwarding node's full connection.</summary>
     public long MaxPassedBytes { get; } = Math.Min(budgetBytes / 16, 256 << 10);
 
+    /// <summary>How many reads of one forwarding node may run in slices. Their replies are queued even if that node is slow.</summary>
+    public int MaxForwardedLongReads { get; } = (int)Math.Clamp(budgetBytes / (4 << 20), 2, 8);
+
     /// <summary>The bytes of the replies that the engine's sessions have not passed to their sinks yet.</summary>
     public long UndeliveredBytes { get; set; }
 
