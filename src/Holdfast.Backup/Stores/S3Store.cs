@@ -11,13 +11,16 @@ namespace Holdfast.Backup.Stores;
 /// Backups in an S3-compatible store. Credentials, the region and the address of a store other than Amazon's come from where AWS' own tools
 /// take them, such as <c>AWS_ACCESS_KEY_ID</c>, <c>AWS_REGION</c> and <c>AWS_ENDPOINT_URL_S3</c>.
 /// </summary>
-internal sealed class S3Store(string bucket, string prefix, StoreTimeouts timeouts) : IBackupStore
+internal sealed class S3Store(string bucket, string prefix, StoreTimeouts timeouts, HttpClientFactory? http = null) : IBackupStore
 {
     /// <summary>All requests are idempotent, and one lost reply shouldn't end a copy that has run for hours.</summary>
-    private const int MaxAttempts = 2;
+    private const int MaxTimeouts = 2;
+    private const int MaxAttempts = 6;
+
+    private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(100);
 
     private readonly string _before = prefix.Length == 0 ? "" : prefix + "/";
-    private volatile AmazonS3Client? _client;
+    private readonly S3Clients _clients = new(bucket, prefix.Length == 0 ? "" : prefix + "/", http);
 
     /// <inheritdoc/>
     public string Place { get; } = $"s3://{bucket}/{prefix}".TrimEnd('/');
@@ -93,31 +96,31 @@ internal sealed class S3Store(string bucket, string prefix, StoreTimeouts timeou
     public Task DeleteAsync(string name, CancellationToken cancellation) =>
         RunAsync((client, deadline) => client.DeleteObjectAsync(bucket, _before + name, deadline.Token), cancellation);
 
-    private static AmazonS3Client Connect() => new(new AmazonS3Config
-    {
-        // Stores other than Amazon's know neither the newer checksums nor buckets as parts of a host name.
-        RequestChecksumCalculation = RequestChecksumCalculation.WHEN_REQUIRED,
-        ResponseChecksumValidation = ResponseChecksumValidation.WHEN_REQUIRED,
-        ForcePathStyle = true,
-    });
+    private static bool IsBrokenTransfer(Exception? failure) =>
+        failure is IOException or AmazonUnmarshallingException || (failure is not null && IsBrokenTransfer(failure.InnerException));
 
     private async Task<T> RunAsync<T>(Func<AmazonS3Client, StoreDeadline, Task<T>> request, CancellationToken cancellation)
     {
-        for (int attempt = 1; ; attempt++)
+        // The SDK retries errors, but neither a request that gets no reply nor a reply that breaks off.
+        for (int attempt = 1, timedOut = 0; ; attempt++)
         {
             try
             {
-                return await timeouts.RunAsync(deadline => request(_client ??= Connect(), deadline), cancellation);
+                return await timeouts.RunAsync(
+                    deadline => _clients.RunAsync(client => request(client, deadline), deadline.Token), cancellation);
             }
-            catch (TimeoutException) when (attempt < MaxAttempts)
+            catch (TimeoutException) when (timedOut + 1 < MaxTimeouts)
             {
-                // The SDK retries errors, but not a request that gets no reply.
+                timedOut++;
+            }
+            catch (Exception failure) when (attempt < MaxAttempts && IsBrokenTransfer(failure) && !cancellation.IsCancellationRequested)
+            {
+                await Task.Delay(RetryPause * attempt, cancellation);
             }
             catch (Exception failure) when (!cancellation.IsCancellationRequested)
             {
-                // Each credential source fails with its own exception types. A new client reads the settings again, which may be fixed by
-                // then.
-                _client = null;
+                // Each credential source fails with its own exception types.
+                _clients.Reset();
                 throw new BackupStoreException($"can't use {Place}: {failure.Message}", failure);
             }
         }

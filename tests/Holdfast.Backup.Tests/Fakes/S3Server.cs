@@ -27,6 +27,12 @@ internal sealed class S3Server : IAsyncDisposable
     /// <summary>The number of coming requests that get no reply.</summary>
     public int Hangs { get; set; }
 
+    /// <summary>The number of coming replies to a GET that break off.</summary>
+    public int Breaks { get; set; }
+
+    /// <summary>Whether it accepts the bucket only in the host name.</summary>
+    public bool RefusesPaths { get; set; }
+
     /// <summary>Adds an empty object, as other programs do to mark a folder.</summary>
     public void Add(string key) => _objects[key] = [];
 
@@ -45,8 +51,20 @@ internal sealed class S3Server : IAsyncDisposable
 
     private async Task AnswerAsync(HttpContext http)
     {
-        string key = http.Request.Path.Value!["/bucket".Length..].TrimStart('/');
-        if (Hangs > 0)
+        bool isInHost = http.Request.Host.Host.StartsWith("bucket.", StringComparison.Ordinal);
+        string key = http.Request.Path.Value![(isInHost ? 0 : "/bucket".Length)..].TrimStart('/');
+        if (RefusesPaths && !isInHost)
+        {
+            await FailAsync(http, 403, "SecondLevelDomainForbidden");
+        }
+        else if (Breaks > 0 && HttpMethods.IsGet(http.Request.Method))
+        {
+            // The server closes the connection, because the body is too short.
+            Breaks--;
+            http.Response.ContentLength = 1_000;
+            await http.Response.WriteAsync("<List");
+        }
+        else if (Hangs > 0)
         {
             Hangs--;
             await Task.WhenAny(Task.Delay(Timeout.Infinite, http.RequestAborted));
@@ -97,7 +115,7 @@ internal sealed class S3Server : IAsyncDisposable
         string[] names = [.. _objects.Keys
             .Where(name => name.StartsWith(query["prefix"].ToString(), StringComparison.Ordinal) && string.CompareOrdinal(name, after) > 0)
             .Order(StringComparer.Ordinal)];
-        var body = new StringBuilder("<ListBucketResult xmlns=\"http://s3.amazonaws.com/doc/2006-03-01/\">");
+        var body = new StringBuilder("<ListBucketResult xmlns=\"http://s3.amazonaws.com/doc/2006-03-01/\"><Name>bucket</Name>");
         foreach (string name in names.Take(PageLength))
         {
             body.Append($"<Contents><Key>{SecurityElement.Escape(name)}</Key><Size>{_objects[name].Length}</Size></Contents>");

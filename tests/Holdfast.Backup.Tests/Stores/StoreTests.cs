@@ -1,3 +1,6 @@
+using System.Net;
+using System.Net.Sockets;
+using Amazon.Runtime;
 using Holdfast.Backup.Restoring;
 using Holdfast.Backup.Stores;
 using Holdfast.Backup.Taking;
@@ -95,6 +98,28 @@ public sealed class StoreTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_download_or_listing_that_breaks_off_is_repeated()
+    {
+        IBackupStore store = BackupStores.Open("s3://bucket");
+        await store.WriteAsync("a/b", "content"u8.ToArray(), default);
+        _server.Breaks = 2;
+        Assert.Equal("content"u8.ToArray(), await store.ReadAsync("a/b", default));
+        _server.Breaks = 1;
+        Assert.Equal(["a/b"], await ListAsync(store, "", ""));
+    }
+
+    [Fact]
+    public async Task A_store_that_refuses_the_bucket_in_the_path_gets_it_in_the_host_name()
+    {
+        Environment.SetEnvironmentVariable("AWS_ENDPOINT_URL_S3", $"http://localhost:{new Uri(_server.Address).Port}");
+        _server.RefusesPaths = true;
+        var store = new S3Store("bucket", "folder", StoreTimeouts.Default, new LoopbackConnections());
+        await store.WriteAsync("a/b", "content"u8.ToArray(), default);
+        Assert.Equal("content"u8.ToArray(), await store.ReadAsync("a/b", default));
+        Assert.Equal(["a/b"], await ListAsync(store, "", ""));
+    }
+
+    [Fact]
     public async Task A_request_that_blocks_its_thread_is_abandoned()
     {
         using var release = new ManualResetEventSlim();
@@ -141,5 +166,20 @@ public sealed class StoreTests : IAsyncLifetime
         }
 
         return names;
+    }
+
+    /// <summary>Connects to this machine without resolving the host name.</summary>
+    private sealed class LoopbackConnections : HttpClientFactory
+    {
+        public override HttpClient CreateHttpClient(IClientConfig clientConfig) => new(new SocketsHttpHandler
+        {
+            UseProxy = false,
+            ConnectCallback = static async (context, cancellation) =>
+            {
+                var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
+                await socket.ConnectAsync(IPAddress.Loopback, context.DnsEndPoint.Port, cancellation);
+                return new NetworkStream(socket, ownsSocket: true);
+            },
+        });
     }
 }

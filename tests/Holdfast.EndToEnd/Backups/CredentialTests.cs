@@ -69,6 +69,15 @@ public sealed class CredentialTests : IAsyncLifetime, IDisposable
         Assert.Contains("can't use s3://bucket: ", ended.Error, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("AWS_REGION= AWS_DEFAULT_REGION=eu-west-3", "eu-west-3")]
+    [InlineData("AWS_REGION=eu-north-1 AWS_DEFAULT_REGION=eu-west-3", "eu-north-1")]
+    public async Task Requests_are_signed_for_the_region_that_the_aws_cli_would_use(string variables, string region)
+    {
+        await VerifyAsync($"AWS_ACCESS_KEY_ID={Key} AWS_SECRET_ACCESS_KEY=dummy {variables}", "");
+        Assert.Contains($"/{region}/s3/", Assert.Single(_signatures), StringComparison.Ordinal);
+    }
+
     private async Task<Ended> VerifyAsync(string variables, string profile)
     {
         (string home, string mock) = (_home["home"], _mock.Urls.Single());
