@@ -88,7 +88,7 @@ internal sealed class EtcdListCommand : EtcdCommand
 internal sealed class EtcdBumpCommand : EtcdCommand
 {
     public EtcdBumpCommand(CliHost host)
-        : base(host, "bump", "Raise the revision of an etcd keyspace so that its clients list again. Run this after 'recover'.") =>
+        : base(host, "bump", "Raise the revision of an etcd keyspace so that its clients list again") =>
         Arguments.Add(Keyspace);
 
     protected override async Task RunAsync(Invocation call, KeyspaceApi keyspaces, CancellationToken cancellationToken)

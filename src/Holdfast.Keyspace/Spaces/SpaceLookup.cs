@@ -44,6 +44,27 @@ public static class SpaceLookup
     public static SpaceHeader SpaceHeaderOf(this KeyspaceState state, Slot slot, ReadOnlySpan<byte> key) =>
         (state.FindSpace(slot, key) is { IsNone: false } record ? SpaceView.Of(record) : default).Header;
 
+    /// <summary>The names of all spaces of a partition.</summary>
+    public static IReadOnlyList<string> SpaceNames(this KeyspaceState state)
+    {
+        if (!state.HasSpaces())
+        {
+            return [];
+        }
+
+        List<string> names = [];
+        TreeCursor cursor = state.Table.Seek(SpaceName.Prefix, exclusive: false);
+        for (; cursor.Current is { IsNone: false } record && SpaceName.IsReserved(record.Key); cursor.MoveNext())
+        {
+            if (record.Type == KeyType.Space && SpaceName.OfKey(record.Key) is { } name)
+            {
+                names.Add(name.ToString());
+            }
+        }
+
+        return names;
+    }
+
     /// <summary>The spaces of a partition, without those that have nothing but a revision.</summary>
     public static IReadOnlyList<SpaceTally> TallySpaces(this KeyspaceState state)
     {

@@ -7,6 +7,9 @@ namespace Holdfast.Primitives;
 [JsonConverter(typeof(RevisionJsonConverter))]
 public readonly record struct Revision(ulong Value) : IComparable<Revision>
 {
+    /// <summary>More revisions than a partition can lose with its replicas. A restore or recovery skips this many.</summary>
+    public const ulong MaxLost = 1_000_000_000_000;
+
     /// <inheritdoc/>
     public int CompareTo(Revision other) => Value.CompareTo(other.Value);
 

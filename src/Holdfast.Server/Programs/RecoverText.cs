@@ -37,8 +37,7 @@ internal static class RecoverText
         : elsewhere.Count > 0
             ? "done on this machine; before you start any node, run 'holdfast recover' "
               + $"for {QuorumRecoveryPlan.NameOf(elsewhere)} too, with the same reports"
-        : "done; start the surviving nodes, then start the lost nodes with empty directories so that their replicas are rebuilt. "
-            + "If clients use the etcd API, run 'holdfast etcd bump NAME' for each etcd keyspace before they reconnect");
+        : "done; start the surviving nodes, then start the lost nodes with empty directories so that their replicas are rebuilt");
 
     private static string[] RowOf(QuorumRecoveryPlan plan, GroupOutlook group)
     {

@@ -16,7 +16,7 @@ public sealed class QuorumRecoveryPlan
 {
     private readonly Dictionary<GroupId, ReplicaId> _goOn = [];
     private readonly ClusterMap _map;
-    private readonly ulong _term;
+    private readonly PendingRescue _rescue;
 
     private QuorumRecoveryPlan(IReadOnlyList<Survivor> survivors, IReadOnlySet<uint> lost)
     {
@@ -29,7 +29,8 @@ public sealed class QuorumRecoveryPlan
             .. newest.Partitions.Select((partition, i) => LookAt(new PartitionId((uint)i).Group, partition.Replicas)),
         ];
         Refusal = Refuse(survivors, lost, newest);
-        _term = survivors.SelectMany(survivor => survivor.Replicas).Max(replica => Math.Max(replica.Term, replica.LastTerm)) + 1;
+        _rescue = RaisedRevisions.Plan(survivors);
+        _rescue.Term = survivors.SelectMany(survivor => survivor.Replicas).Max(replica => Math.Max(replica.Term, replica.LastTerm)) + 1;
         _map = ClusterMaps.After(newest, formation);
         _map.Version = ClusterMaps.VersionAfterRescue(newest.Version);
 
@@ -69,7 +70,7 @@ public sealed class QuorumRecoveryPlan
         Invariant.Require(Refusal is null, "a plan that is refused isn't carried out");
         Manifest manifest = Manifest.Parser.ParseFrom(ManifestStore.Read(disk).Content.Span);
         manifest.NewestMap = _map;
-        manifest.PendingRescue = new PendingRescue { Term = _term };
+        manifest.PendingRescue = _rescue.Clone();
         foreach ((GroupId group, ReplicaId replica) in _goOn.Where(going => going.Value.Node.Value == manifest.Self.Id))
         {
             manifest.PendingRescue.Groups.Add(group.Value);

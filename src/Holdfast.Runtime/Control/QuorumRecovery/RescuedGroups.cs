@@ -47,7 +47,12 @@ internal static class RescuedGroups
         LogIndex next = recovered.Last.Index.Next;
         Entry[] entries = group.IsSystem
             ? [MembersAt(next, SystemMembers(manifest)), new Entry(new EntryId(term, next.Next), EntryKind.Command, new SystemCommand { Map = manifest.NewestMap }.ToByteArray())]
-            : [MembersAt(next, new Configuration([self]))];
+            :
+            [
+                MembersAt(next, new Configuration([self])),
+                .. RaisedRevisions.CommandsFor(manifest, group.Partition).Select((command, i) =>
+                    new Entry(new EntryId(term, new LogIndex(next.Value + 1 + (ulong)i)), EntryKind.Command, command)),
+            ];
 
         // Where the snapshot is ahead of a log that holds something else, that is void from here on.
         EntryId restart = recovered.HasConflict ? recovered.Base.Id : default;

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using Google.Protobuf;
 using Holdfast.Consensus;
+using Holdfast.Keyspace;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Control.Bootstrap;
 using Holdfast.Runtime.Control.Membership;
@@ -87,6 +88,8 @@ public static class SurvivingNodes
             Configuration = ByteString.CopyFrom(configuration.Encode()),
             Keys = held?.Keyspace?.Count ?? 0,
             WrittenMs = held?.Keyspace?.TimeMs ?? 0,
+            Revision = held?.Keyspace?.Revision.Value ?? 0,
+            Spaces = { held?.Keyspace?.SpaceNames() ?? [] },
         };
     }
 }

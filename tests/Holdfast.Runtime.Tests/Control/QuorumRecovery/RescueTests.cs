@@ -1,10 +1,12 @@
 using System.Text;
 using System.Text.Json;
 using Holdfast.Api;
+using Holdfast.Keyspace;
 using Holdfast.Placement;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Control.QuorumRecovery;
 using Holdfast.Runtime.Control.SystemGroup;
+using Holdfast.Runtime.Data.Groups;
 using Holdfast.Runtime.Tests.Fakes;
 using Holdfast.Wire.Control;
 
@@ -61,6 +63,25 @@ public sealed class RescueTests : IDisposable
 
         // Who watches reads anew, since it may have seen what is lost.
         Assert.Equal(2UL, _cluster[1].Engine.BuildView().Epoch);
+    }
+
+    [Fact]
+    public void The_revisions_of_lost_writes_are_not_used_again_by_keys_or_spaces()
+    {
+        Form(nodes: 3, replicas: 3);
+        Assert.True(SpaceName.TryParse("named", out SpaceName? named));
+        Put(named);
+        _cluster.Steps(200);
+        _cluster.Crash(0);
+        (long Named, long Default, ulong Key) lost = (Put(named), Put(SpaceName.Default), PutKey());
+        CrashAll();
+
+        Recover([0], [1, 2]);
+        Restart(0);
+
+        Assert.True(Put(named) > lost.Named);
+        Assert.True(Put(SpaceName.Default) > lost.Default);
+        Assert.True(PutKey() > lost.Key);
     }
 
     [Fact]
@@ -275,6 +296,19 @@ public sealed class RescueTests : IDisposable
             Assert.True(Ask(Fakes.Requests.Put(++_id, key, value, timeoutMs: 30_000)).IsDone);
             _written[key] = value;
         }
+    }
+
+    private ulong PutKey() => Ask(Fakes.Requests.Put(++_id, "key", "value", timeoutMs: 30_000)).Revision.Value;
+
+    /// <summary>Writes to a space, and returns its revision.</summary>
+    private long Put(SpaceName space)
+    {
+        Request put = SpaceCalls.Txn(space, SpaceTxn.Of(new SpacePut("key"u8.ToArray(), "value"u8.ToArray()))).ToRequest();
+        Assert.True(Ask(Fakes.Requests.Encode(put with { Id = ++_id, TimeoutMs = 30_000 })).IsDone);
+        Slot slot = SlotHash.Of(space.Key.Span);
+        GroupId group = new SlotRanges(Partitions).PartitionOf(slot).Group;
+        return _cluster.Nodes.Max(node =>
+            ((PartitionReplica)node.Engine.FindReplica(group)!).Machine.State.SpaceHeaderOf(slot, space.Key.Span).Revision);
     }
 
     /// <summary>All keys can be read but those of groups of which nothing was left.</summary>
