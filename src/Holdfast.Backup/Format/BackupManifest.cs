@@ -119,6 +119,12 @@ public sealed record BackupManifest
     /// </summary>
     public IReadOnlyList<BackupMoment>? Moments { get; init; }
 
+    /// <summary>Of scheduled changes: the times in this part that have no moment close before them; null when there are none.</summary>
+    public IReadOnlyList<MomentGap>? Gaps { get; init; }
+
+    /// <summary>The id of the last earlier part with <see cref="Gaps"/>, so that a reader can skip the parts in between.</summary>
+    public string? PreviousGaps { get; init; }
+
     /// <summary>Whether it was written only so that a restore can be undone. It then never counts as the newest backup.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsForUndo { get; init; }
@@ -155,6 +161,12 @@ public sealed record BackupMoment(DateTimeOffset Time, IReadOnlyList<ulong> To)
     /// <summary>The encoded catalog of indexes, if it changed since the moment before.</summary>
     public byte[]? Indexes { get; init; }
 }
+
+/// <summary>A time span in which keys changed, but no moment could be stored. Its two ends can be restored.</summary>
+/// <param name="From">The last time at which the earlier moment was known to be current.</param>
+/// <param name="Until">The time of the next moment.</param>
+/// <param name="Keys">The number of keys at the last count before it.</param>
+public sealed record MomentGap(DateTimeOffset From, DateTimeOffset Until, long? Keys);
 
 /// <summary>The details of a named restore point.</summary>
 /// <param name="Scope">The prefix or database that was deleted; empty when there is none.</param>

@@ -22,7 +22,8 @@ public sealed record BackupList(
         {
             // The points come first, so that the reader's cached listings have all files that they need.
             List<NamedPart> named = await ManifestFiles.ListAsync(store, cluster, BackupKind.Points, from: null, to: null, cancellation);
-            var finder = new PlanFinder(store, cluster) { SharedReader = new ChainReader(store, cluster) { Skims = true } };
+            var reader = new ChainReader(store, cluster) { Skims = true, Data = await StoredData.ListAsync(store, cluster, cancellation) };
+            var finder = new PlanFinder(store, cluster) { SharedReader = reader };
             ILookup<bool, RestorePoint> points = await ReadPointsAsync(store, finder, named, cancellation);
             lists.Add(new BackupList(
                 cluster, await ReadCopiesAsync(store, cluster, finder, cancellation), [.. points[true]], [.. points[false]]));
@@ -85,6 +86,7 @@ public sealed record BackupList(
         }
 
         var copies = new List<BackupCopy>();
+        var gaps = new KnownGaps(store, cluster);
         RestorePlan? later = null;
         DateTimeOffset? writtenBy = null;
         while (true)
@@ -101,9 +103,10 @@ public sealed record BackupList(
             }
             catch (NoBackupException)
             {
-                return copies;
+                return [.. copies.SelectMany(gaps.Split)];
             }
 
+            await gaps.AddAsync(plan, cancellation);
             if (copies is [.., var last] && last.Id == plan.Copy.Id)
             {
                 // Another writer's parts completed the same copy earlier.
@@ -176,9 +179,9 @@ public sealed record BackupList(
 }
 
 /// <summary>A copy of all pairs, which with the changes after it gives all moments of a time range.</summary>
-/// <param name="Id">Its id.</param>
+/// <param name="Id">Its id. Several ranges share it if there are gaps between them.</param>
 /// <param name="Time">The start of the range.</param>
-/// <param name="Until">The start of the next range, or else the last moment at which something had changed.</param>
+/// <param name="Until">The start of the next range or gap, or else the last moment at which something had changed.</param>
 /// <param name="Pairs">The number of keys at that last moment. For backups of older versions: in the copy.</param>
 /// <param name="Bytes">The bytes of the copy and the changes.</param>
 /// <param name="IsChecked">Whether it was read back, and is whole.</param>

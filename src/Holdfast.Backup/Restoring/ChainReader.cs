@@ -27,6 +27,14 @@ internal sealed class ChainReader(IBackupStore store, string cluster)
     /// </summary>
     public bool Skims { get; init; }
 
+    /// <summary>The data files in the store. With them, a part counts as damaged if one of its files is gone.</summary>
+    public StoredData? Data { get; init; }
+
+    /// <summary>Checks a part against <see cref="Data"/>.</summary>
+    /// <exception cref="DamagedBackupException">A file is missing or has another length.</exception>
+    public Task CheckFilesAsync(ReadPart part, CancellationToken cancellation) =>
+        Data?.CheckAsync(part, cancellation) ?? Task.CompletedTask;
+
     /// <summary>The full backups that began up to a time, the newest first.</summary>
     public async Task<IEnumerable<NamedPart>> ListCopiesAsync(DateTimeOffset? to, CancellationToken cancellation)
     {
@@ -64,6 +72,12 @@ internal sealed class ChainReader(IBackupStore store, string cluster)
     /// <summary>The parts that complete the copy, and the last ones, of which one stands for all in between. Null after a gap.</summary>
     private async Task<List<ReadPart>?> TrySkimAsync(ReadPart copy, List<NamedPart> names, CancellationToken cancellation)
     {
+        NamedPart[] withoutData = [.. names.Where(name => Data?.Has(name.Id) == false)];
+        if ((await ReadAllAsync(withoutData, cancellation)).Count < withoutData.Length)
+        {
+            return null;
+        }
+
         var head = new List<ReadPart>();
         RestorePlan? complete = null;
         foreach (NamedPart[] some in names.SkipLast(MaxInFlight).Chunk(MaxInFlight))
@@ -96,7 +110,9 @@ internal sealed class ChainReader(IBackupStore store, string cluster)
                 try
                 {
                     // The moments inside whole parts aren't needed, and a day has over 100,000.
-                    _read[name] = await reading with { Moments = null };
+                    BackupManifest manifest = await reading with { Moments = null };
+                    await CheckFilesAsync(new ReadPart(name, manifest), cancellation);
+                    _read[name] = manifest;
                 }
                 catch (DamagedBackupException damage)
                 {

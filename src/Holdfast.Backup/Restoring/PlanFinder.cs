@@ -19,14 +19,16 @@ internal sealed class PlanFinder(IBackupStore store, string cluster)
     /// <exception cref="NoBackupException">There is nothing to restore.</exception>
     public async Task<RestorePlan> FindAsync(DateTimeOffset? at, CancellationToken cancellation)
     {
-        (List<ReadPart> truncated, List<IReadOnlyList<ulong>?> starts) =
+        (List<ReadPart> truncated, List<BackupManifest?> later) =
             at is { } time ? await ReadLaterAsync(time, cancellation) : ([], []);
         RestorePlan plan = await FollowAsync(at, static part => !part.IsForUndo, truncated, null, cancellation) ?? throw NoneUpTo(at);
 
         // The part that held the time may be lost. Then no later part starts where the plan ends.
-        bool isInGap = at > plan.Time.AddMilliseconds(1) && starts.Count > 0
-            && !starts.Exists(start => start?.AreUpTo(plan.Positions) == true);
-        return isInGap ? plan with { IsExact = false } : plan;
+        bool isInGap = at > plan.Time.AddMilliseconds(1) && later.Count > 0
+            && !later.Exists(part => part?.From.AreUpTo(plan.Positions) == true);
+        bool lacksMoment = later.SelectMany(static part => part?.Gaps ?? [])
+            .Any(gap => gap.From < at && at < gap.Until && at > plan.Time.AddMilliseconds(1));
+        return isInGap || lacksMoment ? plan with { IsExact = false } : plan;
     }
 
     /// <summary>The plan for the newest moment, which must include the given revisions.</summary>
@@ -138,6 +140,7 @@ internal sealed class PlanFinder(IBackupStore store, string cluster)
                 continue;
             }
 
+            await reader.CheckFilesAsync(copy, cancellation);
             (List<ReadPart> changes, List<(DateTimeOffset Time, DamagedBackupException Damage)> damaged) =
                 await reader.ReadAsync(copy, writtenBy, cancellation);
             var plan = RestorePlan.Follow(copy, [.. changes.Where(part => isUsable(part.Manifest)), .. truncated]);
@@ -163,18 +166,18 @@ internal sealed class PlanFinder(IBackupStore store, string cluster)
 
     /// <summary>
     /// Reads the first parts that were written after a time. Returns those that start before it, each truncated to its last moment up to
-    /// that time, and where each part starts: null for a damaged one.
+    /// that time, and all their manifests: null for a damaged one.
     /// </summary>
-    private async Task<(List<ReadPart> Truncated, List<IReadOnlyList<ulong>?> Starts)> ReadLaterAsync(
+    private async Task<(List<ReadPart> Truncated, List<BackupManifest?> Manifests)> ReadLaterAsync(
         DateTimeOffset at, CancellationToken cancellation)
     {
         var truncated = new List<ReadPart>();
-        var starts = new List<IReadOnlyList<ulong>?>();
+        var manifests = new List<BackupManifest?>();
         await foreach (NamedPart part in ManifestFiles.EnumerateAsync(store, cluster, BackupKind.Changes, at, cancellation)
             .Where(part => part.Time > at).Take(MaxLaterParts))
         {
             BackupManifest? manifest = await ManifestFiles.TryReadAsync(store, part.Name, cancellation);
-            starts.Add(manifest?.From);
+            manifests.Add(manifest);
             if (manifest is not { Moments: { } moments })
             {
                 continue;
@@ -192,6 +195,6 @@ internal sealed class PlanFinder(IBackupStore store, string cluster)
             }
         }
 
-        return (truncated, starts);
+        return (truncated, manifests);
     }
 }

@@ -73,10 +73,12 @@ internal sealed class BackupWork(IBackupCluster cluster, IBackupStore store, Tim
                 return null;
             }
 
-            BackupManifest? last = (await FindNewestAsync(BackupKind.Changes, copy.Part.Time, cancellation))?.Manifest;
+            ReadPart? lastPart = await FindNewestAsync(BackupKind.Changes, copy.Part.Time, cancellation);
+            BackupManifest? last = lastPart?.Manifest;
             BackupManifest newest = last ?? copy.Manifest;
             Start(new Moment(newest.Time, [.. last?.To ?? copy.Manifest.From], ClusterMs: 0) { Keys = newest.Keys });
             _changes!.TotalBytes = last?.TotalBytes ?? 0;
+            _changes.PreviousGaps = last?.Gaps is null ? last?.PreviousGaps : lastPart!.Id;
             _changes.UnbrokenSince = last?.UnbrokenSince ?? copy.Manifest.Time;
 
             // The last node may have stopped in a gap.

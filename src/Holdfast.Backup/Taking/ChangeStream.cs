@@ -53,6 +53,9 @@ internal sealed class ChangeStream(ClusterCalls calls, IBackupStore store, TimeP
     /// <summary>See <see cref="BackupManifest.UnbrokenSince"/>.</summary>
     public DateTimeOffset UnbrokenSince { get; set; } = start.Time;
 
+    /// <summary>See <see cref="BackupManifest.PreviousGaps"/>.</summary>
+    public string? PreviousGaps { get; set; }
+
     /// <summary>A full backup may store a catalog that no step sees. The next part then has to supersede it.</summary>
     public void NoteCopy(Moment began) => _indexesId = began.Indexes?.Id == _indexesId ? _indexesId : null;
 
@@ -139,6 +142,8 @@ internal sealed class ChangeStream(ClusterCalls calls, IBackupStore store, TimeP
             return null;
         }
 
+        IReadOnlyList<MomentGap>? gaps =
+            Sampler?.FindGaps([Reached, .. moments[1..^1].Where(sample => part.CanRestore(sample.Positions)), moment]);
         BackupManifest manifest = ManifestFiles.New(calls.Cluster, BackupKind.Changes, moment.Time) with
         {
             From = Reached.Positions,
@@ -150,6 +155,8 @@ internal sealed class ChangeStream(ClusterCalls calls, IBackupStore store, TimeP
             Users = users,
             Libraries = libraries,
             Moments = samples.Count == 0 ? null : Describe(samples, part),
+            Gaps = gaps is [] ? null : gaps,
+            PreviousGaps = PreviousGaps,
             IsForUndo = IsForUndo,
             UnbrokenSince = UnbrokenSince,
             Files = await writer.CompleteAsync(cancellation),
@@ -168,6 +175,7 @@ internal sealed class ChangeStream(ClusterCalls calls, IBackupStore store, TimeP
         (Reached, LastId, TotalBytes) = (moment, id, TotalBytes + manifest.Bytes);
         (_usersVersion, _librariesVersion) = (users?.Version ?? _usersVersion, libraries?.Version ?? _librariesVersion);
         _indexesId = moment.Indexes?.Id;
+        PreviousGaps = manifest.Gaps is null ? PreviousGaps : id;
         return manifest;
     }
 

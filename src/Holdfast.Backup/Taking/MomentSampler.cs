@@ -7,7 +7,11 @@ namespace Holdfast.Backup.Taking;
 
 /// <summary>A consistent moment of all partitions, with the users, libraries and indexes of that time.</summary>
 internal sealed record Sample(
-    DateTimeOffset Time, ulong[] Positions, BackupUsers? Users, FunctionLibraries Libraries, IndexCatalog? Indexes);
+    DateTimeOffset Time, ulong[] Positions, BackupUsers? Users, FunctionLibraries Libraries, IndexCatalog? Indexes)
+{
+    /// <summary>The last time at which nothing had changed since.</summary>
+    public DateTimeOffset CurrentUntil { get; set; } = Time;
+}
 
 /// <summary>
 /// Records consistent moments between the steps of a backup, so that a restore can stop at each of them. It never touches the store, so a
@@ -24,9 +28,13 @@ internal sealed class MomentSampler(ClusterCalls calls, TimeProvider clock)
     /// <summary>A moment that took longer may contain writes from well after its time.</summary>
     private static readonly TimeSpan MaxDuration = TimeSpan.FromSeconds(1);
 
+    /// <summary>A listed time restores the writes that were acknowledged this long before it.</summary>
+    private static readonly TimeSpan MaxDistance = TimeSpan.FromSeconds(2);
+
     private readonly Lock _lock = new();
     private readonly Queue<Sample> _samples = new();
     private Sample? _last;
+    private Sample? _newest;
     private int _hasSeenDeletion;
 
     /// <summary>Samples until it is cancelled.</summary>
@@ -49,6 +57,8 @@ internal sealed class MomentSampler(ClusterCalls calls, TimeProvider clock)
     /// <summary>Records the present moment, unless nothing has changed since the last one.</summary>
     public async Task SampleAsync(CancellationToken cancellation)
     {
+        DateTimeOffset before = ToMilliseconds(clock.GetUtcNow());
+
         // Reading the revisions writes nothing; a moment costs each partition log entries.
         (ulong Position, IReadOnlyList<BulkDeletion> Deletions)[] now = await calls.ReadDeletionsAsync(_last?.Positions, cancellation);
         (BackupUsers? users, FunctionLibraries libraries) = (calls.Cluster.Users, calls.Cluster.Libraries);
@@ -58,6 +68,11 @@ internal sealed class MomentSampler(ClusterCalls calls, TimeProvider clock)
         if (_last is { } last && ReferenceEquals(users, last.Users) && libraries.Version == last.Libraries.Version
             && indexes == last.Indexes && now.Select(static partition => partition.Position).SequenceEqual(last.Positions))
         {
+            lock (_lock)
+            {
+                _newest!.CurrentUntil = before;
+            }
+
             return;
         }
 
@@ -69,8 +84,7 @@ internal sealed class MomentSampler(ClusterCalls calls, TimeProvider clock)
         Moment moment = await calls.TakeMomentAsync(countKeys: false, cancellation);
         if (clock.GetUtcNow() - moment.Time <= MaxDuration)
         {
-            var sample = new Sample(
-                DateTimeOffset.FromUnixTimeMilliseconds(moment.Time.ToUnixTimeMilliseconds()), moment.Positions, users, libraries, indexes);
+            var sample = new Sample(ToMilliseconds(moment.Time), moment.Positions, users, libraries, indexes);
             Add(sample);
 
             // The earlier positions, so that a deletion that started between the two requests is seen next time.
@@ -96,6 +110,34 @@ internal sealed class MomentSampler(ClusterCalls calls, TimeProvider clock)
         }
     }
 
+    /// <summary>The gaps between some moments, which are in order and start with that of the last <see cref="Between"/>.</summary>
+    public IReadOnlyList<MomentGap> FindGaps(IReadOnlyList<Moment> moments)
+    {
+        var gaps = new List<MomentGap>();
+        foreach ((Moment earlier, Moment later) in moments.Zip(moments.Skip(1)))
+        {
+            if (later.Time - earlier.Time > MaxDistance && !later.Positions.AreUpTo(earlier.Positions)
+                && CurrentUntil(earlier) is var from && later.Time - from > MaxDistance)
+            {
+                gaps.Add(new MomentGap(ToMilliseconds(from), ToMilliseconds(later.Time), moments[0].Keys));
+            }
+        }
+
+        return gaps;
+    }
+
+    private static DateTimeOffset ToMilliseconds(DateTimeOffset time) =>
+        DateTimeOffset.FromUnixTimeMilliseconds(time.ToUnixTimeMilliseconds());
+
+    private DateTimeOffset CurrentUntil(Moment moment)
+    {
+        lock (_lock)
+        {
+            return _samples.TakeWhile(sample => sample.Positions.AreUpTo(moment.Positions))
+                .Select(static sample => sample.CurrentUntil).Append(moment.Time).Max();
+        }
+    }
+
     private void Add(Sample sample)
     {
         lock (_lock)
@@ -106,6 +148,7 @@ internal sealed class MomentSampler(ClusterCalls calls, TimeProvider clock)
             }
 
             _samples.Enqueue(sample);
+            _newest = sample;
         }
     }
 }

@@ -88,6 +88,70 @@ public sealed class BackupListTests : IAsyncLifetime, IDisposable
         Assert.Equal((lastBefore, 0, 1), (Assert.Single(list.Copies).Until, list.Points.Count, list.MissingPoints.Count));
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(200)]
+    public async Task A_time_whose_moments_were_lost_is_left_out_and_an_idle_time_is_not(int steps)
+    {
+        var sampler = new MomentSampler(new ClusterCalls(_cluster, _clock), _clock);
+        await using var work = new BackupWork(_cluster, _store, _clock) { Sampler = sampler };
+        await work.ResumeAsync(default);
+        async Task WriteAfterIdleTimeAsync(int times)
+        {
+            for (int i = 0; i < times; i++)
+            {
+                await sampler.SampleAsync(default);
+                _clock.Advance(TimeSpan.FromSeconds(10));
+                await sampler.SampleAsync(default);
+                _cluster.Put("key", $"{i}");
+                await work.StepAsync(default);
+            }
+        }
+
+        await WriteAfterIdleTimeAsync(steps);
+        _cluster.Put("unsampled", "1");
+        _clock.Advance(TimeSpan.FromSeconds(5));
+        DateTimeOffset lost = _clock.GetUtcNow();
+        _clock.Advance(TimeSpan.FromSeconds(5));
+        await work.StepAsync(default);
+        await WriteAfterIdleTimeAsync(steps);
+
+        IReadOnlyList<BackupCopy> ranges = await RangesAsync();
+
+        Assert.Equal(2, ranges.Count);
+        Assert.InRange(lost, ranges[1].Until.AddSeconds(4), ranges[0].Time.AddSeconds(-4));
+        Assert.Equal((1, 2), (await CountKeysAtAsync(ranges[1].Until), await CountKeysAtAsync(ranges[0].Time)));
+        Assert.False((await new PlanFinder(_store, _cluster.View.Id!).FindAsync(lost, default)).IsExact);
+    }
+
+    [Theory]
+    [InlineData(2)]
+    [InlineData(100)]
+    public async Task A_range_ends_before_a_lost_data_file(int steps)
+    {
+        DateTimeOffset lastBefore = await StepAsync(steps);
+        await StepAsync(steps);
+        _store.Change(_store.NamesIn("data")[^steps], static _ => null);
+
+        Assert.Equal(lastBefore, Assert.Single(await RangesAsync()).Until);
+    }
+
+    [Fact]
+    public async Task A_full_backup_whose_data_is_gone_is_not_listed()
+    {
+        _cluster.Put("key", "1");
+        await _work.CopyAsync(progress: null, default);
+        await StepAsync(1);
+        string damaged = _work.CopyId!;
+        await _work.CopyAsync(progress: null, default);
+        _store.Change(_store.NamesIn("data").Single(name => name.Contains(damaged, StringComparison.Ordinal)), static _ => null);
+
+        string[] listed = [.. (await RangesAsync()).Select(static range => range.Id)];
+
+        Assert.Equal(_work.CopyId, listed[0]);
+        Assert.DoesNotContain(damaged, listed);
+    }
+
     private async Task<DateTimeOffset> StepAsync(int steps)
     {
         for (int i = 0; i < steps; i++)
