@@ -150,6 +150,7 @@ install_extended_tools() {
     PATH=$folder:$PATH
   fi
   conda_program npm nodejs=20
+  conda_program weed seaweedfs=4.18
   command -v promtool >/dev/null || install_promtool
   install_etcd_tools
   # Needs python3-yaml, which is installed with the etcd tools.

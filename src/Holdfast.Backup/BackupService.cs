@@ -75,6 +75,15 @@ public sealed class BackupService(
         };
     }
 
+    /// <inheritdoc cref="UnfinishedRestores.Resolve"/>
+    public RestoreOptions Resolve(RestoreOptions options) => options.Resumed is null ? Unfinished().Resolve(options) : options;
+
+    /// <summary>Forgets the unfinished restores, and leaves the data as it is.</summary>
+    /// <exception cref="NoBackupException">There is none.</exception>
+    public async Task AbandonRestoresAsync(CancellationToken cancellation) => await (cluster.View.Restores.Count > 0
+        ? Unfinished().AbandonAllAsync(cancellation)
+        : throw new NoBackupException("the cluster has no unfinished restore"));
+
     /// <summary>Restores a backup into this cluster, after saving a restore point that undoes it.</summary>
     /// <param name="options">What to restore.</param>
     /// <param name="progress">Receives the progress.</param>
@@ -85,10 +94,11 @@ public sealed class BackupService(
     {
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellation, _stopping.Token);
         IBackupStore place = Store();
+        options = Resolve(options);
 
         // A name without a time, such as before-flushall, may mean a point that isn't written yet.
         DateTimeOffset? needed = options.Point is { } name && !name.EndsWith('Z') ? clock.GetUtcNow() : options.At;
-        if (needed is { } at && (options.Cluster ?? cluster.View.Id) == cluster.View.Id)
+        if (needed is { } at && options.Resumed is null && (options.Cluster ?? cluster.View.Id) == cluster.View.Id)
         {
             await CatchUpAsync(at, progress, ending.Token);
         }
@@ -98,7 +108,9 @@ public sealed class BackupService(
         {
             BeforeChange = async expected =>
             {
-                started = await SaveUndoPointAsync(expected, progress, ending.Token);
+                started = options.Resumed is { } first
+                    ? expected with { UndoPoint = first.UndoPoint, UndoProblem = first.UndoProblem }
+                    : await SaveUndoPointAsync(expected, progress, ending.Token);
                 log(new BackupNotice(BackupNoticeKind.RestoreStarted, started.Describe(options)));
                 onStart(started);
                 return started;
@@ -130,6 +142,8 @@ public sealed class BackupService(
         RestorePlan plan = await SoundPlans.FindAsync(store, source, options, keys, edited: null, progress, cancellation);
         return plan is { IsExact: false, Point: null } ? throw plan.DescribeGap() : (source, plan.Time, keys.Count, keys.SpaceNames);
     }
+
+    private UnfinishedRestores Unfinished() => new(new ClusterCalls(cluster, clock), clock);
 
     private IBackupStore Store() => store
         ?? throw new NoBackupException("the node has no backup location: start all nodes with --backups FOLDER or --backups "

@@ -219,6 +219,9 @@ public static class FeatureLevels
     /// <summary>The first level at which every node accepts reads that don't count as uses of their keys.</summary>
     public const uint NoTouch = 19;
 
+    /// <summary>The cluster map lists the restores that have not finished.</summary>
+    public const uint UnfinishedRestores = 19;
+
     /// <summary>The first level at which keys may hold JSON documents.</summary>
     public const uint Documents = 18;
 

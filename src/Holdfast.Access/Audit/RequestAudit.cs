@@ -97,6 +97,7 @@ public static class RequestAudit
         { Kind: PlacementChangeKind.Pause } => "Replica moves were paused",
         { Kind: PlacementChangeKind.Resume } => "Replica moves were resumed",
         { Kind: PlacementChangeKind.ScheduleBackups } => "The backup schedule was changed",
+        { Kind: PlacementChangeKind.BeginRestore or PlacementChangeKind.EndRestore } => "The list of unfinished restores was changed",
         { Kind: PlacementChangeKind.PlaceLeaders } => $"The leader mode was set to {change.Leaders?.ToString().ToLowerInvariant()}",
         { Kind: PlacementChangeKind.RaiseValueLimit } => $"The limit for values was raised to {change.MaxValueBytes} bytes",
         { Name.Length: > 0 } => $"The cluster was named {Deed.Quote(change.Name)}",

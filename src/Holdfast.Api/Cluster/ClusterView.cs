@@ -43,6 +43,10 @@ public sealed record ClusterView
     /// <summary>How the backups stand; null while no node takes any.</summary>
     public BackupView? Backup { get; init; }
 
+    /// <summary>The unfinished restores, the newest last. Clients see them as problems.</summary>
+    [JsonIgnore]
+    public IReadOnlyList<UnfinishedRestore> Restores { get; init; } = [];
+
     /// <summary>Increases when a recovery from quorum loss starts a new history.</summary>
     public required ulong Epoch { get; init; }
 

@@ -40,6 +40,12 @@ public enum PlacementChangeKind
 
     /// <summary>A higher limit for values.</summary>
     RaiseValueLimit,
+
+    /// <summary>A restore is about to change keys.</summary>
+    BeginRestore,
+
+    /// <summary>A restore has finished or is abandoned.</summary>
+    EndRestore,
 }
 
 /// <summary>A wish of an operator: the value of <see cref="Operation.Place"/>, as JSON.</summary>
@@ -78,6 +84,10 @@ public sealed record PlacementChange
     /// <summary>The limit for <see cref="PlacementChangeKind.RaiseValueLimit"/>.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? MaxValueBytes { get; init; }
+
+    /// <summary>The restore that begins or ends. Null ends all.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public UnfinishedRestore? Restore { get; init; }
 
     /// <summary>Whether only the plan is wanted, and nothing is to change.</summary>
     public bool IsDryRun { get; init; }

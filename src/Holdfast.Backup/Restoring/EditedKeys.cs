@@ -7,45 +7,48 @@ using Holdfast.Primitives;
 namespace Holdfast.Backup.Restoring;
 
 /// <summary>
-/// The keys of which a backup tells what was done to their collections. Each of those changes counts once, after what it was done to: a copy may have been read before it or after. So they
-/// are looked through before any is made.
+/// Finds the changes that make up each key's final state: its last complete value, and the steps after it. Each counts once, although the
+/// copy may have been read before or after it. All changes are therefore examined before any is applied.
 /// </summary>
 internal sealed class EditedKeys
 {
     private readonly Dictionary<UInt128, Story> _stories = [];
-    private readonly HashSet<byte[]> _inParts = new(BytesComparer.Instance);
 
-    /// <summary>Looks through the next changes.</summary>
+    // The position of each key's last block.
+    private readonly Dictionary<byte[], long> _inParts = new(BytesComparer.Instance);
+
+    /// <summary>Examines the next block.</summary>
     public void Look(in ReplayedBlock read)
     {
         ReadOnlySpan<byte> rest = read.Block.Changes.Span;
         while (ChangeItem.TryRead(ref rest, out ChangeItem change))
         {
-            if (read.Includes(change) && EditCalls.IsInParts(change))
+            if (read.Includes(change) && (EditCalls.IsInParts(change) || IsInParts(change.Key)))
             {
-                _inParts.Add(change.Key.ToArray());
+                _inParts[change.Key.ToArray()] = read.Position;
             }
 
-            if (read.IsCopy || !read.Includes(change) || (change.Kind != ChangeKind.Edit && _stories.Count == 0))
+            if (!read.IsCopy && read.Includes(change))
             {
-                continue;
-            }
-
-            UInt128 key = HashOf(change.Key);
-            if (change.Kind == ChangeKind.Edit || _stories.ContainsKey(key))
-            {
+                (UInt128 key, ulong revision) = (HashOf(change.Key), change.Revision.Value);
                 Story story = _stories.GetValueOrDefault(key);
-                bool isWhole = EditScopes.Of(change) == EditScope.Whole;
-                _stories[key] = new Story(isWhole ? Math.Max(story.Begin, change.Revision.Value) : story.Begin, Math.Max(story.Last, change.Revision.Value), Reached: 0);
+                ulong begin = EditScopes.Of(change) == EditScope.Whole ? Math.Max(story.Begin, revision) : story.Begin;
+                _stories[key] = new Story(begin, Math.Max(story.Last, revision), read.Position);
             }
         }
     }
 
+    /// <summary>The position of the last block with a key that is in parts or has changed.</summary>
+    public long LastPositionOf(ReadOnlySpan<byte> key) =>
+        _stories.TryGetValue(HashOf(key), out Story story) ? story.Position : _inParts.GetAlternateLookup<ReadOnlySpan<byte>>()[key];
+
     /// <summary>Whether a key holds only a part of its collection between two of its writes.</summary>
-    public bool IsInParts(ReadOnlySpan<byte> key) => _inParts.Count > 0 && _inParts.GetAlternateLookup<ReadOnlySpan<byte>>().Contains(key);
+    public bool IsInParts(ReadOnlySpan<byte> key) =>
+        _inParts.Count > 0 && _inParts.GetAlternateLookup<ReadOnlySpan<byte>>().ContainsKey(key);
 
     /// <summary>Whether a key's last change builds on earlier ones.</summary>
-    public bool EndsWithStep(ReadOnlySpan<byte> key) => _stories.TryGetValue(HashOf(key), out Story story) && story.Begin < story.Last;
+    public bool EndsWithStep(ReadOnlySpan<byte> key) =>
+        _stories.Count > 0 && _stories.TryGetValue(HashOf(key), out Story story) && story.Begin < story.Last;
 
     /// <summary>Whether the next change is to be made, and with which deadline.</summary>
     /// <param name="change">The change.</param>
@@ -92,7 +95,8 @@ internal sealed class EditedKeys
     /// <summary>What happened to a key, by revisions.</summary>
     /// <param name="Begin">The last change that tells all that the key held: what is older counts no more.</param>
     /// <param name="Last">The last change.</param>
+    /// <param name="Position">The block of that change.</param>
     /// <param name="Reached">What was made last.</param>
     /// <param name="HasElements">Whether that left a collection.</param>
-    private readonly record struct Story(ulong Begin, ulong Last, ulong Reached, bool HasElements = false);
+    private readonly record struct Story(ulong Begin, ulong Last, long Position, ulong Reached = 0, bool HasElements = false);
 }

@@ -16,6 +16,9 @@ internal sealed class KeyCounter(RestoredKeys wanted, DateTimeOffset now, Missin
     private byte[] _lastCopied = [];
     private bool _isLastCounted;
 
+    /// <summary>Receives the name of each key that exists at some point.</summary>
+    public KeyFilter? Names { get; init; }
+
     /// <summary>The number of keys.</summary>
     public long Count { get; private set; }
 
@@ -43,6 +46,7 @@ internal sealed class KeyCounter(RestoredKeys wanted, DateTimeOffset now, Missin
             }
 
             bool exists = change.Kind is ChangeKind.Put or ChangeKind.Edit && (change.DeadlineMs == 0 || change.DeadlineMs > _nowMs);
+            (exists ? Names : null)?.Add(name);
             if (!read.IsCopy)
             {
                 UInt128 key = EditedKeys.HashOf(name);

@@ -8,6 +8,9 @@ namespace Holdfast.Backup.Restoring;
 /// <summary>The keys that the cluster has where the restored ones go.</summary>
 internal sealed class PresentKeys(ClusterCalls calls, RestoredKeys place)
 {
+    /// <summary>Chooses among the keys with the stored prefixes. By default, it takes all that the restore covers.</summary>
+    public Func<ReadOnlySpan<byte>, bool> Filter { get; init; } = place.Covers;
+
     /// <summary>Whether there are any.</summary>
     public async Task<bool> AnyAsync(CancellationToken cancellation) =>
         await SumAsync(async partition => await ListAsync(partition, cancellation).AnyAsync(cancellation) ? 1 : 0) > 0;
@@ -16,14 +19,13 @@ internal sealed class PresentKeys(ClusterCalls calls, RestoredKeys place)
     public Task<long> CountAsync(CancellationToken cancellation) => SumAsync(async partition =>
         await ListAsync(partition, cancellation).AggregateAsync(0L, static (sum, page) => sum + page.Count, cancellation));
 
-    /// <summary>Deletes those that have not changed after the given revision of their partition, and returns their number.</summary>
+    /// <summary>Deletes those that have not changed after the given revision of their partition.</summary>
     /// <remarks>Unlike a deletion by prefix, this leaves no restore point that would hide the one before the accident.</remarks>
-    public Task<long> DeleteAsync(ulong[] bounds, CancellationToken cancellation) => SumAsync(async partition =>
+    public Task DeleteAsync(ulong[] bounds, CancellationToken cancellation) => Task.WhenAll(bounds.Select(async (bound, partition) =>
     {
-        long deleted = 0;
         await foreach (List<Listed> page in ListAsync(partition, cancellation))
         {
-            foreach (Listed[] some in page.Where(key => key.Revision.Value <= bounds[partition]).Chunk(KeyBatches.MaxKeys))
+            foreach (Listed[] some in page.Where(key => key.Revision.Value <= bound).Chunk(KeyBatches.MaxKeys))
             {
                 var batch = new BatchBuilder();
                 foreach ((byte[] key, Revision revision) in some)
@@ -32,12 +34,9 @@ internal sealed class PresentKeys(ClusterCalls calls, RestoredKeys place)
                 }
 
                 await calls.AskAsync(batch.ToRequest(some[0].Key, sequential: true, anySlot: true), cancellation);
-                deleted += some.Length;
             }
         }
-
-        return deleted;
-    });
+    }));
 
     private async Task<long> SumAsync(Func<int, Task<long>> work) =>
         (await Task.WhenAll(Enumerable.Range(0, calls.Partitions).Select(work))).Sum();
@@ -80,7 +79,7 @@ internal sealed class PresentKeys(ClusterCalls calls, RestoredKeys place)
         while (PageItem.TryRead(ref items, out PageItem item))
         {
             last = item.Key;
-            if (place.Covers(item.Key))
+            if (Filter(item.Key))
             {
                 page.Add(new Listed(item.Key.ToArray(), item.Revision));
             }

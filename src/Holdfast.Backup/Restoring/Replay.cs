@@ -13,6 +13,9 @@ namespace Holdfast.Backup.Restoring;
 /// <param name="Done">How many files have been read.</param>
 internal readonly record struct ReplayedBlock(DataBlock Block, ulong After, ulong Through, bool IsCopy, int Done)
 {
+    /// <summary>Rises from block to block in the order in which they are applied, whatever the order in which they are read.</summary>
+    public long Position { get; init; }
+
     /// <summary>Whether a change of the block counts.</summary>
     public bool Includes(in ChangeItem change) => change.Revision.Value > After && change.Revision.Value <= Through;
 }
@@ -28,6 +31,7 @@ internal static class Replay
         ulong[] flushed = plan.Flushed;
         ulong[] reached = new ulong[flushed.Length];
         int done = 0;
+        (long copyPosition, long changePosition) = (long.MinValue, 0);
         foreach (ReadPart part in copyLast ? plan.Changes.Append(plan.Copy) : plan.Parts)
         {
             bool isCopy = part.Manifest.Kind == BackupKind.Pairs;
@@ -40,9 +44,12 @@ internal static class Replay
                     count += CountOf(block, file);
                     int partition = block.Partition;
                     yield return isCopy
-                        ? new ReplayedBlock(block, flushed[partition], ulong.MaxValue, IsCopy: true, done)
+                        ? new ReplayedBlock(block, flushed[partition], ulong.MaxValue, IsCopy: true, done) { Position = ++copyPosition }
                         : new ReplayedBlock(
-                            block, Math.Max(flushed[partition], reached[partition]), part.Manifest.To[partition], IsCopy: false, done);
+                            block, Math.Max(flushed[partition], reached[partition]), part.Manifest.To[partition], IsCopy: false, done)
+                        {
+                            Position = ++changePosition,
+                        };
                 }
             }
 

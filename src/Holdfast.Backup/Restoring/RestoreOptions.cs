@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Holdfast.Api;
 
 namespace Holdfast.Backup.Restoring;
@@ -32,10 +33,11 @@ public sealed record RestoreOptions
     /// <summary>Whether to restore only what the cluster lacks, and leave everything else as it is.</summary>
     public bool OnlyMissing { get; init; }
 
-    /// <summary>Whether keys that are where the restored ones go are deleted first. Else they are a reason to refuse.</summary>
+    /// <summary>Whether keys that are where the restored ones go are overwritten or deleted. Else they are a reason to refuse.</summary>
     public bool Replaces { get; init; }
 
     /// <summary>The one space to restore, without any keys; null to restore keys, and all spaces if there is no prefix.</summary>
+    [JsonIgnore]
     public SpaceName? Space { get; init; }
 
     /// <summary>Whether to leave out all spaces.</summary>
@@ -46,4 +48,10 @@ public sealed record RestoreOptions
 
     /// <summary>Whether the client has not logged in, and so must leave private spaces alone.</summary>
     public bool IsAnonymous { get; init; }
+
+    /// <summary>Whether to finish the newest unfinished restore, with its own options.</summary>
+    public bool Resumes { get; init; }
+
+    /// <summary>The unfinished restore that this one finishes.</summary>
+    internal StoredRestore? Resumed { get; init; }
 }

@@ -11,7 +11,8 @@ using Holdfast.Redis;
 namespace Holdfast.Backup.Restoring;
 
 /// <summary>
-/// Brings a backup into a cluster of whatever nodes and partitions, which goes on serving: its keys are written as clients write. A restore that was cut off can be run again.
+/// Restores a backup into a cluster with any nodes and partitions, which keeps serving. Each key changes from its current to its restored
+/// value in one step, so a key that has both is never absent.
 /// </summary>
 internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeProvider clock, IProgress<BackupProgress> progress)
 {
@@ -26,10 +27,15 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
     private readonly EditedKeys _edited = new();
     private readonly StagedKeys _staged = new(new ClusterCalls(cluster, clock));
     private readonly AbsentKeyWriter _absent = new(new ClusterCalls(cluster, clock), clock);
+    private readonly KeyFilter _names = new();
+    private readonly UnfinishedRestores _unfinished = new(new ClusterCalls(cluster, clock), clock);
     private Dictionary<SpaceName, SpaceWriter> _spaces = [];
 
     // Null unless only missing keys are restored.
     private MissingKeys? _missing;
+
+    // Whether a restored key may exist already, so that the steps of a collection can't be applied to it directly.
+    private bool _stagesSteps;
 
     /// <summary>Runs after all checks and before the first change. It gets the expected result, and may add to it.</summary>
     public Func<RestoreResult, Task<RestoreResult>> BeforeChange { get; init; } = Task.FromResult;
@@ -43,7 +49,7 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
         string source = await BackupList.FindClusterAsync(store, options.Cluster, cancellation);
         var place = new RestoredKeys(options);
         _missing = options.OnlyMissing ? new MissingKeys(_calls) : null;
-        var keys = new KeyCounter(place, clock.GetUtcNow(), _missing);
+        var keys = new KeyCounter(place, clock.GetUtcNow(), _missing) { Names = options.Replaces ? _names : null };
         RestorePlan plan = await SoundPlans.FindAsync(store, source, options, keys, _edited, progress, cancellation);
         if (plan.Point is { } newest && options.Point is { } name && name != newest && source == cluster.View.Id
             && await DeletionPoints.HasLaterAsync(_calls, newest, cancellation))
@@ -54,6 +60,7 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
                 + $"as it was before an earlier deletion, use the restore point {newest}");
         }
 
+        _unfinished.RequireBeforeAll(source, plan, options);
         if (place.IsSelection && keys.Count == 0)
         {
             throw new NoBackupException(
@@ -68,7 +75,9 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
         await CheckSpacesAsync(spaces, options, cancellation);
         CatalogWriter? indexes = place.HasIndexes && plan.Indexes.Length > 0 ? new(_calls, plan.Indexes, options.OnlyMissing) : null;
         await (indexes?.CheckAsync(cancellation) ?? Task.CompletedTask);
-        long inTheWay = place.HasKeys && !options.OnlyMissing ? await CountExistingAsync(place, options.Replaces, cancellation) : 0;
+        bool keepsOthers = options.OnlyMissing || options is { Resumed: not null, Replaces: false };
+        long inTheWay = place.HasKeys && !keepsOthers ? await CountExistingAsync(place, options.Replaces, cancellation) : 0;
+        _stagesSteps = keepsOthers || inTheWay > 0;
         IReadOnlyList<UserChange> users = (options.WithSettings ? plan.Users?.Users : null) ?? [];
         long restored = _missing?.Count ?? keys.Count;
         var result = new RestoreResult(source, plan.Time, restored, inTheWay, [.. users.Select(static user => user.Name)])
@@ -86,17 +95,26 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
         result = await BeforeChange(result);
         await ProtectSpacesAsync(protection, cancellation);
         _spaces = spaces.ToDictionary(static space => space, space => new SpaceWriter(_calls, clock, space));
-        try
+        if (!place.HasKeys)
         {
             return await ApplyAsync(plan, place, options, indexes, result, cancellation);
         }
-        catch (BackupRefusedException refused) when (place.HasKeys)
+
+        await _unfinished.BeginAsync(options, result, cancellation);
+        try
         {
-            // By then, the latest backup may hold the incomplete state.
-            string moment = plan.Point is { } point ? $"--point {point}" : $"--at {(options.At ?? plan.Time).UtcDateTime:O}";
-            string mode = options.OnlyMissing ? "--missing" : "--replace";
-            string detail = $"the restore is incomplete (repeat it with {mode} {moment}): {refused.Message}";
-            throw new BackupRefusedException(refused.Fault with { Outcome = Outcome.Unknown, Detail = detail });
+            result = await ApplyAsync(plan, place, options, indexes, result, cancellation);
+            await _unfinished.EndAsync(endsAll: place.AreAll && options.Replaces, cancellation);
+            return result;
+        }
+        catch (BackupRefusedException refused)
+        {
+            throw new BackupRefusedException(
+                refused.Fault with { Outcome = Outcome.Unknown, Detail = _unfinished.DescribeFailure(refused, options, result) });
+        }
+        catch (Exception failure) when (failure is BackupStoreException or DamagedBackupException)
+        {
+            throw new IncompleteRestoreException(_unfinished.DescribeFailure(failure, options, result), failure);
         }
     }
 
@@ -108,17 +126,20 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
         RestoreResult result,
         CancellationToken cancellation)
     {
-        long deleted = options.Replaces && place.HasKeys
-            ? await new PresentKeys(_calls, place).DeleteAsync(await _calls.ReadPositionsAsync(cancellation), cancellation)
-            : 0;
         if (result.Cluster != cluster.View.Id && place.HasKeys)
         {
-            // Whoever remembers a revision of the old cluster, as a condition or in a cache, must not find it here with another value.
-            await RaiseRevisionsAsync(plan.Positions.Max(), cancellation);
+            await RaiseRevisionsAsync(result.Cluster, plan, cancellation);
         }
 
+        ulong[] before = await _calls.ReadPositionsAsync(cancellation);
+        await MakeRoomAsync(place, replaces: result.Deleted > 0, before, cancellation);
         var evictions = new EvictionCounter(cluster, clock);
         (long written, long kept) = await WriteAsync(plan, place, evictions, cancellation);
+        if (result.Deleted > 0)
+        {
+            await new PresentKeys(_calls, place).DeleteAsync(before, cancellation);
+        }
+
         result = result with { Keys = result.Keys - kept, Kept = result.Kept + kept };
         if (evictions.Count is > 0 and long evicted)
         {
@@ -146,7 +167,7 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
             await RestoreUsersAsync(plan.Users?.Users ?? [], cancellation);
         }
 
-        return result with { Written = written, Deleted = deleted };
+        return result with { Written = written };
     }
 
     private static BackupRefusedException Refusal(FaultCode code, string detail) => new(new Fault(code, Outcome.NotApplied, detail));
@@ -234,8 +255,30 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
         await Task.WhenAny(Task.WhenAll(_spaces.Values.Select(space => space.DiscardAsync(timeout.Token))));
     }
 
-    private Task RaiseRevisionsAsync(ulong revision, CancellationToken cancellation) => _calls.AskAllAsync(
-        partition => new Request { Operation = Operation.RaiseRevision, Partition = partition, Revision = new Revision(revision) }, static _ => true, cancellation);
+    /// <summary>Clients may hold any revision of the old cluster, as a fencing token or a condition, even one that no backup has.</summary>
+    private async Task RaiseRevisionsAsync(string source, RestorePlan plan, CancellationToken cancellation)
+    {
+        NamedPart? last = await ManifestFiles.EnumerateAsync(store, source, BackupKind.Changes, plan.Time, cancellation)
+            .LastOrDefaultAsync(cancellation);
+        BackupManifest? newest = last is null ? null : await ManifestFiles.TryReadAsync(store, last.Name, cancellation);
+        var revision = new Revision(plan.Positions.Concat(newest?.To ?? []).Max() + Revision.MaxLost);
+        await _calls.AskAllAsync(
+            partition => new Request { Operation = Operation.RaiseRevision, Partition = partition, Revision = revision },
+            static _ => true,
+            cancellation);
+    }
+
+    /// <summary>Deletes the keys that will be gone in the end. They may be what fills the cluster's memory.</summary>
+    private async Task MakeRoomAsync(RestoredKeys place, bool replaces, ulong[] before, CancellationToken cancellation)
+    {
+        if (replaces || _unfinished.FollowsAttempt)
+        {
+            _names.Complete();
+            bool IsSurplus(ReadOnlySpan<byte> key) =>
+                (_unfinished.FollowsAttempt && StagedKeys.IsStaging(key)) || (replaces && place.Covers(key) && !_names.MayContain(key));
+            await new PresentKeys(_calls, place) { Filter = IsSurplus }.DeleteAsync(before, cancellation);
+        }
+    }
 
     /// <summary>Returns the number of writes, and of the missing keys that clients have created meanwhile.</summary>
     private async Task<(long Written, long Kept)> WriteAsync(
@@ -247,7 +290,16 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
         {
             await foreach (ReplayedBlock read in Replay.ReadAsync(store, plan, copyLast: false, cancellation))
             {
+                _unfinished.RequireNotSuperseded();
                 await WriteAsync(read, place, writers, cancellation);
+
+                // With eviction, it is known only at the end whether a key is whole.
+                if (_staged.IsDue(read.Position) && !evictions.MayEvict)
+                {
+                    await Task.WhenAll(writers.Select(writer => writer.FlushAsync(cancellation)));
+                    await _staged.PublishAsync(read.Position, keepsExisting: _missing is not null, cancellation);
+                }
+
                 await Task.WhenAll(_spaces.Values.Where(static space => space.IsDue).Select(space => space.SendAsync(cancellation)));
                 await (_absent.IsDue ? _absent.SendAsync(cancellation) : Task.CompletedTask);
                 progress.Report(new BackupProgress("restoring", read.Done, all, "files"));
@@ -257,8 +309,8 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
             await _absent.SendAsync(cancellation);
             await evictions.SettleAsync(cancellation);
             await Task.WhenAll(writers.Select(writer => writer.DeleteIncompleteAsync(hasFailed: false, cancellation)));
-            long kept = await _staged.PublishAsync(keepsExisting: _missing is not null, cancellation);
-            return (writers.Sum(static writer => writer.Count) + _absent.Count, kept + _absent.Kept);
+            await _staged.PublishAsync(long.MaxValue, keepsExisting: _missing is not null, cancellation);
+            return (writers.Sum(static writer => writer.Count) + _absent.Count, _staged.Kept + _absent.Kept);
         }
         catch
         {
@@ -299,11 +351,10 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
             if (read.Includes(change) && place.NameOf(change) is { } name
                 && _missing?.Contains(name) != false && _edited.Counts(ref change, out bool continues))
             {
-                // A client may create a missing key at any time, so it has to appear in one conditional step.
-                bool isStaged = _edited.IsInParts(change.Key) || (_missing is not null && _edited.EndsWithStep(change.Key));
+                bool isStaged = _edited.IsInParts(change.Key) || (_stagesSteps && _edited.EndsWithStep(change.Key));
                 if (isStaged || _missing is null)
                 {
-                    name = isStaged ? _staged.NameOf(name) : name;
+                    name = isStaged ? _staged.NameOf(name, change, _edited) : name;
                     PartitionWriter writer = writers[cluster.PartitionOf(name)];
                     full = writer.Add(name, change, continues) ? writer : null;
                 }

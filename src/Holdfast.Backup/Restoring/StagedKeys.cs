@@ -6,44 +6,73 @@ using Holdfast.Primitives;
 namespace Holdfast.Backup.Restoring;
 
 /// <summary>
-/// The collections and long strings that a restore builds under a <see cref="StagingKey"/>. They get their names at the end, because a
-/// backup doesn't mark the last part.
+/// The keys that take several writes. A restore builds each under a <see cref="StagingKey"/>, so that clients never see a part of it.
 /// </summary>
 internal sealed class StagedKeys(ClusterCalls calls)
 {
-    private const int MaxInFlight = 16;
+    private const int MaxInFlight = 64;
+
+    /// <summary>A key's old value takes memory until the key is published, so that can't wait for the end.</summary>
+    private const int PublishBytes = 4 << 20;
 
     // The backup may have been taken during another restore, and contain its staging keys.
     private readonly string _writer = $"restore-{Random.Shared.Next():x8}";
     private readonly Dictionary<byte[], byte[]> _staging = new(BytesComparer.Instance);
+    private readonly PriorityQueue<(byte[] Key, bool IsLarge), long> _byLastPosition = new();
+    private long _bytes;
 
-    /// <summary>The name to write to in place of a key's.</summary>
-    public byte[] NameOf(byte[] key) => _staging.TryGetValue(key, out byte[]? name) ? name : _staging[key] = StagingKey.Of(key, _writer);
+    /// <summary>The number of keys that existed, and therefore were not published.</summary>
+    public long Kept { get; private set; }
 
-    /// <summary>Renames the collections, once all their writes are done.</summary>
-    /// <param name="keepsExisting">Whether a key that exists stays as it is.</param>
-    /// <param name="cancellation">Cancels it.</param>
-    /// <returns>The number of keys that stayed.</returns>
-    public async Task<long> PublishAsync(bool keepsExisting, CancellationToken cancellation)
+    /// <summary>Whether a key is the staging key of any restore.</summary>
+    public static bool IsStaging(ReadOnlySpan<byte> key) => key.IndexOf(":staging-restore-"u8) >= 0;
+
+    /// <summary>Whether it is time to <see cref="PublishAsync"/> after the block at a position.</summary>
+    public bool IsDue(long position) => _bytes >= PublishBytes && _byLastPosition.TryPeek(out _, out long last) && last <= position;
+
+    /// <summary>The name under which to write a change of a key.</summary>
+    public byte[] NameOf(byte[] key, in ChangeItem change, EditedKeys edited)
     {
-        long kept = 0;
-        RequestFlags flags = keepsExisting ? RequestFlags.IfDestinationAbsent : RequestFlags.None;
-
-        // A restore of missing keys stages many small ones. Others stage only large keys, which a rename may briefly hold twice.
-        foreach (KeyValuePair<byte[], byte[]>[] some in _staging.Chunk(keepsExisting ? MaxInFlight : 1))
+        _bytes += key.Length + change.Value.Length;
+        if (!_staging.TryGetValue(key, out byte[]? name))
         {
-            kept += (await Task.WhenAll(some.Select(one => RenameAsync(one.Value, one.Key, flags, cancellation)))).Sum();
+            _staging[key] = name = StagingKey.Of(key, _writer);
+            _byLastPosition.Enqueue((key, edited.IsInParts(change.Key)), edited.LastPositionOf(change.Key));
         }
 
-        return kept;
+        return name;
     }
 
-    /// <summary>Deletes the collections that were not published.</summary>
+    /// <summary>Renames the keys that are complete after a block, whose writes must be done.</summary>
+    /// <param name="position">The position of the block.</param>
+    /// <param name="keepsExisting">Whether a key that exists stays as it is.</param>
+    /// <param name="cancellation">Cancels it.</param>
+    public async Task PublishAsync(long position, bool keepsExisting, CancellationToken cancellation)
+    {
+        RequestFlags flags = keepsExisting ? RequestFlags.IfDestinationAbsent : RequestFlags.None;
+        var complete = new List<(byte[] Key, bool IsLarge)>();
+        while (_byLastPosition.TryPeek(out _, out long last) && last <= position)
+        {
+            complete.Add(_byLastPosition.Dequeue());
+        }
+
+        // A rename may briefly hold a large key twice.
+        foreach (byte[][] some in complete.GroupBy(static one => one.IsLarge, static one => one.Key)
+            .SelectMany(static keys => keys.Chunk(keys.Key ? 1 : MaxInFlight)))
+        {
+            Kept += (await Task.WhenAll(some.Select(key => RenameAsync(_staging[key], key, flags, cancellation)))).Sum();
+            Array.ForEach(some, key => _staging.Remove(key));
+        }
+
+        _bytes = 0;
+    }
+
+    /// <summary>Deletes the keys that were not published.</summary>
     public async Task DiscardAsync(CancellationToken cancellation)
     {
-        foreach (byte[] staging in _staging.Values)
+        foreach (byte[][] some in _staging.Values.Chunk(MaxInFlight))
         {
-            await calls.AskAsync(new Request { Operation = Operation.Delete, Key = staging }, cancellation);
+            await Task.WhenAll(some.Select(key => calls.AskAsync(new Request { Operation = Operation.Delete, Key = key }, cancellation)));
         }
     }
 

@@ -1,6 +1,7 @@
 using System.Net.Http.Json;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
+using Holdfast.Api;
 using Holdfast.Cli.Hosting;
 using Holdfast.Cli.Http;
 using Holdfast.Client;
@@ -38,6 +39,9 @@ internal sealed class BackupApi(HoldfastClientOptions options) : IDisposable
         show,
         cancellationToken);
 
+    public async Task AbandonRestoresAsync(CancellationToken cancellationToken) =>
+        (await FirstNode.CallAsync(_http, options, HttpMethod.Delete, "/v1/restore", [], cancellationToken)).Dispose();
+
     public void Dispose() => _http.Dispose();
 
     private async Task<T> CallAsync<T>(HttpMethod method, byte[] body, JsonTypeInfo<T> type, CancellationToken cancellationToken)
@@ -70,6 +74,11 @@ internal sealed class BackupApi(HoldfastClientOptions options) : IDisposable
 
             return last is not null ? JsonSerializer.Deserialize(last, type)!
                 : throw new CommandFailedException("the node did not return a result; check the node's log", ExitStatus.Refused);
+        }
+        catch (HoldfastException failed) when (failed is { Outcome: Outcome.Unknown, Unreachable: false, Fault.Detail.Length: > 0 })
+        {
+            // The usual advice is for a write of one key.
+            throw new CommandFailedException(failed.Fault.Detail, ExitStatus.Refused);
         }
         catch (Exception cut) when (cut is IOException or TimeoutException or HttpRequestException)
         {

@@ -43,7 +43,7 @@ internal sealed class RestoreCommand : BackupCommand
 
     private static readonly Option<bool> Replace = new("--replace")
     {
-        Description = "Before restoring, delete the existing keys under the destination prefix, or all keys if there is no prefix",
+        Description = "Overwrite the existing keys in the selection, and delete those that the backup doesn't have",
     };
 
     private static readonly Option<string?> Keyspace = new("--keyspace")
@@ -59,6 +59,16 @@ internal sealed class RestoreCommand : BackupCommand
         Description = "Also restore the users and the cluster's name and label",
     };
 
+    private static readonly Option<bool> Resume = new("--resume")
+    {
+        Description = "Finish an interrupted restore, with its own time and options",
+    };
+
+    private static readonly Option<bool> Abandon = new("--abandon")
+    {
+        Description = "Forget the interrupted restores, and leave the data as it is",
+    };
+
     private static readonly Option<bool> DryRun = new("--dry-run")
     {
         Description = "Show what would be deleted and restored, and change nothing",
@@ -72,21 +82,16 @@ internal sealed class RestoreCommand : BackupCommand
     public RestoreCommand(CliHost host)
         : base(host, "restore", "Restore a backup into this cluster. The number of nodes and partitions may differ from the original.")
     {
-        Option[] options =
-            [Cluster, At, Point, Database, KeyPrefix, Pattern, Into, Keyspace, NoEtcd, Missing, Replace, WithUsers, DryRun, Yes, Switches.Json];
-        foreach (Option option in options)
+        Option[] choices = [Cluster, At, Point, Database, KeyPrefix, Pattern, Into, Keyspace, NoEtcd, Missing, Replace, WithUsers];
+        foreach (Option option in (Option[])[.. choices, Resume, Abandon, DryRun, Yes, Switches.Json])
         {
             Options.Add(option);
         }
 
+        Validators.Add(result => RefuseTogether(result, Resume, choices));
+        Validators.Add(result => RefuseTogether(result, Abandon, [.. choices, Resume, DryRun]));
+        Validators.Add(static result => RefuseTogether(result, Missing, [Replace]));
         Validators.Add(CheckTime);
-        Validators.Add(static result =>
-        {
-            if (result.GetValue(Missing) && result.GetValue(Replace))
-            {
-                result.AddError("--missing and --replace cannot be used together");
-            }
-        });
     }
 
     /// <summary>The cluster that a backup is of.</summary>
@@ -132,13 +137,21 @@ internal sealed class RestoreCommand : BackupCommand
     protected override async Task<int> RunAsync(Invocation call, BackupApi backups, CancellationToken cancellationToken)
     {
         ParseResult flags = call.Flags;
+        if (flags.GetValue(Abandon))
+        {
+            await backups.AbandonRestoresAsync(cancellationToken);
+            call.Say("the unfinished restores are forgotten; the data stays as it is");
+            return ExitStatus.Done;
+        }
+
         var what = new RestoreBody(
             flags.GetValue(Cluster), Exactly(TimeOf(flags, call.Host.Clock)), flags.GetValue(KeyPrefix), flags.GetValue(Into), Encoding: null,
             flags.GetValue(Replace), flags.GetValue(WithUsers), flags.GetValue(Point),
             flags.GetValue(Keyspace), flags.GetValue(NoEtcd) ? false : null,
-            flags.GetValue(Database), flags.GetValue(Pattern), flags.GetValue(Missing) ? true : null);
+            flags.GetValue(Database), flags.GetValue(Pattern), flags.GetValue(Missing) ? true : null,
+            flags.GetValue(Resume) ? true : null);
         bool isDryRun = flags.GetValue(DryRun);
-        if (!isDryRun && (what.Replace || what.Users) && !flags.GetValue(Yes) && call.Host.Terminal is { } terminal)
+        if (!isDryRun && (what.Replace || what.Users || what.Resume == true) && !flags.GetValue(Yes) && call.Host.Terminal is { } terminal)
         {
             RestoredBody preview = await ShowAsync(call, show => backups.RestoreAsync(what, isDryRun: true, show, cancellationToken));
             Print(call, preview);
@@ -150,7 +163,7 @@ internal sealed class RestoreCommand : BackupCommand
 
             // Newer backups may have been written while the operator was reading.
             string? at = preview.Point is null ? what.At ?? Exactly(preview.Time) : null;
-            what = what with { Cluster = preview.Cluster, Point = preview.Point, At = at };
+            what = what.Resume == true ? what : what with { Cluster = preview.Cluster, Point = preview.Point, At = at };
         }
 
         RestoredBody done = await ShowAsync(call, show => backups.RestoreAsync(what, isDryRun, show, cancellationToken));
@@ -168,6 +181,14 @@ internal sealed class RestoreCommand : BackupCommand
 
     private static string? Exactly(DateTimeOffset? time) =>
         time?.ToString("yyyy-MM-dd'T'HH:mm:ss.FFFFFFFzzz", CultureInfo.InvariantCulture);
+
+    private static void RefuseTogether(CommandResult result, Option<bool> flag, Option[] others)
+    {
+        if (result.GetValue(flag) && Array.Find(others, other => result.GetResult(other) is { Implicit: false }) is { } given)
+        {
+            result.AddError($"{flag.Name} and {given.Name} cannot be used together");
+        }
+    }
 
     private static void Print(Invocation call, RestoredBody result)
     {

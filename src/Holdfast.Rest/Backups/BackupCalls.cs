@@ -87,15 +87,37 @@ internal sealed class BackupCalls(BackupService backups, PlacementChanges change
         }
 
         options = options with { IsDryRun = isDryRun, IsAnonymous = call.Login.User.IsAnonymous };
-        var audit = new RestoreAudit(access, call.Login, options);
         return await LongWork.AnswerAsync(call, RestJson.Default.RestoredBody, async (progress, cancellation) =>
         {
+            options = backups.Resolve(options);
+            var audit = new RestoreAudit(access, call.Login, options);
             RestoreResult done = await audit.RecordAsync(backups.RestoreAsync(options, progress, audit.RecordStart, cancellation));
             return new RestoredBody(
                 done.Cluster, done.Time, done.Written, done.Users.Count, done.Keys, done.Deleted, done.Users, isDryRun, done.Point,
                 done.IsExact, done.UndoPoint, done.UndoProblem, done.Spaces.Count > 0 ? done.Spaces : null,
                 done.Evicted > 0 ? done.Evicted : null, options.OnlyMissing ? done.Kept : null);
         });
+    }
+
+    /// <summary><c>DELETE /v1/restore</c>: forgets the unfinished restores.</summary>
+    public async ValueTask<Problem?> AbandonAsync(RestCall call)
+    {
+        if (call.Query.Check() is { } unknown)
+        {
+            return unknown;
+        }
+
+        try
+        {
+            await backups.AbandonRestoresAsync(call.Aborted);
+            access.Note(new Deed("restore", "abandon", "The unfinished restores were abandoned"), call.Login, AccessEvent.IsDone);
+            call.Response.StatusCode = 204;
+            return null;
+        }
+        catch (Exception failure) when (LongWork.ProblemOf(failure) is { } problem)
+        {
+            return problem;
+        }
     }
 
     /// <summary>A restore point as a user may see it: the prefix of a deletion is the start of key names.</summary>

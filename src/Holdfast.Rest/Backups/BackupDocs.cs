@@ -40,6 +40,13 @@ internal static class BackupDocs
         Body = [ContentDoc.Json(Shape.Read(RestJson.Default.RestoreBody))],
     };
 
+    /// <summary><c>DELETE /v1/restore</c>.</summary>
+    public static readonly CallDoc Abandon = new("Forgets the unfinished restores, and leaves the data as it is")
+    {
+        Answers = [new AnswerDoc(204, "They are forgotten")],
+        Refusals = [404, .. Refusals.OfChanges],
+    };
+
     private static CallDoc Work(string summary, Shape result) => new(summary)
     {
         Details = "The response reports progress with one line of JSON every second. The last line contains the result, "

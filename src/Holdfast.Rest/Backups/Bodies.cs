@@ -55,7 +55,7 @@ public sealed record BackupBody(
 /// <param name="Prefix">Only keys that begin so.</param>
 /// <param name="Into">What the restored keys get in front.</param>
 /// <param name="Encoding">Of the prefix, the pattern and what goes in front: <c>utf8</c> or <c>base64</c>.</param>
-/// <param name="Replace">Whether keys that are there are deleted first.</param>
+/// <param name="Replace">Whether keys that are there are overwritten or deleted.</param>
 /// <param name="Users">Whether the users, and the cluster's name and label, are restored, too.</param>
 /// <param name="Point">A named restore point, instead of a time.</param>
 /// <param name="Keyspace">The one etcd keyspace to restore, without any other keys.</param>
@@ -63,9 +63,11 @@ public sealed record BackupBody(
 /// <param name="Database">Only the keys of this database. A prefix or pattern without it selects in database 0.</param>
 /// <param name="Pattern">Only keys that match this glob pattern.</param>
 /// <param name="Missing">True to restore only what the cluster lacks.</param>
+/// <param name="Resume">True to finish the newest unfinished restore. No other field is allowed with it.</param>
 public sealed record RestoreBody(
     string? Cluster, string? At, string? Prefix, string? Into, string? Encoding, bool Replace = false, bool Users = false,
-    string? Point = null, string? Keyspace = null, bool? Etcd = null, int? Database = null, string? Pattern = null, bool? Missing = null);
+    string? Point = null, string? Keyspace = null, bool? Etcd = null, int? Database = null, string? Pattern = null, bool? Missing = null,
+    bool? Resume = null);
 
 /// <summary>A line of long work that goes on.</summary>
 public sealed record ProgressBody(

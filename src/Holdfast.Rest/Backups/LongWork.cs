@@ -65,6 +65,8 @@ internal static class LongWork
     /// <summary>What went wrong with backups; null for what is no fault of theirs.</summary>
     public static Problem? ProblemOf(Exception failure) => failure switch
     {
+        IncompleteRestoreException { InnerException: { } cause } =>
+            ProblemOf(cause)! with { Detail = failure.Message, Outcome = Api.Outcome.Unknown },
         NoBackupException => Problem.NotFound(failure.Message),
         DamagedBackupException => Problem.DamagedBackup(failure.Message),
         BackupStoreException => Problem.BackupPlace(failure.Message),

@@ -22,6 +22,8 @@ internal static class RestoreRequest
             ?? ReadKeyspace(body, ref space)
             ?? body switch
             {
+                { Resume: true } when body != new RestoreBody(null, null, null, null, null, Resume: true) =>
+                    Invalid("'resume' can't be combined with other fields, because the restore keeps its own."),
                 { At: not null, Point: not null } => Invalid("Specify either 'at' or 'point', not both."),
                 { Missing: true, Replace: true } => Invalid("Specify either 'missing' or 'replace', not both."),
                 { Database: < 0 or >= KeyDatabase.Count } => Invalid($"'database' must be a number from 0 to {KeyDatabase.Count - 1}."),
@@ -41,6 +43,7 @@ internal static class RestoreRequest
             Space = space,
             SkipsSpaces = body.Etcd == false,
             WithSettings = body.Users,
+            Resumes = body.Resume == true,
         };
         return problem;
     }

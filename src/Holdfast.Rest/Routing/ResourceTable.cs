@@ -248,7 +248,8 @@ internal sealed partial class ResourceTable
             new Verb(Post, Right.Backup, Serving(backups.TakeAsync), BackupDocs.Take),
             new Verb(Patch, Place, Serving(backups.ScheduleAsync), BackupDocs.Schedule, IsWrite: true));
         _fixed["/v1/restore"] = new Resource(
-            new Verb(Post, Right.Restore, Serving(backups.RestoreAsync), BackupDocs.Restore, IsWrite: true));
+            new Verb(Post, Right.Restore, Serving(backups.RestoreAsync), BackupDocs.Restore, IsWrite: true),
+            new Verb(Delete, Right.Restore, Serving(backups.AbandonAsync), BackupDocs.Abandon, IsWrite: true));
     }
 
     private void AddKeyspaceAccess(KeyspaceAccessCalls access) => AddPattern(

@@ -100,6 +100,14 @@ internal sealed class StoredCluster : IBackupCluster, IDisposable
             AtLastMoment = asked.Operation == Operation.Cut ? All() : AtLastMoment;
             (asked.Operation == Operation.Cut ? AtMoment : null)?.Invoke();
             byte[] answer = Carry(asked);
+            if (asked.Operation == Operation.Place)
+            {
+                // The view is rebuilt only as time passes.
+                _ = View;
+                _nowMs += 1_000;
+                Carry(new Request { Operation = Operation.Count });
+            }
+
             LargestMessageBytes = Math.Max(LargestMessageBytes, Math.Max(request.Length, answer.Length));
             WaitingReads += asked is { Operation: Operation.Changes, Argument: > 0 } ? 1 : 0;
             bool hasDeletions = asked.Operation == Operation.Changes && asked.Value.SequenceEqual(BulkDeletion.Query);
@@ -310,6 +318,10 @@ internal sealed class StoredCluster : IBackupCluster, IDisposable
         all.Sort(StringComparer.Ordinal);
         return all;
     }
+
+    /// <summary>The number of keys.</summary>
+    public int Count() => Enumerable.Range(0, View.Partitions.Count).Sum(partition =>
+        (int)ClusterCalls.ReplyOf(Carry(new Request { Operation = Operation.Count, Partition = new PartitionId((uint)partition) })).Number);
 
     public ulong RevisionOf(string key)
     {

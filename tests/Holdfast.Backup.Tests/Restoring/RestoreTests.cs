@@ -92,6 +92,13 @@ public sealed class RestoreTests : IDisposable
         }
 
         await TakeAsync();
+
+        // No backup has these writes, but clients may have seen their revisions.
+        for (int i = 0; i < 50; i++)
+        {
+            _cluster.Put("counter", "lost");
+        }
+
         using var other = new StoredCluster(2, "another");
         await RestoreAsync(other, new RestoreOptions());
         Assert.True(other.RevisionOf("counter") > _cluster.RevisionOf("counter"));

@@ -111,6 +111,29 @@ public sealed class BackupTests(ITestOutputHelper output)
         Assert.Equal(["after"], (await cluster.ExportAsync(0)).Keys);
     }
 
+    [FactNeeding(SeaweedFs.Program)]
+    public async Task Backups_are_taken_listed_verified_and_restored_in_a_real_S3_store()
+    {
+        const string Place = "s3://bucket/holdfast";
+        await using var s3 = new SeaweedFs();
+        await s3.ReadyAsync();
+        await using var cluster = new Cluster(output, 1, "--backups", Place);
+        cluster.Start(0, s3.Wrapper);
+        await cluster.ReadyAsync(0);
+        await cluster.PutAsync(0, "copied", "1");
+        (await cluster.HoldfastAsync(0, ["backup", "now"])).Succeeded();
+        await cluster.PutAsync(0, "changed", "2");
+        await cluster.Clients[0].CommandAsync("""["FLUSHALL"]""");
+        await cluster.PutAsync(0, "later", "3");
+        await cluster.UntilAsync("the restore point is listed", async () =>
+            (await cluster.HoldfastAsync(0, ["backup", "list"])).Out.Contains("before-flushall", StringComparison.Ordinal));
+
+        string[] verify = [.. s3.Wrapper[1..], .. Repository.Command, "backup", "verify", "--backups", Place, "--point", "before-flushall"];
+        Assert.Contains("is intact: 2 keys", (await Tool.RunAsync(s3.Wrapper[0], verify)).Succeeded().Out, StringComparison.Ordinal);
+        (await cluster.HoldfastAsync(0, ["restore", "--point", "before-flushall", "--replace"])).Succeeded();
+        Assert.Equal(["changed", "copied"], (await cluster.ExportAsync(0)).Keys);
+    }
+
     [FactNeeding(Needs.Tracing)]
     public async Task Each_folder_that_gets_a_new_name_is_synced()
     {

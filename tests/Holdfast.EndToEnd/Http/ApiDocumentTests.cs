@@ -125,6 +125,7 @@ public sealed class ApiDocumentTests
         ("POST /v1/restore", "/v1/restore", """{"missing":true,"etcd":false}""", 200, null),
         ("POST /v1/restore", "/v1/restore", """{"prefix":"none"}""", 404, null),
         ("POST /v1/restore", "/v1/restore", """{"cluster":"none"}""", 404, null),
+        ("DELETE /v1/restore", "/v1/restore", null, 404, null),
     ];
 
     [Fact]

@@ -109,6 +109,7 @@ public sealed partial class RightsTests : HostedTest
         ("POST /v1/backups", "admin", "/v1/backups", null),
         ("PATCH /v1/backups", "admin", "/v1/backups", """{"every":"30s"}"""),
         ("POST /v1/restore", "admin", "/v1/restore", "{}"),
+        ("DELETE /v1/restore", "admin", "/v1/restore", null),
         ("GET /v1/etcd", "reader", "/v1/etcd", null),
         ("HEAD /v1/etcd", "reader", "/v1/etcd", null),
         ("GET /v1/etcd/*/access", "admin", "/v1/etcd/default/access", null),

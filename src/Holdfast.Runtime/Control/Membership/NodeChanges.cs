@@ -54,6 +54,16 @@ internal static class NodeChanges
             return Schedule(change.Backups ?? "", next);
         }
 
+        if (change.Kind == PlacementChangeKind.BeginRestore)
+        {
+            return RestoreRecords.Begin(change.Restore, next);
+        }
+
+        if (change.Kind == PlacementChangeKind.EndRestore)
+        {
+            return RestoreRecords.End(change.Restore, next);
+        }
+
         if (change.Kind == PlacementChangeKind.PlaceLeaders)
         {
             return change.Leaders is { } mode && Enum.IsDefined(mode)

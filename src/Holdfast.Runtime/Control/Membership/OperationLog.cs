@@ -103,6 +103,8 @@ internal static class OperationLog
         PlacementChangeKind.ScheduleBackups => "schedule-backups",
         PlacementChangeKind.PlaceLeaders => "place-leaders",
         PlacementChangeKind.RaiseValueLimit => "raise-value-limit",
+        PlacementChangeKind.BeginRestore => "begin-restore",
+        PlacementChangeKind.EndRestore => "end-restore",
         _ => throw Invariant.Unreachable("each kind has a name"),
     };
 

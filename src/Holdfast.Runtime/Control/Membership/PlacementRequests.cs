@@ -72,6 +72,11 @@ internal sealed class PlacementRequests(LocalNode node, ISystemGroup group, Raft
             return (WishResult.Refused(FaultCode.BadRequest, $"the limit for values can't be raised until all nodes are upgraded"), null);
         }
 
+        if (wanted?.Kind == PlacementChangeKind.BeginRestore && FeatureLevel < FeatureLevels.UnfinishedRestores)
+        {
+            return (WishResult.Refused(FaultCode.BadRequest, $"a restore can't be recorded until all nodes are upgraded"), null);
+        }
+
         return wanted is not null
             ? (NodeChanges.Apply(wanted, Map, Formation, wallClock.SettledMs), wanted)
             : (WishResult.Refused(FaultCode.BadRequest, $"the request to change nodes or replicas is malformed"), null);

@@ -59,6 +59,9 @@ internal sealed class ClusterDescriber(
 
         SystemView system = DescribeSystem();
         IReadOnlyList<LoadSpan> load = loads.Look(clock.Micros);
+        IReadOnlyList<ProblemView> problems = _problems.Find(
+            nodes, partitions, missing, system.Leader is not null, startProblems, load, (clock.Micros / 1000) + options.UnixOffsetMs);
+        UnfinishedRestore[] restores = RestoreRecords.Of(ClusterMaps.NewestOf(manifest()));
         return new ClusterView
         {
             Id = manifest().Formation is { } formed ? Convert.ToHexStringLower(formed.ClusterId.Span) : null,
@@ -76,8 +79,8 @@ internal sealed class ClusterDescriber(
             WaitingFor = waitingFor,
             FeatureLevel = level,
             System = system,
-            Problems = _problems.Find(
-                nodes, partitions, missing, system.Leader is not null, startProblems, load, (clock.Micros / 1000) + options.UnixOffsetMs),
+            Restores = restores,
+            Problems = [.. problems, .. restores.Select(RestoreRecords.ProblemOf)],
             Nodes = nodes,
             Partitions = partitions,
             Load = load,
