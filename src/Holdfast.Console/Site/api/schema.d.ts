@@ -1,6 +1,6 @@
 // Generated from the OpenAPI document. To update it, run:
 // HOLDFAST_REWRITE=1 dotnet test tests/Holdfast.Rest.Tests --filter ConsoleTypes
-// Checksum: 3ac1f93384734013796e6acafb5a8102912b20816f8cf225f50af0a77ed40162
+// Checksum: eab8cfb2f9dbedca69ed0a8c078bf78600be10eb9fbb2afaf8bb91d6d99d622a
 
 export type paths = Record<string, never>;
 export type webhooks = Record<string, never>;
@@ -712,6 +712,8 @@ export interface components {
             readonly pattern?: string | null;
             /** @default null */
             readonly missing?: boolean | null;
+            /** @default null */
+            readonly resume?: boolean | null;
         };
         readonly Restored: {
             readonly cluster: string;
