@@ -1,4 +1,3 @@
-using System.Globalization;
 using Holdfast.Api;
 using Holdfast.Wire.Control;
 
@@ -56,10 +55,11 @@ internal static class RestoreRecords
             record.Id, record.Keys, DateTimeOffset.FromUnixTimeMilliseconds(record.StartedMs), record.Source, record.Details)),
     ];
 
-    /// <summary>Describes a restore as a problem of the cluster.</summary>
-    public static ProblemView ProblemOf(UnfinishedRestore restore) => new(
-        "restore-unfinished",
-        restore.Started,
-        string.Create(CultureInfo.InvariantCulture, $"the restore of {restore.Source} has not finished, so the data is partly restored"),
-        "if it is no longer running, finish it with 'holdfast restore --resume', or accept the data with 'holdfast restore --abandon'");
+    /// <summary>Describes the restores as problems of the cluster.</summary>
+    public static IEnumerable<ProblemView> ProblemsOf(IEnumerable<UnfinishedRestore> restores) => restores.Select(
+        static restore => new ProblemView(
+            "restore-unfinished",
+            restore.Started,
+            $"the restore of {restore.Source} has not finished, so the data is partly restored",
+            "if it is no longer running, finish it with 'holdfast restore --resume', or keep the data with 'holdfast restore --abandon'"));
 }

@@ -80,7 +80,7 @@ internal sealed class ClusterDescriber(
             FeatureLevel = level,
             System = system,
             Restores = restores,
-            Problems = [.. problems, .. restores.Select(RestoreRecords.ProblemOf)],
+            Problems = [.. problems, .. RestoreRecords.ProblemsOf(restores)],
             Nodes = nodes,
             Partitions = partitions,
             Load = load,
