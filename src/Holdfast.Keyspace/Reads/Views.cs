@@ -41,6 +41,9 @@ public readonly ref struct ValueView
     /// <summary>When the key expires, by its own deadline or with its last field; zero for never.</summary>
     public ulong EndMs => LastFieldDeadlineMs is > 0 and var lastMs && (DeadlineMs == 0 || lastMs < DeadlineMs) ? lastMs : DeadlineMs;
 
+    /// <summary>Whether it is a hash with field deadlines, or a stream with idempotent producers or released entries.</summary>
+    public bool NeedsNewerRdbType => Type == KeyType.Stream ? StreamView.Of(Collection).HasProducersOrReleased : FirstFieldDeadlineMs != 0;
+
     /// <summary>Whether it is a collection that may take more than one part to tell.</summary>
     public bool IsLong => Collection is { IsNone: false } && Collection.LogicalBytes > MostToldAtOnce;
 

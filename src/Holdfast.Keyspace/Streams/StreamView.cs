@@ -42,6 +42,21 @@ internal readonly struct StreamView(Block root, long count)
     public StreamIdempotency Idempotency =>
         TryGet(new StreamItem { Part = StreamPart.Idempotency }, out StreamItem item) ? item.Idempotency : StreamIdempotency.Default;
 
+    /// <summary>Whether it has used idempotent XADD, or has a pending entry whose consumer has no name, as after XNACK.</summary>
+    public bool HasProducersOrReleased
+    {
+        get
+        {
+            bool isFound = AllOf(StreamPart.Idempotency).Count > 0;
+            foreach (StreamItem group in In(Groups))
+            {
+                isFound = isFound || OwnedBy(group.Group, default).Count > 0;
+            }
+
+            return isFound;
+        }
+    }
+
     public StreamItem this[long index] => StreamItem.Read(BlockTree.LeafOf(root, index, out int at)[at]);
 
     /// <summary>The stream that a record holds.</summary>

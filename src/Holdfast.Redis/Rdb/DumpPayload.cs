@@ -35,8 +35,11 @@ public static class DumpPayload
     /// <summary>The version of a hash with field deadlines: that of Redis 7.4.</summary>
     private const int VersionOfFieldDeadlines = 12;
 
-    /// <summary>The version of a stream with idempotent producers: that of Redis 8.8.</summary>
+    /// <summary>The version of a stream with idempotent producers or released entries: that of Redis 8.8.</summary>
     private const int VersionOfIdempotentStreams = 14;
+
+    /// <summary>Redis 8.10 replicates HIMPORT as a RESTORE whose checksum is zero.</summary>
+    private const int VersionOfOptionalChecksums = 15;
 
     private const int FooterBytes = sizeof(ushort) + sizeof(ulong);
 
@@ -81,7 +84,14 @@ public static class DumpPayload
         }
 
         var reader = new RdbReader(payload, maxBytes) { Meter = meter };
-        RdbType? type = RdbVersions.TypeOf(reader.Byte(), isValkey: version == RdbVersions.Valkey);
+        bool isValkey = version == RdbVersions.Valkey;
+        if (!isValkey && payload is [(byte)RdbCode.KeyNotes, ..])
+        {
+            reader.Byte();
+            RdbSkips.PassKeyNotes(ref reader);
+        }
+
+        RdbType? type = RdbVersions.TypeOf(reader.Byte(), isValkey);
         return reader.Failed ? RdbStatus.Broken
             : type is null ? RdbStatus.Unknown
             : RdbValueReader.Read(ref reader, type.Value, maxBytes, out content);
@@ -93,7 +103,9 @@ public static class DumpPayload
         int end = payload.Length - FooterBytes;
         version = end < 0 ? int.MaxValue : BinaryPrimitives.ReadUInt16LittleEndian(payload[end..]);
         bool isSound = version is <= RdbVersions.NewestOfRedis or RdbVersions.Valkey
-            && BinaryPrimitives.ReadUInt64LittleEndian(payload[^sizeof(ulong)..]) == Crc64.Metered(payload[..^sizeof(ulong)], meter);
+            && BinaryPrimitives.ReadUInt64LittleEndian(payload[^sizeof(ulong)..]) is var sum
+            && ((sum == 0 && version is >= VersionOfOptionalChecksums and not RdbVersions.Valkey)
+                || sum == Crc64.Metered(payload[..^sizeof(ulong)], meter));
         payload = isSound ? payload[..end] : payload;
         return isSound;
     }

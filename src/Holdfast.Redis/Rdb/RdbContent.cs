@@ -90,6 +90,26 @@ internal sealed class RdbContent(KeyType type, int maxBytes, Action<long>? meter
         }
     }
 
+    /// <summary>As <see cref="AddDocument"/>, for a <see cref="CborDocument"/>.</summary>
+    public void AddCborDocument(ReadOnlySpan<byte> cbor)
+    {
+        try
+        {
+            if (CborDocument.ToJson(cbor, maxBytes, meter) is { } json)
+            {
+                AddDocument(json.WrittenSpan);
+            }
+            else
+            {
+                (IsTooLarge, Problem) = (true, "its text is too long");
+            }
+        }
+        catch (FormatException invalid)
+        {
+            Problem = invalid.Message;
+        }
+    }
+
     /// <summary>Adds an item of a stream.</summary>
     public bool Add(in StreamItem item)
     {

@@ -5,10 +5,9 @@ using Holdfast.Primitives;
 namespace Holdfast.Redis;
 
 /// <summary>
-/// Writes a stream as Redis 7.0 does (<see cref="RdbType.Stream2"/>). That format has no place for idempotent producers, so
-/// <see cref="Write"/> uses the format of Redis 8.8 (<see cref="RdbType.Stream5"/>) for a stream that has them.
+/// Writes a stream as Redis 7.0 does (<see cref="RdbType.Stream2"/>), or as Redis 8.8 does (<see cref="RdbType.Stream5"/>).
 /// </summary>
-internal sealed class RdbStreamWriter
+internal sealed class RdbStreamWriter(RdbType type)
 {
     // The defaults of stream-node-max-entries and stream-node-max-bytes.
     private const int EntriesOfNode = 100;
@@ -18,8 +17,8 @@ internal sealed class RdbStreamWriter
     private readonly ListPackWriter _pack = new();
     private readonly List<RdbEntry> _open = [];
     private readonly OrderedDictionary<byte[], Group> _groups = new(BytesComparer.Instance);
+    private readonly RdbProducers? _producers = type == RdbType.Stream5 ? new() : null;
     private (StreamId Last, StreamId MaxDeleted, long Added) _counters;
-    private RdbProducers? _producers;
     private StreamId _first;
     private ulong _length;
     private ulong _nodeCount;
@@ -28,21 +27,26 @@ internal sealed class RdbStreamWriter
     // A stream that is written in parts has the same number of entries in each node, because the number of nodes comes first.
     private int? _entriesPerNode;
 
+    /// <summary>Whether only <see cref="RdbType.Stream5"/> can hold an item.</summary>
+    public static bool NeedsNewFormat(in StreamItem item) =>
+        item is { Part: StreamPart.Idempotency or StreamPart.Produced } or { Part: StreamPart.Pending, IsReleased: true };
+
     /// <summary>Writes the type and the value.</summary>
+    /// <param name="type">The format.</param>
     /// <param name="content">The stream as <see cref="Function.Describe"/> tells it.</param>
     /// <param name="output">Where it goes.</param>
-    public static void Write(ReadOnlySpan<byte> content, IBufferWriter<byte> output)
+    public static void Write(RdbType type, ReadOnlySpan<byte> content, IBufferWriter<byte> output)
     {
-        var stream = new RdbStreamWriter();
+        var stream = new RdbStreamWriter(type);
         stream.Add(content, MeteredWriter.MeterOf(output));
         stream.CloseNode();
-        output.Write([(byte)(stream._producers is null ? RdbType.Stream2 : RdbType.Stream5)]);
+        output.Write([(byte)type]);
         WriteNumbers(output, stream._nodeCount);
         stream.End(output);
     }
 
     /// <summary>Starts a stream whose parts follow with <see cref="WritePart"/>, from the first one on.</summary>
-    public static RdbStreamWriter Begin(ReadOnlySpan<byte> firstPart, long entries, IBufferWriter<byte> output)
+    public static RdbStreamWriter Begin(RdbType type, ReadOnlySpan<byte> firstPart, long entries, IBufferWriter<byte> output)
     {
         long items = 0;
         for (var reader = new EditReader(firstPart); reader.TryRead(out _);)
@@ -52,7 +56,7 @@ internal sealed class RdbStreamWriter
 
         int perNode = (int)Math.Clamp(BytesOfNode * items / firstPart.Length, 1, EntriesOfNode);
         WriteNumbers(output, (ulong)((entries + perNode - 1) / perNode));
-        return new RdbStreamWriter { _entriesPerNode = perNode };
+        return new RdbStreamWriter(type) { _entriesPerNode = perNode };
     }
 
     /// <summary>Writes the entries of a part. Groups and their pending entries are kept until <see cref="End"/>.</summary>
@@ -81,6 +85,12 @@ internal sealed class RdbStreamWriter
 
     private void Add(in StreamItem item)
     {
+        if (_producers is null && NeedsNewFormat(item))
+        {
+            // The type was chosen by a leader of an older version, which doesn't look for these items.
+            throw new FormatException("a long stream with idempotent producers or released entries needs Holdfast 0.5.0 on all nodes");
+        }
+
         switch (item.Part)
         {
             case StreamPart.Entry:
@@ -101,12 +111,7 @@ internal sealed class RdbStreamWriter
                 _groups[item.Group.ToArray()] = new Group(item.Id, item.Count);
                 break;
             case StreamPart.Idempotency or StreamPart.Produced:
-                // The type of a stream in parts was written before these items were known.
-                if (_entriesPerNode is null)
-                {
-                    (_producers ??= new()).Add(item);
-                }
-
+                _producers!.Add(item);
                 break;
             default:
                 // A file that was written by hand may have imported members of no group.
@@ -167,14 +172,14 @@ internal sealed class RdbStreamWriter
             }
         }
 
-        /// <summary>The old format has released entries under a consumer without a name. The new one lists them separately.</summary>
+        /// <summary>The new format lists the released entries after the consumers.</summary>
         public void Write(IBufferWriter<byte> output, bool isNewFormat)
         {
             WriteNumbers(output, delivered.Ms, delivered.Sequence, unchecked((ulong)read), (ulong)_pending.Count);
             foreach (Pending entry in _pending)
             {
                 RdbStreamNode.WriteId(entry.Id, output);
-                RdbValueWriter.WriteUInt64(isNewFormat && entry.IsReleased ? 0 : entry.TimeMs, output);
+                RdbValueWriter.WriteUInt64(entry.IsReleased ? 0 : entry.TimeMs, output);
                 WriteNumbers(output, unchecked((ulong)entry.Deliveries));
             }
 
@@ -189,7 +194,7 @@ internal sealed class RdbStreamWriter
                     RdbValueWriter.WriteUInt64(unchecked((ulong)consumer.ActiveMs), output);
                 }
 
-                WriteIds([.. consumer.Owned.Where(entry => !(isNewFormat && entry.IsReleased))], output);
+                WriteIds([.. consumer.Owned.Where(static entry => !entry.IsReleased)], output);
             }
 
             if (isNewFormat)

@@ -40,7 +40,11 @@ public abstract class CollectionType(KeyType number, uint level, int backupForma
     public virtual KeyEvent? InferEvent(in EditItem edit) => null;
 
     /// <summary>The form in which the type is written to RDB files.</summary>
-    internal abstract RdbType RdbTypeOf(bool hasFieldDeadlines);
+    /// <param name="isNewer">Whether <see cref="NeedsNewerRdbType"/> holds for some part of the value.</param>
+    internal abstract RdbType RdbTypeOf(bool isNewer);
+
+    /// <summary>Whether a log has something that the RDB format of Redis 7.0 can't hold.</summary>
+    internal virtual bool NeedsNewerRdbType(ReadOnlySpan<byte> log) => false;
 
     /// <summary>Writes what precedes the parts of a value in an RDB file, and returns the writer for all parts.</summary>
     internal abstract RdbPartWriter BeginRdb(RdbType type, in PageItem first, IBufferWriter<byte> output);
@@ -54,7 +58,7 @@ public abstract class CollectionType(KeyType number, uint level, int backupForma
             whole.Elements += item.Step is EditStep.Insert or EditStep.Put ? 1 : 0;
         }
 
-        RdbType type = RdbTypeOf(EditLog.HasFieldExpiry(log));
+        RdbType type = RdbTypeOf(NeedsNewerRdbType(log));
         output.Write([(byte)type]);
         BeginRdb(type, whole, output)(whole, output);
     }

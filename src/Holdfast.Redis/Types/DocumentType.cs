@@ -12,6 +12,9 @@ public sealed class DocumentType() : CollectionType(KeyType.Json, FeatureLevels.
 {
     // The name ReJSON-RL, and version 3 of its encoding.
     private const ulong ModuleId = 0x45E25238DF912C03;
+
+    // Version 4, of Redis 8.8 and later. It is only read, since every version of Redis loads version 3.
+    private const ulong CborModuleId = ModuleId + 1;
     private const ulong StringCode = 5;
     private const ulong EndCode = 0;
 
@@ -50,7 +53,7 @@ public sealed class DocumentType() : CollectionType(KeyType.Json, FeatureLevels.
         _ => false,
     };
 
-    internal override RdbType RdbTypeOf(bool hasFieldDeadlines) => RdbType.Module;
+    internal override RdbType RdbTypeOf(bool isNewer) => RdbType.Module;
 
     internal override RdbPartWriter BeginRdb(RdbType type, in PageItem first, IBufferWriter<byte> output)
     {
@@ -76,7 +79,7 @@ public sealed class DocumentType() : CollectionType(KeyType.Json, FeatureLevels.
 
     internal override RdbContent? ReadModule(ulong id, ref RdbReader reader, int maxBytes)
     {
-        if (id != ModuleId)
+        if (id is not (ModuleId or CborModuleId))
         {
             return null;
         }
@@ -87,6 +90,10 @@ public sealed class DocumentType() : CollectionType(KeyType.Json, FeatureLevels.
         if (!hasText || reader.Length() != EndCode)
         {
             content.Problem = "it is not stored as one string";
+        }
+        else if (!reader.Failed && id == CborModuleId)
+        {
+            content.AddCborDocument(text);
         }
         else if (!reader.Failed)
         {

@@ -42,7 +42,7 @@ public abstract class ElementType(KeyType number) : CollectionType(number, Featu
     internal virtual EditItem StepOf(long index, ReadOnlySpan<byte> element, ReadOnlySpan<byte> value) =>
         new() { Step = EditStep.Put, Name = element, Value = value };
 
-    internal override RdbType RdbTypeOf(bool hasFieldDeadlines) => RdbTypes[0];
+    internal override RdbType RdbTypeOf(bool isNewer) => RdbTypes[0];
 
     internal override RdbPartWriter BeginRdb(RdbType type, in PageItem first, IBufferWriter<byte> output)
     {

@@ -13,7 +13,8 @@ internal sealed class HashType : ElementType
     [
         RdbType.Hash, RdbType.HashZipMap, RdbType.HashZipList, RdbType.HashListPack, RdbType.HashOfFieldsThatExpire,
         RdbType.HashListPackOfFieldsThatExpire, RdbType.EarlyHashOfFieldsThatExpire, RdbType.EarlyHashListPackOfFieldsThatExpire,
-        RdbType.ValkeyHashOfFieldsThatExpire,
+        RdbType.ValkeyHashOfFieldsThatExpire, RdbType.CompactHashListPack, RdbType.TemplateHashListPack, RdbType.CompactHash,
+        RdbType.TemplateHash,
     ];
 
     public override KeyEvent? InferEvent(in EditItem edit) =>
@@ -27,7 +28,9 @@ internal sealed class HashType : ElementType
         _ => false,
     };
 
-    internal override RdbType RdbTypeOf(bool hasFieldDeadlines) => hasFieldDeadlines ? RdbType.HashOfFieldsThatExpire : RdbType.Hash;
+    internal override RdbType RdbTypeOf(bool isNewer) => isNewer ? RdbType.HashOfFieldsThatExpire : RdbType.Hash;
+
+    internal override bool NeedsNewerRdbType(ReadOnlySpan<byte> log) => EditLog.HasFieldExpiry(log);
 
     private static bool AddDeadline(in EditItem edit, CommandSequence commands)
     {

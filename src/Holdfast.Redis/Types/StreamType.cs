@@ -25,12 +25,27 @@ internal sealed class StreamType : CollectionType
     public override bool TryAddCommands(in EditItem edit, CommandSequence commands) =>
         ((StreamCommands)(commands.Held ??= new StreamCommands(commands))).TryAdd(edit);
 
-    internal override RdbType RdbTypeOf(bool hasFieldDeadlines) => RdbType.Stream2;
+    internal override RdbType RdbTypeOf(bool isNewer) => isNewer ? RdbType.Stream5 : RdbType.Stream2;
+
+    internal override bool NeedsNewerRdbType(ReadOnlySpan<byte> log)
+    {
+        for (var reader = new EditReader(log); reader.TryRead(out EditItem step);)
+        {
+            if (step.Name is [>= (byte)StreamPart.Pending, ..] && StreamItem.TryRead(step, out StreamItem item)
+                && RdbStreamWriter.NeedsNewFormat(item))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
 
     internal override RdbPartWriter BeginRdb(RdbType type, in PageItem first, IBufferWriter<byte> output) =>
-        RdbStreamWriter.Begin(first.Value, first.Elements, output).WritePart;
+        RdbStreamWriter.Begin(type, first.Value, first.Elements, output).WritePart;
 
-    internal override void Dump(ReadOnlySpan<byte> log, IBufferWriter<byte> output) => RdbStreamWriter.Write(log, output);
+    internal override void Dump(ReadOnlySpan<byte> log, IBufferWriter<byte> output) =>
+        RdbStreamWriter.Write(RdbTypeOf(NeedsNewerRdbType(log)), log, output);
 
     // Each item has its own encoding.
     protected override bool WriteJsonValue(Utf8JsonWriter writer, ReadOnlySpan<byte> log)

@@ -19,7 +19,7 @@ internal sealed class RdbTransfer(bool withKeys, bool isFramed) : GatheredReply
 {
     private const int CutRequest = 0;
     private const int PageRequest = 1;
-    private const int DeadlinesRequest = 2;
+    private const int TypeRequest = 2;
     private const int EncodedPage = 3;
 
     private const int PageKeys = 1_000;
@@ -36,8 +36,8 @@ internal sealed class RdbTransfer(bool withKeys, bool isFramed) : GatheredReply
     private bool _isPaused;
     private bool _isOver;
 
-    /// <summary>For the long hash at the current place, whether any of its fields has a deadline; null if that wasn't requested.</summary>
-    private bool? _hasFieldDeadlines;
+    /// <summary>For the long value at the current place, whether Redis 7.0 can't hold it; null if that wasn't requested.</summary>
+    private bool? _needsNewerType;
 
     // The outcome of the last page. While the worker adds a page, it alone uses these, the file and the places.
     private Step _next;
@@ -47,7 +47,7 @@ internal sealed class RdbTransfer(bool withKeys, bool isFramed) : GatheredReply
     private enum Step
     {
         Fail,
-        ReadDeadlines,
+        ReadType,
         NextPart,
         NextPartition,
     }
@@ -98,10 +98,10 @@ internal sealed class RdbTransfer(bool withKeys, bool isFramed) : GatheredReply
         {
             Begin(session, TransactionId.Read(reply.Payload));
         }
-        else if (part == DeadlinesRequest)
+        else if (part == TypeRequest)
         {
             ReadOnlySpan<byte> page = reply.Payload;
-            _hasFieldDeadlines = PageItem.TryRead(ref page, out PageItem hash) && !hash.Value.IsEmpty;
+            _needsNewerType = PageItem.TryRead(ref page, out PageItem item) && !item.Value.IsEmpty;
             RequestPage(session);
         }
         else if (part == EncodedPage)
@@ -193,8 +193,8 @@ internal sealed class RdbTransfer(bool withKeys, bool isFramed) : GatheredReply
     {
         switch (_next)
         {
-            case Step.ReadDeadlines:
-                RequestList(session, DeadlinesRequest, RequestFlags.KeysOnly, maxKeys: 1);
+            case Step.ReadType:
+                RequestList(session, TypeRequest, RequestFlags.KeysOnly, maxKeys: 1);
                 break;
             case Step.NextPart:
                 WriteAndContinue(session);
@@ -218,11 +218,11 @@ internal sealed class RdbTransfer(bool withKeys, bool isFramed) : GatheredReply
         PageItem last = default;
         for (bool isPart = _place.From > 0; PageItem.TryRead(ref page, out PageItem item); isPart = false)
         {
-            if (!isPart && item is { Type: KeyType.Hash, Next: > 0 } && _hasFieldDeadlines is null)
+            if (!isPart && item is { Type: KeyType.Hash or KeyType.Stream, Next: > 0 } && _needsNewerType is null)
             {
-                // A hash's type in the file depends on all of its parts.
+                // Its type in the file depends on all of its parts.
                 _place = new Place(_place.Partition, item.Key.ToArray());
-                return Step.ReadDeadlines;
+                return Step.ReadType;
             }
 
             if (!TryAdd(item, isPart, nowMs))
@@ -257,8 +257,8 @@ internal sealed class RdbTransfer(bool withKeys, bool isFramed) : GatheredReply
             }
             else
             {
-                _file!.Add(item, item.TimeToLiveMs == 0 ? 0 : nowMs + item.TimeToLiveMs, _hasFieldDeadlines == true);
-                _hasFieldDeadlines = null;
+                _file!.Add(item, item.TimeToLiveMs == 0 ? 0 : nowMs + item.TimeToLiveMs, _needsNewerType == true);
+                _needsNewerType = null;
             }
 
             return true;

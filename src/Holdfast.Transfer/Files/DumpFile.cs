@@ -30,10 +30,10 @@ internal sealed class DumpFile(Stream input, ImportSource source, UnknownFields 
             return content;
         }
 
-        CommandFile commands = await CommandsAsync(tail, new UnknownFields(), cancellationToken);
+        CommandFile commands = await CommandsAsync(tail, summary, new UnknownFields(), cancellationToken);
         return (source.FromLine > tail.Line ? content with { Records = AsyncEnumerable.Empty<KeyRecord>() } : content) with
         {
-            OpenCommands = () => CommandsAsync(tail, unknown, cancellationToken),
+            OpenCommands = () => CommandsAsync(tail, summary, unknown, cancellationToken),
             Mark = await commands.FindMarkAsync(cancellationToken),
         };
     }
@@ -54,7 +54,8 @@ internal sealed class DumpFile(Stream input, ImportSource source, UnknownFields 
     }
 
     /// <summary>What follows the dump.</summary>
-    private async Task<CommandFile> CommandsAsync((long Offset, long Line) tail, UnknownFields skipReport, CancellationToken cancellationToken)
+    private async Task<CommandFile> CommandsAsync(
+        (long Offset, long Line) tail, DumpSummary summary, UnknownFields skipReport, CancellationToken cancellationToken)
     {
         PipeReader text = await BeginAsync(cancellationToken);
         for (long left = tail.Offset; left > 0;)
@@ -67,7 +68,7 @@ internal sealed class DumpFile(Stream input, ImportSource source, UnknownFields 
 
         string head = await ImportReader.HeadAsync(text, cancellationToken);
         return CommandNames.Begin(head)
-            ? new CommandFile(text, tail.Line, head, skipReport) { Kind = CommandFileKind.AppendOnly }
+            ? new CommandFile(text, tail.Line, head, skipReport) { Kind = CommandFileKind.AppendOnly, Documents = summary.Documents }
             : throw new RdbFormatException(tail.Offset,
                 "unexpected data follows the end of the RDB dump, and that data is not in the append-only file format");
     }

@@ -1,3 +1,5 @@
+using Holdfast.Transfer.Replay;
+
 namespace Holdfast.Transfer.Files;
 
 /// <summary>What an RDB file has besides its values.</summary>
@@ -8,6 +10,9 @@ internal sealed class DumpSummary
 
     /// <summary>Whether it has definitions of search indexes.</summary>
     public bool HasIndexes { get; set; }
+
+    /// <summary>The JSON module that goes with the server's version.</summary>
+    public DocumentModule Documents { get; set; } = DocumentModule.Other;
 
     /// <summary>The code of each library of functions.</summary>
     public List<byte[]> Libraries { get; } = [];

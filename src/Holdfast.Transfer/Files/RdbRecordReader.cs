@@ -41,6 +41,7 @@ internal sealed class RdbRecordReader(UnknownFields unknown, SkipReport skipRepo
             summary.Keys += item is { Kind: RdbItemKind.Key or RdbItemKind.UnknownKey, IsLast: true } ? 1 : 0;
             summary.Libraries.AddRange(item.Kind == RdbItemKind.Library ? [item.Value] : []);
             summary.HasIndexes |= item.Kind == RdbItemKind.Indexes;
+            summary.Documents = DocumentsOf(item) ?? summary.Documents;
             summary.IsAppendOnlyBase |= IsAppendOnlyBase(item);
             summary.StreamDatabase = (int)(Property(item, "repl-stream-db"u8) ?? summary.StreamDatabase);
         }
@@ -103,6 +104,11 @@ internal sealed class RdbRecordReader(UnknownFields unknown, SkipReport skipRepo
         new(InventoryItem.Functions, Encoding.UTF8.GetString(code).Split('\n', 2)[0].Split("name=")[^1].Trim()) { Code = code };
 
     private static bool IsAppendOnlyBase(RdbFileItem item) => (Property(item, "aof-base"u8) ?? Property(item, "aof-preamble"u8)) == 1;
+
+    private static DocumentModule? DocumentsOf(RdbFileItem item) =>
+        item.Kind != RdbItemKind.Property || !"redis-ver"u8.SequenceEqual(item.Key) ? null
+        : item.Value is [< (byte)'8', (byte)'.', ..] ? DocumentModule.RedisJson2
+        : DocumentModule.Redis8;
 
     private static long? Property(RdbFileItem item, ReadOnlySpan<byte> name) =>
         item.Kind == RdbItemKind.Property && name.SequenceEqual(item.Key) ? CommandWords.Number(item.Value) : null;

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Holdfast.Api;
+using Holdfast.Transfer.Replay;
 
 namespace Holdfast.Transfer.Migrate;
 
@@ -52,8 +53,11 @@ internal sealed record Migration(string From, MigrationState State, string Place
     /// <summary>Whether some of those keys did not fit into <see cref="Missing"/>.</summary>
     public bool HasMoreMissing { get; init; }
 
-    /// <summary>Whether the copy from Redis includes JSON documents, which versions before 0.4.0 skipped.</summary>
-    public bool HasDocuments { get; init; }
+    /// <summary>Whether the copy from Redis includes all JSON documents. Versions before 0.5.0 skipped some without recording them.</summary>
+    public bool HasAllDocuments { get; init; }
+
+    /// <summary>The JSON module of the Redis.</summary>
+    public DocumentModule Documents { get; init; }
 
     /// <summary>The cluster's count of evicted keys when the copy began; -1 once that count has changed.</summary>
     public long Evictions { get; init; }

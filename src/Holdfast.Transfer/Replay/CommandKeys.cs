@@ -64,7 +64,7 @@ internal readonly record struct CommandKeys(SourceKey[] Inputs, SourceKey[] Outp
             "MSETEX" => Modify([.. Keys(2, 2 * Math.Min(Number(words[1]) ?? 0, words.Length)).Where((_, i) => i % 2 == 0)]),
             "JSON.MSET" => Modify([.. words.Where((_, i) => i % 3 == 1).Select(word => new SourceKey(command.Database, word))]),
             "XGROUP" => Modify(Keys(2, 1)),
-            "LMOVE" or "RPOPLPUSH" or "SMOVE" => Modify(Keys(1, 2)),
+            "LMOVE" or "LMOVEM" or "RPOPLPUSH" or "SMOVE" => Modify(Keys(1, 2)),
             "PFMERGE" => new(Keys(1), Keys(1, 1), []),
             "RENAME" or "RENAMENX" => new(Keys(1, 1), Keys(2, 1), Keys(1, 1)),
             "MOVE" when words.Length > 2 => new(Keys(1, 1), InDatabase(1, 2), Keys(1, 1)),

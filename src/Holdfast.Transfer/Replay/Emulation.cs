@@ -17,6 +17,7 @@ internal sealed class Emulation(IReplayTarget target, MissingKeys missing)
     public static bool IsNeeded(ReplayCommand command) => command.Name switch
     {
         "SWAPDB" => command.Words.Length == 3,
+        "LMOVEM" => command.Words.Length == 5 || (command.Words.Length == 8 && Number(command.Words[6]) > 0),
         "BITOP" => command.Words.Length > 3 && Upper(command.Words[1]) is "DIFF" or "DIFF1" or "ANDOR" or "ONE",
         "ZUNIONSTORE" or "ZINTERSTORE" => OptionOf(command.Words, "AGGREGATE") is > 0 and var at
             && at + 1 < command.Words.Length && Is(command.Words[at + 1], "COUNT"),
@@ -36,6 +37,8 @@ internal sealed class Emulation(IReplayTarget target, MissingKeys missing)
         {
             "BITOP" => await CombineBitsAsync(command, cancellationToken),
             "ZUNIONSTORE" or "ZINTERSTORE" => await CountMembersAsync(command, cancellationToken),
+            "LMOVEM" => await MoveElementsAsync(command, cancellationToken),
+            "JSON.DEL" or "JSON.FORGET" => await ReplicatedDocuments.KeepEmptyAsync(target, command, cancellationToken),
             "XSETID" => await LastIdEmulation.ExpandAsync(target, command, cancellationToken),
             _ => await new StreamEmulation(target, command, cancellationToken).ExpandAsync(),
         };
@@ -106,6 +109,41 @@ internal sealed class Emulation(IReplayTarget target, MissingKeys missing)
         }
         while (!Is(cursor, "0"));
         return items;
+    }
+
+    // LMOVEM source destination LEFT|RIGHT LEFT|RIGHT [COUNT|EXACTLY count OBO|BULK]
+    private async Task<IEnumerable<byte[][]>> MoveElementsAsync(ReplayCommand command, CancellationToken cancellationToken)
+    {
+        byte[][] words = command.Words;
+        (bool fromLeft, bool toLeft, bool isBulk) = (Is(words[3], "LEFT"), Is(words[4], "LEFT"), Is(words[^1], "BULK"));
+        long wanted = words.Length == 5 ? 1 : Number(words[6])!.Value;
+        long length = (await ReadAsync(command.Database, [Word("LLEN"), words[1]], cancellationToken)).Number;
+        long count = length < wanted && IndexOf(words, "EXACTLY", 5) > 0 ? 0 : Math.Min(length, wanted);
+        long first = fromLeft ? 0 : length - count;
+        List<byte[]> moved = [];
+        for (long at = first; at < first + count; at += PageSize)
+        {
+            byte[][] range = [Word("LRANGE"), words[1], Word(at), Word(Math.Min(at + PageSize, first + count) - 1)];
+            moved.AddRange((await ReadAsync(command.Database, range, cancellationToken)).Items.Select(static item => item.Bytes!));
+        }
+
+        // The order in which they end up.
+        if (!isBulk && fromLeft == toLeft)
+        {
+            moved.Reverse();
+        }
+
+        // The list must not be empty in between, or it would lose its deadline.
+        if (count == 0 || (fromLeft == toLeft && words[1].AsSpan().SequenceEqual(words[2])))
+        {
+            return isBulk ? [] : moved.Select((element, i) => (byte[][])[Word("LSET"), words[1], Word(first + i), element]);
+        }
+
+        return
+        [
+            [Word(toLeft ? "LPUSH" : "RPUSH"), words[2], .. toLeft ? Enumerable.Reverse(moved) : moved],
+            [Word("LTRIM"), words[1], Word(fromLeft ? count : 0), Word(fromLeft ? -1 : -count - 1)],
+        ];
     }
 
     // BITOP operation destination key...

@@ -25,6 +25,8 @@ internal static class NewerCommands
                 return [.. words[2..end].Chunk(2).Select(pair => (byte[][])[Word("SET"), .. pair, .. expiry])];
             case "HGETDEL" when FieldDeadlines.FieldsOf(words, wordsPerField: 1) is { } fields:
                 return [[Word("HDEL"), words[1], .. words[fields]]];
+            case "JSON.SET":
+                return [ReplicatedDocuments.WithoutFloatType(words)];
             case "RESTORE-ASKING":
                 return [[Word("RESTORE"), .. words[1..]]];
             default:

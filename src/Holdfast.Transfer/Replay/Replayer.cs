@@ -31,19 +31,23 @@ internal sealed class Replayer(EvictionGuard target, PostponedDeadlines later, S
 
     public bool HasMovedDeadlines => _rewriter.HasMovedDeadlines;
 
+    /// <summary>The JSON module of the source.</summary>
+    public DocumentModule Documents { get; set; }
+
     /// <summary>Applies commands, and stores the position that they lead to.</summary>
     public async Task ApplyAsync(IEnumerable<ReplayCommand> commands, ReplayPosition through, CancellationToken cancellationToken)
     {
         // An earlier call may have ended with an exception; the caller resumes from the stored position.
         _queue.Clear();
-        foreach (ReplayCommand command in commands)
+        foreach (ReplayCommand command in Documents == DocumentModule.RedisJson2 ? commands.Select(ReplicatedDocuments.AsMerge) : commands)
         {
             if (_rewriter.HasFieldExpiry is null && FieldDeadlines.AreIn(command))
             {
                 _rewriter.HasFieldExpiry = await HasFieldExpiryAsync(cancellationToken);
             }
 
-            bool isEmulated = Emulation.IsNeeded(command) || (isPropagated && LastIdEmulation.IsNeeded(command));
+            bool isEmulated = Emulation.IsNeeded(command) || (isPropagated && LastIdEmulation.IsNeeded(command))
+                || (Documents != DocumentModule.Redis8 && ReplicatedDocuments.MayEmpty(command));
             if (isEmulated)
             {
                 await FlushAsync(cancellationToken);

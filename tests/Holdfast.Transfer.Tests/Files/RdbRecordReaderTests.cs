@@ -78,7 +78,7 @@ public sealed class RdbRecordReaderTests
         }
 
         RdbFormatException newer = await RefusesAsync([.. "REDIS0099"u8, .. file[9..]]);
-        Assert.Equal((0, "it has RDB version 99, but this Holdfast version supports only up to 14; upgrade Holdfast"), (newer.Offset, newer.Message));
+        Assert.Equal((0, "it has RDB version 99, but this Holdfast version supports only up to 15; upgrade Holdfast"), (newer.Offset, newer.Message));
         RdbFormatException more = await RefusesAsync([.. file, .. "*1\r\n"u8]);
         Assert.Equal(file.Length, more.Offset);
     }

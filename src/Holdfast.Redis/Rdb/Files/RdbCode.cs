@@ -3,6 +3,9 @@ namespace Holdfast.Redis;
 /// <summary>What an RDB file says besides keys, by the byte before it.</summary>
 internal enum RdbCode : byte
 {
+    /// <summary>The field names that compact hashes share, with their ID.</summary>
+    HashTemplate = 242,
+
     /// <summary>What modules of Redis note of the next key. Valkey has slots here that were on their way.</summary>
     KeyNotes = 243,
 

@@ -7,7 +7,8 @@ namespace Holdfast.Redis;
 /// <param name="item">The key.</param>
 /// <param name="type">How it is written.</param>
 /// <param name="nowMs">Hash fields that have expired by this time are skipped; zero keeps all.</param>
-internal sealed class RdbCollectionReader(RdbFileItem item, RdbType type, long nowMs = 0)
+/// <param name="templates">The templates of the file; null for a DUMP payload.</param>
+internal sealed class RdbCollectionReader(RdbFileItem item, RdbType type, long nowMs = 0, RdbHashTemplates? templates = null)
 {
     private const int PartBytes = 1 << 20;
 
@@ -16,6 +17,9 @@ internal sealed class RdbCollectionReader(RdbFileItem item, RdbType type, long n
     private ulong _left = 1;
     private long _count;
     private long _earliestMs;
+
+    /// <summary>The field names of a compact hash; null if they are damaged.</summary>
+    private List<byte[]>? _names;
 
     /// <summary>The key.</summary>
     public byte[] Key => item.Key;
@@ -28,7 +32,8 @@ internal sealed class RdbCollectionReader(RdbFileItem item, RdbType type, long n
 
     // Whether it is written as one string, with all elements in it.
     private bool IsPacked => type is not (RdbType.List or RdbType.Set or RdbType.SortedSetOfDigits or RdbType.Hash or RdbType.SortedSet or RdbType.ListOfZipLists or RdbType.ListOfListPacks
-        or RdbType.HashOfFieldsThatExpire or RdbType.EarlyHashOfFieldsThatExpire or RdbType.ValkeyHashOfFieldsThatExpire);
+        or RdbType.HashOfFieldsThatExpire or RdbType.EarlyHashOfFieldsThatExpire or RdbType.ValkeyHashOfFieldsThatExpire
+        or RdbType.CompactHash or RdbType.TemplateHash);
 
     /// <summary>Reads how many elements there are.</summary>
     public void Begin(ref RdbReader reader)
@@ -38,7 +43,12 @@ internal sealed class RdbCollectionReader(RdbFileItem item, RdbType type, long n
             _earliestMs = reader.Int64();
         }
 
-        _left = IsPacked || _stream is not null ? 1 : reader.Length();
+        _names = type is RdbType.CompactHash or RdbType.CompactHashListPack ? RdbHashTemplates.ReadNames(ref reader)
+            : type == RdbType.TemplateHash ? templates?.Find(reader.Length())
+            : null;
+        _left = IsPacked || _stream is not null ? 1
+            : type is RdbType.CompactHash or RdbType.TemplateHash ? (ulong)(_names?.Count ?? 1)
+            : reader.Length();
     }
 
     /// <summary>Reads some elements; null when there isn't even one whole.</summary>
@@ -103,9 +113,12 @@ internal sealed class RdbCollectionReader(RdbFileItem item, RdbType type, long n
         if (IsPacked)
         {
             ReadOnlySpan<byte> packed = reader.String();
-            return reader.Failed || (type is RdbType.HashListPackOfFieldsThatExpire or RdbType.EarlyHashListPackOfFieldsThatExpire
-                ? TryReadFields(packed, part)
-                : RdbValueReader.ReadPacked(packed, type, part));
+            return reader.Failed || type switch
+            {
+                RdbType.HashListPackOfFieldsThatExpire or RdbType.EarlyHashListPackOfFieldsThatExpire => TryReadFields(packed, part),
+                RdbType.CompactHashListPack or RdbType.TemplateHashListPack => TryReadValues(packed, part),
+                _ => RdbValueReader.ReadPacked(packed, type, part),
+            };
         }
 
         switch (type)
@@ -133,6 +146,9 @@ internal sealed class RdbCollectionReader(RdbFileItem item, RdbType type, long n
                     _ => (long)deadline,
                 };
                 return reader.Failed || AddField(part, field, value, deadlineMs);
+            case RdbType.CompactHash or RdbType.TemplateHash:
+                ReadOnlySpan<byte> next = reader.String();
+                return _names is not null && (reader.Failed || part.AddPair(_names[^(int)_left], next));
             default:
                 ReadOnlySpan<byte> element = reader.String();
                 return reader.Failed || part.Add(element);
@@ -142,6 +158,27 @@ internal sealed class RdbCollectionReader(RdbFileItem item, RdbType type, long n
     private bool AddField(RdbContent part, ReadOnlySpan<byte> field, ReadOnlySpan<byte> value, long deadlineMs) =>
         deadlineMs <= 0 ? part.AddPair(field, value)
         : deadlineMs <= nowMs || (part.AddPair(field, value) && part.AddDeadline(field, deadlineMs));
+
+    // A template's ID, and a value for each name.
+    private bool TryReadValues(ReadOnlySpan<byte> packed, RdbContent part)
+    {
+        var pack = new ListPackReader(packed);
+        if (!pack.TryRead(out RdbElement id)
+            || (type == RdbType.TemplateHashListPack ? templates?.Find(id.Value) : _names) is not { } names)
+        {
+            return false;
+        }
+
+        foreach (byte[] name in names)
+        {
+            if (!pack.TryRead(out RdbElement value) || !part.AddPair(name, value.Value))
+            {
+                return false;
+            }
+        }
+
+        return !pack.TryRead(out _) && !pack.Failed;
+    }
 
     // Field, value and deadline.
     private bool TryReadFields(ReadOnlySpan<byte> packed, RdbContent part)

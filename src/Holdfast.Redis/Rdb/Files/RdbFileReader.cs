@@ -17,6 +17,7 @@ public sealed class RdbFileReader(int maxValueBytes, long nowMs = 0)
     // From this version on the file ends with its checksum.
     private const int ChecksumFrom = 5;
 
+    private readonly RdbHashTemplates _templates = new();
     private long _offset;
     private ulong _sum;
     private int _version;
@@ -117,12 +118,10 @@ public sealed class RdbFileReader(int maxValueBytes, long nowMs = 0)
                 RdbSkips.PassModule(ref reader);
                 return new RdbFileItem(hasIndexes ? RdbItemKind.Indexes : RdbItemKind.None);
             case RdbCode.KeyNotes when !_isValkey:
-                for (ulong notes = reader.Length(); notes > 0 && !reader.Failed; notes--)
-                {
-                    reader.Int32();
-                    RdbSkips.PassModule(ref reader);
-                }
-
+                RdbSkips.PassKeyNotes(ref reader);
+                break;
+            case RdbCode.HashTemplate when !_isValkey:
+                _templates.Read(ref reader);
                 break;
             case RdbCode.Library:
                 return new RdbFileItem(RdbItemKind.Library) { Value = reader.String().ToArray() };
@@ -168,7 +167,7 @@ public sealed class RdbFileReader(int maxValueBytes, long nowMs = 0)
         }
         else
         {
-            var collection = new RdbCollectionReader(key, type, nowMs);
+            var collection = new RdbCollectionReader(key, type, nowMs, _templates);
             collection.Begin(ref reader);
             _open = reader.Failed ? null : collection;
             return reader.Failed ? null : new RdbFileItem(RdbItemKind.None);

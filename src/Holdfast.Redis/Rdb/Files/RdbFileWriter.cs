@@ -6,8 +6,8 @@ using Holdfast.Primitives;
 namespace Holdfast.Redis;
 
 /// <summary>
-/// Writes an RDB file piece by piece, from the items of a listing. The file has the version of Redis 7.0. A hash with field deadlines has
-/// the type of Redis 7.4, which Redis accepts in a file of any version, so only files with such hashes need a newer server.
+/// Writes an RDB file piece by piece, from the items of a listing. The file has the version of Redis 7.0. A value that this version can't
+/// hold has a newer type, which Redis accepts in a file of any version, so only files with such values need a newer server.
 /// </summary>
 public sealed class RdbFileWriter
 {
@@ -30,8 +30,8 @@ public sealed class RdbFileWriter
     /// <summary>Adds a key with its value, or with the first part of its value.</summary>
     /// <param name="item">The key, listed with its elements.</param>
     /// <param name="deadlineMs">When the key expires, in ms since the Unix epoch; zero for never.</param>
-    /// <param name="hasLaterFieldDeadlines">Whether a later part of a hash may have field deadlines.</param>
-    public void Add(in PageItem item, ulong deadlineMs, bool hasLaterFieldDeadlines)
+    /// <param name="needsNewerType">Whether a later part has something that Redis 7.0 can't hold.</param>
+    public void Add(in PageItem item, ulong deadlineMs, bool needsNewerType)
     {
         if (KeyDatabase.Of(item.Key) != _database)
         {
@@ -47,7 +47,7 @@ public sealed class RdbFileWriter
         }
 
         CollectionType? collection = item.Type == KeyType.String ? null : item.Type.Collection();
-        RdbType type = collection?.RdbTypeOf(hasLaterFieldDeadlines || EditLog.HasFieldExpiry(item.Value)) ?? RdbType.String;
+        RdbType type = collection?.RdbTypeOf(needsNewerType || collection.NeedsNewerRdbType(item.Value)) ?? RdbType.String;
         _pending.Write([(byte)type]);
         RdbValueWriter.WriteString(KeyDatabase.NameOf(item.Key), _pending);
         _parts = collection?.BeginRdb(type, item, _pending) ?? (static (in part, output) => RdbValueWriter.WriteString(part.Value, output));

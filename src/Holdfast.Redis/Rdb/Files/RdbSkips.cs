@@ -41,6 +41,16 @@ internal static class RdbSkips
         return (id >> VersionBits) == IndexType && (ModuleCode)reader.Length() == ModuleCode.Unsigned && reader.Length() > 0;
     }
 
+    /// <summary>Skips what follows <see cref="RdbCode.KeyNotes"/>.</summary>
+    public static void PassKeyNotes(ref RdbReader reader)
+    {
+        for (ulong notes = reader.Length(); notes > 0 && !reader.Failed; notes--)
+        {
+            reader.Int32();
+            PassModule(ref reader);
+        }
+    }
+
     /// <summary>Passes over what a module has written, behind its number.</summary>
     public static void PassModule(ref RdbReader reader)
     {

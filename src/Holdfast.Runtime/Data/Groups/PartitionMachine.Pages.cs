@@ -198,6 +198,9 @@ internal sealed partial class PartitionMachine
         private readonly CollectionsAsked? _collections = request.Collections;
         private readonly ReadOnlySpan<byte> _start = request.Key;
         private readonly ulong _timeMs = request.TimeMs;
+
+        // Tools that list all keys take each marked one for a hash.
+        private readonly bool _isOneKey = request.Argument == 1;
         private long _from = request.Collections?.From ?? 0;
 
         public int ShownBytes { get; init; } = int.MaxValue;
@@ -250,7 +253,8 @@ internal sealed partial class PartitionMachine
                 {
                     Describe(pair, ref item);
                 }
-                else if (keysOnly && _collections.Value.WithElements && pair.Entry.FirstFieldDeadlineMs != 0)
+                else if (keysOnly && _collections.Value.WithElements && (_isOneKey || item.Type == KeyType.Hash)
+                    && pair.Entry.NeedsNewerRdbType)
                 {
                     item.Value = "\u0001"u8;
                 }

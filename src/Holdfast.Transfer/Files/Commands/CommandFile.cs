@@ -45,6 +45,9 @@ internal sealed class CommandFile(PipeReader text, long firstLine, string head, 
 
     public CommandFileKind Kind { get; init; }
 
+    /// <summary>The JSON module of the server that wrote an append-only file.</summary>
+    public DocumentModule Documents { get; init; } = DocumentModule.Other;
+
     private bool IsLog => Kind != CommandFileKind.Script;
 
     /// <summary>Reads as far as it takes to know the mark; nothing can be read after that.</summary>

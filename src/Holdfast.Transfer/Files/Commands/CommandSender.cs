@@ -44,7 +44,10 @@ internal sealed class CommandSender(
         bool isPropagated = file.Kind == CommandFileKind.AppendOnly;
         _replayer = file.Kind == CommandFileKind.Script
             ? null
-            : new Replayer(guard, PostponedDeadlines.OfImport, skipReport, isPropagated, clock);
+            : new Replayer(guard, PostponedDeadlines.OfImport, skipReport, isPropagated, clock)
+            {
+                Documents = isPropagated ? file.Documents : DocumentModule.Redis8,
+            };
         await foreach (CommandBatch batch in CommandBatch.AllAsync(
             file.ReadAsync(fromLine, cancellationToken), mixesDatabases: _replayer is not null))
         {

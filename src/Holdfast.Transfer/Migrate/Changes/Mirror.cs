@@ -76,7 +76,7 @@ internal sealed class Mirror(
             skipped.Load(migration.Missing);
             return new ClusterCopy(client, await RedisLink.OpenAsync(options, cancellationToken), target, record, clock)
             {
-                KeepsOrphanDocuments = !migration.HasDocuments || migration.HasMoreMissing,
+                KeepsOrphanDocuments = !migration.HasAllDocuments || migration.HasMoreMissing,
                 SkippedKeys = skipped,
             };
         }

@@ -76,7 +76,7 @@ internal sealed class ChangeApplier : IReplayTarget
     public async Task ApplyAsync(
         IReadOnlyList<ReplayCommand> commands, string history, ReplayPosition through, CancellationToken cancellationToken)
     {
-        _history = history;
+        (_history, _replayer.Documents) = (history, Record.Documents);
         await _replayer.ApplyAsync(commands, through, cancellationToken);
         Applied += commands.Count;
     }

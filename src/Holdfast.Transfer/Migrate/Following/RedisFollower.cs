@@ -132,7 +132,6 @@ internal sealed class RedisFollower(TimeProvider clock, IHoldfastClient client, 
         {
             Step = known?.Step ?? 0,
             LaterMs = (long)Later.TotalMilliseconds,
-            HasDocuments = true,
         };
     }
 
@@ -251,7 +250,15 @@ internal sealed class RedisFollower(TimeProvider clock, IHoldfastClient client, 
         long copied = await copy.RunAsync(dump, summary, indexes, applier, cancellationToken);
         place = place with { Database = summary.StreamDatabase };
         await applier.SetAsync(
-            record => record with { State = MigrationState.Following, Place = place.ToString(), AppliedAtMs = beganMs }, cancellationToken);
+            record => record with
+            {
+                State = MigrationState.Following,
+                Place = place.ToString(),
+                AppliedAtMs = beganMs,
+                HasAllDocuments = true,
+                Documents = summary.Documents,
+            },
+            cancellationToken);
         string seconds = clock.GetElapsedTime(began).TotalSeconds.ToString("0.0", CultureInfo.InvariantCulture);
         progress.Log(string.Create(CultureInfo.InvariantCulture,
             $"copied {Plural.Grouped(copied, "key")} in {seconds} s; the cluster now follows {server}"));

@@ -52,6 +52,9 @@ internal sealed class IndexInfo
 
     private static byte[][] Option(string keyword, RedisReply? value) => value?.Bytes is [_, ..] bytes ? [Word(keyword), bytes] : [];
 
+    /// <summary>Redis takes these options last, in this order. It reads any other word after them as the name of the next field.</summary>
+    private static int PlaceOf(byte[] option) => Upper(option) switch { "SORTABLE" => 1, "UNF" => 2, "NOINDEX" => 3, _ => 0 };
+
     private void AddList(byte[] keyword, byte[][] words) => _arguments.AddRange([keyword, Word(words.Length), .. words]);
 
     private void AddOptions(RedisReply definition)
@@ -87,7 +90,8 @@ internal sealed class IndexInfo
         if (!Is(type, "VECTOR"))
         {
             // The options have the syntax of FT.CREATE, except that a tag without a separator reports an empty one.
-            _arguments.AddRange(options is [var first, [] or [0], .. var rest] && Is(first, "SEPARATOR") ? rest : options);
+            options = options is [var first, [] or [0], .. var rest] && Is(first, "SEPARATOR") ? rest : options;
+            _arguments.AddRange(options.OrderBy(PlaceOf));
             return;
         }
 
@@ -100,6 +104,7 @@ internal sealed class IndexInfo
                 .. Option("M", Find(attribute, "M")),
                 .. Option("EF_CONSTRUCTION", Find(attribute, "ef_construction")),
             ]);
-        _arguments.AddRange(options.Where(static word => Array.Exists(Enum.GetNames<FieldOptions>(), flag => Is(word, flag))));
+        _arguments.AddRange(options.Where(static word => Array.Exists(Enum.GetNames<FieldOptions>(), flag => Is(word, flag)))
+            .OrderBy(PlaceOf));
     }
 }
