@@ -145,6 +145,14 @@ public sealed class HoldfastClient : IHoldfastClient, IDisposable
         PartitionId partition, ListOptions? options = null, CancellationToken cancellationToken = default) =>
         Listings.OfPartition(_caller, partition, options ?? Everything, cancellationToken);
 
+    /// <summary>Takes a snapshot of all partitions, which they keep until it is disposed.</summary>
+    internal async Task<KeptMoment> TakeSnapshotAsync(CancellationToken cancellationToken)
+    {
+        int partitions = (await _identity.GetAsync(timeout: null, cancellationToken).ConfigureAwait(false)).Partitions;
+        PartitionId[] ids = [.. Enumerable.Range(0, partitions).Select(static id => new PartitionId((uint)id))];
+        return await KeptMoment.BeginAsync(_caller, ids, new ListOptions { Snapshot = true }, cancellationToken).ConfigureAwait(false);
+    }
+
     /// <inheritdoc/>
     public IAsyncEnumerable<WatchEvent> WatchAsync(WatchOptions? options = null, CancellationToken cancellationToken = default) =>
         new Watch(_caller, _identity, _options, options ?? new WatchOptions()).RunAsync(cancellationToken);

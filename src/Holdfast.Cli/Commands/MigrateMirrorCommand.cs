@@ -4,6 +4,7 @@ using Holdfast.Cli.Output;
 using Holdfast.Cli.Settings;
 using Holdfast.Client;
 using Holdfast.RedisClient;
+using Holdfast.Transfer.Inventory;
 using Holdfast.Transfer.Migrate.Changes;
 
 namespace Holdfast.Cli.Commands;
@@ -13,8 +14,11 @@ internal sealed class MigrateMirrorCommand : ClientCommand
 {
     public MigrateMirrorCommand(CliHost host)
         : base(host, "mirror",
-            "After 'migrate switch', replicate changes back to the old Redis server so that you can roll back", patient: true) =>
+            "After 'migrate switch', replicate changes back to the old Redis server so that you can roll back", patient: true)
+    {
         OldServer.AddTo(this);
+        Options.Add(AcceptLoss.Flag);
+    }
 
     protected override async Task<int> RunAsync(Invocation call, CancellationToken cancellationToken)
     {
@@ -26,7 +30,9 @@ internal sealed class MigrateMirrorCommand : ClientCommand
 
         HoldfastClientOptions options =
             await SecretOwner.AddToAsync(ClientSettings.Options(call.Settings, patient: true), cancellationToken);
-        await new Mirror(call.Host.Clock, call.Client, options, server, new ConsoleProgress(call.Host)).RunAsync(cancellationToken);
+        Losses losses = call.NewLosses();
+        await new Mirror(call.Host.Clock, call.Client, options, server, new ConsoleProgress(call.Host)).RunAsync(losses, cancellationToken);
+        AcceptLoss.Check(call, losses, "mirror");
         return ExitStatus.Done;
     }
 }

@@ -1,10 +1,9 @@
 using System.CommandLine;
-using System.Text;
 using Holdfast.Api;
 using Holdfast.Cli.Hosting;
 using Holdfast.Cli.Output;
 using Holdfast.Client;
-using Holdfast.Transfer.Formatting;
+using Holdfast.Transfer.Inventory;
 using Holdfast.Transfer.Migrate;
 using Holdfast.Transfer.Migrate.Changes;
 using Holdfast.Transfer.Migrate.Following;
@@ -19,7 +18,7 @@ internal sealed class MigrateSwitchCommand : ClientCommand
     private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(50);
 
     private static readonly Option<TimeSpan?> Hold = Switches.Time("--hold",
-        "How long to pause writes on the old server while you point the clients at the cluster [default: 30s]");
+        "How long to pause writes on an old server that can't be made to refuse them [default: 30s]");
 
     private static readonly Option<bool> Lost = new("--lost")
     {
@@ -28,7 +27,7 @@ internal sealed class MigrateSwitchCommand : ClientCommand
 
     public MigrateSwitchCommand(CliHost host)
         : base(host, "switch",
-            "Finish the migration: pause writes on the old server, copy its last changes and stop following", patient: true)
+            "Finish the migration: stop writes on the old server, copy its last changes and stop following", patient: true)
     {
         Options.Add(Hold);
         Options.Add(Lost);
@@ -53,6 +52,7 @@ internal sealed class MigrateSwitchCommand : ClientCommand
             await SetDeadlinesAsync(call, record, cancellationToken);
         }
 
+        AcceptLoss.Check(call, LossesOf(call, record), "migration");
         return ExitStatus.Done;
     }
 
@@ -63,6 +63,11 @@ internal sealed class MigrateSwitchCommand : ClientCommand
             throw new CommandFailedException(record.State == MigrationState.Switching
                 ? "another switch is in progress"
                 : "the initial copy is not complete: wait until 'migrate follow' reports that it is following changes");
+        }
+
+        if (LossesOf(call, record).Refusal is { } refusal)
+        {
+            throw new CommandFailedException($"the switch did not happen, because the cluster lacks data of the old server: {refusal}");
         }
 
         bool isLost = call.Flags.GetValue(Lost);
@@ -76,29 +81,20 @@ internal sealed class MigrateSwitchCommand : ClientCommand
         }
 
         call.Say($"the cluster has taken over: it {record.Note}");
-        call.Say(isLost || HoldfastAddress.Is(record.From)
-            ? "point your clients at the cluster now"
-            : $"point your clients at the cluster now: writes on the old server are paused for {hold.TotalSeconds:0.#} s");
+        call.Say(record.IsFenced
+            ? "point your clients at the cluster now: the old server refuses writes until you reset its min-replicas-to-write"
+            : isLost || HoldfastAddress.Is(record.From) ? "point your clients at the cluster now"
+            : $"point your clients at the cluster now: writes on the old server are paused for {hold.TotalSeconds:0.#} s. "
+                + "After that, it acknowledges writes that never reach the cluster");
         await call.Host.Out.FlushAsync(cancellationToken);
-        WarnOfLosses(call, record);
         return record;
     }
 
-    private static void WarnOfLosses(Invocation call, Migration record)
+    private static Losses LossesOf(Invocation call, Migration record)
     {
-        var skipReport = new SkipReport(line => call.Host.Error.WriteLine($"holdfast: {line}"));
-        skipReport.Missing.Load(record.Missing);
-        foreach (SourceKey key in skipReport.Missing.All)
-        {
-            skipReport.AddKey(key, "the key exists only on the old server");
-        }
-
-        if (record.SkipReport is { } names)
-        {
-            call.Host.Error.WriteLine(
-                $"holdfast: 'migrate follow' did not apply these commands: {PlainText.Of(Encoding.UTF8.GetBytes(names))}; "
-                + "see that command's output");
-        }
+        Losses losses = call.NewLosses();
+        SkippedData.AddTo(losses, record);
+        return losses;
     }
 
     /// <summary>Ends what was needed only while the cluster followed.</summary>

@@ -76,7 +76,7 @@ internal static class Examples
         ["migrate check"] = ["redis://old:6379"],
         ["migrate follow"] = ["redis://old:6379"],
         ["migrate compare"] = ["redis://old:6379 --sample 10000"],
-        ["migrate switch"] = ["--hold 1m"],
+        ["migrate switch"] = [""],
         ["migrate mirror"] = ["redis://old:6379"],
         ["etcd list"] = [""],
         ["etcd import"] = ["--from http://old:2379", "--from keys.json --keyspace events"],

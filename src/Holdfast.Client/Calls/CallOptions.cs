@@ -105,6 +105,9 @@ public sealed record ListOptions
     /// </summary>
     public bool Snapshot { get; init; }
 
+    /// <summary>A snapshot that the caller keeps, for the listing of one partition. Its keys must be read in order.</summary>
+    internal Listing.KeptMoment? KeptSnapshot { get; init; }
+
     /// <summary>How long each page may take; null is the client's own timeout.</summary>
     public TimeSpan? Timeout { get; init; }
 }

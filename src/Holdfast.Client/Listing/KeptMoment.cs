@@ -34,6 +34,15 @@ internal sealed class KeptMoment : IAsyncDisposable
         return new KeptMoment(caller, partitions, TransactionId.Read(answer.Payload));
     }
 
+    /// <summary>The revision of each partition in the snapshot.</summary>
+    public async Task<ulong[]> RevisionsAsync(CancellationToken cancellationToken)
+    {
+        Answer[] counts = await Task.WhenAll(_partitions.Select(partition =>
+            _caller.CallAsync(new Call { Operation = Operation.Count, Partition = partition, Cut = Id }, cancellationToken)))
+            .ConfigureAwait(false);
+        return [.. counts.Select(static count => count.Revision.Value)];
+    }
+
     /// <summary>Lets the partitions forget it, which they would do by themselves after minutes.</summary>
     public async ValueTask DisposeAsync()
     {

@@ -16,7 +16,7 @@ internal static class Listings
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         try
         {
-            var pages = new PartitionPages(caller, partition, options, moment.Id, stop.Token);
+            var pages = new PartitionPages(caller, partition, options, (options.KeptSnapshot ?? moment).Id, stop.Token);
             long left = options.Limit ?? long.MaxValue;
             while (left-- > 0 && await pages.NextAsync().ConfigureAwait(false) is { } item)
             {

@@ -166,7 +166,8 @@ internal sealed class Watch(Caller caller, ClusterIdentity identity, HoldfastCli
         {
             events.Add(Event(WatchEventKind.Gap, page.Partition, page.Through) with { Gap = new WatchGap(from, WatchGapReason.History) });
         }
-        else if (events.Count == 0 || _positions.Length > MostTokens)
+
+        if (wanted.Whole || (!page.HasGap && (events.Count == 0 || _positions.Length > MostTokens)))
         {
             events.Add(Event(WatchEventKind.Progress, page.Partition, page.Through));
         }

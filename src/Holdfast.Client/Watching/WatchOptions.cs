@@ -18,6 +18,7 @@ public sealed record WatchOptions
     public bool FieldExpiry { get; init; }
 
     /// <summary>Whether edits are told with all that was done, for who keeps a copy: as <see cref="WatchEvent.Log"/> in the place of <see cref="WatchEvent.Edits"/>.</summary>
+    /// <remarks>Each page of a partition's changes then ends with a <see cref="WatchEventKind.Progress"/>.</remarks>
     internal bool Whole { get; init; }
 
     /// <summary>The <see cref="WatchEvent.Token"/> to go on from; null is from now on.</summary>

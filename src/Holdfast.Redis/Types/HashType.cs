@@ -24,7 +24,7 @@ internal sealed class HashType : ElementType
     {
         EditStep.Put or EditStep.Persist => commands.Extend("HSET", edit.Name.ToArray(), edit.Value.ToArray()),
         EditStep.Take or EditStep.Expire => commands.Extend("HDEL", edit.Name.ToArray()),
-        EditStep.Deadline => !commands.Target.HasFieldExpiry || AddDeadline(edit, commands),
+        EditStep.Deadline => AddDeadline(edit, commands),
         _ => false,
     };
 

@@ -19,6 +19,7 @@ internal sealed class StreamCommands(CommandSequence commands) : CommandSequence
     private RedisWord[]? _trim;
     private RedisWord[]? _counters;
     private bool _hasAdded;
+    private (ulong DurationSeconds, ulong MaxMessages) _settings;
 
     private RedisWord Key => commands.Key;
 
@@ -37,6 +38,9 @@ internal sealed class StreamCommands(CommandSequence commands) : CommandSequence
                 break;
             case StreamPart.Counters:
                 AddCounters(step.Step, item);
+                break;
+            case StreamPart.Idempotency or StreamPart.Produced when commands.Target.KeepsProducers && step.Step != EditStep.Take:
+                AddOfProducers(item);
                 break;
             default:
                 AddOfGroup(step.Step, item);
@@ -95,6 +99,19 @@ internal sealed class StreamCommands(CommandSequence commands) : CommandSequence
         _counters = ["XSETID", Key, counters.Id.ToString(), .. SinceRedis7("ENTRIESADDED", counters.Count, "MAXDELETEDID", deleted.ToString())];
     }
 
+    private void AddOfProducers(in StreamItem item)
+    {
+        if (item.Part == StreamPart.Produced)
+        {
+            Add(["XIDMPRECORD", Key, item.Producer.ToArray(), item.Message.ToArray(), item.Id.ToString()]);
+        }
+        else if (_settings != (item.Idempotency.DurationSeconds, item.Idempotency.MaxMessages))
+        {
+            _settings = (item.Idempotency.DurationSeconds, item.Idempotency.MaxMessages);
+            Add(["XCFGSET", Key, "IDMP-DURATION", (long)_settings.DurationSeconds, "IDMP-MAXSIZE", (long)_settings.MaxMessages]);
+        }
+    }
+
     private void AddOfGroup(EditStep step, in StreamItem item)
     {
         (byte[] group, byte[] consumer) = (item.Group.ToArray(), item.Consumer.ToArray());
@@ -117,6 +134,9 @@ internal sealed class StreamCommands(CommandSequence commands) : CommandSequence
                 break;
             case (StreamPart.Pending, EditStep.Take):
                 Extend(["XACK", Key, group], item.Id, []);
+                break;
+            case (StreamPart.Pending, _) when item.IsReleased && commands.Target.HasXNack:
+                Add(["XNACK", Key, group, "FAIL", "IDS", 1, item.Id.ToString(), "RETRYCOUNT", item.Count, "FORCE"]);
                 break;
             case (StreamPart.Pending, _):
                 Extend(["XCLAIM", Key, group, consumer, 0], item.Id, ["TIME", (long)item.TimeMs, "RETRYCOUNT", item.Count, "FORCE", "JUSTID"]);

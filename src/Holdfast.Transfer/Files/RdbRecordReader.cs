@@ -28,6 +28,9 @@ internal sealed class RdbRecordReader(UnknownFields unknown, SkipReport skipRepo
     /// <summary>Whether the caller creates the search indexes.</summary>
     public bool PassesIndexes { get; init; }
 
+    /// <summary>Gets each key of a type that clusters lack, with the type's name.</summary>
+    public Action<SourceKey, string>? OnUnknownKey { get; init; }
+
     /// <summary>Whether something else may follow the file's end.</summary>
     public bool MayGoOn { get; init; }
 
@@ -72,6 +75,11 @@ internal sealed class RdbRecordReader(UnknownFields unknown, SkipReport skipRepo
             {
                 unknown.Add("search indexes", InventoryItem.Indexes);
                 skipReport.Warn("skipped the definitions of search indexes: run FT.CREATE again, or use 'holdfast migrate follow'");
+            }
+
+            if (item.Kind == RdbItemKind.UnknownKey)
+            {
+                OnUnknownKey?.Invoke(new SourceKey(item.Database, item.Key), item.Left);
             }
 
             if (item.Kind != RdbItemKind.Key)

@@ -78,7 +78,7 @@ internal sealed class RespRecordWriter(TimeProvider clock) : IRecordWriter
         }
 
         List<RedisWord[]> commands = [];
-        var target = new TargetFeatures(IsBeforeRedis7: false, HasFieldExpiry: true);
+        var target = new TargetFeatures(IsBeforeRedis7: false, HasXNack: false, KeepsProducers: false);
         var sequence = new CommandSequence(key, target, KeyCommands.UniqueWord, commands.Add) { MaxWords = MaxWords, Elements = item.From };
         sequence.TryAddLog(item.Value, isPart: true);
         sequence.Flush();

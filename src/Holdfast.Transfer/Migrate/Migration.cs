@@ -53,7 +53,10 @@ internal sealed record Migration(string From, MigrationState State, string Place
     /// <summary>Whether some of those keys did not fit into <see cref="Missing"/>.</summary>
     public bool HasMoreMissing { get; init; }
 
-    /// <summary>Whether the copy from Redis includes all JSON documents. Versions before 0.5.0 skipped some without recording them.</summary>
+    /// <summary>A line for each of the first keys that no cluster can have, because of its name or database.</summary>
+    public string? Unstorable { get; init; }
+
+    /// <summary>Whether the copy from Redis has all JSON documents. Versions before 0.5.0 skipped some without a record.</summary>
     public bool HasAllDocuments { get; init; }
 
     /// <summary>The JSON module of the Redis.</summary>
@@ -67,6 +70,15 @@ internal sealed record Migration(string From, MigrationState State, string Place
 
     /// <summary>The names of commands that were left out, separated by blanks.</summary>
     public string? SkipReport { get; init; }
+
+    /// <summary>Whether the switch made the Redis refuse writes.</summary>
+    public bool IsFenced { get; init; }
+
+    /// <summary>Whether the cluster took over without the last changes of the Redis.</summary>
+    public bool WasSourceLost { get; init; }
+
+    /// <summary>Of a copy of a cluster: the <see cref="Changes.Omissions.Text"/>.</summary>
+    public string? Omitted { get; init; }
 
     /// <summary>Of a cluster that has taken over: the token of a watch that tells all changes since.</summary>
     public string? Since { get; init; }

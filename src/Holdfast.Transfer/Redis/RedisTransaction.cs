@@ -28,6 +28,19 @@ internal sealed class RedisTransaction
         link.Add("MULTI");
     }
 
+    /// <summary>Adds a whole transaction, with its <see cref="End"/>.</summary>
+    public static RedisTransaction Of(RedisLink link, IEnumerable<(int Database, RedisWord[] Words)> commands, int database)
+    {
+        var transaction = new RedisTransaction(link, database);
+        foreach ((int Database, RedisWord[] Words) command in commands)
+        {
+            transaction.Add(command.Database, command.Words);
+        }
+
+        transaction.End();
+        return transaction;
+    }
+
     public void Add(int database, RedisWord[] words)
     {
         Select(database);

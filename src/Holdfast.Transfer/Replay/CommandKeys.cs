@@ -20,6 +20,9 @@ internal readonly record struct SourceKey(int Database, string Name)
     private static readonly string OtherDatabases = Encoding.Latin1.GetString(KeyDatabase.Others);
     private static readonly string MigrationRecord = Encoding.Latin1.GetString(KeptKeys.Migration);
 
+    /// <summary>The key that a cluster names with its database.</summary>
+    public static SourceKey Of(byte[] key) => new(KeyDatabase.Of(key), KeyDatabase.NameOf(key).ToArray());
+
     public byte[] Bytes => Encoding.Latin1.GetBytes(Name);
 
     /// <summary>Why a cluster can't have this key; null if it can.</summary>

@@ -15,6 +15,9 @@ internal sealed class MissingKeys
 
     public IReadOnlyCollection<SourceKey> All => _keys;
 
+    /// <summary>Whether it has a key, as a cluster names it: with its database.</summary>
+    public bool Contains(byte[] key) => _keys.Count > 0 && _keys.Contains(SourceKey.Of(key));
+
     /// <summary>Replaces the keys by those in the result of <see cref="ToText"/>.</summary>
     public void Load(string? text)
     {

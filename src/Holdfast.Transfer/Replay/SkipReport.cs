@@ -8,11 +8,13 @@ namespace Holdfast.Transfer.Replay;
 internal sealed class SkipReport(Action<string> notify)
 {
     private const int MaxNamedKeys = 100;
+    private const int MaxUnstorableKeys = 10;
     private const int MaxShownBytes = 100;
 
     private readonly Lock _lock = new();
     private readonly SortedDictionary<string, (long Count, string First)> _commands = new(StringComparer.Ordinal);
     private readonly HashSet<SourceKey> _named = [];
+    private readonly List<string> _unstorable = [];
 
     /// <summary>The keys that a replay skips.</summary>
     public MissingKeys Missing { get; } = new();
@@ -29,6 +31,20 @@ internal sealed class SkipReport(Action<string> notify)
     /// <summary>A line for each name of a command.</summary>
     public IEnumerable<string> Lines => _commands.Select(command =>
         $"skipped {Plural.Grouped(command.Value.Count, $"{command.Key} command")}; the first was on {command.Value.First}");
+
+    /// <summary>The first keys that no cluster can have. They are not among the <see cref="Missing"/> ones.</summary>
+    public IReadOnlyList<string> Unstorable
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return [.. _unstorable];
+            }
+        }
+    }
+
+    public static string Describe(SourceKey key) => $"the key {Shown(key.Bytes)} of database {key.Database}";
 
     /// <summary>Passes on a warning that is about no particular key.</summary>
     public void Warn(string line)
@@ -63,11 +79,16 @@ internal sealed class SkipReport(Action<string> notify)
     {
         lock (_lock)
         {
+            if (key.Problem is not null && _unstorable.Count < MaxUnstorableKeys && !_unstorable.Contains(Describe(key)))
+            {
+                _unstorable.Add(Describe(key));
+            }
+
             if (_named.Count <= MaxNamedKeys && _named.Add(key))
             {
                 notify(_named.Count > MaxNamedKeys
                     ? "more keys were skipped, but they are not listed"
-                    : $"skipped the key {Shown(key.Bytes)} of database {key.Database}: {why}");
+                    : $"skipped {Describe(key)}: {why}");
             }
         }
     }

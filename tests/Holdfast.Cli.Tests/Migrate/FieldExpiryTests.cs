@@ -35,7 +35,7 @@ public sealed class FieldExpiryTests
         await follower.SaysAsync("needs feature level 15");
         await old.GiveAsync("HSETEX later EX 9000 FIELDS 1 f v", "HPERSIST small FIELDS 1 a");
         await follower.SaysAsync("skipped HSETEX");
-        await RunAsync(node, "migrate", "switch", "--hold", "100ms");
+        await RunAsync(node, "migrate", "switch", "--accept-loss", "keys,deadlines");
 
         Assert.Equal(("4", "v"), (await cluster.AskAsync("HLEN", "small"), await cluster.AskAsync("HGET", "later", "f")));
         Assert.Contains("needs feature level 15", await CopyAsync(source.Endpoint, node.Endpoint, "later"), StringComparison.Ordinal);

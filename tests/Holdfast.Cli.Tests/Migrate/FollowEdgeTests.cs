@@ -126,7 +126,8 @@ public sealed class FollowEdgeTests
         Assert.Equal("1", await cluster.AskAsync("FCALL", "one", "0"));
 
         var switching = new CliRun { HasNodes = true };
-        Assert.Equal(0, await switching.RunAsync("migrate", "switch", "--hold", "100ms", "--endpoint", node.Endpoint.ToString()));
+        Assert.Equal(1, await switching.RunAsync("migrate", "switch", "--endpoint", node.Endpoint.ToString()));
+        Assert.Contains("skipped the key far", switching.Error, StringComparison.Ordinal);
         Assert.Contains("skipped the key dumped", switching.Error, StringComparison.Ordinal);
         Assert.Contains("skipped the key target", switching.Error, StringComparison.Ordinal);
     }

@@ -39,7 +39,7 @@ public sealed class FollowTests : IDisposable
         Assert.DoesNotContain("last-delivered-id 8-1 entries-read 4 ", await cluster.AskAsync("XINFO", "GROUPS", "jobs"), StringComparison.Ordinal);
 
         var other = new CliRun { HasNodes = true };
-        Assert.True(await other.RunAsync("migrate", "switch", "--endpoint", node.Endpoint.ToString(), "--hold", "200ms") == 0, other.Error);
+        Assert.True(await other.RunAsync("migrate", "switch", "--endpoint", $"{node.Endpoint}", "--accept-loss", "keys") == 0, other.Error);
         Assert.Equal(0, await follow);
         Assert.Contains("the cluster has taken over", run.Output, StringComparison.Ordinal);
         Assert.Contains("skipped 1 SET", run.Output, StringComparison.Ordinal);

@@ -22,11 +22,11 @@ public sealed class FullMemoryLibraryTests
         await LoadAsync(from, "added");
         await LimitAsync(to);
 
-        Assert.StartsWith("OOM ", await FunctionMirror.RunAsync(from, to, deletes: true, default), StringComparison.Ordinal);
+        Assert.StartsWith("OOM ", await FunctionMirror.RunAsync(from, to, deletes: true, fence: null, default), StringComparison.Ordinal);
         Assert.Equal(2, (await to.CallAsync(["FUNCTION", "LIST"], default)).Items.Count);
 
         (await from.CallAsync(["FUNCTION", "DELETE", "added"], default)).OrThrow();
-        Assert.Null(await FunctionMirror.RunAsync(from, to, deletes: true, default));
+        Assert.Null(await FunctionMirror.RunAsync(from, to, deletes: true, fence: null, default));
         Assert.Single((await to.CallAsync(["FUNCTION", "LIST"], default)).Items);
     }
 

@@ -52,6 +52,17 @@ public sealed class IndexMigrationTests
     }
 
     [Fact]
+    public async Task The_options_of_a_field_are_in_the_order_that_redis_parses()
+    {
+        const string Schema = "t AS t TEXT WEIGHT 2 NOSTEM INDEXMISSING SORTABLE UNF n AS n NUMERIC INDEXMISSING SORTABLE";
+        await using SampleNode node = await SampleNode.StartAsync(KeyType.Json);
+        await node.CallAsync([.. $"FT.CREATE goods SCHEMA {Schema}".Split(' ').Select(static word => (RedisWord)word)]);
+
+        var index = new IndexInfo([.. "goods"u8], await node.CallAsync("FT.INFO", "goods"));
+        Assert.Contains(Schema, string.Join(' ', index.Commands[0].Select(System.Text.Encoding.ASCII.GetString)), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_check_names_the_unsupported_definitions()
     {
         using var redis = new MockSearchRedis(Infos);
@@ -125,7 +136,7 @@ public sealed class IndexMigrationTests
         await old.CallAsync("FT.CREATE", "own", "SCHEMA", "n", "NUMERIC");
         await using RedisLink from = await SampleNode.ConnectAsync(node.Node);
         await using RedisLink to = await SampleNode.ConnectAsync(old.Node);
-        Assert.Null(await IndexMirror.RunAsync(from, to, replaces: false, default));
+        Assert.Null(await IndexMirror.RunAsync(from, to, replaces: false, fence: null, default));
         Assert.Equal(["first", "own", "second"], await NamesAsync(old));
     }
 
@@ -134,7 +145,7 @@ public sealed class IndexMigrationTests
     {
         await using SampleNode node = await SampleNode.StartAsync(KeyType.Json, static options => options with { MaxFeatureLevel = 17 });
         await using RedisLink link = await SampleNode.ConnectAsync(node.Node);
-        Assert.Null(await IndexMirror.RunAsync(link, link, replaces: true, default));
+        Assert.Null(await IndexMirror.RunAsync(link, link, replaces: true, fence: null, default));
         Assert.StartsWith("0 exported", await ExportAsync(node), StringComparison.Ordinal);
     }
 

@@ -66,7 +66,7 @@ public sealed class MirrorTests : IDisposable
         await SameAsync(cluster, old);
         await interrupt.CancelAsync();
         Assert.Equal(1, await mirror);
-        Assert.Contains("not the cluster's function libraries: NOPERM", run.Error, StringComparison.Ordinal);
+        Assert.Contains("can't mirror the function libraries: NOPERM", run.Error, StringComparison.Ordinal);
     }
 
     [RedisFact]

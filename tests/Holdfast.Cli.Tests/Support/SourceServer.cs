@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Holdfast.Client;
+using Holdfast.RedisClient;
 
 namespace Holdfast.Cli.Tests.Support;
 
@@ -52,6 +53,24 @@ internal sealed class SourceServer : IDisposable
 
     public static string? WhyMissing(SourceKind kind) =>
         File.Exists(ProgramOf(kind)) ? null : $"{kind} is not installed; test.sh installs it, and sets REDIS8_SERVER and VALKEY_SERVER";
+
+    /// <summary>Connects as soon as a server listens. Unlike <see cref="OpenAsync"/>, it needs no 16 databases.</summary>
+    public static async Task<RedisLink> ConnectAsync(string address)
+    {
+        using var timeout = new CancellationTokenSource(ServedNode.Patience);
+        using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(20));
+        while (true)
+        {
+            try
+            {
+                return await RedisLink.OpenAsync(RedisAddress.Parse(address), new() { Timeout = ServedNode.Patience }, timeout.Token);
+            }
+            catch (IOException)
+            {
+                await timer.WaitForNextTickAsync(timeout.Token);
+            }
+        }
+    }
 
     public string PathOf(string name) => _directory.PathOf(name);
 

@@ -197,37 +197,29 @@ public sealed class DocumentToolTests : IDisposable
         await follower;
     }
 
-    [Fact]
-    public async Task A_mirror_can_spare_the_documents_that_an_older_migration_skipped()
-    {
-        await using SampleNode old = await SampleNode.StartAsync(KeyType.Json);
-        await old.CallAsync("JSON.SET", "document", "$", "1");
-        await old.CallAsync("SET", "string", "1");
-        await using CopyTarget target = await CopyTarget.OpenAsync(await SampleNode.ConnectAsync(old.Node), Migration.MirrorKey, default);
-        byte[][] keys = [[.. "document"u8], [.. "string"u8]];
-
-        Assert.Equal(keys, await target.KnownAsync(keys, withDocuments: true, default));
-        Assert.Equal(keys[1..], await target.KnownAsync(keys, withDocuments: false, default));
-    }
-
-    [Fact]
-    public async Task A_mirror_removes_deleted_documents_but_not_skipped_ones()
+    [Theory]
+    [InlineData(true, "deleted string")]
+    [InlineData(false, "string")]
+    public async Task A_mirror_removes_only_the_documents_that_were_migrated(bool hasAllDocuments, string expected)
     {
         await using SampleNode old = await SampleNode.StartAsync(KeyType.Json);
         await using SampleNode node = await SampleNode.StartAsync(KeyType.Json);
         await old.CallAsync("JSON.MSET", "deleted", "$", "1", "skipped", "$", "1");
+        await old.CallAsync("SET", "string", "1");
         await using CopyTarget target = await CopyTarget.OpenAsync(await SampleNode.ConnectAsync(old.Node), Migration.MirrorKey, default);
         await using RedisLink link = await SampleNode.ConnectAsync(node.Node);
         var skipped = new MissingKeys();
         skipped.Add(new SourceKey(0, "skipped"));
-        var scanner = new OrphanKeyScanner(target, new KeyReader(node.Node.Client, link), skipped, keepsDocuments: false);
+        var scanner = new OrphanKeyScanner(
+            target, new KeyReader(node.Node.Client, link), skipped, type => hasAllDocuments || type != KeyType.Json);
         HashSet<string> removed = [];
         while (!scanner.IsOver)
         {
             removed.UnionWith((await scanner.NextAsync(default)).Select(static command => Encoding.UTF8.GetString(command.Key)));
         }
 
-        Assert.Equal("deleted", Assert.Single(removed));
+        Assert.Equal(expected.Split(' '), removed.Order(StringComparer.Ordinal));
+        Assert.Equal(hasAllDocuments ? 0 : 1, target.Omissions.Lines.Count);
         Assert.False(skipped.IsTruncated(skipped.ToText(skipped), skipped));
         skipped.Add(new SourceKey(0, new string('k', 30_000)));
         Assert.True(skipped.IsTruncated(skipped.ToText(skipped), skipped));

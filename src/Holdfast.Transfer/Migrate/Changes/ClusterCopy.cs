@@ -1,5 +1,6 @@
 using Holdfast.Api;
 using Holdfast.Client;
+using Holdfast.Client.Listing;
 using Holdfast.Primitives;
 using Holdfast.Redis;
 using Holdfast.RedisClient;
@@ -15,12 +16,10 @@ namespace Holdfast.Transfer.Migrate.Changes;
 /// </summary>
 internal sealed class ClusterCopy : IAsyncDisposable
 {
-    private const int MostCommands = 5_000;
-
     private readonly ClusterChangeReader _feed;
     private readonly KeyReader _reader;
     private readonly CopyTarget _target;
-    private readonly Dictionary<byte[], KeyDelta> _stories = new(BytesComparer.Instance);
+    private readonly Dictionary<byte[], KeyDelta> _deltas = new(BytesComparer.Instance);
     private OrphanKeyScanner? _sweep;
     private Migration _record;
     private EvictionReport? _evictions;
@@ -34,12 +33,15 @@ internal sealed class ClusterCopy : IAsyncDisposable
     {
         (_target, _record, Place) = (target, record, CopyPosition.Parse(record.Place));
         Place = target.Ahead.Count < record.AheadKeys ? Place.Restart() : Place;
-        _feed = new ClusterChangeReader(client, Place.Token, clock);
+        _feed = new ClusterChangeReader(client, Place.Token, target.Support.MaxCommands / 3, clock);
         _reader = new KeyReader(client, link);
     }
 
-    /// <summary>Whether a JSON document that only the other server has may never have reached the cluster, and must stay.</summary>
-    public bool KeepsOrphanDocuments { get; init; }
+    /// <summary>Whether the cluster got all keys of a type, so that one which only the other server has was deleted.</summary>
+    public Predicate<KeyType> HasCopiedAll { get; init; } = static _ => true;
+
+    /// <summary>What the other server didn't get.</summary>
+    public Omissions Omissions => _target.Omissions;
 
     /// <summary>The keys that a migration left out. The other server has their only copy.</summary>
     public MissingKeys SkippedKeys { get; init; } = new();
@@ -87,10 +89,9 @@ internal sealed class ClusterCopy : IAsyncDisposable
     public async Task StepAsync(TimeSpan patience, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
-        ChangePage page = await _feed.TakeAsync(Place.IsWhole ? patience : TimeSpan.Zero, cancellationToken);
-        if (page.Token is { } token)
+        if (await _feed.TakeAsync(Place.IsWhole ? patience : TimeSpan.Zero, Place.IsWhole, cancellationToken) is { } page)
         {
-            await TakeAsync(page.Events, token, cancellationToken);
+            Place = await ApplyAsync(page, cancellationToken);
         }
 
         if (Place.HasMore)
@@ -118,11 +119,10 @@ internal sealed class ClusterCopy : IAsyncDisposable
         await _target.DisposeAsync();
     }
 
-    private async Task TakeAsync(IReadOnlyList<WatchEvent> events, string token, CancellationToken cancellationToken)
+    /// <summary>Adds changes to the deltas, and returns the position after them.</summary>
+    private CopyPosition Collect(ChangePage page, CopyPosition next)
     {
-        CopyPosition next = Place;
-        _stories.Clear();
-        foreach (WatchEvent change in events)
+        foreach (WatchEvent change in page.Events)
         {
             uint partition = change.Partition.Value;
             if (change.Kind is WatchEventKind.Gap or WatchEventKind.Flush)
@@ -130,71 +130,122 @@ internal sealed class ClusterCopy : IAsyncDisposable
                 next = next.Anew(partition);
                 _sweep = null;
             }
-            else if (!Migration.IsOwn(change.Key.Span) && !_target.Ahead.Has(change.Key.Span, change.Revision.Value)
-                && (change.Kind is WatchEventKind.Delete or WatchEventKind.Expire || next.Covers(partition, change.Key.Span)))
+            else if (!_target.Ahead.Has(change.Key.Span, change.Revision.Value)
+                && (change.Kind is WatchEventKind.Delete or WatchEventKind.Expire || next.Covers(partition, change.Key.Span))
+                && change.Key.ToArray() is var key && MayWrite(key))
             {
-                byte[] key = change.Key.ToArray();
-                if (!_stories.TryGetValue(key, out KeyDelta? delta))
+                if (!_deltas.TryGetValue(key, out KeyDelta? delta))
                 {
-                    _stories.Add(key, delta = new KeyDelta(key, partition));
+                    _deltas.Add(key, delta = new KeyDelta(key, partition));
                 }
 
                 delta.Add(change);
             }
         }
 
-        List<KeyCommand> forgotten = [.. _target.Ahead.Prune(CopyPosition.PositionsOf(token))];
-        if (events.Count > 0 || forgotten.Count > 0)
-        {
-            await ApplyAsync(next with { Token = token }, forgotten, cancellationToken);
-        }
-
-        // Nothing to write down: from the place before, the watch would come here, too.
-        Place = next with { Token = token };
-        Changes += events.Count;
-        Writes += events.Count(change => change.Kind != WatchEventKind.Expire);
+        Changes += page.Events.Count;
+        Writes += page.Events.Count(change => change.Kind != WatchEventKind.Expire);
+        return next with { Token = page.Token };
     }
 
-    /// <summary>Does to the copy what the deltas say.</summary>
-    private async Task ApplyAsync(CopyPosition next, List<KeyCommand> forgotten, CancellationToken cancellationToken)
+    private bool MayWrite(byte[] key)
     {
-        IReadOnlyList<(byte[] Key, string Why)>? failed = null;
-        while (failed is null)
+        string? omitted = !_target.Support.HasDatabaseOf(key) ? "keys in databases that the server lacks"
+            : SkippedKeys.Contains(key) ? "writes to keys that were never migrated, which would replace their only copy"
+            : null;
+        if (omitted is not null)
         {
-            KeyDelta[] needing = [.. _stories.Values.Where(delta => delta.Needs is not null)];
-            long?[] counts = await _target.CountAsync([.. needing.Select(delta => (delta.Key, delta.Needs!.Value))], cancellationToken);
-            Dictionary<KeyDelta, long?> countOf = needing.Zip(counts).ToDictionary();
+            Omissions.Add(omitted, key);
+        }
 
-            var commands = new List<KeyCommand>(forgotten);
-            var unclear = new List<(uint Partition, byte[] Key)>();
-            foreach (KeyDelta delta in _stories.Values)
-            {
-                // Without an element there is no key.
-                bool isThere = !countOf.TryGetValue(delta, out long? count) || count > 0;
-                if (isThere && delta.ToCommands(count ?? 0, _target.Features) is { } found && commands.Count + found.Count <= MostCommands)
-                {
-                    commands.AddRange(found);
-                }
-                else
-                {
-                    unclear.Add((delta.Partition, delta.Key));
-                }
-            }
+        return omitted is null && !Migration.IsOwn(key);
+    }
 
+    /// <summary>Writes a page of changes in one transaction, if possible. Returns the position that the copy has reached.</summary>
+    private async Task<CopyPosition> ApplyAsync(ChangePage page, CancellationToken cancellationToken)
+    {
+        _deltas.Clear();
+        CopyPosition next = Collect(page, Place);
+        (List<KeyCommand> commands, List<KeyDelta> unclear) = await PlanAsync(cancellationToken);
+        if (next.IsWhole && unclear.Exists(static delta => delta.IsInTransaction))
+        {
+            next = await ReadFromSnapshotAsync(next, cancellationToken);
+            (commands, unclear) = await PlanAsync(cancellationToken);
+        }
+
+        List<KeyCommand> forgotten = [];
+        while (true)
+        {
             if (unclear.Count > 0)
             {
-                await WriteWholeAsync(unclear, cancellationToken);
-                unclear.ForEach(key => _stories.Remove(key.Key));
-                continue;
+                await WriteWholeAsync(KeysOf(unclear), cancellationToken);
+                unclear.ForEach(delta => _deltas.Remove(delta.Key));
+            }
+            else
+            {
+                // Without changes there is nothing to store: from the position before, the watch would come here, too.
+                forgotten.AddRange(_target.Ahead.Prune(CopyPosition.PositionsOf(next.Token)));
+                IReadOnlyList<(byte[] Key, string Why)>? failed = page.Events.Count + forgotten.Count == 0 ? []
+                    : await _target.TryWriteAsync([.. forgotten, .. commands], RecordAt(next), cancellationToken);
+                if (failed is not null)
+                {
+                    await WriteWholeAsync(KeysOf(failed.Select(key => _deltas[key.Key]).Distinct()), cancellationToken);
+                    return next;
+                }
             }
 
-            failed = await _target.TryWriteAsync(commands, RecordAt(next), cancellationToken);
+            (commands, unclear) = await PlanAsync(cancellationToken);
+        }
+    }
+
+    private static (uint Partition, byte[] Key)[] KeysOf(IEnumerable<KeyDelta> deltas) =>
+        [.. deltas.Select(static delta => (delta.Partition, delta.Key))];
+
+    /// <summary>The commands for the deltas, and the deltas whose keys must be copied whole instead.</summary>
+    private async Task<(List<KeyCommand> Commands, List<KeyDelta> Unclear)> PlanAsync(CancellationToken cancellationToken)
+    {
+        KeyDelta[] needing = [.. _deltas.Values.Where(delta => delta.Needs is not null)];
+        long?[] counts = await _target.CountAsync([.. needing.Select(delta => (delta.Key, delta.Needs!.Value))], cancellationToken);
+        Dictionary<KeyDelta, long?> countOf = needing.Zip(counts).ToDictionary();
+        (List<KeyCommand> commands, List<KeyDelta> unclear) = ([], []);
+        foreach (KeyDelta delta in _deltas.Values)
+        {
+            // Without an element there is no key.
+            bool isThere = !countOf.TryGetValue(delta, out long? count) || count > 0;
+            if (isThere && delta.ToCommands(count ?? 0, _target.Features) is { } found
+                && commands.Count + found.Count <= _target.Support.MaxCommands)
+            {
+                commands.AddRange(found);
+            }
+            else
+            {
+                unclear.Add(delta);
+            }
         }
 
-        if (failed.Count > 0)
+        return (commands, unclear);
+    }
+
+    /// <summary>
+    /// A key that is read now is newer than the rest of its transaction. So this extends the deltas up to a snapshot, and reads the unclear
+    /// keys from there. Returns the position after the deltas.
+    /// </summary>
+    private async Task<CopyPosition> ReadFromSnapshotAsync(CopyPosition next, CancellationToken cancellationToken)
+    {
+        await using KeptMoment snapshot = await _feed.TakeSnapshotAsync(cancellationToken);
+        if (await _feed.TakeThroughAsync(snapshot, cancellationToken) is not { } rest)
         {
-            await WriteWholeAsync([.. failed.Select(key => (_stories[key.Key].Partition, key.Key)).DistinctBy(key => key.Key, BytesComparer.Instance)], cancellationToken);
+            return next;
         }
+
+        next = Collect(rest, next);
+        List<KeyDelta> unclear = (await PlanAsync(cancellationToken)).Unclear;
+        if (await _reader.ReadAsync(snapshot, KeysOf(unclear), cancellationToken) is { } parts)
+        {
+            unclear.ForEach(delta => delta.Replacement = KeyWriter.Replace(delta.Key, parts[delta.Key], _target.Features));
+        }
+
+        return next;
     }
 
     /// <summary>Writes keys as they are now, whatever the copy has of them.</summary>
@@ -239,7 +290,7 @@ internal sealed class ClusterCopy : IAsyncDisposable
         (IReadOnlyList<KeySnapshot> keys, bool isLast) = await _reader.ReadPageAsync(partition, Place.After, cancellationToken);
         foreach (KeySnapshot key in keys)
         {
-            if (Migration.IsOwn(key.Key))
+            if (!MayWrite(key.Key))
             {
                 continue;
             }
@@ -265,7 +316,7 @@ internal sealed class ClusterCopy : IAsyncDisposable
     /// <summary>Removes some of the keys that the cluster has not.</summary>
     private async Task SweepAsync(CancellationToken cancellationToken)
     {
-        _sweep ??= new OrphanKeyScanner(_target, _reader, SkippedKeys, KeepsOrphanDocuments);
+        _sweep ??= new OrphanKeyScanner(_target, _reader, SkippedKeys, HasCopiedAll);
         List<KeyCommand> commands = await _sweep.NextAsync(cancellationToken);
         Place = Place with { HasMore = !_sweep.IsOver };
         if (commands.Count > 0 || _sweep.IsOver)

@@ -34,7 +34,15 @@ internal sealed class CopyTarget : IAsyncDisposable
     public KeysAhead Ahead { get; private set; }
 
     /// <summary>What the server supports.</summary>
-    public TargetFeatures Features { get; private set; }
+    public TargetSupport Support { get; private set; } = new();
+
+    public TargetFeatures Features => Support.Features;
+
+    /// <summary>What the server didn't get. It is stored with the record.</summary>
+    public Omissions Omissions { get; private set; } = new(null);
+
+    /// <summary>The fence that keeps other clients from writing; null if there is none.</summary>
+    public WriteFence? Fence { get; set; }
 
     /// <summary>Reads how far a copy is.</summary>
     /// <param name="link">The server; the copy's from now on.</param>
@@ -48,8 +56,6 @@ internal sealed class CopyTarget : IAsyncDisposable
             link.Add("SELECT", 0);
             target.AddWatch();
             link.Add("HGETALL", target._aheadKey);
-            link.Add("PEXPIRETIME", recordKey);
-            link.Add("HPEXPIRETIME", target._aheadKey, "FIELDS", 1, recordKey);
             await link.SendAsync(cancellationToken);
             (await link.ReadAsync(cancellationToken)).OrThrow();
             target._record = await target.ReadWatchedAsync(cancellationToken);
@@ -59,9 +65,8 @@ internal sealed class CopyTarget : IAsyncDisposable
                 target.Ahead.Load(fields[i].Bytes!, fields[i + 1].Text!);
             }
 
-            target.Features = new TargetFeatures(
-                IsBeforeRedis7: (await link.ReadAsync(cancellationToken)).IsError,
-                HasFieldExpiry: !FieldDeadlines.AreRefusedBy(await link.ReadAsync(cancellationToken)));
+            target.Support = await TargetSupport.ProbeAsync(link, cancellationToken);
+            target.Omissions = new Omissions(target.Record?.Omitted);
             return target;
         }
         catch
@@ -77,7 +82,7 @@ internal sealed class CopyTarget : IAsyncDisposable
     /// <param name="cancellationToken">Ends it.</param>
     public async Task BeginAsync(Migration record, IEnumerable<KeyCommand> first, CancellationToken cancellationToken)
     {
-        Ahead = new KeysAhead(_aheadKey);
+        (Ahead, Omissions) = (new KeysAhead(_aheadKey), new Omissions(null));
         while (await TryWriteAsync([.. first, new KeyCommand(_aheadKey, 0, ["DEL", _aheadKey])], record, cancellationToken) is null)
         {
             // Somebody has written the same record again.
@@ -160,28 +165,34 @@ internal sealed class CopyTarget : IAsyncDisposable
         // A server without free memory refuses a transaction, but not a plain DEL.
         foreach ((_, byte[] key) in Ahead.Unfinished)
         {
-            await AskAsync(_link, "DEL", [KeyWriter.StagingOf(key)], cancellationToken);
+            (await _link.CallAsync(["SELECT", KeyDatabase.Of(key)], cancellationToken)).OrThrow();
+            _database = KeyDatabase.Of(key);
+            RedisWord[] deletion = ["DEL", KeyDatabase.NameOf(KeyWriter.StagingOf(key)).ToArray()];
+            (await WriteFence.CallAsync(_link, Fence, deletion, cancellationToken)).OrThrow();
         }
     }
 
-    /// <summary>A page of the keys of a database, with where to go on; null of a database that there isn't.</summary>
+    /// <summary>A page of a database's keys that a cluster can have, with where to go on; null of a database that there isn't.</summary>
     public async Task<(string Next, IReadOnlyList<byte[]> Keys)?> ScanAsync(int database, string from, CancellationToken cancellationToken)
     {
         RedisReply selected = await _link.CallAsync(["SELECT", database], cancellationToken);
         RedisReply page = await _link.CallAsync(["SCAN", from, "COUNT", 1_000], cancellationToken);
         (await _link.CallAsync(["SELECT", 0], cancellationToken)).OrThrow();
         _database = 0;
-        return selected.IsError ? null
-            : (page.OrThrow().Items[0].Text!, [.. page.Items[1].Items.Select(key => KeyDatabase.KeyOf(database, key.Bytes))]);
+        return selected.IsError ? null : (page.OrThrow().Items[0].Text!,
+        [
+            .. page.Items[1].Items.Where(key => new SourceKey(database, key.Bytes!).Problem is null)
+                .Select(key => KeyDatabase.KeyOf(database, key.Bytes)),
+        ]);
     }
 
     /// <summary>Those of some keys that hold what a cluster can hold, too.</summary>
-    public async Task<IReadOnlyList<byte[]>> KnownAsync(IReadOnlyList<byte[]> keys, bool withDocuments, CancellationToken cancellationToken)
+    public async Task<IReadOnlyList<(byte[] Key, KeyType Type)>> KnownAsync(IReadOnlyList<byte[]> keys, CancellationToken cancellationToken)
     {
         RedisReply[] types = await AskAsync(_link, "TYPE", keys, cancellationToken);
         _database = 0;
-        bool IsKnown(string name) => KeyTypeNames.Find(name) is { } type && (withDocuments || type != KeyType.Json);
-        return [.. keys.Zip(types).Where(key => IsKnown(key.Second.Text!)).Select(key => key.First)];
+        return [.. keys.Zip(types, (key, type) => (Key: key, Type: KeyTypeNames.Find(type.Text!)))
+            .Where(key => key.Type is not null).Select(key => (key.Key, key.Type!.Value))];
     }
 
     /// <summary>Asks a server the same of several keys.</summary>
@@ -217,17 +228,14 @@ internal sealed class CopyTarget : IAsyncDisposable
 
     private async Task<IReadOnlyList<(byte[] Key, string Why)>?> WriteAsync(IReadOnlyList<KeyCommand> commands, Migration record, CancellationToken cancellationToken)
     {
-        var transaction = new RedisTransaction(_link, _database);
-        foreach (KeyCommand command in commands)
-        {
-            transaction.Add(command.Database, command.Words);
-        }
+        KeyCommand[] supported = [.. commands.Where(IsSupported)];
+        (int, RedisWord[]) position = (0, ["SET", _recordKey, (record with { Omitted = Omissions.Text }).ToBytes()]);
+        (int, RedisWord[])[] data = [.. supported.Select(static command => (command.Database, command.Words))];
 
-        transaction.Add(0, ["SET", _recordKey, record.ToBytes()]);
-        transaction.End();
-        AddWatch();
-        await _link.SendAsync(cancellationToken);
-        TransactionOutcome outcome = await transaction.ReadAsync(cancellationToken);
+        // A cluster's flush would delete a record that precedes it, and a script behind the fence needs a first write that may be refused.
+        TransactionOutcome outcome = Fence is null
+            ? await RunAsync([.. data, position], cancellationToken)
+            : await RunAsync(Fence, [position, .. data], cancellationToken);
         outcome.Refused?.Error.OrThrow();
         outcome.Exec.OrThrow();
         byte[]? before = _record;
@@ -239,12 +247,49 @@ internal sealed class CopyTarget : IAsyncDisposable
                     $"another process is already copying data to {_link.Name}: run only one at a time");
         }
 
-        return [.. commands.Zip(outcome.Replies).Where(HasFailed).Select(pair => (pair.First.Key, pair.Second.Text!))];
+        return [.. supported.Zip(outcome.Replies.Skip(Fence is null ? 0 : 1))
+            .Where(pair => HasFailed(pair.First, pair.Second)).Select(pair => (pair.First.Key, pair.Second.Text!))];
     }
 
-    // A staging key that has expired leaves nothing to rename.
-    private static bool HasFailed((KeyCommand Command, RedisReply Reply) pair) =>
-        pair.Reply.IsError && !(pair.Reply.Text == "ERR no such key" && pair.Command.Words[0].Bytes.Span.SequenceEqual("RENAME"u8));
+    private async Task<TransactionOutcome> RunAsync((int, RedisWord[])[] commands, CancellationToken cancellationToken)
+    {
+        var transaction = RedisTransaction.Of(_link, commands, _database);
+        AddWatch();
+        await _link.SendAsync(cancellationToken);
+        return await transaction.ReadAsync(cancellationToken);
+    }
+
+    private async Task<TransactionOutcome> RunAsync(WriteFence fence, (int, RedisWord[])[] commands, CancellationToken cancellationToken)
+    {
+        TransactionOutcome outcome = await fence.RunAsync(_link, commands, _database, cancellationToken);
+        AddWatch();
+        await _link.SendAsync(cancellationToken);
+        return outcome;
+    }
+
+    private bool IsSupported(KeyCommand command)
+    {
+        string? lacking = Support.Lacks(command);
+        if (lacking is not null)
+        {
+            Omissions.Add(lacking, command.Key);
+        }
+
+        return lacking is null;
+    }
+
+    private bool HasFailed(KeyCommand command, RedisReply reply)
+    {
+        if (reply.IsError && command.Is("XIDMPRECORD"))
+        {
+            // Its entry was deleted, so writing the stream again wouldn't help.
+            Omissions.Add(TargetSupport.Producers, command.Key);
+            return false;
+        }
+
+        // A staging key that has expired leaves nothing to rename.
+        return reply.IsError && !(reply.Text == "ERR no such key" && command.Is("RENAME"));
+    }
 
     private bool Select(int database)
     {

@@ -1,5 +1,6 @@
 using Holdfast.Redis;
 using Holdfast.RedisClient;
+using Holdfast.Transfer.Redis;
 
 namespace Holdfast.Transfer.Migrate.Changes;
 
@@ -13,9 +14,11 @@ internal static class FunctionMirror
     /// <param name="cluster">A connection to the cluster.</param>
     /// <param name="server">A connection to a Redis, or to another cluster.</param>
     /// <param name="deletes">False if the server has libraries that the cluster couldn't take.</param>
+    /// <param name="fence">The server's fence; null if it has none.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
     /// <exception cref="IOException">A connection was lost.</exception>
-    public static async Task<string?> RunAsync(RedisLink cluster, RedisLink server, bool deletes, CancellationToken cancellationToken)
+    public static async Task<string?> RunAsync(
+        RedisLink cluster, RedisLink server, bool deletes, WriteFence? fence, CancellationToken cancellationToken)
     {
         RedisReply here = await cluster.CallAsync(["FUNCTION", "LIST", "WITHCODE"], cancellationToken);
         RedisReply there = await server.CallAsync(["FUNCTION", "LIST", "WITHCODE"], cancellationToken);
@@ -37,7 +40,8 @@ internal static class FunctionMirror
         string? error = null;
         foreach (RedisWord[] command in commands)
         {
-            error = await server.CallAsync(command, cancellationToken) is { IsError: true } refusal ? refusal.Text : error;
+            RedisReply reply = await WriteFence.CallAsync(server, fence, command, cancellationToken);
+            error = reply.IsError ? reply.Text : error;
         }
 
         return error;

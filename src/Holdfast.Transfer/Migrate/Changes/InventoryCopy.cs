@@ -84,8 +84,8 @@ internal sealed class InventoryCopy(
         await using RedisLink from = await RedisLink.OpenAsync(sourceOptions, cancellationToken);
         await using RedisLink to = await RedisLink.OpenAsync(targetOptions, cancellationToken);
         (string what, string? error) = item == InventoryItem.Functions
-            ? ("function libraries", await FunctionMirror.RunAsync(from, to, deletes: true, cancellationToken))
-            : ("search indexes", await IndexMirror.RunAsync(from, to, replaces: true, cancellationToken));
+            ? ("function libraries", await FunctionMirror.RunAsync(from, to, deletes: true, fence: null, cancellationToken))
+            : ("search indexes", await IndexMirror.RunAsync(from, to, replaces: true, fence: null, cancellationToken));
         if (error is not null)
         {
             losses.Add(item, $"can't copy the {what}: {error}");

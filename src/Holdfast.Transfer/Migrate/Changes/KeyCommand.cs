@@ -1,3 +1,4 @@
+using System.Text;
 using Holdfast.Redis;
 
 namespace Holdfast.Transfer.Migrate.Changes;
@@ -10,4 +11,6 @@ internal readonly record struct KeyCommand(byte[] Key, int Database, RedisWord[]
 {
     /// <summary>How much it takes on the wire, about.</summary>
     public long Bytes => Words.Sum(word => word.Bytes.Length + 16L);
+
+    public bool Is(string name) => Ascii.Equals(Words[0].Bytes.Span, name);
 }

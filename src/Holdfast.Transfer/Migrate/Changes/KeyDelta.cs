@@ -10,16 +10,23 @@ internal sealed class KeyDelta(byte[] key, uint partition)
     private readonly List<WatchEvent> _edits = [];
     private WatchEvent? _whole;
 
+    /// <summary>Whether a change was part of a transaction.</summary>
+    public bool IsInTransaction { get; private set; }
+
+    /// <summary>The commands that write the key as it is after the changes; null unless it was read.</summary>
+    public List<KeyCommand>? Replacement { get; set; }
+
     public byte[] Key => key;
 
     public uint Partition => partition;
 
     /// <summary>What the key has to hold for it, if anything: the type of a collection.</summary>
-    public KeyType? Needs => _whole is null && !BeginsAnew(_edits[0].Log.Span) ? _edits[0].Type : null;
+    public KeyType? Needs => Replacement is null && _whole is null && !BeginsAnew(_edits[0].Log.Span) ? _edits[0].Type : null;
 
     /// <summary>Adds the next change.</summary>
     public void Add(WatchEvent change)
     {
+        IsInTransaction |= change.Transaction is not null;
         if (change.Kind != WatchEventKind.Edit)
         {
             _edits.Clear();
@@ -41,6 +48,11 @@ internal sealed class KeyDelta(byte[] key, uint partition)
     /// <param name="target">What the copy supports.</param>
     public List<KeyCommand>? ToCommands(long count, TargetFeatures target)
     {
+        if (Replacement is not null)
+        {
+            return Replacement;
+        }
+
         var commands = new KeyCommands(key, target) { Count = count };
         if (_whole is { Kind: WatchEventKind.Put })
         {

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using Holdfast.Api;
 using Holdfast.Client;
+using Holdfast.Client.Listing;
 using Holdfast.Primitives;
 using Holdfast.Redis;
 using Holdfast.RedisClient;
@@ -21,6 +22,7 @@ internal sealed class KeyReader(IHoldfastClient client, RedisLink link) : IAsync
     private const int AtOnce = 64;
     private const int PageKeys = 2_000;
     private const long PageBytes = 4 << 20;
+    private const long MaxSnapshotBytes = 8 << 20;
 
     /// <summary>Some keys as they are now; several times one that is long.</summary>
     public async IAsyncEnumerable<KeySnapshot> ReadAsync(
@@ -47,6 +49,42 @@ internal sealed class KeyReader(IHoldfastClient client, RedisLink link) : IAsync
                     yield return new KeySnapshot(partition, key, part, deadlineMs);
                 }
             }
+        }
+    }
+
+    /// <summary>The parts of those keys that a snapshot has; null if they are too large for a transaction, or if it is gone.</summary>
+    public async Task<ILookup<byte[], KeySnapshot>?> ReadAsync(
+        KeptMoment snapshot, IReadOnlyList<(uint Partition, byte[] Key)> keys, CancellationToken cancellationToken)
+    {
+        long bytes = 0;
+        async Task<List<KeySnapshot>> ReadPartitionAsync(IGrouping<uint, byte[]> partition)
+        {
+            List<KeySnapshot> parts = [];
+            foreach (byte[] key in partition.Order(Comparer<byte[]>.Create(static (left, right) => left.AsSpan().SequenceCompareTo(right))))
+            {
+                await foreach (ListItem part in client
+                    .ListPartitionAsync(new PartitionId(partition.Key), Only(key) with { KeptSnapshot = snapshot }, cancellationToken)
+                    .TakeWhile(part => Interlocked.Add(ref bytes, part.Value.Length) <= MaxSnapshotBytes)
+                    .JoinDocumentsAsync(cancellationToken))
+                {
+                    parts.Add(new KeySnapshot(partition.Key, key, part, DeadlineMs: 0));
+                }
+            }
+
+            return parts;
+        }
+
+        try
+        {
+            List<KeySnapshot>[] read = await Task.WhenAll(keys.GroupBy(key => key.Partition, key => key.Key).Select(ReadPartitionAsync));
+            KeySnapshot[] all = [.. read.SelectMany(static parts => parts)];
+            Dictionary<byte[], ulong> deadlines = await DeadlinesAsync(all.Select(static part => part.Item!), cancellationToken);
+            return bytes > MaxSnapshotBytes ? null : all.ToLookup(
+                part => part.Key, part => part with { DeadlineMs = deadlines.GetValueOrDefault(part.Key) }, BytesComparer.Instance);
+        }
+        catch (HoldfastException failure) when (failure.Code == FaultCode.SnapshotGone)
+        {
+            return null;
         }
     }
 

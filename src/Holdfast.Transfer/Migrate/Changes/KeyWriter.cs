@@ -37,6 +37,14 @@ internal sealed class KeyWriter(KeysAhead ahead, TargetFeatures target, ulong[] 
     /// <summary>The staging key of a key.</summary>
     public static byte[] StagingOf(byte[] key) => StagingKey.Of(key, "copy");
 
+    /// <summary>The commands that replace a key at once, given its parts. Without parts, they delete it.</summary>
+    public static List<KeyCommand> Replace(byte[] key, IEnumerable<KeySnapshot> parts, TargetFeatures target)
+    {
+        var old = new KeyCommands(key, target);
+        old.Delete();
+        return [.. old.Take(), .. parts.SelectMany(part => Build(key, part.Item!, part.DeadlineMs, target).Take())];
+    }
+
     /// <summary>Adds a key, or the next part of a long one.</summary>
     public async Task AddAsync(KeySnapshot read)
     {
@@ -109,7 +117,7 @@ internal sealed class KeyWriter(KeysAhead ahead, TargetFeatures target, ulong[] 
 
     private List<KeyCommand> CommandsOf(byte[] key, ListItem item, ulong deadlineMs)
     {
-        if (item is { From: 0, Next: 0 } && Build(key, item, deadlineMs).Take() is { Count: <= MostCommands } whole)
+        if (item is { From: 0, Next: 0 } && Build(key, item, deadlineMs, target).Take() is { Count: <= MostCommands } whole)
         {
             return whole;
         }
@@ -121,7 +129,7 @@ internal sealed class KeyWriter(KeysAhead ahead, TargetFeatures target, ulong[] 
             old.Delete();
         }
 
-        KeyCommands staged = Build(StagingOf(key), item, deadlineMs);
+        KeyCommands staged = Build(StagingOf(key), item, deadlineMs, target);
         if (item.Next == 0)
         {
             staged.Rename(key);
@@ -130,7 +138,7 @@ internal sealed class KeyWriter(KeysAhead ahead, TargetFeatures target, ulong[] 
         return [.. old.Take(), .. staged.Take()];
     }
 
-    private KeyCommands Build(byte[] key, ListItem item, ulong deadlineMs)
+    private static KeyCommands Build(byte[] key, ListItem item, ulong deadlineMs, TargetFeatures target)
     {
         var commands = new KeyCommands(key, target);
         if (item.Type == KeyType.String)

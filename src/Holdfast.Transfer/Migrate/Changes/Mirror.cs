@@ -1,7 +1,11 @@
+using Holdfast.Api;
 using Holdfast.Client;
+using Holdfast.Redis;
 using Holdfast.RedisClient;
+using Holdfast.Transfer.Inventory;
 using Holdfast.Transfer.Migrate.Following;
 using Holdfast.Transfer.Migrate.Indexes;
+using Holdfast.Transfer.Redis;
 using Holdfast.Transfer.Replay;
 
 namespace Holdfast.Transfer.Migrate.Changes;
@@ -18,18 +22,25 @@ internal sealed class Mirror(
     private long? _functionsMirrored;
     private string? _functionError;
     private string? _indexError;
+    private string[] _omitted = [];
+    private WriteFence? _fence;
+
+    private string HowToLift => _fence is null ? "reset its min-replicas-to-write" : $"run '{_fence.LiftCommand}' there";
 
     /// <summary>Goes on until it is cancelled. Then it takes what was acknowledged up to there, so that clients can go back.</summary>
+    /// <param name="losses">Takes what the server lacks at the end.</param>
+    /// <param name="cancellationToken">Ends it.</param>
     /// <exception cref="TransferException">It can't; the message says why.</exception>
-    public async Task RunAsync(CancellationToken cancellationToken)
+    public async Task RunAsync(Losses losses, CancellationToken cancellationToken)
     {
         Migration migration = await BeginAsync(cancellationToken);
         var run = new CopyLoop(clock, client, progress, stop => OpenAsync(migration, stop));
         try
         {
             await run.RunAsync(
-                async (_, stop) =>
+                async (copy, stop) =>
                 {
+                    LogOmissions(copy);
                     bool isDue = _functionsMirrored is not { } last || clock.GetElapsedTime(last) >= FunctionInterval;
                     await (isDue ? MirrorDefinitionsAsync(migration, stop) : Task.CompletedTask);
                     return false;
@@ -39,6 +50,39 @@ internal sealed class Mirror(
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
             await EndAsync(run, migration);
+            AddTo(losses);
+            progress.Log(losses is { Refusal: null, AcceptedSummary: null }
+                ? $"{server} has all writes that the cluster acknowledged"
+                : $"{server} has the writes that the cluster acknowledged, with the following exceptions");
+        }
+    }
+
+    private void LogOmissions(ClusterCopy copy)
+    {
+        foreach (string line in copy.Omissions.Lines.Except(_omitted))
+        {
+            progress.Log($"can't mirror {line}");
+        }
+
+        _omitted = [.. copy.Omissions.Lines];
+    }
+
+    private void AddTo(Losses losses)
+    {
+        foreach (string line in _omitted)
+        {
+            bool isDeadline = line.StartsWith(TargetSupport.FieldDeadlines, StringComparison.Ordinal);
+            losses.Add(isDeadline ? InventoryItem.Deadlines : InventoryItem.Keys, $"can't mirror {line}");
+        }
+
+        if (_functionError is not null)
+        {
+            losses.Add(InventoryItem.Functions, $"can't mirror the function libraries: {_functionError}");
+        }
+
+        if (_indexError is not null)
+        {
+            losses.Add(InventoryItem.Indexes, $"can't mirror the search indexes: {_indexError}");
         }
     }
 
@@ -54,9 +98,13 @@ internal sealed class Mirror(
 
     private async Task<ClusterCopy> OpenAsync(Migration migration, CancellationToken cancellationToken)
     {
-        CopyTarget target = await CopyTarget.OpenAsync(await RedisLink.OpenAsync(server, options, cancellationToken), Migration.MirrorKey, cancellationToken);
+        RedisLink link = await RedisLink.OpenAsync(server, options, cancellationToken);
+        CopyTarget target = await CopyTarget.OpenAsync(link, Migration.MirrorKey, cancellationToken);
         try
         {
+            // A restart of the server, or the end of an earlier mirror, has lifted the fence.
+            _fence = target.Fence =
+                migration.IsFenced && target.Support.IsRedis != false ? await WriteFence.RaiseAsync(link, cancellationToken) : null;
             if (target.Record is not { } record || record.Since != migration.Since)
             {
                 // If an earlier mirror's record was evicted, replaying the changes would apply them twice.
@@ -76,7 +124,8 @@ internal sealed class Mirror(
             skipped.Load(migration.Missing);
             return new ClusterCopy(client, await RedisLink.OpenAsync(options, cancellationToken), target, record, clock)
             {
-                KeepsOrphanDocuments = !migration.HasAllDocuments || migration.HasMoreMissing,
+                HasCopiedAll = type => migration is { HasMoreMissing: false, WasSourceLost: false }
+                    && (type != KeyType.Json || migration.HasAllDocuments || HoldfastAddress.Is(migration.From)),
                 SkippedKeys = skipped,
             };
         }
@@ -91,14 +140,14 @@ internal sealed class Mirror(
     {
         await using RedisLink from = await RedisLink.OpenAsync(options, cancellationToken);
         await using RedisLink to = await RedisLink.OpenAsync(server, options, cancellationToken);
-        bool tookAll = migration.SkipReport?.Split(' ').Contains("FUNCTION") != true;
-        string? error = await FunctionMirror.RunAsync(from, to, deletes: tookAll, cancellationToken);
+        bool tookAll = !migration.WasSourceLost && migration.SkipReport?.Split(' ').Contains("FUNCTION") != true;
+        string? error = await FunctionMirror.RunAsync(from, to, deletes: tookAll, _fence, cancellationToken);
         if (error is not null && error != _functionError)
         {
             progress.Log($"can't write the function libraries to {server}: {error}");
         }
 
-        string? indexError = await IndexMirror.RunAsync(from, to, replaces: false, cancellationToken);
+        string? indexError = await IndexMirror.RunAsync(from, to, replaces: false, _fence, cancellationToken);
         if (indexError is not null && indexError != _indexError)
         {
             progress.Log($"can't create the search indexes on {server}: {indexError}");
@@ -116,18 +165,36 @@ internal sealed class Mirror(
             await run.RunAsync(
                 async (copy, stop) =>
                 {
+                    LogOmissions(copy);
                     await (copy.Has(end) ? MirrorDefinitionsAsync(migration, stop) : Task.CompletedTask);
                     return copy.Has(end);
                 },
                 late.Token);
-            progress.Log(_functionError is null
-                ? $"{server} has all writes that the cluster acknowledged"
-                : throw new TransferException(
-                    $"{server} has all keys, but not the cluster's function libraries: {_functionError}"));
         }
-        catch (OperationCanceledException)
+        catch (Exception failure) when (failure is OperationCanceledException or HoldfastException)
         {
-            throw new TransferException($"{server} is missing some of the last changes: run the command again to finish");
+            throw new TransferException($"{server} is missing some of the last changes: run the command again to finish"
+                + (migration.IsFenced ? $". To roll back without them, {HowToLift}" : ""));
+        }
+
+        if (_fence is not null)
+        {
+            await LiftFenceAsync();
+        }
+    }
+
+    private async Task LiftFenceAsync()
+    {
+        using var late = new CancellationTokenSource(LastEffort, clock);
+        try
+        {
+            await using RedisLink link = await RedisLink.OpenAsync(server, options, late.Token);
+            await WriteFence.LiftAsync(link, late.Token);
+            progress.Log($"{server} accepts writes again");
+        }
+        catch (Exception failure) when (failure is IOException or RedisErrorException or OperationCanceledException)
+        {
+            throw new TransferException($"{server} still refuses writes ({failure.Message}): {HowToLift}");
         }
     }
 }

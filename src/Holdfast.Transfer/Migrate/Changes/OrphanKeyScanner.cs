@@ -1,12 +1,13 @@
+using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Transfer.Replay;
 
 namespace Holdfast.Transfer.Migrate.Changes;
 
 /// <summary>
-/// Finds the keys of a copy that its source cluster doesn't have. Types and databases that a cluster can't hold are ignored.
+/// Finds the keys of a copy that its source cluster doesn't have. Keys that a cluster can't hold, or may never have got, are kept.
 /// </summary>
-internal sealed class OrphanKeyScanner(CopyTarget target, KeyReader reader, MissingKeys skipped, bool keepsDocuments)
+internal sealed class OrphanKeyScanner(CopyTarget target, KeyReader reader, MissingKeys skipped, Predicate<KeyType> hasCopiedAll)
 {
     private const string Start = "0";
 
@@ -22,11 +23,23 @@ internal sealed class OrphanKeyScanner(CopyTarget target, KeyReader reader, Miss
         (string next, IReadOnlyList<byte[]> keys) = await target.ScanAsync(_database, _cursor, cancellationToken) ?? (Start, []);
         (_database, _cursor) = next == Start ? (_database + 1, Start) : (_database, next);
         IReadOnlyList<byte[]> gone = await reader.AbsentAsync([.. keys.Where(MayDelete)], cancellationToken);
-        return [.. (await target.KnownAsync(gone, withDocuments: !keepsDocuments, cancellationToken)).SelectMany(Remove)];
+        List<KeyCommand> deletions = [];
+        foreach ((byte[] key, KeyType type) in await target.KnownAsync(gone, cancellationToken))
+        {
+            if (hasCopiedAll(type))
+            {
+                deletions.AddRange(Remove(key));
+            }
+            else
+            {
+                target.Omissions.Add("deletions of keys that may never have been migrated", key);
+            }
+        }
+
+        return deletions;
     }
 
-    private bool MayDelete(byte[] key) =>
-        !Migration.IsOwn(key) && !skipped.All.Contains(new SourceKey(KeyDatabase.Of(key), KeyDatabase.NameOf(key).ToArray()));
+    private bool MayDelete(byte[] key) => !Migration.IsOwn(key) && !skipped.Contains(key);
 
     private static List<KeyCommand> Remove(byte[] key)
     {

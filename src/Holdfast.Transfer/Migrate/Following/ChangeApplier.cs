@@ -61,6 +61,7 @@ internal sealed class ChangeApplier : IReplayTarget
             {
                 State = MigrationState.Copying,
                 SkipReport = null,
+                Unstorable = null,
                 HasMoreMissing = false,
                 Evictions = Evictions.State?.Total ?? 0,
             },
@@ -130,6 +131,7 @@ internal sealed class ChangeApplier : IReplayTarget
         string? missing = _skipReport.Missing.ToText(_skipReport.Damaged);
         next = _skipReport.Missing.IsTruncated(missing, _skipReport.Damaged) ? next with { HasMoreMissing = true } : next;
         next = next with { Step = Record.Step + 1, Missing = missing, SkipReport = names.Length > 0 ? names : null };
+        next = _skipReport.Unstorable is [_, ..] keys ? next with { Unstorable = string.Join('\n', keys) } : next;
         ReplayOutcome outcome = await _cluster.ApplyAsync(commands, next, cancellationToken);
         Record = outcome.Replies is null ? Record : next;
         return outcome;

@@ -51,11 +51,17 @@ internal sealed class RedisCopy(IHoldfastClient client, FollowedCluster cluster,
         await CreateIndexesAsync(indexes, cancellationToken);
         dump.Position = 0;
         var importer = new Importer(client, RetryFor, skipReport, applier.Evictions, clock) { OnKey = applier.Guard.Add };
+        List<SourceKey> unknownKeys = [];
         var records = new RdbRecordReader(Unknown, skipReport, clock)
         {
             Later = new PostponedDeadlines(applier.Record.LaterMs),
             PassesLibraries = true,
             PassesIndexes = true,
+            OnUnknownKey = (key, type) =>
+            {
+                skipReport.AddKey(key, $"Holdfast can't store this {type} value");
+                unknownKeys.Add(key);
+            },
         };
         using var lost = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         void Show(long keys) => progress.ShowStatus(string.Create(CultureInfo.InvariantCulture, $"copying: {keys:N0} keys"));
@@ -75,7 +81,7 @@ internal sealed class RedisCopy(IHoldfastClient client, FollowedCluster cluster,
         }
 
         await copying;
-        skipReport.Missing.Add(importer.Oversized);
+        skipReport.Missing.Add([.. importer.Oversized, .. unknownKeys]);
         return importer.Acknowledged;
     }
 
@@ -99,7 +105,7 @@ internal sealed class RedisCopy(IHoldfastClient client, FollowedCluster cluster,
 
         if (indexes.All.Count > 0)
         {
-            progress.Log("Redis does not report the aliases of search indexes: if you use any, add them with FT.ALIASADD");
+            progress.Log("Redis before 8.10 does not report the aliases of search indexes: if you use any, add them with FT.ALIASADD");
         }
     }
 

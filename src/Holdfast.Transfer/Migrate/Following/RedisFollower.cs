@@ -78,6 +78,11 @@ internal sealed class RedisFollower(TimeProvider clock, IHoldfastClient client, 
     {
         var applier = new ChangeApplier(_cluster, await BeginAsync(replace, cancellationToken), _skipReport, _evictions, clock);
         _skipReport.Missing.Load(applier.Record.Missing);
+        if (applier.Record.State == MigrationState.Switching)
+        {
+            await SwitchoverOf(applier).LiftFenceAsync();
+        }
+
         while (applier.Record.State != MigrationState.Switched)
         {
             try
@@ -233,7 +238,7 @@ internal sealed class RedisFollower(TimeProvider clock, IHoldfastClient client, 
 
             if (await SwitchRequest.TakeAsync(client, cancellationToken) is { } request)
             {
-                await SwitchoverOf(applier).RunAsync(changes, history, request.Hold, cancellationToken);
+                await SwitchoverOf(applier).RunAsync(changes, history, request, cancellationToken);
             }
         }
     }

@@ -2,7 +2,9 @@ using System.Globalization;
 using Holdfast.Client;
 using Holdfast.Redis;
 using Holdfast.RedisClient;
+using Holdfast.Transfer.Inventory;
 using Holdfast.Transfer.Migrate.Changes;
+using Holdfast.Transfer.Redis;
 using Holdfast.Transfer.Replay;
 
 namespace Holdfast.Transfer.Migrate.Following;
@@ -19,32 +21,56 @@ internal sealed class Switchover(TimeProvider clock, IHoldfastClient client, Hol
     private static readonly TimeSpan CatchUp = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan Near = TimeSpan.FromMilliseconds(200);
 
+    private bool _mayHaveFenced;
+
     /// <summary>Ends with the record <see cref="MigrationState.Switched"/>, or with <see cref="MigrationState.Following"/> and a note that says why not.</summary>
     /// <param name="changes">What the server still sends.</param>
     /// <param name="history">The name of its changes' history.</param>
-    /// <param name="hold">For how long the server is to take no writes.</param>
+    /// <param name="request">The operator's options.</param>
     /// <param name="cancellationToken">Ends it.</param>
-    public async Task RunAsync(ChangeReader changes, string history, TimeSpan hold, CancellationToken cancellationToken)
+    public async Task RunAsync(ChangeReader changes, string history, SwitchRequest request, CancellationToken cancellationToken)
     {
         try
         {
             await applier.SetAsync(record => record with { State = MigrationState.Switching, Note =
                 "is waiting for the last changes" }, cancellationToken);
             await using RedisLink writer = await WritePause.FindWriterAsync(server, options, cancellationToken);
-            await SwitchAsync(writer, changes, history, hold, cancellationToken);
+            await SwitchAsync(writer, changes, history, request, cancellationToken);
         }
         catch (Exception failure) when (failure is IOException or RedisErrorException or HoldfastException)
         {
+            await UndoAsync();
             await GiveUpAsync(failure.Message, cancellationToken);
+        }
+        finally
+        {
+            await UndoAsync();
+        }
+    }
+
+    /// <summary>Lets the server accept writes again after a switch that didn't finish.</summary>
+    public async Task LiftFenceAsync()
+    {
+        using var timeout = new CancellationTokenSource(GracePeriod.Length, clock);
+        try
+        {
+            await using RedisLink writer = await WritePause.FindWriterAsync(server, options, timeout.Token);
+            await WriteFence.LiftAsync(writer, timeout.Token);
+        }
+        catch (Exception failure) when (failure is IOException or RedisErrorException or OperationCanceledException)
+        {
+            progress.Log($"if {server} refuses writes with NOREPLICAS, reset its min-replicas-to-write: {failure.Message}");
         }
     }
 
     /// <summary>The same without the server, which is lost: the cluster goes on with what it has.</summary>
     public async Task RunAloneAsync(string why, CancellationToken cancellationToken) =>
         await EndAsync(await WatchPosition.NowAsync(client, cancellationToken),
-            $"has all changes that arrived before {server} was lost ({why})", record => record, cancellationToken);
+            $"has all changes that arrived before {server} was lost ({why})", record => record with { WasSourceLost = true },
+            cancellationToken);
 
-    private async Task SwitchAsync(RedisLink writer, ChangeReader changes, string history, TimeSpan hold, CancellationToken cancellationToken)
+    private async Task SwitchAsync(
+        RedisLink writer, ChangeReader changes, string history, SwitchRequest request, CancellationToken cancellationToken)
     {
         // What has gathered is taken before anybody has to wait for it.
         long began = clock.GetTimestamp();
@@ -59,8 +85,7 @@ internal sealed class Switchover(TimeProvider clock, IHoldfastClient client, Hol
         }
 
         began = clock.GetTimestamp();
-        long end = await WritePause.BeginAsync(writer, (long)hold.TotalMilliseconds, cancellationToken);
-        try
+        async Task TakeThroughAsync(long end)
         {
             while (changes.Through.Offset < end)
             {
@@ -71,9 +96,34 @@ internal sealed class Switchover(TimeProvider clock, IHoldfastClient client, Hol
 
                 await TakeAsync(changes, history, TimeSpan.FromMilliseconds(100), cancellationToken);
             }
+        }
 
+        // The pause comes first, so that writers only wait if the cluster can't catch up.
+        long? paused = await WritePause.TryBeginAsync(writer, request.Hold, cancellationToken);
+        try
+        {
+            await TakeThroughAsync(paused ?? 0);
+            long? fenced = await TryFenceAsync(writer, request, cancellationToken);
+            await TakeThroughAsync(fenced ?? paused ?? await WritePause.BeginForAllAsync(writer, request.Hold, cancellationToken));
+            var losses = new Losses(request.Accepted);
+            SkippedData.AddTo(losses, applier.Record);
+            if (losses.Refusal is { } refusal)
+            {
+                throw new RedisErrorException(refusal);
+            }
+
+            if (fenced is not null)
+            {
+                await WritePause.DisconnectConsumersAsync(writer, cancellationToken);
+                await WritePause.EndAsync(writer, cancellationToken);
+            }
+
+            var through = new ReplicationPosition(history, changes.Through.Offset, changes.Through.Database);
+            string since = await WatchPosition.NowAsync(client, cancellationToken);
+            string took = clock.GetElapsedTime(began).TotalSeconds.ToString("0.00", CultureInfo.InvariantCulture);
             await EndAsync(
-                new ReplicationPosition(history, changes.Through.Offset, changes.Through.Database), began, writer.Name, cancellationToken);
+                since, $"had received all changes {took} s after writes were paused on {writer.Name}",
+                record => record with { Place = through.ToString(), IsFenced = fenced is not null }, cancellationToken);
         }
         catch
         {
@@ -82,13 +132,36 @@ internal sealed class Switchover(TimeProvider clock, IHoldfastClient client, Hol
         }
     }
 
-    private async Task EndAsync(ReplicationPosition through, long began, string writer, CancellationToken cancellationToken)
+    /// <summary>Returns the offset of the last write before the fence; null if the operator accepts that there can be none.</summary>
+    private async Task<long?> TryFenceAsync(RedisLink writer, SwitchRequest request, CancellationToken cancellationToken)
     {
-        string since = await WatchPosition.NowAsync(client, cancellationToken);
-        string took = clock.GetElapsedTime(began).TotalSeconds.ToString("0.00", CultureInfo.InvariantCulture);
-        await EndAsync(since,
-            $"had received all changes {took} s after writes were paused on {writer}",
-            record => record with { Place = through.ToString() }, cancellationToken);
+        string refusal = "it has no such setting";
+        try
+        {
+            _mayHaveFenced = true;
+            _mayHaveFenced = await WriteFence.RaiseAsync(writer, cancellationToken) is not null;
+        }
+        catch (RedisErrorException failure)
+        {
+            (_mayHaveFenced, refusal) = (false, failure.Message);
+        }
+
+        return _mayHaveFenced
+            ? new RedisInfo((await writer.CallAsync(["INFO", "replication"], cancellationToken)).OrThrow().Text!)
+                .Number("master_repl_offset")
+            : request.Accepted.Contains(InventoryItem.Keys) || request.Hold == TimeSpan.Zero ? null
+            : throw new RedisErrorException(
+                $"can't set min-replicas-to-write on {writer.Name} ({refusal}), so it would acknowledge writes that never reach the "
+                + "cluster: allow CONFIG GET and CONFIG SET, or add --accept-loss keys");
+    }
+
+    private async Task UndoAsync()
+    {
+        if (_mayHaveFenced && applier.Record.State != MigrationState.Switched)
+        {
+            _mayHaveFenced = false;
+            await LiftFenceAsync();
+        }
     }
 
     private async Task EndAsync(string since, string note, Func<Migration, Migration> change, CancellationToken cancellationToken)

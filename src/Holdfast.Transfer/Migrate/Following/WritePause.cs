@@ -26,14 +26,28 @@ internal static class WritePause
         }
     }
 
-    /// <summary>Begins; gives the place of the last change before it.</summary>
-    /// <exception cref="RedisErrorException">The server doesn't do it.</exception>
-    public static async Task<long> BeginAsync(RedisLink server, long holdMs, CancellationToken cancellationToken)
-    {
-        // Before version 6.2 it holds back all commands, this connection's too: so both are one transaction.
-        return await TryAsync(server, ["CLIENT", "PAUSE", holdMs, "WRITE"], cancellationToken)
-            ?? await TryAsync(server, ["CLIENT", "PAUSE", holdMs], cancellationToken)
+    /// <summary>Pauses writes, and returns the offset of the last change before that; null if the server refuses.</summary>
+    public static Task<long?> TryBeginAsync(RedisLink server, TimeSpan hold, CancellationToken cancellationToken) =>
+        TryAsync(server, ["CLIENT", "PAUSE", (long)hold.TotalMilliseconds, "WRITE"], cancellationToken);
+
+    /// <summary>As <see cref="TryBeginAsync"/>, for versions before 6.2. They pause all commands, this connection's too.</summary>
+    /// <exception cref="RedisErrorException">The server refuses.</exception>
+    public static async Task<long> BeginForAllAsync(RedisLink server, TimeSpan hold, CancellationToken cancellationToken) =>
+        await TryAsync(server, ["CLIENT", "PAUSE", (long)hold.TotalMilliseconds], cancellationToken)
             ?? throw new RedisErrorException($"{server.Name} refused to pause writes (CLIENT PAUSE)");
+
+    /// <summary>Disconnects the clients that wait for an element, if it may. Before 7.2, a fence doesn't stop their pops.</summary>
+    public static async Task DisconnectConsumersAsync(RedisLink server, CancellationToken cancellationToken)
+    {
+        foreach (string line in ((await server.CallAsync(["CLIENT", "LIST"], cancellationToken)).Text ?? "").Split('\n'))
+        {
+            var client = new RedisInfo(line.Replace(' ', '\n').Replace('=', ':'));
+            if (client.Text("flags")?.Contains('b', StringComparison.Ordinal) == true && client.Text("cmd") is "blpop" or "brpop"
+                or "brpoplpush" or "blmove" or "blmpop" or "bzpopmin" or "bzpopmax" or "bzmpop" or "xreadgroup")
+            {
+                await server.CallAsync(["CLIENT", "KILL", "ID", client.Number("id")], cancellationToken);
+            }
+        }
     }
 
     /// <summary>Ends it early, where the server can do so.</summary>

@@ -35,11 +35,14 @@ internal sealed class IndexInfo
     /// <summary>Why Holdfast can't create it; null if it can.</summary>
     public string? Problem { get; }
 
-    /// <summary>The commands that create it and its aliases. Only Holdfast reports aliases.</summary>
+    /// <summary>The reply to <c>FT.ALIASLIST</c>, which Redis has since 8.10. Holdfast reports aliases in <c>FT.INFO</c>.</summary>
+    public RedisReply? AliasList { get; init; }
+
+    /// <summary>The commands that create it and its aliases.</summary>
     public IReadOnlyList<byte[][]> Commands =>
     [
         [Word("FT.CREATE"), Name, .. _arguments],
-        .. WordsOf(Find(_info, "aliases")).Select(alias => (byte[][])[Word("FT.ALIASUPDATE"), alias, Name]),
+        .. WordsOf(Find(_info, "aliases") ?? AliasList).Select(alias => (byte[][])[Word("FT.ALIASUPDATE"), alias, Name]),
     ];
 
     private static RedisReply? Find(RedisReply map, string name) =>

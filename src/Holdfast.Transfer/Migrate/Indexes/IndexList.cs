@@ -20,7 +20,8 @@ internal sealed record IndexList(IReadOnlyList<IndexInfo> All, string? Error)
         List<IndexInfo> all = [];
         foreach (byte[] name in names.Items.Select(static name => name.Bytes ?? []).Except(excluded, BytesComparer.Instance))
         {
-            all.Add(new IndexInfo(name, await server.CallAsync(["FT.INFO", name], cancellationToken)));
+            RedisReply info = await server.CallAsync(["FT.INFO", name], cancellationToken);
+            all.Add(new IndexInfo(name, info) { AliasList = await server.CallAsync(["FT.ALIASLIST", name], cancellationToken) });
         }
 
         return new IndexList(all, names.IsError ? names.Text : null);

@@ -1,5 +1,6 @@
 using Holdfast.Redis;
 using Holdfast.RedisClient;
+using Holdfast.Transfer.Redis;
 using Holdfast.Transfer.Replay;
 
 namespace Holdfast.Transfer.Migrate.Indexes;
@@ -11,8 +12,10 @@ internal static class IndexMirror
     /// <param name="cluster">A connection to the cluster.</param>
     /// <param name="server">A connection to a Redis, or to another cluster.</param>
     /// <param name="replaces">Whether to drop the server's indexes first. Those of a Redis may have options that the cluster lacks.</param>
+    /// <param name="fence">The server's fence; null if it has none.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
-    public static async Task<string?> RunAsync(RedisLink cluster, RedisLink server, bool replaces, CancellationToken cancellationToken)
+    public static async Task<string?> RunAsync(
+        RedisLink cluster, RedisLink server, bool replaces, WriteFence? fence, CancellationToken cancellationToken)
     {
         byte[][] existing = [.. (await server.CallAsync(["FT._LIST"], cancellationToken)).Items.Select(static name => name.Bytes ?? [])];
         IndexList wanted = await IndexList.ReadAsync(cluster, excluded: replaces ? [] : existing, cancellationToken);
@@ -25,7 +28,8 @@ internal static class IndexMirror
         IEnumerable<byte[][]> drops = replaces ? existing.Select(static name => (byte[][])[CommandWords.Word("FT.DROPINDEX"), name]) : [];
         foreach (byte[][] words in drops.Concat(wanted.All.SelectMany(static index => index.Commands)))
         {
-            RedisReply reply = await server.CallAsync([.. words.Select(static word => (RedisWord)word)], cancellationToken);
+            RedisReply reply =
+                await WriteFence.CallAsync(server, fence, [.. words.Select(static word => (RedisWord)word)], cancellationToken);
             error ??= reply.IsError ? $"{SkipReport.Shown(words[1])}: {reply.Text}" : null;
         }
 

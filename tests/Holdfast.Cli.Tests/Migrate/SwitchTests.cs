@@ -1,0 +1,229 @@
+using Holdfast.Cli.Tests.Support;
+using Holdfast.Cli.Tests.Types;
+using Holdfast.RedisClient;
+
+namespace Holdfast.Cli.Tests.Migrate;
+
+/// <summary>The switch from a Redis, and the mirror that follows it.</summary>
+[Trait("Tier", "Extended")]
+public sealed class SwitchTests
+{
+    private const string Library = "#!lua name=shop\nredis.register_function('one', function() return 1 end)";
+
+    [SourceFact(SourceKind.Redis7)]
+    public Task Redis_7_refuses_writes_from_the_switch_to_the_rollback() => RefusesWritesAsync(SourceKind.Redis7);
+
+    [SourceFact(SourceKind.Redis8)]
+    public Task Redis_8_refuses_writes_from_the_switch_to_the_rollback() => RefusesWritesAsync(SourceKind.Redis8);
+
+    [SourceFact(SourceKind.Valkey9)]
+    public Task Valkey_refuses_writes_from_the_switch_to_the_rollback() => RefusesWritesAsync(SourceKind.Valkey9);
+
+    [SourceFact(SourceKind.Redis7)]
+    public async Task A_switch_that_cannot_stop_later_writes_needs_the_operator_s_consent()
+    {
+        await using Pair pair = await Pair.FollowAsync(SourceKind.Redis7, ["ACL SETUSER default -config"]);
+
+        Assert.Matches("can't set min-replicas-to-write.*--accept-loss keys", await pair.SwitchAsync(1));
+        Assert.Equal("OK", await pair.Old.AskAsync("SET", "later", "1"));
+        Assert.Contains("acknowledges writes that never", await pair.SwitchAsync(0, "--accept-loss", "keys"), StringComparison.Ordinal);
+        Assert.Equal("1", await pair.Cluster.AskAsync("GET", "later"));
+    }
+
+    [SourceFact(SourceKind.Redis8)]
+    public async Task Keys_that_were_left_out_stop_a_switch_and_survive_a_mirror()
+    {
+        string longKey = new('k', Api.Limits.MaxKeyBytes + 1);
+        await using Pair pair = await Pair.FollowAsync(
+            SourceKind.Redis8, ["ARSET seats 0 Ada", "SET plain 1", $"SET {longKey} 1", "SELECT 20", "SET far 1", "SELECT 0"],
+            "--databases", "32");
+
+        Assert.Matches("seats of database 0.*kkk.*far of database 20.*--accept-loss keys", await pair.SwitchAsync(1));
+        Assert.Equal("OK", await pair.Old.AskAsync("SET", "later", "1"));
+        await pair.SwitchAsync(0, "--accept-loss", "keys");
+
+        string said = await pair.MirrorAsync(1, async () =>
+        {
+            await SampleNode.UntilAsync(async () => await pair.Old.AskAsync("EXISTS", "holdfast:mirror") == "1");
+            await pair.Cluster.GiveAsync("FLUSHALL", "SET seats mine");
+        });
+        Assert.Matches("never migrated.*seats.*--accept-loss keys", said);
+        Assert.Equal(("Ada", "1"), (await pair.Old.AskAsync("ARGET", "seats", "0"), await pair.Old.AskAsync("EXISTS", longKey, "plain")));
+    }
+
+    [SourceFact(SourceKind.Redis7)]
+    public async Task A_mirror_names_what_an_older_server_cannot_store()
+    {
+        await using Pair pair = await Pair.FollowAsync(SourceKind.Redis7, []);
+        await pair.SwitchAsync(0);
+        await pair.Cluster.GiveAsync("HSETEX h EX 9000 FIELDS 1 f v", "JSON.SET doc $ 1", "XADD s IDMP p i * a b", "SET last 1");
+
+        string said = await pair.MirrorAsync(1);
+        Assert.Matches("(?s)incomplete.*JSON documents .first: the key doc.*--accept-loss keys,deadlines", said);
+        Assert.Contains("idempotent producers", said, StringComparison.Ordinal);
+        Assert.Equal("3", await pair.Old.AskAsync("EXISTS", "h", "doc", "s", "last"));
+
+        // A later mirror still knows.
+        await pair.MirrorAsync(1, work: null, "--accept-loss", "keys");
+        await pair.MirrorAsync(0, work: null, "--accept-loss", "keys,deadlines");
+    }
+
+    [SourceFact(SourceKind.Redis7)]
+    public async Task A_mirror_writes_no_key_to_another_database_than_its_own()
+    {
+        await using Pair pair = await Pair.FollowAsync(SourceKind.Redis7, []);
+        await pair.SwitchAsync(0);
+        await pair.Cluster.GiveAsync("SELECT 9", "SET far 1", "SELECT 0", "SET near 1");
+        using var small = new SourceServer(SourceKind.Redis7, "--databases", "4");
+        pair.MirrorAddress = small.Address;
+
+        await using RedisLink link = await SourceServer.ConnectAsync(small.Address);
+        Assert.Contains("databases that the server lacks", await pair.MirrorAsync(1), StringComparison.Ordinal);
+        Assert.Equal(1, (await link.CallAsync(["EXISTS", "far", "near"], default)).Number);
+    }
+
+    [SourceFact(SourceKind.Redis8)]
+    public async Task A_mirror_keeps_idempotent_producers_and_released_entries()
+    {
+        await using Pair pair = await Pair.FollowAsync(SourceKind.Redis8, []);
+        await pair.SwitchAsync(0);
+        string id = await pair.Cluster.AskAsync("XADD", "s", "IDMP", "p", "i", "*", "a", "b");
+        await pair.Cluster.GiveAsync("XGROUP CREATE s g 0", "XREADGROUP GROUP g c STREAMS s >", $"XNACK s g FAIL IDS 1 {id}");
+        await pair.MirrorAsync(0);
+
+        Assert.Equal(id, await pair.Old.AskAsync("XADD", "s", "IDMP", "p", "i", "*", "a", "b"));
+        Assert.Equal($"{id}  -1 1", await pair.Old.AskAsync("XPENDING", "s", "g", "-", "+", "9"));
+    }
+
+    [SourceFact(SourceKind.Redis7)]
+    public async Task The_old_server_never_shows_half_a_transaction()
+    {
+        string[] accounts = [.. Enumerable.Range(0, 10).Select(static i => $"account{i}")];
+        await using Pair pair = await Pair.FollowAsync(SourceKind.Redis7, [.. accounts.Select(static key => $"SET {key} 100")]);
+        await pair.SwitchAsync(0);
+
+        // The history has no elements for the copy of a large set, so the mirror must read it.
+        await pair.Cluster.GiveAsync(
+            $"SADD set {string.Join(' ', Enumerable.Range(0, 1_200).Select(static i => $"{i:D1000}"))}", "SET round 0");
+        const string Check = "return {redis.call('GET', 'round') or '0', redis.call('SCARD', 'copy'), redis.call('MGET', unpack(ARGV))}";
+        const int Rounds = 40;
+        await pair.MirrorAsync(0, async () =>
+        {
+            Task writing = WriteAsync();
+            long[] seen;
+            do
+            {
+                seen = [.. (await pair.Old.AskAsync(["EVAL", Check, "0", .. accounts])).Split(' ').Select(long.Parse)];
+                Assert.Equal((seen[0] == 0 ? 0 : 1_200 + seen[0], 1_000), (seen[1], seen[2..].Sum()));
+            }
+            while (seen[0] < Rounds && !writing.IsFaulted);
+            await writing;
+        });
+
+        async Task WriteAsync()
+        {
+            for (int round = 1; round <= Rounds; round++)
+            {
+                await pair.Cluster.GiveAsync(Enumerable.Range(round, 10).SelectMany(i =>
+                    (string[])["MULTI", $"DECRBY {accounts[i % 10]} {i}", $"INCRBY {accounts[(i + 3) % 10]} {i}", "EXEC"]));
+                await pair.Cluster.GiveAsync($"SADD set {round}", "MULTI", "COPY set copy REPLACE", "INCR round", "EXEC");
+            }
+        }
+    }
+
+    private static async Task RefusesWritesAsync(SourceKind kind)
+    {
+        await using Pair pair = await Pair.FollowAsync(kind, ["SET kept 1"], "--min-replicas-max-lag", "0");
+        await using ServerKeys worker = await pair.Source.OpenAsync();
+        Task<string> pop = worker.AskAsync("BLPOP", "jobs", "0");
+        await SampleNode.UntilAsync(async () => (await pair.Old.AskAsync("CLIENT", "LIST")).Contains("=blpop", StringComparison.Ordinal));
+        await pair.SwitchAsync(0);
+        await Assert.ThrowsAnyAsync<IOException>(() => pop);
+        Assert.StartsWith("NOREPLICAS", await pair.Old.AskAsync("SET", "late", "1"), StringComparison.Ordinal);
+
+        // No script can take the words of this entry.
+        await pair.Cluster.AskAsync("FUNCTION", "LOAD", Library);
+        await pair.Cluster.GiveAsync($"XADD wide 1-1 {string.Join(' ', Enumerable.Range(0, 8_000))}");
+        await pair.MirrorAsync(0, async () =>
+        {
+            await SampleNode.UntilAsync(async () => await pair.Old.AskAsync("XLEN", "wide") == "1"
+                && (await pair.Old.AskAsync("FUNCTION", "LIST")).Contains("shop", StringComparison.Ordinal));
+            await pair.Cluster.GiveAsync($"SET large {new string('x', 1 << 20)}", "SELECT 3", "SET far 1", "SELECT 0", "RPUSH jobs a");
+            do
+            {
+                Assert.StartsWith("NOREPLICAS", await pair.Old.AskAsync("SET", "late", "1"), StringComparison.Ordinal);
+            }
+            while (await pair.Old.AskAsync("EXISTS", "jobs", "large") != "2");
+        });
+
+        Assert.Equal(await pair.Cluster.ListAsync(), await pair.Old.ListAsync());
+        Assert.Equal("OK", await pair.Old.AskAsync("SET", "late", "1"));
+    }
+
+    /// <summary>A Redis, and a cluster that follows it.</summary>
+    private sealed class Pair(SourceServer source, ServerKeys old, HostedNode node, ServerKeys cluster) : IAsyncDisposable
+    {
+        private readonly RunningFollower _follower = new(source.Address, node);
+
+        public SourceServer Source => source;
+
+        public ServerKeys Old => old;
+
+        public ServerKeys Cluster => cluster;
+
+        public string? MirrorAddress { get; set; }
+
+        public static async Task<Pair> FollowAsync(SourceKind kind, string[] commands, params string[] settings)
+        {
+            var source = new SourceServer(kind, settings);
+            ServerKeys old = await source.OpenAsync();
+            await old.GiveAsync(commands);
+            var node = new HostedNode(static options => options with { Partitions = 4 });
+            var pair = new Pair(source, old, node, await ServerKeys.OpenAsync(node.Endpoint));
+            await pair._follower.SaysAsync("now follows");
+            return pair;
+        }
+
+        public Task<string> SwitchAsync(int status, params string[] flags) =>
+            RunAsync(new() { HasNodes = true }, status, ["switch", .. flags]);
+
+        /// <summary>Mirrors until the work is done and all earlier changes have arrived.</summary>
+        public async Task<string> MirrorAsync(int status, Func<Task>? work = null, params string[] flags)
+        {
+            using var interrupt = new CancellationTokenSource();
+            string address = MirrorAddress ?? source.Address;
+            Task<string> mirror = RunAsync(new() { HasNodes = true, Interrupt = interrupt.Token }, status, ["mirror", address, .. flags]);
+            await using RedisLink target = await SourceServer.ConnectAsync(address);
+            string mark = Guid.NewGuid().ToString();
+            try
+            {
+                await (await Task.WhenAny(work?.Invoke() ?? Task.CompletedTask, mirror));
+                await cluster.GiveAsync($"SET mark {mark}");
+                await SampleNode.UntilAsync(async () => mirror.IsCompleted
+                    || (await target.CallAsync(["GET", "mark"], default)).Text == mark);
+            }
+            finally
+            {
+                await interrupt.CancelAsync();
+            }
+
+            return await mirror;
+        }
+
+        public async ValueTask DisposeAsync()
+        {
+            await _follower.DisposeAsync();
+            await cluster.DisposeAsync();
+            await old.DisposeAsync();
+            await node.DisposeAsync();
+            source.Dispose();
+        }
+
+        private async Task<string> RunAsync(CliRun run, int expected, string[] arguments)
+        {
+            int status = await run.RunAsync(["migrate", .. arguments, "--endpoint", node.Endpoint.ToString(), "--timeout", "60s"]);
+            Assert.True(status == expected, $"status {status}: {run.Output}{run.Error}");
+            return run.Output + run.Error;
+        }
+    }
+}

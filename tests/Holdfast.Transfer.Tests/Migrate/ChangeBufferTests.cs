@@ -1,0 +1,48 @@
+using Holdfast.Client;
+using Holdfast.Primitives;
+using Holdfast.Transfer.Migrate.Changes;
+
+namespace Holdfast.Transfer.Tests.Migrate;
+
+public sealed class ChangeBufferTests
+{
+    [Fact]
+    public void A_backlog_is_divided_into_small_pages_of_whole_transactions()
+    {
+        var random = new Random(1);
+        var buffer = new ChangeBuffer(new ulong[4], maxChanges: 50_000);
+        ulong[] ends = new ulong[4];
+        void Add(int partition, int transaction) =>
+            buffer.Add(Event(WatchEventKind.Put, partition, ++ends[partition]) with { Transaction = $"{transaction}" });
+
+        // The last partition is rarely written, and some transactions commit in a different order in each partition.
+        for (int id = 0; id < 10_000; id += 2)
+        {
+            (int first, int second) = (random.Next(3), id % 4_000 == 3_000 ? 3 : random.Next(3));
+            int swap = random.Next(2);
+            Add(first, id);
+            Add(first, id + 1);
+            Add(second, id + swap);
+            Add(second, id + 1 - swap);
+        }
+
+        Array.ForEach([0, 1, 2, 3], partition => buffer.Add(Event(WatchEventKind.Progress, partition, ends[partition])));
+        Assert.False(buffer.HasReleased);
+        buffer.Release(ends);
+        ulong[] taken = new ulong[4];
+        while (buffer.HasReleased)
+        {
+            List<WatchEvent> page = buffer.TakePage();
+            Assert.InRange(page.Count, 1, 600);
+            Assert.All(page.CountBy(static change => change.Transaction!), static transaction => Assert.Equal(2, transaction.Value));
+            Assert.All(page, change => Assert.Equal(++taken[change.Partition.Value], change.Revision.Value));
+            Assert.Equal(taken, buffer.Taken);
+        }
+
+        Assert.Equal(ends, taken);
+        Assert.False(buffer.HasTransactions);
+    }
+
+    private static WatchEvent Event(WatchEventKind kind, int partition, ulong revision) =>
+        new(kind, new PartitionId((uint)partition), new Revision(revision), token: null);
+}
