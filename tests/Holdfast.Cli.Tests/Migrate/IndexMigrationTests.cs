@@ -138,6 +138,12 @@ public sealed class IndexMigrationTests
         await using RedisLink to = await SampleNode.ConnectAsync(old.Node);
         Assert.Null(await IndexMirror.RunAsync(from, to, replaces: false, fence: null, default));
         Assert.Equal(["first", "own", "second"], await NamesAsync(old));
+
+        await node.CallAsync("FT.ALTER", "second", "SCHEMA", "ADD", "color", "TAG");
+        await node.CallAsync("FT.ALIASUPDATE", "current", "second");
+        await old.CallAsync("HSET", "cup", "color", "red");
+        Assert.Null(await IndexMirror.ExtendAsync(from, to, fence: null, [], default));
+        Assert.Equal(1, await CountAsync(old, "current", "@color:{red}"));
     }
 
     [Fact]

@@ -1,5 +1,6 @@
 using Holdfast.Api;
 using Holdfast.Client;
+using Holdfast.Primitives;
 using Holdfast.Redis;
 using Holdfast.RedisClient;
 using Holdfast.Transfer.Inventory;
@@ -19,6 +20,7 @@ internal sealed class Mirror(
 
     private static readonly TimeSpan FunctionInterval = TimeSpan.FromSeconds(2);
 
+    private readonly Dictionary<byte[], byte[]> _aliases = new(BytesComparer.Instance);
     private long? _functionsMirrored;
     private string? _functionError;
     private string? _indexError;
@@ -147,7 +149,8 @@ internal sealed class Mirror(
             progress.Log($"can't write the function libraries to {server}: {error}");
         }
 
-        string? indexError = await IndexMirror.RunAsync(from, to, replaces: false, _fence, cancellationToken);
+        string? indexError = await IndexMirror.RunAsync(from, to, replaces: false, _fence, cancellationToken)
+            ?? await IndexMirror.ExtendAsync(from, to, _fence, _aliases, cancellationToken);
         if (indexError is not null && indexError != _indexError)
         {
             progress.Log($"can't create the search indexes on {server}: {indexError}");

@@ -8,6 +8,7 @@ namespace Holdfast.Transfer.Migrate.Indexes;
 internal sealed class IndexInfo
 {
     private readonly List<byte[]> _arguments = [];
+    private readonly List<(string? Name, byte[][] Words)> _fields = [];
     private readonly RedisReply _info;
 
     public IndexInfo(byte[] name, RedisReply info)
@@ -19,7 +20,9 @@ internal sealed class IndexInfo
             _arguments.Add(Word("SCHEMA"));
             foreach (RedisReply attribute in Require(info, "attributes").Items)
             {
+                int start = _arguments.Count;
                 AddField(attribute);
+                _fields.Add((Find(attribute, "attribute")?.Text, [.. _arguments[start..]]));
             }
 
             _ = new IndexDefinition([.. _arguments]);
@@ -44,6 +47,15 @@ internal sealed class IndexInfo
         [Word("FT.CREATE"), Name, .. _arguments],
         .. WordsOf(Find(_info, "aliases") ?? AliasList).Select(alias => (byte[][])[Word("FT.ALIASUPDATE"), alias, Name]),
     ];
+
+    /// <summary>The commands that give another server's index of this name the fields that it lacks, and the aliases.</summary>
+    public IEnumerable<byte[][]> Extend(RedisReply otherInfo)
+    {
+        string?[] known = [.. (Find(otherInfo, "attributes")?.Items ?? []).Select(static field => Find(field, "attribute")?.Text)];
+        return _fields.Where(field => !known.Contains(field.Name))
+            .Select(field => (byte[][])[Word("FT.ALTER"), Name, Word("SCHEMA"), Word("ADD"), .. field.Words])
+            .Concat(Commands.Skip(1));
+    }
 
     private static RedisReply? Find(RedisReply map, string name) =>
         map.Items.Chunk(2).FirstOrDefault(pair => pair.Length == 2 && pair[0].Text == name)?[1];

@@ -35,4 +35,38 @@ internal static class IndexMirror
 
         return error;
     }
+
+    /// <summary>Adds new fields and aliases to the indexes that both servers have. Returns the first error, or null.</summary>
+    /// <param name="cluster">A connection to the cluster.</param>
+    /// <param name="server">A connection to the mirror.</param>
+    /// <param name="fence">The server's fence; null if it has none.</param>
+    /// <param name="aliases">The index of each alias that was sent. Most versions of Redis can't list them.</param>
+    /// <param name="cancellationToken">Ends the wait.</param>
+    public static async Task<string?> ExtendAsync(
+        RedisLink cluster, RedisLink server, WriteFence? fence, Dictionary<byte[], byte[]> aliases, CancellationToken cancellationToken)
+    {
+        string? error = null;
+        foreach (IndexInfo index in (await IndexList.ReadAsync(cluster, excluded: [], cancellationToken)).All)
+        {
+            RedisReply info = await server.CallAsync(["FT.INFO", index.Name], cancellationToken);
+            foreach (byte[][] words in info.IsError ? [] : index.Extend(info))
+            {
+                bool isAlias = CommandWords.Is(words[0], "FT.ALIASUPDATE");
+                if (isAlias && aliases.TryGetValue(words[1], out byte[]? sent) && sent.AsSpan().SequenceEqual(index.Name))
+                {
+                    continue;
+                }
+
+                RedisReply reply =
+                    await WriteFence.CallAsync(server, fence, [.. words.Select(static word => (RedisWord)word)], cancellationToken);
+                error ??= reply.IsError ? $"{SkipReport.Shown(words[1])}: {reply.Text}" : null;
+                if (isAlias && !reply.IsError)
+                {
+                    aliases[words[1]] = index.Name;
+                }
+            }
+        }
+
+        return error;
+    }
 }
