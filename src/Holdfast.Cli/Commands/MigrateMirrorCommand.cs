@@ -31,7 +31,8 @@ internal sealed class MigrateMirrorCommand : ClientCommand
         HoldfastClientOptions options =
             await SecretOwner.AddToAsync(ClientSettings.Options(call.Settings, patient: true), cancellationToken);
         Losses losses = call.NewLosses();
-        await new Mirror(call.Host.Clock, call.Client, options, server, new ConsoleProgress(call.Host)).RunAsync(losses, cancellationToken);
+        await using ClusterInventory cluster = ClusterHttp.OpenInventory(call.Client, options);
+        await new Mirror(call.Host.Clock, cluster, options, server, new ConsoleProgress(call.Host)).RunAsync(losses, cancellationToken);
         AcceptLoss.Check(call, losses, "mirror");
         return ExitStatus.Done;
     }

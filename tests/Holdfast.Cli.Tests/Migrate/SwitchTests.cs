@@ -64,8 +64,11 @@ public sealed class SwitchTests
         Assert.Equal("3", await pair.Old.AskAsync("EXISTS", "h", "doc", "s", "last"));
 
         // A later mirror still knows.
-        await pair.MirrorAsync(1, work: null, "--accept-loss", "keys");
-        await pair.MirrorAsync(0, work: null, "--accept-loss", "keys,deadlines");
+        using var http = new HttpClient();
+        using var put = new StringContent("""{"key":"aw==","value":"dg=="}""");
+        (await http.PostAsync(new Uri($"http://{pair.Node.Endpoint}/v3/kv/put"), put)).EnsureSuccessStatusCode().Dispose();
+        Assert.Contains("loss deadlines,etcd", await pair.MirrorAsync(1, work: null, "--accept-loss", "keys"), StringComparison.Ordinal);
+        await pair.MirrorAsync(0, work: null, "--accept-loss", "keys,deadlines,etcd");
     }
 
     [SourceFact(SourceKind.Redis7)]
@@ -166,6 +169,8 @@ public sealed class SwitchTests
         private readonly RunningFollower _follower = new(source.Address, node);
 
         public SourceServer Source => source;
+
+        public HostedNode Node => node;
 
         public ServerKeys Old => old;
 

@@ -13,7 +13,7 @@ namespace Holdfast.Transfer.Migrate.Changes;
 
 /// <summary>Writes what happens in a cluster back to the Redis that it took over from.</summary>
 internal sealed class Mirror(
-    TimeProvider clock, IHoldfastClient client, HoldfastClientOptions options, RedisAddress server, ITransferProgress progress)
+    TimeProvider clock, ClusterInventory cluster, HoldfastClientOptions options, RedisAddress server, ITransferProgress progress)
 {
     /// <summary>How long a last effort takes at most before the program ends.</summary>
     private static readonly TimeSpan LastEffort = TimeSpan.FromSeconds(5);
@@ -36,7 +36,7 @@ internal sealed class Mirror(
     public async Task RunAsync(Losses losses, CancellationToken cancellationToken)
     {
         Migration migration = await BeginAsync(cancellationToken);
-        var run = new CopyLoop(clock, client, progress, stop => OpenAsync(migration, stop));
+        var run = new CopyLoop(clock, cluster.Client, progress, stop => OpenAsync(migration, stop));
         try
         {
             await run.RunAsync(
@@ -53,6 +53,7 @@ internal sealed class Mirror(
         {
             await EndAsync(run, migration);
             AddTo(losses);
+            await AddKeyspacesAsync(losses);
             progress.Log(losses is { Refusal: null, AcceptedSummary: null }
                 ? $"{server} has all writes that the cluster acknowledged"
                 : $"{server} has the writes that the cluster acknowledged, with the following exceptions");
@@ -88,9 +89,30 @@ internal sealed class Mirror(
         }
     }
 
+    private async Task AddKeyspacesAsync(Losses losses)
+    {
+        async Task AddAsync()
+        {
+            foreach (InventoryRecord keyspace in await cluster.ListAsync(InventoryItem.Etcd, CancellationToken.None))
+            {
+                if ((await cluster.MeasureKeyspaceAsync(keyspace.Name, CancellationToken.None)).Result.IsInUse)
+                {
+                    losses.Add(InventoryItem.Etcd, $"can't mirror {keyspace}");
+                }
+            }
+        }
+
+        if (await InventorySource.TryAsync(AddAsync) is { } error)
+        {
+            losses.Add(InventoryItem.Etcd, $"can't check for etcd keyspaces: {error}");
+        }
+    }
+
     private async Task<Migration> BeginAsync(CancellationToken cancellationToken)
     {
-        Migration? migration = await client.GetAsync(Migration.Key, cancellationToken: cancellationToken) is { } stored ? Migration.Parse(stored.Value) : null;
+        Migration? migration = await cluster.Client.GetAsync(Migration.Key, cancellationToken: cancellationToken) is { } stored
+            ? Migration.Parse(stored.Value)
+            : null;
         return migration is { State: MigrationState.Switched, Since: not null }
             ? migration
             : throw new TransferException(migration is null
@@ -124,7 +146,7 @@ internal sealed class Mirror(
 
             var skipped = new MissingKeys();
             skipped.Load(migration.Missing);
-            return new ClusterCopy(client, await RedisLink.OpenAsync(options, cancellationToken), target, record, clock)
+            return new ClusterCopy(cluster.Client, await RedisLink.OpenAsync(options, cancellationToken), target, record, clock)
             {
                 HasCopiedAll = type => migration is { HasMoreMissing: false, WasSourceLost: false }
                     && (type != KeyType.Json || migration.HasAllDocuments || HoldfastAddress.Is(migration.From)),
@@ -164,7 +186,7 @@ internal sealed class Mirror(
         using var late = new CancellationTokenSource(LastEffort, clock);
         try
         {
-            string end = await WatchPosition.AfterAcknowledgedAsync(client, late.Token);
+            string end = await WatchPosition.AfterAcknowledgedAsync(cluster.Client, late.Token);
             await run.RunAsync(
                 async (copy, stop) =>
                 {
