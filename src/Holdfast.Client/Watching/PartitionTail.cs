@@ -8,6 +8,11 @@ namespace Holdfast.Client.Watching;
 /// <summary>Asks for one partition's changes, page after page, waiting at the node while there are none.</summary>
 internal sealed class PartitionTail(Caller caller, HoldfastClientOptions options, PartitionId partition, WatchOptions wanted)
 {
+    /// <summary>
+    /// A copy must reach given revisions. A node reports those without a visible change, such as etcd writes, only when its wait ends.
+    /// </summary>
+    private const long MaxWaitOfCopyMs = 250;
+
     /// <summary>What a failed call waits before the next, beside what the call's own attempts waited.</summary>
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
 
@@ -68,7 +73,7 @@ internal sealed class PartitionTail(Caller caller, HoldfastClientOptions options
             Revision = after,
 
             // Half of what an attempt waits, so that a quiet partition is not taken for a dead node.
-            Argument = (long)options.AttemptTimeout.TotalMilliseconds / 2,
+            Argument = Math.Min((long)options.AttemptTimeout.TotalMilliseconds / 2, wanted.Whole ? MaxWaitOfCopyMs : long.MaxValue),
         };
         try
         {
