@@ -2,6 +2,7 @@ using System.Buffers;
 using Holdfast.Api;
 using Holdfast.Client;
 using Holdfast.Transfer.Inventory;
+using Holdfast.Transfer.Replay;
 
 namespace Holdfast.Transfer.Files;
 
@@ -73,6 +74,12 @@ internal sealed class Exporter(InventorySource? inventory, Losses losses)
         try
         {
             writer.Write(output, item);
+            if (writer is RespRecordWriter && RespRecordWriter.OmitsProducers(item))
+            {
+                string key = SkipReport.Describe(SourceKey.Of(item.Key));
+                losses.Add(InventoryItem.Keys, $"the idempotent producers of {key}: Redis commands can't hold them, but a .jsonl file can");
+            }
+
             return true;
         }
         catch (FormatException failure) when (item.Type == KeyType.Json)

@@ -22,6 +22,20 @@ internal sealed class RespRecordWriter(TimeProvider clock) : IRecordWriter
     private int _database;
     private bool _hasFieldExpiry;
 
+    /// <summary>Whether an item has the state of XADD IDMP. Commands can't record the messages of entries that were deleted.</summary>
+    public static bool OmitsProducers(ListItem item)
+    {
+        for (var reader = new EditReader(item.Value); item.Type == KeyType.Stream && reader.TryRead(out EditItem step);)
+        {
+            if (step.Name is [(byte)StreamPart.Idempotency, ..])
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
     public void Begin(IBufferWriter<byte> output)
     {
     }

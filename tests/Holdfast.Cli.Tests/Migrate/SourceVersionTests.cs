@@ -142,6 +142,10 @@ public sealed class SourceVersionTests : IDisposable
         Assert.Equal(id, (await node.CallAsync("XADD", "produced", "IDMP", "p", "i", "*", "a", "b")).Text);
         Assert.Equal(-1, (await node.CallAsync("XPENDING", "released", "g", "-", "+", 9)).Items[0].Items[2].Number);
         Assert.True(file.AsSpan().IndexOf([(byte)27, (byte)8, .. "released"u8]) > 0, "it has the stream type of Redis 8.8");
+
+        var cli = new CliRun { HasNodes = true };
+        Assert.Equal(1, await cli.RunAsync("export", _directory.PathOf("all.resp"), "--endpoint", $"{node.Node.Endpoint}"));
+        Assert.Contains("the idempotent producers of the key produced", cli.Error, StringComparison.Ordinal);
     }
 
     private static byte[] Bytes(string hex) => Convert.FromHexString(hex.Replace(" ", "", StringComparison.Ordinal));

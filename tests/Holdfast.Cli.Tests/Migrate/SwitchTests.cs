@@ -63,6 +63,8 @@ public sealed class SwitchTests
         Assert.Contains("idempotent producers", said, StringComparison.Ordinal);
         Assert.Equal("3", await pair.Old.AskAsync("EXISTS", "h", "doc", "s", "last"));
 
+        Assert.Matches("the field .f. never expires on the old server", await pair.CompareAsync(1));
+
         // A later mirror still knows.
         using var http = new HttpClient();
         using var put = new StringContent("""{"key":"aw==","value":"dg=="}""");
@@ -191,6 +193,8 @@ public sealed class SwitchTests
 
         public Task<string> SwitchAsync(int status, params string[] flags) =>
             RunAsync(new() { HasNodes = true }, status, ["switch", .. flags]);
+
+        public Task<string> CompareAsync(int status) => RunAsync(new() { HasNodes = true }, status, ["compare", source.Address]);
 
         /// <summary>Mirrors until the work is done and all earlier changes have arrived.</summary>
         public async Task<string> MirrorAsync(int status, Func<Task>? work = null, params string[] flags)

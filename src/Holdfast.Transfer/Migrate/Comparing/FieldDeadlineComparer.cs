@@ -19,23 +19,29 @@ internal sealed class FieldDeadlineComparer(ServerPair pair, bool isFollowing, A
         List<(KeyMetadata Key, IReadOnlyList<RedisReply> Elements)> pages, CancellationToken cancellationToken)
     {
         HashSet<KeyMetadata> different = [];
-        if (pages.Count == 0 || !await pair.HasFieldExpiryAsync(cancellationToken))
+        if (pages.Count == 0)
         {
             return different;
         }
 
+        // An older server may lack the deadlines that a mirror couldn't give it.
+        bool asksBoth = await pair.HasFieldExpiryAsync(cancellationToken);
         foreach ((KeyMetadata key, IReadOnlyList<RedisReply> elements) in pages)
         {
             IEnumerable<RedisWord> fields = elements.Where((_, i) => i % 2 == 0).Select(field => (RedisWord)field.Bytes!);
             RedisWord[] words = ["HPEXPIRETIME", key.Key, "FIELDS", elements.Count / 2, .. fields];
-            pair.There.Add(words);
             pair.Here.Add(words);
+            if (asksBoth)
+            {
+                pair.There.Add(words);
+            }
         }
 
         await Task.WhenAll(pair.There.SendAsync(cancellationToken), pair.Here.SendAsync(cancellationToken));
         foreach ((KeyMetadata key, IReadOnlyList<RedisReply> elements) in pages)
         {
-            if (!AreEqual(key, elements, await pair.There.ReadAsync(cancellationToken), await pair.Here.ReadAsync(cancellationToken)))
+            RedisReply? there = asksBoth ? await pair.There.ReadAsync(cancellationToken) : null;
+            if (!AreEqual(key, elements, there, await pair.Here.ReadAsync(cancellationToken)))
             {
                 different.Add(key);
             }
@@ -44,17 +50,17 @@ internal sealed class FieldDeadlineComparer(ServerPair pair, bool isFollowing, A
         return different;
     }
 
-    private bool AreEqual(KeyMetadata key, IReadOnlyList<RedisReply> elements, RedisReply there, RedisReply here)
+    private bool AreEqual(KeyMetadata key, IReadOnlyList<RedisReply> elements, RedisReply? there, RedisReply here)
     {
-        if (there.IsError || (here.IsError && !FieldDeadlines.AreRefusedBy(here)))
+        if (there is { IsError: true } || (here.IsError && !FieldDeadlines.AreRefusedBy(here)))
         {
-            differs(key, DifferenceKind.Unseen, there.IsError ? there.Text! : here.Text!, 0);
+            differs(key, DifferenceKind.Unseen, there is { IsError: true } ? there.Text! : here.Text!, 0);
             return false;
         }
 
-        for (int i = 0; i < there.Items.Count; i++)
+        for (int i = 0; i < elements.Count / 2; i++)
         {
-            long wanted = Math.Min(there.Items[i].Number, EditLog.MaxFieldDeadlineMs);
+            long wanted = there is null ? Never : Math.Min(there.Items[i].Number, EditLog.MaxFieldDeadlineMs);
             long found = here.IsError ? Never : here.Items[i].Number;
             found = isFollowing ? PostponedDeadlines.OfFields.MoveBack(found) : found;
             if (KeyComparer.DescribeDeadlines(wanted, found) is { } how)

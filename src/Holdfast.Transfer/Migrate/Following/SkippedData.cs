@@ -5,14 +5,15 @@ using Holdfast.Transfer.Replay;
 
 namespace Holdfast.Transfer.Migrate.Following;
 
-/// <summary>What a follower has left out of a Redis, according to its record.</summary>
+/// <summary>What a follower has left out, according to its record.</summary>
 internal static class SkippedData
 {
     public static void AddTo(Losses losses, Migration record)
     {
         var missing = new MissingKeys();
         missing.Load(record.Missing);
-        foreach (string key in missing.All.Select(SkipReport.Describe).Concat(record.Unstorable?.Split('\n') ?? []))
+        foreach (string key in missing.All.Select(SkipReport.Describe).Concat(record.Unstorable?.Split('\n') ?? [])
+            .Concat(record.Omitted?.Split('\n') ?? []))
         {
             losses.Add(InventoryItem.Keys, $"skipped {key}");
         }
