@@ -30,7 +30,8 @@ internal sealed class PresentKeys(ClusterCalls calls, RestoredKeys place)
                 var batch = new BatchBuilder();
                 foreach ((byte[] key, Revision revision) in some)
                 {
-                    batch.Add(new Request { Operation = Operation.Delete, Flags = RequestFlags.IfRevision, Key = key, Revision = revision });
+                    batch.Add(
+                        new Request { Operation = Operation.Delete, Flags = RequestFlags.IfRevision, Key = key, Revision = revision });
                 }
 
                 await calls.AskAsync(batch.ToRequest(some[0].Key, sequential: true, anySlot: true), cancellation);

@@ -145,8 +145,8 @@ internal sealed class RestoreCommand : BackupCommand
         }
 
         var what = new RestoreBody(
-            flags.GetValue(Cluster), Exactly(TimeOf(flags, call.Host.Clock)), flags.GetValue(KeyPrefix), flags.GetValue(Into), Encoding: null,
-            flags.GetValue(Replace), flags.GetValue(WithUsers), flags.GetValue(Point),
+            flags.GetValue(Cluster), Exactly(TimeOf(flags, call.Host.Clock)), flags.GetValue(KeyPrefix), flags.GetValue(Into),
+            Encoding: null, flags.GetValue(Replace), flags.GetValue(WithUsers), flags.GetValue(Point),
             flags.GetValue(Keyspace), flags.GetValue(NoEtcd) ? false : null,
             flags.GetValue(Database), flags.GetValue(Pattern), flags.GetValue(Missing) ? true : null,
             flags.GetValue(Resume) ? true : null);

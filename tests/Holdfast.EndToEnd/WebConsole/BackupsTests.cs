@@ -10,6 +10,8 @@ namespace Holdfast.EndToEnd.WebConsole;
 [Trait("Tier", "Extended")]
 public sealed class BackupsTests(Browser browser, ITestOutputHelper output)
 {
+    private const string Database1 = "/v1/command?database=1";
+
     [FactNeeding(Browser.Program)]
     public async Task A_restore_has_the_time_that_the_dialog_showed_although_later_backups_follow()
     {
@@ -55,19 +57,19 @@ public sealed class BackupsTests(Browser browser, ITestOutputHelper output)
         using var folder = new TemporaryFolder();
         await using Cluster cluster = await Cluster.StartAsync(output, 1, "--backups", folder["backups"], "--max-memory", "64MiB");
         await cluster.PutAsync(0, "shop/lamp", "bright");
-        IPage page = await browser.OpenAsync(cluster, 0, "backups");
-        Assert.Equal("OK", await RunInDatabase1Async(page, "SET", "order", "paid"));
+        await cluster.Clients[0].CommandAsync("""["SET","order","paid"]""", Database1);
         (await cluster.HoldfastAsync(0, ["backup", "now"])).Succeeded();
-        Assert.Equal("OK", await RunInDatabase1Async(page, "FLUSHDB"));
+        await cluster.Clients[0].CommandAsync("""["FLUSHDB"]""", Database1);
         (await cluster.HoldfastAsync(0, ["clear", "shop/", "--yes"])).Succeeded();
         (await cluster.HoldfastAsync(0, ["restore", "--point", "before-clear", "--missing", "--dry-run"])).Succeeded();
-        await page.ReloadAsync();
+        IPage page = await browser.OpenAsync(cluster, 0, "backups");
 
         ILocator dialog = await OpenRestoreAsync(page, "before-flushdb");
         await Expect(dialog.GetByLabel("Database", new() { Exact = true })).ToHaveValueAsync("1");
         await Button(await PreviewAsync(page, dialog, "1 missing key will be restored"), "Restore").ClickAsync();
         await Button(dialog, "Close").ClickAsync();
-        Assert.Equal(("paid", null), (await RunInDatabase1Async(page, "GET", "order"), await cluster.Clients[0].GetAsync("shop/lamp")));
+        Assert.Contains("paid", await cluster.Clients[0].CommandAsync("""["GET","order"]""", Database1), StringComparison.Ordinal);
+        Assert.Null(await cluster.Clients[0].GetAsync("shop/lamp"));
 
         dialog = await OpenRestoreAsync(page, "before-clear");
         await Expect(dialog.GetByLabel("Only keys with prefix")).ToHaveValueAsync("shop/");
@@ -88,6 +90,32 @@ public sealed class BackupsTests(Browser browser, ITestOutputHelper output)
             .ToContainTextAsync($"--backups {folder["backups"]} --max-memory 64MiB");
     }
 
+    [FactNeeding(Browser.Program)]
+    public async Task A_restore_that_failed_midway_is_resumed_to_the_same_point()
+    {
+        using var folder = new TemporaryFolder();
+        await using Cluster cluster = await Cluster.StartAsync(output, 1, "--backups", folder["backups"]);
+        for (int i = 0; i < 40; i++)
+        {
+            await cluster.PutAsync(0, $"key{i}", new string('x', 500_000));
+        }
+
+        (await cluster.HoldfastAsync(0, ["backup", "now"])).Succeeded();
+        await cluster.Clients[0].CommandAsync("""["FLUSHALL"]""");
+        await cluster.Clients[0].CommandAsync("""["CONFIG","SET","maxmemory","4mb"]""");
+        await cluster.HoldfastAsync(0, ["restore", "--point", "before-flushall", "--replace"]);
+        await cluster.Clients[0].CommandAsync("""["CONFIG","SET","maxmemory","0"]""");
+
+        IPage page = await browser.OpenAsync(cluster, 0, "backups");
+        await Expect(Button(page, "Resume the restore…")).ToBeVisibleAsync();
+        await ScreensTests.ExpectFitAsync(page, "Unfinished restore", ColorScheme.Light);
+        await Button(page, "Resume the restore…").ClickAsync();
+        await Button(page.GetByRole(AriaRole.Dialog), "Resume").ClickAsync();
+        await Expect(page.GetByText("40 keys restored")).ToBeVisibleAsync();
+        await Expect(Button(page, "Resume the restore…")).ToBeHiddenAsync();
+        Assert.Equal(40, (await cluster.ExportAsync(0)).Count);
+    }
+
     private static async Task<ILocator> OpenRestoreAsync(IPage page, string row)
     {
         await page.GetByRole(AriaRole.Button, new() { Name = $"Restore… {row}" }).First.ClickAsync();
@@ -104,10 +132,6 @@ public sealed class BackupsTests(Browser browser, ITestOutputHelper output)
 
     private static async Task<(string?, string?)> ReadShopAsync(Cluster cluster) =>
         (await cluster.Clients[0].GetAsync("shop/lamp"), await cluster.Clients[0].GetAsync("shop/table"));
-
-    private static Task<string> RunInDatabase1Async(IPage page, params string[] command) => page.EvaluateAsync<string>(
-        "async (words) => (await (await fetch('/v1/command?database=1', { method: 'POST', body: JSON.stringify(words) })).json()).result",
-        command);
 
     private static ILocator Button(IPage page, string name) => page.GetByRole(AriaRole.Button, new() { Name = name, Exact = true });
 

@@ -31,9 +31,11 @@ const PATIENCE_MS = 30_000;
 export const readBackups = (question: Question = {}): Promise<BackupsBody> => askJson(PATH, { patienceMs: PATIENCE_MS, ...question });
 export const changeSchedule = (change: Schemas['NewBackupSchedule']): Promise<Schedule> => sendJson('PATCH', PATH, change);
 export const backUp = (following: Following): Promise<Copy> => work(PATH, {}, following);
-export const restore = (wish: Wish, following: Following, { isDryRun = false } = {}): Promise<Restored> =>
+export const restore = (wish: Schemas['Restore'], following: Following, { isDryRun = false } = {}): Promise<Restored> =>
   work(`v1/restore${isDryRun ? '?dry_run=true' : ''}`, { headers: { 'Content-Type': 'application/json' }, body: JSON.stringify(wish) },
     following);
+export const resumeRestore = (following: Following): Promise<Restored> => restore({ resume: true }, following);
+export const abandonRestores = (): Promise<Response> => ask('v1/restore', { method: 'DELETE' });
 
 type Line<T> = Progress | Schemas['WorkFailure'] | T;
 

@@ -176,6 +176,12 @@ const TELL: Readonly<Record<string, Tell>> = {
     acts: [['Show the backups', '#/backups']],
   }),
   'backup-paused': () => ({ title: 'Backups have been paused', acts: [['Show the backups', '#/backups']] }),
+  'restore-unfinished': (_, { what }) => ({
+    title: 'A restore has been unfinished',
+    effect: sentence(what),
+    fix: 'If it is no longer running, resume or abandon it on the Backups screen.',
+    acts: [['Show the backups', '#/backups']],
+  }),
   'other-secret': () => ({ title: 'Two nodes have different cluster secrets', standsAlone: true,
     itself: 'The nodes reject each other’s messages until they have the same secret.' }),
   'no-secret': () => ({

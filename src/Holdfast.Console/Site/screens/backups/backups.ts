@@ -12,6 +12,7 @@ import { momentPanels, rangesOf, type Moments } from './moments.js';
 import { askToRestore } from './restore.js';
 import { schedulePanel } from './schedule.js';
 import { standing } from './standing.js';
+import { unfinishedPanel } from './unfinished.js';
 import { isRunning, run, showWork } from './work.js';
 
 /** The list is read from where the backups are. How they stand comes with the cluster, and is newer. */
@@ -53,6 +54,7 @@ export function backups(page: Page): Screen {
     if (!known && failure === null) return h('section.panel', bones(6));
     return [
       showWork('backup', page.redraw), showWork('restore', page.redraw),
+      unfinishedPanel(page.cluster, page.redraw, changed),
       standing(page.cluster, known),
       known && failure !== null && refusal('The list of backups could not be refreshed.', explain(failure)),
       known ? [momentPanels(page.cluster, known, restore), schedulePanel(page, known.schedule, changed)]

@@ -1,23 +1,20 @@
 // Restores keys of an earlier time: the missing ones, or all in place of the present ones.
-import { restore, type Restored, type Wish } from '../../api/backups.js';
+import { restore, type Wish } from '../../api/backups.js';
 import { inDatabase } from '../../api/databases.js';
 import { keyOf } from '../../api/key.js';
-import { Problem } from '../../api/problem.js';
 import { button, go } from '../../parts/buttons.js';
 import { acts, liveDialog } from '../../parts/dialogs.js';
 import { explain } from '../../parts/failures.js';
 import { field, plainInput } from '../../parts/fields.js';
-import { brief, keysLink } from '../../parts/keynames.js';
+import { keysLink } from '../../parts/keynames.js';
 import { h, type Child } from '../../view/elements.js';
-import { clock, num, plural } from '../../view/text.js';
 import type { Moments } from './moments.js';
+import { describeFailure, describeResult } from './outcome.js';
 import { confirmRestore } from './preview.js';
 import { ALL_KEYS, deletedAfter, describe, selectionFields, type Selection } from './selection.js';
 import { When } from './when.js';
 import { forget, isRunning, run, showWork } from './work.js';
 
-/** Refusals that come before anything is changed. */
-const BEFORE = ['already-exists', 'bad-request', 'damaged-backup', 'forbidden', 'not-found'];
 /** The range of times grows while the dialog is open. */
 const REDRAW_MS = 1000;
 
@@ -40,8 +37,8 @@ export function askToRestore(row: Moments, ranges: () => readonly Moments[], cha
     isDone = await run('restore', {
       start: (following) => restore(wish, following),
       changed: redraw,
-      tell: (result) => tell(result, wish, isOwn),
-      explain: tellFailure,
+      tell: (result) => describeResult(result, isOwn),
+      explain: describeFailure,
     });
     opened.draw();
   };
@@ -113,25 +110,4 @@ function option(
   const onchange = (event: Event): void => choose((event.target as HTMLInputElement).checked);
   return h('div.radio', h('input', { id, type, name: `restore-${type}`, checked, 'aria-describedby': `${id}-about`, onchange }),
     h('label', { for: id }, label), h('span', { id: `${id}-about` }, hint));
-}
-
-function tell(
-  { cluster, time, keys, deleted, kept, evicted, users, exact, undo_point, undo_problem }: Restored, { into }: Wish, isOwn: boolean,
-): Child {
-  return [
-    h('b', 'Restored '), `the data of ${isOwn ? 'this cluster' : `cluster ${cluster}`} as of ${clock(new Date(time))}`,
-    users > 0 && `, with ${plural(users, 'user')}`, ': ',
-    `${plural(keys, 'key')} restored, ${kept === undefined ? `${num(deleted)} deleted` : `${num(kept)} left unchanged`}. `,
-    evicted !== undefined && `The cluster reached its memory limit and evicted ${plural(evicted, 'key')}. `,
-    keys > 0 && into && ['The restored keys have the prefix ', h('code', brief(keyOf(into))), '. '],
-    !exact && 'Some writes after that time are missing from the backup. ',
-    undo_point && ['The previous state was saved as restore point ', h('code', undo_point), '.'],
-    undo_problem && `The previous state could not be saved: ${undo_problem}`,
-  ];
-}
-
-function tellFailure(failure: unknown): readonly [title: string, text: string] {
-  return failure instanceof Problem && failure.outcome !== 'unknown' && BEFORE.includes(failure.code)
-    ? ['Nothing was restored.', explain(failure)]
-    : ['The restore failed.', `${explain(failure)} It may be incomplete. Run it again with the same point in time and options.`];
 }
