@@ -21,12 +21,17 @@ internal sealed class ForwarderSession(SeededRandom random, Func<uint> featureLe
     private const int ResultBytes = 16;
     private const int RecordBytes = 96;
 
+    private const int LargeResultBytes = 64 << 10;
+
     private const int BlockNumbers = SessionRelease.BlockNumbers;
 
     // In ascending order. Blocks without open numbers are removed whenever the list has doubled.
     private readonly List<Block> _blocks = [];
     private int _compactAtCount;
     private long _passedBytes;
+
+    // A later write frees at most one large result, so those pile up even if they are closed in order.
+    private long _largeBytes;
 
     /// <summary>The session; never zero.</summary>
     public ulong Id { get; private set; } = NewId(random);
@@ -46,8 +51,8 @@ internal sealed class ForwarderSession(SeededRandom random, Func<uint> featureLe
     /// <summary>Whether enough numbers can be taken for the waiting writes to resume.</summary>
     public bool HasRoom => IsBegun ? IsBelow((MaxOpen / 2) + 1) : Last == 0;
 
-    /// <summary>Whether the partition keeps enough closed results above the lowest open number to be worth a release.</summary>
-    public bool NeedsRelease => _passedBytes >= releaseBytes && featureLevel() >= FeatureLevels.Pieces;
+    /// <summary>Whether the partition keeps enough closed results to be worth a release.</summary>
+    public bool NeedsRelease => Math.Max(_passedBytes, _largeBytes) >= releaseBytes && featureLevel() >= FeatureLevels.Pieces;
 
     /// <summary>Takes the next number; <see cref="CanTake"/> must hold.</summary>
     /// <param name="isPassable">Whether <see cref="OpenBefore"/> skips the number, so that later writes don't wait for it.</param>
@@ -110,6 +115,7 @@ internal sealed class ForwarderSession(SeededRandom random, Func<uint> featureLe
         int index = IndexOf(sequence);
         Invariant.Require(index >= 0 && (BlockAt(index).Open & Bit(sequence)) != 0, "a number is closed once, after it was taken");
         BlockAt(index).Open &= ~Bit(sequence);
+        _largeBytes += payloadBytes >= LargeResultBytes ? payloadBytes : 0;
         if (sequence != LowestOpen)
         {
             _passedBytes += payloadBytes == 0 ? ResultBytes : (long)RecordBytes + payloadBytes;
@@ -123,7 +129,7 @@ internal sealed class ForwarderSession(SeededRandom random, Func<uint> featureLe
     /// <summary>Encodes the closed numbers as a <see cref="SessionRelease"/>, and counts their results as freed.</summary>
     public byte[] TakeRelease()
     {
-        _passedBytes = 0;
+        (_passedBytes, _largeBytes) = (0, 0);
         return SessionRelease.Encode(
             Id, Last + 1, [.. _blocks.Where(static block => block.Open != 0).Select(static block => (block.First, block.Open))]);
     }
@@ -135,7 +141,7 @@ internal sealed class ForwarderSession(SeededRandom random, Func<uint> featureLe
     public void Renew()
     {
         (Id, Last, LowestOpen, IsBegun) = (NewId(random), 0, 1, false);
-        _passedBytes = 0;
+        (_passedBytes, _largeBytes) = (0, 0);
         _blocks.Clear();
     }
 

@@ -113,6 +113,23 @@ public class ForwarderSessionTests
         }
     }
 
+    [Theory]
+    [InlineData(1_000, false)]
+    [InlineData(300_000, true)]
+    public void Only_large_results_are_released_if_they_are_closed_in_order(int payloadBytes, bool needsRelease)
+    {
+        _level = FeatureLevels.Pieces;
+        Begin();
+        for (int i = 0; i < 2_000; i++)
+        {
+            _session.Close(_session.Id, _session.Take(), wasApplied: true, payloadBytes);
+        }
+
+        Assert.Equal(needsRelease, _session.NeedsRelease);
+        Assert.True(new SessionRelease(_session.TakeRelease()).Closes(_session.Last));
+        Assert.False(_session.NeedsRelease);
+    }
+
     [Fact]
     public void A_failed_release_is_repeated_until_the_slow_write_is_answered()
     {
