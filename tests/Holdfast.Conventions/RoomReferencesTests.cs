@@ -11,8 +11,8 @@ public sealed class RoomReferencesTests
     {
         ["Primitives"] = [],
         ["Buffers"] = ["Primitives"],
-        ["Consensus"] = ["Primitives"],
-        ["Keyspace"] = ["Primitives", "Api", "Json", "Redis", "Search"],
+        ["Consensus"] = ["Buffers", "Primitives"],
+        ["Keyspace"] = ["Primitives", "Api", "Buffers", "Json", "Redis", "Search"],
         ["Placement"] = ["Primitives"],
         ["Wire"] = ["Primitives", "Consensus", "Keyspace", "Placement"],
         ["Storage"] = ["Buffers", "Primitives"],

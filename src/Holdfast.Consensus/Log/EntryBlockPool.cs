@@ -1,4 +1,5 @@
 using System.Numerics;
+using Holdfast.Buffers;
 using Holdfast.Primitives;
 
 namespace Holdfast.Consensus;

@@ -1,3 +1,4 @@
+using Holdfast.Buffers;
 using Holdfast.Primitives;
 
 namespace Holdfast.Consensus;

@@ -1,5 +1,4 @@
 using System.Buffers;
-using Holdfast.Primitives;
 
 namespace Holdfast.Json;
 
@@ -9,7 +8,7 @@ internal sealed class TextBuffer(Budget budget, int maxBytes, Func<int, Document
     private const int ChunkBytes = 256 << 10;
     private const int SpareBytes = 16;
 
-    private byte[] _bytes = LargeArrays.Allocate(Math.Min(expectedBytes, maxBytes));
+    private byte[] _bytes = GC.AllocateUninitializedArray<byte>(Math.Min(expectedBytes, maxBytes));
 
     /// <summary>The length of the contents. It can be reduced.</summary>
     public int Length { get; set; }
@@ -89,7 +88,7 @@ internal sealed class TextBuffer(Budget budget, int maxBytes, Func<int, Document
     private void Resize(int capacity)
     {
         budget.CountAllocation(capacity >= ChunkBytes ? capacity : 0);
-        byte[] resized = LargeArrays.Allocate(capacity);
+        byte[] resized = GC.AllocateUninitializedArray<byte>(capacity);
         Copy(Written, resized);
         _bytes = resized;
     }

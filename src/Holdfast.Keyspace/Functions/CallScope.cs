@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Runtime.CompilerServices;
 using Holdfast.Api;
+using Holdfast.Buffers;
 using Holdfast.Primitives;
 using Holdfast.Redis;
 

@@ -1,4 +1,5 @@
 using System.Buffers;
+using Holdfast.Buffers;
 using Holdfast.Primitives;
 
 namespace Holdfast.Keyspace;

@@ -88,7 +88,7 @@ internal sealed class ByteBuffer
 
     private void Grow(int count)
     {
-        byte[] larger = LargeArrays.Allocate(checked(Length + Math.Max(Length, count + MinBytes)));
+        byte[] larger = GC.AllocateUninitializedArray<byte>(checked(Length + Math.Max(Length, count + MinBytes)));
         Written.CopyTo(larger);
         _bytes = larger;
     }

@@ -1,7 +1,6 @@
 using Holdfast.Buffers;
 using Holdfast.Keyspace;
 using Holdfast.Net.Loop;
-using Holdfast.Primitives;
 
 namespace Holdfast.Server.Hosting;
 

@@ -1,5 +1,4 @@
 using Holdfast.Buffers;
-using Holdfast.Primitives;
 
 namespace Holdfast.Server.Hosting;
 

@@ -1,6 +1,6 @@
 using System.Diagnostics;
+using Holdfast.Buffers;
 using Holdfast.Keyspace;
-using Holdfast.Primitives;
 
 namespace Holdfast.Server.Hosting;
 

@@ -1,7 +1,6 @@
 using System.Globalization;
 using Holdfast.Buffers;
 using Holdfast.Keyspace;
-using Holdfast.Primitives;
 using Holdfast.Runtime;
 
 namespace Holdfast.Server.Hosting;

@@ -1,4 +1,4 @@
-using Holdfast.Primitives;
+using Holdfast.Buffers;
 
 namespace Holdfast.Server.Hosting;
 

@@ -2,7 +2,6 @@ using System.Runtime.InteropServices;
 using Holdfast.Buffers;
 using Holdfast.Consensus;
 using Holdfast.Keyspace;
-using Holdfast.Primitives;
 
 namespace Holdfast.Runtime.Data.Groups;
 

@@ -1,8 +1,8 @@
 using System.Buffers.Binary;
 using System.Text;
 using Holdfast.Api;
+using Holdfast.Buffers;
 using Holdfast.Keyspace;
-using Holdfast.Primitives;
 
 namespace Holdfast.Runtime.Data.Transactions;
 

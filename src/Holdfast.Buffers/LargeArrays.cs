@@ -1,4 +1,4 @@
-namespace Holdfast.Primitives;
+namespace Holdfast.Buffers;
 
 /// <summary>
 /// Allocates the arrays for values, requests and replies. At the heap's limit, .NET's collector keeps the regions that it has just emptied,
