@@ -46,6 +46,18 @@ internal sealed class SkipReport(Action<string> notify)
 
     public static string Describe(SourceKey key) => $"the key {Shown(key.Bytes)} of database {key.Database}";
 
+    /// <summary>Forgets what was skipped, because a new copy replaces all data.</summary>
+    public void Clear()
+    {
+        lock (_lock)
+        {
+            Missing.Load(null);
+            Damaged.Load(null);
+            _commands.Clear();
+            _unstorable.Clear();
+        }
+    }
+
     /// <summary>Passes on a warning that is about no particular key.</summary>
     public void Warn(string line)
     {

@@ -51,8 +51,7 @@ internal sealed class ChangeApplier : IReplayTarget
     public async Task ClearAsync(CancellationToken cancellationToken)
     {
         _interrupted = null;
-        _skipReport.Missing.Load(null);
-        _skipReport.Damaged.Load(null);
+        _skipReport.Clear();
         ReplayCommand flush = new([CommandWords.Word("FLUSHALL")], 0);
         Guard.Begin();
         ReplayOutcome outcome = await WriteAsync(
