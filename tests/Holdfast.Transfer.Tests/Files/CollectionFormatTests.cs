@@ -10,7 +10,7 @@ using Holdfast.Transfer.Input;
 namespace Holdfast.Transfer.Tests.Files;
 
 /// <summary>Lists, sets, sorted sets, hashes and streams in files of records.</summary>
-public class CollectionFormatTests
+public partial class CollectionFormatTests
 {
     [Theory]
     [InlineData("""{"key":"k","list":["a","b",""]}""")]
@@ -28,7 +28,7 @@ public class CollectionFormatTests
     {
         KeyRecord record = Assert.Single(await ReadAsync(line));
         long from = line.Contains("from", StringComparison.Ordinal) ? 70000 : 0;
-        Assert.Equal(line + "\n", Regex.Replace(Written(record, from), ""","(expires_at_ms|field_ttl_since_ms)":[0-9]+""", ""));
+        Assert.Equal(line + "\n", AbsoluteTimes().Replace(Written(record, from), ""));
     }
 
     [Fact]
@@ -104,4 +104,7 @@ public class CollectionFormatTests
         CollectionFormat.Write(output, writer, record.Key, record.Value, from, record.TimeToLive, nowMs: 0);
         return Encoding.UTF8.GetString(output.WrittenSpan);
     }
+
+    [GeneratedRegex(""","(expires_at_ms|field_ttl_since_ms)":[0-9]+""", RegexOptions.ExplicitCapture, 10_000)]
+    private static partial Regex AbsoluteTimes();
 }
