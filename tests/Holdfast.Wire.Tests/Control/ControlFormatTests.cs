@@ -38,6 +38,7 @@ public class ControlFormatTests
         ClusterMap.operations=12 Message AskedOperation repeated
         ClusterMap.partitions=2 Message PartitionPlacement repeated
         ClusterMap.replicas=7 UInt32
+        ClusterMap.restores=21 Message RestoreRecord repeated
         ClusterMap.saturated_rate=20 UInt32
         ClusterMap.setbacks=11 Message PartitionSetback repeated
         ClusterMap.system_voters=6 UInt64 repeated
@@ -237,6 +238,8 @@ public class ControlFormatTests
         PartitionSetback.partition=1 UInt32
         PartitionSetback.retry_ms=3 Int64
         PendingRescue.groups=2 UInt32 repeated
+        PendingRescue.revision=3 UInt64
+        PendingRescue.spaces=4 String repeated
         PendingRescue.term=1 UInt64
         PermissionRecord.access=3 UInt32
         PermissionRecord.end=2 Bytes
@@ -256,6 +259,11 @@ public class ControlFormatTests
         ReplicaReport.is_learner=4 Bool
         ReplicaReport.match=2 UInt64
         ReplicaReport.replica=1 UInt64
+        RestoreRecord.details=5 String
+        RestoreRecord.id=1 String
+        RestoreRecord.keys=2 String
+        RestoreRecord.source=4 String
+        RestoreRecord.started_ms=3 Int64
         RoleRecord.name=1 String
         RoleRecord.permissions=2 Message PermissionRecord repeated
         SettingRecord.name=1 String
@@ -296,6 +304,8 @@ public class ControlFormatTests
         SurvivingReplica.last_index=5 UInt64
         SurvivingReplica.last_term=4 UInt64
         SurvivingReplica.replica=2 UInt64
+        SurvivingReplica.revision=9 UInt64
+        SurvivingReplica.spaces=10 String repeated
         SurvivingReplica.term=3 UInt64
         SurvivingReplica.written_ms=8 UInt64
         Survivor.feature_level=5 UInt32
