@@ -103,8 +103,12 @@ public sealed class BackupsTests(Browser browser, ITestOutputHelper output)
         (await cluster.HoldfastAsync(0, ["backup", "now"])).Succeeded();
         await cluster.Clients[0].CommandAsync("""["FLUSHALL"]""");
         await cluster.Clients[0].CommandAsync("""["CONFIG","SET","maxmemory","4mb"]""");
-        await cluster.HoldfastAsync(0, ["restore", "--point", "before-flushall", "--replace"]);
+        await UntilLoggedAsync("maxmemory is '4");
+        string[] restore = ["restore", "--point", "before-flushall", "--replace"];
+        await cluster.UntilAsync("the restore has failed midway", async () =>
+            (await cluster.HoldfastAsync(0, restore)).Error.Contains("the restore is incomplete", StringComparison.Ordinal));
         await cluster.Clients[0].CommandAsync("""["CONFIG","SET","maxmemory","0"]""");
+        await UntilLoggedAsync("maxmemory is '0'");
 
         IPage page = await browser.OpenAsync(cluster, 0, "backups");
         await Expect(Button(page, "Resume the restore…")).ToBeVisibleAsync();
@@ -114,6 +118,9 @@ public sealed class BackupsTests(Browser browser, ITestOutputHelper output)
         await Expect(page.GetByText("40 keys restored")).ToBeVisibleAsync();
         await Expect(Button(page, "Resume the restore…")).ToBeHiddenAsync();
         Assert.Equal(40, (await cluster.ExportAsync(0)).Count);
+
+        Task UntilLoggedAsync(string text) =>
+            cluster.UntilAsync("the limit applies", () => Task.FromResult(cluster[0].Log.Contains(text, StringComparison.Ordinal)));
     }
 
     private static async Task<ILocator> OpenRestoreAsync(IPage page, string row)
