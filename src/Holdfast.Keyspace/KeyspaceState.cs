@@ -155,6 +155,9 @@ public sealed class KeyspaceState : IDisposable
     /// <summary>The parts of <see cref="MemoryBytes"/> that hold the history, and the results that are stored for retries.</summary>
     public (long History, long Results) OverheadBytes => (Store.History.MemoryBytes, Sessions.State.Heap.Bytes);
 
+    /// <summary>The bytes of the sessions and idempotency keys with their results. They are the same on all replicas.</summary>
+    public long StoredResultBytes => Sessions.Bytes;
+
     /// <summary>An estimate of the size of a snapshot, which is rarely too low.</summary>
     public long SnapshotBytes => SnapshotWalk.EstimateBytes(Table, Sessions.State, Store.History);
 

@@ -55,7 +55,12 @@ internal sealed class EngineParts : IDisposable
         Leadership = new Leadership(Groups, Peers, clock, maxLagBytes: 2 * options.Raft.MaxInflightBytes);
         Proposer = new SystemProposer(Node, Groups, Peers);
 
-        var admission = new Admission(options.Self, Memory.Budget, Memory.Evictor) { Engines = index.Count, Buffers = Memory.Buffers };
+        var admission = new Admission(options.Self, Memory.Budget, Memory.Evictor)
+        {
+            Engines = index.Count,
+            Buffers = Memory.Buffers,
+            Tokens = new TokenLimit(Groups.Partitions, Memory.Buffers, options),
+        };
         Capacity = new CapacityMonitor(admission, Storage.Space, Totals, OtherEngines, Peers);
         Requests = new RequestPath(new RequestPathSetup
         {

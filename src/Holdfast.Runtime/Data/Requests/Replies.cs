@@ -30,13 +30,14 @@ internal static class Replies
     /// <remarks>Not inlined: its callers would clear room for the reply on each call, also when they refuse nothing.</remarks>
     [MethodImpl(MethodImplOptions.NoInlining)]
     public static void Refuse(
-        this EngineSession session, NodeId self, ulong id, FaultCode fault, Outcome outcome, string detail, uint retryAfterMs = 0) =>
+        this EngineSession session, NodeId self, ulong id, FaultCode fault, Outcome outcome, string detail, uint retryAfterMs = 0,
+        ReplyFlags flags = ReplyFlags.None) =>
         session.Reply(new Reply
         {
             Id = id,
             Fault = fault,
             Outcome = outcome,
-            Flags = ReplyFlags.AsWhole,
+            Flags = ReplyFlags.AsWhole | flags,
             ServedBy = self,
             RetryAfterMs = retryAfterMs,
             Payload = Encoding.UTF8.GetBytes(detail),

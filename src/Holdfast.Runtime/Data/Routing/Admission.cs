@@ -24,6 +24,9 @@ internal sealed class Admission(NodeId self, MemoryBudget memory, Evictor evicto
     /// <summary>The nodes' budgets for data in flight.</summary>
     public ReplicaBudgets Buffers { get; init; } = new(self, ownBytes: 0);
 
+    /// <summary>The limit for the results of idempotency keys; null on a proxy, which stores none.</summary>
+    public TokenLimit? Tokens { get; init; }
+
     /// <summary>Whether the node is still loading partitions.</summary>
     public bool IsLoading { get; set; }
 

@@ -105,6 +105,9 @@ internal sealed class ReplicaBudgets(NodeId self, long ownBytes)
     public int ResultLimitOf(PartitionReplica replica) =>
         IsAnySmaller && FindSmallest(replica) is { } smallest ? (int)Math.Min(smallest.Budget.MaxReplyBytes, Limits.MaxReplyBytes) : 0;
 
+    /// <summary>The smallest budget among a partition's replicas; null if all are ample.</summary>
+    public long? SmallestBytesOf(PartitionReplica replica) => FindSmallest(replica)?.Budget.Bytes;
+
     private static int BytesOf(in Request request) => request.Key.Length + request.Value.Length;
 
     /// <summary>Headers and the effects of scripts make a write larger than the request that was measured at its entry.</summary>

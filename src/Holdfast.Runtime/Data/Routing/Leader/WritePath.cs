@@ -7,6 +7,7 @@ using Holdfast.Runtime.Data.Legacy;
 using Holdfast.Runtime.Data.Requests;
 using Holdfast.Runtime.Data.Scripting;
 using Holdfast.Runtime.Data.Transactions;
+using Holdfast.Runtime.Durability.Space;
 
 namespace Holdfast.Runtime.Data.Routing.Leader;
 
@@ -109,7 +110,7 @@ internal sealed class WritePath(
     }
 
     private Disposition? Admit(in LeaderRequest write) =>
-        DeclineGuardedPop(write) ?? WaitForLevel(write) ?? CheckLimits(write) ?? WaitForCapacity(write);
+        DeclineGuardedPop(write) ?? WaitForLevel(write) ?? CheckToken(write) ?? CheckLimits(write) ?? WaitForCapacity(write);
 
     private Disposition? KeepClientOrder(in LeaderRequest write) => locks.TryQueueBehindClient(write) ? Disposition.Taken : null;
 
@@ -157,6 +158,19 @@ internal sealed class WritePath(
 
         // A level that all nodes support is active soon, as in the first moments of a new cluster.
         return needsLimit || wasHeld || (missing > 0 && setup.SystemGroup.SupportedLevel >= missing) ? Defer(write) : null;
+    }
+
+    private Disposition? CheckToken(in LeaderRequest write)
+    {
+        if (setup.Admission.Tokens?.Refuses(write.Replica, write.Request) != true)
+        {
+            return null;
+        }
+
+        // The flag makes a coordinator abort its transaction, instead of retrying it with the locks held.
+        write.Session.Refuse(
+            _options.Self, write.Request.Id, FaultCode.Overloaded, Outcome.NotApplied, TokenLimit.Detail, 1_000, ReplyFlags.NotKept);
+        return Disposition.Taken;
     }
 
     private Disposition? CheckLimits(in LeaderRequest write)
