@@ -35,18 +35,23 @@ internal sealed class TransactionRun(byte[] operations, byte[] key, IReadOnlyLis
     private readonly List<int> _listingsAt = [];
     private ScriptBudget? _budget;
     private int _swapsDone;
+    private byte[] _operations = operations;
+    private (byte[] Operations, int MaxResultBytes)? _fallback;
 
     /// <summary>Each SWAPDB. A deletion of <see cref="SwapPlan.Aside"/> marks its position.</summary>
     public IReadOnlyList<SwapProgram> Swaps { get; init; } = [];
 
     /// <summary>The operations of its batch.</summary>
-    public ReadOnlySpan<byte> Operations => operations;
+    public ReadOnlySpan<byte> Operations => _operations;
 
     /// <summary>Whether a key that was watched had changed.</summary>
     public bool IsOvertaken { get; private set; }
 
     /// <summary>Why nothing took effect; empty when it did.</summary>
     public ReadOnlyMemory<byte> Failure { get; private set; }
+
+    /// <summary>Whether the operations of the last run exceeded a limit, so that nothing took effect.</summary>
+    public bool ExceedsLimit { get; private set; }
 
     /// <inheritdoc/>
     public string Name => string.Join(' ', scripts.Select(static script => script.Run.Name));
@@ -56,6 +61,24 @@ internal sealed class TransactionRun(byte[] operations, byte[] key, IReadOnlyLis
 
     /// <inheritdoc/>
     public long ResultBytes => _items.WrittenCount + scripts.Sum(static script => script.Run.ResultBytes);
+
+    /// <summary>
+    /// Runs other operations of the same lengths first. They exceed a limit if the results have more than so many bytes.
+    /// </summary>
+    public void TryFirst(byte[] larger, int maxResultBytes) => (_fallback, _operations) = ((_operations, maxResultBytes), larger);
+
+    /// <summary>Undoes <see cref="TryFirst"/>. False if there is nothing to undo.</summary>
+    public bool TryFallBack()
+    {
+        if (_fallback is not { } fallback)
+        {
+            return false;
+        }
+
+        (_operations, _fallback) = (fallback.Operations, null);
+        DropResult();
+        return true;
+    }
 
     /// <inheritdoc/>
     public void DropResult()
@@ -73,11 +96,11 @@ internal sealed class TransactionRun(byte[] operations, byte[] key, IReadOnlyLis
         (_budget, _swapsDone) = (null, 0);
         _items.ResetWrittenCount();
         _listingsAt.Clear();
-        (IsOvertaken, Failure) = (false, default);
+        (IsOvertaken, ExceedsLimit, Failure) = (false, false, default);
         int done = 0;
         foreach (QueuedScript script in scripts)
         {
-            if (!CarryOut(copies, operations.AsSpan(done..script.OperationBytes)))
+            if (!CarryOut(copies, _operations.AsSpan(done..script.OperationBytes)))
             {
                 return;
             }
@@ -97,7 +120,7 @@ internal sealed class TransactionRun(byte[] operations, byte[] key, IReadOnlyLis
             }
         }
 
-        CarryOut(copies, operations.AsSpan(done));
+        _ = CarryOut(copies, _operations.AsSpan(done)) && CheckResult(copies, ResultBytes);
     }
 
     /// <summary>The results of the operations, as a batch has them. Those of the listings come from the commit.</summary>
@@ -225,7 +248,19 @@ internal sealed class TransactionRun(byte[] operations, byte[] key, IReadOnlyLis
         _items.Advance(items.Length);
         Scratch.ReleaseIfLarge(ref _batch);
         Scratch.ReleaseIfLarge(ref _reply);
-        return isDone;
+        return isDone && CheckResult(copies, _items.WrittenCount);
+    }
+
+    // The copies limit only the reply of one batch, and scripts and swaps split the operations into several.
+    private bool CheckResult(IKeyCopies copies, long bytes)
+    {
+        bool fits = !(bytes > _fallback?.MaxResultBytes);
+        if (!fits)
+        {
+            Fail(copies, new Reply { Fault = FaultCode.ValueTooLarge });
+        }
+
+        return fits;
     }
 
     /// <summary>Leaves the reply in <see cref="_reply"/>. False if the run has to end.</summary>
@@ -244,11 +279,17 @@ internal sealed class TransactionRun(byte[] operations, byte[] key, IReadOnlyLis
 
         if (!copies.LacksKey)
         {
-            copies.GiveUp();
-            IsOvertaken = reply.Fault == FaultCode.ConditionFailed;
-            Failure = FaultText.OfTransaction(reply with { Outcome = Outcome.NotApplied }, isWrite: true);
+            Fail(copies, reply);
         }
 
         return false;
+    }
+
+    private void Fail(IKeyCopies copies, in Reply reply)
+    {
+        copies.GiveUp();
+        IsOvertaken = reply.Fault == FaultCode.ConditionFailed;
+        ExceedsLimit = LimitErrors.IsLimit(reply.Fault, reply.Payload);
+        Failure = FaultText.OfTransaction(reply with { Outcome = Outcome.NotApplied }, isWrite: true);
     }
 }

@@ -54,6 +54,12 @@ internal sealed class TransactionExecutor(
     // Without a queued SELECT, later commands run before EXEC's reply arrives, and one of them may select another database.
     private int? DatabaseToRestore => _hasSelect ? context.Client.Database : null;
 
+    // Streams share the reply only after their complete entries have been refused.
+    private bool TriesWholeStreams =>
+        Current.HasDeliveries && _queuesListings && context.Server.Cluster.Latest.FeatureLevel?.Active >= FeatureLevels.WholeStreamReads;
+
+    private int ReplyBytesLimit => StreamCommands.ReplyBytesLimit(context.Server.Cluster.Latest);
+
     private bool CommitsMessages =>
         context.Server.Cluster.Latest.FeatureLevel?.Active >= FeatureLevels.CommitMessages && !context.Options.Bugs.PublishesAfterReply;
 
@@ -360,13 +366,12 @@ internal sealed class TransactionExecutor(
         };
         bool isDeferred = DeferredBatch.IsNeeded(queue);
         batch.Id = RequestId.Of(reply.Number, 0);
-        ClusterView cluster = context.Server.Cluster.Latest;
-        bool mayResend = Current.HasDeliveries && _queuesListings && cluster.FeatureLevel?.Active >= FeatureLevels.WholeStreamReads;
+        bool mayResend = TriesWholeStreams;
         if (mayResend)
         {
-            // Streams share the reply only after their complete entries have been refused. This changes the batch in place.
+            // The new limits change the batch in place.
             reply.SetFallback(batch);
-            Current.LimitEachStream(StreamCommands.ReplyBytesLimit(cluster));
+            Current.LimitEachStream(ReplyBytesLimit);
         }
 
         replies.Add(reply, exclusive: _hasSelect || isDeferred || mayResend);
@@ -399,6 +404,12 @@ internal sealed class TransactionExecutor(
             Swaps = queue.Swaps?.ConvertAll(swap => new SwapProgram(context.Server, swap.One, swap.Other, context.Options.MaxSwappedKeys))
                 ?? [],
         };
+        if (TriesWholeStreams)
+        {
+            Current.LimitEachStream(ReplyBytesLimit);
+            run.TryFirst(Current.Operations, ReplyBytesLimit);
+        }
+
         List<byte[]> keys = firstKey.Length > 0 ? [firstKey] : [];
         keys.AddRange(queue.Scripts.SelectMany(script => script.Run.KeyNames));
         TransactionReply reply = new(this, queue, DatabaseToRestore)

@@ -62,19 +62,8 @@ internal sealed class TransactionReply(TransactionExecutor executor, Transaction
     protected override bool IsResult(FaultCode fault) => fault == FaultCode.ConditionFailed;
 
     /// <inheritdoc/>
-    protected override bool TryResend(RespSession session, in Reply reply)
-    {
-        if (_fallback is not { } fallback || reply.Outcome != Outcome.NotApplied || !LimitErrors.IsLimit(reply.Fault, reply.Payload))
-        {
-            return false;
-        }
-
-        _fallback = null;
-        _ = Request.TryRead(fallback.WrittenSpan, out Request batch, out _);
-        Outstanding++;
-        session.Send(batch, mayBeStale: false);
-        return true;
-    }
+    protected override bool TryResend(RespSession session, in Reply reply) =>
+        reply.Outcome == Outcome.NotApplied && LimitErrors.IsLimit(reply.Fault, reply.Payload) && TryFallBack(session);
 
     /// <inheritdoc/>
     protected override byte[] OnFault(in Reply reply)
@@ -110,6 +99,11 @@ internal sealed class TransactionReply(TransactionExecutor executor, Transaction
                 Fail(error);
             }
 
+            return false;
+        }
+
+        if (Run is { ExceedsLimit: true } && TryFallBack(session))
+        {
             return false;
         }
 
@@ -164,6 +158,28 @@ internal sealed class TransactionReply(TransactionExecutor executor, Transaction
         {
             queue.Write(writer, _items.Bytes);
         }
+    }
+
+    // Repeats the transaction with a share of the reply for each stream.
+    private bool TryFallBack(RespSession session)
+    {
+        if (Run?.TryFallBack() == true)
+        {
+            Outstanding++;
+            Start(session);
+            return true;
+        }
+
+        if (_fallback is not { } fallback)
+        {
+            return false;
+        }
+
+        _fallback = null;
+        _ = Request.TryRead(fallback.WrittenSpan, out Request batch, out _);
+        Outstanding++;
+        session.Send(batch, mayBeStale: false);
+        return true;
     }
 
     // In an older cluster, the batch can have more operations than were queued, so the results of the dumps may be elsewhere.

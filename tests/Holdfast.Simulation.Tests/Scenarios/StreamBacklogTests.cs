@@ -7,6 +7,8 @@ public sealed class StreamBacklogTests
 {
     private const int Entries = 40;
     private const int SmallBudgetBytes = 1 << 20;
+    private const string Script = "EVAL return(1) 0";
+    private const string Swap = "SWAPDB 1 2";
 
     [Theory]
     [InlineData("", "{a}s")]
@@ -52,6 +54,7 @@ public sealed class StreamBacklogTests
 
     [Theory]
     [InlineData("XREAD STREAMS {a}s 0")]
+    [InlineData("XREAD STREAMS {b}t {a}s {c}t {d}t 0 0 0 0")]
     [InlineData("XREADGROUP GROUP g c STREAMS {a}s 0")]
     [InlineData("XAUTOCLAIM {a}s g d 0 0")]
     [InlineData("XCLAIM {a}s g d 0 1 2 3 4 5 6 7 8 9 10 11 12 13 14 15 16 17 18 19 20")]
@@ -65,7 +68,33 @@ public sealed class StreamBacklogTests
 
         Assert.Equal(Fitting, redis.Eval($"return {CallOf(read)}").Count('x') / 10_000);
         Assert.Equal(Fitting, redis.Exec(read).Count('x') / 10_000);
+        Assert.Equal(Fitting, redis.Exec(Script, read, "XREAD STREAMS {b}s {c}s 0 0").Count('x') / 10_000);
+        Assert.Equal(Fitting, redis.Exec(read, Swap).Count('x') / 10_000);
     }
+
+    [Theory]
+    [InlineData(Script, "{a}s")]
+    [InlineData(Script, "{a}s {b}s {c}s")]
+    [InlineData(Swap, "{a}s")]
+    [InlineData(Swap, "{a}s {b}s {c}s")]
+    public void A_transaction_with_a_script_or_swap_gets_past_a_backlog_and_applies_once(string command, string names)
+    {
+        int reads = 0;
+        AssertDelivered(names, redis =>
+        {
+            string reply = redis.Exec(["INCR reads", .. names.Split(' ').SelectMany(name => new[] { Read(name), command })]);
+            Assert.Equal(redis.Call($"INCRBY expected{++reads} {reads}"), redis.Call("INCRBY reads 0"));
+            return reply;
+        });
+    }
+
+    [Fact]
+    public void Reads_between_scripts_fit_into_one_reply_together() => AssertDelivered("{a}s {b}s", static redis =>
+    {
+        string reply = redis.Exec(Read("{a}s", "COUNT 20 "), Script, Read("{b}s", "COUNT 20 "));
+        Assert.InRange(reply.Count('x') / 10_000, 0, 39);
+        return reply;
+    });
 
     [Theory]
     [InlineData(0)]
