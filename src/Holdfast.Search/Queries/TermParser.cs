@@ -99,7 +99,10 @@ internal sealed class TermParser(QueryScanner scanner, IndexDefinition definitio
                 return tag.Written;
             }
 
-            tag.Add(spaces);
+            // RediSearch reads these as a space too, so it finds another tag than the one that clients such as RedisVL mean.
+            tag.Add(spaces.ContainsAnyExcept((byte)' ')
+                ? throw SearchException.Unsupported("a tab or line break between the words of a tag; escape it with a backslash")
+                : " "u8);
         }
     }
 

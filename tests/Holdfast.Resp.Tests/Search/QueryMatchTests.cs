@@ -54,6 +54,26 @@ public sealed class QueryMatchTests : IDisposable
     }
 
     [Theory]
+    [InlineData("@id:{new  york}", "0")]
+    [InlineData("@id:{\tnew york\n}", "0")]
+    [InlineData("@id:{new\\ \\ york}", "1")]
+    [InlineData("@id:{new\\\tyork}", "2")]
+    public void Unescaped_spaces_in_a_tag_count_as_one(string query, string expected)
+    {
+        Fill("new york", "new  york", "new\tyork");
+        Assert.Equal(expected, Find("k", query, "DIALECT", "2"));
+    }
+
+    [Theory]
+    [InlineData("@id:{new\tyork}")]
+    [InlineData("@id:{new \n york}")]
+    public void Other_white_space_within_a_tag_must_be_escaped(string query)
+    {
+        Fill("new york");
+        Assert.Contains("a tab or line break", _shop.Run("FT.SEARCH k", query), StringComparison.Ordinal);
+    }
+
+    [Theory]
     [InlineData("@id:{$p}")]
     [InlineData("@t:$p")]
     public void Dialect_1_refuses_a_parameter(string query)
