@@ -4,6 +4,7 @@ using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Resp.Pending;
 using Holdfast.Resp.Protocol;
+using Holdfast.Resp.PubSub;
 using Holdfast.Resp.Scripts;
 
 namespace Holdfast.Resp.Commands;
@@ -93,8 +94,12 @@ internal static class SortCommands
 
     private static void Run(RespSession session, byte[] key, SortOptions options)
     {
-        var program = new SortProgram(session.Server, key, options, session.Database);
-        if (session.Server.Gate is CopiesGate script)
+        var script = session.Server.Gate as CopiesGate;
+        var program = new SortProgram(session.Server, key, options, session.Database)
+        {
+            Misses = script?.Misses ?? (session.Context.ReportsMisses ? new KeyMissBatch() : null),
+        };
+        if (script is not null)
         {
             program.Run(script.Copies!, script.Budget!);
             program.WriteResult(session.Writer);

@@ -1,5 +1,6 @@
 using Holdfast.Api;
 using Holdfast.Resp.Protocol;
+using Holdfast.Resp.PubSub;
 using Holdfast.Resp.Scripts;
 
 namespace Holdfast.Resp.Pending;
@@ -8,7 +9,11 @@ namespace Holdfast.Resp.Pending;
 internal sealed class SortReply(SortProgram program) : GatheredReply
 {
     /// <inheritdoc/>
-    protected override bool Take(RespSession session, int part, in Reply reply) => true;
+    protected override bool Take(RespSession session, int part, in Reply reply)
+    {
+        KeyMisses.Publish(session.Server, program.Misses);
+        return true;
+    }
 
     /// <inheritdoc/>
     protected override void WriteResult(RespWriter writer) => program.WriteResult(writer);

@@ -2,6 +2,7 @@ using System.Text;
 using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Resp.Protocol;
+using Holdfast.Resp.PubSub;
 
 namespace Holdfast.Resp.Scripts;
 
@@ -16,6 +17,9 @@ internal sealed class SortProgram(RespServer server, byte[] key, SortOptions opt
     private int _stored;
     private byte[]? _error;
 
+    /// <inheritdoc cref="SortRun.Misses"/>
+    public KeyMissBatch? Misses { get; init; }
+
     /// <inheritdoc/>
     public long Cost { get; private set; }
 
@@ -25,6 +29,7 @@ internal sealed class SortProgram(RespServer server, byte[] key, SortOptions opt
     /// <inheritdoc/>
     public void Run(IKeyCopies copies)
     {
+        Misses?.Clear();
         var budget = new ScriptBudget(server.ScriptHost.Limits, server.Clock, copies);
         try
         {
@@ -49,7 +54,7 @@ internal sealed class SortProgram(RespServer server, byte[] key, SortOptions opt
     public void Run(IKeyCopies copies, ScriptBudget budget)
     {
         (_values, _error, ResultBytes) = ([], null, 0);
-        var run = new SortRun(copies, budget, options, database);
+        var run = new SortRun(copies, budget, options, database) { Misses = Misses };
         List<byte[]?> values = run.Sort(key);
         if (run.Error is null && options.Destination is { } destination)
         {

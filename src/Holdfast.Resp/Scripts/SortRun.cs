@@ -6,6 +6,7 @@ using Holdfast.Primitives;
 using Holdfast.Redis;
 using Holdfast.Resp.Commands;
 using Holdfast.Resp.Pending;
+using Holdfast.Resp.PubSub;
 
 namespace Holdfast.Resp.Scripts;
 
@@ -25,6 +26,9 @@ internal sealed class SortRun(IKeyCopies copies, ScriptBudget budget, SortOption
     private readonly ArrayBufferWriter<byte> _request = new();
     private readonly ArrayBufferWriter<byte> _reply = new();
     private long _heldBytes;
+
+    /// <summary>Takes the missing keys that patterns name; null if <c>keymiss</c> is off.</summary>
+    public KeyMissBatch? Misses { get; init; }
 
     /// <summary>The error that Redis returns too, if there is one.</summary>
     public byte[]? Error { get; private set; }
@@ -156,6 +160,12 @@ internal sealed class SortRun(IKeyCopies copies, ScriptBudget budget, SortOption
         if (SortOptions.KeyOf(pattern, _elements[index]) is not var (name, field)
             || KeyDatabase.KeyOf(database, name) is not { Length: <= Limits.MaxKeyBytes } key)
         {
+            return false;
+        }
+
+        if (Misses is not null && !Send(new Request { Operation = Operation.Measure, Key = key }).Flags.HasFlag(ReplyFlags.Found))
+        {
+            Misses.Add(key);
             return false;
         }
 
