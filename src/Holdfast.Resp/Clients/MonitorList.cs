@@ -1,3 +1,4 @@
+using System.Globalization;
 using Holdfast.Api;
 using Holdfast.Resp.Server;
 
@@ -24,22 +25,30 @@ internal enum MonitorScope : byte
 /// <param name="clock">The time.</param>
 internal sealed class MonitorList(BroadcastQueue broadcasts, IRespClock clock)
 {
+    private const string Repeated = "repeated";
     private const long AnnounceMs = 1_000;
     private const long LeaseMs = 5_000;
 
     private readonly Lock _lock = new();
+
+    // The monitors that this node has heard of since it began to send lines. Kept only while an older one may still be unknown.
+    private readonly HashSet<string> _announced = [];
     private volatile RespClient[] _local = [];
     private volatile bool _hasRemote;
     private volatile bool _isOn;
     private volatile bool _hasUnsentCommands;
     private long _remoteUntilMs;
+    private long _checkUntilMs;
     private long _announceAtMs;
     private long _postedBytes;
 
     /// <summary>Whether any node has a monitor.</summary>
     public bool IsOn => _isOn;
 
-    private bool HasClusterMonitor => _local.Any(static client => client.Monitor == MonitorScope.Cluster);
+    private RespClient? OldestClusterMonitor => Array.Find(_local, static client => client.Monitor == MonitorScope.Cluster);
+
+    /// <summary>Names a monitor in announcements.</summary>
+    public static string IdOf(RespClient monitor) => monitor.Id.ToString(CultureInfo.InvariantCulture);
 
     /// <summary>Adds a monitor.</summary>
     public void Add(RespClient client, MonitorScope scope)
@@ -47,7 +56,7 @@ internal sealed class MonitorList(BroadcastQueue broadcasts, IRespClock clock)
         lock (_lock)
         {
             // MONITOR makes the first announcement itself, and a repeated one must not overtake it.
-            _announceAtMs = HasClusterMonitor ? _announceAtMs : clock.MonotonicMs + AnnounceMs;
+            _announceAtMs = OldestClusterMonitor is not null ? _announceAtMs : clock.MonotonicMs + AnnounceMs;
             client.Monitor = scope;
             (_local, _isOn) = ([.. _local, client], true);
         }
@@ -78,13 +87,19 @@ internal sealed class MonitorList(BroadcastQueue broadcasts, IRespClock clock)
         }
     }
 
-    /// <summary>Records that another node has a monitor.</summary>
-    /// <param name="isRepeated">Whether it was announced before. If this node didn't know, the monitor has missed its commands.</param>
-    public void RenewRemote(bool isRepeated)
+    /// <summary>Records that another node has a monitor. One whose first announcement this node missed has missed its commands.</summary>
+    /// <param name="announcement">The monitor's ID, and whether it was announced before. Empty from nodes before 0.5.0.</param>
+    public void RenewRemote(IReadOnlyList<string> announcement)
     {
         lock (_lock)
         {
-            if (isRepeated && !_hasRemote && _hasUnsentCommands)
+            if (!_hasRemote)
+            {
+                _announced.Clear();
+                _checkUntilMs = _hasUnsentCommands ? clock.MonotonicMs + LeaseMs : long.MinValue;
+            }
+
+            if (clock.MonotonicMs < _checkUntilMs && announcement is [var id, ..] && _announced.Add(id) && announcement is [_, Repeated])
             {
                 broadcasts.RecordDrop(NodeRequestKind.MonitorLines);
             }
@@ -118,10 +133,10 @@ internal sealed class MonitorList(BroadcastQueue broadcasts, IRespClock clock)
             _isOn = _hasRemote || _local.Length > 0;
         }
 
-        if (nowMs >= _announceAtMs && HasClusterMonitor)
+        if (nowMs >= _announceAtMs && OldestClusterMonitor is { } oldest)
         {
             _announceAtMs = nowMs + AnnounceMs;
-            broadcasts.Send(NodeRequest.Encode(NodeRequestKind.Monitoring, "repeated"));
+            broadcasts.Send(NodeRequest.Encode(NodeRequestKind.Monitoring, IdOf(oldest), Repeated));
         }
     }
 

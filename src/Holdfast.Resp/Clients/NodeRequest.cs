@@ -21,7 +21,7 @@ internal enum NodeRequestKind : byte
     /// <summary>No arguments.</summary>
     Unpause = 5,
 
-    /// <summary>The sender has a monitor. From 0.5.0 on, a repeated announcement has one argument.</summary>
+    /// <summary>The sender has a monitor. From 0.5.0 on, it has the monitor's ID, and a second argument if repeated.</summary>
     Monitoring = 6,
 
     /// <summary>Lines for monitors, encoded as they are sent to them.</summary>

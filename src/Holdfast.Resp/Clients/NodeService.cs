@@ -80,7 +80,7 @@ internal sealed class NodeService(RespServer server) : INodeService
                 server.Pause.End();
                 break;
             case (NodeRequestKind.Monitoring, _):
-                server.Monitors.RenewRemote(isRepeated: arguments.Count > 0);
+                server.Monitors.RenewRemote(arguments);
                 break;
             default:
                 break;

@@ -127,7 +127,7 @@ internal static class ClientCommands
             // Earlier commands are only for the monitors that there already are.
             session.Server.MonitorFeed.Flush();
             session.Server.Monitors.Add(session.Client, session.IsCluster ? MonitorScope.Node : MonitorScope.Cluster);
-            Combine(session, NodeRequestKind.Monitoring, [], static (writer, _) => writer.Ok());
+            Combine(session, NodeRequestKind.Monitoring, [MonitorList.IdOf(session.Client)], static (writer, _) => writer.Ok());
         }
     }
 

@@ -110,6 +110,32 @@ public sealed partial class MonitorTests : IDisposable
         Assert.Equal(("", hasServed), (_monitor.Take(), _monitor.IsCutOff));
     }
 
+    [Fact]
+    public void A_second_monitor_does_not_hide_that_gap()
+    {
+        _there.Tick(5_000);
+        _client.Call("PING");
+        using FakeConnection second = _here.Connect();
+        second.Call("MONITOR");
+
+        _here.Tick(1_000);
+        _there.Tick(10);
+        Assert.True(_monitor.IsCutOff);
+    }
+
+    [Fact]
+    public void Commands_before_a_monitor_are_no_gap()
+    {
+        _monitor.Call("RESET");
+        _there.Tick(5_000);
+        _client.Call("PING");
+        _monitor.Call("MONITOR");
+
+        _here.Tick(1_000);
+        _there.Tick(10);
+        Assert.False(_monitor.IsCutOff);
+    }
+
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
