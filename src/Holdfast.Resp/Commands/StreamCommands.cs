@@ -124,7 +124,9 @@ internal static class StreamCommands
             return;
         }
 
-        StreamQuery limited = limit > 0 ? query.Within(limit, query.Keys.Length) : query;
+        // A script reads the streams of other nodes one by one, so a stream can't use the shares that others leave.
+        int shares = session.Server.Gate is CopiesGate { Run.HalvesStreamReads: false } ? 1 : query.Keys.Length;
+        StreamQuery limited = limit > 0 ? query.Within(limit, shares) : query;
         session.Ask(ReplyShape.Streams, limited.ReadAll(query.Count).ToRequest());
     }
 

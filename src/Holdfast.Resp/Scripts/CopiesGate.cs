@@ -104,6 +104,7 @@ internal sealed class CopiesGate(IRequestGate store) : IRequestGate, IRequestSes
             return false;
         }
 
+        run.HasReadWholeStreams = true;
         Budget.AddStreamReader(run);
         return true;
     }

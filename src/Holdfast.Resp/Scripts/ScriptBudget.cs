@@ -149,7 +149,7 @@ internal sealed class ScriptBudget(ScriptLimits limits, IRespClock? clock, IKeyC
 
         foreach (ScriptRun run in _streamReaders)
         {
-            run.HalvesStreamReads = true;
+            _ = run.TryHalveStreamReads();
         }
 
         return true;

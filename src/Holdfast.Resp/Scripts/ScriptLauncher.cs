@@ -70,10 +70,24 @@ internal sealed class ScriptLauncher(
         }
     }
 
+    /// <summary>Submits the scripts again if a limit has refused the first one, and it can read fewer entries of streams.</summary>
+    public bool TryRepeat(in Reply reply)
+    {
+        if (!IsOwn(reply) || reply.Outcome != Outcome.NotApplied || !LimitErrors.IsLimit(reply.Fault, reply.Payload)
+            || !_scripts.Peek().Run.TryHalveStreamReads())
+        {
+            return false;
+        }
+
+        _isInFlight = false;
+        Submit();
+        return true;
+    }
+
     /// <summary>How many scripts a reply of the engine is for; zero if it belongs to another command.</summary>
     public int CountAnswered(in Reply reply)
     {
-        if (!_isInFlight || reply.Id != RequestId.Of(_scripts.Peek().Number, 0))
+        if (!IsOwn(reply))
         {
             return 0;
         }
@@ -92,6 +106,8 @@ internal sealed class ScriptLauncher(
         _last = _scripts.Count == 0 ? default : _last;
         return RequestId.Of(number, 0);
     }
+
+    private bool IsOwn(in Reply reply) => _isInFlight && reply.Id == RequestId.Of(_scripts.Peek().Number, 0);
 
     // Without a hash tag, the keys of some scripts are in one partition by chance. Each of those would otherwise end a spanning call.
     private bool CanJoin(long place) => place == _place || (_place == Spanning && place != Keyless);

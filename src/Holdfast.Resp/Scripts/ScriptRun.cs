@@ -81,7 +81,10 @@ internal sealed class ScriptRun(ScriptCaller caller, StoredScript script, byte[]
     public bool WasDenied { get; set; }
 
     /// <summary>Whether its reads of streams get only half of a reply, because a run with complete reads has exceeded a limit.</summary>
-    public bool HalvesStreamReads { get; set; }
+    public bool HalvesStreamReads { get; private set; }
+
+    /// <summary>Whether a run on this node has read streams up to the size of a whole reply.</summary>
+    public bool HasReadWholeStreams { get; set; }
 
     /// <summary>What the last run gave, as a reply.</summary>
     public ChunkedBuffer Result => _result;
@@ -97,6 +100,15 @@ internal sealed class ScriptRun(ScriptCaller caller, StoredScript script, byte[]
 
     /// <summary>The bytes that come with the call.</summary>
     public int Bytes { get; } = LengthOf(keys) + LengthOf(arguments);
+
+    /// <summary>Sets <see cref="HalvesStreamReads"/>. False if that would not change the next run.</summary>
+    public bool TryHalveStreamReads()
+    {
+        bool hasRead = HasReadWholeStreams;
+        HalvesStreamReads |= hasRead;
+        HasReadWholeStreams = false;
+        return hasRead;
+    }
 
     /// <inheritdoc/>
     public void DropResult() => _result.Clear();

@@ -67,15 +67,16 @@ internal sealed class TransactionRun(byte[] operations, byte[] key, IReadOnlyLis
     /// </summary>
     public void TryFirst(byte[] larger, int maxResultBytes) => (_fallback, _operations) = ((_operations, maxResultBytes), larger);
 
-    /// <summary>Undoes <see cref="TryFirst"/>. False if there is nothing to undo.</summary>
+    /// <summary>Undoes <see cref="TryFirst"/>, and halves the scripts' reads of streams. False if neither changes anything.</summary>
     public bool TryFallBack()
     {
-        if (_fallback is not { } fallback)
+        int halved = scripts.Count(static script => script.Run.TryHalveStreamReads());
+        if (_fallback is null && halved == 0)
         {
             return false;
         }
 
-        (_operations, _fallback) = (fallback.Operations, null);
+        (_operations, _fallback) = (_fallback?.Operations ?? _operations, null);
         DropResult();
         return true;
     }

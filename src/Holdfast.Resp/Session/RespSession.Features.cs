@@ -165,6 +165,11 @@ public sealed partial class RespSession : IMessageSink, ICommandHost, IPushHost
     // One reply of the engine may complete several scripts.
     private void Distribute(in Reply reply)
     {
+        if (_scripts?.TryRepeat(reply) == true)
+        {
+            return;
+        }
+
         int scripts = _scripts?.CountAnswered(reply) ?? 0;
         if (scripts == 0)
         {

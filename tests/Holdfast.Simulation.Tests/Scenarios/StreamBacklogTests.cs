@@ -7,6 +7,7 @@ public sealed class StreamBacklogTests
 {
     private const int Entries = 40;
     private const int SmallBudgetBytes = 1 << 20;
+    private const int ManyNodes = 5;
     private const string Script = "EVAL return(1) 0";
     private const string Swap = "SWAPDB 1 2";
 
@@ -89,6 +90,39 @@ public sealed class StreamBacklogTests
     }
 
     [Fact]
+    public void A_large_stream_of_another_node_is_not_limited_to_its_share()
+    {
+        const int Fitting = 20;
+        const string Command = "XREAD STREAMS {b}t {a}s {c}t {d}t 0 0 0 0";
+        using var redis = new RedisScene(
+            static engine => engine with { Budget = new BufferBudget(SmallBudgetBytes), MaxFetchCost = 1_000 }, ManyNodes);
+        Array.ForEach([.. Enumerable.Range(1, Fitting)], id => redis.Call($"XADD {{a}}s {id} f x*10000"));
+
+        for (redis.Node = 0; redis.Node < ManyNodes; redis.Node++)
+        {
+            Assert.Equal(Fitting, redis.Eval($"return {CallOf(Command)}").Count('x') / 10_000);
+            Assert.Equal(Fitting, redis.Exec(Command, Script).Count('x') / 10_000);
+        }
+    }
+
+    [Theory]
+    [InlineData("script")]
+    [InlineData("beside a script")]
+    [InlineData("queued script")]
+    public void A_script_or_its_transaction_gets_past_backlogs_on_other_nodes(string way)
+    {
+        const string Names = "{a}s {b}s {c}s";
+        string script = $"return({CallOf(Read(Names)).Replace(" ", "", StringComparison.Ordinal)})";
+        AssertDelivered(Names, nodes: ManyNodes, read: redis =>
+        {
+            redis.Node = (redis.Node + 1) % ManyNodes;
+            return way == "script" ? redis.Eval(script)
+                : way == "queued script" ? redis.Exec($"EVAL {script} 0")
+                : redis.Exec(Read(Names), Script);
+        });
+    }
+
+    [Fact]
     public void Reads_between_scripts_fit_into_one_reply_together() => AssertDelivered("{a}s {b}s", static redis =>
     {
         string reply = redis.Exec(Read("{a}s", "COUNT 20 "), Script, Read("{b}s", "COUNT 20 "));
@@ -129,10 +163,10 @@ public sealed class StreamBacklogTests
     private static string Read(string names, string options = "") =>
         $"XREADGROUP GROUP g c {options}STREAMS {names} {string.Join(' ', names.Split(' ').Select(static _ => '>'))}";
 
-    private static void AssertDelivered(string names, Func<RedisScene, string> read, Func<EngineOptions, bool>? isSmall = null)
+    private static void AssertDelivered(string names, Func<RedisScene, string> read, Func<EngineOptions, bool>? isSmall = null, int nodes = 3)
     {
         using var redis = new RedisScene(
-            engine => isSmall?.Invoke(engine) == false ? engine : engine with { Budget = new BufferBudget(SmallBudgetBytes) });
+            engine => isSmall?.Invoke(engine) == false ? engine : engine with { Budget = new BufferBudget(SmallBudgetBytes) }, nodes);
         string[] streams = names.Split(' ');
         foreach (string stream in streams)
         {

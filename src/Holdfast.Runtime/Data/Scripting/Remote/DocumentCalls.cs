@@ -17,15 +17,10 @@ internal static class DocumentCalls
         new ResultWriter(result).Array(keys.Length);
         foreach (byte[] key in keys)
         {
-            Reply read = workspace.Call(Function.JsonMGet, key, path);
+            Reply read = SplitCalls.WithinLimit(workspace, workspace.Call(Function.JsonMGet, key, path), result.WrittenCount, resultLimit);
             if (read.Fault != FaultCode.None || workspace.LacksKey)
             {
                 return read;
-            }
-
-            if (result.WrittenCount + read.Payload.Length > (resultLimit > 0 ? resultLimit : workspace.MaxReplyBytes))
-            {
-                return Refusal(resultLimit > 0 ? StoredErrors.ResultOverBudget(resultLimit) : StoredErrors.ResultTooLong);
             }
 
             result.Write(read.Payload[ResultWriter.HeadBytes..]);

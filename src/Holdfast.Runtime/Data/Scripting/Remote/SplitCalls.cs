@@ -36,7 +36,7 @@ internal static class SplitCalls
                 reply = workspace.Call(function, [Array.Find(keys, key => workspace.Measure(key).Type is not null) ?? keys[0], .. others]);
                 return true;
             case (Function.XRead or Function.XReadGroup, _, _) when others.Length == keys.Length + (function == Function.XRead ? 2 : 4):
-                reply = ReadStreams(workspace, function, keys, options: others[..^keys.Length], ids: others[^keys.Length..]);
+                reply = ReadStreams(workspace, function, keys, options: others[..^keys.Length], ids: others[^keys.Length..], resultLimit);
                 return true;
             case (Function.JsonMGet, _, [var path]):
                 reply = DocumentCalls.Get(workspace, keys, path, resultLimit);
@@ -54,6 +54,15 @@ internal static class SplitCalls
         workspace.Problem ??= addition.Fault == FaultCode.None || workspace.HasMisses
             ? null
             : Encoding.UTF8.GetString(addition.Payload);
+
+    /// <summary>The reply to one part of a read, or a refusal if it doesn't fit after the earlier parts.</summary>
+    public static Reply WithinLimit(Workspace workspace, Reply part, long earlierBytes, int resultLimit) =>
+        earlierBytes + part.Payload.Length <= (resultLimit > 0 ? resultLimit : workspace.MaxReplyBytes) ? part : new Reply
+        {
+            Fault = FaultCode.InvalidArgument,
+            Outcome = Outcome.NotApplied,
+            Payload = resultLimit > 0 ? StoredErrors.ResultOverBudget(resultLimit) : StoredErrors.ResultTooLong,
+        };
 
     private static Reply MoveElement(Workspace workspace, byte[] source, byte[] destination, byte[] from, byte[] to)
     {
@@ -98,7 +107,7 @@ internal static class SplitCalls
         return removal;
     }
 
-    private static Reply ReadStreams(Workspace workspace, Function function, byte[][] keys, byte[][] options, byte[][] ids)
+    private static Reply ReadStreams(Workspace workspace, Function function, byte[][] keys, byte[][] options, byte[][] ids, int resultLimit)
     {
         // The peeks, and reads without a group, continue after errors. It may be a guess, and one run should record them all.
         bool hasGroup = function == Function.XReadGroup;
@@ -114,6 +123,13 @@ internal static class SplitCalls
         for (int i = 0; i < keys.Length && (error is null || !hasGroup); i++)
         {
             Reply read = workspace.Call(function, [keys[i], .. options, ids[i]]);
+            read = WithinLimit(workspace, read, streams.WrittenCount, resultLimit);
+            if (LimitErrors.IsLimit(read.Fault, read.Payload))
+            {
+                // A limit ends the run, so the earlier deliveries are never committed.
+                return read;
+            }
+
             NoteError(read);
             if (hasGroup && i > 0)
             {
