@@ -172,6 +172,8 @@ internal static class ConfigValues
             ? new(setting.IsSize ? "argument must be a memory value" : "argument couldn't be parsed into an integer")
             : value < least || value > most
                 ? new(string.Create(CultureInfo.InvariantCulture, $"argument must be between {least} and {most} inclusive"))
+            : EncodingLimit.Find(setting.Name) is { KeepsOrder: true } limit && value > limit.Initial
+                ? new($"argument must be at most {Text(limit.Initial)}: Holdfast doesn't keep larger collections in order")
                 : new(null, Text(value), () => setting.Set?.Invoke(server, value));
     }
 

@@ -29,6 +29,6 @@ internal sealed record EncodingLimit(string Name, string? OlderName, long Initia
     /// <summary>The setting with this name or alias; null if there is none.</summary>
     public static EncodingLimit? Find(string name) => All.FirstOrDefault(limit => limit.Name == name || limit.OlderName == name);
 
-    /// <summary>The value to show. It never promises an order that replies don't have.</summary>
-    public long ValueIn(SharedSettings settings) => Math.Min(settings.Number(Name) ?? Initial, KeepsOrder ? Initial : long.MaxValue);
+    /// <summary>The value to show.</summary>
+    public long ValueIn(SharedSettings settings) => settings.Number(Name) ?? Initial;
 }

@@ -126,17 +126,24 @@ public sealed class ServerCommandTests : IDisposable
         Assert.Equal(expected + "\r\n", _client.Call(["CONFIG", "SET", .. settings]));
 
     [Theory]
-    [InlineData("hash-max-listpack-entries", "1000", "512")]
-    [InlineData("hash-max-ziplist-entries", "100", "100")]
-    [InlineData("hash-max-listpack-value", "1kb", "64")]
-    [InlineData("set-max-intset-entries", "1000", "512")]
-    [InlineData("zset-max-listpack-entries", "1000", "1000")]
-    public void An_encoding_setting_is_accepted_but_promises_no_more_order_than_is_kept(string name, string value, string shown)
+    [InlineData("hash-max-ziplist-entries", "100")]
+    [InlineData("hash-max-listpack-value", "64")]
+    [InlineData("set-max-intset-entries", "512")]
+    [InlineData("zset-max-listpack-entries", "1000")]
+    public void An_encoding_setting_shows_the_value_that_it_accepted(string name, string value)
     {
         using FakeConnection client = new FakeNode(cluster: new NewestCluster()).Connect();
         Assert.Equal("+OK\r\n", client.Call("CONFIG", "SET", name, value));
-        Assert.EndsWith($"\r\n{shown}\r\n", client.Call("CONFIG", "GET", name), StringComparison.Ordinal);
+        Assert.EndsWith($"\r\n{value}\r\n", client.Call("CONFIG", "GET", name), StringComparison.Ordinal);
     }
+
+    [Theory]
+    [InlineData("hash-max-listpack-entries", "1000", 512)]
+    [InlineData("hash-max-ziplist-entries", "513", 512)]
+    [InlineData("hash-max-listpack-value", "1kb", 64)]
+    [InlineData("set-max-intset-entries", "1000", 512)]
+    public void An_encoding_setting_that_promises_more_order_than_is_kept_is_refused(string name, string value, int limit) =>
+        Assert.Contains($"must be at most {limit}:", _client.Call("CONFIG", "SET", name, value), StringComparison.Ordinal);
 
     [Fact]
     public void Info_counts_each_command_and_the_keys_that_were_read()

@@ -48,7 +48,7 @@ internal static class CommandPage
 
         | Difference | Tests |
         | --- | --- |
-        | Raising `hash-max-ziplist-value` doesn't keep a large hash in order | `hash`: `Hash ziplist of various encodings` (2) |
+        | `hash-max-ziplist-entries` can't be raised above 512 | `hash`: `Hash ziplist of various encodings` (2) |
         | Rereading pending entries is a write, because it changes their delivery counts | `stream-cgroups`: `… does not change dirty` |
         | A key has more overhead | `string`: `MEMORY USAGE - STRINGS` |
         | Holdfast doesn't use jemalloc, so the test doesn't run | `string`: `trim on SET with big value` |
@@ -61,6 +61,7 @@ internal static class CommandPage
         | Expired fields are removed within moments, so `HSCAN` returns no empty page | `HSCAN with mostly expired fields …` |
         | Expired fields that a read removes also count as `expired_subkeys_active` | `Statistics - Lazy expire …` |
         | `HSETEX` accepts Valkey's `NX` | `HSETEX - input validation` (2) |
+        | `hash-max-listpack-value` can't be raised above 64 | `HPERSIST/HEXPIRE - Test listpack with large values` |
 
         """;
 
