@@ -158,9 +158,7 @@ internal static class ScriptCommands
         int firstArgument = CountAt + 1 + keys;
         byte[][] keyNames = KeysAsGiven(command, keys, session.Database);
         byte[][] arguments = command.Copy(firstArgument, command.Count);
-        ReportParts parts = ScriptReport.PartsFor(session)
-            | (session.Server.Monitors.IsOn ? ReportParts.MonitorLines : ReportParts.None)
-            | (session.Context.ReportsMisses ? ReportParts.Misses : ReportParts.None);
+        ReportParts parts = ScriptReport.PartsFor(session) | (session.Server.Monitors.IsOn ? ReportParts.MonitorLines : ReportParts.None);
         ScriptRun run = new(ScriptCaller.Of(session), script, keyNames, arguments, isReadOnly) { Report = ScriptReport.Of(parts) };
         if (session.QueuingInto is { } transaction)
         {

@@ -13,8 +13,9 @@ namespace Holdfast.Resp.PubSub;
 internal static class KeyMisses
 {
     /// <summary>Whether the commands that a server receives cause the event.</summary>
+    /// <remarks>A transaction has already looked up the keys of a command that it runs as a script.</remarks>
     public static bool AreOn(RespServer server) =>
-        server.Gate is CopiesGate script ? script.Misses is not null : server.KeyEvents.WantsMisses;
+        server.Gate is CopiesGate script ? script is { Misses: not null, IsQueuedCommand: false } : server.KeyEvents.WantsMisses;
 
     /// <summary>The keys that Redis looks up for reading in a command, up to a limit.</summary>
     public static List<byte[]> KeysReadBy(CommandSpec spec, in RespCommand command, int limit = int.MaxValue)

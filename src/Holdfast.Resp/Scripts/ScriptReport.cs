@@ -56,6 +56,7 @@ internal sealed class ScriptReport(ReportParts parts)
     public static ReportParts PartsFor(RespSession session) =>
         (session.Tracking is null ? ReportParts.None : ReportParts.WrittenKeys)
         | (session.Tracking is { TracksReads: true } ? ReportParts.ReadKeys : ReportParts.None)
+        | (session.Context.ReportsMisses ? ReportParts.Misses : ReportParts.None)
         | (session.Login.User.Limits.Bytes > 0 ? ReportParts.Traffic : ReportParts.None);
 
     /// <summary>A run starts.</summary>

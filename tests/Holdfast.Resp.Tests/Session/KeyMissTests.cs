@@ -25,6 +25,7 @@ public sealed class KeyMissTests
     [InlineData("BITFIELD a SET u8 0 1", "")]
     [InlineData("OBJECT ENCODING a", "")]
     [InlineData("SORT set BY w* GET h*->f", "hm wm")]
+    [InlineData("SORT a BY w*", "a")]
     [Trait("Tier", "Extended")]
     public void A_read_of_a_missing_key_is_published_and_no_reply_changes(string command, string keys)
     {
