@@ -163,7 +163,8 @@ public sealed class StreamBacklogTests
     private static string Read(string names, string options = "") =>
         $"XREADGROUP GROUP g c {options}STREAMS {names} {string.Join(' ', names.Split(' ').Select(static _ => '>'))}";
 
-    private static void AssertDelivered(string names, Func<RedisScene, string> read, Func<EngineOptions, bool>? isSmall = null, int nodes = 3)
+    private static void AssertDelivered(
+        string names, Func<RedisScene, string> read, Func<EngineOptions, bool>? isSmall = null, int nodes = 3)
     {
         using var redis = new RedisScene(
             engine => isSmall?.Invoke(engine) == false ? engine : engine with { Budget = new BufferBudget(SmallBudgetBytes) }, nodes);
