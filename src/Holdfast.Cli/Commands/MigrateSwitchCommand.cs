@@ -83,6 +83,9 @@ internal sealed class MigrateSwitchCommand : ClientCommand
         call.Say($"the cluster has taken over: it {record.Note}");
         call.Say(record.IsFenced
             ? "point your clients at the cluster now: the old server refuses writes until you reset its min-replicas-to-write"
+                + (record.IsFenceSaved
+                    ? ", which is now also in its configuration file"
+                    : ". It accepts them again after a restart, unless you add 'min-replicas-to-write 1000000' to its configuration")
             : isLost || HoldfastAddress.Is(record.From) ? "point your clients at the cluster now"
             : $"point your clients at the cluster now: writes on the old server are paused for {hold.TotalSeconds:0.#} s. "
                 + "After that, it acknowledges writes that never reach the cluster");

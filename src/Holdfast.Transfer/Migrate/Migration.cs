@@ -74,10 +74,22 @@ internal sealed record Migration(string From, MigrationState State, string Place
     /// <summary>Whether the switch made the Redis refuse writes.</summary>
     public bool IsFenced { get; init; }
 
+    /// <summary>Whether the Redis also refuses them after a restart.</summary>
+    public bool IsFenceSaved { get; init; }
+
+    /// <summary>The <c>run_id</c> of the Redis at the switch. After a restart, it may have older data.</summary>
+    public string? RunId { get; init; }
+
+    /// <summary>In a mirror's record: the Redis's count of write commands when the mirror last lifted the fence.</summary>
+    public long WritesAtLift { get; init; }
+
+    /// <summary>In a mirror's record: whether other clients may have written to the Redis since the switch.</summary>
+    public bool HasForeignWrites { get; init; }
+
     /// <summary>Whether the cluster took over without the last changes of the Redis.</summary>
     public bool WasSourceLost { get; init; }
 
-    /// <summary>Of a copy of a cluster: the <see cref="Changes.Omissions.Text"/>.</summary>
+    /// <summary>In the record of a cluster's copy: the <see cref="Changes.Omissions.Text"/>.</summary>
     public string? Omitted { get; init; }
 
     /// <summary>Of a cluster that has taken over: the token of a watch that tells all changes since.</summary>

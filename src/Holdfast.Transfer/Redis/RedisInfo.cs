@@ -34,6 +34,9 @@ internal sealed class RedisInfo
     /// <summary>How often each command was given, by names such as <c>get</c> and <c>client|id</c>.</summary>
     public Dictionary<string, long> Calls { get; } = new(StringComparer.OrdinalIgnoreCase);
 
+    /// <summary>The <see cref="Calls"/> that didn't fail. Before Redis 6.2, all of them.</summary>
+    public Dictionary<string, long> Successes { get; } = new(StringComparer.OrdinalIgnoreCase);
+
     /// <summary>The names of the modules.</summary>
     public SortedSet<string> Modules { get; } = new(StringComparer.OrdinalIgnoreCase);
 
@@ -53,7 +56,9 @@ internal sealed class RedisInfo
     {
         if (field.StartsWith(CommandPrefix, StringComparison.Ordinal))
         {
-            Calls[field[CommandPrefix.Length..]] = NumberIn(PartsOf(value), "calls");
+            (string name, Dictionary<string, string> counts) = (field[CommandPrefix.Length..], PartsOf(value));
+            Calls[name] = NumberIn(counts, "calls");
+            Successes[name] = Calls[name] - NumberIn(counts, "failed_calls");
         }
         else if (field == "module")
         {

@@ -18,7 +18,7 @@ internal sealed class WriteFence
 
     /// <summary>Lua unpacks at most 8,000 values, and Redis 6 takes at most 2^20 arguments.</summary>
     private const int MaxCommandWords = 7_000;
-    private const int MaxScriptWords = 1_000_000;
+    private const int MaxWordsBeforeRedis7 = 1_000_000;
 
     // Each command is a database, a count and its words. Only a script's first write can be refused for lack of memory or replicas.
     private const string Script = """
@@ -29,7 +29,7 @@ internal sealed class WriteFence
           local reply = redis.pcall(unpack(ARGV, at + 2, last))
           local failed = type(reply) == 'table' and reply.err
           if failed and at == 1 then return reply end
-          replies[#replies + 1] = failed and reply or 0
+          replies[#replies + 1] = (failed or ARGV[at + 2] == 'XCLAIM') and reply or 0
           at = last + 1
         end
         return replies
@@ -41,6 +41,15 @@ internal sealed class WriteFence
 
     /// <summary>The command with which an operator lifts it.</summary>
     public string LiftCommand => $"CONFIG SET min-replicas-to-write {_replicas}";
+
+    /// <summary>Whether the server accepted writes until <see cref="RaiseAsync"/>.</summary>
+    public bool WasDown { get; private init; }
+
+    /// <summary>Whether the server limits the number of arguments as Redis 6 does.</summary>
+    public bool IsBeforeRedis7 { get; set; }
+
+    /// <summary>Called if another client wrote while the fence was lowered for commands that no script can run.</summary>
+    public Action? OnForeignWrite { get; set; }
 
     private RedisWord[] Open => ["CONFIG", "SET", Replicas, _replicas];
 
@@ -57,7 +66,7 @@ internal sealed class WriteFence
 
         // A lag of zero turns the requirement off.
         bool isOff = await GetAsync(server, Lag, cancellationToken) == 0;
-        var fence = new WriteFence(isOff ? 0 : replicas % TooMany);
+        var fence = new WriteFence(isOff ? 0 : replicas % TooMany) { WasDown = isOff || replicas < TooMany };
         (await server.CallAsync(fence.Close, cancellationToken)).OrThrow();
         if (isOff)
         {
@@ -67,31 +76,48 @@ internal sealed class WriteFence
         return fence;
     }
 
-    /// <summary>Lifts it, if it is up.</summary>
+    /// <summary>Writes the setting to the server's configuration file. Returns false if that is impossible or unsafe.</summary>
+    public static async Task<bool> SaveAsync(RedisLink server, CancellationToken cancellationToken)
+    {
+        // CONFIG REWRITE copies the modules and users of flags and included files, and Redis doesn't start if it finds one twice.
+        RedisReply modules = await server.CallAsync(["INFO", "modules"], cancellationToken);
+        RedisReply userFile = await server.CallAsync(["CONFIG", "GET", "aclfile"], cancellationToken);
+        bool mayRepeatUsers = userFile.Items is [_, { Bytes: [] }]
+            && (await server.CallAsync(["ACL", "USERS"], cancellationToken)).Items.Count != 1;
+        return !modules.IsError && new RedisInfo(modules.Text!).Modules.IsSubsetOf(["vectorset", "lua"]) && !mayRepeatUsers
+            && !(await server.CallAsync(["CONFIG", "REWRITE"], cancellationToken)).IsError;
+    }
+
+    /// <summary>Lifts it if it is up, also in the configuration file.</summary>
     /// <exception cref="RedisErrorException">The server refuses CONFIG.</exception>
     public static async Task LiftAsync(RedisLink server, CancellationToken cancellationToken)
     {
         if (await GetAsync(server, Replicas, cancellationToken) is >= TooMany and var replicas)
         {
             (await server.CallAsync(new WriteFence(replicas % TooMany).Open, cancellationToken)).OrThrow();
+            await SaveAsync(server, cancellationToken);
         }
     }
 
-    /// <summary>Runs a write that no script can run. The fence is down for that command, with which its return is sent.</summary>
-    public static async Task<RedisReply> CallAsync(
+    /// <summary>Runs a write in the first database, and returns its error; null if it succeeded.</summary>
+    public static async Task<string?> WriteAsync(
         RedisLink server, WriteFence? fence, RedisWord[] words, CancellationToken cancellationToken)
     {
-        if (fence is null)
+        if (fence is null || !IsForScripts(words))
         {
-            return await server.CallAsync(words, cancellationToken);
+            return await WriteAloneAsync(server, fence, words, cancellationToken);
         }
 
-        server.Add(fence.Open);
-        server.Add(words);
-        (await server.CallAsync(fence.Close, cancellationToken)).OrThrow();
-        RedisReply reply = await server.ReadAsync(cancellationToken);
-        (await server.ReadAsync(cancellationToken)).OrThrow();
-        return reply;
+        TransactionOutcome outcome = await fence.RunAsync(server, [(0, words)], database: 0, cancellationToken);
+        return outcome.Refused?.Error.Text ?? (outcome.Exec.IsError ? outcome.Exec.Text : null);
+    }
+
+    /// <summary>Runs a write without a transaction, which a server without free memory would refuse. Returns its error, or null.</summary>
+    public static async Task<string?> WriteAloneAsync(
+        RedisLink server, WriteFence? fence, RedisWord[] words, CancellationToken cancellationToken)
+    {
+        RedisReply reply = await (fence?.CallLoweredAsync(server, words, cancellationToken) ?? server.CallAsync(words, cancellationToken));
+        return reply.IsError ? reply.Text : null;
     }
 
     /// <summary>
@@ -105,13 +131,14 @@ internal sealed class WriteFence
     public async Task<TransactionOutcome> RunAsync(
         RedisLink server, IReadOnlyList<(int Database, RedisWord[] Words)> commands, int database, CancellationToken cancellationToken)
     {
-        if (commands.Sum(static command => command.Words.Length + 2L) > MaxScriptWords || !commands.All(IsForScripts))
+        if ((IsBeforeRedis7 && commands.Sum(static command => command.Words.Length + 2L) > MaxWordsBeforeRedis7)
+            || !commands.All(static command => IsForScripts(command.Words)))
         {
-            server.Add(Open);
+            AddLowering(server);
             var plain = RedisTransaction.Of(server, commands, database);
-            (await server.CallAsync(Close, cancellationToken)).OrThrow();
+            RedisReply before = await SendRaisingAsync(server, cancellationToken);
             TransactionOutcome result = await plain.ReadAsync(cancellationToken);
-            (await server.ReadAsync(cancellationToken)).OrThrow();
+            await CheckWritesAsync(server, before, result.Replies, cancellationToken);
             return result;
         }
 
@@ -125,9 +152,49 @@ internal sealed class WriteFence
             : outcome;
     }
 
-    // Redis 5 doesn't allow XREADGROUP in scripts.
-    private static bool IsForScripts((int Database, RedisWord[] Words) command) =>
-        command.Words.Length <= MaxCommandWords && !command.Words[0].Bytes.Span.SequenceEqual("XREADGROUP"u8);
+    // Redis 5 doesn't allow XREADGROUP in scripts, and only old servers are sent one.
+    private static bool IsForScripts(RedisWord[] words) => words.Length <= MaxCommandWords
+        && !words[0].Bytes.Span.SequenceEqual("XREADGROUP"u8) && !words[0].Bytes.Span.SequenceEqual("FUNCTION"u8);
+
+    private async Task<RedisReply> CallLoweredAsync(RedisLink server, RedisWord[] words, CancellationToken cancellationToken)
+    {
+        AddLowering(server);
+        server.Add(words);
+        RedisReply before = await SendRaisingAsync(server, cancellationToken);
+        RedisReply reply = await server.ReadAsync(cancellationToken);
+        await CheckWritesAsync(server, before, [reply], cancellationToken);
+        return reply;
+    }
+
+    /// <summary>
+    /// Redis checks the fence when it queues a write and again at EXEC, so a transaction can't hide that the fence is down. All commands up
+    /// to its return are sent together, and the server's statistics show whether another client got in between.
+    /// </summary>
+    private void AddLowering(RedisLink server)
+    {
+        server.Add(WriteCounter.Statistics);
+        server.Add(Open);
+    }
+
+    /// <summary>Returns the statistics from before the fence was lowered.</summary>
+    private async Task<RedisReply> SendRaisingAsync(RedisLink server, CancellationToken cancellationToken)
+    {
+        server.Add(Close);
+        RedisReply before = await server.CallAsync(WriteCounter.Statistics, cancellationToken);
+        (await server.ReadAsync(cancellationToken)).OrThrow();
+        return before;
+    }
+
+    private async Task CheckWritesAsync(
+        RedisLink server, RedisReply before, IReadOnlyList<RedisReply> own, CancellationToken cancellationToken)
+    {
+        (await server.ReadAsync(cancellationToken)).OrThrow();
+        RedisReply after = await server.ReadAsync(cancellationToken);
+        if (await WriteCounter.CountAsync(server, before, after, cancellationToken) > own.Count(static reply => !reply.IsError))
+        {
+            OnForeignWrite?.Invoke();
+        }
+    }
 
     private static async Task<long?> GetAsync(RedisLink server, string setting, CancellationToken cancellationToken) =>
         (await server.CallAsync(["CONFIG", "GET", setting], cancellationToken)).OrThrow().Items is [_, var value, ..]

@@ -1,6 +1,8 @@
+using System.Globalization;
 using Holdfast.Cli.Tests.Support;
 using Holdfast.Cli.Tests.Types;
 using Holdfast.RedisClient;
+using Holdfast.Transfer.Redis;
 
 namespace Holdfast.Cli.Tests.Migrate;
 
@@ -136,6 +138,136 @@ public sealed class SwitchTests
         }
     }
 
+    [SourceTheory(SourceKind.Redis7)]
+    [InlineData("FLUSHALL", 0)]
+    [InlineData("FLUSHDB", 3)]
+    public async Task The_old_server_never_shows_half_a_flush(string flush, int kept)
+    {
+        // In some partitions FLUSHDB deletes everything, and in those with other keys it takes several steps.
+        const int Keys = 20_000;
+        await using Pair pair = await Pair.FollowAsync(SourceKind.Redis7,
+        [
+            "SET {a}x 1", "SET {a}y 1", "SET {a}z 1", "SELECT 5",
+            .. Enumerable.Range(0, Keys).Chunk(1_000).Select(static keys => $"MSET {string.Join(' ', keys.Select(static i => $"k{i} v"))}"),
+            "SELECT 0",
+        ]);
+        await pair.SwitchAsync(0);
+        string said = await pair.MirrorAsync(0, async () =>
+        {
+            await SampleNode.UntilAsync(async () => await pair.Old.AskAsync("EXISTS", "holdfast:mirror") == "1");
+            await pair.Cluster.GiveAsync("SELECT 5", "RPUSH early a", flush, "SELECT 0");
+            await pair.Old.GiveAsync("SELECT 5");
+            long seen;
+            do
+            {
+                seen = long.Parse(await pair.Old.AskAsync("DBSIZE"), CultureInfo.InvariantCulture);
+                Assert.True(seen is 0 or >= Keys, $"{seen} keys");
+            }
+            while (seen > 0);
+            await pair.Old.GiveAsync("SELECT 0");
+        });
+
+        Assert.DoesNotContain("comparing all keys", said, StringComparison.Ordinal);
+        Assert.Equal($"{kept}", await pair.Old.AskAsync("EXISTS", "{a}x", "{a}y", "{a}z"));
+    }
+
+    [SourceFact(SourceKind.Redis7)]
+    public async Task A_large_transaction_is_one_write_unless_the_old_server_has_little_memory()
+    {
+        await using Pair pair = await Pair.FollowAsync(SourceKind.Redis7, []);
+        await pair.SwitchAsync(0);
+        string[] keys = [.. Enumerable.Range(0, 20).Select(static i => $"large{i}")];
+        string value = new('x', 1_000_000);
+        Task WriteAsync() => pair.Cluster.GiveAsync(["MULTI", .. keys.Select(key => $"SET {key} {value}"), "EXEC"]);
+        string said = await pair.MirrorAsync(0, async () =>
+        {
+            await WriteAsync();
+            string seen;
+            do
+            {
+                seen = await pair.Old.AskAsync(["EXISTS", .. keys]);
+            }
+            while (seen == "0");
+            Assert.Equal("20", seen);
+        });
+        Assert.DoesNotContain("too large", said, StringComparison.Ordinal);
+
+        await pair.Old.GiveAsync("CONFIG SET maxmemory 120mb");
+        Assert.Contains("too large for one write", await pair.MirrorAsync(0, WriteAsync), StringComparison.Ordinal);
+    }
+
+    [SourceTheory(SourceKind.Redis7)]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_mirror_refills_a_restarted_server_and_reports_the_writes_that_it_accepted(bool writes)
+    {
+        await using Pair pair = await Pair.FollowAsync(SourceKind.Redis7, ["SET before 1"]);
+        Assert.Contains("accepts them again after a restart", await pair.SwitchAsync(0), StringComparison.Ordinal);
+        await pair.Source.StopAsync("NOSAVE");
+        pair.Source.Start();
+        await using ServerKeys old = await pair.Source.OpenAsync();
+        await old.GiveAsync(writes ? "SET foreign 1" : "GET foreign");
+
+        // The second run finds the fence down too, and still knows.
+        for (int run = 0; run < 2; run++)
+        {
+            string said = await pair.MirrorAsync(writes ? 1 : 0);
+            Assert.Equal(writes, said.Contains("may have accepted writes from other clients", StringComparison.Ordinal));
+            Assert.Equal(writes ? "2" : "1", await old.AskAsync("EXISTS", "before", "foreign"));
+        }
+    }
+
+    [SourceFact(SourceKind.Redis8)]
+    public Task Redis_8_saves_the_fence_in_its_configuration_file() => SavesFenceAsync(SourceKind.Redis8);
+
+    [SourceFact(SourceKind.Valkey9)]
+    public Task Valkey_saves_the_fence_in_its_configuration_file() => SavesFenceAsync(SourceKind.Valkey9);
+
+    [SourceFact(SourceKind.Redis7)]
+    public async Task A_configuration_file_is_not_rewritten_if_that_could_define_a_user_twice()
+    {
+        await using Pair pair = await Pair.FollowAsync(new SourceServer(SourceKind.Redis7, hasConfigFile: true, "--user", "ada"), []);
+        Assert.Contains("accepts them again after a restart", await pair.SwitchAsync(0), StringComparison.Ordinal);
+        Assert.Equal("", await File.ReadAllTextAsync(pair.Source.PathOf("redis.conf")));
+    }
+
+    [SourceFact(SourceKind.Redis7)]
+    public async Task A_write_that_gets_past_the_lowered_fence_is_noticed()
+    {
+        using var source = new SourceServer(SourceKind.Redis7);
+        await using RedisLink link = await SourceServer.ConnectAsync(source.Address);
+        await using ServerKeys other = await source.OpenAsync();
+        WriteFence fence = (await WriteFence.RaiseAsync(link, default))!;
+        int noticed = 0;
+        fence.OnForeignWrite = () => noticed++;
+        Assert.Null(await WriteFence.WriteAsync(link, fence, ["FUNCTION", "LOAD", Library], default));
+        Assert.Equal(0, noticed);
+
+        // The blocked pop keeps the fence down until the other client has written.
+        Task<string?> lowered = WriteFence.WriteAloneAsync(link, fence, ["BLPOP", "list", 0], default);
+        await SampleNode.UntilAsync(async () => await other.AskAsync("RPUSH", "list", "a") == "1");
+        Assert.Null(await lowered);
+        Assert.Equal(1, noticed);
+        Assert.StartsWith("NOREPLICAS", await other.AskAsync("SET", "late", "1"), StringComparison.Ordinal);
+    }
+
+    private static async Task SavesFenceAsync(SourceKind kind)
+    {
+        await using Pair pair = await Pair.FollowAsync(new SourceServer(kind, hasConfigFile: true), []);
+        Assert.Contains("also in its configuration file", await pair.SwitchAsync(0), StringComparison.Ordinal);
+        async Task<string> RestartAndWriteAsync()
+        {
+            await pair.Source.StopAsync("SAVE");
+            pair.Source.Start();
+            await using ServerKeys old = await pair.Source.OpenAsync();
+            return await old.AskAsync("SET", "late", "1");
+        }
+
+        Assert.StartsWith("NOREPLICAS", await RestartAndWriteAsync(), StringComparison.Ordinal);
+        await pair.MirrorAsync(0);
+        Assert.Equal("OK", await RestartAndWriteAsync());
+    }
+
     private static async Task RefusesWritesAsync(SourceKind kind)
     {
         await using Pair pair = await Pair.FollowAsync(kind, ["SET kept 1"], "--min-replicas-max-lag", "0");
@@ -180,9 +312,11 @@ public sealed class SwitchTests
 
         public string? MirrorAddress { get; set; }
 
-        public static async Task<Pair> FollowAsync(SourceKind kind, string[] commands, params string[] settings)
+        public static Task<Pair> FollowAsync(SourceKind kind, string[] commands, params string[] settings) =>
+            FollowAsync(new SourceServer(kind, settings), commands);
+
+        public static async Task<Pair> FollowAsync(SourceServer source, string[] commands)
         {
-            var source = new SourceServer(kind, settings);
             ServerKeys old = await source.OpenAsync();
             await old.GiveAsync(commands);
             var node = new HostedNode(static options => options with { Partitions = 4 });

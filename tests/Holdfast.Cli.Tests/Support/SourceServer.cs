@@ -37,10 +37,18 @@ internal sealed class SourceServer : IDisposable
     private Process? _process;
 
     public SourceServer(SourceKind kind, params string[] settings)
+        : this(kind, hasConfigFile: false, settings)
+    {
+    }
+
+    public SourceServer(SourceKind kind, bool hasConfigFile, params string[] settings)
     {
         _program = ProgramOf(kind)!;
+        string[] files = hasConfigFile ? [PathOf("redis.conf")] : [];
+        Array.ForEach(files, static file => File.WriteAllText(file, ""));
         _arguments =
         [
+            .. files,
             "--port", $"{Endpoint.Port}", "--bind", "127.0.0.1", "--dir", PathOf(""), "--logfile", "log", "--save", "",
             "--repl-diskless-sync-delay", "0", "--appendfsync", "no", "--hz", "500", .. settings,
         ];

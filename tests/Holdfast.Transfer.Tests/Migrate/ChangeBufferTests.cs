@@ -10,7 +10,7 @@ public sealed class ChangeBufferTests
     public void A_backlog_is_divided_into_small_pages_of_whole_transactions()
     {
         var random = new Random(1);
-        var buffer = new ChangeBuffer(new ulong[4], maxChanges: 50_000);
+        var buffer = new ChangeBuffer(new ulong[4], maxChanges: 50_000, maxBytes: 1 << 20);
         ulong[] ends = new ulong[4];
         void Add(int partition, int transaction) =>
             buffer.Add(Event(WatchEventKind.Put, partition, ++ends[partition]) with { Transaction = $"{transaction}" });
@@ -32,7 +32,8 @@ public sealed class ChangeBufferTests
         ulong[] taken = new ulong[4];
         while (buffer.HasReleased)
         {
-            List<WatchEvent> page = buffer.TakePage();
+            List<WatchEvent> page = buffer.TakePage(out bool isSplit);
+            Assert.False(isSplit);
             Assert.InRange(page.Count, 1, 600);
             Assert.All(page.CountBy(static change => change.Transaction!), static transaction => Assert.Equal(2, transaction.Value));
             Assert.All(page, change => Assert.Equal(++taken[change.Partition.Value], change.Revision.Value));
@@ -41,6 +42,21 @@ public sealed class ChangeBufferTests
 
         Assert.Equal(ends, taken);
         Assert.False(buffer.HasTransactions);
+    }
+
+    [Theory]
+    [InlineData(3, false)]
+    [InlineData(4, true)]
+    public void A_page_reports_that_it_ends_inside_a_transaction(ulong changes, bool expected)
+    {
+        var buffer = new ChangeBuffer(new ulong[1], maxChanges: 3, maxBytes: 1 << 20);
+        for (ulong revision = 1; revision <= changes; revision++)
+        {
+            buffer.Add(Event(WatchEventKind.Put, 0, revision) with { Transaction = "one" });
+        }
+
+        buffer.Release([changes]);
+        Assert.Equal((3, expected), (buffer.TakePage(out bool isSplit).Count, isSplit));
     }
 
     private static WatchEvent Event(WatchEventKind kind, int partition, ulong revision) =>

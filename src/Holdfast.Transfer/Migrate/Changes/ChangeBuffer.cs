@@ -8,11 +8,11 @@ namespace Holdfast.Transfer.Migrate.Changes;
 /// </summary>
 /// <param name="start">The revision of each partition after which the changes begin.</param>
 /// <param name="maxChanges">A transaction with more changes is split.</param>
-internal sealed class ChangeBuffer(ulong[] start, int maxChanges)
+/// <param name="maxBytes">A larger transaction is split.</param>
+internal sealed class ChangeBuffer(ulong[] start, int maxChanges, long maxBytes)
 {
     private const int PageChanges = 500;
     private const long PageBytes = 2 << 20;
-    private const long MaxBytes = 16 << 20;
     private const int BytesOfEvent = 512;
     private const int MaxHops = 16;
 
@@ -31,7 +31,7 @@ internal sealed class ChangeBuffer(ulong[] start, int maxChanges)
 
     public bool HasPage => Count >= PageChanges || _bytes >= PageBytes;
 
-    public bool FitsOnePage => Count <= maxChanges && _bytes <= MaxBytes;
+    public bool FitsOnePage => Count <= maxChanges && _bytes <= maxBytes;
 
     public bool HasTransactions => _transactions.Count > 0;
 
@@ -74,12 +74,13 @@ internal sealed class ChangeBuffer(ulong[] start, int maxChanges)
     }
 
     /// <summary>Takes some of the released changes, those of each partition in their order.</summary>
-    public List<WatchEvent> TakePage()
+    /// <param name="isSplit">Whether a limit ended the page inside a transaction.</param>
+    public List<WatchEvent> TakePage(out bool isSplit)
     {
         List<WatchEvent> page = [];
         Dictionary<uint, ulong> needed = [];
         for (long bytes = 0; needed.Count > 0
-            ? page.Count < maxChanges && bytes < MaxBytes
+            ? page.Count < maxChanges && bytes < maxBytes
             : page.Count < PageChanges && bytes < PageBytes && TryChoose(needed);)
         {
             (uint partition, ulong through) = needed.First();
@@ -99,6 +100,7 @@ internal sealed class ChangeBuffer(ulong[] start, int maxChanges)
             bytes += SizeOf(change);
         }
 
+        isSplit = needed.Any(part => HeadOf(part.Key)?.Revision.Value <= part.Value);
         return page;
     }
 

@@ -8,7 +8,11 @@ namespace Holdfast.Transfer.Migrate.Changes;
 /// <summary>Some changes of a cluster.</summary>
 /// <param name="Events">The changes and gaps.</param>
 /// <param name="Token">Where the watch stands after them.</param>
-internal readonly record struct ChangePage(IReadOnlyList<WatchEvent> Events, string Token);
+internal readonly record struct ChangePage(IReadOnlyList<WatchEvent> Events, string Token)
+{
+    /// <summary>Whether it may end inside a transaction.</summary>
+    public bool IsSplit { get; init; }
+}
 
 /// <summary>
 /// Reads a cluster's changes from a position onward, in pages of whole transactions. The revisions of a snapshot split no transaction, so
@@ -28,15 +32,15 @@ internal sealed class ClusterChangeReader : IAsyncDisposable
     private readonly IHoldfastClient _client;
     private readonly IAsyncEnumerator<WatchEvent> _events;
     private readonly TimeProvider _clock;
-    private readonly int _maxChanges;
+    private readonly TargetSupport _target;
     private Task<bool>? _next;
     private WatchToken? _start;
     private ChangeBuffer? _buffer;
     private long? _lastSnapshot;
 
-    public ClusterChangeReader(IHoldfastClient client, string token, int maxChanges, TimeProvider clock)
+    public ClusterChangeReader(IHoldfastClient client, string token, TargetSupport target, TimeProvider clock)
     {
-        (_client, _maxChanges, _clock) = (client, maxChanges, clock);
+        (_client, _target, _clock) = (client, target, clock);
         var options = new WatchOptions { From = token, Whole = true, FieldExpiry = true };
         _events = client.WatchAsync(options, _over.Token).GetAsyncEnumerator(_over.Token);
     }
@@ -53,6 +57,7 @@ internal sealed class ClusterChangeReader : IAsyncDisposable
             return await BeginAsync(wait, cancellationToken);
         }
 
+        bool isOverfull = false;
         if (!buffer.HasReleased)
         {
             while (!buffer.HasPage && await ReceiveAsync(buffer.Add, buffer.Count == 0 ? wait : TimeSpan.Zero, cancellationToken))
@@ -60,12 +65,14 @@ internal sealed class ClusterChangeReader : IAsyncDisposable
                 wait = TimeSpan.Zero;
             }
 
-            buffer.Release(keepsTransactions && buffer.HasTransactions
+            IReadOnlyList<ulong>? boundary = keepsTransactions && buffer.HasTransactions
                 ? await FindBoundaryAsync(buffer, cancellationToken)
-                : buffer.Received);
+                : buffer.Received;
+            isOverfull = boundary is null;
+            buffer.Release(boundary ?? buffer.Received);
         }
 
-        return PageOf(buffer.TakePage());
+        return PageOf(buffer.TakePage(out bool isSplit)) with { IsSplit = isSplit || isOverfull };
     }
 
     public Task<KeptMoment> TakeSnapshotAsync(CancellationToken cancellationToken) =>
@@ -85,7 +92,7 @@ internal sealed class ClusterChangeReader : IAsyncDisposable
         List<WatchEvent> events = [];
         while (buffer.HasReleased)
         {
-            events.AddRange(buffer.TakePage());
+            events.AddRange(buffer.TakePage(out _));
         }
 
         return PageOf(events);
@@ -113,15 +120,16 @@ internal sealed class ClusterChangeReader : IAsyncDisposable
             return null;
         }
 
-        _buffer = new ChangeBuffer(CopyPosition.PositionsOf(events[^1].Token!), _maxChanges);
+        long maxBytes = Math.Min(_target.MaxTransactionBytes, MaxBufferedBytes);
+        _buffer = new ChangeBuffer(CopyPosition.PositionsOf(events[^1].Token!), _target.MaxChanges, maxBytes);
         return PageOf(events[..^1]);
     }
 
     private ChangePage PageOf(List<WatchEvent> events) => new(
         events, new WatchToken(_start!.Cluster, _start.Epoch, [.. _buffer!.Taken.Select(static taken => new Revision(taken))]).ToString());
 
-    /// <summary>The revisions to release; zeros if some partition's changes haven't arrived yet.</summary>
-    private async Task<IReadOnlyList<ulong>> FindBoundaryAsync(ChangeBuffer buffer, CancellationToken cancellationToken)
+    /// <summary>The revisions to release; zeros if some partition's changes haven't arrived yet, null if they don't fit.</summary>
+    private async Task<IReadOnlyList<ulong>?> FindBoundaryAsync(ChangeBuffer buffer, CancellationToken cancellationToken)
     {
         if (_lastSnapshot is { } last && SnapshotInterval - _clock.GetElapsedTime(last) is { Ticks: > 0 } rest)
         {
@@ -138,7 +146,7 @@ internal sealed class ClusterChangeReader : IAsyncDisposable
 
         return await ReceiveThroughAsync(revisions, () => buffer.MemoryBytes < MaxBufferedBytes, cancellationToken) ? revisions
             : buffer.MemoryBytes < MaxBufferedBytes ? new ulong[revisions.Length]
-            : buffer.Received;
+            : null;
     }
 
     private async Task<bool> ReceiveThroughAsync(ulong[] revisions, Func<bool> hasRoom, CancellationToken cancellationToken)

@@ -33,14 +33,20 @@ internal sealed class ClusterCopy : IAsyncDisposable
     {
         (_target, _record, Place) = (target, record, CopyPosition.Parse(record.Place));
         Place = target.Ahead.Count < record.AheadKeys ? Place.Restart() : Place;
-        _feed = new ClusterChangeReader(client, Place.Token, target.Support.MaxCommands / 3, clock);
+        _feed = new ClusterChangeReader(client, Place.Token, target.Support, clock);
         _reader = new KeyReader(client, link);
     }
 
     /// <summary>Whether the cluster got all keys of a type, so that one which only the other server has was deleted.</summary>
     public Predicate<KeyType> HasCopiedAll { get; init; } = static _ => true;
 
-    /// <summary>What the other server didn't get.</summary>
+    /// <summary>The record as it was last written.</summary>
+    public Migration Record => _record;
+
+    /// <summary>Called before readers of the other server can see a part of a transaction, except during a full copy.</summary>
+    public Action? OnSplit { get; set; }
+
+    /// <summary>The data that the other server didn't get.</summary>
     public Omissions Omissions => _target.Omissions;
 
     /// <summary>The keys that a migration left out. The other server has their only copy.</summary>
@@ -86,10 +92,10 @@ internal sealed class ClusterCopy : IAsyncDisposable
     public Task DeleteUnfinishedAsync(CancellationToken cancellationToken) => _target.DeleteUnfinishedAsync(cancellationToken);
 
     /// <summary>Takes the changes that have come, and goes on with what else is to be done. Waits for some time when there is nothing.</summary>
-    public async Task StepAsync(TimeSpan patience, CancellationToken cancellationToken)
+    public async Task StepAsync(TimeSpan timeout, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
-        if (await _feed.TakeAsync(Place.IsWhole ? patience : TimeSpan.Zero, Place.IsWhole, cancellationToken) is { } page)
+        if (await _feed.TakeAsync(Place.IsWhole ? timeout : TimeSpan.Zero, Place.IsWhole, cancellationToken) is { } page)
         {
             Place = await ApplyAsync(page, cancellationToken);
         }
@@ -120,26 +126,32 @@ internal sealed class ClusterCopy : IAsyncDisposable
     }
 
     /// <summary>Adds changes to the deltas, and returns the position after them.</summary>
-    private CopyPosition Collect(ChangePage page, CopyPosition next)
+    private async Task<CopyPosition> CollectAsync(ChangePage page, CopyPosition next, CancellationToken cancellationToken)
     {
+        // A flush names no keys. Those of the copy are listed, so that they can be deleted in the page's transaction.
+        HashSet<uint> partitions =
+            [.. page.Events.Where(static change => change.Kind == WatchEventKind.Flush).Select(static flush => flush.Partition.Value)];
+        ILookup<uint, byte[]>? flushed =
+            next.IsWhole && partitions.Count > 0 ? await NewScanner().ListAsync(partitions, cancellationToken) : null;
         foreach (WatchEvent change in page.Events)
         {
             uint partition = change.Partition.Value;
-            if (change.Kind is WatchEventKind.Gap or WatchEventKind.Flush)
+            if (change.Kind == WatchEventKind.Flush && flushed is not null)
+            {
+                byte[][] pending = [.. _deltas.Values.Where(delta => delta.Partition == partition).Select(static delta => delta.Key)];
+                foreach (byte[] key in flushed[partition].Concat(pending))
+                {
+                    AddDelta(key, change);
+                }
+            }
+            else if (change.Kind is WatchEventKind.Gap or WatchEventKind.Flush)
             {
                 next = next.Anew(partition);
                 _sweep = null;
             }
-            else if (!_target.Ahead.Has(change.Key.Span, change.Revision.Value)
-                && (change.Kind is WatchEventKind.Delete or WatchEventKind.Expire || next.Covers(partition, change.Key.Span))
-                && change.Key.ToArray() is var key && MayWrite(key))
+            else if (change.Kind is WatchEventKind.Delete or WatchEventKind.Expire || next.Covers(partition, change.Key.Span))
             {
-                if (!_deltas.TryGetValue(key, out KeyDelta? delta))
-                {
-                    _deltas.Add(key, delta = new KeyDelta(key, partition));
-                }
-
-                delta.Add(change);
+                AddDelta(change.Key.ToArray(), change);
             }
         }
 
@@ -147,6 +159,23 @@ internal sealed class ClusterCopy : IAsyncDisposable
         Writes += page.Events.Count(change => change.Kind != WatchEventKind.Expire);
         return next with { Token = page.Token };
     }
+
+    private void AddDelta(byte[] key, WatchEvent change)
+    {
+        if (_target.Ahead.Has(key, change.Revision.Value) || !MayWrite(key))
+        {
+            return;
+        }
+
+        if (!_deltas.TryGetValue(key, out KeyDelta? delta))
+        {
+            _deltas.Add(key, delta = new KeyDelta(key, change.Partition.Value));
+        }
+
+        delta.Add(change);
+    }
+
+    private OrphanKeyScanner NewScanner() => new(_target, _reader, SkippedKeys, HasCopiedAll);
 
     private bool MayWrite(byte[] key)
     {
@@ -165,7 +194,7 @@ internal sealed class ClusterCopy : IAsyncDisposable
     private async Task<CopyPosition> ApplyAsync(ChangePage page, CancellationToken cancellationToken)
     {
         _deltas.Clear();
-        CopyPosition next = Collect(page, Place);
+        CopyPosition next = await CollectAsync(page, Place, cancellationToken);
         (List<KeyCommand> commands, List<KeyDelta> unclear) = await PlanAsync(cancellationToken);
         if (next.IsWhole && unclear.Exists(static delta => delta.IsInTransaction))
         {
@@ -176,6 +205,11 @@ internal sealed class ClusterCopy : IAsyncDisposable
         List<KeyCommand> forgotten = [];
         while (true)
         {
+            if (next.IsWhole && (page.IsSplit || unclear.Exists(static delta => delta.IsInTransaction)))
+            {
+                OnSplit?.Invoke();
+            }
+
             if (unclear.Count > 0)
             {
                 await WriteWholeAsync(KeysOf(unclear), cancellationToken);
@@ -238,9 +272,9 @@ internal sealed class ClusterCopy : IAsyncDisposable
             return next;
         }
 
-        next = Collect(rest, next);
+        next = await CollectAsync(rest, next, cancellationToken);
         List<KeyDelta> unclear = (await PlanAsync(cancellationToken)).Unclear;
-        if (await _reader.ReadAsync(snapshot, KeysOf(unclear), cancellationToken) is { } parts)
+        if (await _reader.ReadAsync(snapshot, KeysOf(unclear), _target.Support.MaxTransactionBytes / 2, cancellationToken) is { } parts)
         {
             unclear.ForEach(delta => delta.Replacement = KeyWriter.Replace(delta.Key, parts[delta.Key], _target.Features));
         }
@@ -316,7 +350,7 @@ internal sealed class ClusterCopy : IAsyncDisposable
     /// <summary>Removes some of the keys that the cluster has not.</summary>
     private async Task SweepAsync(CancellationToken cancellationToken)
     {
-        _sweep ??= new OrphanKeyScanner(_target, _reader, SkippedKeys, HasCopiedAll);
+        _sweep ??= NewScanner();
         List<KeyCommand> commands = await _sweep.NextAsync(cancellationToken);
         Place = Place with { HasMore = !_sweep.IsOver };
         if (commands.Count > 0 || _sweep.IsOver)

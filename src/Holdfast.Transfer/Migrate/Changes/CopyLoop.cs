@@ -14,12 +14,15 @@ namespace Holdfast.Transfer.Migrate.Changes;
 /// <param name="open">Takes up the copy where it is.</param>
 internal sealed class CopyLoop(TimeProvider clock, IHoldfastClient client, ITransferProgress progress, Func<CancellationToken, Task<ClusterCopy>> open)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
+
+    private static readonly TimeSpan SplitLogInterval = TimeSpan.FromMinutes(1);
 
     private static readonly TimeSpan MaxDelay = TimeSpan.FromSeconds(8);
 
     private readonly EvictionReport _evictions = new(clock);
     private string? _trouble;
+    private long? _splitLogged;
 
     /// <summary>Goes on until it is said to be over.</summary>
     /// <exception cref="TransferException">It can't go on; the message says why.</exception>
@@ -68,15 +71,16 @@ internal sealed class CopyLoop(TimeProvider clock, IHoldfastClient client, ITran
         ClusterCopy copy, Func<ClusterCopy, CancellationToken, Task<bool>> isOver, CopyLag lag, Backoff backoff,
         CancellationToken cancellationToken)
     {
+        copy.OnSplit = LogSplit;
         await copy.BeginAsync(_evictions, cancellationToken);
         bool wasWhole = copy.Place.IsWhole;
         long counted = clock.GetTimestamp();
         do
         {
-            await copy.StepAsync(Patience, cancellationToken);
+            await copy.StepAsync(PollInterval, cancellationToken);
             backoff.Reset();
-            wasWhole = Tell(copy, wasWhole, await lag.OfAsync(copy, cancellationToken));
-            if (clock.GetElapsedTime(counted) >= Patience)
+            wasWhole = Report(copy, wasWhole, await lag.OfAsync(copy, cancellationToken));
+            if (clock.GetElapsedTime(counted) >= PollInterval)
             {
                 counted = clock.GetTimestamp();
                 await copy.CountEvictionsAsync(cancellationToken);
@@ -104,7 +108,16 @@ internal sealed class CopyLoop(TimeProvider clock, IHoldfastClient client, ITran
         }
     }
 
-    private bool Tell(ClusterCopy copy, bool wasWhole, TimeSpan behind)
+    private void LogSplit()
+    {
+        if (_splitLogged is not { } last || clock.GetElapsedTime(last) >= SplitLogInterval)
+        {
+            _splitLogged = clock.GetTimestamp();
+            progress.Log("warning: a transaction or backlog is too large for one write, so readers of the copy can see a part of it");
+        }
+    }
+
+    private bool Report(ClusterCopy copy, bool wasWhole, TimeSpan behind)
     {
         if (_trouble is not null)
         {
@@ -115,7 +128,8 @@ internal sealed class CopyLoop(TimeProvider clock, IHoldfastClient client, ITran
         if (copy.Place.IsWhole != wasWhole)
         {
             progress.Log(wasWhole
-                ? "the source cluster was flushed, or some changes are no longer in its history: comparing all keys to catch up"
+                ? "a flush was too large for one write, or some changes are no longer in the source cluster's history: comparing all keys "
+                    + "to catch up. Until then, readers of the copy see a mix of old and new data"
                 : string.Create(CultureInfo.InvariantCulture, $"all keys are in sync; keys copied: {copy.Copied:N0}"));
         }
 

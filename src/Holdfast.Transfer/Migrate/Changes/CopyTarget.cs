@@ -38,7 +38,7 @@ internal sealed class CopyTarget : IAsyncDisposable
 
     public TargetFeatures Features => Support.Features;
 
-    /// <summary>What the server didn't get. It is stored with the record.</summary>
+    /// <summary>The data that the server didn't get. It is stored with the record.</summary>
     public Omissions Omissions { get; private set; } = new(null);
 
     /// <summary>The fence that keeps other clients from writing; null if there is none.</summary>
@@ -168,11 +168,14 @@ internal sealed class CopyTarget : IAsyncDisposable
             (await _link.CallAsync(["SELECT", KeyDatabase.Of(key)], cancellationToken)).OrThrow();
             _database = KeyDatabase.Of(key);
             RedisWord[] deletion = ["DEL", KeyDatabase.NameOf(KeyWriter.StagingOf(key)).ToArray()];
-            (await WriteFence.CallAsync(_link, Fence, deletion, cancellationToken)).OrThrow();
+            if (await WriteFence.WriteAloneAsync(_link, Fence, deletion, cancellationToken) is { } error)
+            {
+                throw new RedisErrorException(error);
+            }
         }
     }
 
-    /// <summary>A page of a database's keys that a cluster can have, with where to go on; null of a database that there isn't.</summary>
+    /// <summary>A page of a database's keys that a cluster can have, with the next cursor; null if the server lacks the database.</summary>
     public async Task<(string Next, IReadOnlyList<byte[]> Keys)?> ScanAsync(int database, string from, CancellationToken cancellationToken)
     {
         RedisReply selected = await _link.CallAsync(["SELECT", database], cancellationToken);

@@ -40,8 +40,7 @@ internal static class FunctionMirror
         string? error = null;
         foreach (RedisWord[] command in commands)
         {
-            RedisReply reply = await WriteFence.CallAsync(server, fence, command, cancellationToken);
-            error = reply.IsError ? reply.Text : error;
+            error = await WriteFence.WriteAsync(server, fence, command, cancellationToken) ?? error;
         }
 
         return error;

@@ -19,13 +19,13 @@ internal sealed class HoldfastFollower(
     TimeProvider clock, IHoldfastClient cluster, HoldfastClientOptions options, HoldfastClientOptions oldOptions, InventoryCopy inventory,
     ITransferProgress progress)
 {
-    private static readonly TimeSpan Look = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
 
     /// <summary>How long the last changes may take before all goes on as it was.</summary>
     private static readonly TimeSpan CatchUp = TimeSpan.FromMinutes(1);
 
     private readonly string _from = $"holdfast://{string.Join(',', oldOptions.Endpoints)}";
-    private long _looked;
+    private long _polled;
 
     /// <summary>Follows until clients have switched.</summary>
     /// <param name="old">A client of the cluster to follow.</param>
@@ -36,7 +36,7 @@ internal sealed class HoldfastFollower(
     {
         await BeginAsync(old, replace, cancellationToken);
         var run = new CopyLoop(clock, old, progress, stop => OpenAsync(old, stop));
-        await run.RunAsync((copy, stop) => LookAsync(old, copy, stop), cancellationToken);
+        await run.RunAsync((copy, stop) => PollSwitchAsync(old, copy, stop), cancellationToken);
     }
 
     private Task<RedisLink> LinkAsync(CancellationToken cancellationToken) => RedisLink.OpenAsync(options, cancellationToken);
@@ -112,15 +112,15 @@ internal sealed class HoldfastFollower(
         }
     }
 
-    /// <summary>Looks now and then whether clients are to switch; true when they have.</summary>
-    private async Task<bool> LookAsync(IHoldfastClient old, ClusterCopy copy, CancellationToken cancellationToken)
+    /// <summary>Checks periodically whether clients are to switch; true when they have.</summary>
+    private async Task<bool> PollSwitchAsync(IHoldfastClient old, ClusterCopy copy, CancellationToken cancellationToken)
     {
-        if (!copy.Place.IsWhole || clock.GetElapsedTime(_looked) < Look)
+        if (!copy.Place.IsWhole || clock.GetElapsedTime(_polled) < PollInterval)
         {
             return false;
         }
 
-        _looked = clock.GetTimestamp();
+        _polled = clock.GetTimestamp();
         if (await SwitchRequest.TakeAsync(cluster, cancellationToken) is not { } request)
         {
             return false;
@@ -162,7 +162,7 @@ internal sealed class HoldfastFollower(
         long updated = clock.GetTimestamp();
         async Task ShowProgressAsync()
         {
-            if (clock.GetElapsedTime(updated) >= Look)
+            if (clock.GetElapsedTime(updated) >= PollInterval)
             {
                 updated = clock.GetTimestamp();
                 await copy.SetAsync(static record => record, cancellationToken);
@@ -188,16 +188,16 @@ internal sealed class HoldfastFollower(
     private async Task<string?> CatchUpAsync(
         IHoldfastClient old, ClusterCopy copy, long? expectedWrites, CancellationToken cancellationToken)
     {
-        long began = clock.GetTimestamp();
+        long started = clock.GetTimestamp();
         string end = await WatchPosition.AfterAcknowledgedAsync(old, cancellationToken);
         while (!copy.Has(end))
         {
-            if (clock.GetElapsedTime(began) > CatchUp)
+            if (clock.GetElapsedTime(started) > CatchUp)
             {
                 return $"the last changes did not arrive within {CatchUp.TotalSeconds} s";
             }
 
-            await copy.StepAsync(Look, cancellationToken);
+            await copy.StepAsync(PollInterval, cancellationToken);
         }
 
         return copy.Writes > expectedWrites ? $"{_from} is still receiving writes: stop your applications first" : null;

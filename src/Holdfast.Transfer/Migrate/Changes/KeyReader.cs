@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using Holdfast.Api;
 using Holdfast.Client;
 using Holdfast.Client.Listing;
+using Holdfast.Placement;
 using Holdfast.Primitives;
 using Holdfast.Redis;
 using Holdfast.RedisClient;
@@ -22,7 +23,7 @@ internal sealed class KeyReader(IHoldfastClient client, RedisLink link) : IAsync
     private const int AtOnce = 64;
     private const int PageKeys = 2_000;
     private const long PageBytes = 4 << 20;
-    private const long MaxSnapshotBytes = 8 << 20;
+    private const long MaxSnapshotBytes = 128 << 20;
 
     /// <summary>Some keys as they are now; several times one that is long.</summary>
     public async IAsyncEnumerable<KeySnapshot> ReadAsync(
@@ -54,9 +55,10 @@ internal sealed class KeyReader(IHoldfastClient client, RedisLink link) : IAsync
 
     /// <summary>The parts of those keys that a snapshot has; null if they are too large for a transaction, or if it is gone.</summary>
     public async Task<ILookup<byte[], KeySnapshot>?> ReadAsync(
-        KeptMoment snapshot, IReadOnlyList<(uint Partition, byte[] Key)> keys, CancellationToken cancellationToken)
+        KeptMoment snapshot, IReadOnlyList<(uint Partition, byte[] Key)> keys, long maxBytes, CancellationToken cancellationToken)
     {
         long bytes = 0;
+        maxBytes = Math.Min(maxBytes, MaxSnapshotBytes);
         async Task<List<KeySnapshot>> ReadPartitionAsync(IGrouping<uint, byte[]> partition)
         {
             List<KeySnapshot> parts = [];
@@ -64,7 +66,7 @@ internal sealed class KeyReader(IHoldfastClient client, RedisLink link) : IAsync
             {
                 await foreach (ListItem part in client
                     .ListPartitionAsync(new PartitionId(partition.Key), Only(key) with { KeptSnapshot = snapshot }, cancellationToken)
-                    .TakeWhile(part => Interlocked.Add(ref bytes, part.Value.Length) <= MaxSnapshotBytes)
+                    .TakeWhile(part => Interlocked.Add(ref bytes, part.Value.Length) <= maxBytes)
                     .JoinDocumentsAsync(cancellationToken))
                 {
                     parts.Add(new KeySnapshot(partition.Key, key, part, DeadlineMs: 0));
@@ -79,7 +81,7 @@ internal sealed class KeyReader(IHoldfastClient client, RedisLink link) : IAsync
             List<KeySnapshot>[] read = await Task.WhenAll(keys.GroupBy(key => key.Partition, key => key.Key).Select(ReadPartitionAsync));
             KeySnapshot[] all = [.. read.SelectMany(static parts => parts)];
             Dictionary<byte[], ulong> deadlines = await DeadlinesAsync(all.Select(static part => part.Item!), cancellationToken);
-            return bytes > MaxSnapshotBytes ? null : all.ToLookup(
+            return bytes > maxBytes ? null : all.ToLookup(
                 part => part.Key, part => part with { DeadlineMs = deadlines.GetValueOrDefault(part.Key) }, BytesComparer.Instance);
         }
         catch (HoldfastException failure) when (failure.Code == FaultCode.SnapshotGone)
@@ -107,6 +109,15 @@ internal sealed class KeyReader(IHoldfastClient client, RedisLink link) : IAsync
 
         Dictionary<byte[], ulong> deadlines = await DeadlinesAsync(items, cancellationToken);
         return ([.. items.Select(item => new KeySnapshot(partition, item.Key, item, deadlines.GetValueOrDefault(item.Key)))], isLast);
+    }
+
+    /// <summary>Returns the function that gives the partition of a key.</summary>
+    public async Task<Func<byte[], uint>> GetPartitioningAsync(CancellationToken cancellationToken)
+    {
+        ClusterInfo cluster = await client.GetClusterAsync(cancellationToken);
+        var ranges = new SlotRanges(cluster.Partitions > 0 ? cluster.Partitions : throw new IOException("the node is still starting"));
+        PartitionBy by = cluster.PartitionBy == "first-level" ? PartitionBy.FirstLevel : PartitionBy.Key;
+        return key => ranges.PartitionOf(SlotHash.Of(key, by)).Value;
     }
 
     /// <summary>Those of some keys that the cluster has not; all are of one database.</summary>

@@ -16,8 +16,8 @@ namespace Holdfast.Transfer.Migrate.Changes;
 /// <param name="write">Carries out commands as one change.</param>
 internal sealed class KeyWriter(KeysAhead ahead, TargetFeatures target, ulong[] positions, KeyWriter.Transaction write)
 {
-    private const int MostCommands = 4_000;
-    private const long MostBytes = 4 << 20;
+    private const int MaxCommands = 4_000;
+    private const long MaxBytes = 4 << 20;
 
     private readonly List<KeyCommand> _commands = [];
     private long _bytes;
@@ -37,7 +37,7 @@ internal sealed class KeyWriter(KeysAhead ahead, TargetFeatures target, ulong[] 
     /// <summary>The staging key of a key.</summary>
     public static byte[] StagingOf(byte[] key) => StagingKey.Of(key, "copy");
 
-    /// <summary>The commands that replace a key at once, given its parts. Without parts, they delete it.</summary>
+    /// <summary>The commands that replace a key atomically, given its parts. Without parts, they delete it.</summary>
     public static List<KeyCommand> Replace(byte[] key, IEnumerable<KeySnapshot> parts, TargetFeatures target)
     {
         var old = new KeyCommands(key, target);
@@ -65,10 +65,10 @@ internal sealed class KeyWriter(KeysAhead ahead, TargetFeatures target, ulong[] 
         }
         else if (_evicted is null)
         {
-            await AddPiecesAsync(partition, key, item, [.. CommandsOf(key, item, deadlineMs).Chunk(MostCommands)]);
+            await AddPiecesAsync(partition, key, item, [.. CommandsOf(key, item, deadlineMs).Chunk(MaxCommands)]);
         }
 
-        if (_commands.Count >= MostCommands || _bytes >= MostBytes)
+        if (_commands.Count >= MaxCommands || _bytes >= MaxBytes)
         {
             await EndAsync();
         }
@@ -117,7 +117,7 @@ internal sealed class KeyWriter(KeysAhead ahead, TargetFeatures target, ulong[] 
 
     private List<KeyCommand> CommandsOf(byte[] key, ListItem item, ulong deadlineMs)
     {
-        if (item is { From: 0, Next: 0 } && Build(key, item, deadlineMs, target).Take() is { Count: <= MostCommands } whole)
+        if (item is { From: 0, Next: 0 } && Build(key, item, deadlineMs, target).Take() is { Count: <= MaxCommands } whole)
         {
             return whole;
         }

@@ -26,8 +26,13 @@ internal sealed class Mirror(
     private string? _indexError;
     private string[] _omitted = [];
     private WriteFence? _fence;
+    private bool _hasForeignWrites;
 
-    private string HowToLift => _fence is null ? "reset its min-replicas-to-write" : $"run '{_fence.LiftCommand}' there";
+    private string HowToLift => (_fence is null ? "reset its min-replicas-to-write" : $"run '{_fence.LiftCommand}' there")
+        + ", and correct that setting if its configuration file has it";
+
+    private string ForeignWrites =>
+        $"{server} may have accepted writes from other clients, which the cluster lacks ('holdfast migrate compare' lists the differences)";
 
     /// <summary>Goes on until it is cancelled. Then it takes what was acknowledged up to there, so that clients can go back.</summary>
     /// <param name="losses">Takes what the server lacks at the end.</param>
@@ -45,6 +50,7 @@ internal sealed class Mirror(
                     LogOmissions(copy);
                     bool isDue = _functionsMirrored is not { } last || clock.GetElapsedTime(last) >= FunctionInterval;
                     await (isDue ? MirrorDefinitionsAsync(migration, stop) : Task.CompletedTask);
+                    await RecordForeignWritesAsync(copy, stop);
                     return false;
                 },
                 cancellationToken);
@@ -70,8 +76,22 @@ internal sealed class Mirror(
         _omitted = [.. copy.Omissions.Lines];
     }
 
+    private async Task RecordForeignWritesAsync(ClusterCopy copy, CancellationToken cancellationToken)
+    {
+        if (_hasForeignWrites && !copy.Record.HasForeignWrites)
+        {
+            progress.Log(ForeignWrites);
+            await copy.SetAsync(static record => record with { HasForeignWrites = true }, cancellationToken);
+        }
+    }
+
     private void AddTo(Losses losses)
     {
+        if (_hasForeignWrites)
+        {
+            losses.Add(InventoryItem.Keys, ForeignWrites);
+        }
+
         foreach (string line in _omitted)
         {
             bool isDeadline = line.StartsWith(TargetSupport.FieldDeadlines, StringComparison.Ordinal);
@@ -126,29 +146,19 @@ internal sealed class Mirror(
         CopyTarget target = await CopyTarget.OpenAsync(link, Migration.MirrorKey, cancellationToken);
         try
         {
-            // A restart of the server, or the end of an earlier mirror, has lifted the fence.
-            _fence = target.Fence =
-                migration.IsFenced && target.Support.IsRedis != false ? await WriteFence.RaiseAsync(link, cancellationToken) : null;
-            if (target.Record is not { } record || record.Since != migration.Since)
+            Migration? found = target.Record?.Since == migration.Since ? target.Record : null;
+            _hasForeignWrites |= found?.HasForeignWrites == true;
+            if (migration.IsFenced && target.Support.IsRedis != false)
             {
-                // If an earlier mirror's record was evicted, replaying the changes would apply them twice.
-                var place = new CopyPosition(migration.Since!);
-                if (target.Record is null && await target.ReadEvictionsAsync(cancellationToken) is { HasPolicy: true, Total: > 0 })
-                {
-                    place = place.Restart();
-                    progress.Log($"{server} has evicted keys: comparing all keys first");
-                }
-
-                record = new Migration("a cluster of Holdfast", MigrationState.Following, place.ToString()) { Since = migration.Since };
-                await target.BeginAsync(record, [], cancellationToken);
-                progress.Log($"mirroring all changes since the switch to {server}");
+                _fence = target.Fence = await RaiseFenceAsync(link, target.Support, found, cancellationToken);
             }
 
+            Migration record = found ?? await StartAsync(target, migration, cancellationToken);
             var skipped = new MissingKeys();
             skipped.Load(migration.Missing);
             return new ClusterCopy(cluster.Client, await RedisLink.OpenAsync(options, cancellationToken), target, record, clock)
             {
-                HasCopiedAll = type => migration is { HasMoreMissing: false, WasSourceLost: false }
+                HasCopiedAll = type => migration is { HasMoreMissing: false, WasSourceLost: false } && !_hasForeignWrites
                     && (type != KeyType.Json || migration.HasAllDocuments || HoldfastAddress.Is(migration.From)),
                 SkippedKeys = skipped,
             };
@@ -158,6 +168,61 @@ internal sealed class Mirror(
             await target.DisposeAsync();
             throw;
         }
+    }
+
+    /// <summary>A restart of the server, or the end of an earlier mirror, may have lifted the fence.</summary>
+    private async Task<WriteFence?> RaiseFenceAsync(
+        RedisLink link, TargetSupport support, Migration? record, CancellationToken cancellationToken)
+    {
+        // Before the fence, so that a user without the rights for it changes nothing.
+        await WriteCounter.CountAsync(link, cancellationToken);
+        if (await WriteFence.RaiseAsync(link, cancellationToken) is not { } fence)
+        {
+            return null;
+        }
+
+        (fence.IsBeforeRedis7, fence.OnForeignWrite) = (support.Features.IsBeforeRedis7, () => _hasForeignWrites = true);
+        if (fence.WasDown)
+        {
+            // A restart resets the count.
+            long writes = await WriteCounter.CountAsync(link, cancellationToken);
+            _hasForeignWrites |= writes > 0 && writes != record?.WritesAtLift;
+            await WriteFence.SaveAsync(link, cancellationToken);
+        }
+
+        return fence;
+    }
+
+    /// <summary>Writes the first record. The changes since the switch suffice only if the server has the data of that time.</summary>
+    private async Task<Migration> StartAsync(CopyTarget target, Migration migration, CancellationToken cancellationToken)
+    {
+        // If an earlier mirror's record was evicted, replaying the changes would apply them twice.
+        string? doubt = migration.RunId is { } atSwitch && target.Support.RunId is { } now && now != atSwitch
+            ? "has restarted since the switch, or is another server"
+            : target.Record is null && await target.ReadEvictionsAsync(cancellationToken) is { HasPolicy: true, Total: > 0 }
+                ? "has evicted keys"
+                : null;
+        var place = new CopyPosition(migration.Since!);
+        if (doubt is not null)
+        {
+            place = place.Restart();
+            progress.Log($"{server} {doubt}: comparing all keys first");
+        }
+
+        var record = new Migration("a cluster of Holdfast", MigrationState.Following, place.ToString()) { Since = migration.Since };
+        await target.BeginAsync(record, [], cancellationToken);
+        progress.Log($"mirroring all changes since the switch to {server}");
+        return record;
+    }
+
+    /// <summary>Lets the next mirror find out whether anything was written while the fence was down.</summary>
+    private async Task RecordWriteCountAsync(ClusterCopy copy, CancellationToken cancellationToken)
+    {
+        await using RedisLink link = await RedisLink.OpenAsync(server, options, cancellationToken);
+
+        // Storing the record is one more write.
+        long writes = await WriteCounter.CountAsync(link, cancellationToken) + 1;
+        await copy.SetAsync(record => record with { WritesAtLift = writes }, cancellationToken);
     }
 
     private async Task MirrorDefinitionsAsync(Migration migration, CancellationToken cancellationToken)
@@ -192,6 +257,8 @@ internal sealed class Mirror(
                 {
                     LogOmissions(copy);
                     await (copy.Has(end) ? MirrorDefinitionsAsync(migration, stop) : Task.CompletedTask);
+                    await RecordForeignWritesAsync(copy, stop);
+                    await (copy.Has(end) && _fence is not null ? RecordWriteCountAsync(copy, stop) : Task.CompletedTask);
                     return copy.Has(end);
                 },
                 late.Token);

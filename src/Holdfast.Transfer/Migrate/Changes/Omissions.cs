@@ -2,7 +2,7 @@ using Holdfast.Transfer.Replay;
 
 namespace Holdfast.Transfer.Migrate.Changes;
 
-/// <summary>What a copy lacks of a cluster's keys: a line for each cause, with its first key. Not thread-safe.</summary>
+/// <summary>The data of a cluster that its copy lacks: a line for each cause, with its first key. Not thread-safe.</summary>
 /// <param name="text">The <see cref="Text"/> of an earlier run.</param>
 internal sealed class Omissions(string? text)
 {

@@ -14,21 +14,45 @@ internal sealed class OrphanKeyScanner(CopyTarget target, KeyReader reader, Miss
     private int _database;
     private string _cursor = Start;
 
-    /// <summary>Whether all keys were looked at.</summary>
+    /// <summary>Whether all keys were scanned.</summary>
     public bool IsOver => _database == KeyDatabase.Count;
 
-    /// <summary>Looks at some keys; gives the commands that remove those that are too many.</summary>
+    /// <summary>Scans a page of keys, and returns the commands that delete those which the cluster doesn't have.</summary>
     public async Task<List<KeyCommand>> NextAsync(CancellationToken cancellationToken)
+    {
+        IReadOnlyList<byte[]> gone = await reader.AbsentAsync(await ScanAsync(cancellationToken), cancellationToken);
+        return [.. (await SelectCopiedAsync(gone, cancellationToken)).SelectMany(Remove)];
+    }
+
+    /// <summary>The keys that flushes of some partitions delete, by partition; null if there are more than a transaction takes.</summary>
+    public async Task<ILookup<uint, byte[]>?> ListAsync(IReadOnlySet<uint> partitions, CancellationToken cancellationToken)
+    {
+        Func<byte[], uint> partitionOf = await reader.GetPartitioningAsync(cancellationToken);
+        List<byte[]> keys = [];
+        while (!IsOver && keys.Count <= target.Support.MaxChanges)
+        {
+            byte[][] flushed = [.. (await ScanAsync(cancellationToken)).Where(key => partitions.Contains(partitionOf(key)))];
+            keys.AddRange(await SelectCopiedAsync(flushed, cancellationToken));
+        }
+
+        return keys.Count <= target.Support.MaxChanges ? keys.ToLookup(partitionOf) : null;
+    }
+
+    private async Task<byte[][]> ScanAsync(CancellationToken cancellationToken)
     {
         (string next, IReadOnlyList<byte[]> keys) = await target.ScanAsync(_database, _cursor, cancellationToken) ?? (Start, []);
         (_database, _cursor) = next == Start ? (_database + 1, Start) : (_database, next);
-        IReadOnlyList<byte[]> gone = await reader.AbsentAsync([.. keys.Where(MayDelete)], cancellationToken);
-        List<KeyCommand> deletions = [];
-        foreach ((byte[] key, KeyType type) in await target.KnownAsync(gone, cancellationToken))
+        return [.. keys.Where(MayDelete)];
+    }
+
+    private async Task<List<byte[]>> SelectCopiedAsync(IReadOnlyList<byte[]> keys, CancellationToken cancellationToken)
+    {
+        List<byte[]> copied = [];
+        foreach ((byte[] key, KeyType type) in await target.KnownAsync(keys, cancellationToken))
         {
             if (hasCopiedAll(type))
             {
-                deletions.AddRange(Remove(key));
+                copied.Add(key);
             }
             else
             {
@@ -36,7 +60,7 @@ internal sealed class OrphanKeyScanner(CopyTarget target, KeyReader reader, Miss
             }
         }
 
-        return deletions;
+        return copied;
     }
 
     private bool MayDelete(byte[] key) => !Migration.IsOwn(key) && !skipped.Contains(key);

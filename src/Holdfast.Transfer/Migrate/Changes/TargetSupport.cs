@@ -1,14 +1,17 @@
 using Holdfast.Primitives;
 using Holdfast.Redis;
 using Holdfast.RedisClient;
+using Holdfast.Transfer.Redis;
 
 namespace Holdfast.Transfer.Migrate.Changes;
 
-/// <summary>What the server that receives a copy can store.</summary>
+/// <summary>The capabilities and limits of the server that receives a copy.</summary>
 internal sealed class TargetSupport
 {
     public const string FieldDeadlines = "the expiry times of hash fields";
     public const string Producers = "the idempotent producers of streams";
+
+    private const long SmallTransactionBytes = 16 << 20;
 
     private static readonly (string Command, string Stores)[] Optional =
     [
@@ -21,7 +24,16 @@ internal sealed class TargetSupport
     public TargetFeatures Features { get; private set; }
 
     /// <summary>The most commands of a transaction. Redis has no limit, but an old cluster has a low one.</summary>
-    public int MaxCommands => IsRedis == true ? 150_000 : 5_000;
+    public int MaxCommands => IsRedis == true ? 1_500_000 : 5_000;
+
+    /// <summary>The most changes of a transaction. A change can take three commands.</summary>
+    public int MaxChanges => MaxCommands / 3;
+
+    /// <summary>The most bytes of a transaction. Redis holds several copies of them while it runs one.</summary>
+    public long MaxTransactionBytes { get; private set; } = SmallTransactionBytes;
+
+    /// <summary>Changes when the server restarts; null if it doesn't report one.</summary>
+    public string? RunId { get; private set; }
 
     /// <summary>False for a cluster; null if the server refuses INFO.</summary>
     public bool? IsRedis { get; private set; }
@@ -51,11 +63,18 @@ internal sealed class TargetSupport
         (await link.CallAsync(["SELECT", 0], cancellationToken)).OrThrow();
         RedisReply info = await link.CallAsync(["INFO", "server"], cancellationToken);
         support.IsRedis = info.IsError ? null : !info.Text!.Contains("holdfast_version:", StringComparison.Ordinal);
+        if (support.IsRedis == true)
+        {
+            long limit = new RedisInfo((await link.CallAsync(["INFO", "memory"], cancellationToken)).Text!).Number("maxmemory");
+            support.MaxTransactionBytes = Math.Max(SmallTransactionBytes, limit > 0 ? limit / 8 : long.MaxValue);
+            support.RunId = new RedisInfo(info.Text!).Text("run_id");
+        }
+
         return support;
     }
 
     public bool HasDatabaseOf(byte[] key) => KeyDatabase.Of(key) < _databases;
 
-    /// <summary>What a command would store, if the server lacks it; otherwise null.</summary>
+    /// <summary>Names the data that a command stores, if the server lacks the command; otherwise null.</summary>
     public string? Lacks(KeyCommand command) => _lacking.Find(lacking => command.Is(lacking.Command)).Stores;
 }

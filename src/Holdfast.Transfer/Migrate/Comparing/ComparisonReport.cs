@@ -30,7 +30,7 @@ internal sealed record ComparisonReport
     /// <summary>Some of the keys that differ.</summary>
     public required IReadOnlyList<ReportedDifference> Differences { get; init; }
 
-    /// <summary>What differs besides the keys.</summary>
+    /// <summary>The differences in other items than keys.</summary>
     public required IReadOnlyList<InventoryDifference> Others { get; init; }
 
     public static ComparisonReport Of(ComparisonResult found, IReadOnlyList<InventoryDifference> others, uint limit) => new()

@@ -5,7 +5,7 @@ using Holdfast.Transfer.Replay;
 
 namespace Holdfast.Transfer.Migrate.Following;
 
-/// <summary>What a follower has left out, according to its record.</summary>
+/// <summary>Turns the omissions in a follower's record into losses.</summary>
 internal static class SkippedData
 {
     public static void AddTo(Losses losses, Migration record)

@@ -15,8 +15,8 @@ namespace Holdfast.Transfer.Migrate.Following;
 /// </summary>
 internal sealed class Switchover(TimeProvider clock, IHoldfastClient client, HoldfastClientOptions options, RedisAddress server, ChangeApplier applier, ITransferProgress progress)
 {
-    /// <summary>How long writers wait at most before all is as it was.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+    /// <summary>The switch is canceled if the last changes take longer.</summary>
+    private static readonly TimeSpan MaxPause = TimeSpan.FromSeconds(5);
 
     private static readonly TimeSpan CatchUp = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan Near = TimeSpan.FromMilliseconds(200);
@@ -73,10 +73,10 @@ internal sealed class Switchover(TimeProvider clock, IHoldfastClient client, Hol
         RedisLink writer, ChangeReader changes, string history, SwitchRequest request, CancellationToken cancellationToken)
     {
         // What has gathered is taken before anybody has to wait for it.
-        long began = clock.GetTimestamp();
+        long started = clock.GetTimestamp();
         while (await TakeAsync(changes, history, TimeSpan.Zero, cancellationToken) > 0 && changes.Behind > Near)
         {
-            if (clock.GetElapsedTime(began) > CatchUp)
+            if (clock.GetElapsedTime(started) > CatchUp)
             {
                 throw new IOException(
                     $"the cluster was still {changes.Behind.TotalSeconds:0.0} s behind after {CatchUp.TotalSeconds} s: switch when the "
@@ -84,19 +84,22 @@ internal sealed class Switchover(TimeProvider clock, IHoldfastClient client, Hol
             }
         }
 
-        began = clock.GetTimestamp();
+        started = clock.GetTimestamp();
         async Task TakeThroughAsync(long end)
         {
             while (changes.Through.Offset < end)
             {
-                if (clock.GetElapsedTime(began) > Patience)
+                if (clock.GetElapsedTime(started) > MaxPause)
                 {
-                    throw new IOException($"the last changes did not arrive within {Patience.TotalSeconds} s");
+                    throw new IOException($"the last changes did not arrive within {MaxPause.TotalSeconds} s");
                 }
 
                 await TakeAsync(changes, history, TimeSpan.FromMilliseconds(100), cancellationToken);
             }
         }
+
+        // Before 6.2, the pause would delay this request too.
+        string? runId = new RedisInfo((await writer.CallAsync(["INFO", "server"], cancellationToken)).Text ?? "").Text("run_id");
 
         // The pause comes first, so that writers only wait if the cluster can't catch up.
         long? paused = await WritePause.TryBeginAsync(writer, request.Hold, cancellationToken);
@@ -118,12 +121,14 @@ internal sealed class Switchover(TimeProvider clock, IHoldfastClient client, Hol
                 await WritePause.EndAsync(writer, cancellationToken);
             }
 
+            bool isSaved = fenced is not null && await WriteFence.SaveAsync(writer, cancellationToken);
             var through = new ReplicationPosition(history, changes.Through.Offset, changes.Through.Database);
             string since = await WatchPosition.NowAsync(client, cancellationToken);
-            string took = clock.GetElapsedTime(began).TotalSeconds.ToString("0.00", CultureInfo.InvariantCulture);
+            string took = clock.GetElapsedTime(started).TotalSeconds.ToString("0.00", CultureInfo.InvariantCulture);
             await EndAsync(
                 since, $"had received all changes {took} s after writes were paused on {writer.Name}",
-                record => record with { Place = through.ToString(), IsFenced = fenced is not null }, cancellationToken);
+                record => record with { Place = through.ToString(), IsFenced = fenced is not null, IsFenceSaved = isSaved, RunId = runId },
+                cancellationToken);
         }
         catch
         {
@@ -170,9 +175,9 @@ internal sealed class Switchover(TimeProvider clock, IHoldfastClient client, Hol
         progress.Log($"the cluster has taken over: it {note}");
     }
 
-    private async Task<int> TakeAsync(ChangeReader changes, string history, TimeSpan patience, CancellationToken cancellationToken)
+    private async Task<int> TakeAsync(ChangeReader changes, string history, TimeSpan timeout, CancellationToken cancellationToken)
     {
-        IReadOnlyList<ReplayCommand> commands = await changes.TakeAsync(patience, cancellationToken);
+        IReadOnlyList<ReplayCommand> commands = await changes.TakeAsync(timeout, cancellationToken);
         if (commands.Count > 0)
         {
             await applier.ApplyAsync(commands, history, changes.Through, cancellationToken);

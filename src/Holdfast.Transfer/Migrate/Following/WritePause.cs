@@ -30,7 +30,7 @@ internal static class WritePause
     public static Task<long?> TryBeginAsync(RedisLink server, TimeSpan hold, CancellationToken cancellationToken) =>
         TryAsync(server, ["CLIENT", "PAUSE", (long)hold.TotalMilliseconds, "WRITE"], cancellationToken);
 
-    /// <summary>As <see cref="TryBeginAsync"/>, for versions before 6.2. They pause all commands, this connection's too.</summary>
+    /// <summary>Pauses all commands, this connection's too, as versions before 6.2 do. Returns the offset of the last change.</summary>
     /// <exception cref="RedisErrorException">The server refuses.</exception>
     public static async Task<long> BeginForAllAsync(RedisLink server, TimeSpan hold, CancellationToken cancellationToken) =>
         await TryAsync(server, ["CLIENT", "PAUSE", (long)hold.TotalMilliseconds], cancellationToken)

@@ -28,9 +28,8 @@ internal static class IndexMirror
         IEnumerable<byte[][]> drops = replaces ? existing.Select(static name => (byte[][])[CommandWords.Word("FT.DROPINDEX"), name]) : [];
         foreach (byte[][] words in drops.Concat(wanted.All.SelectMany(static index => index.Commands)))
         {
-            RedisReply reply =
-                await WriteFence.CallAsync(server, fence, [.. words.Select(static word => (RedisWord)word)], cancellationToken);
-            error ??= reply.IsError ? $"{SkipReport.Shown(words[1])}: {reply.Text}" : null;
+            string? refusal = await WriteAsync(server, fence, words, cancellationToken);
+            error ??= refusal;
         }
 
         return error;
@@ -57,10 +56,9 @@ internal static class IndexMirror
                     continue;
                 }
 
-                RedisReply reply =
-                    await WriteFence.CallAsync(server, fence, [.. words.Select(static word => (RedisWord)word)], cancellationToken);
-                error ??= reply.IsError ? $"{SkipReport.Shown(words[1])}: {reply.Text}" : null;
-                if (isAlias && !reply.IsError)
+                string? refusal = await WriteAsync(server, fence, words, cancellationToken);
+                error ??= refusal;
+                if (isAlias && refusal is null)
                 {
                     aliases[words[1]] = index.Name;
                 }
@@ -69,4 +67,10 @@ internal static class IndexMirror
 
         return error;
     }
+
+    private static async Task<string?> WriteAsync(
+        RedisLink server, WriteFence? fence, byte[][] words, CancellationToken cancellationToken) =>
+        await WriteFence.WriteAsync(server, fence, [.. words.Select(static word => (RedisWord)word)], cancellationToken) is { } error
+            ? $"{SkipReport.Shown(words[1])}: {error}"
+            : null;
 }
