@@ -14,7 +14,7 @@ using Holdfast.Transfer.Replay;
 
 namespace Holdfast.Cli;
 
-/// <summary>Imports Redis's data at a node's first start. Unlike <c>holdfast import</c>, it fails if anything is left out.</summary>
+/// <summary>Imports Redis's data at a node's first start. It fails at any loss that was not accepted.</summary>
 internal static class StartupImport
 {
     private static readonly TimeSpan RetryFor = TimeSpan.FromSeconds(60);
@@ -47,7 +47,7 @@ internal static class StartupImport
         await using var client = new HoldfastClient(options);
         await using var target = new ImportTarget(options, RetryFor, TimeProvider.System);
         await using ClusterInventory cluster = ClusterHttp.OpenInventory(client, options);
-        var losses = new Losses();
+        var losses = new Losses(InventoryItems.Parse(request.AcceptedLoss ?? "")!);
         string? skipped = null;
         var source = new ImportSource
         {
@@ -58,8 +58,8 @@ internal static class StartupImport
         var import = new FileImport(cluster, target, RetryFor, source, losses, static _ => { }, static _ => { });
         await import.RunAsync(file, cancellationToken);
 
-        string? loss = skipped is not null ? $"it would be incomplete ({skipped})"
-            : losses.Summary is { } lost ? $"it would be incomplete ({lost})"
+        string? loss = losses.Refusal is { } refusal ? $"it would be incomplete{(skipped is null ? "" : $" ({skipped})")}: {refusal}"
+            : skipped is not null && losses.AcceptedSummary is null ? $"it would be incomplete ({skipped})"
             : import.CutOffLine is { } line && !request.LoadsTruncated ? $"it is truncated at line {line}, and aof-load-truncated is off"
             : null;
         string?[] summary =
@@ -68,6 +68,7 @@ internal static class StartupImport
             import.Commands is { } commands ? Plural.Of(commands.Done, "command") : null,
             import.CutOffLine is { } cut ? $"up to the incomplete command at line {cut}" : null,
             import.Evictions.Summary,
+            losses.AcceptedSummary is { } accepted ? $"accepted loss: {accepted}" : null,
         ];
         return loss is null ? string.Join(", ", summary.OfType<string>()) : throw new IOException(loss);
     }

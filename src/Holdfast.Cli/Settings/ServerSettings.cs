@@ -5,6 +5,7 @@ using Holdfast.Cli.Hosting;
 using Holdfast.Client;
 using Holdfast.Primitives;
 using Holdfast.Server;
+using Holdfast.Transfer.Inventory;
 
 namespace Holdfast.Cli.Settings;
 
@@ -65,6 +66,12 @@ internal static class ServerSettings
     private static readonly Setting<string?> Data = new(
         "data", new(Subject.Storage, "directory", "Data directory", "data/node-ID, or data/port-PORT with --join and no --id"),
         null, Parsers.Text!, "a directory");
+
+    private static readonly Setting<string?> AcceptedLoss = new(
+        "accept-loss",
+        new(Subject.Storage, "kinds", "Kinds of data that a first start may leave out of Redis's files, such as indexes or keys,indexes"),
+        null, static (string text, out string? value) => InventoryItems.Parse(value = text) is [_, ..],
+        $"a list of {InventoryItems.Format(InventoryItems.All)}");
 
     private static readonly Setting<string> DevData = new(
         "data", new(Subject.Storage, "directory", "Directory that holds the nodes' data directories", "data"),
@@ -263,7 +270,7 @@ internal static class ServerSettings
     public static IReadOnlyList<Setting> OfServer { get; } =
     [
         Id, Port, Peers, Join, Zone, Weight, DeadAfter, Data, Partitions, Replicas, PartitionKey, Bind, Advertise, AdvertisePorts, Insecure,
-        SecretFile, SecretOptional, Backups, Engines, Reads, MaxClockDrift, Fsync,
+        SecretFile, SecretOptional, AcceptedLoss, Backups, Engines, Reads, MaxClockDrift, Fsync,
         DiskFaults, IdlePoll, MaxMemory, Eviction, EvictionSamples, MaxValueBytes, History, MaxFeatureLevel, HttpPort, RespPort, RespClusterPort, PeerPort, AllowedHosts, MaxBufferMemory, MaxKeysReply,
         .. TimingSettings.All, .. MonitoringSettings.All, .. TlsSettings.All, .. RedisSettings.All, SentinelReplicaPort,
         .. EtcdSettings.OfServer,
@@ -358,6 +365,11 @@ internal static class ServerSettings
             MaxBufferBytes = MaxBufferMemory.In(sources),
             MaxKeysReply = MaxKeysReply.In(sources),
         };
+        if (AcceptedLoss.In(sources) is { } accepted)
+        {
+            options = options with { RedisFiles = options.RedisFiles with { AcceptedLoss = accepted } };
+        }
+
         options = EtcdSettings.AddTo(RedisSettings.AddTo(options, sources), sources);
         if (options is { PartitionBy: PartitionBy.FirstLevel, RespClusterPort: > 0 })
         {

@@ -85,10 +85,10 @@ public static class DumpPayload
 
         var reader = new RdbReader(payload, maxBytes) { Meter = meter };
         bool isValkey = version == RdbVersions.Valkey;
-        if (!isValkey && payload is [(byte)RdbCode.KeyNotes, ..])
+        if (!isValkey && payload is [(byte)RdbCode.KeyMetadata, ..])
         {
             reader.Byte();
-            RdbSkips.PassKeyNotes(ref reader);
+            RdbSkips.SkipKeyMetadata(ref reader);
         }
 
         RdbType? type = RdbVersions.TypeOf(reader.Byte(), isValkey);

@@ -90,7 +90,7 @@ internal sealed class RdbContent(KeyType type, int maxBytes, Action<long>? meter
         }
     }
 
-    /// <summary>As <see cref="AddDocument"/>, for a <see cref="CborDocument"/>.</summary>
+    /// <summary>Adds a document that is encoded as a <see cref="CborDocument"/>.</summary>
     public void AddCborDocument(ReadOnlySpan<byte> cbor)
     {
         try

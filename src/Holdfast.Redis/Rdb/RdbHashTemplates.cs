@@ -32,7 +32,7 @@ internal sealed class RdbHashTemplates
     /// <summary>Null if the file has no such template.</summary>
     public List<byte[]>? Find(ulong id) => _names.GetValueOrDefault(id);
 
-    /// <summary>As the other overload, for the digits at the start of a listpack.</summary>
+    /// <summary>Finds a template by the digits at the start of a listpack; null if there is none.</summary>
     public List<byte[]>? Find(ReadOnlySpan<byte> digits) => Utf8Parser.TryParse(digits, out ulong id, out _) ? Find(id) : null;
 
     private static List<byte[]> ReadStrings(ref RdbReader reader)

@@ -87,13 +87,13 @@ internal enum RdbType : byte
     /// <summary>A compact hash of Redis 8.10: its field names, and a listpack with a template's ID and the values.</summary>
     CompactHashListPack = 29,
 
-    /// <summary>As <see cref="CompactHashListPack"/> without the names, which are those of the template.</summary>
+    /// <summary>A <see cref="CompactHashListPack"/> without the names, which its template has.</summary>
     TemplateHashListPack = 30,
 
     /// <summary>A compact hash: its field names, and a string for each value.</summary>
     CompactHash = 31,
 
-    /// <summary>As <see cref="CompactHash"/>, with a template's ID in place of the names.</summary>
+    /// <summary>A <see cref="CompactHash"/> with a template's ID instead of the names.</summary>
     TemplateHash = 32,
 
     /// <summary>A count, and so many fields, each with its value and its deadline behind it. Valkey writes 22, which Redis gave another meaning.</summary>

@@ -21,6 +21,9 @@ public sealed record RedisFileOptions
     /// <summary>The directive <c>aof-load-truncated</c>.</summary>
     public bool LoadsTruncated { get; init; } = true;
 
+    /// <summary>The kinds of data that the import may leave out, separated by commas; null for none.</summary>
+    public string? AcceptedLoss { get; init; }
+
     /// <summary>The directive <c>save</c>.</summary>
     public IReadOnlyList<(int Seconds, int Changes)> SavePoints { get; init; } = DefaultSavePoints;
 
@@ -33,7 +36,11 @@ public sealed record RedisFileOptions
 /// <param name="LoadsTruncated">Whether an append-only file may end in the middle of a command.</param>
 /// <param name="Node">The node's address.</param>
 /// <param name="Secret">The secret of its default user.</param>
-public sealed record RedisImportRequest(string Path, bool IsAppendOnly, bool LoadsTruncated, Client.Endpoint Node, string Secret);
+public sealed record RedisImportRequest(string Path, bool IsAppendOnly, bool LoadsTruncated, Client.Endpoint Node, string Secret)
+{
+    /// <inheritdoc cref="RedisFileOptions.AcceptedLoss"/>
+    public string? AcceptedLoss { get; init; }
+}
 
 /// <summary>Imports all of a file, and returns a summary for the log.</summary>
 /// <exception cref="IOException">Something in it can't be imported.</exception>

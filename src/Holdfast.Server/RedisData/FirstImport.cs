@@ -87,7 +87,10 @@ internal static class FirstImport
             ServerOptions hidden = PrivateOptionsOf(options, folder);
             var request = new RedisImportRequest(
                 source, IsAppendOnly: source != redis.Dump, options.RedisFiles.LoadsTruncated, new Endpoint("127.0.0.1", hidden.Port),
-                hidden.PrivateSecret!);
+                hidden.PrivateSecret!)
+            {
+                AcceptedLoss = options.RedisFiles.AcceptedLoss,
+            };
             RedisImporter import = options.RedisImporter ?? throw new IOException("this program has no importer");
             string summary = await WithNodeAsync(self, hidden, log, exit, () => import(request, cancellationToken), cancellationToken);
             if (redis.StampAll() != stamps)
@@ -95,8 +98,13 @@ internal static class FirstImport
                 throw new IOException("it changed during the import, so Redis seems to be running");
             }
 
-            using var staged = new RealDisk(folder, options.Fsync);
-            new DataFiles(folder, staged).Replace(DumpFile.RecordName, Encoding.UTF8.GetBytes(RedisFiles.StampOf(redis.Dump)));
+            // The file may have the only copy of what was left out, so saving must not replace it.
+            if (request.AcceptedLoss is null)
+            {
+                using var staged = new RealDisk(folder, options.Fsync);
+                new DataFiles(folder, staged).Replace(DumpFile.RecordName, Encoding.UTF8.GetBytes(RedisFiles.StampOf(redis.Dump)));
+            }
+
             log.ImportFinished(source, summary);
         }
         catch (IOException failure)

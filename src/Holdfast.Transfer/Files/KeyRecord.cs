@@ -16,7 +16,7 @@ internal readonly record struct KeyRecord(byte[] Key, byte[] Value, TimeSpan? Ti
     /// <summary>When the key expires, in ms since the Unix epoch, if that is known in the place of its time to live; else zero.</summary>
     public long DeadlineMs { get; init; }
 
-    /// <summary>What the line holds besides a key. A line with nothing else has an empty <see cref="Key"/>.</summary>
+    /// <summary>The line's inventory record, if any. A line with nothing else has an empty <see cref="Key"/>.</summary>
     public InventoryRecord? Other { get; init; }
 
     /// <summary>Whether the deadlines of hash fields in the value count from the time of the import.</summary>

@@ -23,10 +23,10 @@ internal sealed class RdbRecordReader(UnknownFields unknown, SkipReport skipRepo
     public bool IsPartOfLog { get; init; }
 
     /// <summary>Whether the caller has loaded the function libraries. Otherwise they come as records.</summary>
-    public bool PassesLibraries { get; init; }
+    public bool SkipsLibraries { get; init; }
 
     /// <summary>Whether the caller creates the search indexes.</summary>
-    public bool PassesIndexes { get; init; }
+    public bool SkipsIndexes { get; init; }
 
     /// <summary>Gets each key of a type that clusters lack, with the type's name.</summary>
     public Action<SourceKey, string>? OnUnknownKey { get; init; }
@@ -61,25 +61,25 @@ internal sealed class RdbRecordReader(UnknownFields unknown, SkipReport skipRepo
         await foreach (RdbFileItem item in ItemsAsync(input, Later is null ? NowMs : 0, MayGoOn ? ignore : null, cancellationToken))
         {
             isBase |= IsAppendOnlyBase(item);
-            if (item.Kind == RdbItemKind.UnknownKey || item.Left.Length > 0)
+            if (item.Kind == RdbItemKind.UnknownKey)
             {
-                unknown.Add(item.Kind == RdbItemKind.UnknownKey ? $"keys of type {item.Left}" : item.Left, InventoryItem.Keys);
+                unknown.Add($"keys of type {item.Left}", InventoryItem.Keys);
+                OnUnknownKey?.Invoke(new SourceKey(item.Database, item.Key), item.Left);
+            }
+            else if (item.Left.Length > 0)
+            {
+                ReportSkipped(item);
             }
 
-            if (item.Kind == RdbItemKind.Library && !PassesLibraries)
+            if (item.Kind == RdbItemKind.Library && !SkipsLibraries)
             {
                 yield return new KeyRecord([], [], null, Line: 0) { Other = LibraryOf(item.Value) };
             }
 
-            if (item.Kind == RdbItemKind.Indexes && !PassesIndexes)
+            if (item.Kind == RdbItemKind.Indexes && !SkipsIndexes)
             {
                 unknown.Add("search indexes", InventoryItem.Indexes);
                 skipReport.Warn("skipped the definitions of search indexes: run FT.CREATE again, or use 'holdfast migrate follow'");
-            }
-
-            if (item.Kind == RdbItemKind.UnknownKey)
-            {
-                OnUnknownKey?.Invoke(new SourceKey(item.Database, item.Key), item.Left);
             }
 
             if (item.Kind != RdbItemKind.Key)
@@ -89,7 +89,7 @@ internal sealed class RdbRecordReader(UnknownFields unknown, SkipReport skipRepo
 
             // All parts of a key are taken or none, and it must not expire before the last has come.
             long deadlineMs = Later?.Move(item.DeadlineMs) ?? item.DeadlineMs;
-            isSkipped = isFirstPart ? Skips(item, deadlineMs, warnsOfExpiry: isBase && !PassesLibraries && !IsPartOfLog) : isSkipped;
+            isSkipped = isFirstPart ? Skips(item, deadlineMs, warnsOfExpiry: isBase && !SkipsLibraries && !IsPartOfLog) : isSkipped;
             isFirstPart = item.IsLast;
             if (!isSkipped)
             {
@@ -120,6 +120,16 @@ internal sealed class RdbRecordReader(UnknownFields unknown, SkipReport skipRepo
 
     private static long? Property(RdbFileItem item, ReadOnlySpan<byte> name) =>
         item.Kind == RdbItemKind.Property && name.SequenceEqual(item.Key) ? CommandWords.Number(item.Value) : null;
+
+    /// <summary>Reports it as a skipped command, because a migration records those until the switch.</summary>
+    private void ReportSkipped(RdbFileItem item)
+    {
+        (string command, byte[] subject, string why) =
+            item.Kind == RdbItemKind.Key ? ("XIDMPRECORD", item.Key, $"Holdfast can't store {item.Left}")
+            : item.Left == "scdtype00" ? ("FT.DICTADD", CommandWords.Word("*"), "Holdfast has no spelling dictionaries")
+            : ("MODULE-DATA", CommandWords.Word(item.Left), "Holdfast can't store the data of this module");
+        skipReport.AddCommand(new ReplayCommand([CommandWords.Word(command), subject], item.Database), why);
+    }
 
     private bool Skips(RdbFileItem item, long deadlineMs, bool warnsOfExpiry)
     {

@@ -6,7 +6,7 @@ namespace Holdfast.Transfer.Files;
 /// <summary>The members of an imported file that say nothing about a record, counted by name. Not thread-safe.</summary>
 internal sealed class UnknownFields
 {
-    private const int MostNames = 20;
+    private const int MaxNames = 20;
 
     private readonly Dictionary<string, long> _counts = new(StringComparer.Ordinal);
     private readonly Dictionary<string, InventoryItem> _lost = new(StringComparer.Ordinal);
@@ -29,12 +29,12 @@ internal sealed class UnknownFields
     /// <param name="lost">The item that is incomplete without it; null if it holds no data.</param>
     public void Add(string name, InventoryItem? lost = null)
     {
-        if (lost is { } item && (_lost.Count < MostNames || !_lost.ContainsValue(item)))
+        if (lost is { } item && (_lost.Count < MaxNames || !_lost.ContainsValue(item)))
         {
             _lost[name] = item;
         }
 
-        if (_counts.Count < MostNames || _counts.ContainsKey(name))
+        if (_counts.Count < MaxNames || _counts.ContainsKey(name))
         {
             _counts[name] = _counts.GetValueOrDefault(name) + 1;
         }

@@ -12,7 +12,7 @@ namespace Holdfast.Transfer.Inventory;
 /// <param name="client">The cluster.</param>
 /// <param name="options">How to open further connections to it.</param>
 /// <param name="http">Its HTTP API, which this object disposes of.</param>
-/// <param name="isStale">Whether any replica may answer.</param>
+/// <param name="isStale">Whether any replica may serve the reads.</param>
 internal sealed class ClusterInventory(IHoldfastClient client, HoldfastClientOptions options, IClusterHttp http, bool isStale = false)
     : InventorySource, IAsyncDisposable
 {

@@ -53,7 +53,7 @@ internal static class InventoryItems
         return items.Length == names.Distinct().Count() ? items : null;
     }
 
-    /// <summary>What is lost if a write command is skipped. The name is in capitals.</summary>
+    /// <summary>The item that is lost if a write command is skipped. The name is in capitals.</summary>
     public static InventoryItem OfCommand(string name) => name.TrimStart('_') switch
     {
         "FUNCTION" => InventoryItem.Functions,

@@ -1,6 +1,6 @@
 namespace Holdfast.Transfer.Inventory;
 
-/// <summary>What a copy left out, and which items the operator has accepted to lose. Thread-safe.</summary>
+/// <summary>The data that a copy left out, and the items that the operator has accepted to lose. Thread-safe.</summary>
 internal sealed class Losses(params IReadOnlyCollection<InventoryItem> accepted)
 {
     private const int MaxNamedPerItem = 20;

@@ -10,7 +10,7 @@ namespace Holdfast.Transfer.Replay;
 /// <summary>How a source runs JSON.DEL. The numbers are in migration records.</summary>
 internal enum DocumentModule
 {
-    /// <summary>As in Holdfast, the key goes with the last child of its root.</summary>
+    /// <summary>Deleting the last child of the root deletes the key, as in Holdfast.</summary>
     Redis8 = 0,
 
     /// <summary>The empty document stays. The command is replicated only if it has removed something.</summary>

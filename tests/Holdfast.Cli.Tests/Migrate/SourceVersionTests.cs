@@ -43,6 +43,24 @@ public sealed class SourceVersionTests : IDisposable
         }
     }
 
+    [Theory]
+    [InlineData("F7 81564F9279AADC8401 0202 0200 0201 050161 00", "indexes")] // Vk-Search
+    [InlineData("F7 81B1C76DCA97B4D001 0202 0201 050161 00", "indexes")] // scdtype00
+    [InlineData("F7 8119E6ABB13CA97801 0202 0201 050161 00", "keys")] // GearsType
+    [InlineData("F7 8119E6ABB13CA97801 0202 0200 00", null)]
+    [InlineData("F3 01 08B3C428 0205 00", "keys")]
+    [InlineData("F3 01 09B3C428 0205 00", null)]
+    public async Task The_data_of_modules_is_a_loss_unless_it_is_empty_or_optional(string data, string? lost)
+    {
+        await using SampleNode node = await SampleNode.StartAsync(KeyType.Hash);
+        await File.WriteAllBytesAsync(_directory.PathOf("data"), [.. "REDIS0015"u8, .. Bytes($"{data} 00 016B 0176 FF 0000000000000000")]);
+        var cli = new CliRun { HasNodes = true };
+
+        Assert.Equal(lost is null ? 0 : 1, await cli.RunAsync("import", _directory.PathOf("data"), "--endpoint", $"{node.Node.Endpoint}"));
+        Assert.Equal(lost is not null, cli.Error.Contains($"--accept-loss {lost}", StringComparison.Ordinal));
+        Assert.Equal("v", (await node.CallAsync("GET", "k")).Text);
+    }
+
     [Fact]
     public async Task Compact_hashes_of_redis_8_10_become_hashes()
     {

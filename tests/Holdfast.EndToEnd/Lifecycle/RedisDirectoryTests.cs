@@ -87,6 +87,23 @@ public sealed class RedisDirectoryTests : IDisposable
         Assert.Equal(content, await File.ReadAllTextAsync(_folder[file]));
     }
 
+    [Fact]
+    public async Task A_first_start_leaves_out_search_indexes_only_if_that_is_accepted_and_then_keeps_the_file()
+    {
+        // The auxiliary data of RediSearch with one index, and the key k.
+        byte[] dump = [.. "REDIS0012"u8, .. Convert.FromHexString("F7817EDFE29DD7B1D018020102010000016B0176FF"), .. new byte[8]];
+        await File.WriteAllBytesAsync(_folder["dump.rdb"], dump);
+        await using (NodeProcess refused = Start(["--accept-loss", "keys"]))
+        {
+            Assert.Equal(1, await refused.ExitAsync());
+            Assert.Contains("--accept-loss indexes", refused.Log, StringComparison.Ordinal);
+        }
+
+        await using NodeProcess node = await ServeAsync("--accept-loss", "indexes");
+        Assert.Equal("$1\r\nv\r\n+OK\r\n", await SendAsync("GET k\r\nSAVE"));
+        Assert.Contains(Directory.GetFiles(_folder.Path, "dump.rdb.*"), path => File.ReadAllBytes(path).SequenceEqual(dump));
+    }
+
     [RedisTheory]
     [InlineData("SAVE", "")]
     [InlineData("BGSAVE", "")]

@@ -6,8 +6,8 @@ internal enum RdbCode : byte
     /// <summary>The field names that compact hashes share, with their ID.</summary>
     HashTemplate = 242,
 
-    /// <summary>What modules of Redis note of the next key. Valkey has slots here that were on their way.</summary>
-    KeyNotes = 243,
+    /// <summary>Metadata that modules of Redis attach to the next key. Valkey uses this code for slot imports.</summary>
+    KeyMetadata = 243,
 
     /// <summary>How many keys a slot of a cluster has, and how many of them expire.</summary>
     SlotSizes = 244,
@@ -16,7 +16,7 @@ internal enum RdbCode : byte
     Library = 245,
 
     /// <summary>Something that a module keeps.</summary>
-    ModuleNote = 247,
+    ModuleAux = 247,
 
     /// <summary>How long the next key was not used.</summary>
     Idle = 248,

@@ -23,6 +23,9 @@ public enum RdbItemKind : byte
     /// <summary>The definitions of search indexes, which are not decoded.</summary>
     Indexes,
 
+    /// <summary>Other data that a module keeps outside the values of keys; <see cref="RdbFileItem.Left"/> names its type.</summary>
+    ModuleData,
+
     /// <summary>The end, where the checksum was right.</summary>
     End,
 }

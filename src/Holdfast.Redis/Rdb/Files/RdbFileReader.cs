@@ -112,14 +112,10 @@ public sealed class RdbFileReader(int maxValueBytes, long nowMs = 0)
                 break;
             case RdbCode.Note:
                 return new RdbFileItem(RdbItemKind.Property) { Key = reader.String().ToArray(), Value = reader.String().ToArray() };
-            case RdbCode.ModuleNote:
-                bool hasIndexes = RdbSkips.StartsIndexes(reader);
-                reader.Length();
-                RdbSkips.PassModule(ref reader);
-                return new RdbFileItem(hasIndexes ? RdbItemKind.Indexes : RdbItemKind.None);
-            case RdbCode.KeyNotes when !_isValkey:
-                RdbSkips.PassKeyNotes(ref reader);
-                break;
+            case RdbCode.ModuleAux:
+                return ModuleDataOf(RdbSkips.SkipModuleAux(ref reader));
+            case RdbCode.KeyMetadata when !_isValkey:
+                return ModuleDataOf(RdbSkips.SkipKeyMetadata(ref reader));
             case RdbCode.HashTemplate when !_isValkey:
                 _templates.Read(ref reader);
                 break;
@@ -133,6 +129,13 @@ public sealed class RdbFileReader(int maxValueBytes, long nowMs = 0)
 
         return new RdbFileItem(RdbItemKind.None);
     }
+
+    private static RdbFileItem ModuleDataOf(string? type) => type switch
+    {
+        null => new RdbFileItem(RdbItemKind.None),
+        RdbSkips.RedisIndexes or RdbSkips.ValkeyIndexes => new RdbFileItem(RdbItemKind.Indexes),
+        _ => new RdbFileItem(RdbItemKind.ModuleData) { Left = type },
+    };
 
     private RdbFileItem? ReadKey(ref RdbReader reader, RdbType type)
     {
@@ -148,7 +151,7 @@ public sealed class RdbFileReader(int maxValueBytes, long nowMs = 0)
         }
         else if (type == RdbType.Array)
         {
-            RdbSkips.PassArray(ref reader);
+            RdbSkips.SkipArray(ref reader);
             key = key with { Kind = RdbItemKind.UnknownKey, Left = "array" };
         }
         else if (type == RdbType.Module && RdbValueReader.ReadModule(ref reader, int.MaxValue) is { } module)
@@ -162,7 +165,7 @@ public sealed class RdbFileReader(int maxValueBytes, long nowMs = 0)
         }
         else if (type == RdbType.Module)
         {
-            RdbSkips.PassModule(ref reader);
+            RdbSkips.SkipModule(ref reader);
             key = key with { Kind = RdbItemKind.UnknownKey, Left = "module" };
         }
         else

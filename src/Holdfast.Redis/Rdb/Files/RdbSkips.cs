@@ -3,6 +3,12 @@ namespace Holdfast.Redis;
 /// <summary>Skips the data of modules, and arrays.</summary>
 internal static class RdbSkips
 {
+    /// <summary>The module type under which RediSearch saves its indexes.</summary>
+    public const string RedisIndexes = "ft_index0";
+
+    /// <summary>The module type under which valkey-search saves its indexes.</summary>
+    public const string ValkeyIndexes = "Vk-Search";
+
     private enum ModuleCode : ulong
     {
         End = 0,
@@ -14,7 +20,7 @@ internal static class RdbSkips
     }
 
     /// <summary>Skips an array: a count, an optional insert position, then each element with its index and a tag.</summary>
-    public static void PassArray(ref RdbReader reader)
+    public static void SkipArray(ref RdbReader reader)
     {
         const ulong IntegerTag = 1;
         const ulong DoubleTag = 2;
@@ -31,28 +37,39 @@ internal static class RdbSkips
         }
     }
 
-    /// <summary>Whether a module's auxiliary data has search indexes. It starts with an ID, its place in the file, and a count.</summary>
-    public static bool StartsIndexes(RdbReader reader)
+    /// <summary>Skips a module's auxiliary data: an ID, a position and values. Returns its type, or null if it is empty.</summary>
+    public static string? SkipModuleAux(ref RdbReader reader)
     {
-        // The type name ft_index0, with six bits per character.
-        const ulong IndexType = 0x1FB7F8A775EC74;
         const int VersionBits = 10;
         (ulong id, _, _) = (reader.Length(), reader.Length(), reader.Length());
-        return (id >> VersionBits) == IndexType && (ModuleCode)reader.Length() == ModuleCode.Unsigned && reader.Length() > 0;
+        string name = NameOf(id >> VersionBits, length: 9);
+
+        // Modules start with a count. Only valkey-search starts with a version, and it writes nothing without indexes.
+        RdbReader first = reader;
+        var code = (ModuleCode)first.Length();
+        bool isEmpty = code == ModuleCode.End || (code == ModuleCode.Unsigned && first.Length() == 0 && name != ValkeyIndexes);
+        SkipModule(ref reader);
+        return isEmpty ? null : name;
     }
 
-    /// <summary>Skips what follows <see cref="RdbCode.KeyNotes"/>.</summary>
-    public static void PassKeyNotes(ref RdbReader reader)
+    /// <summary>Skips the metadata that modules attach to a key. Returns the name of a class that Redis wouldn't drop, or null.</summary>
+    public static string? SkipKeyMetadata(ref RdbReader reader)
     {
-        for (ulong notes = reader.Length(); notes > 0 && !reader.Failed; notes--)
+        const uint MayBeIgnored = 1;
+        const int VersionAndFlagBits = 8;
+        string? required = null;
+        for (ulong left = reader.Length(); left > 0 && !reader.Failed; left--)
         {
-            reader.Int32();
-            PassModule(ref reader);
+            uint id = (uint)reader.Int32();
+            required ??= (id & MayBeIgnored) == 0 ? $"META-{NameOf(id >> VersionAndFlagBits, length: 4)}" : null;
+            SkipModule(ref reader);
         }
+
+        return required;
     }
 
-    /// <summary>Passes over what a module has written, behind its number.</summary>
-    public static void PassModule(ref RdbReader reader)
+    /// <summary>Skips the values that a module has written after its ID.</summary>
+    public static void SkipModule(ref RdbReader reader)
     {
         while (!reader.Failed)
         {
@@ -74,5 +91,11 @@ internal static class RdbSkips
                     break;
             }
         }
+    }
+
+    private static string NameOf(ulong bits, int length)
+    {
+        const string Characters = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
+        return string.Concat(Enumerable.Range(1, length).Select(i => Characters[(int)((bits >> (6 * (length - i))) & 63)]));
     }
 }

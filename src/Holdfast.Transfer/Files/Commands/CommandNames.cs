@@ -38,7 +38,7 @@ internal static class CommandNames
     /// <summary>Whether it changes function libraries or index definitions.</summary>
     public static bool IsDefinition(string name) => name == "FUNCTION" || IndexCommands.PublicName(name) is not null;
 
-    /// <summary>What is lost if it is left out; null for nothing. The commands of JSON that are left out only read.</summary>
+    /// <summary>The item that is lost if it is left out, or null. The commands of JSON that are left out only read.</summary>
     public static InventoryItem? LossOf(string name) =>
         WithoutData.Contains(name) || name.StartsWith("JSON.", StringComparison.Ordinal) ? null : InventoryItems.OfCommand(name);
 

@@ -55,8 +55,8 @@ internal sealed class RedisCopy(IHoldfastClient client, FollowedCluster cluster,
         var records = new RdbRecordReader(Unknown, skipReport, clock)
         {
             Later = new PostponedDeadlines(applier.Record.LaterMs),
-            PassesLibraries = true,
-            PassesIndexes = true,
+            SkipsLibraries = true,
+            SkipsIndexes = true,
             OnUnknownKey = (key, type) =>
             {
                 skipReport.AddKey(key, $"Holdfast can't store this {type} value");
