@@ -29,24 +29,51 @@ internal static class RaisedRevisions
     }
 
     /// <summary>The commands that a partition applies before any new write.</summary>
-    public static List<byte[]> CommandsFor(Manifest manifest, PartitionId partition)
+    /// <param name="manifest">The manifest with the rescue.</param>
+    /// <param name="servedSpaces">The spaces that the node has ports for. No survivor may have a replica of them.</param>
+    /// <param name="partition">The partition.</param>
+    public static List<byte[]> CommandsFor(Manifest manifest, IEnumerable<string> servedSpaces, PartitionId partition)
     {
         PendingRescue rescue = manifest.PendingRescue;
         List<byte[]> commands = rescue.Revision > 0 ? [Encode(Command.Skip(new Revision(rescue.Revision)))] : [];
         var ranges = new SlotRanges(manifest.Map.Partitions.Count);
         PartitionBy partitionBy = manifest.Formation.Settings.PartitionByFirstLevel ? PartitionBy.FirstLevel : PartitionBy.Key;
-        foreach (string name in rescue.Spaces)
+        foreach (string name in rescue.Spaces.Count == 0 ? [] : rescue.Spaces.Union(servedSpaces))
         {
             if (SpaceName.TryParse(name, out SpaceName? space)
                 && SlotHash.Of(space.Key.Span, partitionBy) is var slot && ranges.PartitionOf(slot) == partition)
             {
-                byte[] slots = new byte[sizeof(ushort)];
-                BinaryPrimitives.WriteUInt16LittleEndian(slots, slot.Value);
-                commands.Add(Encode(Command.Call(SpaceAdminCalls.Bump(space).ToRequest().Value, slots)));
+                commands.AddRange(Raise(space, slot, (long)rescue.Revision));
             }
         }
 
         return commands;
+    }
+
+    private static byte[][] Raise(SpaceName space, Slot slot, long floor)
+    {
+        byte[] Call(SpaceCall<bool> call, int keys)
+        {
+            byte[] slots = new byte[keys * sizeof(ushort)];
+            for (int key = 0; key < keys; key++)
+            {
+                BinaryPrimitives.WriteUInt16LittleEndian(slots.AsSpan(key * sizeof(ushort)), slot.Value);
+            }
+
+            return Encode(Command.Call(call.ToRequest().Value, slots));
+        }
+
+        // A space that was lost entirely would count from 1, although restores may have raised it by billions. Publishing an empty draft
+        // raises such a space, and fails for one that has keys or leases.
+        var draft = new SpaceDraft(space, Id: 0);
+        byte[] bump = Call(SpaceAdminCalls.Bump(space), keys: 1);
+        return floor == 0 ? [bump] :
+        [
+            Call(SpaceAdminCalls.Import(draft, isFirst: true, [], []), keys: 1),
+            Call(SpaceAdminCalls.Publish(draft, replaces: false, floor), keys: 2),
+            Call(SpaceAdminCalls.Discard(draft), keys: 1),
+            bump,
+        ];
     }
 
     private static byte[] Encode(in Command command)

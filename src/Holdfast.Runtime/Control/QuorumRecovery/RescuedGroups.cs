@@ -17,7 +17,8 @@ internal static class RescuedGroups
     /// Carries out what the manifest says, durably, for the groups of one engine, while the node starts. All entries leave in one batch, and a group that has its own is left alone, so a crash
     /// at any point only has this done again.
     /// </summary>
-    public static void GoOn(IDisk disk, Manifest manifest, GroupReplay replay, WriteAheadLog log, Predicate<GroupId> isOwn)
+    public static void GoOn(
+        IDisk disk, Manifest manifest, EngineOptions options, GroupReplay replay, WriteAheadLog log, Predicate<GroupId> isOwn)
     {
         if (manifest.PendingRescue is not { } rescue)
         {
@@ -29,7 +30,7 @@ internal static class RescuedGroups
             var group = new GroupId(number);
             if (isOwn(group) && replay.Find(group) is var recovered && recovered.Last.Term.Value < rescue.Term)
             {
-                GoOn(manifest, group, recovered, log);
+                GoOn(manifest, options, group, recovered, log);
             }
         }
 
@@ -40,7 +41,7 @@ internal static class RescuedGroups
         }
     }
 
-    private static void GoOn(Manifest manifest, GroupId group, RecoveredGroup recovered, WriteAheadLog log)
+    private static void GoOn(Manifest manifest, EngineOptions options, GroupId group, RecoveredGroup recovered, WriteAheadLog log)
     {
         var term = new Term(manifest.PendingRescue.Term);
         ReplicaId self = HostedReplicas.Find(manifest, group)!.Value;
@@ -50,8 +51,8 @@ internal static class RescuedGroups
             :
             [
                 MembersAt(next, new Configuration([self])),
-                .. RaisedRevisions.CommandsFor(manifest, group.Partition).Select((command, i) =>
-                    new Entry(new EntryId(term, new LogIndex(next.Value + 1 + (ulong)i)), EntryKind.Command, command)),
+                .. RaisedRevisions.CommandsFor(manifest, options.EtcdPorts.Select(static port => port.Space), group.Partition)
+                    .Select((command, i) => new Entry(new EntryId(term, new LogIndex(next.Value + 1 + (ulong)i)), EntryKind.Command, command)),
             ];
 
         // Where the snapshot is ahead of a log that holds something else, that is void from here on.

@@ -90,8 +90,8 @@ internal sealed class EngineRecovery(IDisk disk, EngineOptions options, Manifest
         _loads.Remove(load);
     }
 
-    /// <inheritdoc cref="RescuedGroups.GoOn(IDisk, Manifest, GroupReplay, WriteAheadLog, Predicate{GroupId})"/>
-    public void Rescue() => RescuedGroups.GoOn(disk, manifest, _replay, Log, IsOwn);
+    /// <inheritdoc cref="RescuedGroups.GoOn(IDisk, Manifest, EngineOptions, GroupReplay, WriteAheadLog, Predicate{GroupId})"/>
+    public void Rescue() => RescuedGroups.GoOn(disk, manifest, options, _replay, Log, IsOwn);
 
     /// <inheritdoc cref="GroupReplay.ApplyAll"/>
     public void ApplyAll() => _replay.ApplyAll();

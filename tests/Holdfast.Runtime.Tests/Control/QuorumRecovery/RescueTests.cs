@@ -85,6 +85,46 @@ public sealed class RescueTests : IDisposable
     }
 
     [Fact]
+    public void A_served_space_of_which_nothing_is_left_continues_above_its_lost_revisions()
+    {
+        _cluster.Dispose();
+        _cluster = TestCluster.Formed(3, Partitions, static options => options with { Replicas = 3, EtcdPorts = [("named", 2381)] });
+        Assert.True(SpaceName.TryParse("named", out SpaceName? named));
+        _cluster.Steps(200);
+        _cluster.Crash(0);
+        for (int i = 0; i < 3; i++)
+        {
+            Assert.True(Ask(Fakes.Requests.Encode(SpaceAdminCalls.Bump(named).ToRequest() with { Id = ++_id, TimeoutMs = 30_000 })).IsDone);
+        }
+
+        long lost = Put(named);
+        CrashAll();
+
+        Recover([0], [1, 2]);
+        Restart(0);
+
+        Assert.True(Put(named) > lost);
+    }
+
+    [Fact]
+    public void An_unfinished_restore_is_read_back_from_disk_after_a_recovery()
+    {
+        Form(nodes: 3, replicas: 3);
+        var restore = new UnfinishedRestore("id", "keys", DateTimeOffset.UnixEpoch.AddDays(1), "source", "details");
+        var change = new PlacementChange { Kind = PlacementChangeKind.BeginRestore, Restore = restore };
+        byte[] value = JsonSerializer.SerializeToUtf8Bytes(change, PlacementJson.Default.PlacementChange);
+        var request = new Request { Id = ++_id, Operation = Operation.Place, Value = value, TimeoutMs = 30_000 };
+        Assert.True(Ask(Fakes.Requests.Encode(request)).IsDone);
+        CrashAll();
+
+        Recover([0], [1, 2]);
+        Restart(0);
+        _cluster.Until(() => _cluster.HasLeaders(Partitions));
+
+        Assert.Equal(restore, Assert.Single(_cluster[0].Engine.BuildView().Restores));
+    }
+
+    [Fact]
     public void Of_two_replicas_the_one_with_the_longer_log_goes_on_and_the_other_follows_it()
     {
         Form(nodes: 5, replicas: 5);
