@@ -16,6 +16,9 @@ internal sealed class Caller(HoldfastClientOptions options) : IAsyncDisposable
     /// <summary>How many attempts were repeated.</summary>
     public long Retries => Volatile.Read(ref _retries);
 
+    /// <summary>The client's clock.</summary>
+    public TimeProvider Clock => options.Clock;
+
     /// <summary>The answer to a call.</summary>
     /// <exception cref="HoldfastException">The call failed.</exception>
     public Task<Answer> CallAsync(Call call, CancellationToken cancellationToken) => Telemetry.Hears(call.Operation)

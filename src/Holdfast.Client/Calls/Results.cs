@@ -38,6 +38,9 @@ public sealed record ListItem(byte[] Key, byte[] Value, Revision Revision, TimeS
 
     /// <summary>The first element of the next part; zero in the last.</summary>
     internal long Next { get; init; }
+
+    /// <summary>When its page arrived. <see cref="TimeToLive"/> counts from then, however late the item is consumed.</summary>
+    internal DateTimeOffset? Received { get; init; }
 }
 
 /// <summary>What a put did.</summary>

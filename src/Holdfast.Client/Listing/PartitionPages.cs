@@ -17,7 +17,7 @@ internal sealed class PartitionPages
     private readonly Queue<ListItem> _page = new();
     private ListRange _rest;
     private CollectionsAsked? _collections;
-    private Task<Answer>? _next;
+    private Task<(Answer Reply, DateTimeOffset Received)>? _next;
 
     private readonly TransactionId _moment;
 
@@ -42,13 +42,14 @@ internal sealed class PartitionPages
     {
         while (_page.Count == 0 && _next is { } next)
         {
-            Take(await next.ConfigureAwait(false));
+            (Answer reply, DateTimeOffset received) = await next.ConfigureAwait(false);
+            Take(reply, received);
         }
 
         return _page.TryDequeue(out ListItem? item) ? item : null;
     }
 
-    private Task<Answer> AskAsync()
+    private async Task<(Answer Reply, DateTimeOffset Received)> AskAsync()
     {
         var freshness = Freshness.Of(_options.Stale, _options.MaxStaleness, _options.FromReplica);
         RequestFlags flags = freshness.Flags;
@@ -67,10 +68,10 @@ internal sealed class PartitionPages
             Cut = _moment,
             Collections = _collections,
         };
-        return _caller.CallAsync(call, _cancellationToken);
+        return (await _caller.CallAsync(call, _cancellationToken).ConfigureAwait(false), _caller.Clock.GetUtcNow());
     }
 
-    private void Take(Answer answer)
+    private void Take(Answer answer, DateTimeOffset received)
     {
         if (!_moment.IsNone && answer.More && answer.Number == 0)
         {
@@ -91,6 +92,7 @@ internal sealed class PartitionPages
                 Elements = item.Elements,
                 From = last is null ? _collections?.From ?? 0 : 0,
                 Next = item.Next,
+                Received = received,
             };
             _page.Enqueue(last);
         }

@@ -37,7 +37,7 @@ internal sealed partial class CsvRecordWriter(TimeProvider clock) : IRecordWrite
         output.Write(","u8);
         WriteField(output, item.Value, isValueText);
         long? leftMs = (long?)item.TimeToLive?.TotalMilliseconds;
-        long? deadlineMs = clock.GetUtcNow().ToUnixTimeMilliseconds() + leftMs;
+        long? deadlineMs = (item.Received ?? clock.GetUtcNow()).ToUnixTimeMilliseconds() + leftMs;
         Encoding.UTF8.GetBytes(
             string.Create(
                 CultureInfo.InvariantCulture, $",{leftMs},{(isValueText ? "" : "base64")},{(isKeyText ? "" : "base64")},{deadlineMs}\n"),

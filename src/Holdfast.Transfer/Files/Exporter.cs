@@ -13,6 +13,8 @@ internal sealed class Exporter(InventorySource? inventory, Losses losses)
 {
     private const int WriteBytes = 256 * 1024;
 
+    private readonly DeletedPendingEntries _deletedPending = new();
+
     /// <summary>False while all output is still buffered, so that the export can start again.</summary>
     public bool HasWritten { get; private set; }
 
@@ -74,10 +76,14 @@ internal sealed class Exporter(InventorySource? inventory, Losses losses)
         try
         {
             writer.Write(output, item);
-            if (writer is RespRecordWriter && RespRecordWriter.OmitsProducers(item))
+            string? omitted = writer is not RespRecordWriter ? null
+                : _deletedPending.AreIn(item) ? "deleted pending entries"
+                : RespRecordWriter.OmitsProducers(item) ? "idempotent producers"
+                : null;
+            if (omitted is not null)
             {
                 string key = SkipReport.Describe(SourceKey.Of(item.Key));
-                losses.Add(InventoryItem.Keys, $"the idempotent producers of {key}: Redis commands can't hold them, but a .jsonl file can");
+                losses.Add(InventoryItem.Keys, $"the {omitted} of {key}: Redis commands can't hold them, but a .jsonl file can");
             }
 
             return true;

@@ -32,7 +32,7 @@ internal sealed class JsonRecordWriter(TimeProvider clock) : IRecordWriter
             return;
         }
 
-        long nowMs = clock.GetUtcNow().ToUnixTimeMilliseconds();
+        long nowMs = (item.Received ?? clock.GetUtcNow()).ToUnixTimeMilliseconds();
         if (item.Type == KeyType.String)
         {
             RecordJson.Write(output, _writer, item.Key, item.Value, item.TimeToLive, nowMs);

@@ -49,7 +49,7 @@ internal sealed class RespRecordWriter(TimeProvider clock) : IRecordWriter
             : WriteStaged(key, item);
         if (item.Next == 0 && item.TimeToLive is { } left)
         {
-            commands.Add(["PEXPIREAT", key, clock.GetUtcNow().ToUnixTimeMilliseconds() + (long)left.TotalMilliseconds]);
+            commands.Add(["PEXPIREAT", key, (item.Received ?? clock.GetUtcNow()).ToUnixTimeMilliseconds() + (long)left.TotalMilliseconds]);
         }
 
         WriteAll(commands.Count > 1 ? [["MULTI"], .. commands, ["EXEC"]] : commands);

@@ -6,9 +6,11 @@ namespace Holdfast.Transfer.Replay;
 internal static class LargeCommands
 {
     private const int MaxWords = 2_000;
-    private const long MaxBytes = 4 << 20;
 
-    /// <summary>What a word counts for besides its bytes, so that a part has at most about 32,000 words.</summary>
+    /// <summary>A node with little memory buffers only a few MiB of a command.</summary>
+    private const long MaxBytes = 1 << 20;
+
+    /// <summary>What a word counts for besides its bytes, so that a part has at most about 8,000 words.</summary>
     private const int ElementOverhead = 128;
 
     public static IEnumerable<ReplayCommand> Split(ReplayCommand command)

@@ -220,7 +220,7 @@ internal sealed class ClusterCopy : IAsyncDisposable
                 // Without changes there is nothing to store: from the position before, the watch would come here, too.
                 forgotten.AddRange(_target.Ahead.Prune(CopyPosition.PositionsOf(next.Token)));
                 IReadOnlyList<(byte[] Key, string Why)>? failed = page.Events.Count + forgotten.Count == 0 ? []
-                    : await _target.TryWriteAsync([.. forgotten, .. commands], RecordAt(next), cancellationToken);
+                    : await TryWriteChangesAsync(forgotten, commands, next, cancellationToken);
                 if (failed is not null)
                 {
                     await WriteWholeAsync(KeysOf(failed.Select(key => _deltas[key.Key]).Distinct()), cancellationToken);
@@ -229,6 +229,21 @@ internal sealed class ClusterCopy : IAsyncDisposable
             }
 
             (commands, unclear) = await PlanAsync(cancellationToken);
+        }
+    }
+
+    /// <summary>If the commands are too large for the target, this returns null, and later plans copy more keys whole instead.</summary>
+    private async Task<IReadOnlyList<(byte[] Key, string Why)>?> TryWriteChangesAsync(
+        List<KeyCommand> forgotten, List<KeyCommand> commands, CopyPosition next, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await _target.TryWriteAsync([.. forgotten, .. commands], RecordAt(next), cancellationToken);
+        }
+        catch (RedisErrorException refusal) when (commands.Count > 0 && CopyTarget.IsTooLarge(refusal.Message))
+        {
+            _target.Support.RefusalLimit = commands.Sum(static command => command.Bytes) / 2;
+            return null;
         }
     }
 
@@ -242,13 +257,16 @@ internal sealed class ClusterCopy : IAsyncDisposable
         long?[] counts = await _target.CountAsync([.. needing.Select(delta => (delta.Key, delta.Needs!.Value))], cancellationToken);
         Dictionary<KeyDelta, long?> countOf = needing.Zip(counts).ToDictionary();
         (List<KeyCommand> commands, List<KeyDelta> unclear) = ([], []);
+        long bytes = 0;
         foreach (KeyDelta delta in _deltas.Values)
         {
             // Without an element there is no key.
             bool isThere = !countOf.TryGetValue(delta, out long? count) || count > 0;
             if (isThere && delta.ToCommands(count ?? 0, _target.Features) is { } found
-                && commands.Count + found.Count <= _target.Support.MaxCommands)
+                && commands.Count + found.Count <= _target.Support.MaxCommands
+                && bytes + found.Sum(static command => command.Bytes) is var total && total <= _target.Support.RefusalLimit)
             {
+                bytes = total;
                 commands.AddRange(found);
             }
             else

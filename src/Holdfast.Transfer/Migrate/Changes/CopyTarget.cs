@@ -17,6 +17,9 @@ internal sealed class CopyConflictException(string message) : Exception(message)
 /// </summary>
 internal sealed class CopyTarget : IAsyncDisposable
 {
+    /// <summary>The words of <c>XCLAIM key group consumer 0 ID... TIME ms RETRYCOUNT n FORCE JUSTID</c> that are not IDs.</summary>
+    private const int ClaimWordsBesidesIds = 11;
+
     private readonly RedisLink _link;
     private readonly byte[] _recordKey;
     private readonly byte[] _aheadKey;
@@ -146,6 +149,9 @@ internal sealed class CopyTarget : IAsyncDisposable
         }
     }
 
+    /// <summary>Whether a cluster refused a transaction because its node can't buffer that much. This object stays usable.</summary>
+    public static bool IsTooLarge(string? error) => error?.Contains("that this node can buffer", StringComparison.Ordinal) == true;
+
     /// <summary>What the server says about eviction; null if it refuses INFO.</summary>
     public async Task<EvictionState?> ReadEvictionsAsync(CancellationToken cancellationToken)
     {
@@ -239,9 +245,15 @@ internal sealed class CopyTarget : IAsyncDisposable
         TransactionOutcome outcome = Fence is null
             ? await RunAsync([.. data, position], cancellationToken)
             : await RunAsync(Fence, [position, .. data], cancellationToken);
+        byte[]? before = _record;
+        if (outcome.Refused is { Error: var refusal } && IsTooLarge(refusal.Text))
+        {
+            // The caller may continue with smaller transactions.
+            await ReadWatchedAsync(cancellationToken);
+        }
+
         outcome.Refused?.Error.OrThrow();
         outcome.Exec.OrThrow();
-        byte[]? before = _record;
         _record = await ReadWatchedAsync(cancellationToken);
         if (outcome.Exec.IsNull)
         {
@@ -288,6 +300,12 @@ internal sealed class CopyTarget : IAsyncDisposable
             // Its entry was deleted, so writing the stream again wouldn't help.
             Omissions.Add(TargetSupport.Producers, command.Key);
             return false;
+        }
+
+        // XCLAIM replies with the IDs that it made pending, and skips those that the stream lacks.
+        if (reply.Type == RespType.Array && command.Is("XCLAIM") && reply.Items.Count < command.Words.Length - ClaimWordsBesidesIds)
+        {
+            Omissions.Add(TargetSupport.DeletedPending, command.Key);
         }
 
         // A staging key that has expired leaves nothing to rename.

@@ -17,7 +17,9 @@ namespace Holdfast.Transfer.Migrate.Changes;
 internal sealed class KeyWriter(KeysAhead ahead, TargetFeatures target, ulong[] positions, KeyWriter.Transaction write)
 {
     private const int MaxCommands = 4_000;
-    private const long MaxBytes = 4 << 20;
+
+    /// <summary>A node with little memory buffers only a few MiB of a transaction.</summary>
+    private const long MaxBytes = 1 << 20;
 
     private readonly List<KeyCommand> _commands = [];
     private long _bytes;
@@ -49,6 +51,7 @@ internal sealed class KeyWriter(KeysAhead ahead, TargetFeatures target, ulong[] 
     public async Task AddAsync(KeySnapshot read)
     {
         (uint partition, byte[] key, ListItem? item, ulong deadlineMs) = read;
+        await (_bytes + item?.Value.Length > MaxBytes ? EndAsync() : Task.CompletedTask);
         if (item is not { From: > 0 })
         {
             // The pending commands may still continue an earlier key.

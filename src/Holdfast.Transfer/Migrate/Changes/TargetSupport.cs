@@ -10,6 +10,7 @@ internal sealed class TargetSupport
 {
     public const string FieldDeadlines = "the expiry times of hash fields";
     public const string Producers = "the idempotent producers of streams";
+    public const string DeletedPending = "pending entries that were deleted from their stream";
 
     private const long SmallTransactionBytes = 16 << 20;
 
@@ -30,10 +31,13 @@ internal sealed class TargetSupport
     public int MaxChanges => MaxCommands / 3;
 
     /// <summary>The most bytes of a transaction. Redis holds several copies of them while it runs one.</summary>
-    public long MaxTransactionBytes { get; private set; } = SmallTransactionBytes;
+    public long MaxTransactionBytes { get => Math.Min(field, RefusalLimit); private set; } = SmallTransactionBytes;
 
     /// <summary>Changes when the server restarts; null if it doesn't report one.</summary>
     public string? RunId { get; private set; }
+
+    /// <summary>Half the bytes of the last transaction that the server refused as too large.</summary>
+    public long RefusalLimit { get; set; } = long.MaxValue;
 
     /// <summary>False for a cluster; null if the server refuses INFO.</summary>
     public bool? IsRedis { get; private set; }

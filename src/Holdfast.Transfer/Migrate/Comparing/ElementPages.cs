@@ -19,21 +19,21 @@ internal static class ElementPages
     public const string Ends = "0";
 
     /// <summary>Asks for a page.</summary>
-    public static void AddPage(RedisLink there, string type, byte[] key, string cursor)
+    public static void AddPage(RedisLink there, string type, byte[] key, string cursor, int count)
     {
         if (type == "list")
         {
             long from = long.Parse(cursor, CultureInfo.InvariantCulture);
-            there.Add("LRANGE", key, from, from + Elements - 1);
+            there.Add("LRANGE", key, from, from + count - 1);
         }
         else
         {
-            there.Add(type switch { "set" => "SSCAN", "hash" => "HSCAN", _ => "ZSCAN" }, key, cursor, "COUNT", Elements);
+            there.Add(type switch { "set" => "SSCAN", "hash" => "HSCAN", _ => "ZSCAN" }, key, cursor, "COUNT", count);
         }
     }
 
     /// <summary>A page's elements, and the cursor of the next.</summary>
-    public static (IReadOnlyList<RedisReply> Elements, string Next) Read(string type, string cursor, RedisReply page)
+    public static (IReadOnlyList<RedisReply> Elements, string Next) Read(string type, string cursor, int count, RedisReply page)
     {
         if (type != "list")
         {
@@ -41,7 +41,7 @@ internal static class ElementPages
         }
 
         long next = long.Parse(cursor, CultureInfo.InvariantCulture) + page.Items.Count;
-        return (page.Items, page.Items.Count < Elements ? Ends : next.ToString(CultureInfo.InvariantCulture));
+        return (page.Items, page.Items.Count < count ? Ends : next.ToString(CultureInfo.InvariantCulture));
     }
 
     /// <summary>Asks the cluster for the elements of a page that has some.</summary>

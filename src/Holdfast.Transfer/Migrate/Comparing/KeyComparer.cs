@@ -20,7 +20,7 @@ internal sealed class KeyComparer(ServerPair pair, bool tellsMoments, TimeSpan l
     private static readonly TimeSpan DeadlineTolerance = TimeSpan.FromSeconds(5);
 
     /// <summary>About what replies to one side's questions may take.</summary>
-    private const long BatchBytes = 4 << 20;
+    private const long BatchBytes = 2 << 20;
 
     /// <summary>What an element counts for, since nobody says how long it is.</summary>
     private const long ElementBytes = 200;
@@ -246,9 +246,24 @@ internal sealed class KeyComparer(ServerPair pair, bool tellsMoments, TimeSpan l
     private async Task<List<(KeyMetadata Key, string Cursor)>> ComparePagesAsync(
         List<(KeyMetadata Key, string Cursor)> pages, Action<KeyMetadata, DifferenceKind, string, int> differs, CancellationToken cancellationToken)
     {
+        var more = new List<(KeyMetadata Key, string Cursor)>();
+        void OnError(KeyMetadata key, string cursor, string error)
+        {
+            // A node with little memory refuses a page of long elements.
+            if (key.PageElements > 1 && error.Contains("buffer", StringComparison.Ordinal))
+            {
+                key.PageElements /= 10;
+                more.Add((key, cursor));
+            }
+            else
+            {
+                differs(key, DifferenceKind.Unseen, error, 0);
+            }
+        }
+
         foreach ((KeyMetadata key, string cursor) in pages)
         {
-            ElementPages.AddPage(pair.There, key.Type, key.Key, cursor);
+            ElementPages.AddPage(pair.There, key.Type, key.Key, cursor, key.PageElements);
         }
 
         await pair.There.SendAsync(cancellationToken);
@@ -258,11 +273,11 @@ internal sealed class KeyComparer(ServerPair pair, bool tellsMoments, TimeSpan l
             RedisReply page = await pair.There.ReadAsync(cancellationToken);
             if (page.IsError)
             {
-                differs(key, DifferenceKind.Unseen, page.Text!, 0);
+                OnError(key, cursor, page.Text!);
                 continue;
             }
 
-            (IReadOnlyList<RedisReply> elements, string next) = ElementPages.Read(key.Type, cursor, page);
+            (IReadOnlyList<RedisReply> elements, string next) = ElementPages.Read(key.Type, cursor, key.PageElements, page);
             asked.Add((key, cursor, elements, next));
             if (elements.Count > 0)
             {
@@ -271,14 +286,13 @@ internal sealed class KeyComparer(ServerPair pair, bool tellsMoments, TimeSpan l
         }
 
         await pair.Here.SendAsync(cancellationToken);
-        var more = new List<(KeyMetadata Key, string Cursor)>();
         var hashes = new List<(KeyMetadata Key, IReadOnlyList<RedisReply> Elements)>();
         foreach ((KeyMetadata key, string cursor, IReadOnlyList<RedisReply> elements, string next) in asked)
         {
             RedisReply? answer = elements.Count > 0 ? await pair.Here.ReadAsync(cancellationToken) : null;
             if (answer is { IsError: true })
             {
-                differs(key, DifferenceKind.Unseen, answer.Text!, 0);
+                OnError(key, cursor, answer.Text!);
             }
             else if (answer is not null && ElementPages.Compare(key.Type, cursor, elements, answer) is { } how)
             {

@@ -16,4 +16,7 @@ internal sealed record KeyMetadata(byte[] Key, string Type, long There, long Her
 
     /// <summary>How many bytes or elements the old server has.</summary>
     public long Length { get; set; }
+
+    /// <summary>How many elements to read at once.</summary>
+    public int PageElements { get; set; } = ElementPages.Elements;
 }
