@@ -16,7 +16,7 @@ internal sealed class ExpirySweep(RecordStore store, CallScope scope, SessionTab
     /// </summary>
     private const ulong FieldSweepMs = 100;
 
-    /// <summary>Of an expired hash, this much is listed even beyond the budgets. Part of what the log means: never changes.</summary>
+    /// <summary>The bytes of an expired hash's fields that are listed despite the budgets. Log replay depends on this value.</summary>
     private const int MinFieldListBytes = 256 << 10;
 
     /// <summary>The earliest deadline of anything that is stored; zero if there is none.</summary>

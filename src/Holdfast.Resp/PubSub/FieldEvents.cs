@@ -40,14 +40,14 @@ internal sealed class FieldEvents
         }
 
         // RENAME, COPY and RESTORE also log fields, but have no event of the hash class.
-        List<FieldEvent>? found = !_events.Exists(IsOfHash) ? []
+        List<FieldEvent>? found = !_events.Exists(IsHashEvent) ? []
             : HasLostSteps() ? null
             : Read(change.Kind == ChangeKind.Edit ? change.Value : _finalEdit);
         (_revision, _finalEdit) = (0, []);
         return found;
     }
 
-    private static bool IsOfHash(KeyEvent keyEvent) => keyEvent.Type() == KeyType.Hash;
+    private static bool IsHashEvent(KeyEvent keyEvent) => keyEvent.Type() == KeyType.Hash;
 
     // The log doesn't show which command wrote a field.
     private static KeyEvent KindOf(KeyEvent keyEvent) => keyEvent is KeyEvent.HIncrBy or KeyEvent.HIncrByFloat ? KeyEvent.HSet : keyEvent;
@@ -80,8 +80,8 @@ internal sealed class FieldEvents
     }
 
     // A script commits only the steps since it last removed or replaced the hash.
-    private bool HasLostSteps() => _finalEdit.Length == 0 && _events.SkipWhile(static keyEvent => !IsOfHash(keyEvent))
-        .Any(static keyEvent => !IsOfHash(keyEvent) && keyEvent is not (KeyEvent.Expire or KeyEvent.Persist));
+    private bool HasLostSteps() => _finalEdit.Length == 0 && _events.SkipWhile(static keyEvent => !IsHashEvent(keyEvent))
+        .Any(static keyEvent => !IsHashEvent(keyEvent) && keyEvent is not (KeyEvent.Expire or KeyEvent.Persist));
 
     private List<FieldEvent>? Read(ReadOnlySpan<byte> log)
     {
@@ -107,7 +107,7 @@ internal sealed class FieldEvents
     /// <summary>Assigns the steps to the events. A script's commands share one log, without boundaries between them.</summary>
     private List<FieldEvent>? Assign(List<(KeyEvent Kind, byte[] Field)> steps)
     {
-        List<(KeyEvent Kind, List<KeyEvent> Items)> eventRuns = RunsOf(_events.Where(IsOfHash).Select(static one => (KindOf(one), one)));
+        List<(KeyEvent Kind, List<KeyEvent> Items)> eventRuns = RunsOf(_events.Where(IsHashEvent).Select(static one => (KindOf(one), one)));
         List<KeyEvent> kinds = eventRuns.ConvertAll(static run => run.Kind);
 
         // One command, such as HSETEX, can alternate between the steps of its events.
