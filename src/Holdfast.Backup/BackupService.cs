@@ -32,6 +32,9 @@ public sealed class BackupService(
     /// <summary>Where backups go; null when the node was given no place.</summary>
     public string? Place => store?.Place;
 
+    /// <summary>The directory for the temporary files of restores.</summary>
+    public string ScratchDirectory { get; init; } = Path.GetTempPath();
+
     /// <summary>When backups are taken.</summary>
     public BackupSchedule Schedule => BackupSchedule.Parse(cluster.View.Backups);
 
@@ -66,7 +69,7 @@ public sealed class BackupService(
         await work.CopyAsync(progress, ending.Token);
         BackupManifest copy = work.Copy!;
         progress.Report(new BackupProgress("checking", copy.Files.Count, null, "files"));
-        var content = new KeyCounter(new RestoredKeys(new RestoreOptions()), clock.GetUtcNow());
+        using var content = new KeyCounter(new RestoredKeys(new RestoreOptions()), clock.GetUtcNow(), new TableStorage(ScratchDirectory));
         RestorePlan plan = await work.CheckAsync(content, ending.Token);
         return new BackupCopy(
             work.CopyId!, plan.Earliest, work.Until!.Value, work.Keys ?? copy.Count, copy.Bytes + work.ChangedBytes, IsChecked: true)
@@ -106,6 +109,7 @@ public sealed class BackupService(
         RestoreResult? started = null;
         var restorer = new Restorer(cluster, place, clock, progress)
         {
+            Storage = new TableStorage(ScratchDirectory),
             BeforeChange = async expected =>
             {
                 started = options.Resumed is { } first
@@ -138,7 +142,7 @@ public sealed class BackupService(
         IBackupStore store, RestoreOptions options, IProgress<BackupProgress> progress, CancellationToken cancellation)
     {
         string source = await BackupList.FindClusterAsync(store, options.Cluster, cancellation);
-        var keys = new KeyCounter(new RestoredKeys(options), options.At ?? DateTimeOffset.UtcNow);
+        using var keys = new KeyCounter(new RestoredKeys(options), options.At ?? DateTimeOffset.UtcNow, new(Path.GetTempPath()));
         RestorePlan plan = await SoundPlans.FindAsync(store, source, options, keys, edited: null, progress, cancellation);
         return plan is { IsExact: false, Point: null } ? throw plan.DescribeGap() : (source, plan.Time, keys.Count, keys.SpaceNames);
     }

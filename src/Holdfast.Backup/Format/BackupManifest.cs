@@ -57,8 +57,11 @@ public sealed record BackupManifest
     /// <summary>What the cluster is for; null while nobody said.</summary>
     public string? Label { get; init; }
 
-    /// <summary>The shared settings when it was written; null if there are none, and in backups of 0.4.0 and earlier.</summary>
+    /// <summary>The cluster's shared settings; null if there are none, and in backups of 0.4.0 and earlier.</summary>
     public IReadOnlyDictionary<string, string>? Settings { get; init; }
+
+    /// <summary>The revision of each etcd keyspace, as the node last saw it; null in backups of 0.4.0 and earlier.</summary>
+    public IReadOnlyDictionary<string, long>? SpaceRevisions { get; init; }
 
     /// <summary>The version of the program that wrote it.</summary>
     public required string Version { get; init; }
@@ -119,7 +122,7 @@ public sealed record BackupManifest
     /// </summary>
     public IReadOnlyList<BackupMoment>? Moments { get; init; }
 
-    /// <summary>Of scheduled changes: the times in this part that have no moment close before them; null when there are none.</summary>
+    /// <summary>The time spans of a scheduled incremental backup that can't be restored precisely; null if there are none.</summary>
     public IReadOnlyList<MomentGap>? Gaps { get; init; }
 
     /// <summary>The id of the last earlier part with <see cref="Gaps"/>, so that a reader can skip the parts in between.</summary>
@@ -162,9 +165,9 @@ public sealed record BackupMoment(DateTimeOffset Time, IReadOnlyList<ulong> To)
     public byte[]? Indexes { get; init; }
 }
 
-/// <summary>A time span in which keys changed, but no moment could be stored. Its two ends can be restored.</summary>
-/// <param name="From">The last time at which the earlier moment was known to be current.</param>
-/// <param name="Until">The time of the next moment.</param>
+/// <summary>A time span in which keys changed, but no consistent point was stored. Both ends can be restored.</summary>
+/// <param name="From">The last time at which the earlier point was known to be current.</param>
+/// <param name="Until">The time of the next point.</param>
 /// <param name="Keys">The number of keys at the last count before it.</param>
 public sealed record MomentGap(DateTimeOffset From, DateTimeOffset Until, long? Keys);
 

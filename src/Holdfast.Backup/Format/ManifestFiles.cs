@@ -19,6 +19,8 @@ internal static class ManifestFiles
             Name = view.Name,
             Label = view.Label,
             Settings = cluster.Settings.Values is { Count: > 0 } settings ? settings : null,
+            SpaceRevisions = view.Partitions.SelectMany(static partition => partition.Spaces)
+                .ToDictionary(static space => space.Name, static space => space.Revision),
             Version = view.Version,
             Time = time,
         };

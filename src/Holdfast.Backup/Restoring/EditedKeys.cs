@@ -10,9 +10,9 @@ namespace Holdfast.Backup.Restoring;
 /// Finds the changes that make up each key's final state: its last complete value, and the steps after it. Each counts once, although the
 /// copy may have been read before or after it. All changes are therefore examined before any is applied.
 /// </summary>
-internal sealed class EditedKeys
+internal sealed class EditedKeys(TableStorage storage) : IDisposable
 {
-    private readonly Dictionary<UInt128, Story> _stories = [];
+    private readonly KeyTable<Story> _stories = new(storage);
 
     // The position of each key's last block.
     private readonly Dictionary<byte[], long> _inParts = new(BytesComparer.Instance);
@@ -30,25 +30,24 @@ internal sealed class EditedKeys
 
             if (!read.IsCopy && read.Includes(change))
             {
-                (UInt128 key, ulong revision) = (HashOf(change.Key), change.Revision.Value);
-                Story story = _stories.GetValueOrDefault(key);
+                ulong revision = change.Revision.Value;
+                _stories.TryGet(change.Key, out Story story);
                 ulong begin = EditScopes.Of(change) == EditScope.Whole ? Math.Max(story.Begin, revision) : story.Begin;
-                _stories[key] = new Story(begin, Math.Max(story.Last, revision), read.Position);
+                _stories.Set(change.Key, new Story(begin, Math.Max(story.Last, revision), read.Position));
             }
         }
     }
 
     /// <summary>The position of the last block with a key that is in parts or has changed.</summary>
     public long LastPositionOf(ReadOnlySpan<byte> key) =>
-        _stories.TryGetValue(HashOf(key), out Story story) ? story.Position : _inParts.GetAlternateLookup<ReadOnlySpan<byte>>()[key];
+        _stories.TryGet(key, out Story story) ? story.Position : _inParts.GetAlternateLookup<ReadOnlySpan<byte>>()[key];
 
     /// <summary>Whether a key holds only a part of its collection between two of its writes.</summary>
     public bool IsInParts(ReadOnlySpan<byte> key) =>
         _inParts.Count > 0 && _inParts.GetAlternateLookup<ReadOnlySpan<byte>>().ContainsKey(key);
 
     /// <summary>Whether a key's last change builds on earlier ones.</summary>
-    public bool EndsWithStep(ReadOnlySpan<byte> key) =>
-        _stories.Count > 0 && _stories.TryGetValue(HashOf(key), out Story story) && story.Begin < story.Last;
+    public bool EndsWithStep(ReadOnlySpan<byte> key) => _stories.TryGet(key, out Story story) && story.Begin < story.Last;
 
     /// <summary>Whether the next change is to be made, and with which deadline.</summary>
     /// <param name="change">The change.</param>
@@ -57,7 +56,7 @@ internal sealed class EditedKeys
     {
         EditScope scope = EditScopes.Of(change);
         continues = scope == EditScope.Part;
-        if (_stories.Count == 0 || !_stories.TryGetValue(HashOf(change.Key), out Story story))
+        if (!_stories.TryGet(change.Key, out Story story))
         {
             return true;
         }
@@ -77,14 +76,17 @@ internal sealed class EditedKeys
         }
 
         continues |= scope == EditScope.Step && story.HasElements;
-        _stories[HashOf(change.Key)] = story with { Reached = revision, HasElements = change.Kind == ChangeKind.Edit };
+        _stories.Set(change.Key, story with { Reached = revision, HasElements = change.Kind == ChangeKind.Edit });
 
         // A deadline that has passed by now, or does so meanwhile, may have been moved later.
         change.DeadlineMs = revision < story.Last ? 0 : change.DeadlineMs;
         return true;
     }
 
-    /// <summary>Stands for a key: of a large store only this fits anywhere.</summary>
+    /// <inheritdoc/>
+    public void Dispose() => _stories.Dispose();
+
+    /// <summary>A hash that replaces the key in large sets.</summary>
     public static UInt128 HashOf(ReadOnlySpan<byte> key)
     {
         Span<byte> hash = stackalloc byte[SHA256.HashSizeInBytes];

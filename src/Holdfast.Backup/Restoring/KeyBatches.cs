@@ -3,13 +3,13 @@ using Holdfast.Backup.Cluster;
 
 namespace Holdfast.Backup.Restoring;
 
-/// <summary>What the batches of a restore share.</summary>
+/// <summary>Helpers for the batch requests of a restore.</summary>
 internal static class KeyBatches
 {
     /// <summary>The maximum number of keys in one batch.</summary>
     public const int MaxKeys = 1_000;
 
-    /// <summary>For each of some keys of one partition, whether it exists.</summary>
+    /// <summary>Returns whether each key exists. All keys must be in one partition.</summary>
     public static async Task<List<bool>> FindAsync(this ClusterCalls calls, IReadOnlyList<byte[]> keys, CancellationToken cancellation)
     {
         var batch = new BatchBuilder();
@@ -21,11 +21,11 @@ internal static class KeyBatches
         return FoundIn(await calls.AskAsync(batch.ToRequest(keys[0], anySlot: true), cancellation));
     }
 
-    /// <summary>For each operation of a batch, whether it found its key.</summary>
-    public static List<bool> FoundIn(byte[] answer)
+    /// <summary>Returns whether each operation in a batch reply found its key.</summary>
+    public static List<bool> FoundIn(byte[] reply)
     {
         var found = new List<bool>();
-        ReadOnlySpan<byte> items = ClusterCalls.ReplyOf(answer).Payload;
+        ReadOnlySpan<byte> items = ClusterCalls.ReplyOf(reply).Payload;
         while (BatchItem.TryRead(ref items, out BatchItem item))
         {
             found.Add((item.Flags & BatchItemFlags.Found) != BatchItemFlags.None);

@@ -7,11 +7,12 @@ namespace Holdfast.Backup.Restoring;
 /// </summary>
 /// <param name="wanted">Which keys are restored.</param>
 /// <param name="now">Keys that expire by this time don't count.</param>
+/// <param name="storage">Where the changed keys are remembered.</param>
 /// <param name="missing">Finds out which of them the cluster lacks, if that is needed.</param>
-internal sealed class KeyCounter(RestoredKeys wanted, DateTimeOffset now, MissingKeys? missing = null)
+internal sealed class KeyCounter(RestoredKeys wanted, DateTimeOffset now, TableStorage storage, MissingKeys? missing = null) : IDisposable
 {
     private readonly ulong _nowMs = (ulong)Math.Max(0, now.ToUnixTimeMilliseconds());
-    private readonly Dictionary<UInt128, bool> _changed = [];
+    private readonly KeyTable<bool> _changed = new(storage);
     private readonly HashSet<SpaceName> _spaces = [];
     private byte[] _lastCopied = [];
     private bool _isLastCounted;
@@ -49,12 +50,11 @@ internal sealed class KeyCounter(RestoredKeys wanted, DateTimeOffset now, Missin
             (exists ? Names : null)?.Add(name);
             if (!read.IsCopy)
             {
-                UInt128 key = EditedKeys.HashOf(name);
-                Count += (exists ? 1 : 0) - (_changed.GetValueOrDefault(key) ? 1 : 0);
-                _changed[key] = exists;
+                Count += (exists ? 1 : 0) - (_changed.TryGet(name, out bool existed) && existed ? 1 : 0);
+                _changed.Set(name, exists);
                 missing?.Add(name, change.Revision, exists);
             }
-            else if (_changed.Count == 0 || !_changed.ContainsKey(EditedKeys.HashOf(name)))
+            else if (!_changed.TryGet(name, out _))
             {
                 // The parts of a large collection are adjacent, and the last one has the deadline.
                 Count += (exists ? 1 : 0) - (_isLastCounted && name.AsSpan().SequenceEqual(_lastCopied) ? 1 : 0);
@@ -65,4 +65,7 @@ internal sealed class KeyCounter(RestoredKeys wanted, DateTimeOffset now, Missin
 
         return missing?.LookUpAsync(cancellation) ?? Task.CompletedTask;
     }
+
+    /// <inheritdoc/>
+    public void Dispose() => _changed.Dispose();
 }

@@ -1,23 +1,43 @@
+using System.Collections;
+
 namespace Holdfast.Backup.Restoring;
 
-/// <summary>A set of keys that takes four bytes for each. Rarely, it contains a key that was not added.</summary>
+/// <summary>A Bloom filter of keys. Its size is fixed, so the more keys it has, the more often it contains one that was not added.</summary>
 internal sealed class KeyFilter
 {
-    private readonly List<int> _hashes = [];
+    private const int BitsPerKey = 4;
+
+    private static readonly int Bits = 8 * (int)Math.Min(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 32, 32 << 20);
+
+    private BitArray? _bits;
 
     /// <summary>Adds a key.</summary>
-    public void Add(ReadOnlySpan<byte> key) => _hashes.Add(HashOf(key));
+    public void Add(ReadOnlySpan<byte> key)
+    {
+        _bits ??= new BitArray(Bits);
+        for (int i = 0; i < BitsPerKey; i++)
+        {
+            _bits[IndexOf(key, i)] = true;
+        }
+    }
 
-    /// <summary>Call it after the last <see cref="Add"/>. From then on, the filter is thread-safe.</summary>
-    public void Complete() => _hashes.Sort();
+    /// <summary>False only if the key was not added. Thread-safe after the last <see cref="Add"/>.</summary>
+    public bool MayContain(ReadOnlySpan<byte> key)
+    {
+        int found = 0;
+        while (found < BitsPerKey && _bits?[IndexOf(key, found)] == true)
+        {
+            found++;
+        }
 
-    /// <summary>False only if the key was not added.</summary>
-    public bool MayContain(ReadOnlySpan<byte> key) => _hashes.BinarySearch(HashOf(key)) >= 0;
+        return found == BitsPerKey;
+    }
 
-    private static int HashOf(ReadOnlySpan<byte> key)
+    private static int IndexOf(ReadOnlySpan<byte> key, int seed)
     {
         var hash = default(HashCode);
+        hash.Add(seed);
         hash.AddBytes(key);
-        return hash.ToHashCode();
+        return (int)((uint)hash.ToHashCode() % (uint)Bits);
     }
 }

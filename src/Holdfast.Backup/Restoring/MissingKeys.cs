@@ -5,14 +5,13 @@ using Holdfast.Primitives;
 namespace Holdfast.Backup.Restoring;
 
 /// <summary>Finds the keys of a backup that the cluster lacks, while the backup is checked.</summary>
-internal sealed class MissingKeys(ClusterCalls calls)
+internal sealed class MissingKeys(ClusterCalls calls, TableStorage storage) : IDisposable
 {
-    // The revision of each missing key's last change.
-    private readonly Dictionary<UInt128, Revision> _missing = [];
+    private readonly KeyTable<Wanted> _missing = new(storage);
     private readonly Dictionary<byte[], Revision> _unchecked = new(BytesComparer.Instance);
 
     /// <summary>The number of missing keys.</summary>
-    public long Count => _missing.Count;
+    public long Count { get; private set; }
 
     /// <summary>Records the latest change of a key so far. <see cref="LookUpAsync"/> must follow.</summary>
     /// <param name="name">The name under which it is restored.</param>
@@ -20,11 +19,18 @@ internal sealed class MissingKeys(ClusterCalls calls)
     /// <param name="exists">Whether the backup has the key after the change.</param>
     public void Add(byte[] name, Revision revision, bool exists)
     {
-        _missing.Remove(EditedKeys.HashOf(name));
-        _unchecked.Remove(name);
-        if (exists)
+        if (_missing.TryGet(name, out Wanted former))
         {
-            _unchecked.Add(name, revision);
+            Count += (exists ? 1 : 0) - (former.IsDue ? 1 : 0);
+            _missing.Set(name, new Wanted(revision, exists));
+        }
+        else if (exists)
+        {
+            _unchecked[name] = revision;
+        }
+        else
+        {
+            _unchecked.Remove(name);
         }
     }
 
@@ -38,19 +44,33 @@ internal sealed class MissingKeys(ClusterCalls calls)
         List<bool>[] found = await Task.WhenAll(batches.Select(names => calls.FindAsync(names, cancellation)));
         foreach (byte[] name in batches.SelectMany((names, batch) => names.Where((_, i) => !found[batch][i])))
         {
-            _missing[EditedKeys.HashOf(name)] = _unchecked[name];
+            _missing.Set(name, new Wanted(_unchecked[name], IsDue: true));
+            Count++;
         }
 
         _unchecked.Clear();
     }
 
     /// <summary>Whether a key is still to be restored.</summary>
-    public bool Contains(byte[] name) => _missing.ContainsKey(EditedKeys.HashOf(name));
+    public bool Contains(byte[] name) => _missing.TryGet(name, out Wanted wanted) && wanted.IsDue;
 
-    /// <summary>Removes a key if this is its last change, and returns whether it is.</summary>
+    /// <summary>Marks a key as restored if this is its last change, and returns whether it is.</summary>
     public bool TakeLast(byte[] name, Revision revision)
     {
-        UInt128 key = EditedKeys.HashOf(name);
-        return _missing.TryGetValue(key, out Revision last) && last == revision && _missing.Remove(key);
+        bool isLast = _missing.TryGet(name, out Wanted wanted) && wanted == new Wanted(revision, IsDue: true);
+        if (isLast)
+        {
+            _missing.Set(name, default);
+        }
+
+        return isLast;
     }
+
+    /// <inheritdoc/>
+    public void Dispose() => _missing.Dispose();
+
+    /// <summary>A key that the cluster lacks.</summary>
+    /// <param name="Last">The revision of its last change.</param>
+    /// <param name="IsDue">False if that change deleted it, or if it has been restored.</param>
+    private readonly record struct Wanted(Revision Last, bool IsDue);
 }

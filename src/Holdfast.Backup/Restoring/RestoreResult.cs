@@ -23,6 +23,12 @@ public sealed record RestoreResult(string Cluster, DateTimeOffset Time, long Key
     /// <summary>The names of the spaces restored.</summary>
     public IReadOnlyList<string> Spaces { get; init; } = [];
 
+    /// <summary>Whether the backup is of the cluster that it is restored into.</summary>
+    public bool IsOwnCluster { get; init; }
+
+    /// <summary>A sentence for each setting that keeps another value than the backup has.</summary>
+    public IReadOnlyList<string> KeptSettings { get; init; } = [];
+
     /// <summary>The named restore point that was restored, if any.</summary>
     public string? Point { get; init; }
 

@@ -24,12 +24,12 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
     private static readonly TimeSpan CleanupTimeout = TimeSpan.FromSeconds(5);
 
     private readonly ClusterCalls _calls = new(cluster, clock);
-    private readonly EditedKeys _edited = new();
     private readonly StagedKeys _staged = new(new ClusterCalls(cluster, clock));
     private readonly AbsentKeyWriter _absent = new(new ClusterCalls(cluster, clock), clock);
     private readonly KeyFilter _names = new();
     private readonly UnfinishedRestores _unfinished = new(new ClusterCalls(cluster, clock), clock);
     private Dictionary<SpaceName, SpaceWriter> _spaces = [];
+    private EditedKeys _edited = null!;
 
     // Null unless only missing keys are restored.
     private MissingKeys? _missing;
@@ -40,6 +40,9 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
     /// <summary>Runs after all checks and before the first change. It gets the expected result, and may add to it.</summary>
     public Func<RestoreResult, Task<RestoreResult>> BeforeChange { get; init; } = Task.FromResult;
 
+    /// <summary>Where the tables of changed and missing keys are stored.</summary>
+    public TableStorage Storage { get; init; } = new(Path.GetTempPath());
+
     /// <summary>Restores what the options say.</summary>
     /// <exception cref="DamagedBackupException">A file isn't whole. Nothing was changed.</exception>
     /// <exception cref="NoBackupException">There is nothing to restore.</exception>
@@ -48,8 +51,10 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
     {
         string source = await BackupList.FindClusterAsync(store, options.Cluster, cancellation);
         var place = new RestoredKeys(options);
-        _missing = options.OnlyMissing ? new MissingKeys(_calls) : null;
-        var keys = new KeyCounter(place, clock.GetUtcNow(), _missing) { Names = options.Replaces ? _names : null };
+        using var edited = new EditedKeys(Storage);
+        using MissingKeys? missing = options.OnlyMissing ? new MissingKeys(_calls, Storage) : null;
+        (_edited, _missing) = (edited, missing);
+        using var keys = new KeyCounter(place, clock.GetUtcNow(), Storage, missing) { Names = options.Replaces ? _names : null };
         RestorePlan plan = await SoundPlans.FindAsync(store, source, options, keys, _edited, progress, cancellation);
         if (plan.Point is { } newest && options.Point is { } name && name != newest && source == cluster.View.Id
             && await DeletionPoints.HasLaterAsync(_calls, newest, cancellation))
@@ -86,24 +91,27 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
             Spaces = [.. spaces.Select(static space => space.ToString())],
             Point = plan.Point,
             IsExact = plan.IsExact,
+            IsOwnCluster = source == cluster.View.Id,
+            KeptSettings = place.AreAll ? SettingsWriter.FindKept(cluster, plan.Parts.Last().Manifest) : [],
         };
         if (options.IsDryRun)
         {
             return result;
         }
 
+        RestoredRevisions revisions = await RestoredRevisions.ReadAsync(_calls, clock, store, plan, cancellation);
         result = await BeforeChange(result);
         await ProtectSpacesAsync(protection, cancellation);
         _spaces = spaces.ToDictionary(static space => space, space => new SpaceWriter(_calls, clock, space));
         if (!place.HasKeys)
         {
-            return await ApplyAsync(plan, place, options, indexes, result, cancellation);
+            return await ApplyAsync(plan, place, options, indexes, revisions, result, cancellation);
         }
 
         await _unfinished.BeginAsync(options, result, cancellation);
         try
         {
-            result = await ApplyAsync(plan, place, options, indexes, result, cancellation);
+            result = await ApplyAsync(plan, place, options, indexes, revisions, result, cancellation);
             await _unfinished.EndAsync(endsAll: place.AreAll && options.Replaces, cancellation);
             return result;
         }
@@ -123,14 +131,11 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
         RestoredKeys place,
         RestoreOptions options,
         CatalogWriter? indexes,
+        RestoredRevisions revisions,
         RestoreResult result,
         CancellationToken cancellation)
     {
-        if (result.Cluster != cluster.View.Id && place.HasKeys)
-        {
-            await RaiseRevisionsAsync(result.Cluster, plan, cancellation);
-        }
-
+        await (place.HasKeys ? revisions.RaisePartitionsAsync(cancellation) : Task.CompletedTask);
         ulong[] before = await _calls.ReadPositionsAsync(cancellation);
         await MakeRoomAsync(place, replaces: result.Deleted > 0, before, cancellation);
         var evictions = new EvictionCounter(cluster, clock);
@@ -151,7 +156,8 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
         await RestoreUsersAsync(
             [.. spaceAccess.Select(static space => new SpaceAccessChange(SpaceAccessAction.Restore, Restored: space).In(space.Keyspace))],
             cancellation);
-        await PublishSpacesAsync(options.Replaces, cancellation);
+        await PublishSpacesAsync(options.Replaces, revisions, cancellation);
+        await (place.AreAll && !options.SkipsSpaces ? revisions.RaiseLaterSpacesAsync(_spaces.Keys, cancellation) : Task.CompletedTask);
         FunctionLibrary[] libraries = [.. ((place.AreAll ? plan.Libraries?.All : null) ?? [])
             .Where(library => !options.OnlyMissing || !cluster.Libraries.All.Any(present => present.Name == library.Name))];
         if (libraries.Length > 0)
@@ -234,13 +240,14 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
                 + "or restore under another prefix with --into");
     }
 
-    private async Task PublishSpacesAsync(bool replaces, CancellationToken cancellation)
+    private async Task PublishSpacesAsync(bool replaces, RestoredRevisions revisions, CancellationToken cancellation)
     {
         try
         {
             // No space is replaced until all drafts are complete.
             await Task.WhenAll(_spaces.Values.Select(space => space.SendAsync(cancellation)));
-            await Task.WhenAll(_spaces.Values.Select(space => space.PublishAsync(replaces, cancellation)));
+            await Task.WhenAll(_spaces.Select(async space =>
+                await space.Value.PublishAsync(replaces, await revisions.FindFloorAsync(space.Key, cancellation), cancellation)));
         }
         catch
         {
@@ -255,25 +262,11 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
         await Task.WhenAny(Task.WhenAll(_spaces.Values.Select(space => space.DiscardAsync(timeout.Token))));
     }
 
-    /// <summary>Clients may hold any revision of the old cluster, as a fencing token or a condition, even one that no backup has.</summary>
-    private async Task RaiseRevisionsAsync(string source, RestorePlan plan, CancellationToken cancellation)
-    {
-        NamedPart? last = await ManifestFiles.EnumerateAsync(store, source, BackupKind.Changes, plan.Time, cancellation)
-            .LastOrDefaultAsync(cancellation);
-        BackupManifest? newest = last is null ? null : await ManifestFiles.TryReadAsync(store, last.Name, cancellation);
-        var revision = new Revision(plan.Positions.Concat(newest?.To ?? []).Max() + Revision.MaxLost);
-        await _calls.AskAllAsync(
-            partition => new Request { Operation = Operation.RaiseRevision, Partition = partition, Revision = revision },
-            static _ => true,
-            cancellation);
-    }
-
     /// <summary>Deletes the keys that will be gone in the end. They may be what fills the cluster's memory.</summary>
     private async Task MakeRoomAsync(RestoredKeys place, bool replaces, ulong[] before, CancellationToken cancellation)
     {
         if (replaces || _unfinished.FollowsAttempt)
         {
-            _names.Complete();
             bool IsSurplus(ReadOnlySpan<byte> key) =>
                 (_unfinished.FollowsAttempt && StagedKeys.IsStaging(key)) || (replaces && place.Covers(key) && !_names.MayContain(key));
             await new PresentKeys(_calls, place) { Filter = IsSurplus }.DeleteAsync(before, cancellation);

@@ -52,11 +52,20 @@ internal sealed class SpaceWriter(ClusterCalls calls, TimeProvider clock, SpaceN
         calls.CallAsync(SpaceAdminCalls.Discard(_draft), session: default, cancellation);
 
     /// <summary>Replaces the space by the draft, to which everything was sent.</summary>
-    public async Task PublishAsync(bool replaces, CancellationToken cancellation)
+    /// <param name="replaces">Whether the space may be in use.</param>
+    /// <param name="floor">A revision that the space must exceed; zero if there is none.</param>
+    /// <param name="cancellation">Cancels it.</param>
+    public async Task PublishAsync(bool replaces, long floor, CancellationToken cancellation)
     {
         try
         {
-            await calls.CallAsync(SpaceAdminCalls.Publish(_draft, replaces), _session.Next(), cancellation);
+            SpaceReply<bool> published =
+                await calls.CallAsync(SpaceAdminCalls.Publish(_draft, replaces, floor), _session.Next(), cancellation);
+            if (floor > 0 && published.Header.Revision > floor + 1)
+            {
+                // The draft was above the floor, so no revisions were skipped for the writes that the backup lacks.
+                await calls.CallAsync(SpaceAdminCalls.Bump(space), _session.Next(), cancellation);
+            }
         }
         catch (BackupRefusedException refused) when (refused.Fault.Code == FaultCode.ConditionFailed)
         {

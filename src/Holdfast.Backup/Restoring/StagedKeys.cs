@@ -17,7 +17,7 @@ internal sealed class StagedKeys(ClusterCalls calls)
 
     // The backup may have been taken during another restore, and contain its staging keys.
     private readonly string _writer = $"restore-{Random.Shared.Next():x8}";
-    private readonly Dictionary<byte[], byte[]> _staging = new(BytesComparer.Instance);
+    private readonly HashSet<byte[]> _staged = new(BytesComparer.Instance);
     private readonly PriorityQueue<(byte[] Key, bool IsLarge), long> _byLastPosition = new();
     private long _bytes;
 
@@ -34,13 +34,12 @@ internal sealed class StagedKeys(ClusterCalls calls)
     public byte[] NameOf(byte[] key, in ChangeItem change, EditedKeys edited)
     {
         _bytes += key.Length + change.Value.Length;
-        if (!_staging.TryGetValue(key, out byte[]? name))
+        if (_staged.Add(key))
         {
-            _staging[key] = name = StagingKey.Of(key, _writer);
             _byLastPosition.Enqueue((key, edited.IsInParts(change.Key)), edited.LastPositionOf(change.Key));
         }
 
-        return name;
+        return StagingKey.Of(key, _writer);
     }
 
     /// <summary>Renames the keys that are complete after a block, whose writes must be done.</summary>
@@ -60,8 +59,8 @@ internal sealed class StagedKeys(ClusterCalls calls)
         foreach (byte[][] some in complete.GroupBy(static one => one.IsLarge, static one => one.Key)
             .SelectMany(static keys => keys.Chunk(keys.Key ? 1 : MaxInFlight)))
         {
-            Kept += (await Task.WhenAll(some.Select(key => RenameAsync(_staging[key], key, flags, cancellation)))).Sum();
-            Array.ForEach(some, key => _staging.Remove(key));
+            Kept += (await Task.WhenAll(some.Select(key => RenameAsync(key, flags, cancellation)))).Sum();
+            Array.ForEach(some, key => _staged.Remove(key));
         }
 
         _bytes = 0;
@@ -70,15 +69,16 @@ internal sealed class StagedKeys(ClusterCalls calls)
     /// <summary>Deletes the keys that were not published.</summary>
     public async Task DiscardAsync(CancellationToken cancellation)
     {
-        foreach (byte[][] some in _staging.Values.Chunk(MaxInFlight))
+        foreach (byte[][] some in _staged.Select(key => StagingKey.Of(key, _writer)).Chunk(MaxInFlight))
         {
             await Task.WhenAll(some.Select(key => calls.AskAsync(new Request { Operation = Operation.Delete, Key = key }, cancellation)));
         }
     }
 
     // Returns 1 if the key stayed as it was.
-    private async Task<int> RenameAsync(byte[] staging, byte[] key, RequestFlags flags, CancellationToken cancellation)
+    private async Task<int> RenameAsync(byte[] key, RequestFlags flags, CancellationToken cancellation)
     {
+        byte[] staging = StagingKey.Of(key, _writer);
         var batch = new BatchBuilder();
         batch.Add(new Request { Operation = Operation.Rename, Flags = flags, Key = staging, Value = key });
         try

@@ -28,6 +28,7 @@ internal sealed class ChangeStream(ClusterCalls calls, IBackupStore store, TimeP
     private long _usersVersion = -1;
     private ulong _librariesVersion;
     private ulong _settingsVersion;
+    private IReadOnlyDictionary<string, long> _spaceRevisions = new Dictionary<string, long>();
 
     /// <summary>The catalog that a restore of <see cref="Reached"/> would find; null if that is not certain.</summary>
     private ulong? _indexesId = start.Indexes?.Id;
@@ -72,7 +73,7 @@ internal sealed class ChangeStream(ClusterCalls calls, IBackupStore store, TimeP
         bool hasNewIndexes = HasNewIndexes(indexes, Sampler?.Between(Reached, new Moment(before, now, ClusterMs: 0)) ?? []);
         ulong settingsVersion = calls.Cluster.Settings.Version;
         if (now.AsSpan().SequenceEqual(Reached.Positions) && users is null && libraries is null && !hasNewIndexes && !IsForUndo
-            && settingsVersion == _settingsVersion)
+            && settingsVersion == _settingsVersion && !HasUnrecordedSpace())
         {
             Reached = Reached with { Time = before };
             return null;
@@ -98,7 +99,7 @@ internal sealed class ChangeStream(ClusterCalls calls, IBackupStore store, TimeP
                 Moment end = moment with { Indexes = indexes };
                 if (await WriteAsync(end, overflows, maxStringBytes, users, libraries, cancellation) is { } manifest)
                 {
-                    _settingsVersion = settingsVersion;
+                    (_settingsVersion, _spaceRevisions) = (settingsVersion, manifest.SpaceRevisions!);
                     return manifest;
                 }
             }
@@ -178,6 +179,10 @@ internal sealed class ChangeStream(ClusterCalls calls, IBackupStore store, TimeP
         PreviousGaps = manifest.Gaps is null ? PreviousGaps : id;
         return manifest;
     }
+
+    /// <summary>The node's view lags, so the last manifest may lack a space that was just created, or a jump of its revision.</summary>
+    private bool HasUnrecordedSpace() => calls.Cluster.View.Partitions.SelectMany(static partition => partition.Spaces).Any(space =>
+        !_spaceRevisions.TryGetValue(space.Name, out long recorded) || space.Revision - recorded >= SpaceAdminCalls.RevisionBump);
 
     private bool HasNewIndexes(IndexCatalog? now, IReadOnlyList<Sample> samples) =>
         now is not null && (now.Id != _indexesId || samples.Any(sample => sample.Indexes?.Id != now.Id));

@@ -8,6 +8,7 @@ using Holdfast.Cli.Settings;
 using Holdfast.Cli.Shell;
 using Holdfast.Primitives;
 using Holdfast.Rest.Backups;
+using Holdfast.Transfer.Inventory;
 
 namespace Holdfast.Cli.Commands;
 
@@ -83,7 +84,7 @@ internal sealed class RestoreCommand : BackupCommand
         : base(host, "restore", "Restore a backup into this cluster. The number of nodes and partitions may differ from the original.")
     {
         Option[] choices = [Cluster, At, Point, Database, KeyPrefix, Pattern, Into, Keyspace, NoEtcd, Missing, Replace, WithUsers];
-        foreach (Option option in (Option[])[.. choices, Resume, Abandon, DryRun, Yes, Switches.Json])
+        foreach (Option option in (Option[])[.. choices, Resume, Abandon, DryRun, Yes, AcceptLoss.Flag, Switches.Json])
         {
             Options.Add(option);
         }
@@ -176,6 +177,13 @@ internal sealed class RestoreCommand : BackupCommand
             Print(call, done);
         }
 
+        Losses losses = call.NewLosses();
+        foreach (string setting in done is { DryRun: false, LostSettings: { } lost } ? lost : [])
+        {
+            losses.Add(InventoryItem.Settings, $"the setting {setting}");
+        }
+
+        AcceptLoss.Check(call, losses, "restore");
         return ExitStatus.Done;
     }
 
@@ -241,6 +249,7 @@ internal sealed class RestoreCommand : BackupCommand
             result is { Exact: false, Point: null }
                 ? "part of the backup is missing, so the restore includes only the changes made before that gap" : null,
             result.UndoProblem is { } problem ? $"the previous state could not be saved as a restore point: {problem}" : null,
+            .. (result.KeptSettings ?? (result.DryRun ? result.LostSettings : null) ?? []).Select(static text => $"the setting {text}"),
         ];
         foreach (string warning in warnings.OfType<string>())
         {

@@ -81,7 +81,7 @@ internal sealed class BackupCalls(BackupService backups, PlacementChanges change
         bool isDryRun = false;
         var options = new RestoreOptions();
         if ((malformed ?? call.Query.Check(DryRun) ?? call.Query.ReadFlag(DryRun, out isDryRun)
-            ?? RestoreRequest.Read(body!, DateTimeOffset.UtcNow, out options)) is { } refusal)
+            ?? CheckKeyRights(call.Login.User) ?? RestoreRequest.Read(body!, DateTimeOffset.UtcNow, out options)) is { } refusal)
         {
             return refusal;
         }
@@ -92,10 +92,12 @@ internal sealed class BackupCalls(BackupService backups, PlacementChanges change
             options = backups.Resolve(options);
             var audit = new RestoreAudit(access, call.Login, options);
             RestoreResult done = await audit.RecordAsync(backups.RestoreAsync(options, progress, audit.RecordStart, cancellation));
+            IReadOnlyList<string>? settings = done.KeptSettings.Count > 0 ? done.KeptSettings : null;
             return new RestoredBody(
                 done.Cluster, done.Time, done.Written, done.Users.Count, done.Keys, done.Deleted, done.Users, isDryRun, done.Point,
                 done.IsExact, done.UndoPoint, done.UndoProblem, done.Spaces.Count > 0 ? done.Spaces : null,
-                done.Evicted > 0 ? done.Evicted : null, options.OnlyMissing ? done.Kept : null);
+                done.Evicted > 0 ? done.Evicted : null, options.OnlyMissing ? done.Kept : null,
+                done.IsOwnCluster ? settings : null, done.IsOwnCluster ? null : settings);
         });
     }
 
@@ -127,6 +129,15 @@ internal sealed class BackupCalls(BackupService backups, PlacementChanges change
             && !KeyNames.MaySeePrefix(reader, Encoding.UTF8.GetBytes(point.Scope));
         return new(point.Name, point.Cause, isHidden ? KeyNames.Hidden : point.Scope, point.Time, point.Keys, point.IsExact);
     }
+
+    /// <summary>
+    /// A restore can overwrite any key, and copy it under a prefix that the user may read. A user without key patterns reads nothing, and
+    /// exists only to operate the cluster.
+    /// </summary>
+    internal static Problem? CheckKeyRights(User user) =>
+        user.Permissions.VisibleKeys is { Count: > 0 } keys && !keys.AllowsRange([], [], KeyAccess.Both)
+            ? Problem.Of(FaultCode.Forbidden, $"User '{user.Name}' is limited to some keys, but a restore can read and write all keys.")
+            : null;
 
     private static Problem? Read(string name, string? text, TimeSpan least, ref TimeSpan value)
     {

@@ -24,6 +24,7 @@ internal static class RestoreRequest
             {
                 { Resume: true } when body != new RestoreBody(null, null, null, null, null, Resume: true) =>
                     Invalid("'resume' can't be combined with other fields, because the restore keeps its own."),
+                { Pattern: "" } => Invalid("'pattern' is empty. To restore all keys, leave it out."),
                 { At: not null, Point: not null } => Invalid("Specify either 'at' or 'point', not both."),
                 { Missing: true, Replace: true } => Invalid("Specify either 'missing' or 'replace', not both."),
                 { Database: < 0 or >= KeyDatabase.Count } => Invalid($"'database' must be a number from 0 to {KeyDatabase.Count - 1}."),
@@ -69,7 +70,7 @@ internal static class RestoreRequest
 
     private static Problem? ReadKeyspace(RestoreBody body, ref SpaceName? space) =>
         body.Keyspace is null ? null
-        : body is not { Database: null, Prefix: null or "", Pattern: null or "", Into: null or "", Missing: not true, Etcd: not false }
+        : body is not { Database: null, Prefix: null or "", Pattern: null, Into: null or "", Missing: not true, Etcd: not false }
             ? Invalid("'keyspace' can't be combined with 'database', 'prefix', 'pattern', 'into', 'missing' or \"etcd\":false.")
         : SpaceName.TryParse(body.Keyspace, out space) ? null
         : Invalid($"'keyspace' is invalid: {SpaceName.Rule}.");

@@ -119,10 +119,14 @@ internal sealed class FrontEnds : IAsyncDisposable
             SyncsWrites = options is not ServerOptions { Fsync: false },
             ClientIdBase = Random.Shared.NextInt64(RespIdentity.MaxClientIdBase),
         };
+        string scratchDirectory = files?.Directory ?? Path.GetTempPath();
         _backups = new BackupService(
             new BackedUpNode(gate, engine.Routes, engine.View, _access, () => engine.Libraries, () => engine.Settings),
             options.Backups is { } place ? BackupStores.Open(place) : null, TimeProvider.System, log.Report,
-            shown => engine.Backup = shown);
+            shown => engine.Backup = shown)
+        {
+            ScratchDirectory = scratchDirectory,
+        };
         DeletionGate deletions = _backups.Deletions;
         var resp = new RespServer(gate, engine.View, clock, identity)
         {
@@ -160,7 +164,7 @@ internal sealed class FrontEnds : IAsyncDisposable
         var calls = new RespCalls(_respOptions.ForCalls(), resp, address.ToString(), work => loop.Post(new LoopWork(work)));
         var etcd = new EtcdEndpoints(
             options.EtcdPorts, options.EtcdMetricsPorts, () => LatencyCounts.Sum(engines.Select(static running => running.LogSyncs)),
-            files?.Directory ?? Path.GetTempPath());
+            scratchDirectory);
 
         // Without a secret, a client could bypass the users by posing as a node.
         bool RefusesPeers() => options.IsStandalone && (engine.Users.Version > 0 || configured.IsPrivate);

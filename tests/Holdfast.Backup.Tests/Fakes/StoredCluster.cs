@@ -40,7 +40,7 @@ internal sealed class StoredCluster : IBackupCluster, IDisposable
 
     public FunctionLibraries Libraries => _store.Libraries;
 
-    public SharedSettings Settings => SharedSettings.None;
+    public SharedSettings Settings { get; set; } = SharedSettings.None;
 
     /// <summary>Comes before each request of a backup or restore.</summary>
     public Action? WhenAsked { get; set; }

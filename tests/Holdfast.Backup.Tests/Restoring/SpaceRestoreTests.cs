@@ -84,6 +84,55 @@ public sealed class SpaceRestoreTests : IDisposable
     }
 
     [Fact]
+    public async Task Another_cluster_continues_above_the_revisions_from_after_the_restored_point()
+    {
+        Assert.True(SpaceName.TryParse("later", out SpaceName? later));
+        Put("a", "1");
+        await using var work = new BackupWork(_cluster, _store, _clock);
+        await work.CopyAsync(progress: null, default);
+        DateTimeOffset early = work.Until!.Value;
+
+        // As after imports from a cluster that was itself restored.
+        const long High = 5 * (long)Revision.MaxLost;
+        foreach (SpaceName space in (SpaceName[])[Space, later])
+        {
+            var draft = new SpaceDraft(space, 1);
+            _cluster.Run(SpaceAdminCalls.Import(draft, isFirst: true, [], []));
+            _cluster.Run(SpaceAdminCalls.Publish(draft, replaces: true, High));
+            _cluster.Run(SpaceCalls.Grant(space, 7, 600));
+        }
+
+        // The node's view shows the keyspaces only after the step that has their last changes.
+        await work.StepAsync(default);
+        _cluster.Pass(TimeSpan.FromSeconds(2));
+        await work.StepAsync(default);
+
+        using var other = new StoredCluster(2, id: "ab");
+        await RestoreAsync(other, new() { Cluster = Id, At = early });
+        Assert.Equal(["a=1 2 2 1 0"], other.ContentOf(Space));
+        Assert.All([Space, later], space => Assert.InRange(other.Run(SpaceCalls.Size(space)).Header.Revision, High + Bump, long.MaxValue));
+    }
+
+    [Fact]
+    public async Task A_keyspace_that_its_cluster_has_lost_continues_above_its_newest_backup()
+    {
+        Put("a", "1");
+        await using var work = new BackupWork(_cluster, _store, _clock);
+        await work.CopyAsync(progress: null, default);
+        DateTimeOffset early = work.Until!.Value;
+        _cluster.Run(SpaceAdminCalls.Bump(Space));
+        _cluster.Run(SpaceAdminCalls.Bump(Space));
+        _ = _cluster.View;
+        _cluster.Pass(TimeSpan.FromSeconds(2));
+        Put("b", "2");
+        await work.StepAsync(default);
+
+        using var recovered = new StoredCluster(3, Id);
+        await RestoreAsync(recovered, new() { Space = Space, At = early });
+        Assert.InRange(recovered.Run(SpaceCalls.Size(Space)).Header.Revision, 3 * Bump, long.MaxValue);
+    }
+
+    [Fact]
     public async Task A_restore_of_some_keys_or_without_etcd_leaves_the_keyspaces_alone()
     {
         Put("a", "1");

@@ -31,6 +31,68 @@ public sealed class InventoryContractTests : IDisposable
 
     [Fact]
     [Trait("Tier", "Extended")]
+    public async Task A_restore_names_the_settings_that_keep_another_value()
+    {
+        const string Kept = "the setting timeout stays '700', but is '600' in the backup";
+        ServerOptions WithBackups(ServerOptions options) => options with { Backups = _directory.PathOf("backups") };
+        await using SampleNode old = await SampleNode.StartAsync(KeyType.String, WithBackups);
+        await using SampleNode copy = await SampleNode.StartAsync(KeyType.String, WithBackups);
+        await old.CallAsync("CONFIG", "SET", "timeout", "600");
+        await old.CallAsync("SET", "k", "v");
+        await old.RunAsync("backup", "now");
+        string[] restore = ["restore", "--replace", "--cluster", (await old.Node.Client.GetClusterAsync()).Id!];
+
+        await copy.CallAsync("CONFIG", "SET", "timeout", "700");
+        Assert.Contains($"{Kept}. To accept this loss", await RunAsync(1, copy, restore), StringComparison.Ordinal);
+        Assert.Equal("v", (await copy.CallAsync("GET", "k")).Text);
+        await RunAsync(0, copy, [.. restore, "--accept-loss", "settings"]);
+
+        await old.RunAsync("backup", "schedule", "--pause");
+        await old.CallAsync("CONFIG", "SET", "timeout", "700");
+        Assert.Contains($"warning: {Kept}", await RunAsync(0, old, restore), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    [Trait("Tier", "Extended")]
+    public async Task Routes_that_use_commands_name_the_pending_entries_that_were_trimmed()
+    {
+        await using SampleNode old = await SampleNode.StartAsync(KeyType.String);
+        await using SampleNode copy = await SampleNode.StartAsync(KeyType.String);
+        await old.CallAsync("XGROUP", "CREATE", "jobs", "g", "0", "MKSTREAM");
+        await old.CallAsync("XADD", "jobs", "1-1", "a", "b");
+        await old.CallAsync("XADD", "jobs", "2-1", "a", "b");
+        await old.CallAsync("XREADGROUP", "GROUP", "g", "c", "STREAMS", "jobs", ">");
+        await old.RunAsync("export", _directory.PathOf("all.resp"));
+
+        await old.CallAsync("XTRIM", "jobs", "MAXLEN", "1");
+        Assert.Matches("pending entries.*jobs.*--accept-loss keys\n", await RunAsync(1, old, "export", _directory.PathOf("all.resp")));
+        await using var follower = new RunningFollower($"holdfast://{old.Node.Endpoint}", copy.Node);
+        await AwaitFollowingAsync(copy);
+        Assert.Matches("pending entries.*jobs.*--accept-loss keys\n", await RunAsync(1, copy, "migrate", "switch"));
+    }
+
+    [Fact]
+    [Trait("Tier", "Extended")]
+    public async Task A_migration_fits_its_transactions_to_a_node_with_small_buffers()
+    {
+        await using SampleNode old = await SampleNode.StartAsync(KeyType.String);
+        await using SampleNode copy =
+            await SampleNode.StartAsync(KeyType.String, static options => options with { MaxBufferBytes = FrontOptions.MinBufferBytes });
+        string element = new('x', 100_000);
+        for (int i = 0; i < 50; i++)
+        {
+            await old.CallAsync("RPUSH", "list", element);
+        }
+
+        await using var follower = new RunningFollower($"holdfast://{old.Node.Endpoint}", copy.Node);
+        await AwaitFollowingAsync(copy);
+        await old.CallAsync("EVAL", "for i = 1, 50 do redis.call('SET', '{k}' .. i, ARGV[1]) end", "1", "{k}", element);
+        await copy.RunAsync("migrate", "switch");
+        await CompareAsync(0, old, copy);
+    }
+
+    [Fact]
+    [Trait("Tier", "Extended")]
     public async Task An_export_carries_everything_but_the_users_and_says_so()
     {
         await using SampleNode old = await StartFilledAsync();

@@ -32,6 +32,15 @@ public sealed class BackupCallsTests : HostedTest
     }
 
     [Theory]
+    [InlineData("~shop/*", false)]
+    [InlineData("%R~*", false)]
+    [InlineData("~*", true)]
+    [InlineData("resetkeys", true)]
+    public void A_user_who_is_limited_to_some_keys_may_not_restore(string keys, bool isAllowed) =>
+        Assert.Equal(isAllowed, BackupCalls.CheckKeyRights(UserWords.Apply(new User("ops"), [keys, "+save"]).User!) is null);
+
+    [Theory]
+    [InlineData("""{"pattern":"","replace":true}""", "'pattern' is empty")]
     [InlineData("""{"database":16}""", "'database'")]
     [InlineData("""{"database":-1}""", "'database'")]
     [InlineData("""{"at":"-1w"}""", "-1d")]

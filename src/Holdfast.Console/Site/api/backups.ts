@@ -32,8 +32,10 @@ export const readBackups = (question: Question = {}): Promise<BackupsBody> => as
 export const changeSchedule = (change: Schemas['NewBackupSchedule']): Promise<Schedule> => sendJson('PATCH', PATH, change);
 export const backUp = (following: Following): Promise<Copy> => work(PATH, {}, following);
 export const restore = (wish: Schemas['Restore'], following: Following, { isDryRun = false } = {}): Promise<Restored> =>
-  work(`v1/restore${isDryRun ? '?dry_run=true' : ''}`, { headers: { 'Content-Type': 'application/json' }, body: JSON.stringify(wish) },
-    following);
+  work(`v1/restore${isDryRun ? '?dry_run=true' : ''}`, {
+    headers: { 'Content-Type': 'application/json' },
+    body: JSON.stringify({ ...wish, pattern: wish.pattern || undefined }),
+  }, following);
 export const resumeRestore = (following: Following): Promise<Restored> => restore({ resume: true }, following);
 export const abandonRestores = (): Promise<Response> => ask('v1/restore', { method: 'DELETE' });
 

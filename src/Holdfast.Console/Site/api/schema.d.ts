@@ -1,6 +1,6 @@
 // Generated from the OpenAPI document. To update it, run:
 // HOLDFAST_REWRITE=1 dotnet test tests/Holdfast.Rest.Tests --filter ConsoleTypes
-// Checksum: eab8cfb2f9dbedca69ed0a8c078bf78600be10eb9fbb2afaf8bb91d6d99d622a
+// Checksum: 750e5cc745a57ffc27c8086912f01c880ede4b3671bf367536f794974caee2ef
 
 export type paths = Record<string, never>;
 export type webhooks = Record<string, never>;
@@ -735,6 +735,10 @@ export interface components {
             readonly evicted?: number;
             /** @default null */
             readonly kept?: number;
+            /** @default null */
+            readonly kept_settings?: readonly string[];
+            /** @default null */
+            readonly lost_settings?: readonly string[];
         };
         readonly Session: {
             readonly user: string;

@@ -1,4 +1,4 @@
-// What a restore would do. Every restore is confirmed here.
+// The dialog that previews and confirms a restore.
 import type { Restored, Wish } from '../../api/backups.js';
 import { button } from '../../parts/buttons.js';
 import { acts, dialog, typed } from '../../parts/dialogs.js';
@@ -9,10 +9,11 @@ import { describe, type Selection } from './selection.js';
 
 export function confirmRestore(wish: Wish & Selection, expected: Restored, start: () => void): void {
   const { time, keys, deleted, kept = 0, keyspaces, user_names: users, exact } = expected;
+  const settings = expected.kept_settings ?? expected.lost_settings ?? [];
   const counts = wish.replace
     ? `${plural(deleted, 'key')} will be deleted and ${plural(keys, 'key')} restored`
     : `${plural(keys, 'missing key')} will be restored and ${plural(kept, 'existing key')} left unchanged`;
-  const word = wordOf(wish);
+  const word = confirmationText(wish);
   const buttons = (close: () => void): Child => (word
     ? typed(word, wish.replace ? 'Delete and restore' : 'Restore', start, close)
     : acts(button('Cancel', { onclick: close }), button('Restore', { kind: 'primary', onclick: () => { close(); start(); } })));
@@ -21,6 +22,7 @@ export function confirmRestore(wish: Wish & Selection, expected: Restored, start
     h('p', h('b', counts), `, as of ${clock(new Date(time))}.`),
     keys === 0 && kept > 0 && inset('warn', 'No key of that backup is missing now. To undo a deletion, choose a time before it.'),
     !exact && inset('warn', 'Some writes after that time are missing from the backup.'),
+    settings.map((text) => inset('warn', `The setting ${text}.`)),
     keyspaces && h('p', h('b', `These etcd keyspaces are ${wish.replace ? 'replaced' : 'restored'}, too: ${list(keyspaces)}.`)),
     wish.users && (users.length === 0 ? h('p', 'The backup has no users.') : inset('warn', [
       h('b', `${plural(users.length, 'user')} will be restored: ${list(users)}. `),
@@ -30,8 +32,8 @@ export function confirmRestore(wish: Wish & Selection, expected: Restored, start
   ]);
 }
 
-/** What to type before something is overwritten; null if nothing is. */
-function wordOf({ replace, users, database, into, prefix, pattern }: Wish & Selection): string | null {
+/** The text that the user must type to confirm; null if nothing is overwritten. */
+function confirmationText({ replace, users, database, into, prefix, pattern }: Wish & Selection): string | null {
   if (!replace) return users ? 'users' : null;
   return into + prefix || pattern || (database === null ? 'all keys' : `database ${database}`);
 }

@@ -1,0 +1,75 @@
+using Holdfast.Api;
+using Holdfast.Backup.Cluster;
+using Holdfast.Backup.Format;
+using Holdfast.Backup.Stores;
+using Holdfast.Primitives;
+
+namespace Holdfast.Backup.Restoring;
+
+/// <summary>
+/// Keeps revisions from going back. Clients may hold any revision of the backup's cluster, as a fencing token or a condition, even one
+/// from after the restored point or the last backup.
+/// </summary>
+/// <param name="calls">The cluster.</param>
+/// <param name="clock">The time.</param>
+/// <param name="manifests">The last manifest of the plan, and the newest one of its cluster.</param>
+internal sealed class RestoredRevisions(ClusterCalls calls, TimeProvider clock, BackupManifest[] manifests)
+{
+    private bool IsOtherCluster => manifests[0].Cluster != calls.Cluster.View.Id;
+
+    /// <summary>Reads the highest revisions that the backups know.</summary>
+    public static async Task<RestoredRevisions> ReadAsync(
+        ClusterCalls calls, TimeProvider clock, IBackupStore store, RestorePlan plan, CancellationToken cancellation)
+    {
+        BackupManifest restored = plan.Parts.Last().Manifest;
+        List<NamedPart> later = await ManifestFiles.ListAsync(store, restored.Cluster, BackupKind.Changes, plan.Time, null, cancellation);
+        BackupManifest? newest = null;
+        for (int i = later.Count - 1; i >= 0 && newest is null; i--)
+        {
+            newest = await ManifestFiles.TryReadAsync(store, later[i].Name, cancellation);
+        }
+
+        return new RestoredRevisions(calls, clock, [restored, newest ?? restored]);
+    }
+
+    /// <summary>Raises the revisions of ordinary keys.</summary>
+    public Task RaisePartitionsAsync(CancellationToken cancellation)
+    {
+        var revision = new Revision(manifests.SelectMany(static manifest => manifest.To).Max() + Revision.MaxLost);
+        return !IsOtherCluster ? Task.CompletedTask : calls.AskAllAsync(
+            partition => new Request { Operation = Operation.RaiseRevision, Partition = partition, Revision = revision },
+            static _ => true,
+            cancellation);
+    }
+
+    /// <summary>The revision after which a space must continue; zero if its own revision is high enough.</summary>
+    public async Task<long> FindFloorAsync(SpaceName space, CancellationToken cancellation)
+    {
+        long? recorded = manifests.Max(manifest => manifest.SpaceRevisions?.GetValueOrDefault(space.ToString()));
+        long current = (await calls.CallAsync(SpaceCalls.Size(space), session: default, cancellation)).Header.Revision;
+
+        // The backup's own cluster is behind only if a recovery has lost the space.
+        long floor = recorded + (long)Revision.MaxLost ?? 0;
+        return current < (IsOtherCluster ? floor : recorded) ? floor : 0;
+    }
+
+    /// <summary>Raises the unused spaces that the restored point lacks, because they were created later.</summary>
+    public async Task RaiseLaterSpacesAsync(IEnumerable<SpaceName> restored, CancellationToken cancellation)
+    {
+        if (calls.Cluster.View.FeatureLevel?.Active < FeatureLevels.Spaces)
+        {
+            return;
+        }
+
+        foreach (string name in (manifests[^1].SpaceRevisions?.Keys ?? []).Except(restored.Select(static space => space.ToString())))
+        {
+            if (SpaceName.TryParse(name, out SpaceName? space) && await FindFloorAsync(space, cancellation) is > 0 and long floor
+                && !(await calls.CallAsync(SpaceCalls.Size(space), session: default, cancellation)).Result.IsInUse)
+            {
+                var empty = new SpaceWriter(calls, clock, space);
+                await empty.SendAsync(cancellation);
+                await empty.PublishAsync(replaces: false, floor, cancellation);
+            }
+        }
+    }
+}
