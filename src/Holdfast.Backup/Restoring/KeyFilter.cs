@@ -2,7 +2,7 @@ using System.Collections;
 
 namespace Holdfast.Backup.Restoring;
 
-/// <summary>A Bloom filter of keys. Its size is fixed, so the more keys it has, the more often it contains one that was not added.</summary>
+/// <summary>A Bloom filter of keys. Its size is fixed, so false positives grow with the number of keys.</summary>
 internal sealed class KeyFilter
 {
     private const int BitsPerKey = 4;

@@ -52,7 +52,8 @@ internal static class RescuedGroups
             [
                 MembersAt(next, new Configuration([self])),
                 .. RaisedRevisions.CommandsFor(manifest, options.EtcdPorts.Select(static port => port.Space), group.Partition)
-                    .Select((command, i) => new Entry(new EntryId(term, new LogIndex(next.Value + 1 + (ulong)i)), EntryKind.Command, command)),
+                    .Select((command, i) =>
+                        new Entry(new EntryId(term, new LogIndex(next.Value + 1 + (ulong)i)), EntryKind.Command, command)),
             ];
 
         // Where the snapshot is ahead of a log that holds something else, that is void from here on.
