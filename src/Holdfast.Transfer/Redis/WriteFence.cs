@@ -103,13 +103,20 @@ internal sealed class WriteFence
     public static async Task<string?> WriteAsync(
         RedisLink server, WriteFence? fence, RedisWord[] words, CancellationToken cancellationToken)
     {
-        if (fence is null || !IsForScripts(words))
+        if (fence is not null && IsForScripts(words))
         {
-            return await WriteAloneAsync(server, fence, words, cancellationToken);
+            TransactionOutcome outcome = await fence.RunAsync(server, [(0, words)], database: 0, cancellationToken);
+            string? error = outcome.Refused?.Error.Text ?? (outcome.Exec.IsError ? outcome.Exec.Text : null);
+
+            // A module can bar its commands from scripts, and a proxy can have commands that the server's scripts don't know.
+            if (error is null || !(error.Contains("from script", StringComparison.Ordinal)
+                || error.Contains("from Lua script", StringComparison.Ordinal)))
+            {
+                return error;
+            }
         }
 
-        TransactionOutcome outcome = await fence.RunAsync(server, [(0, words)], database: 0, cancellationToken);
-        return outcome.Refused?.Error.Text ?? (outcome.Exec.IsError ? outcome.Exec.Text : null);
+        return await WriteAloneAsync(server, fence, words, cancellationToken);
     }
 
     /// <summary>Runs a write without a transaction, which a server without free memory would refuse. Returns its error, or null.</summary>

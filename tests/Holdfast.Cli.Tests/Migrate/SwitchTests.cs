@@ -243,6 +243,10 @@ public sealed class SwitchTests
         Assert.Null(await WriteFence.WriteAsync(link, fence, ["FUNCTION", "LOAD", Library], default));
         Assert.Equal(0, noticed);
 
+        // A command that scripts refuse gets the server's own reply.
+        string? refusal = await WriteFence.WriteAsync(link, fence, ["FT.CREATE"], default);
+        Assert.StartsWith("ERR unknown command", refusal, StringComparison.Ordinal);
+
         // The blocked pop keeps the fence down until the other client has written.
         Task<string?> lowered = WriteFence.WriteAloneAsync(link, fence, ["BLPOP", "list", 0], default);
         await SampleNode.UntilAsync(async () => await other.AskAsync("RPUSH", "list", "a") == "1");

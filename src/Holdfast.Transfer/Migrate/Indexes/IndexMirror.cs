@@ -17,11 +17,18 @@ internal static class IndexMirror
     public static async Task<string?> RunAsync(
         RedisLink cluster, RedisLink server, bool replaces, WriteFence? fence, CancellationToken cancellationToken)
     {
-        byte[][] existing = [.. (await server.CallAsync(["FT._LIST"], cancellationToken)).Items.Select(static name => name.Bytes ?? [])];
+        RedisReply names = await server.CallAsync(["FT._LIST"], cancellationToken);
+        byte[][] existing = [.. names.Items.Select(static name => name.Bytes ?? [])];
         IndexList wanted = await IndexList.ReadAsync(cluster, excluded: replaces ? [] : existing, cancellationToken);
         if ((wanted.Refusal ?? wanted.All.FirstOrDefault(static index => index.Problem is not null)?.Problem) is { } unreadable)
         {
             return unreadable;
+        }
+
+        // Without a search module, each attempt would only lower the fence.
+        if (fence is not null && names.IsError && wanted.All is [var first, ..])
+        {
+            return $"{SkipReport.Shown(first.Name)}: {names.Text}";
         }
 
         string? error = null;
