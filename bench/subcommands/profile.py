@@ -95,7 +95,7 @@ def add_options(parser: argparse.ArgumentParser) -> None:
     add = parser.add_argument
     add("--program", metavar="PATH", help="the holdfast.dll of a JIT build (default: the one that ./holdfast runs)")
     add("--converter", metavar="PATH", help="a built Holdfast.Bench.Profile.dll (default: build this checkout's)")
-    add("--output", default=ROOT / "src/Holdfast.Cli/holdfast.mibc", metavar="PATH", help="(default: the committed profile)")
+    add("--output", default=ROOT / "src/tools/Holdfast.Cli/holdfast.mibc", metavar="PATH", help="(default: the committed profile)")
     add("--only", nargs="+", choices=PHASES, default=list(PHASES), metavar="PHASE", help=f"some of: {', '.join(PHASES)}")
     add("--seconds", type=seconds, default=2, help="the length of each workload; the other loads scale with it (default: %(default)s)")
     add("--nodes", type=positive, default=3, help="Holdfast processes (default: %(default)s)")

@@ -21,13 +21,13 @@ mkdir -p -- "$1"
 folder=$(cd -- "$1" && pwd)
 
 cd -- "$(dirname -- "${BASH_SOURCE[0]}")/../.."
-version=$(dotnet msbuild src/Holdfast.Cli -getProperty:Version "${@:3}")
+version=$(dotnet msbuild src/tools/Holdfast.Cli -getProperty:Version "${@:3}")
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 umask 022
 
 name=holdfast-$version-$runtime
-dotnet publish src/Holdfast.Cli -c Release -o "$work/$name" -p:ProgramRuntime="$runtime" -p:WithRuntime=true -nologo -v quiet "${@:3}"
+dotnet publish src/tools/Holdfast.Cli -c Release -o "$work/$name" -p:ProgramRuntime="$runtime" -p:WithRuntime=true -nologo -v quiet "${@:3}"
 rm "$work/$name"/*.pdb
 install -m 0644 LICENSE README.md "$work/$name"
 cd "$work"

@@ -34,14 +34,14 @@ if [ "$runtime" = linux-x64 ] && [ "${NATIVE:-1}" = 1 ]; then
 fi
 
 cd -- "$(dirname -- "${BASH_SOURCE[0]}")/../.."
-version=$(dotnet msbuild src/Holdfast.Cli -getProperty:Version "${@:3}")
+version=$(dotnet msbuild src/tools/Holdfast.Cli -getProperty:Version "${@:3}")
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 umask 022
 
 name=holdfast-$version-$runtime
 archive=$work/$name
-dotnet publish src/Holdfast.Cli -c Release -o "$archive" -p:ProgramRuntime="$runtime" "-p:$kind=true" -nologo -v quiet "${@:3}"
+dotnet publish src/tools/Holdfast.Cli -c Release -o "$archive" -p:ProgramRuntime="$runtime" "-p:$kind=true" -nologo -v quiet "${@:3}"
 rm "$archive"/*.pdb # Neither kind of executable can load them.
 install -m 0644 LICENSE README.md deploy/linux/holdfast.service deploy/linux/holdfast.json "$archive"
 mkdir -p "$folder"

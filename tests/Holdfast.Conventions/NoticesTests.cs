@@ -45,7 +45,7 @@ public sealed class NoticesTests
                 .Descendants("GlobalPackageReference")
                 .Select(reference => reference.Attribute("Include")!.Value),
         ];
-        JsonNode lockFile = JsonNode.Parse(File.ReadAllText(Repository.Path("src/Holdfast.Cli/packages.lock.json")))!;
+        JsonNode lockFile = JsonNode.Parse(File.ReadAllText(Repository.Path("src/tools/Holdfast.Cli/packages.lock.json")))!;
         return lockFile["dependencies"]!.AsObject()
             .SelectMany(target => target.Value!.AsObject())
             .Where(package => (string?)package.Value!["type"] != "Project" && !analyzers.Contains(package.Key))

@@ -5,14 +5,17 @@ using Holdfast.Buffers;
 using Holdfast.Primitives;
 using Holdfast.Resp.Changes;
 using Holdfast.Resp.Clients;
+using Holdfast.Resp.Cluster;
 using Holdfast.Resp.Commands;
+using Holdfast.Resp.Monitoring;
 using Holdfast.Resp.PubSub;
 using Holdfast.Resp.Saving;
 using Holdfast.Resp.Scripts;
 using Holdfast.Resp.Scripts.Functions;
 using Holdfast.Resp.Search;
 using Holdfast.Resp.Sentinel;
-using Holdfast.Resp.Server;
+using Holdfast.Resp.Settings;
+using Holdfast.Resp.Streams;
 using Holdfast.Resp.Tracking;
 using Holdfast.Search;
 

@@ -20,7 +20,7 @@ public sealed class FunctionDefinitionTests
     {
         string[] missing = [.. Defined.Except(Frozen)];
         Assert.True(missing.Length == 0, $"""
-            tests/Holdfast.Api.Tests/Functions.txt lacks these lines. For a new function, check its level and then add its line:
+            tests/Holdfast.Core.Tests/Api/Functions.txt lacks these lines. For a new function, check its level and then add its line:
 
             {string.Join('\n', missing)}
 

@@ -13,7 +13,7 @@ command -v redis-cli >/dev/null || { echo "extend.sh: redis-cli is not installed
 root=$(cd -- "$(dirname -- "${BASH_SOURCE[0]}")/../../.." && pwd)
 program=${4:-$root/holdfast}
 port=${PORT:-7400}
-level=$(sed -nE 's/.* uint Newest = ([0-9]+);/\1/p' "$root/src/Holdfast.Primitives/FeatureLevels.cs")
+level=$(sed -nE 's/.* uint Newest = ([0-9]+);/\1/p' "$root/src/client/Holdfast.Primitives/FeatureLevels.cs")
 
 work=$(mktemp -d)
 tar -xzf "$1" -C "$work"

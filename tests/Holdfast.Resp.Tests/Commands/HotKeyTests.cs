@@ -1,4 +1,4 @@
-using Holdfast.Resp.Server;
+using Holdfast.Resp.Monitoring;
 using Holdfast.Resp.Tests.Fakes;
 
 namespace Holdfast.Resp.Tests.Commands;

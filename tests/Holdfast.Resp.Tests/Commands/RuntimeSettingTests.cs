@@ -1,6 +1,6 @@
 using Holdfast.Api;
 using Holdfast.Primitives;
-using Holdfast.Resp.Server;
+using Holdfast.Resp.Settings;
 using Holdfast.Resp.Tests.Fakes;
 
 namespace Holdfast.Resp.Tests.Commands;

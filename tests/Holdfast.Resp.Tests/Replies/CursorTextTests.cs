@@ -1,10 +1,10 @@
 using System.Globalization;
 using System.Text;
 using Holdfast.Primitives;
-using Holdfast.Resp.Pending;
+using Holdfast.Resp.Listings;
 using Holdfast.Resp.Tests.Fakes;
 
-namespace Holdfast.Resp.Tests.Pending;
+namespace Holdfast.Resp.Tests.Replies;
 
 public sealed class CursorTextTests
 {

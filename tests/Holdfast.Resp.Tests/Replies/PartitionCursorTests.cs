@@ -1,6 +1,6 @@
-using Holdfast.Resp.Pending;
+using Holdfast.Resp.Listings;
 
-namespace Holdfast.Resp.Tests.Pending;
+namespace Holdfast.Resp.Tests.Replies;
 
 public sealed class PartitionCursorTests
 {

@@ -1,6 +1,6 @@
 using System.Buffers;
 using Holdfast.Primitives;
-using Holdfast.Resp.Pending;
+using Holdfast.Resp.Replies;
 
 namespace Holdfast.Resp.Tests.Session;
 

@@ -5,8 +5,9 @@ using Holdfast.Api;
 using Holdfast.Buffers;
 using Holdfast.Primitives;
 using Holdfast.Redis;
-using Holdfast.Resp.Pending;
+using Holdfast.Resp.Listings;
 using Holdfast.Resp.Protocol;
+using Holdfast.Resp.Replies;
 using Holdfast.Resp.Scripts;
 using Holdfast.Resp.Tests.Fakes;
 

@@ -3,9 +3,10 @@ using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Resp.Commands;
 using Holdfast.Resp.Protocol;
+using Holdfast.Resp.Replies;
 using Holdfast.Resp.Transactions;
 
-namespace Holdfast.Resp.Pending;
+namespace Holdfast.Resp.Blocking;
 
 /// <summary>A pop that waits while there is nothing to take.</summary>
 /// <param name="Shape">How its reply is written.</param>

@@ -2,7 +2,6 @@ using System.Text;
 using Holdfast.Access;
 using Holdfast.Api;
 using Holdfast.Resp.Protocol;
-using Holdfast.Resp.Server;
 
 namespace Holdfast.Resp.Clients;
 

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
+using Holdfast.Resp.Replies;
 
-namespace Holdfast.Resp.Server;
+namespace Holdfast.Resp.Clients;
 
 /// <summary>The open sessions of a node, on all its engines. Thread-safe.</summary>
 internal sealed class ClientList(long idBase)

@@ -2,7 +2,6 @@ using System.Text;
 using Holdfast.Resp.Commands;
 using Holdfast.Resp.Protocol;
 using Holdfast.Resp.Scripts;
-using Holdfast.Resp.Server;
 
 namespace Holdfast.Resp.Clients;
 

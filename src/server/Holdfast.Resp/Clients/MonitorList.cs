@@ -1,6 +1,5 @@
 using System.Globalization;
 using Holdfast.Api;
-using Holdfast.Resp.Server;
 
 namespace Holdfast.Resp.Clients;
 

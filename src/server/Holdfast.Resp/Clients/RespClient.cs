@@ -1,13 +1,13 @@
 using System.Globalization;
 using Holdfast.Access;
 using Holdfast.Api;
-using Holdfast.Resp.Clients;
 using Holdfast.Resp.Commands;
-using Holdfast.Resp.Pending;
 using Holdfast.Resp.PubSub;
+using Holdfast.Resp.Replies;
+using Holdfast.Resp.Saving;
 using Holdfast.Resp.Tracking;
 
-namespace Holdfast.Resp.Server;
+namespace Holdfast.Resp.Clients;
 
 /// <summary>
 /// A connection as CLIENT sees it. Written by its session's thread and read by any: what another thread reads may be a moment

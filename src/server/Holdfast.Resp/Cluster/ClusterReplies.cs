@@ -3,7 +3,7 @@ using System.Text;
 using Holdfast.Api;
 using Holdfast.Resp.Protocol;
 
-namespace Holdfast.Resp.Server;
+namespace Holdfast.Resp.Cluster;
 
 /// <summary>The cluster in the forms of Redis 7.0: CLUSTER SLOTS, SHARDS, NODES and INFO.</summary>
 internal static class ClusterReplies

@@ -1,7 +1,7 @@
 using Holdfast.Api;
 using Holdfast.Primitives;
 
-namespace Holdfast.Resp.Server;
+namespace Holdfast.Resp.Cluster;
 
 /// <summary>Some slots, both ends included.</summary>
 internal readonly record struct SlotSpan(int First, int Last)

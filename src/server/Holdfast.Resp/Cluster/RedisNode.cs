@@ -4,7 +4,7 @@ using System.Text;
 using Holdfast.Api;
 using Holdfast.Primitives;
 
-namespace Holdfast.Resp.Server;
+namespace Holdfast.Resp.Cluster;
 
 /// <summary>A node as clients of Redis Cluster are told of it.</summary>
 internal sealed class RedisNode

@@ -3,8 +3,9 @@ using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Redis;
 using Holdfast.Resp.Protocol;
+using Holdfast.Resp.Replies;
 
-namespace Holdfast.Resp.Pending;
+namespace Holdfast.Resp.Cluster;
 
 /// <summary>
 /// WAIT and WAITAOF. An acknowledged write is already on a majority. For more replicas than that, this polls the leaders until enough

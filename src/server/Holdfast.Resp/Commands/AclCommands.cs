@@ -3,9 +3,9 @@ using System.Security.Cryptography;
 using System.Text;
 using Holdfast.Access;
 using Holdfast.Api;
-using Holdfast.Resp.Pending;
 using Holdfast.Resp.Protocol;
-using Holdfast.Resp.Server;
+using Holdfast.Resp.Replies;
+using Holdfast.Resp.Rights;
 
 namespace Holdfast.Resp.Commands;
 

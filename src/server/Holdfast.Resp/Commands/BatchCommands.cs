@@ -1,8 +1,8 @@
 using System.Text;
 using Holdfast.Api;
 using Holdfast.Primitives;
-using Holdfast.Resp.Pending;
 using Holdfast.Resp.Protocol;
+using Holdfast.Resp.Replies;
 using Holdfast.Resp.Transactions;
 
 namespace Holdfast.Resp.Commands;

@@ -2,8 +2,9 @@ using System.Numerics;
 using System.Text;
 using Holdfast.Api;
 using Holdfast.Redis;
-using Holdfast.Resp.Pending;
+using Holdfast.Resp.Blocking;
 using Holdfast.Resp.Protocol;
+using Holdfast.Resp.Replies;
 
 namespace Holdfast.Resp.Commands;
 

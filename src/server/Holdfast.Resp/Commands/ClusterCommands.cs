@@ -1,8 +1,9 @@
 using System.Globalization;
 using Holdfast.Api;
-using Holdfast.Resp.Pending;
+using Holdfast.Resp.Cluster;
+using Holdfast.Resp.Listings;
 using Holdfast.Resp.Protocol;
-using Holdfast.Resp.Server;
+using Holdfast.Resp.Replies;
 
 namespace Holdfast.Resp.Commands;
 

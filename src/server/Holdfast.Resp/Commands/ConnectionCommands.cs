@@ -2,9 +2,9 @@ using System.Globalization;
 using System.Text;
 using Holdfast.Access;
 using Holdfast.Primitives;
-using Holdfast.Resp.Pending;
+using Holdfast.Resp.Monitoring;
 using Holdfast.Resp.Protocol;
-using Holdfast.Resp.Server;
+using Holdfast.Resp.Replies;
 
 namespace Holdfast.Resp.Commands;
 

@@ -4,8 +4,8 @@ using Holdfast.Api;
 using Holdfast.Buffers;
 using Holdfast.Primitives;
 using Holdfast.Redis;
-using Holdfast.Resp.Pending;
 using Holdfast.Resp.Protocol;
+using Holdfast.Resp.Replies;
 using Holdfast.Resp.Scripts;
 
 namespace Holdfast.Resp.Commands;

@@ -1,6 +1,6 @@
 using System.Text;
+using Holdfast.Resp.Monitoring;
 using Holdfast.Resp.Protocol;
-using Holdfast.Resp.Server;
 
 namespace Holdfast.Resp.Commands;
 

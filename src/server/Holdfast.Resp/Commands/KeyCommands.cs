@@ -2,10 +2,12 @@ using System.Text;
 using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Redis;
+using Holdfast.Resp.Databases;
+using Holdfast.Resp.Keys;
 using Holdfast.Resp.Legacy;
-using Holdfast.Resp.Pending;
+using Holdfast.Resp.Listings;
 using Holdfast.Resp.Protocol;
-using Holdfast.Resp.Scripts;
+using Holdfast.Resp.Replies;
 
 namespace Holdfast.Resp.Commands;
 

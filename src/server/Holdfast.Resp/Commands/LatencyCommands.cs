@@ -1,8 +1,8 @@
 using System.Globalization;
 using System.Text;
 using Holdfast.Api;
+using Holdfast.Resp.Monitoring;
 using Holdfast.Resp.Protocol;
-using Holdfast.Resp.Server;
 
 namespace Holdfast.Resp.Commands;
 

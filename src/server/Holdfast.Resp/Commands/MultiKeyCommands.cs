@@ -1,7 +1,8 @@
 using Holdfast.Api;
 using Holdfast.Buffers;
-using Holdfast.Resp.Pending;
+using Holdfast.Resp.Keys;
 using Holdfast.Resp.Protocol;
+using Holdfast.Resp.Replies;
 using Holdfast.Resp.Transactions;
 
 namespace Holdfast.Resp.Commands;

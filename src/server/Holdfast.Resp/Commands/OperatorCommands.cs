@@ -1,11 +1,11 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Text;
 using Holdfast.Access;
-using Holdfast.Resp.Pending;
+using Holdfast.Resp.Monitoring;
 using Holdfast.Resp.Protocol;
+using Holdfast.Resp.Replies;
 using Holdfast.Resp.Saving;
 using Holdfast.Resp.Sentinel;
-using Holdfast.Resp.Server;
 
 namespace Holdfast.Resp.Commands;
 

@@ -1,7 +1,7 @@
 using Holdfast.Api;
-using Holdfast.Resp.Pending;
 using Holdfast.Resp.Protocol;
 using Holdfast.Resp.PubSub;
+using Holdfast.Resp.Replies;
 
 namespace Holdfast.Resp.Commands;
 

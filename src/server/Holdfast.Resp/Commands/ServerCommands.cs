@@ -1,8 +1,10 @@
 using System.Text;
 using Holdfast.Api;
-using Holdfast.Resp.Pending;
+using Holdfast.Resp.Cluster;
+using Holdfast.Resp.Monitoring;
 using Holdfast.Resp.Protocol;
-using Holdfast.Resp.Server;
+using Holdfast.Resp.Replies;
+using Holdfast.Resp.Settings;
 
 namespace Holdfast.Resp.Commands;
 

@@ -2,10 +2,11 @@ using System.Globalization;
 using System.Text;
 using Holdfast.Api;
 using Holdfast.Primitives;
-using Holdfast.Resp.Pending;
 using Holdfast.Resp.Protocol;
 using Holdfast.Resp.PubSub;
+using Holdfast.Resp.Replies;
 using Holdfast.Resp.Scripts;
+using Holdfast.Resp.Sorting;
 
 namespace Holdfast.Resp.Commands;
 

@@ -1,9 +1,10 @@
 using System.Text;
 using Holdfast.Api;
 using Holdfast.Primitives;
-using Holdfast.Resp.Pending;
 using Holdfast.Resp.Protocol;
+using Holdfast.Resp.Replies;
 using Holdfast.Resp.Scripts;
+using Holdfast.Resp.Streams;
 using Holdfast.Resp.Transactions;
 
 namespace Holdfast.Resp.Commands;

@@ -1,6 +1,6 @@
 using Holdfast.Api;
-using Holdfast.Resp.Pending;
 using Holdfast.Resp.Protocol;
+using Holdfast.Resp.Replies;
 
 namespace Holdfast.Resp.Commands;
 

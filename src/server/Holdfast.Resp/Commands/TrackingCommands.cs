@@ -1,7 +1,7 @@
 using System.Text;
 using Holdfast.Api;
-using Holdfast.Resp.Pending;
 using Holdfast.Resp.Protocol;
+using Holdfast.Resp.Replies;
 using Holdfast.Resp.Tracking;
 
 namespace Holdfast.Resp.Commands;

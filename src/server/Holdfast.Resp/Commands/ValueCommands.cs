@@ -3,8 +3,8 @@ using System.Text;
 using Holdfast.Api;
 using Holdfast.Buffers;
 using Holdfast.Redis;
-using Holdfast.Resp.Pending;
 using Holdfast.Resp.Protocol;
+using Holdfast.Resp.Replies;
 
 namespace Holdfast.Resp.Commands;
 

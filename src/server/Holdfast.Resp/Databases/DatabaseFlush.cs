@@ -1,8 +1,9 @@
 using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Resp.Protocol;
+using Holdfast.Resp.Replies;
 
-namespace Holdfast.Resp.Pending;
+namespace Holdfast.Resp.Databases;
 
 /// <summary>FLUSHALL and FLUSHDB outside a transaction.</summary>
 internal sealed class DatabaseFlush : GatheredReply

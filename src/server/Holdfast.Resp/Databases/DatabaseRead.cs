@@ -2,9 +2,11 @@ using Holdfast.Access;
 using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Redis;
+using Holdfast.Resp.Listings;
 using Holdfast.Resp.Protocol;
+using Holdfast.Resp.Replies;
 
-namespace Holdfast.Resp.Pending;
+namespace Holdfast.Resp.Databases;
 
 /// <summary>
 /// A command that reads a whole database with several requests, and shows one moment of it (docs/adr/0074). It reads without locks, and

@@ -2,8 +2,9 @@ using Holdfast.Access;
 using Holdfast.Api;
 using Holdfast.Redis;
 using Holdfast.Resp.Protocol;
+using Holdfast.Resp.Replies;
 
-namespace Holdfast.Resp.Pending;
+namespace Holdfast.Resp.Databases;
 
 /// <summary>DBSIZE: the sum of the partitions' counts.</summary>
 /// <param name="query">The command.</param>

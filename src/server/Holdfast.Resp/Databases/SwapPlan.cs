@@ -1,7 +1,7 @@
 using Holdfast.Api;
 using Holdfast.Primitives;
 
-namespace Holdfast.Resp.Pending;
+namespace Holdfast.Resp.Databases;
 
 /// <summary>The keys of the two databases of a SWAPDB, and the renames that swap them. A side is 0 or 1.</summary>
 internal sealed class SwapPlan(int one, int other)

@@ -2,9 +2,10 @@ using System.Buffers;
 using System.Text;
 using Holdfast.Api;
 using Holdfast.Primitives;
-using Holdfast.Resp.Pending;
+using Holdfast.Resp.Replies;
+using Holdfast.Resp.Scripts;
 
-namespace Holdfast.Resp.Scripts;
+namespace Holdfast.Resp.Databases;
 
 /// <summary>
 /// SWAPDB: lists both databases on a draft, and renames their keys. The commit checks that the databases still hold the listed names. It

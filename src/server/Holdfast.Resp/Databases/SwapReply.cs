@@ -2,10 +2,10 @@ using System.Text;
 using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Resp.Protocol;
-using Holdfast.Resp.Scripts;
+using Holdfast.Resp.Replies;
 using Holdfast.Resp.Tracking;
 
-namespace Holdfast.Resp.Pending;
+namespace Holdfast.Resp.Databases;
 
 /// <summary>The reply to a SWAPDB outside a transaction: the outcome of its last run, once that is committed.</summary>
 internal sealed class SwapReply(SwapProgram program, TrackingClient? tracking) : GatheredReply

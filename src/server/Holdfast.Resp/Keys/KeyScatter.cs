@@ -3,8 +3,9 @@ using Holdfast.Api;
 using Holdfast.Buffers;
 using Holdfast.Primitives;
 using Holdfast.Resp.Protocol;
+using Holdfast.Resp.Replies;
 
-namespace Holdfast.Resp.Pending;
+namespace Holdfast.Resp.Keys;
 
 /// <summary>
 /// A command on several keys as one request for each key, which is not atomic. <see cref="RespSession.SplitsKeys"/> says when that

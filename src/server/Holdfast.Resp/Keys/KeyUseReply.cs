@@ -1,7 +1,8 @@
 using Holdfast.Api;
 using Holdfast.Resp.Protocol;
+using Holdfast.Resp.Replies;
 
-namespace Holdfast.Resp.Pending;
+namespace Holdfast.Resp.Keys;
 
 /// <summary>OBJECT IDLETIME and OBJECT FREQ.</summary>
 internal sealed class KeyUseReply(UseMeasure asked) : GatheredReply

@@ -2,8 +2,9 @@ using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Resp.Commands;
 using Holdfast.Resp.Protocol;
+using Holdfast.Resp.Replies;
 
-namespace Holdfast.Resp.Pending;
+namespace Holdfast.Resp.Keys;
 
 /// <summary>The reply to one of the <see cref="MultiKeyCommands"/>, built from the results of its request's operations.</summary>
 internal abstract class MultiKeyReply : GatheredReply

@@ -1,8 +1,9 @@
 using System.Buffers;
 using Holdfast.Api;
 using Holdfast.Primitives;
-using Holdfast.Resp.Pending;
+using Holdfast.Resp.Databases;
 using Holdfast.Resp.Protocol;
+using Holdfast.Resp.Replies;
 
 namespace Holdfast.Resp.Legacy;
 

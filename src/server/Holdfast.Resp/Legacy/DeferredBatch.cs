@@ -1,7 +1,8 @@
 using System.Buffers;
 using Holdfast.Api;
 using Holdfast.Primitives;
-using Holdfast.Resp.Pending;
+using Holdfast.Resp.Databases;
+using Holdfast.Resp.Replies;
 using Holdfast.Resp.Transactions;
 
 namespace Holdfast.Resp.Legacy;

@@ -1,7 +1,8 @@
 using Holdfast.Api;
 using Holdfast.Resp.Commands;
-using Holdfast.Resp.Pending;
+using Holdfast.Resp.Listings;
 using Holdfast.Resp.Protocol;
+using Holdfast.Resp.Replies;
 
 namespace Holdfast.Resp.Legacy;
 

@@ -2,7 +2,7 @@ using System.Buffers;
 using System.Text;
 using Holdfast.Api;
 using Holdfast.Primitives;
-using Holdfast.Resp.Pending;
+using Holdfast.Resp.Replies;
 
 namespace Holdfast.Resp.Legacy;
 

@@ -3,7 +3,7 @@ using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Resp.Protocol;
 
-namespace Holdfast.Resp.Pending;
+namespace Holdfast.Resp.Listings;
 
 /// <summary>
 /// Converts between a position in the keyspace (<see cref="ScanCursor"/>, 16 digits) and the cursor of SCAN, which must survive the 14

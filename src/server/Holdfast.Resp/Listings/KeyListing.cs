@@ -2,9 +2,11 @@ using Holdfast.Access;
 using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Redis;
+using Holdfast.Resp.Databases;
 using Holdfast.Resp.Protocol;
+using Holdfast.Resp.Replies;
 
-namespace Holdfast.Resp.Pending;
+namespace Holdfast.Resp.Listings;
 
 /// <summary>
 /// KEYS: every partition that it covers is listed page by page, keys only, within the range of the pattern's literal prefix. The keys that

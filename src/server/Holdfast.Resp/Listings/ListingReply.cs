@@ -1,7 +1,7 @@
 using Holdfast.Redis;
 using Holdfast.Resp.Protocol;
 
-namespace Holdfast.Resp.Pending;
+namespace Holdfast.Resp.Listings;
 
 /// <summary>Writes the result of a <see cref="ListingQuery"/> as the reply to its command.</summary>
 /// <param name="Kind">The command.</param>

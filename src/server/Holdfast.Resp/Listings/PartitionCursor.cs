@@ -1,7 +1,7 @@
 using Holdfast.Api;
 using Holdfast.Primitives;
 
-namespace Holdfast.Resp.Pending;
+namespace Holdfast.Resp.Listings;
 
 /// <summary>
 /// SCAN's cursors (<see cref="ScanCursor"/>) over all partitions. The partition follows

@@ -2,9 +2,11 @@ using Holdfast.Access;
 using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Redis;
+using Holdfast.Resp.Databases;
 using Holdfast.Resp.Protocol;
+using Holdfast.Resp.Replies;
 
-namespace Holdfast.Resp.Pending;
+namespace Holdfast.Resp.Listings;
 
 /// <summary>
 /// RANDOMKEY: one of the keys behind a random place of a partition, which is drawn by how many keys each had lately. Where nothing is behind it,

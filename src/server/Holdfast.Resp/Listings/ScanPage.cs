@@ -1,8 +1,9 @@
 using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Resp.Protocol;
+using Holdfast.Resp.Replies;
 
-namespace Holdfast.Resp.Pending;
+namespace Holdfast.Resp.Listings;
 
 /// <summary>
 /// One call of SCAN: a page from the cursor's partition, and on into the next partitions until it has looked at as many keys

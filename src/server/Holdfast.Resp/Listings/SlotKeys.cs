@@ -1,8 +1,9 @@
 using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Resp.Protocol;
+using Holdfast.Resp.Replies;
 
-namespace Holdfast.Resp.Pending;
+namespace Holdfast.Resp.Listings;
 
 /// <summary>
 /// The keys of one slot, page by page from the place in the scan's order where the slot begins: CLUSTER GETKEYSINSLOT, and

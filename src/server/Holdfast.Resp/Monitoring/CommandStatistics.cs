@@ -1,7 +1,7 @@
 using Holdfast.Api;
 using Holdfast.Resp.Commands;
 
-namespace Holdfast.Resp.Server;
+namespace Holdfast.Resp.Monitoring;
 
 /// <summary>
 /// The counters of INFO. Each engine writes its own part from its own thread, so no write needs to be atomic. Any engine reads the sum.

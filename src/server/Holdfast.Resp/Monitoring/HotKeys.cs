@@ -2,7 +2,7 @@ using System.Text;
 using Holdfast.Primitives;
 using Holdfast.Resp.Protocol;
 
-namespace Holdfast.Resp.Server;
+namespace Holdfast.Resp.Monitoring;
 
 /// <summary>The arguments of HOTKEYS START. A duration of zero means until HOTKEYS STOP.</summary>
 internal sealed record HotKeyOptions(bool ByTime, bool ByBytes, int Count = 10, long DurationSeconds = 0, long SampleRatio = 1);

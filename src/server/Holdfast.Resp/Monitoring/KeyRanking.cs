@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 
-namespace Holdfast.Resp.Server;
+namespace Holdfast.Resp.Monitoring;
 
 /// <summary>
 /// Sums an amount per key in bounded memory. When it is full, it drops the half with the lowest sums, so a key that is dropped and comes

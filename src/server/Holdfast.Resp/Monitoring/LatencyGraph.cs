@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text;
 
-namespace Holdfast.Resp.Server;
+namespace Holdfast.Resp.Monitoring;
 
 /// <summary>Draws the samples of an event with letters, as Redis does: a column for each, with its age below.</summary>
 internal static class LatencyGraph

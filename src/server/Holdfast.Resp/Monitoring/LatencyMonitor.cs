@@ -1,4 +1,4 @@
-namespace Holdfast.Resp.Server;
+namespace Holdfast.Resp.Monitoring;
 
 /// <summary>What may take long, by Redis's names.</summary>
 internal static class LatencyEvent

@@ -3,7 +3,7 @@ using System.Text;
 using Holdfast.Api;
 using Holdfast.Primitives;
 
-namespace Holdfast.Resp.Server;
+namespace Holdfast.Resp.Monitoring;
 
 /// <summary>What LATENCY DOCTOR says: which commands took long, where their time went, and what helps.</summary>
 internal static class LatencyReport

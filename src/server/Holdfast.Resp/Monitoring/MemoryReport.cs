@@ -2,7 +2,7 @@ using System.Globalization;
 using Holdfast.Api;
 using Holdfast.Resp.Protocol;
 
-namespace Holdfast.Resp.Server;
+namespace Holdfast.Resp.Monitoring;
 
 /// <summary>The highest memory use that was sampled since the start, or since CONFIG RESETSTAT. Thread-safe.</summary>
 internal sealed class MemoryPeak

@@ -3,12 +3,13 @@ using System.Runtime.InteropServices;
 using System.Text;
 using Holdfast.Api;
 using Holdfast.Primitives;
+using Holdfast.Resp.Clients;
 using Holdfast.Resp.Commands;
-using Holdfast.Resp.Pending;
+using Holdfast.Resp.Replies;
 using Holdfast.Resp.Saving;
 using Holdfast.Resp.Sentinel;
 
-namespace Holdfast.Resp.Server;
+namespace Holdfast.Resp.Monitoring;
 
 /// <summary>The text of INFO, with the fields that clients and tools look for.</summary>
 internal static class ServerInfo

@@ -1,9 +1,10 @@
 using System.Runtime.CompilerServices;
 using Holdfast.Api;
+using Holdfast.Resp.Clients;
 using Holdfast.Resp.Commands;
 using Holdfast.Resp.Protocol;
 
-namespace Holdfast.Resp.Server;
+namespace Holdfast.Resp.Monitoring;
 
 /// <summary>What is kept of a command's arguments while it is pending: how the first begins, which is mostly its key.</summary>
 internal struct CommandStart

@@ -1,7 +1,7 @@
 using System.Globalization;
 using Holdfast.Api;
 
-namespace Holdfast.Resp.Server;
+namespace Holdfast.Resp.Monitoring;
 
 /// <summary>Says in a line where the time of a request went.</summary>
 internal static class SlowRequestText

@@ -1,4 +1,4 @@
-using Holdfast.Resp.Server;
+using Holdfast.Resp.Monitoring;
 
 namespace Holdfast.Resp.Protocol;
 

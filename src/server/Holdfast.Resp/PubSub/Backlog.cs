@@ -1,5 +1,3 @@
-using Holdfast.Resp.Server;
-
 namespace Holdfast.Resp.PubSub;
 
 /// <summary>Applies Redis's limits to the messages that wait for one subscriber. The node's budget limits all subscribers together.</summary>

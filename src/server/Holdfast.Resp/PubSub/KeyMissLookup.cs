@@ -1,7 +1,8 @@
 using Holdfast.Api;
 using Holdfast.Resp.Commands;
-using Holdfast.Resp.Pending;
+using Holdfast.Resp.Keys;
 using Holdfast.Resp.Protocol;
+using Holdfast.Resp.Replies;
 using Holdfast.Resp.Scripts;
 
 namespace Holdfast.Resp.PubSub;

@@ -2,8 +2,8 @@ using System.Buffers;
 using Holdfast.Access;
 using Holdfast.Api;
 using Holdfast.Primitives;
-using Holdfast.Resp.Pending;
 using Holdfast.Resp.Protocol;
+using Holdfast.Resp.Replies;
 
 namespace Holdfast.Resp.PubSub;
 

@@ -1,8 +1,8 @@
 using Holdfast.Api;
 using Holdfast.Primitives;
-using Holdfast.Resp.Pending;
+using Holdfast.Resp.Clients;
+using Holdfast.Resp.Replies;
 using Holdfast.Resp.Sentinel;
-using Holdfast.Resp.Server;
 using Holdfast.Resp.Tracking;
 
 namespace Holdfast.Resp.PubSub;

@@ -1,6 +1,6 @@
 using Holdfast.Primitives;
 
-namespace Holdfast.Resp.Pending;
+namespace Holdfast.Resp.Replies;
 
 /// <summary>
 /// The keys of a connection's blocking pops that had spare elements, until a pop finds them empty. A pop on such a key needn't queue for

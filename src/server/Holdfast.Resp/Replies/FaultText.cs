@@ -2,7 +2,7 @@ using System.Text;
 using Holdfast.Api;
 using Holdfast.Resp.Protocol;
 
-namespace Holdfast.Resp.Pending;
+namespace Holdfast.Resp.Replies;
 
 /// <summary>
 /// Faults in the words of Redis. Codes that clients retry by themselves are given only when nothing was applied; an error

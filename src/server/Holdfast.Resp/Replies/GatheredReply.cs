@@ -5,7 +5,7 @@ using Holdfast.Resp.Commands;
 using Holdfast.Resp.Legacy;
 using Holdfast.Resp.Protocol;
 
-namespace Holdfast.Resp.Pending;
+namespace Holdfast.Resp.Replies;
 
 /// <summary>
 /// The reply to a command that became several requests: it takes their replies as they come, and may ask for more. The

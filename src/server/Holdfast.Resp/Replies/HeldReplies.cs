@@ -2,7 +2,7 @@ using System.Buffers;
 using Holdfast.Buffers;
 using Holdfast.Primitives;
 
-namespace Holdfast.Resp.Pending;
+namespace Holdfast.Resp.Replies;
 
 /// <summary>Where a reply that came before its turn is kept.</summary>
 internal readonly record struct HeldReply(HeldChunk? Chunk, int Offset, int Length)

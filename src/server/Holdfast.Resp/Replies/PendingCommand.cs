@@ -1,7 +1,7 @@
 using Holdfast.Resp.Commands;
-using Holdfast.Resp.Server;
+using Holdfast.Resp.Monitoring;
 
-namespace Holdfast.Resp.Pending;
+namespace Holdfast.Resp.Replies;
 
 /// <summary>How the reply to one request becomes the reply to its command.</summary>
 internal enum ReplyShape : byte

@@ -2,7 +2,7 @@ using System.Buffers;
 using System.Runtime.CompilerServices;
 using Holdfast.Primitives;
 
-namespace Holdfast.Resp.Pending;
+namespace Holdfast.Resp.Replies;
 
 /// <summary>The pending commands in their order, each with a number that grows by one. A pipeline borrows a larger ring.</summary>
 internal sealed class PendingQueue

@@ -6,7 +6,7 @@ using Holdfast.Resp.Commands;
 using Holdfast.Resp.Protocol;
 using Holdfast.Resp.Transactions;
 
-namespace Holdfast.Resp.Pending;
+namespace Holdfast.Resp.Replies;
 
 /// <summary>Writes the engine's reply to a command's only request, or to an operation of a batch, in the shape that the command has.</summary>
 internal static class ReplyText

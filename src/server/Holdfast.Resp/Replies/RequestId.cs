@@ -1,6 +1,6 @@
 using Holdfast.Primitives;
 
-namespace Holdfast.Resp.Pending;
+namespace Holdfast.Resp.Replies;
 
 /// <summary>Request ids: the number of the command in the high bits, and in the low bits which of its requests it is.</summary>
 internal static class RequestId

@@ -2,7 +2,7 @@ using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Resp.Protocol;
 
-namespace Holdfast.Resp.Pending;
+namespace Holdfast.Resp.Replies;
 
 /// <summary>Writes the result of a function.</summary>
 internal static class ResultText

@@ -4,7 +4,7 @@ using Holdfast.Access;
 using Holdfast.Api;
 using Holdfast.Resp.Protocol;
 
-namespace Holdfast.Resp.Pending;
+namespace Holdfast.Resp.Replies;
 
 /// <summary>
 /// A command that takes several steps, one after another: requests to the engine, and work that is too slow for the event loop. The

@@ -1,6 +1,7 @@
 using Holdfast.Buffers;
+using Holdfast.Resp.Clients;
 
-namespace Holdfast.Resp.Server;
+namespace Holdfast.Resp.Replies;
 
 /// <summary>
 /// Limits a client's pipeline by the memory for replies. Its next commands wait while it has more unread than all clients of the node

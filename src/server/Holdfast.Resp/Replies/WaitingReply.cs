@@ -1,7 +1,7 @@
 using Holdfast.Access;
 using Holdfast.Api;
 
-namespace Holdfast.Resp.Pending;
+namespace Holdfast.Resp.Replies;
 
 /// <summary>
 /// The reply to a command that waits while its keys have nothing for it. It waits for its turn at the leader of each key (<see cref="Operation.Await"/>), then asks for what it

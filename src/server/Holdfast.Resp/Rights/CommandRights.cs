@@ -5,7 +5,7 @@ using Holdfast.Api;
 using Holdfast.Resp.Commands;
 using Holdfast.Resp.Protocol;
 
-namespace Holdfast.Resp.Server;
+namespace Holdfast.Resp.Rights;
 
 /// <summary>What a user may do with the commands of the table. Immutable.</summary>
 internal sealed class CommandRights

@@ -1,7 +1,7 @@
 using System.Text;
 using Holdfast.Resp.Protocol;
 
-namespace Holdfast.Resp.Server;
+namespace Holdfast.Resp.Rights;
 
 /// <summary>What a denied command lacks, in the order in which it is checked.</summary>
 internal enum DenialKind

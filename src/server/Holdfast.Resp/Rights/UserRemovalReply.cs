@@ -3,8 +3,9 @@ using System.Text.Json;
 using Holdfast.Access;
 using Holdfast.Api;
 using Holdfast.Resp.Protocol;
+using Holdfast.Resp.Replies;
 
-namespace Holdfast.Resp.Pending;
+namespace Holdfast.Resp.Rights;
 
 /// <summary>ACL DELUSER: removes users one after another, and counts those that existed.</summary>
 internal sealed class UserRemovalReply(IReadOnlyList<UserChange> changes) : GatheredReply

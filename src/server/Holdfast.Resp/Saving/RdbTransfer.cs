@@ -6,8 +6,9 @@ using Holdfast.Buffers;
 using Holdfast.Primitives;
 using Holdfast.Redis;
 using Holdfast.Resp.Protocol;
+using Holdfast.Resp.Replies;
 
-namespace Holdfast.Resp.Pending;
+namespace Holdfast.Resp.Saving;
 
 /// <summary>
 /// SYNC: writes a snapshot of all partitions to the connection as an RDB file, and closes the connection. It reads one page at a time, and

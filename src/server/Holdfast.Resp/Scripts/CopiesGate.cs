@@ -1,8 +1,8 @@
 using System.Buffers;
 using Holdfast.Api;
 using Holdfast.Buffers;
-using Holdfast.Resp.Pending;
 using Holdfast.Resp.PubSub;
+using Holdfast.Resp.Replies;
 
 namespace Holdfast.Resp.Scripts;
 

@@ -1,6 +1,6 @@
 using System.Text;
 using Holdfast.Lua;
-using Holdfast.Resp.Server;
+using Holdfast.Resp.Monitoring;
 
 namespace Holdfast.Resp.Scripts;
 

@@ -8,8 +8,9 @@ using Holdfast.Primitives;
 using Holdfast.Redis;
 using Holdfast.Resp.Commands;
 using Holdfast.Resp.Protocol;
+using Holdfast.Resp.Rights;
 using Holdfast.Resp.Scripts.Functions;
-using Holdfast.Resp.Server;
+using Holdfast.Resp.Settings;
 
 namespace Holdfast.Resp.Scripts;
 

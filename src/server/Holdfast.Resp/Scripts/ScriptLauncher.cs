@@ -1,8 +1,8 @@
 using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Resp.Commands;
-using Holdfast.Resp.Pending;
 using Holdfast.Resp.Protocol;
+using Holdfast.Resp.Replies;
 
 namespace Holdfast.Resp.Scripts;
 

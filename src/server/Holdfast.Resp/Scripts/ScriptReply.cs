@@ -1,6 +1,6 @@
 using Holdfast.Api;
-using Holdfast.Resp.Pending;
 using Holdfast.Resp.Protocol;
+using Holdfast.Resp.Replies;
 using Holdfast.Resp.Tracking;
 
 namespace Holdfast.Resp.Scripts;

@@ -2,7 +2,8 @@ using System.Buffers;
 using Holdfast.Api;
 using Holdfast.Buffers;
 using Holdfast.Primitives;
-using Holdfast.Resp.Pending;
+using Holdfast.Resp.Databases;
+using Holdfast.Resp.Replies;
 using Holdfast.Resp.Transactions;
 
 namespace Holdfast.Resp.Scripts;

@@ -2,8 +2,8 @@ using System.Buffers;
 using System.Runtime.InteropServices;
 using Holdfast.Api;
 using Holdfast.Buffers;
-using Holdfast.Resp.Pending;
 using Holdfast.Resp.Protocol;
+using Holdfast.Resp.Replies;
 using Holdfast.Search;
 
 namespace Holdfast.Resp.Search;

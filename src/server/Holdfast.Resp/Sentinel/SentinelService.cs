@@ -1,8 +1,9 @@
 using System.Collections.Immutable;
 using System.Text;
 using Holdfast.Api;
+using Holdfast.Resp.Cluster;
+using Holdfast.Resp.Monitoring;
 using Holdfast.Resp.PubSub;
-using Holdfast.Resp.Server;
 
 namespace Holdfast.Resp.Sentinel;
 

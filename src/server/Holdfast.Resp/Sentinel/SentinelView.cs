@@ -1,5 +1,5 @@
 using Holdfast.Api;
-using Holdfast.Resp.Server;
+using Holdfast.Resp.Cluster;
 
 namespace Holdfast.Resp.Sentinel;
 

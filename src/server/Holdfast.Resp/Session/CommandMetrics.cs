@@ -1,9 +1,10 @@
 using Holdfast.Api;
 using Holdfast.Resp.Commands;
-using Holdfast.Resp.Pending;
+using Holdfast.Resp.Keys;
+using Holdfast.Resp.Monitoring;
 using Holdfast.Resp.Protocol;
 using Holdfast.Resp.PubSub;
-using Holdfast.Resp.Server;
+using Holdfast.Resp.Replies;
 
 namespace Holdfast.Resp;
 

@@ -2,8 +2,8 @@ using System.Text;
 using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Resp.Commands;
+using Holdfast.Resp.Monitoring;
 using Holdfast.Resp.Protocol;
-using Holdfast.Resp.Server;
 
 namespace Holdfast.Resp;
 

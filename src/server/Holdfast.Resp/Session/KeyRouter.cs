@@ -1,10 +1,10 @@
 using System.Buffers.Text;
 using Holdfast.Api;
 using Holdfast.Primitives;
+using Holdfast.Resp.Cluster;
 using Holdfast.Resp.Commands;
-using Holdfast.Resp.Pending;
 using Holdfast.Resp.Protocol;
-using Holdfast.Resp.Server;
+using Holdfast.Resp.Replies;
 using Holdfast.Resp.Transactions;
 
 namespace Holdfast.Resp;

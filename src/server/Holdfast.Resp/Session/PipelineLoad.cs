@@ -1,6 +1,6 @@
 using Holdfast.Buffers;
 
-namespace Holdfast.Resp.Server;
+namespace Holdfast.Resp;
 
 /// <summary>
 /// Divides a number of pending commands equally among the connections of an engine that pipeline. Clients thus wait long before the engine

@@ -2,10 +2,10 @@ using System.Buffers;
 using Holdfast.Api;
 using Holdfast.Buffers;
 using Holdfast.Primitives;
+using Holdfast.Resp.Clients;
 using Holdfast.Resp.Commands;
-using Holdfast.Resp.Pending;
 using Holdfast.Resp.Protocol;
-using Holdfast.Resp.Server;
+using Holdfast.Resp.Replies;
 
 namespace Holdfast.Resp;
 

@@ -2,8 +2,8 @@ using System.Buffers;
 using Holdfast.Api;
 using Holdfast.Buffers;
 using Holdfast.Primitives;
-using Holdfast.Resp.Pending;
 using Holdfast.Resp.PubSub;
+using Holdfast.Resp.Replies;
 
 namespace Holdfast.Resp;
 

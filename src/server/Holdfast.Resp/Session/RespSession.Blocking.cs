@@ -1,6 +1,8 @@
+using Holdfast.Resp.Blocking;
 using Holdfast.Resp.Commands;
-using Holdfast.Resp.Pending;
+using Holdfast.Resp.Replies;
 using Holdfast.Resp.Scripts;
+using Holdfast.Resp.Streams;
 
 namespace Holdfast.Resp;
 

@@ -5,8 +5,9 @@ using Holdfast.Api;
 using Holdfast.Buffers;
 using Holdfast.Primitives;
 using Holdfast.Resp.Commands;
-using Holdfast.Resp.Pending;
+using Holdfast.Resp.Databases;
 using Holdfast.Resp.Protocol;
+using Holdfast.Resp.Replies;
 using Holdfast.Resp.Tracking;
 
 namespace Holdfast.Resp;

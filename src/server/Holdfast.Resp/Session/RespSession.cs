@@ -3,11 +3,11 @@ using Holdfast.Access;
 using Holdfast.Api;
 using Holdfast.Buffers;
 using Holdfast.Primitives;
+using Holdfast.Resp.Clients;
 using Holdfast.Resp.Commands;
-using Holdfast.Resp.Pending;
 using Holdfast.Resp.Protocol;
 using Holdfast.Resp.PubSub;
-using Holdfast.Resp.Server;
+using Holdfast.Resp.Replies;
 using Holdfast.Resp.Transactions;
 
 namespace Holdfast.Resp;

@@ -4,11 +4,11 @@ using Holdfast.Access;
 using Holdfast.Api;
 using Holdfast.Resp.Clients;
 using Holdfast.Resp.Commands;
-using Holdfast.Resp.Pending;
 using Holdfast.Resp.Protocol;
+using Holdfast.Resp.Replies;
+using Holdfast.Resp.Rights;
 using Holdfast.Resp.Scripts;
 using Holdfast.Resp.Sentinel;
-using Holdfast.Resp.Server;
 
 namespace Holdfast.Resp;
 

@@ -1,7 +1,7 @@
 using Holdfast.Api;
 using Holdfast.Primitives;
+using Holdfast.Resp.Clients;
 using Holdfast.Resp.Scripts;
-using Holdfast.Resp.Server;
 
 namespace Holdfast.Resp;
 

@@ -6,7 +6,7 @@ using Holdfast.Resp.Protocol;
 using Holdfast.Resp.PubSub;
 using Holdfast.Resp.Search;
 
-namespace Holdfast.Resp.Server;
+namespace Holdfast.Resp.Settings;
 
 /// <summary>
 /// The settings of CONFIG GET and CONFIG SET. The cluster stores those that describe the data or the service. Those of a process's own

@@ -1,6 +1,6 @@
 using Holdfast.Api;
 
-namespace Holdfast.Resp.Server;
+namespace Holdfast.Resp.Settings;
 
 /// <summary>
 /// One of Redis's encoding settings. Each type has its own encoding here, so they change nothing. The cluster stores their values for

@@ -2,7 +2,7 @@ using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Redis;
 
-namespace Holdfast.Resp.Server;
+namespace Holdfast.Resp.Settings;
 
 /// <summary>
 /// The setting <c>lua-number-text</c>: the text of numbers that scripts pass to commands. Such a text may be stored as a key or a

@@ -1,6 +1,6 @@
 using Holdfast.Api;
 
-namespace Holdfast.Resp.Server;
+namespace Holdfast.Resp.Settings;
 
 /// <summary>The setting <c>pipeline-order</c>. A value that the cluster stores overrides the one of this process. Thread-safe.</summary>
 internal sealed class PipelineOrderSetting(Func<SharedSettings> shared)

@@ -1,7 +1,6 @@
 using System.Text;
-using Holdfast.Resp.Server;
 
-namespace Holdfast.Resp;
+namespace Holdfast.Resp.Settings;
 
 /// <summary>A setting that CONFIG REWRITE saved.</summary>
 /// <param name="Name">Its name.</param>

@@ -3,8 +3,9 @@ using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Resp.Protocol;
 using Holdfast.Resp.PubSub;
+using Holdfast.Resp.Scripts;
 
-namespace Holdfast.Resp.Scripts;
+namespace Holdfast.Resp.Sorting;
 
 /// <summary>A SORT that reads other keys. It runs on a draft like a script, and has the same limits (docs/adr/0073).</summary>
 /// <param name="server">The server of the client's engine.</param>

@@ -1,9 +1,9 @@
 using Holdfast.Api;
 using Holdfast.Resp.Protocol;
 using Holdfast.Resp.PubSub;
-using Holdfast.Resp.Scripts;
+using Holdfast.Resp.Replies;
 
-namespace Holdfast.Resp.Pending;
+namespace Holdfast.Resp.Sorting;
 
 /// <summary>The reply to a SORT that runs as a program: the result of its last run, once that is committed.</summary>
 internal sealed class SortReply(SortProgram program) : GatheredReply

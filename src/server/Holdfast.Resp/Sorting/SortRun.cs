@@ -5,10 +5,11 @@ using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Redis;
 using Holdfast.Resp.Commands;
-using Holdfast.Resp.Pending;
 using Holdfast.Resp.PubSub;
+using Holdfast.Resp.Replies;
+using Holdfast.Resp.Scripts;
 
-namespace Holdfast.Resp.Scripts;
+namespace Holdfast.Resp.Sorting;
 
 /// <summary>One run of a <see cref="SortProgram"/>. It works in small steps, and its budget may pause or end it after each.</summary>
 internal sealed class SortRun(IKeyCopies copies, ScriptBudget budget, SortOptions options, int database)

@@ -1,7 +1,7 @@
 using Holdfast.Api;
 using Holdfast.Primitives;
 
-namespace Holdfast.Resp.Server;
+namespace Holdfast.Resp.Streams;
 
 /// <summary>The <see cref="StreamSettings"/>. Values that the cluster stores override those of this process. Thread-safe.</summary>
 internal sealed class StreamConfig(Func<SharedSettings> shared)

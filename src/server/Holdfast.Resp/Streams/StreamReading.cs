@@ -4,9 +4,10 @@ using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Resp.Commands;
 using Holdfast.Resp.Protocol;
+using Holdfast.Resp.Replies;
 using Holdfast.Resp.Transactions;
 
-namespace Holdfast.Resp.Pending;
+namespace Holdfast.Resp.Streams;
 
 /// <summary>
 /// The reply to an XREAD or XREADGROUP that may need several requests. It peeks at the streams first, which finds errors before anything

@@ -1,8 +1,9 @@
 using Holdfast.Api;
 using Holdfast.Resp.Commands;
 using Holdfast.Resp.Protocol;
+using Holdfast.Resp.Replies;
 
-namespace Holdfast.Resp.Pending;
+namespace Holdfast.Resp.Streams;
 
 /// <summary>The reply to an XTRIM, which takes as many bounded steps as it needs, so that other clients come in between.</summary>
 internal sealed class StreamTrimming(CallArguments step) : GatheredReply

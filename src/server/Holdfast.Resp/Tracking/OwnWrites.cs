@@ -1,7 +1,7 @@
 using System.Buffers;
 using Holdfast.Api;
 using Holdfast.Primitives;
-using Holdfast.Resp.Pending;
+using Holdfast.Resp.Replies;
 
 namespace Holdfast.Resp.Tracking;
 

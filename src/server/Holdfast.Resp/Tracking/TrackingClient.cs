@@ -1,7 +1,7 @@
 using Holdfast.Access;
 using Holdfast.Primitives;
 using Holdfast.Resp.Commands;
-using Holdfast.Resp.Pending;
+using Holdfast.Resp.Databases;
 using Holdfast.Resp.Protocol;
 
 namespace Holdfast.Resp.Tracking;

@@ -1,5 +1,5 @@
 using Holdfast.Api;
-using Holdfast.Resp.Pending;
+using Holdfast.Resp.Replies;
 
 namespace Holdfast.Resp.Transactions;
 

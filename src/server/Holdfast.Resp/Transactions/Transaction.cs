@@ -4,9 +4,11 @@ using Holdfast.Api;
 using Holdfast.Buffers;
 using Holdfast.Primitives;
 using Holdfast.Resp.Commands;
+using Holdfast.Resp.Databases;
 using Holdfast.Resp.Legacy;
-using Holdfast.Resp.Pending;
+using Holdfast.Resp.Listings;
 using Holdfast.Resp.Protocol;
+using Holdfast.Resp.Replies;
 using Holdfast.Resp.Scripts;
 
 namespace Holdfast.Resp.Transactions;

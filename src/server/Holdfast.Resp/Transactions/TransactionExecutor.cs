@@ -2,10 +2,11 @@ using Holdfast.Access;
 using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Resp.Commands;
+using Holdfast.Resp.Databases;
 using Holdfast.Resp.Legacy;
-using Holdfast.Resp.Pending;
 using Holdfast.Resp.Protocol;
 using Holdfast.Resp.PubSub;
+using Holdfast.Resp.Replies;
 using Holdfast.Resp.Scripts;
 using Holdfast.Resp.Tracking;
 

@@ -3,10 +3,12 @@ using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Resp.Clients;
 using Holdfast.Resp.Commands;
+using Holdfast.Resp.Keys;
 using Holdfast.Resp.Legacy;
-using Holdfast.Resp.Pending;
+using Holdfast.Resp.Listings;
 using Holdfast.Resp.Protocol;
 using Holdfast.Resp.PubSub;
+using Holdfast.Resp.Replies;
 using Holdfast.Resp.Scripts;
 
 namespace Holdfast.Resp.Transactions;

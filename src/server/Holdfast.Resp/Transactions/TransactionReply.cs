@@ -3,8 +3,8 @@ using Holdfast.Access;
 using Holdfast.Api;
 using Holdfast.Resp.Commands;
 using Holdfast.Resp.Legacy;
-using Holdfast.Resp.Pending;
 using Holdfast.Resp.Protocol;
+using Holdfast.Resp.Replies;
 using Holdfast.Resp.Scripts;
 
 namespace Holdfast.Resp.Transactions;

@@ -1,7 +1,8 @@
 using Holdfast.Api;
 using Holdfast.Primitives;
-using Holdfast.Resp.Pending;
+using Holdfast.Resp.Keys;
 using Holdfast.Resp.Protocol;
+using Holdfast.Resp.Replies;
 
 namespace Holdfast.Resp.Transactions;
 

@@ -4,6 +4,7 @@ using Holdfast.Api;
 using Holdfast.Net.Loop;
 using Holdfast.Resp;
 using Holdfast.Resp.Saving;
+using Holdfast.Resp.Settings;
 using Holdfast.Runtime;
 using Holdfast.Server.Logging;
 using Holdfast.Server.RedisData;

@@ -5,6 +5,7 @@ using Holdfast.Backup.Restoring;
 using Holdfast.Backup.Stores;
 using Holdfast.Backup.Tests.Fakes;
 using Holdfast.Primitives;
+using ManualClock = Holdfast.Backup.Tests.Fakes.ManualClock;
 
 namespace Holdfast.Backup.Tests.Deleting;
 

@@ -1,6 +1,7 @@
 using Grpc.Core;
 using Holdfast.Access;
 using Holdfast.Api;
+using static Holdfast.Etcd.Tests.Samples;
 
 namespace Holdfast.Etcd.Tests.Calls;
 

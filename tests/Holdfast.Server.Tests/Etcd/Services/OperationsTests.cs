@@ -1,6 +1,7 @@
 using Holdfast.Api;
 using static Holdfast.Etcd.Compare.Types;
 using static Holdfast.Etcd.RangeRequest.Types;
+using static Holdfast.Etcd.Tests.Samples;
 
 namespace Holdfast.Etcd.Tests.Services;
 

@@ -1,5 +1,6 @@
 using Grpc.Core;
 using Holdfast.Api;
+using static Holdfast.Etcd.Tests.Samples;
 
 namespace Holdfast.Etcd.Tests.Services;
 

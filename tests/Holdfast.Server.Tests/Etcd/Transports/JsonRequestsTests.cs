@@ -2,6 +2,7 @@ using System.Text;
 using Google.Protobuf;
 using Grpc.Core;
 using Holdfast.Api;
+using static Holdfast.Etcd.Tests.Samples;
 
 namespace Holdfast.Etcd.Tests.Transports;
 

@@ -1,5 +1,6 @@
 using System.Text;
 using Grpc.Core;
+using static Holdfast.Etcd.Tests.Samples;
 
 namespace Holdfast.Etcd.Tests.Transports;
 

@@ -1,6 +1,7 @@
 using Google.Protobuf;
 using Grpc.Core;
 using Holdfast.Api;
+using static Holdfast.Etcd.Tests.Samples;
 
 namespace Holdfast.Etcd.Tests.Transports;
 

@@ -54,7 +54,7 @@ internal sealed class ManualSection
 
         Assert.True(
             expected.SequenceEqual(_rows.Select(row => _lines[row])),
-            $"{_path} is out of date. Run: HOLDFAST_REWRITE=1 dotnet test tests/Holdfast.Rest.Tests --filter ReferencePage");
+            $"{_path} is out of date. Run: HOLDFAST_REWRITE=1 dotnet test tests/Holdfast.Server.Tests --filter ReferencePage");
     }
 
     private string[] CellsOf(int row) => _lines[row].Trim('|').Split('|', StringSplitOptions.TrimEntries);

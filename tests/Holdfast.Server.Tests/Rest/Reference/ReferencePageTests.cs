@@ -57,7 +57,7 @@ public sealed partial class ReferencePageTests : HostedTest
     [Fact]
     public void The_errors_page_lists_exactly_the_cluster_problems_in_the_source()
     {
-        IEnumerable<string> codes = ReadSources("Holdfast.Runtime").Concat(ReadSources("Holdfast.Server"))
+        IEnumerable<string> codes = ReadSources("core/Holdfast.Runtime").Concat(ReadSources("server/Holdfast.Server"))
             .Where(static text => text.Contains("NodeProblem", StringComparison.Ordinal)
                 || text.Contains("HostProblem", StringComparison.Ordinal)
                 || text.Contains("ProblemView", StringComparison.Ordinal))
@@ -72,7 +72,7 @@ public sealed partial class ReferencePageTests : HostedTest
     [Fact]
     public void The_errors_page_lists_exactly_the_exit_statuses_in_the_source()
     {
-        string source = Assert.Single(ReadSources("Holdfast.Cli"), static text => ExitStatusClass().IsMatch(text));
+        string source = Assert.Single(ReadSources("tools/Holdfast.Cli"), static text => ExitStatusClass().IsMatch(text));
         IEnumerable<string> statuses = ExitStatus().Matches(source).Select(static match => match.Groups["status"].Value);
 
         Assert.Equal(statuses, new ManualSection(ErrorsPage, "Exit statuses").Keys);

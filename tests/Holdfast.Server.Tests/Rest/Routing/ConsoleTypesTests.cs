@@ -11,8 +11,8 @@ namespace Holdfast.Rest.Tests.Routing;
 /// </summary>
 public sealed class ConsoleTypesTests : HostedTest
 {
-    private const string Output = "src/Holdfast.Console/Site/api/schema.d.ts";
-    private const string Regenerate = "HOLDFAST_REWRITE=1 dotnet test tests/Holdfast.Rest.Tests --filter ConsoleTypes";
+    private const string Output = "src/server/Holdfast.Rest/Console/Site/api/schema.d.ts";
+    private const string Regenerate = "HOLDFAST_REWRITE=1 dotnet test tests/Holdfast.Server.Tests --filter ConsoleTypes";
 
     // openapi-typescript (MIT) is widely used, reads OpenAPI 3.1 and emits only types, so the console ships none of its code.
     // It prints them with the API of TypeScript 5.

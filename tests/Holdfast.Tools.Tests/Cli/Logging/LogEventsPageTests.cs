@@ -11,12 +11,12 @@ namespace Holdfast.Cli.Tests.Logging;
 /// <summary>Generates docs/reference/log-events.md from the declarations of the events.</summary>
 public sealed partial class LogEventsPageTests
 {
-    private const string Regenerate = "HOLDFAST_REWRITE=1 dotnet test tests/Holdfast.Cli.Tests --filter LogEventsPage";
+    private const string Regenerate = "HOLDFAST_REWRITE=1 dotnet test tests/Holdfast.Tools.Tests --filter LogEventsPage";
 
     private const string Introduction = $$"""
         # Log events
 
-        <!-- Generated from src/Holdfast.Server/Logging/Events. To update:
+        <!-- Generated from src/server/Holdfast.Server/Logging/Events. To update:
              {{Regenerate}} -->
 
         These are the events that nodes and proxies [log](../operations/monitoring.md#logs). An event keeps its ID and its name in later

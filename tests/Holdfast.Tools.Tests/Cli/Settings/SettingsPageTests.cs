@@ -10,12 +10,12 @@ namespace Holdfast.Cli.Tests.Settings;
 public sealed partial class SettingsPageTests
 {
     private const string Page = "docs/reference/settings.md";
-    private const string Regenerate = "HOLDFAST_REWRITE=1 dotnet test tests/Holdfast.Cli.Tests --filter SettingsPage";
+    private const string Regenerate = "HOLDFAST_REWRITE=1 dotnet test tests/Holdfast.Tools.Tests --filter SettingsPage";
 
     private const string Introduction = $$"""
         # Settings
 
-        <!-- Generated from src/Holdfast.Cli/Settings. To update: {{Regenerate}} -->
+        <!-- Generated from src/tools/Holdfast.Cli/Settings. To update: {{Regenerate}} -->
 
         Each setting has a flag, an environment variable and a key in the configuration file. A flag overrides the variable, and the
         variable overrides the file. Flags that this page does not list, such as `--json`, work only on the command line.

@@ -3,8 +3,8 @@ using System.Text.Json;
 using Holdfast.Access;
 using Holdfast.Api;
 using Holdfast.Resp.Commands;
-using Holdfast.Resp.Pending;
 using Holdfast.Resp.Protocol;
+using Holdfast.Resp.Replies;
 
 namespace Holdfast.Resp.Scripts.Functions;
 

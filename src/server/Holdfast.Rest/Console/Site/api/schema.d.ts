@@ -1,5 +1,5 @@
 // Generated from the OpenAPI document. To update it, run:
-// HOLDFAST_REWRITE=1 dotnet test tests/Holdfast.Rest.Tests --filter ConsoleTypes
+// HOLDFAST_REWRITE=1 dotnet test tests/Holdfast.Server.Tests --filter ConsoleTypes
 // Checksum: 750e5cc745a57ffc27c8086912f01c880ede4b3671bf367536f794974caee2ef
 
 export type paths = Record<string, never>;
