@@ -2,67 +2,66 @@ using System.Xml.Linq;
 
 namespace Holdfast.Conventions;
 
-/// <summary>The walls between rooms: who may import whom (docs/internals/architecture.md). Imports run downward only.</summary>
-public sealed class RoomReferencesTests
+/// <summary>Which project may import which (docs/internals/architecture.md). Imports run downward only.</summary>
+public sealed class LayerTests
 {
-    private static readonly string[] BelowRuntime = ["Primitives", "Consensus", "Keyspace", "Placement", "Wire", "Storage", "Api", "Access"];
+    private static readonly string[] Layers = ["client", "core", "server", "tools"];
+
+    private static readonly string[] BelowRuntime = ["Primitives", "Consensus", "Keyspace", "Placement", "Storage", "Api", "Access"];
 
     private static readonly Dictionary<string, string[]> Allowed = new()
     {
         ["Primitives"] = [],
-        ["Buffers"] = ["Primitives"],
-        ["Consensus"] = ["Buffers", "Primitives"],
-        ["Keyspace"] = ["Primitives", "Api", "Buffers", "Json", "Redis", "Search"],
-        ["Placement"] = ["Primitives"],
-        ["Wire"] = ["Primitives", "Consensus", "Keyspace", "Placement"],
-        ["Storage"] = ["Buffers", "Primitives"],
         ["Api"] = ["Primitives"],
-        ["Access"] = ["Api", "Primitives"],
-        ["Backup"] = ["Api", "Disk", "Placement", "Primitives", "Redis", "Search"],
-        ["Verify"] = ["Api", "Primitives"],
-        ["Json"] = ["Api", "Primitives"],
-        ["Redis"] = ["Api", "Json", "Primitives"],
-        ["Search"] = ["Api", "Json", "Primitives"],
-        ["EtcdWatch"] = ["Api", "Primitives"],
-        ["EtcdSnapshot"] = ["Api", "Primitives"],
-        ["Runtime"] = [.. BelowRuntime, "Buffers", "Redis", "Search"],
-        ["Lua"] = ["Redis"],
-        ["Net"] = ["Buffers", "Primitives"],
-        ["Disk"] = ["Primitives"],
-        ["Resp"] = ["Access", "Api", "Buffers", "Json", "Lua", "Primitives", "Redis", "Search"],
-        ["Rest"] = ["Access", "Api", "Backup", "Buffers", "Primitives", "Redis"],
-        ["Etcd"] = ["Access", "Api", "Buffers", "EtcdSnapshot", "EtcdWatch", "Primitives", "Rest"],
-        ["Console"] = ["Api"],
         ["Client"] = ["Api", "Primitives"],
-        ["RedisClient"] = ["Client", "Primitives", "Redis"],
-        ["Transfer"] = ["Api", "Client", "EtcdSnapshot", "Placement", "Primitives", "Redis", "RedisClient", "Search"],
-        ["Workbench"] = ["Api", "Client", "Primitives", "Redis", "RedisClient", "Verify"],
         ["Extensions"] = ["Client", "Primitives"],
         ["Aspire"] = [],
-        ["Server"] = [.. BelowRuntime, "Runtime", "Backup", "Buffers", "Net", "Disk", "Resp", "Rest", "Etcd", "Console"],
-        ["Cli"] =
-            ["Client", "Api", "Backup", "Disk", "Primitives", "Redis", "RedisClient", "Rest", "Server", "Transfer", "Workbench"],
+
+        ["Buffers"] = ["Primitives"],
+        ["Consensus"] = ["Buffers", "Primitives"],
+        ["Storage"] = ["Buffers", "Primitives"],
+        ["Placement"] = ["Primitives"],
+        ["Access"] = ["Api", "Primitives"],
+        ["EtcdWatch"] = ["Api", "Primitives"],
+        ["Redis"] = ["Api", "Primitives"],
+        ["Lua"] = ["Redis"],
+        ["Search"] = ["Api", "Primitives", "Redis"],
+        ["Keyspace"] = ["Primitives", "Api", "Buffers", "Redis", "Search"],
+        ["Runtime"] = [.. BelowRuntime, "Buffers", "Redis", "Search"],
+
+        ["Io"] = ["Buffers", "Primitives"],
+        ["Backup"] = ["Api", "Io", "Placement", "Primitives", "Redis", "Search"],
+        ["Resp"] = ["Access", "Api", "Buffers", "Lua", "Primitives", "Redis", "Search"],
+        ["Rest"] = ["Access", "Api", "Backup", "Buffers", "Primitives", "Redis"],
+        ["Etcd"] = ["Access", "Api", "Backup", "Buffers", "EtcdWatch", "Primitives", "Rest"],
+        ["Server"] = [.. BelowRuntime, "Runtime", "Backup", "Buffers", "Io", "Resp", "Rest", "Etcd"],
+
+        ["Verify"] = ["Api", "Primitives"],
+        ["Tools"] = ["Api", "Backup", "Client", "Placement", "Primitives", "Redis", "Search", "Verify"],
+        ["Cli"] = ["Api", "Backup", "Client", "Io", "Primitives", "Redis", "Rest", "Server", "Tools"],
     };
 
-    private static readonly string[] PureRooms = [.. BelowRuntime, "Json", "Lua", "Redis", "Search", "Verify", "EtcdWatch", "Runtime"];
+    private static readonly string[] Deterministic = [.. BelowRuntime, "Lua", "Redis", "Search", "Verify", "EtcdWatch", "Runtime"];
 
-    public static TheoryData<string> Rooms() => [.. Repository.Projects("src").Select(RoomOf).Order()];
+    private static readonly Dictionary<string, string> Files = Repository.Projects("src").ToDictionary(NameOf);
+
+    public static TheoryData<string> Projects() => [.. Files.Keys.Order()];
 
     [Theory]
-    [MemberData(nameof(Rooms))]
-    public void A_room_imports_only_what_its_row_of_the_table_allows(string room)
+    [MemberData(nameof(Projects))]
+    public void A_project_imports_only_what_its_row_allows_and_nothing_from_a_higher_layer(string project)
     {
-        Assert.True(Allowed.TryGetValue(room, out string[]? allowed), $"{room} is not in the table: add it here and to docs/internals/architecture.md");
-        Assert.Empty(References(room).Except(allowed));
+        Assert.True(Allowed.TryGetValue(project, out string[]? allowed), $"add {project} here and to docs/internals/architecture.md");
+        Assert.Empty(ReferencesOf(Files[project]).Except(allowed));
+        Assert.All(allowed, imported => Assert.InRange(LayerOf(imported), 0, LayerOf(project)));
     }
 
     [Fact]
-    public void Every_room_of_the_table_exists() =>
-        Assert.Equal(Allowed.Keys.Order(), Repository.Projects("src").Select(RoomOf).Order());
+    public void Every_project_of_the_table_exists() => Assert.Equal(Allowed.Keys.Order(), Files.Keys.Order());
 
     [Fact]
-    public void The_rooms_without_clock_threads_and_files_are_the_ones_that_the_banned_symbols_watch() =>
-        Assert.Equal(PureRooms.Order(), Repository.Projects("src").Where(IsPure).Select(RoomOf).Order());
+    public void The_banned_symbols_apply_to_exactly_the_deterministic_projects() =>
+        Assert.Equal(Deterministic.Order(), Files.Values.Where(IsPure).Select(NameOf).Order());
 
     [Fact]
     public void A_reference_is_never_inherited()
@@ -75,20 +74,19 @@ public sealed class RoomReferencesTests
     public void The_simulator_replaces_network_and_disk_and_so_does_not_import_them()
     {
         string[] references = ReferencesOf(Repository.Path("tests/Holdfast.Simulation/Holdfast.Simulation.csproj"));
-        Assert.DoesNotContain("Net", references);
-        Assert.DoesNotContain("Disk", references);
+        Assert.DoesNotContain("Io", references);
         Assert.DoesNotContain("Server", references);
     }
+
+    private static int LayerOf(string project) => Array.IndexOf(Layers, Repository.Relative(Files[project]).Split('/')[1]);
 
     private static bool IsPure(string project) =>
         XDocument.Load(project).Descendants("PureRoom").SingleOrDefault()?.Value == "true";
 
-    private static string[] References(string room) => ReferencesOf(Repository.Path($"src/Holdfast.{room}/Holdfast.{room}.csproj"));
-
     private static string[] ReferencesOf(string project) =>
     [
-        .. XDocument.Load(project).Descendants("ProjectReference").Select(reference => RoomOf(reference.Attribute("Include")!.Value)),
+        .. XDocument.Load(project).Descendants("ProjectReference").Select(reference => NameOf(reference.Attribute("Include")!.Value)),
     ];
 
-    private static string RoomOf(string project) => System.IO.Path.GetFileNameWithoutExtension(project)["Holdfast.".Length..];
+    private static string NameOf(string project) => Path.GetFileNameWithoutExtension(project)["Holdfast.".Length..];
 }

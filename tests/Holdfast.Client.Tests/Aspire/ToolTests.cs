@@ -9,11 +9,16 @@ using Microsoft.Extensions.Hosting;
 namespace Holdfast.Aspire.Tests;
 
 /// <summary>A node that runs as a program, where there is no container engine.</summary>
+/// <remarks>One test changes the process's PATH and HOME, so no others may run meanwhile.</remarks>
+[Collection(nameof(ToolTests))]
+[CollectionDefinition(nameof(ToolTests), DisableParallelization = true)]
 public sealed class ToolTests : IDisposable
 {
     /// <summary>The program that was built beside these tests.</summary>
     private static readonly string Program = Path.Combine(
-        AppContext.BaseDirectory.Replace(Path.Combine("tests", "Holdfast.Aspire.Tests"), Path.Combine("src", "Holdfast.Cli"), StringComparison.Ordinal), "holdfast.dll");
+        AppContext.BaseDirectory.Replace(
+            Path.Combine("tests", "Holdfast.Client.Tests"), Path.Combine("src", "tools", "Holdfast.Cli"), StringComparison.Ordinal),
+        "holdfast.dll");
 
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("holdfast-aspire-");
 

@@ -11,7 +11,7 @@ public sealed class FunctionDefinitionTests
         during a rolling upgrade, and each older node would stop at that log entry. See docs/internals/adding-a-command.md.
         """;
 
-    private static readonly string[] Frozen = File.ReadAllLines(Path.Combine(AppContext.BaseDirectory, "Functions.txt"));
+    private static readonly string[] Frozen = File.ReadAllLines(Path.Combine(AppContext.BaseDirectory, "Api", "Functions.txt"));
 
     private static IEnumerable<string> Defined => FunctionTable.All.Select(Describe);
 

@@ -9,7 +9,7 @@ internal static class Repository
     public static string Root { get; } = FindRoot();
 
     /// <summary>The program from the build of these tests, in a folder with all its assemblies.</summary>
-    public static string BuiltProgram { get; } = OutputOf("src", "Holdfast.Cli", "holdfast.dll");
+    public static string BuiltProgram { get; } = OutputOf("src/tools", "Holdfast.Cli", "holdfast.dll");
 
     /// <summary>The executable that test.sh published for the extended tier, or else <see cref="BuiltProgram"/>.</summary>
     public static string Program { get; } = Environment.GetEnvironmentVariable("HOLDFAST_TEST_PROGRAM") ?? BuiltProgram;

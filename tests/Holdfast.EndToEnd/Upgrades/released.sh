@@ -26,7 +26,8 @@ build() {
   git -C "$root" archive "$commit" | tar -x -C "$work" --exclude=tests --exclude=docs --exclude=bench
   # The packages come from this clone's sources. Without a runtime identifier, nothing is compiled ahead of time.
   # The build's servers keep running, so they must inherit neither the lock nor the caller's pipe.
-  dotnet publish "$work/src/Holdfast.Cli" -c Release -o "$work/program" -p:RestoreRootConfigDirectory="$root" \
+  dotnet publish "$(find "$work/src" -name Holdfast.Cli.csproj)" \
+    -c Release -o "$work/program" -p:RestoreRootConfigDirectory="$root" \
     -p:RunAnalyzers=false -p:GenerateDocumentationFile=false -p:TreatWarningsAsErrors=false -p:WarningLevel=0 \
     -nologo -v quiet -clp:NoSummary >"$work/log" 2>&1 9>&- || { cat "$work/log" >&2; exit 1; }
   mv "$work/program" "$cache/$commit"

@@ -7,7 +7,7 @@ public sealed class CorpusTests
 {
     private static readonly LuaLimits Limits = new(Steps: 100_000_000, MemoryBytes: 256 << 20);
 
-    private static string PathOf(string file) => Path.Combine(AppContext.BaseDirectory, "Corpus", file);
+    private static string PathOf(string file) => Path.Combine(AppContext.BaseDirectory, "Lua", "Corpus", file);
 
     [Theory]
     [InlineData("language")]

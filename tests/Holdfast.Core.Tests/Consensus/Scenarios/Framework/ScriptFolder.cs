@@ -22,6 +22,6 @@ internal static class ScriptFolder
         }
 
         Assert.True(at is not null, "the tests run inside the source tree");
-        return Path.Combine(at.FullName, "tests", "Holdfast.Consensus.Tests", "Scenarios", "Scripts");
+        return Path.Combine(at.FullName, "tests", "Holdfast.Core.Tests", "Consensus", "Scenarios", "Scripts");
     }
 }
