@@ -23,7 +23,7 @@ public sealed partial class TidinessTests
     public void Scripts_can_be_run() => Assert.All(
         [
             "holdfast", "pack.sh", "deploy/linux/pack.sh", "deploy/desktop/pack.sh", "test.sh", ".ci/run", ".ci/lint",
-            "tests/Holdfast.EndToEnd/Upgrades/released.sh", "tests/Holdfast.EndToEnd/Packages/pack.sh", "tests/plant.sh",
+            "tests/Holdfast.EndToEnd/Upgrades/released.sh", "tests/Holdfast.EndToEnd/Packages/pack.sh",
         ],
         script => Assert.True(OperatingSystem.IsWindows() || File.GetUnixFileMode(Repository.Path(script)).HasFlag(UnixFileMode.UserExecute), script));
 
