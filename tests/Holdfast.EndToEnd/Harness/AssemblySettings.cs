@@ -1,2 +1,2 @@
-// Each test runs processes of its own, which need the processors: one after another they are quicker and steadier.
-[assembly: CollectionBehavior(DisableTestParallelization = true)]
+// Each test runs processes of its own and often waits for them. More than two at a time would make timeouts likely on a small machine.
+[assembly: CollectionBehavior(MaxParallelThreads = 2)]

@@ -6,14 +6,14 @@ namespace Holdfast.EndToEnd.Harness;
 /// <summary>The ports of this test run. Concurrent runs need separate ranges, because a stopped node's port is free for a while.</summary>
 internal static class FreePorts
 {
-    private const int RememberedPorts = 200;
+    private const int RememberedPorts = 1_000;
 
     private static readonly Lock Gate = new();
 
-    // A port that was handed out is free until its process has started.
+    // A port that was handed out is free until its process has started, and while a test has stopped that process.
     private static readonly List<int> Recent = [];
 
-    // Two such ranges fit below the nodes' ports for cluster-aware clients, which are 10,000 higher.
+    // The range ends below the nodes' ports for cluster-aware clients, which are 10,000 higher.
     private static readonly PortRange Range = new(
         int.Parse(Environment.GetEnvironmentVariable("HOLDFAST_E2E_FIRST_PORT") ?? "11000", CultureInfo.InvariantCulture), Count: 5_000);
 
