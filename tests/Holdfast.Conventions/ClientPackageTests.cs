@@ -9,7 +9,8 @@ public sealed partial class ClientPackageTests
 
     private static readonly string[] Declared =
     [
-        .. from file in Repository.Files("src/client/Holdfast.Api", "*.cs").Concat(Repository.Files("src/client/Holdfast.Primitives", "*.cs"))
+        .. from file in Repository.Files("src/client/Holdfast.Api", "*.cs")
+               .Concat(Repository.Files("src/client/Holdfast.Primitives", "*.cs"))
            from match in PublicType().Matches(File.ReadAllText(file))
            select match.Groups["name"].Value,
     ];

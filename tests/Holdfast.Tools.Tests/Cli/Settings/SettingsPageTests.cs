@@ -15,7 +15,8 @@ public sealed partial class SettingsPageTests
     private const string Introduction = $$"""
         # Settings
 
-        <!-- Generated from src/tools/Holdfast.Cli/Settings. To update: {{Regenerate}} -->
+        <!-- Generated from src/tools/Holdfast.Cli/Settings. To update:
+             {{Regenerate}} -->
 
         Each setting has a flag, an environment variable and a key in the configuration file. A flag overrides the variable, and the
         variable overrides the file. Flags that this page does not list, such as `--json`, work only on the command line.
