@@ -22,6 +22,7 @@ public sealed class DeletionGateTests : IAsyncLifetime, IDisposable
     private readonly BackupService _keeper;
     private readonly BackupService _otherNode;
     private int _broadcasts;
+    private volatile bool _hasHung;
 
     public DeletionGateTests()
     {
@@ -132,7 +133,7 @@ public sealed class DeletionGateTests : IAsyncLifetime, IDisposable
         HangStore();
         _cluster.LoseHistory();
         Task<bool> patient = _otherNode.Deletions.WaitAsync(PlannedDeletion.OfFlush(null));
-        await UntilAsync(() => _broadcasts > 0);
+        await UntilAsync(() => _broadcasts > 0 && _hasHung);
         Task<bool> impatient = _keeper.Deletions.WaitAsync(PlannedDeletion.OfFlush(null), timeoutMs: 1);
         await UntilAsync(() => impatient.IsCompleted, TimeSpan.FromMilliseconds(1));
         Assert.False(await impatient);
@@ -228,7 +229,11 @@ public sealed class DeletionGateTests : IAsyncLifetime, IDisposable
         };
     }
 
-    private void HangStore() => _store.BeforeWrite = _ => _storeIsBack.Task;
+    private void HangStore() => _store.BeforeWrite = _ =>
+    {
+        _hasHung = true;
+        return _storeIsBack.Task;
+    };
 
     private Task StartAsync()
     {
