@@ -9,6 +9,12 @@ public static class FeatureLevels
     /// <summary>The highest level that this program knows.</summary>
     public const uint Newest = 19;
 
+    /// <summary>
+    /// The level of the previous release, and the lowest at which clients and peers are served. Lower levels occur only in stored data,
+    /// and in a new cluster or partition until it has logged its first level.
+    /// </summary>
+    public const uint Oldest = 18;
+
     /// <summary>The first level at which every leader checks that a command decodes before it proposes it.</summary>
     public const uint CheckedCommands = 19;
 

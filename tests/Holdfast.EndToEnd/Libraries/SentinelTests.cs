@@ -57,22 +57,6 @@ public sealed class SentinelTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public async Task A_cluster_from_before_replica_ports_lists_only_those_that_the_operator_has_chosen()
-    {
-        await using var cluster = new Cluster(output, 4, "--partitions", "1", "--max-feature-level", "17");
-        int firstPort = FreePorts.Take(4);
-        foreach (int id in cluster.Ids)
-        {
-            cluster.Start(id, Repository.Program, id < 2 ? "--sentinel-port" : "--sentinel-replica-port", $"{firstPort + id}");
-        }
-
-        await cluster.ReadyAsync(0, 1, 2, 3);
-        string[] expected = [.. cluster.Ids.Select(id => $"localhost:{(id < 2 ? cluster.PortOf(id) : firstPort + id)}")];
-        await cluster.UntilAsync("the three replicas have the expected ports", async () =>
-            (await RedisPorts.RedisAsync(firstPort, ["SENTINEL", "REPLICAS", "shop"])).Split('\n').Intersect(expected).Count() == 3);
-    }
-
-    [Fact]
     public async Task A_Sentinel_client_with_a_Redis_password_continues_when_its_master_is_killed()
     {
         using var folder = new TemporaryFolder();

@@ -1,4 +1,7 @@
+using Google.Protobuf;
 using Holdfast.Primitives;
+using Holdfast.Storage;
+using Holdfast.Wire.Control;
 
 namespace Holdfast.Runtime.Tests.Fakes;
 
@@ -114,6 +117,15 @@ internal sealed class TestCluster : IDisposable
         CrashableDisk before = _disks[id];
         _disks[id] = disk.Copy();
         return before;
+    }
+
+    /// <summary>Makes a node that is down take its cluster for one that was founded by another version.</summary>
+    public void SetFoundingLevel(uint id, uint level)
+    {
+        Manifest manifest = Manifest.Parser.ParseFrom(ManifestStore.Read(_disks[id]).Content.Span);
+        manifest.Map.FoundingLevel = level;
+        manifest.NewestMap?.FoundingLevel = level;
+        ManifestStore.Write(manifest.ToByteArray()).Execute(_disks[id]);
     }
 
     public long DiskBytes(uint id) => _disks[id].Names.Sum(name => (long)_disks[id].Bytes(name).Length);

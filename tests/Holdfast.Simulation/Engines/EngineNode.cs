@@ -255,15 +255,10 @@ public sealed class EngineNode : ISimNode
 
         Entry found = raft.EntriesFrom(index).Span[0];
         CommandKind kind = KindOf(group, found);
-        uint level = group.IsSystem && found.Kind == EntryKind.Command ? LevelOf(SystemCommand.Parser.ParseFrom(found.Data.Span)) : LevelOf(kind);
+        uint level = found.Kind == EntryKind.Command ? LevelOf(group, found.Data.Span) : 0;
         TransactionBody step = default;
         bool isStep = kind is CommandKind.Decide or CommandKind.Finish && StoredNames.TryFindStep(found.Data.Span, out _, out step);
         TransactionId finishes = isStep && kind == CommandKind.Finish ? step.Id : default;
-        level = step.Is(TransactionFlags.HomePrepared) ? FeatureLevels.PreparedHome : level;
-        level = step.Members.IsEmpty ? level : FeatureLevels.MergedRounds;
-        level = found.Kind == EntryKind.Piece || kind is CommandKind.ValueLimit or CommandKind.ReleaseResults
-            ? FeatureLevels.Pieces
-            : level;
         uint checksum = Crc32C.Compute(found.Data.Span, (uint)found.Kind);
         entry = new EntryFacts(found.Id.Term, checksum, level, kind == CommandKind.Decide, finishes, MergedRounds.CountMembers(step));
         return true;
@@ -306,22 +301,11 @@ public sealed class EngineNode : ISimNode
     private static CommandKind KindOf(GroupId group, in Entry entry) =>
         !group.IsSystem && entry.Kind == EntryKind.Command && CommandCodec.TryDecode(entry.Data.Span, out Command command, out _) ? command.Kind : default;
 
-    /// <summary>What a program must know to read an entry. Clients make no batches of calls here.</summary>
-    private static uint LevelOf(CommandKind kind) => kind switch
-    {
-        >= CommandKind.Prepare and <= CommandKind.Resolve => FeatureLevels.Transactions,
-        >= CommandKind.Call => 1,
-        _ => 0,
-    };
-
-    private static uint LevelOf(SystemCommand command) => command.CommandCase switch
-    {
-        SystemCommand.CommandOneofCase.Bootstrap => 0,
-        SystemCommand.CommandOneofCase.FeatureLevel => command.FeatureLevel,
-        SystemCommand.CommandOneofCase.User => 2,
-        SystemCommand.CommandOneofCase.Events => 3,
-        _ => 1,
-    };
+    /// <summary>The feature level that an entry raises its group to; zero for other entries.</summary>
+    private static uint LevelOf(GroupId group, ReadOnlySpan<byte> entry) =>
+        group.IsSystem ? SystemCommand.Parser.ParseFrom(entry).FeatureLevel
+        : CommandCodec.TryDecode(entry, out Command command, out _) && command.Kind == CommandKind.Level ? command.Limit
+        : 0;
 
     private Replica? FindReplica(GroupId group)
     {

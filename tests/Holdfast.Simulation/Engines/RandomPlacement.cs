@@ -13,7 +13,7 @@ internal static class RandomPlacement
     /// <summary>Moves some replica to another node.</summary>
     public static bool TryMoveSome(this Engine engine, SeededRandom random)
     {
-        if (engine.Node is not { Map: { } map, FeatureLevel: >= FeatureLevels.ReplicaMoves, Manifest: var manifest })
+        if (engine.Node is not { Map: { } map, IsOpen: true, Manifest: var manifest })
         {
             return false;
         }
@@ -44,7 +44,7 @@ internal static class RandomPlacement
     /// <summary>Drains, keeps or removes some node.</summary>
     public static bool TryChangeSome(this Engine engine, PlacementChangeKind kind, SeededRandom random)
     {
-        if (engine.Node is not { Map: { } map, FeatureLevel: >= FeatureLevels.ReplicaMoves, Manifest.Formation: var formation })
+        if (engine.Node is not { Map: { } map, IsOpen: true, Manifest.Formation: var formation })
         {
             return false;
         }

@@ -10,9 +10,6 @@ public sealed class FaultPlan
 {
     private const int MostAtOnce = 3;
 
-    private static readonly uint[] OlderReleasedLevels =
-        [.. Release.All.Select(release => release.Level).Where(level => level < FeatureLevels.Newest).Distinct()];
-
     private readonly World _world;
     private readonly SeededRandom _random;
     private readonly List<FaultAction> _actions;
@@ -56,7 +53,7 @@ public sealed class FaultPlan
     /// <summary>Chooses the programs that the nodes start with, and what goes wrong from the start.</summary>
     public void Prepare()
     {
-        uint level = Includes(FaultKind.Upgrade) ? _random.Pick(OlderReleasedLevels) : FeatureLevels.Newest;
+        uint level = Includes(FaultKind.Upgrade) ? FeatureLevels.Oldest : FeatureLevels.Newest;
         foreach (SimHost host in _world.Hosts)
         {
             host.MaxFeatureLevel = host.Joins ? FeatureLevels.Newest : level;

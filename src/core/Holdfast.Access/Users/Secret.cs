@@ -11,7 +11,7 @@ public sealed record Secret(string Name, SecretHash Hash, long MadeMs, long Ends
     /// <summary>The slow hash of a short password; null for a long secret. With it, <see cref="Hash"/> is only an identifier.</summary>
     public PasswordHash? SlowHash { get; private init; }
 
-    /// <summary>Whether another user had it first. Older versions allow one user per secret, so they must not see this one.</summary>
+    /// <summary>Whether another user had it first.</summary>
     public bool IsCopy { get; init; }
 
     /// <summary>Whether an ACL rule added it. Only then may users share it, as in Redis; others are made for use as tokens.</summary>

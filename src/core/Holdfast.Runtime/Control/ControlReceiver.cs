@@ -68,8 +68,17 @@ internal sealed class ControlReceiver(
 
         if (parts.Peers.Find(header.From) is { } peer && peer.Incarnation == header.Incarnation)
         {
-            clock.NoteInput(peer);
-            Dispatch(peer, header.Kind, body, isProxy: false);
+            if (header.Kind == FrameKind.Report && NodeReports.TryRead(body, out NodeReport? report))
+            {
+                ReceiveReport(peer, report);
+            }
+
+            if (!peer.IsOutdated)
+            {
+                clock.NoteInput(peer);
+                Dispatch(peer, header.Kind, body, isProxy: false);
+            }
+
             return peer.Handle;
         }
 
@@ -91,11 +100,8 @@ internal sealed class ControlReceiver(
             case FrameKind.Requests:
                 parts.PeerSessions.Of(sender, isProxy).Submit(body);
                 break;
-            case FrameKind.Report when NodeReports.TryRead(body, out NodeReport? report):
-                ReceiveReport(sender, report);
-                break;
             case FrameKind.SystemCommand when ControlFrames.TryDecode(SystemCommand.Parser, body) is { } command:
-                parts.Proposer.Receive(command, isProxy, isFromOlderProxy: isProxy && !sender.TakesBroadcasts);
+                parts.Proposer.Receive(command, isProxy);
                 events.Receive(command.Events);
                 break;
             case FrameKind.Messages:
@@ -120,12 +126,18 @@ internal sealed class ControlReceiver(
 
         // The other engines need the report before they learn that the node participates: it may show that they lost entries.
         parts.OtherEngines.Outbox?.SendAll(new PeerReported(peer.Member, report));
+        levels.Apply(peer.Id.Value, report);
+        peer.IsOutdated = UpgradeStep.IsNeeded(report.Level);
+        if (peer.IsOutdated)
+        {
+            return;
+        }
+
+        peer.LastHeardMicros = clock.Raft.Micros;
         announcer.SendIfBehind(peer, report);
         peer.Report = report;
-        peer.TakesMessages = report.TakesMessages;
-        peer.TakesBroadcasts = report.TakesBroadcasts;
+        peer.TakesMessages = true;
         directory.Apply(peer, report);
-        levels.Apply(peer.Id.Value, report.Level, report.OtherLevels);
         loads.Hear(peer.Id, report, clock.Raft.Micros);
         if (report.UnixMs > 0)
         {

@@ -60,7 +60,7 @@ internal sealed class NodeController : INodeRole, IReplicaListener
         _problems = new NodeProblems(
             _node, peers, marks, parts.GroupProblems, parts.OtherEngines, parts.Host, parts.Requests.Records, recovered.Damage, clock);
         _reporter = new NodeReporter(parts, marks, tally, loads, _problems);
-        _levels = new LevelRaiser(_node, groups, manifest, peers, tally, _reporter);
+        _levels = new LevelRaiser(_node, groups, manifest, peers, tally, _reporter, clock);
 
         var describer = new ClusterDescriber(
             options, () => manifest.Current, groups, requests.Table, peers, _reporter.DescribeSelf, loads, clock);
@@ -78,7 +78,7 @@ internal sealed class NodeController : INodeRole, IReplicaListener
         _follower = new SystemFollower(parts, formation, _levels, _reporter, _events);
         _proxies = new ProxyService(
             _node, parts.Proxies, parts.PeerSessions, requests.Records, announcer, _reporter, _events, requests.Messages);
-        var joins = new JoinHandler(_node, groups, peers, formation, _founder, _levels, describer, parts.Proposer, clock);
+        var joins = new JoinHandler(_node, groups, peers, formation, _founder, describer, parts.Proposer, clock);
         _secondCluster = new SecondClusterGuard(_node);
         _receiver = new ControlReceiver(
             parts, engineClock, joins, _proxies, announcer, _follower, _directory, _secondCluster, _levels, _events, loads);
@@ -164,7 +164,16 @@ internal sealed class NodeController : INodeRole, IReplicaListener
     public void OnElected() => _founder.ProposeFirstMap();
 
     /// <inheritdoc/>
-    public void OnSystemProgress() => _follower.AdoptAll();
+    public void OnSystemProgress()
+    {
+        // The first clients must find the level in the view.
+        if (_node is { PartitionCount: 0, IsOpen: true } && View.Latest.FeatureLevel?.Active != _node.FeatureLevel)
+        {
+            View.Refresh();
+        }
+
+        _follower.AdoptAll();
+    }
 
     /// <summary>
     /// A liveness connection is up. The report goes first on it, so that a starting node knows the cluster's time before it gets any
@@ -200,7 +209,7 @@ internal sealed class NodeController : INodeRole, IReplicaListener
     public void AdvanceNode()
     {
         _directory.Tick();
-        _levels.Tick();
+        _levels.Advance();
     }
 
     /// <summary>Every 100 ms: updates the proxies and, on the leader of group 0, moves replicas.</summary>

@@ -52,9 +52,14 @@ internal sealed class ControllerClient(EngineParts parts) : INodeRole
                 Adopt(status);
                 break;
             case PeerReported reported when parts.Peers.Find(new NodeId(reported.Node.Id)) is { } peer && peer.Member.Equals(reported.Node):
-                peer.LastHeardMicros = parts.Clock.Micros;
-                CheckConfirmed(peer, reported.Report);
-                parts.PeerTracker.Apply(peer, reported.Report);
+                peer.IsOutdated = UpgradeStep.IsNeeded(reported.Report.Level);
+                if (!peer.IsOutdated)
+                {
+                    peer.LastHeardMicros = parts.Clock.Micros;
+                    CheckConfirmed(peer, reported.Report);
+                    parts.PeerTracker.Apply(peer, reported.Report);
+                }
+
                 break;
             case ManifestChanged changed:
                 changed.Complete();

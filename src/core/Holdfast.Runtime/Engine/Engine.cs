@@ -95,7 +95,7 @@ public sealed partial class Engine : IEngine, IMemoryControl
     public int PartitionCount => _parts.Node.PartitionCount;
 
     /// <inheritdoc/>
-    public int MaxValueBytes => _parts.Node.AcceptedValueBytes;
+    public int MaxValueBytes => _parts.Node.MaxValueBytes;
 
     /// <inheritdoc/>
     public ClusterViewSource View => _role.View;

@@ -74,10 +74,6 @@ public sealed record EngineOptions
     /// <summary>Once the results of the writes that have passed a slow forwarded one take this much, the partition may free them.</summary>
     public int ReleaseBytes { get; init; } = 1 << 20;
 
-    /// <summary>Nodes of older versions can't receive pieces, and have no requests or replies that exceed a frame.</summary>
-    internal int MaxWholeBytesAt(uint featureLevel) =>
-        featureLevel >= FeatureLevels.Pieces ? MaxWholeBytes : ITransport.MaxFrameBytes - Wire.Frames.PeerFrame.HeaderBytes;
-
     /// <summary>The most memory that keyspaces may take before keys are evicted or writes are refused, in bytes; zero is no bound.</summary>
     public long MaxMemoryBytes { get; init; }
 
@@ -129,7 +125,7 @@ public sealed record EngineOptions
     /// <summary>The shortest election timeout, if more than <see cref="RaftOptions.ElectionTicksMin"/>. Leases ignore it.</summary>
     public int ElectionTimeoutMs { get; init; }
 
-    /// <summary>Whether timeouts and windows follow the measured round trips. Older versions have fixed ones.</summary>
+    /// <summary>Whether timeouts and windows follow the measured round trips.</summary>
     public bool AdaptsTiming { get; init; } = true;
 
     /// <summary>How consensus behaves. Each group's log in memory is also bounded by its share of <see cref="MaxLogBytes"/>.</summary>

@@ -93,7 +93,7 @@ internal sealed class EngineParts : IDisposable
         };
         Replicas = new ReplicaHost(
             Node, recovered, Manifest, Groups, starter, Storage, Memory, Requests, Guard, Peers, OtherEngines, clock);
-        PeerSessions = new PeerSessions(Requests.Router, () => options.MaxWholeBytesAt(Node.FeatureLevel));
+        PeerSessions = new PeerSessions(Requests.Router, options.MaxWholeBytes);
         PeerTracker = new PeerTracker(Node, Peers, Proxies, PeerSessions, Requests, Memory, Guard, Replicas, Totals);
         GroupProblems = new GroupProblems(options.Self, Groups, Guard, Requests.Router.Transactions, clock);
     }

@@ -29,7 +29,7 @@ internal sealed class FrameDispatcher(
             return role.Receive(frame, header, body, isRelayed);
         }
 
-        if (!node.IsSameCluster(header))
+        if (!node.IsSameCluster(header) || peer.IsOutdated)
         {
             return null;
         }

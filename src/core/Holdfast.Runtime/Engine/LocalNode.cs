@@ -53,13 +53,13 @@ internal sealed class LocalNode(EngineOptions options, RecoveredNode recovered, 
     }
 
     /// <summary>The cluster's limit for values, or this node's until the cluster is known. Thread-safe.</summary>
-    public int MaxValueBytes => ValueLimits.Of(Manifest, FeatureLevel) ?? options.MaxValueBytes;
-
-    /// <summary>The limit for values at the <see cref="SupportedLevel"/>. Larger values than the current limit wait. Thread-safe.</summary>
-    public int AcceptedValueBytes => ValueLimits.Of(Manifest, Math.Max(FeatureLevel, SupportedLevel)) ?? options.MaxValueBytes;
+    public int MaxValueBytes => ValueLimits.Of(Manifest) ?? options.MaxValueBytes;
 
     /// <summary>The cluster's feature level, which limits what may be written to logs, snapshots, peers and this node's disk.</summary>
     public uint FeatureLevel => Math.Max(groups.System?.State.FeatureLevel ?? _publishedLevel, Manifest.FeatureLevel);
+
+    /// <summary>Whether the cluster has reached <see cref="FeatureLevels.Oldest"/>. Until then it serves no clients or proxies.</summary>
+    public bool IsOpen => FeatureLevel >= FeatureLevels.Oldest;
 
     /// <summary>The feature level that all nodes support, and that the cluster therefore reaches soon.</summary>
     public uint SupportedLevel { get; set; }

@@ -240,7 +240,7 @@ internal sealed class PeriodicTasks(
             leadership.HandOver(parts.Groups.All, node => !parts.Peers.IsDiskBehind(node));
         }
 
-        leadership.HandOver(parts.Groups.Partitions.Where(replica => !replica.Serves));
+        leadership.HandOver(parts.Groups.Partitions.Where(replica => !replica.Leads));
         if (IsStopping)
         {
             leadership.HandOver(parts.Groups.All);

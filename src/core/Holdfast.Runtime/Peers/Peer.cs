@@ -72,6 +72,9 @@ internal sealed class Peer
     /// <summary>What it last told of itself.</summary>
     public NodeReport? Report { get; set; }
 
+    /// <summary>Whether its last report lacked <see cref="FeatureLevels.Oldest"/>. It then counts as down, and gets no entries.</summary>
+    public bool IsOutdated { get; set; }
+
     /// <summary>The <see cref="NodeReport.WorkCount"/> that <see cref="Data.Routing.Deadlines"/> last heard from it.</summary>
     public ulong? WorkCount { get; set; }
 
@@ -90,11 +93,8 @@ internal sealed class Peer
     /// <summary>Replies to what it forwarded.</summary>
     public FrameBuilder Replies { get; }
 
-    /// <summary>Whether it said that it takes what is said in channels, and answers it.</summary>
+    /// <summary>Whether it has introduced itself, and so replies to messages and broadcasts.</summary>
     public bool TakesMessages { get; set; }
-
-    /// <summary>Whether it has announced that it understands <see cref="Operation.Broadcast"/>.</summary>
-    public bool TakesBroadcasts { get; set; }
 
     /// <summary>What is said in channels: beside snapshots, where it delays no write.</summary>
     public FrameBuilder Messages { get; }
@@ -182,6 +182,11 @@ internal sealed class Peer
     /// <summary>Queues a consensus message on the lane that its kind belongs to.</summary>
     public void Send(GroupId group, in Message message)
     {
+        if (IsOutdated)
+        {
+            return;
+        }
+
         if (message.Kind == MessageKind.Heartbeat)
         {
             Heartbeats.Add(new GroupHeartbeat(group, message.From, message.To, message.Term, message.Round));

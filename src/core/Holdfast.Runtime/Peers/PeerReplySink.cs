@@ -10,7 +10,7 @@ namespace Holdfast.Runtime.Peers;
 /// Sends replies to the node that forwarded their requests. A large reply travels in pieces, and the replies to other clients pass it.
 /// Those to its own client must not, because the node would take it for lost (docs/adr/0049). Nor must the reply to a probe.
 /// </summary>
-internal sealed class PeerReplySink(Peer peer, Func<int> maxWholeBytes) : IReplySink
+internal sealed class PeerReplySink(Peer peer, int maxWholeBytes) : IReplySink
 {
     private readonly HashSet<ushort> _clientsInPieces = [];
 
@@ -25,7 +25,7 @@ internal sealed class PeerReplySink(Peer peer, Func<int> maxWholeBytes) : IReply
             _clientsInPieces.Clear();
         }
 
-        if (_clientsInPieces.Count == 0 && replies.Length <= maxWholeBytes())
+        if (_clientsInPieces.Count == 0 && replies.Length <= maxWholeBytes)
         {
             Send(replies);
             return;
@@ -34,7 +34,7 @@ internal sealed class PeerReplySink(Peer peer, Func<int> maxWholeBytes) : IReply
         for (; Reply.TryRead(replies, out Reply reply, out int length) == OperationStatus.Done; replies = replies[length..])
         {
             ushort client = (ushort)(reply.Id >> ClientKey.TagShift);
-            if (length > maxWholeBytes() || _clientsInPieces.Contains(client))
+            if (length > maxWholeBytes || _clientsInPieces.Contains(client))
             {
                 SendInPieces(replies[..length], client);
             }

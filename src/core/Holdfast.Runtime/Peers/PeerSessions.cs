@@ -4,7 +4,7 @@ using Holdfast.Runtime.Data.Requests;
 namespace Holdfast.Runtime.Peers;
 
 /// <summary>The sessions in which the requests that other nodes and proxies forward are executed: one per sender.</summary>
-internal sealed class PeerSessions(IRequestRouter router, Func<int> maxWholeBytes)
+internal sealed class PeerSessions(IRequestRouter router, int maxWholeBytes)
 {
     private readonly Dictionary<NodeId, (Peer Sender, EngineSession Session)> _sessions = [];
 

@@ -50,7 +50,7 @@ internal sealed class PeerTracker(
     {
         requests.Table.Deadlines.Hear(peer, report.WorkCount);
         peer.Report = report;
-        peer.Heartbeats.RepeatsLists = Math.Max(1, report.Engines) < node.EngineIndex.Count;
+        peer.Heartbeats.RepeatsLists = report.Engines < node.EngineIndex.Count;
         memory.Apply(peer.Id, report, isLoading: totals.LoadingCount > 0);
         guard.Hear(report.States);
         requests.Table.Hint(report.Led, peer.Id);

@@ -28,15 +28,13 @@ internal sealed class ProxyTable(ITransport transport, RaftClock clock)
         if (proxy is null && _proxies.Count < MostProxies)
         {
             // Nobody must wait for a predecessor at this address.
-            _proxies.FindAll(known => known.Address == member.Address)
-                .ForEach(static former => former.TakesMessages = former.TakesBroadcasts = false);
+            _proxies.FindAll(known => known.Address == member.Address).ForEach(static former => former.TakesMessages = false);
             proxy = new Peer(transport, transport.Open(member.Address), member, ownHeader);
             _proxies.Add(proxy);
         }
 
         proxy?.LastHeardMicros = clock.Micros;
-        proxy?.TakesMessages = hello.TakesMessages;
-        proxy?.TakesBroadcasts = hello.TakesBroadcasts;
+        proxy?.TakesMessages = true;
         return proxy;
     }
 

@@ -244,8 +244,7 @@ internal sealed class ConfiguredUsers
             OnlyIfUnprotected = onlyIfUnprotected,
         };
 
-        // Every other rule can be stored from the level of @json on.
-        uint level = UserWords.HasUnsupportedCategoryInSelector(rules) ? FeatureLevels.UnsupportedCategories : FeatureLevels.Documents;
+        uint level = UserWords.HasUnsupportedCategoryInSelector(rules) ? FeatureLevels.UnsupportedCategories : FeatureLevels.Oldest;
         int refusals = 0;
         for (int failures = 1; ; failures++)
         {

@@ -124,7 +124,7 @@ internal sealed class UserKeeper(
     private async Task RotateSessionKeyAsync()
     {
         long nowMs = access.Clock.UnixMs;
-        if (access.Users.SessionKeys.IsDue(nowMs) && views.Current.FeatureLevel?.Active >= FeatureLevels.SessionKeyRotation
+        if (access.Users.SessionKeys.IsDue(nowMs)
             && await UserQuestion.AskAsync(gate, new UserChange { Kind = UserChangeKind.RotateSessionKey, Name = "" }, nowMs) is { } fault)
         {
             UnlessRepeated("rotate", fault.Detail)?.SessionKeyNotRotated(fault.Detail);

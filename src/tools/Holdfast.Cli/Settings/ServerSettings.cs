@@ -224,7 +224,8 @@ internal static class ServerSettings
             Subject.Cluster, "n",
             "Highest feature level (data format version) that the cluster may enable. Set it during an upgrade so that you can roll back.",
             "no limit"),
-        null, Parsers.Optional(Parsers.Between(0, int.MaxValue)), "a non-negative integer");
+        null, Parsers.Optional(Parsers.Between((int)FeatureLevels.Oldest, int.MaxValue)),
+        $"{FeatureLevels.Oldest} or more; a cluster at a lower level upgrades to 0.4.0 first, or stops all nodes once");
 
     private static readonly Setting<int?> HttpPort = PortFor("http-port", "Additional port for HTTP only");
     private static readonly Setting<int?> RespPort = PortFor("resp-port", "Additional port for the Redis protocol only");

@@ -1,4 +1,3 @@
-using Google.Protobuf;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Control.Bootstrap;
 using Holdfast.Wire.Control;
@@ -122,17 +121,15 @@ public class FormationMachineTests
         Assert.All(cluster.Nodes, node => Assert.Null(node.Machine.WaitingFor));
     }
 
-    /// <summary>The first released version says neither whom it knows nor what it agrees to, and forms the cluster once it has heard from all.</summary>
     [Fact]
-    public void A_node_of_the_released_version_forms_the_cluster_and_the_others_join()
+    public void No_cluster_forms_with_a_node_below_the_oldest_level()
     {
-        var cluster = new FormingNodes(2) { Alter = hello => hello.Sender.Id == 1 ? AsReleased(hello) : hello };
-        cluster[1].Restart(options => options with { Bugs = new PlantedBugs { FormsInOneRound = true } });
+        var cluster = new FormingNodes(2);
+        cluster[1].Restart(options => options with { MaxFeatureLevel = FeatureLevels.Oldest - 1 });
         cluster.Calm(50);
 
-        Assert.NotNull(cluster[0].Manifest.Formation);
-        Assert.Equal(cluster[0].Manifest.Formation, cluster[1].Manifest.Formation);
-        Assert.True(cluster[0].Machine.IsEverywhere);
+        Assert.Contains("node 1 (node1:1) is refused", cluster[0].Stopped, StringComparison.Ordinal);
+        Assert.All(cluster.Nodes, node => Assert.Null(node.Manifest.Formation));
     }
 
     [Theory]
@@ -153,19 +150,13 @@ public class FormationMachineTests
         {
             ulong token = (1UL << 16) + (ulong)i;
             var hello = new Hello { Sender = MemberOf((uint)behind[i]), Settings = SettingsOf(options), PeerCount = 2, Token = token, Echo = token };
+            hello.Level = new NodeLevel { Supported = FeatureLevels.Newest };
+            hello.Known.Add([MemberOf(0), MemberOf(1), MemberOf(2)]);
             hello.IsAnswer = behind[i] != 0;
             machine.Receive(hello);
         }
 
         Assert.Equal([0u, 1u, 2u], manifest.Proposed!.Members.Select(member => member.Id));
-    }
-
-    private static Hello AsReleased(Hello hello)
-    {
-        hello.Known.Clear();
-        hello.Proposed = ByteString.Empty;
-        hello.IsForming = false;
-        return hello;
     }
 
     private static void Tick(FormingNodes cluster, int node) => cluster[node].Run(machine => machine.Tick(cluster.NowMicros));

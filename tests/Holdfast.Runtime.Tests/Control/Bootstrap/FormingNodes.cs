@@ -24,9 +24,6 @@ internal sealed class FormingNodes
     /// <summary>What was sent and has not arrived.</summary>
     public List<Sent> UnderWay { get; } = [];
 
-    /// <summary>What becomes of a frame as it is sent.</summary>
-    public Func<Hello, Hello> Alter { get; init; } = hello => hello;
-
     public long NowMicros { get; set; }
 
     public FormingNode this[int id] => _nodes[id];
@@ -153,7 +150,7 @@ internal sealed class FormingNodes
             bool isRead = PeerFrame.TryRead(frame, out _, out ReadOnlySpan<byte> body);
             Assert.True(isRead);
             FormingNode to = _all._nodes[peer.Value];
-            _all.UnderWay.Add(new Sent(to, to.Boot, _all.Alter(Hello.Parser.ParseFrom(body))));
+            _all.UnderWay.Add(new Sent(to, to.Boot, Hello.Parser.ParseFrom(body)));
             return true;
         }
 

@@ -79,23 +79,6 @@ public sealed class JoiningTests : IDisposable
         Assert.Contains("was replaced by a node with a different data directory", stopped.Message, StringComparison.Ordinal);
     }
 
-    [Fact]
-    public void A_disk_that_is_lost_before_the_cluster_can_take_nodes_in_keeps_it_from_that_no_longer_than_its_nodes()
-    {
-        using TestCluster old = TestCluster.Formed(3, Partitions, options => options with { MaxFeatureLevel = 0 });
-        old.Crash(1);
-        old.Wipe(1);
-        foreach (uint id in new uint[] { 0, 2 })
-        {
-            old.Crash(id);
-            old.Start(id, old.Options(id, 3, Partitions));
-        }
-
-        TestNode empty = old.Start(1, old.Options(1, 3, Partitions));
-        old.Until(() => empty.Engine.BuildView().WaitingFor is null && old[0].Engine.BuildView().FeatureLevel!.Active > 0);
-        Assert.True(empty.Engine.FindReplica(GroupId.System)!.Raft.Id.Generation > 0);
-    }
-
     public void Dispose() => _cluster.Dispose();
 
     private void Join(uint id, uint through) => _cluster.Start(id, _cluster.Options(id, 0, Partitions) with { Peers = [TestCluster.AddressOf(through)], Joins = true });

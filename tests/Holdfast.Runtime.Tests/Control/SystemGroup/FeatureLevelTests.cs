@@ -10,10 +10,11 @@ using Holdfast.Wire.Frames;
 
 namespace Holdfast.Runtime.Tests.Control.SystemGroup;
 
-/// <summary>Nodes that are held at level 0 stand for those of an older version.</summary>
+/// <summary>Nodes that are held at the oldest level stand for those of the previous release.</summary>
 public sealed class FeatureLevelTests
 {
     private const int Partitions = 2;
+    private const uint Oldest = FeatureLevels.Oldest;
 
     private static readonly uint[] Ids = [0, 1, 2];
 
@@ -31,12 +32,7 @@ public sealed class FeatureLevelTests
     [InlineData(3)]
     public void A_new_cluster_is_not_ready_before_it_is_at_its_level(int nodes)
     {
-        using var cluster = new TestCluster();
-        for (uint id = 0; id < nodes; id++)
-        {
-            cluster.Start(id, cluster.Options(id, nodes, Partitions));
-        }
-
+        using TestCluster cluster = Starting(nodes);
         cluster.Until(() => cluster.Nodes.All(node => node.Engine.BuildView().WaitingFor is null));
         Assert.True(IsAt(cluster, FeatureLevels.Newest));
     }
@@ -62,6 +58,116 @@ public sealed class FeatureLevelTests
         Assert.True(sink.Replies[0].IsDone, $"{sink.Replies[0]}");
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(3)]
+    public void No_request_of_a_new_cluster_runs_below_the_newest_level(int nodes)
+    {
+        using TestCluster cluster = Starting(nodes);
+        cluster.Until(() => cluster[0].Engine.PartitionCount > 0);
+        Assert.Equal(FeatureLevels.Newest, cluster[0].Engine.View.Current.FeatureLevel!.Active);
+
+        var sink = new RecordingSink();
+        cluster[0].Engine.Open(sink).Submit(Requests.Put(1, "k", "v"));
+        while (sink.Replies.Count == 0 && cluster.NowMs < 60_000)
+        {
+            cluster.Step();
+            Assert.DoesNotContain(
+                cluster.Nodes.SelectMany(node => node.Engine.Replicas.OfType<PartitionReplica>()),
+                replica => replica.Machine.State is { Count: > 0, FeatureLevel: < FeatureLevels.Newest });
+        }
+
+        Assert.True(Assert.Single(sink.Replies).IsDone);
+    }
+
+    [Fact]
+    public void A_cluster_serves_nobody_below_the_oldest_level_and_reaches_it_without_a_silent_node()
+    {
+        using TestCluster cluster = Starting(nodes: 3);
+        cluster.Network.Loses = (from, _, frame) => from == cluster[2] && TestNetwork.KindOf(frame) == FrameKind.Report;
+        TestProxy proxy = cluster.StartProxy("proxy:1", join: 0);
+        cluster.Until(() => cluster[0].Engine.Replicas.Any(replica => replica.IsCurrent));
+        var sink = new RecordingSink();
+        cluster.Steps(1_000);
+        var read = new Request { Operation = Operation.Get, Id = 1, Key = "k"u8, TimeoutMs = 20_000 };
+        cluster[0].Engine.Open(sink).Submit(Requests.Encode(read));
+        cluster.Steps(1_000);
+        Assert.Equal((0, 0, 0), (cluster[0].Engine.PartitionCount, proxy.Engine.PartitionCount, sink.Replies.Count));
+        Assert.NotNull(cluster[0].Engine.BuildView().WaitingFor);
+
+        cluster.Until(() => sink.Replies.Count == 1 && proxy.Engine.PartitionCount > 0);
+        Assert.Equal(Oldest, cluster[0].Engine.BuildView().FeatureLevel!.Active);
+        Assert.NotEqual(FaultCode.Timeout, sink.Replies[0].Fault);
+
+        cluster.Network.Loses = (_, _, _) => false;
+        cluster.Until(() => IsAt(cluster, FeatureLevels.Newest));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_peer_below_the_oldest_level_is_refused_until_it_is_upgraded(bool reportsLevel)
+    {
+        using TestCluster cluster = TestCluster.Formed(nodes: 3, Partitions);
+        cluster.Network.Loses = (from, _, frame) => from == cluster[2] && TestNetwork.KindOf(frame) == FrameKind.Report;
+        cluster.Steps(10);
+        var report = new NodeReport { Level = reportsLevel ? new NodeLevel { Node = 2, Supported = Oldest - 1 } : null };
+        cluster[0].Engine.Receive(Frame(HeadOf(cluster, 2, FrameKind.Report), report.ToByteArray()));
+        cluster.Crash(1);
+
+        // Node 2 would give node 0 a majority.
+        cluster.Until(() => cluster[0].Engine.BuildView().WaitingFor is not null);
+        cluster.Steps(5_000);
+        ClusterView view = cluster[0].Engine.BuildView();
+        Assert.EndsWith("0.4.0 first, or stop all nodes and start them with the new version", view.WaitingFor, StringComparison.Ordinal);
+        Assert.Equal(2U, Assert.Single(view.Problems, problem => problem.Code == "older-version").Node);
+        Assert.DoesNotContain(cluster.Nodes.SelectMany(node => node.Engine.Replicas), replica => replica.IsLeader);
+
+        cluster.Network.Loses = (_, _, _) => false;
+        cluster.Until(() => cluster[0].Engine.BuildView().WaitingFor is null);
+    }
+
+    [Fact]
+    public void A_node_below_the_oldest_level_cannot_join()
+    {
+        using TestCluster cluster = Held(0);
+        EngineOptions options = cluster.Options(3, 0, Partitions) with { Peers = [cluster[0].Address], Joins = true };
+        TestNode added = cluster.Start(3, options with { MaxFeatureLevel = Oldest - 1 });
+        cluster.Steps(2_000);
+
+        Assert.Contains("node 3 (node3:1) is refused", added.Engine.BuildView().WaitingFor, StringComparison.Ordinal);
+        Assert.Equal(3, cluster[0].Engine.BuildView().Nodes.Count);
+    }
+
+    [Fact]
+    public void A_proxy_waits_for_a_cluster_below_the_oldest_level_and_names_the_upgrade_step()
+    {
+        using TestCluster cluster = TestCluster.Formed(nodes: 1, Partitions);
+        TestProxy proxy = cluster.StartProxy("proxy:1", join: 0);
+        Manifest manifest = ManifestOf(cluster, 0);
+        var welcome = new Welcome { Formation = manifest.Formation, Map = manifest.Map, FeatureLevel = Oldest - 1 };
+        proxy.Engine.Receive(Frame(HeadOf(cluster, 0, FrameKind.Welcome), welcome.ToByteArray()));
+
+        Assert.Equal(0, proxy.Engine.PartitionCount);
+        Assert.Contains("upgrade the cluster to 0.4.0 first", proxy.Engine.BuildView().WaitingFor, StringComparison.Ordinal);
+        cluster.Until(() => proxy.Engine.PartitionCount > 0);
+    }
+
+    [Theory]
+    [InlineData(0, false, 0)]
+    [InlineData(0, true, 7000)]
+    [InlineData(Oldest, false, 7000)]
+    public void A_cluster_from_before_replica_ports_lists_only_those_that_the_operator_has_chosen(uint founding, bool isChosen, int port)
+    {
+        using TestCluster cluster = TestCluster.Formed(nodes: 1, Partitions);
+        cluster.Crash(0);
+        cluster.SetFoundingLevel(0, founding);
+        Engine engine = cluster.Start(0, cluster.Options(0, nodes: 1, Partitions) with { IsReplicaPortChosen = isChosen }).Engine;
+        engine.ReplicaPort = 7000;
+
+        Assert.Equal(port, engine.BuildView().Nodes[0].ReplicaPort);
+    }
+
     [Fact]
     public void One_node_holds_the_cluster_until_it_is_started_without_the_hold()
     {
@@ -69,7 +175,7 @@ public sealed class FeatureLevelTests
         cluster.Steps(5_000);
         AssertUntouched(cluster);
         LevelHoldView hold = Assert.Single(cluster[0].Engine.BuildView().FeatureLevel!.HeldBackBy);
-        Assert.Equal(new LevelHoldView(1, 0, "was started with --max-feature-level 0"), hold);
+        Assert.Equal(new LevelHoldView(1, Oldest, $"was started with --max-feature-level {Oldest}"), hold);
 
         Restart(cluster, 1, FeatureLevels.Newest);
         cluster.Until(() => IsAt(cluster, FeatureLevels.Newest));
@@ -104,10 +210,10 @@ public sealed class FeatureLevelTests
         using TestCluster cluster = Held(2);
         Restart(cluster, 2, FeatureLevels.Newest);
         cluster[2].DiskHangs = true;
-        cluster.Until(() => ManifestOf(cluster, 0).Format > 1 && ManifestOf(cluster, 1).Format > 1);
+        cluster.Until(() => ManifestOf(cluster, 0).Format > 1 + Oldest && ManifestOf(cluster, 1).Format > 1 + Oldest);
         cluster.Steps(3_000);
-        Assert.Equal(1U, ManifestOf(cluster, 2).Format);
-        Assert.All(cluster.Nodes, node => Assert.Equal(0U, node.Engine.BuildView().FeatureLevel!.Active));
+        Assert.Equal(1 + Oldest, ManifestOf(cluster, 2).Format);
+        Assert.All(cluster.Nodes, node => Assert.Equal(Oldest, node.Engine.BuildView().FeatureLevel!.Active));
 
         cluster[2].DiskHangs = false;
         cluster.Until(() => IsAt(cluster, FeatureLevels.Newest));
@@ -119,8 +225,9 @@ public sealed class FeatureLevelTests
         using TestCluster cluster = TestCluster.Formed(nodes: 3, Partitions);
         cluster.Until(() => IsAt(cluster, FeatureLevels.Newest) && Ids.All(id => ManifestOf(cluster, id).FeatureLevel == FeatureLevels.Newest));
         cluster.Crash(1);
-        NodeStoppedException refused = Assert.Throws<NodeStoppedException>(() => Start(cluster, 1, 0));
-        Assert.Contains($"at feature level {FeatureLevels.Newest}, but --max-feature-level is 0", refused.Message, StringComparison.Ordinal);
+        NodeStoppedException refused = Assert.Throws<NodeStoppedException>(() => Start(cluster, 1, Oldest));
+        Assert.Contains(
+            $"at feature level {FeatureLevels.Newest}, but --max-feature-level is {Oldest}", refused.Message, StringComparison.Ordinal);
         Start(cluster, 1, FeatureLevels.Newest);
         cluster.Until(() => IsAt(cluster, FeatureLevels.Newest));
     }
@@ -129,9 +236,7 @@ public sealed class FeatureLevelTests
     public void Frames_and_words_of_newer_versions_are_passed_over()
     {
         using TestCluster cluster = TestCluster.Formed(nodes: 3, Partitions);
-        Manifest manifest = ManifestOf(cluster, 1);
-        var head = new PeerFrame(
-            FrameKind.Report, new NodeId(1), new Incarnation(manifest.Self.Incarnation), BitConverter.ToUInt64(manifest.Formation.ClusterId.Span));
+        PeerFrame head = HeadOf(cluster, 1, FrameKind.Report);
         var report = new NodeReport
         {
             Version = "99.0.0",
@@ -148,6 +253,24 @@ public sealed class FeatureLevelTests
         cluster.Until(() => IsAt(cluster, FeatureLevels.Newest));
     }
 
+    private static PeerFrame HeadOf(TestCluster cluster, uint id, FrameKind kind)
+    {
+        Manifest manifest = ManifestOf(cluster, id);
+        ulong tag = BitConverter.ToUInt64(manifest.Formation.ClusterId.Span);
+        return new PeerFrame(kind, new NodeId(id), new Incarnation(manifest.Self.Incarnation), tag);
+    }
+
+    private static TestCluster Starting(int nodes)
+    {
+        var cluster = new TestCluster();
+        for (uint id = 0; id < nodes; id++)
+        {
+            cluster.Start(id, cluster.Options(id, nodes, Partitions));
+        }
+
+        return cluster;
+    }
+
     private static byte[] Frame(PeerFrame head, byte[] body)
     {
         var frame = new ArrayBufferWriter<byte>();
@@ -157,7 +280,7 @@ public sealed class FeatureLevelTests
     }
 
     private static TestCluster Held(params uint[] held) => TestCluster.Formed(
-        nodes: 3, Partitions, options => Array.IndexOf(held, options.Self.Value) >= 0 ? options with { MaxFeatureLevel = 0 } : options);
+        nodes: 3, Partitions, options => Array.IndexOf(held, options.Self.Value) >= 0 ? options with { MaxFeatureLevel = Oldest } : options);
 
     private static void Restart(TestCluster cluster, uint id, uint maxLevel)
     {
@@ -170,8 +293,8 @@ public sealed class FeatureLevelTests
 
     private static void AssertUntouched(TestCluster cluster, params uint[] ids)
     {
-        Assert.True(IsAt(cluster, 0));
-        Assert.All(ids.Length > 0 ? ids : Ids, id => Assert.Equal(1U, ManifestOf(cluster, id).Format));
+        Assert.True(IsAt(cluster, Oldest));
+        Assert.All(ids.Length > 0 ? ids : Ids, id => Assert.Equal(1 + Oldest, ManifestOf(cluster, id).Format));
     }
 
     private static bool IsAt(TestCluster cluster, uint level) => cluster.Nodes.All(node =>

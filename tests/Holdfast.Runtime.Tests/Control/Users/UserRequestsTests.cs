@@ -217,57 +217,11 @@ public sealed class UserRequestsTests : IDisposable
     }
 
     [Fact]
-    public void The_session_key_stays_while_older_nodes_could_not_follow()
+    public void Selectors_module_categories_and_nopass_reach_all_nodes()
     {
-        using TestCluster old = TestCluster.Formed(1, 1, options => options with { ProvesPeers = true, MaxFeatureLevel = 11 });
-        old.Until(() => old[0].Engine.BuildView().FeatureLevel?.Active == 11);
-        Submit(old[0].Engine.Open(_sink), Change(UserChangeKind.EndSessions, "") with { AskedMs = 1, SessionKey = KeyOf(1) });
-
-        old.Until(() => _sink.Find(_id) is not null);
-        Assert.Contains("until all nodes are upgraded", _sink.Find(_id)!.Payload, StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public void Selectors_are_stored_only_when_all_nodes_can_enforce_them()
-    {
-        UserChange change = Change(UserChangeKind.Add, "ada", "(~a", "+get)");
-        Assert.Equal(FaultCode.None, Answer(0, change).Fault);
-        _cluster.Until(() => _cluster.Nodes.All(node => node.Engine.Users.Find("ada")?.Words[^1] == "(~a -@all +get)"));
-
-        using TestCluster old = TestCluster.Formed(1, 1, options => options with { ProvesPeers = true, MaxFeatureLevel = 17 });
-        old.Until(() => old[0].Engine.BuildView().FeatureLevel?.Active == 17);
-        Submit(old[0].Engine.Open(_sink), change);
-        old.Until(() => _sink.Find(_id) is not null);
-        Assert.Contains("selectors can't be stored until all nodes are upgraded", _sink.Find(_id)!.Payload, StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public void A_rule_names_the_json_category_only_when_all_nodes_know_it()
-    {
-        UserChange change = Change(UserChangeKind.Add, "ada", "+@all", "-@JSON");
-        Assert.Equal(FaultCode.None, Answer(0, change).Fault);
-        _cluster.Until(() => _cluster.Nodes.All(node => node.Engine.Users.Find("ada")?.Words[^1] == "-@json"));
-
-        using TestCluster old = TestCluster.Formed(1, 1, options => options with { ProvesPeers = true, MaxFeatureLevel = 17 });
-        old.Until(() => old[0].Engine.BuildView().FeatureLevel?.Active == 17);
-        Submit(old[0].Engine.Open(_sink), change);
-        old.Until(() => _sink.Find(_id) is not null);
-        Assert.Contains(
-            "@json or @search can't be stored until all nodes are upgraded", _sink.Find(_id)!.Payload, StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public void A_named_user_gets_nopass_only_when_all_nodes_accept_it()
-    {
-        UserChange change = Change(UserChangeKind.Add, "ada", "on", "nopass");
-        Assert.Equal(FaultCode.None, Answer(0, change).Fault);
-        _cluster.Until(() => _cluster.Nodes.All(node => node.Engine.Users.Find("ada") is { NeedsNoSecret: true }));
-
-        using TestCluster old = TestCluster.Formed(1, 1, options => options with { ProvesPeers = true, MaxFeatureLevel = 17 });
-        old.Until(() => old[0].Engine.BuildView().FeatureLevel?.Active == 17);
-        Submit(old[0].Engine.Open(_sink), change);
-        old.Until(() => _sink.Find(_id) is not null);
-        Assert.Contains("can't be stored until all nodes are upgraded", _sink.Find(_id)!.Payload, StringComparison.Ordinal);
+        Assert.Equal(FaultCode.None, Answer(0, Change(UserChangeKind.Add, "ada", "on", "nopass", "+@all", "-@JSON", "(~a", "+get)")).Fault);
+        _cluster.Until(() => _cluster.Nodes.All(
+            node => node.Engine.Users.Find("ada") is { NeedsNoSecret: true, Words: [.., "-@json", "(~a -@all +get)"] }));
     }
 
     [Fact]
@@ -336,18 +290,6 @@ public sealed class UserRequestsTests : IDisposable
         Assert.Equal(FaultCode.None, Send(Change(UserChangeKind.Add, "ada", "on")).Fault);
         Assert.Equal(FaultCode.None, Send(new SpaceAccessChange(SpaceAccessAction.DeleteRole, Role: "large").In("tenant0")).Fault);
         Assert.Equal(FaultCode.None, Fill("another").Fault);
-    }
-
-    [Fact]
-    public void A_keyspace_becomes_private_only_when_all_nodes_enforce_it()
-    {
-        using TestCluster old = TestCluster.Formed(1, 1, options => options with { ProvesPeers = true, MaxFeatureLevel = 17 });
-        old.Until(() => old[0].Engine.BuildView().FeatureLevel?.Active == 17);
-        Submit(old[0].Engine.Open(_sink), Change(UserChangeKind.Add, "ops", "on", "cert", "+@all"));
-        old.Until(() => _sink.Find(_id) is not null);
-        Submit(old[0].Engine.Open(_sink), new SpaceAccessChange(SpaceAccessAction.MakePrivate).In("default"));
-        old.Until(() => _sink.Find(_id) is not null);
-        Assert.Contains("can't be stored until all nodes are upgraded", _sink.Find(_id)!.Payload, StringComparison.Ordinal);
     }
 
     private static byte[] KeyOf(byte fill) => [.. Enumerable.Repeat(fill, SecretText.RandomBytes)];

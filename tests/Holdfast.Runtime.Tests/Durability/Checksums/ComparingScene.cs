@@ -19,11 +19,11 @@ internal sealed class ComparingScene : IDisposable
     private readonly RecordingSink _sink = new();
     private ulong _id;
 
-    public ComparingScene(int nodes = 3, uint level = 1, Func<EngineOptions, EngineOptions>? change = null)
+    public ComparingScene(int nodes = 3, Func<EngineOptions, EngineOptions>? change = null)
     {
         Cluster = TestCluster.Formed(
-            nodes, partitions: 1, options => (change ?? (same => same))(options) with { CompareMicros = 1_000_000, MaxFeatureLevel = level });
-        Cluster.Until(() => Nodes.All(node => Of(node).Machine.State.FeatureLevel == level));
+            nodes, partitions: 1, options => (change ?? (same => same))(options) with { CompareMicros = 1_000_000 });
+        Cluster.Until(() => Nodes.All(node => Of(node).IsOpen));
         Put("before", "0");
         Cluster.Steps(3_000);
     }

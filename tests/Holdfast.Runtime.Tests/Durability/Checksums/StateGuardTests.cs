@@ -239,12 +239,10 @@ public class StateGuardTests
         Assert.Equal("0", scene.GetStale("before", odd));
     }
 
-    [Theory]
-    [InlineData(0)]
-    [InlineData(1)]
-    public void A_snapshot_that_was_taken_after_a_bit_had_flipped_keeps_no_node_from_starting(uint level)
+    [Fact]
+    public void A_snapshot_that_was_taken_after_a_bit_had_flipped_keeps_no_node_from_starting()
     {
-        using var scene = new ComparingScene(level: level);
+        using var scene = new ComparingScene();
         uint odd = scene.Nodes.First(node => !scene.Of(node).IsLeader);
         scene.FlipBit(odd, "before");
         scene.Cluster[odd].Engine.ForceSnapshot(scene.Of(odd));
@@ -257,15 +255,5 @@ public class StateGuardTests
         Assert.Equal("0", scene.GetStale("before", odd));
         scene.Cluster.Until(() => scene.Of(odd).IsSound);
         scene.AssertEqualStates();
-    }
-
-    [Fact]
-    public void Nothing_is_compared_while_some_node_may_not_know_how()
-    {
-        using var scene = new ComparingScene(level: 0);
-        scene.Put("after", "1");
-        LogIndex last = scene.Leader.Raft.LastIndex;
-        scene.Cluster.Steps(10_000);
-        Assert.Equal(last, scene.Leader.Raft.LastIndex);
     }
 }

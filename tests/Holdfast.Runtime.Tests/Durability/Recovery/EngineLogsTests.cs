@@ -75,18 +75,6 @@ public sealed class EngineLogsTests
     }
 
     [Fact]
-    public void A_directory_that_an_older_program_may_still_open_keeps_its_one_log()
-    {
-        Found found = Open(Filled(level: FeatureLevels.Engines - 1), engines: 4);
-        Assert.Equal((1, 100), (found.Engines, found.Keys));
-        Assert.EndsWith(
-            "--engines asks for 4 engines (partition threads), but the node runs 1: "
-                + "adding engines needs feature level 11; restart the node after the cluster reaches that level",
-            found.Report,
-            StringComparison.Ordinal);
-    }
-
-    [Fact]
     public void Without_room_for_a_copy_of_the_log_the_node_starts_with_the_engines_that_it_had()
     {
         CrashableDisk disk = Filled();
@@ -102,7 +90,7 @@ public sealed class EngineLogsTests
         var disk = new CrashableDisk();
         Assert.Equal(4, Open(disk, engines: 4).Engines);
         Assert.Equal(["log/0/", "log/1/", "log/2/", "log/3/"], LanesOf(disk));
-        Assert.Equal(NodeRecovery.FormatOfLevelZero + FeatureLevels.Engines, NodeRecovery.Read(disk, Options, node => node.Manifest.Format));
+        Assert.Equal(EngineLogs.FormatWithLanes, NodeRecovery.Read(disk, Options, node => node.Manifest.Format));
     }
 
     [Fact]
@@ -114,9 +102,9 @@ public sealed class EngineLogsTests
     }
 
     /// <summary>The directory of a node alone with one engine, with snapshots of all groups and some segments of log after them.</summary>
-    private static CrashableDisk Filled(uint level = FeatureLevels.Newest)
+    private static CrashableDisk Filled()
     {
-        using TestCluster cluster = TestCluster.Formed(nodes: 1, Partitions, options => options with { MaxFeatureLevel = level }, SegmentBytes);
+        using TestCluster cluster = TestCluster.Formed(nodes: 1, Partitions, segmentBytes: SegmentBytes);
         var sink = new RecordingSink();
         for (ulong id = 1; id <= 150; id++)
         {

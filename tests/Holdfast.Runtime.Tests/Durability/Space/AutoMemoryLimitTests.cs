@@ -11,25 +11,25 @@ public sealed class AutoMemoryLimitTests
     private const int Partitions = 2;
 
     [Theory]
-    [InlineData(0, NewLimit)]
-    [InlineData(1, OldLimit)]
-    [InlineData(3, OldLimit)]
-    public void Upgraded_and_added_nodes_have_the_limit_that_their_cluster_was_founded_with(int olderFounders, long limit)
+    [InlineData(0, OldLimit)]
+    [InlineData(FeatureLevels.Oldest, NewLimit)]
+    public void An_upgraded_node_has_the_limit_that_its_cluster_was_founded_with(uint foundingLevel, long limit)
     {
-        using var cluster = TestCluster.Formed(
-            nodes: 3, Partitions, options => options.Self.Value < olderFounders ? options with { MaxFeatureLevel = 17 } : Auto(options));
-        for (uint id = 0; id < olderFounders; id++)
-        {
-            cluster.Crash(id);
-            TestNode upgraded = cluster.Start(id, Auto(cluster.Options(id, nodes: 3, Partitions)));
-            Assert.Equal(limit, upgraded.Engine.MemorySettings.MaxBytes);
-        }
+        using var cluster = TestCluster.Formed(nodes: 1, Partitions, Auto);
+        cluster.Crash(0);
+        cluster.SetFoundingLevel(0, foundingLevel);
 
-        cluster.Until(() => cluster.Nodes.All(node => node.Engine.BuildView().FeatureLevel?.Active == FeatureLevels.Newest));
+        Assert.Equal(limit, cluster.Restart(0).Engine.MemorySettings.MaxBytes);
+    }
+
+    [Fact]
+    public void The_founders_and_added_nodes_of_a_new_cluster_have_the_new_limit()
+    {
+        using var cluster = TestCluster.Formed(nodes: 3, Partitions, Auto);
         TestNode added = cluster.Start(3, Auto(cluster.Options(3, 0, Partitions)) with { Peers = [cluster[0].Address], Joins = true });
         cluster.Until(() => added.Engine.PartitionCount > 0);
 
-        Assert.All(cluster.Nodes, node => Assert.Equal(limit, node.Engine.MemorySettings.MaxBytes));
+        Assert.All(cluster.Nodes, node => Assert.Equal(NewLimit, node.Engine.MemorySettings.MaxBytes));
     }
 
     private static EngineOptions Auto(EngineOptions options) =>

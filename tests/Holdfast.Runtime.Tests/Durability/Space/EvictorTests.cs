@@ -130,14 +130,6 @@ public sealed class EvictorTests : IDisposable
         _cluster.Until(() => Put("again", 1)[0].IsDone);
     }
 
-    [Fact]
-    public void No_key_is_evicted_below_its_feature_level()
-    {
-        Begin(nodes: 1, _ => EvictionPolicy.AllKeysLru, level: FeatureLevels.Eviction - 1);
-
-        Assert.Equal(FaultCode.MemoryFull, Put("key", Fit + 100)[^1].Fault);
-    }
-
     [Theory]
     [InlineData(3)]
     [InlineData(5)]
@@ -231,8 +223,8 @@ public sealed class EvictorTests : IDisposable
 
     private IEnumerable<string> Problems() => _cluster[0].Engine.View.Current.Problems.Select(problem => problem.Code);
 
-    private void Begin(int nodes, Func<uint, EvictionPolicy> policy, long maxBytes = MaxBytes, uint level = FeatureLevels.Newest) => _cluster = TestCluster.Formed(
-        nodes, Partitions, options => options with { MaxMemoryBytes = maxBytes, EvictionPolicy = policy(options.Self.Value), MaxFeatureLevel = level });
+    private void Begin(int nodes, Func<uint, EvictionPolicy> policy, long maxBytes = MaxBytes) => _cluster = TestCluster.Formed(
+        nodes, Partitions, options => options with { MaxMemoryBytes = maxBytes, EvictionPolicy = policy(options.Self.Value) });
 
     private List<KeptReply> Put(string prefix, int count, uint node = 0, long lifeMs = 0) => Ask(count, node, i => Fakes.Requests.Encode(new Request
     {

@@ -183,29 +183,9 @@ public sealed class ConfiguredUserTests : IAsyncLifetime, IDisposable
 
     [Fact]
     [Trait("Tier", "Extended")]
-    public async Task A_user_that_needs_an_upgrade_does_not_keep_the_node_unready_and_is_stored_afterwards()
-    {
-        ServerOptions options = _options with
-        {
-            Users = [new("shop", ["on", "nopass", "+@all"]), new("default", ["on", ">" + First, "~*", "&*", "+@all"])],
-        };
-        await ServeAsync(options with { MaxFeatureLevel = (int)FeatureLevels.NamedUsersWithoutSecrets - 1 });
-        Assert.StartsWith("NOAUTH", await CallAsync("SET k v"), StringComparison.Ordinal);
-        Assert.StartsWith("WRONGPASS", await CallAsync("AUTH shop any"), StringComparison.Ordinal);
-
-        await ServeAsync(options);
-        await UntilAsync(async () => await CallAsync("AUTH shop any") == "OK");
-    }
-
-    [Fact]
-    [Trait("Tier", "Extended")]
     public async Task A_shared_password_works_with_a_user_name_and_is_refused_as_a_bearer_token()
     {
         ConfiguredUser[] users = [new("default", ["on", ">" + First, "~*", "&*", "+@all"]), new("ro", ["on", ">" + First, "+@all"])];
-        await ServeAsync(_options with { Users = users, MaxFeatureLevel = (int)FeatureLevels.SharedSecrets - 1 });
-        Assert.Contains("until all nodes", await CallAsync($"AUTH {First}", $"ACL SETUSER ada on >{First}"), StringComparison.Ordinal);
-        Assert.Equal(HttpStatusCode.OK, (await GetAsync("/v1/cluster", First)).Status);
-
         await ServeAsync(_options with { Users = users });
         await UntilAsync(async () => await CallAsync($"AUTH ro {First}", "ACL WHOAMI") == "ro");
         Assert.Equal("default", await CallAsync($"AUTH {First}", "ACL WHOAMI"));

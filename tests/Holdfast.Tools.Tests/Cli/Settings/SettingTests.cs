@@ -65,7 +65,7 @@ public sealed class SettingTests : IDisposable
             "--partition-by", "first-level", "--zone", "hall 2", "--weight", "3", "--dead-after", "1h", "--bind", "0.0.0.0", "--insecure", "--advertise", "me:9", "--engines", "2",
             "--cluster-secret-file", "f", "--cluster-secret-optional",
             "--read-mode", "lease", "--max-clock-drift", "7",
-            "--fsync", "off", "--idle-poll", "off", "--max-memory", "2GiB", "--max-value-bytes", "1024", "--watch-history", "8MiB,2m", "--max-feature-level", "0", "--http-port", "81", "--resp-port", "82",
+            "--fsync", "off", "--idle-poll", "off", "--max-memory", "2GiB", "--max-value-bytes", "1024", "--watch-history", "8MiB,2m", "--max-feature-level", "18", "--http-port", "81", "--resp-port", "82",
             "--peer-port", "83",
             "--allowed-hosts", "x,y", "--max-keys-reply", "10"));
 
@@ -101,7 +101,7 @@ public sealed class SettingTests : IDisposable
                 MaxMemoryBytes = 2L << 30,
                 MaxValueBytes = 1024,
                 WatchHistory = new WatchHistory(8L << 20, TimeSpan.FromMinutes(2)),
-                MaxFeatureLevel = 0,
+                MaxFeatureLevel = 18,
                 HttpPort = 81,
                 RespPort = 82,
                 PeerPort = 83,

@@ -34,7 +34,7 @@ internal sealed class ClusterFounder(FormationMachine formation, GroupSet groups
             && _proposedInTerm != system.Raft.Term)
         {
             ClusterMap map = ClusterMaps.Initial(formed);
-            map.FoundingLevel = formation.SupportedLevel >= ClusterMaps.MemoryRecordsLevel ? formation.SupportedLevel : 0;
+            map.FoundingLevel = formation.SupportedLevel;
             map.MaxValueBytes = formed.Settings.MaxValueBytes == Limits.MaxSmallValueBytes ? (uint)maxValueBytes : 0;
             var command = new SystemCommand { Bootstrap = new() { Formation = formed, Map = map } };
             if (system.Raft.Propose(command.ToByteArray(), out _) == ProposeResult.Accepted)

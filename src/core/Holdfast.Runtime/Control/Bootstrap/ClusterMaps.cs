@@ -9,9 +9,6 @@ namespace Holdfast.Runtime.Control.Bootstrap;
 /// <summary>The maps of a cluster: the first follows from its formation, and each later one has the next version.</summary>
 internal static class ClusterMaps
 {
-    /// <summary>The first feature level at which a map records the nodes' budgets, and the level of the cluster's founders.</summary>
-    public const uint MemoryRecordsLevel = 18;
-
     /// <summary>The map of a new cluster: a function of its formation, so that any leader of group 0 proposes the same.</summary>
     public static ClusterMap Initial(Formation formation)
     {

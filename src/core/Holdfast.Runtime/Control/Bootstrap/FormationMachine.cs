@@ -3,7 +3,6 @@ using System.Globalization;
 using Google.Protobuf;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Control.Membership;
-using Holdfast.Runtime.Control.SystemGroup;
 using Holdfast.Runtime.Durability.Recovery;
 using Holdfast.Wire.Control;
 using Holdfast.Wire.Frames;
@@ -23,7 +22,7 @@ internal sealed class FormationMachine
     private readonly Member _self;
     private readonly ClusterSettings _settings;
     private readonly bool _joins;
-    private readonly LevelTally _level;
+    private readonly uint _maxLevel;
     private readonly PlantedBugs _bugs;
     private readonly Action<Action<Manifest>, Action> _save;
     private readonly HelloTokens _questions;
@@ -47,8 +46,7 @@ internal sealed class FormationMachine
         _joins = options.Joins || manifest.TakesPlace;
         _bugs = options.Bugs;
         _self = manifest.Self;
-        _level = new LevelTally(_self.Id, options.MaxFeatureLevel, [_self.Id]);
-        _level.Prepared(manifest.Format - NodeRecovery.FormatOfLevelZero);
+        _maxLevel = options.MaxFeatureLevel;
         _proposed = manifest.Proposed;
         Formed = manifest.Formation;
         _isForming = Formed is not null;
@@ -75,7 +73,7 @@ internal sealed class FormationMachine
     public bool IsEverywhere => Formed is not null && (_hasJoined || _bugs.FormsInOneRound || !_list.FindOutside(Formed).Any());
 
     /// <summary>The feature level that this node and all that it has heard from support.</summary>
-    public uint SupportedLevel => _list.Heard.Select(static hello => hello.Level?.Supported ?? 0).Append(_level.Own.Supported).Min();
+    public uint SupportedLevel => _list.Heard.Select(static hello => hello.Level.Supported).Append(_maxLevel).Min();
 
     /// <summary>What is still missing, for status and for whoever waits; null when nothing is.</summary>
     public string? WaitingFor
@@ -153,6 +151,10 @@ internal sealed class FormationMachine
                 GoOn();
             }
         }
+        else if (!hello.IsAnswer && UpgradeStep.IsNeeded(hello.Level))
+        {
+            // With a reply, it could form a cluster that this node can't be part of.
+        }
         else if (!hello.IsAnswer)
         {
             Send(hello.Sender.Address, new Hello { IsAnswer = true, Echo = hello.Token });
@@ -176,6 +178,11 @@ internal sealed class FormationMachine
 
     private void Learn(string asked, Hello answer)
     {
+        if (UpgradeStep.IsNeeded(answer.Level))
+        {
+            throw new NodeStoppedException(UpgradeStep.Explain(answer.Sender));
+        }
+
         if (!_isForming && answer.Map is not null)
         {
             Join(answer);
@@ -185,7 +192,6 @@ internal sealed class FormationMachine
         if (!_isForming && answer.NotYet.Length > 0)
         {
             _notYet = answer.NotYet;
-            Prepare(answer.FeatureLevel);
             return;
         }
 
@@ -305,22 +311,12 @@ internal sealed class FormationMachine
             });
     }
 
-    /// <summary>A cluster takes nodes in from a feature level on that it reaches only once this directory is prepared for it, too.</summary>
-    private void Prepare(uint clusterLevel)
-    {
-        uint level = _level.Supported;
-        if (clusterLevel < level && _level.Ready < level && !_isWriting)
-        {
-            Write(manifest => manifest.Format = level + NodeRecovery.FormatOfLevelZero, () => _level.Prepared(level));
-        }
-    }
-
     /// <summary>The cluster has this directory on record: it follows group 0 from here on, which tells it what it gets.</summary>
     private void Join(Hello answer)
     {
-        if (answer.FeatureLevel > _level.Supported)
+        if (answer.FeatureLevel > _maxLevel)
         {
-            throw FormationFaults.LevelIsTooHigh(_self, answer.FeatureLevel, _level.Supported);
+            throw FormationFaults.LevelIsTooHigh(_self, answer.FeatureLevel, _maxLevel);
         }
 
         _isForming = true;
@@ -370,7 +366,7 @@ internal sealed class FormationMachine
         hello.IsSorting = _list.IsSorting;
         hello.Known.Add(_list.Members);
         hello.Formation = Formed;
-        hello.Level = _level.Own;
+        hello.Level = new NodeLevel { Node = _self.Id, Supported = _maxLevel };
         hello.IsForming = Formed is not null && !IsOver;
         if (_proposed is not null && _list.Confirms(_proposed))
         {

@@ -6,8 +6,7 @@ using Holdfast.Wire.Control;
 namespace Holdfast.Runtime.Control.Bootstrap;
 
 /// <summary>
-/// Detects an older copy of a data directory from what its replicas once acknowledged. This is exact to the last entry, and also
-/// works with versions that don't count their starts.
+/// Detects an older copy of a data directory from what its replicas once acknowledged. This is exact to the last entry.
 /// </summary>
 internal static class LostEntries
 {

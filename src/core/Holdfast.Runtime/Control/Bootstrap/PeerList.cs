@@ -64,13 +64,9 @@ internal sealed class PeerList
         && last.Known.Count == hello.Known.Count
         && last.Formation is null == hello.Formation is null);
 
-    /// <summary>
-    /// Whether a node knows the same members as this one: also the same incarnations, so it has heard of each disk that was lost. A node of a
-    /// version that does not say whom it knows forms its cluster by itself.
-    /// </summary>
+    /// <summary>Whether a node knows the same members and incarnations as this one, so that it has heard of each lost disk.</summary>
     public bool KnowsAll(Hello hello) =>
-        hello.Known.Count == 0
-        || (!hello.IsSorting && hello.PeerCount == Count && hello.Known.Select(KeyOf).ToHashSet().SetEquals(Members.Select(KeyOf)));
+        !hello.IsSorting && hello.PeerCount == Count && hello.Known.Select(KeyOf).ToHashSet().SetEquals(Members.Select(KeyOf));
 
     /// <summary>Whether no listed node is known to have another incarnation than in a formation: its disk would be lost.</summary>
     public bool Confirms(Formation formation) => !_heard.Values.Any(hello => HasLost(hello.Sender, formation));

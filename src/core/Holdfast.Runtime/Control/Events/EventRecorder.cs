@@ -186,7 +186,7 @@ internal sealed class EventRecorder(
 
     private void SendBatch(SystemReplica system, bool leads)
     {
-        if (node.FeatureLevel < FeatureLevels.Events || clock.Micros - _lastBatchMicros < BatchIntervalMicros)
+        if (!node.IsOpen || clock.Micros - _lastBatchMicros < BatchIntervalMicros)
         {
             return;
         }

@@ -56,14 +56,6 @@ internal sealed class LibraryRequests(
             return (change.Proposed, null);
         }
 
-        if (FeatureLevel < FeatureLevels.Libraries)
-        {
-            return (null, BadRequest(string.Create(
-                CultureInfo.InvariantCulture,
-                $"functions need feature level {FeatureLevels.Libraries}, "
-                    + $"which is enabled once all nodes run a version that supports it")));
-        }
-
         if (ReadJson(change, LibraryJson.Default.LibraryChange) is not { Put: not null, Removed: not null } wanted)
         {
             return (null, BadRequest("the request to change the function libraries is malformed"));

@@ -17,7 +17,6 @@ internal sealed class JoinHandler(
     PeerTable peers,
     FormationMachine formation,
     ClusterFounder founder,
-    LevelRaiser levels,
     ClusterDescriber describer,
     SystemProposer proposer,
     RaftClock clock)
@@ -50,13 +49,17 @@ internal sealed class JoinHandler(
     /// <summary>A directory that is younger than the cluster wants to join. The leader of group 0 decides.</summary>
     private void HandleJoin(Hello hello)
     {
-        if (IsAdmitted(hello.Sender))
+        if (UpgradeStep.IsNeeded(hello.Level))
+        {
+            Defer(hello, $"{UpgradeStep.Describe(hello.Sender)}; start it with the cluster's version");
+        }
+        else if (!node.IsOpen)
+        {
+            Defer(hello, "the cluster is starting");
+        }
+        else if (IsAdmitted(hello.Sender))
         {
             formation.Answer(hello, ClusterMaps.NewestOf(node.Manifest), node.FeatureLevel, notYet: "");
-        }
-        else if (node.FeatureLevel < FeatureLevels.ReplicaMoves)
-        {
-            HandleJoinBeforeUpgrade(hello);
         }
         else if (groups.System is { IsLeader: true, IsCurrent: true } system)
         {
@@ -75,24 +78,6 @@ internal sealed class JoinHandler(
 
     private bool IsAdmitted(Member sender) => ClusterNodes.Of(node.Manifest).Any(
         known => known.Standing != NodeStanding.Left && (known.Member.Id, known.Member.Incarnation) == (sender.Id, sender.Incarnation));
-
-    private void HandleJoinBeforeUpgrade(Hello hello)
-    {
-        if (hello.Level is null)
-        {
-            // The sender's version doesn't know how to wait.
-            formation.Receive(hello);
-            return;
-        }
-
-        if (!peers.IsUp(new NodeId(hello.Sender.Id)))
-        {
-            // The sender stands in for its lost directory, which would otherwise block the next feature level forever.
-            levels.Apply(hello.Sender.Id, hello.Level, []);
-        }
-
-        Defer(hello, "some nodes run a version that can't add or replace nodes; upgrade them");
-    }
 
     private void Decide(Hello hello, SystemReplica system)
     {

@@ -41,7 +41,7 @@ internal sealed class LeaderGathering(LoadHistory loads, Predicate<NodeId> isUp)
     public void Reset() => _policy.Reset();
 
     /// <summary>Called once a second. Returns the next map, or null if nothing changes.</summary>
-    public ClusterMap? Decide(ClusterMap map, Formation formation, uint featureLevel)
+    public ClusterMap? Decide(ClusterMap map, Formation formation)
     {
         var state = new LeaderState(map.GatherOrder.Count > 0, map.SaturatedRate);
         if ((map.LeaderMode, state) != _sampled)
@@ -52,7 +52,7 @@ internal sealed class LeaderGathering(LoadHistory loads, Predicate<NodeId> isUp)
 
         uint[] nodes = [.. ClusterNodes.Of(map, formation).Where(Stays).Select(static node => node.Member.Id)];
         LeaderState decided = ModeOf(map) == LeaderMode.Auto
-            ? _policy.Sample(state, Measure(map, nodes), featureLevel >= FeatureLevels.GatheredWrites && IsFullyReplicated(map, nodes))
+            ? _policy.Sample(state, Measure(map, nodes), IsFullyReplicated(map, nodes))
             : state with { IsGathered = ModeOf(map) == LeaderMode.Together };
         IReadOnlyList<uint> order = decided.IsGathered && nodes.Length > 1 && map.Partitions.Count > 1 ? Rank(map, nodes) : [];
         if (order.SequenceEqual(map.GatherOrder) && decided.SaturatedRate == map.SaturatedRate)

@@ -50,9 +50,7 @@ internal sealed class PlacementDriver(
 
     public void Tick(bool isSecond)
     {
-        if (groups.System is not { IsLeader: true, IsCurrent: true } system
-            || node.Map is not { } map
-            || node.FeatureLevel < FeatureLevels.ReplicaMoves)
+        if (groups.System is not { IsLeader: true, IsCurrent: true } system || node is not { IsOpen: true, Map: { } map })
         {
             _isMoving = false;
             gathering.Reset();
@@ -66,8 +64,7 @@ internal sealed class PlacementDriver(
             _isMoving = RunRound(system);
         }
 
-        if (isSecond && node.FeatureLevel >= FeatureLevels.GatheredLeaders
-            && gathering.Decide(map, node.Manifest.Formation, node.FeatureLevel) is { } next)
+        if (isSecond && gathering.Decide(map, node.Manifest.Formation) is { } next)
         {
             proposer.Propose(new SystemCommand { Map = next });
         }
@@ -153,13 +150,9 @@ internal sealed class PlacementDriver(
     }
 
     /// <summary>The settings that a node was started with, as far as they are known.</summary>
-    private ReportedSettings SettingsOf(NodeId member)
-    {
-        ReportedSettings settings = member == node.Id
-            ? new(node.Options.Zone, (uint?)node.Options.Weight, node.Options.ReportedBudgetBytes, node.Manifest.Self.Address)
-            : peers.Find(member)?.Report is { } report
-                ? new(report.HasZone ? report.Zone : null, report.HasWeight ? report.Weight : null, report.BufferBudgetBytes)
-            : default;
-        return node.FeatureLevel >= ClusterMaps.MemoryRecordsLevel ? settings : settings with { BudgetBytes = null };
-    }
+    private ReportedSettings SettingsOf(NodeId member) => member == node.Id
+        ? new(node.Options.Zone, (uint?)node.Options.Weight, node.Options.ReportedBudgetBytes, node.Manifest.Self.Address)
+        : peers.Find(member)?.Report is { } report
+            ? new(report.HasZone ? report.Zone : null, report.HasWeight ? report.Weight : null, report.BufferBudgetBytes)
+        : default;
 }

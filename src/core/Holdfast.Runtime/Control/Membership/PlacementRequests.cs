@@ -50,28 +50,12 @@ internal sealed class PlacementRequests(LocalNode node, ISystemGroup group, Raft
 
     private (WishResult Result, PlacementChange? Wanted) Apply(Change change)
     {
-        if (FeatureLevel < FeatureLevels.ReplicaMoves)
-        {
-            return (WishResult.Refused(FaultCode.Starting,
-                $"nodes and replicas can't be changed until all nodes run a version that supports such changes"), null);
-        }
-
         if (change.Request.Operation == Operation.Move)
         {
             return (PartitionChanges.Apply(change.Request.Decode(), Map, Formation), null);
         }
 
         PlacementChange? wanted = ReadJson(change, PlacementJson.Default.PlacementChange);
-        if (wanted?.Kind == PlacementChangeKind.PlaceLeaders && FeatureLevel < FeatureLevels.GatheredLeaders)
-        {
-            return (WishResult.Refused(FaultCode.BadRequest, $"the leader mode can't be set until all nodes are upgraded"), null);
-        }
-
-        if (wanted?.Kind == PlacementChangeKind.RaiseValueLimit && FeatureLevel < FeatureLevels.Pieces)
-        {
-            return (WishResult.Refused(FaultCode.BadRequest, $"the limit for values can't be raised until all nodes are upgraded"), null);
-        }
-
         if (wanted?.Kind == PlacementChangeKind.BeginRestore && FeatureLevel < FeatureLevels.UnfinishedRestores)
         {
             return (WishResult.Refused(FaultCode.BadRequest, $"a restore can't be recorded until all nodes are upgraded"), null);

@@ -22,9 +22,11 @@ internal sealed class ProxyService(
     private (ulong Map, uint Level, ulong Users, ulong Libraries, ulong Settings) _announced;
 
     /// <summary>A proxy says hello once a second, and requests a welcome until it has got one.</summary>
+    /// <remarks>The welcome names the cluster's level, which makes a proxy that lacks it stop and demand an upgrade.</remarks>
     public void ReceiveHello(in PeerFrame header, ReadOnlySpan<byte> body)
     {
         if (node.Map is null
+            || !node.IsOpen
             || (header.ClusterTag != 0 && header.ClusterTag != node.ClusterTag)
             || ControlFrames.TryDecode(ProxyHello.Parser, body) is not { } hello
             || Register(header, hello) is not { } proxy)

@@ -1,19 +1,17 @@
 using Holdfast.Api;
-using Holdfast.Primitives;
 using Holdfast.Runtime.Control.Bootstrap;
 using Holdfast.Wire.Control;
 
 namespace Holdfast.Runtime.Control.Membership;
 
 /// <summary>
-/// The cluster's limit for values. The formation holds the one that partitions start with, which all versions support. The map may hold a
+/// The cluster's limit for values. The formation holds the one that partitions start with. The map may hold a
 /// higher one, which each partition's leader then writes to its log.
 /// </summary>
 internal static class ValueLimits
 {
-    /// <summary>The limit at a feature level; null until the cluster is known.</summary>
-    public static int? Of(Manifest manifest, uint level) =>
-        manifest.Formation is { } formation ? Of(formation, level >= FeatureLevels.Pieces ? ClusterMaps.NewestOf(manifest) : null) : null;
+    /// <summary>Null until the cluster is known.</summary>
+    public static int? Of(Manifest manifest) => manifest.Formation is { } formation ? Of(formation, ClusterMaps.NewestOf(manifest)) : null;
 
     /// <summary>The limit according to a map.</summary>
     public static int Of(Formation formation, ClusterMap? map) => (int)Math.Max(formation.Settings.MaxValueBytes, map?.MaxValueBytes ?? 0);

@@ -104,8 +104,6 @@ public sealed class QuorumRecoveryPlan
             : missing.Length > 0
                 ? $"missing {NameOf(missing)}: pass each missing node's directory with --data or its report with --report. "
                   + "If a node is permanently lost, list it in --lost"
-            : survivors.Max(survivor => survivor.FeatureLevel) < FeatureLevels.ReplicaMoves
-                ? "the cluster still uses the data formats of Holdfast 0.1, which do not support recovery from quorum loss"
             : Groups.All(group => group.HasMajority)
                 ? "no recovery is needed: these nodes form a majority of every Raft group; "
                   + "start them, and the cluster resumes without data loss"

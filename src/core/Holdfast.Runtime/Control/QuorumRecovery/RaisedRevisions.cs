@@ -23,7 +23,7 @@ internal static class RaisedRevisions
         IEnumerable<string> spaces = replicas.SelectMany(static replica => replica.Spaces).Append(SpaceName.Default.ToString());
         return new PendingRescue
         {
-            Revision = level >= FeatureLevels.RaisedRevisions ? replicas.Max(static replica => replica.Revision) + Revision.MaxLost : 0,
+            Revision = replicas.Max(static replica => replica.Revision) + Revision.MaxLost,
             Spaces = { level >= FeatureLevels.Spaces ? spaces.Distinct().Order(StringComparer.Ordinal) : Enumerable.Empty<string>() },
         };
     }

@@ -5,13 +5,13 @@ namespace Holdfast.Runtime.Control.SystemGroup;
 /// <summary>Group 0 as the request path sees it, on a node or on a proxy.</summary>
 internal interface ISystemGroup
 {
-    /// <inheritdoc cref="LocalNode.FeatureLevel"/>
+    /// <summary>The cluster's level, and at least the oldest one: nothing that a request writes is logged below that.</summary>
     uint FeatureLevel { get; }
 
     /// <inheritdoc cref="LocalNode.SupportedLevel"/>
     uint SupportedLevel { get; }
 
-    /// <summary>Whether the changes of clients must wait. See <see cref="LocalNode.IsHeld"/>.</summary>
+    /// <summary>Whether changes must wait. See <see cref="LocalNode.IsOpen"/> and <see cref="LocalNode.IsHeld"/>.</summary>
     bool IsHeld(long nowMicros) => false;
 
     /// <summary>

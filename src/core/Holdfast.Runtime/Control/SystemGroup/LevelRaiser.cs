@@ -1,5 +1,6 @@
 using Google.Protobuf;
 using Holdfast.Api;
+using Holdfast.Consensus;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Control.Membership;
 using Holdfast.Runtime.Control.Views;
@@ -16,8 +17,12 @@ namespace Holdfast.Runtime.Control.SystemGroup;
 /// durable state and is repeated until it has taken effect, so crashes and leader changes don't matter.
 /// </summary>
 internal sealed class LevelRaiser(
-    LocalNode node, GroupSet groups, ManifestKeeper manifest, PeerTable peers, LevelTally tally, NodeReporter reporter)
+    LocalNode node, GroupSet groups, ManifestKeeper manifest, PeerTable peers, LevelTally tally, NodeReporter reporter, RaftClock clock)
 {
+    /// <summary>How long a cluster that serves nobody waits for all nodes, before it goes to the oldest level without some.</summary>
+    private const long MaxClosedMicros = 3_000_000;
+
+    private long? _currentSinceMicros;
     private bool _isPreparing;
 
     /// <summary>The active level; null until the node knows its cluster.</summary>
@@ -37,28 +42,36 @@ internal sealed class LevelRaiser(
     public void AdoptNodes()
     {
         tally.Members = [.. ClusterNodes.MembersOf(node.Manifest).Select(member => member.Id)];
-        UpdateSupportedLevel();
+        Advance();
     }
 
     /// <summary>Applies what a peer reports about its own level and those of other nodes.</summary>
-    public void Apply(uint peer, NodeLevel? level, IEnumerable<NodeLevel> others)
+    public void Apply(uint peer, NodeReport report)
     {
-        tally.Hear(peer, level, others);
-        UpdateSupportedLevel();
+        tally.Hear(peer, report.Level, report.OtherLevels);
+        Advance();
     }
 
-    public void Tick()
+    /// <summary>Takes the next step. Besides the timer, each piece of news calls it, because the clients of a new cluster wait.</summary>
+    public void Advance()
     {
-        if (node.Manifest.Map is null || groups.System is not { State.Map: not null } system)
+        if (node.ClusterTag == 0)
         {
             return;
         }
 
         UpdateSupportedLevel();
-        PrepareDirectory(Math.Max(tally.Supported, node.FeatureLevel));
-        if (tally.Ready > node.FeatureLevel)
+
+        // The oldest level needs no consent: a node that returns without it is refused (see UpgradeStep).
+        _currentSinceMicros ??= node.IsCurrent ? clock.Micros : null;
+        uint floor = clock.Micros - _currentSinceMicros >= MaxClosedMicros ? FeatureLevels.Oldest : 0;
+        PrepareDirectory(Math.Max(Math.Max(tally.Supported, floor), node.FeatureLevel));
+
+        uint ready = Math.Max(tally.Ready, Math.Min(floor, PreparedLevel));
+        if (ready > node.FeatureLevel && ready >= FeatureLevels.Oldest
+            && node.Manifest.Map is not null && groups.System is { State.Map: not null } system)
         {
-            system.LastRaise = groups.ProposeOnce(system, system.LastRaise, new SystemCommand { FeatureLevel = tally.Ready }.ToByteArray());
+            system.LastRaise = groups.ProposeOnce(system, system.LastRaise, new SystemCommand { FeatureLevel = ready }.ToByteArray());
         }
     }
 
@@ -91,7 +104,7 @@ internal sealed class LevelRaiser(
             next =>
             {
                 next.Format = Math.Max(next.Format, level + NodeRecovery.FormatOfLevelZero);
-                next.FeatureLevel = active;
+                next.FeatureLevel = Math.Max(next.FeatureLevel, active);
             },
             isSaved =>
             {
@@ -100,6 +113,7 @@ internal sealed class LevelRaiser(
                 {
                     tally.Prepared(level);
                     reporter.Broadcast();
+                    Advance();
                 }
             });
     }

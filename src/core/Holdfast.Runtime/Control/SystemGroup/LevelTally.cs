@@ -42,7 +42,7 @@ internal sealed class LevelTally(uint self, uint supported, IReadOnlyList<uint> 
     /// <summary>A node told of itself, and of the others.</summary>
     public void Hear(uint node, NodeLevel? level, IEnumerable<NodeLevel> others)
     {
-        // Versions that say nothing know level 0 alone.
+        // Nodes of 0.1.0 report no level.
         _heard[node] = level ?? new NodeLevel { Node = node };
         Note(node, _heard[node].Prepared);
         foreach (NodeLevel other in others)

@@ -47,6 +47,10 @@ internal sealed class SystemFollower(
         AdoptSettings();
         AdoptUsers();
         AdoptLibraries();
+        if (_node.PartitionCount == 0)
+        {
+            UpdatePartitionCount();
+        }
     }
 
     public void AdoptMap()
@@ -107,9 +111,10 @@ internal sealed class SystemFollower(
         }
     }
 
-    /// <summary>Opens the node to clients once it knows the users and all its engines know the map.</summary>
+    /// <summary>Opens the node to clients once the cluster is open, the users are known, and all its engines know the map.</summary>
     public void UpdatePartitionCount() => _node.PartitionCount =
-        _knowsUsers && _node.Map is { } map && Array.TrueForAll(parts.OtherEngines.Statuses, static other => other.KnowsMap)
+        _knowsUsers && _node is { IsOpen: true, Map: { } map }
+        && Array.TrueForAll(parts.OtherEngines.Statuses, static other => other.KnowsMap)
             ? map.Partitions.Count
             : 0;
 

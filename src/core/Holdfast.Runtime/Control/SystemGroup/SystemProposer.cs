@@ -4,7 +4,6 @@ using Holdfast.Primitives;
 using Holdfast.Runtime.Control.Bootstrap;
 using Holdfast.Runtime.Control.Users;
 using Holdfast.Runtime.Data.Groups;
-using Holdfast.Runtime.Data.Legacy;
 using Holdfast.Runtime.Data.Replication;
 using Holdfast.Runtime.Peers;
 using Holdfast.Wire.Control;
@@ -24,7 +23,7 @@ internal sealed class SystemProposer(LocalNode node, GroupSet groups, PeerTable 
     private EntryId _lastSettings;
 
     /// <inheritdoc/>
-    public uint FeatureLevel => node.FeatureLevel;
+    public uint FeatureLevel => Math.Max(node.FeatureLevel, FeatureLevels.Oldest);
 
     /// <inheritdoc/>
     public uint SupportedLevel => node.SupportedLevel;
@@ -33,7 +32,7 @@ internal sealed class SystemProposer(LocalNode node, GroupSet groups, PeerTable 
     public Peer? Leader => groups.System?.Raft.Leader is { } leader ? peers.Find(leader.Node) : null;
 
     /// <inheritdoc/>
-    public bool IsHeld(long nowMicros) => groups.System is { } system && node.IsHeld(system, nowMicros);
+    public bool IsHeld(long nowMicros) => !node.IsOpen || (groups.System is { } system && node.IsHeld(system, nowMicros));
 
     /// <inheritdoc/>
     public void Propose(SystemCommand command)
@@ -54,11 +53,11 @@ internal sealed class SystemProposer(LocalNode node, GroupSet groups, PeerTable 
                 _lastUser = groups.ProposeOnce(system, _lastUser, command.ToByteArray());
             }
         }
-        else if (command.Libraries is not null && FeatureLevel >= FeatureLevels.Libraries)
+        else if (command.Libraries is not null)
         {
             _lastLibraries = groups.ProposeOnce(system, _lastLibraries, command.ToByteArray());
         }
-        else if (command.Settings is not null && FeatureLevel >= FeatureLevels.SharedSettings)
+        else if (command.Settings is not null)
         {
             _lastSettings = groups.ProposeOnce(system, _lastSettings, command.ToByteArray());
         }
@@ -68,18 +67,13 @@ internal sealed class SystemProposer(LocalNode node, GroupSet groups, PeerTable 
     /// Handles a command from a node or a proxy. A node sends it to the leader, so it travels no further. A proxy doesn't know the
     /// leader, and can't change the map.
     /// </summary>
-    public void Receive(SystemCommand command, bool isFromProxy, bool isFromOlderProxy)
+    public void Receive(SystemCommand command, bool isFromProxy)
     {
-        if (isFromOlderProxy && OlderProxies.WouldDropPassword(command, groups.System?.State))
-        {
-            return;
-        }
-
         bool isAllowed = command.User is not null
             || command.Libraries is not null
             || command.Settings is not null
-            || (command.Map is not null && !isFromProxy && FeatureLevel >= FeatureLevels.ReplicaMoves);
-        if (isAllowed && (isFromProxy || groups.System is { IsLeader: true }))
+            || (command.Map is not null && !isFromProxy);
+        if (isAllowed && node.IsOpen && (isFromProxy || groups.System is { IsLeader: true }))
         {
             Propose(command);
         }

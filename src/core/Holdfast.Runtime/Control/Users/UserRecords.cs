@@ -9,7 +9,7 @@ namespace Holdfast.Runtime.Control.Users;
 /// <summary>The users as group 0 has them on record, and back.</summary>
 internal static class UserRecords
 {
-    // Marks the records that need a higher feature level. An older version skips a hash that it can't read.
+    // Marks a secret that another user had first.
     private const string CopyPrefix = "copy:";
 
     /// <summary>The users of a state of group 0; those of an open cluster while it has none.</summary>
@@ -21,32 +21,11 @@ internal static class UserRecords
             new SessionKeys(state.SessionKey.Memory, state.PreviousSessionKey.Memory, state.RotatedMs),
             state.Spaces.Select(SpaceAccessRecords.Read));
 
-    /// <summary>Whether a change lets a user other than the default one log in without a secret.</summary>
-    public static bool OpensNamedUser(UserUpdate update) =>
-        update.User is { Name: not User.DefaultName } user && user.Rules.Contains("nopass");
-
-    /// <summary>Whether a change gives a user a secret that another user has.</summary>
-    public static bool SharesSecret(UserUpdate update) => update.User?.Secrets.Any(IsCopy) == true;
-
-    /// <summary>Whether a change is about the users, roles or privacy of a space.</summary>
-    public static bool ConcernsSpace(UserUpdate update) => update.Id != 0 || update.User?.Keyspace.Length > 0;
-
-    /// <summary>Whether a change has a rule for the JSON or search category, which an older version would drop.</summary>
-    public static bool NamesModuleCategory(UserUpdate update) =>
-        update.User?.Rules.Any(static rule => rule is "+@json" or "-@json" or "+@search" or "-@search") == true;
-
     /// <summary>The feature level that a change needs.</summary>
     public static uint LevelOf(UserUpdate update) =>
         update.User?.EndedSessions.Count > 0 ? FeatureLevels.EndedSessions
         : UserWords.HasUnsupportedCategoryInSelector(update.User?.Rules ?? []) ? FeatureLevels.UnsupportedCategories
-        : ConcernsSpace(update) ? FeatureLevels.SpaceAccess
-        : update.User?.Rules.Any(static rule => rule.StartsWith('(')) == true ? FeatureLevels.Selectors
-        : NamesModuleCategory(update) ? FeatureLevels.Documents
-        : SharesSecret(update) ? FeatureLevels.SharedSecrets
-        : OpensNamedUser(update) ? FeatureLevels.NamedUsersWithoutSecrets
-        : update.User?.Secrets.Any(secret => PasswordHash.Read(secret.Hash) is not null) == true ? FeatureLevels.SharedSettings
-        : update.RotatedMs > 0 ? FeatureLevels.SessionKeyRotation
-        : FeatureLevels.Users;
+        : FeatureLevels.Oldest;
 
     /// <summary>A user's record.</summary>
     public static UserRecord Write(User user) => new()

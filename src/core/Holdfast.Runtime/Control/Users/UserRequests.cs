@@ -67,16 +67,10 @@ internal sealed class UserRequests(
             return (null, fault);
         }
 
-        if (UserRecords.LevelOf(update) is var level && FeatureLevel < level)
+        // A logout, the only other change that needs a newer level, adapts to the level.
+        if (FeatureLevel < UserRecords.LevelOf(update))
         {
-            string feature = UserRecords.ConcernsSpace(update) ? "the users, roles and privacy of etcd keyspaces"
-                : UserRecords.NamesModuleCategory(update) ? "rules for the category @json or @search"
-                : UserRecords.OpensNamedUser(update) ? "'nopass' for a user other than 'default'"
-                : UserRecords.SharesSecret(update) ? "a password that another user has too"
-                : UserWords.HasUnsupportedCategoryInSelector(update.User?.Rules ?? []) ? "a selector with a category that Holdfast lacks"
-                : level == FeatureLevels.Selectors ? "selectors"
-                : "passwords of fewer than 32 characters";
-            return (null, BadRequest($"{feature} can't be stored until all nodes are upgraded"));
+            return (null, BadRequest("a selector with a category that Holdfast lacks can't be stored until all nodes are upgraded"));
         }
 
         if (UserSizeLimits.FindProblem(records.StoredUsers, update, options.Budget) is { } excess)
@@ -100,8 +94,7 @@ internal sealed class UserRequests(
 
     /// <summary>Explains why the cluster can't have users; null if it can.</summary>
     private string? FindObstacle() =>
-        FeatureLevel < FeatureLevels.Users ? "users can't be created until all nodes run a version that supports them"
-        : options.ProvesPeers || (options.IsStandalone && peers.All.Count == 0 && !hasProxies()) ? null
+        options.ProvesPeers || (options.IsStandalone && peers.All.Count == 0 && !hasProxies()) ? null
         : "users require a cluster secret, because without one any client could pose as a node; start the nodes with --cluster-secret-file";
 
     private (UserUpdate? Update, Fault? Fault) PlanUser(UserChange wanted)
@@ -166,15 +159,14 @@ internal sealed class UserRequests(
         }
 
         user = user.WithoutSession(wanted.SessionBeganMs, FeatureLevel >= FeatureLevels.EndedSessions ? UserSessions.MaxListed : 0);
-        return (new UserUpdate { User = UserRecords.Write(user), Id = FeatureLevel >= FeatureLevels.SpaceAccess ? IdOf(change) : 0 }, null);
+        return (new UserUpdate { User = UserRecords.Write(user), Id = IdOf(change) }, null);
     }
 
     private ulong IdOf(Change change) => change.Proposed?.User.Id is > 0 and var id ? id : random.NextUInt64() | 1;
 
     private (UserUpdate? Update, Fault? Fault) PlanRotation(UserChange wanted)
     {
-        string? problem = FeatureLevel < FeatureLevels.SessionKeyRotation ? "the session key can't be rotated until all nodes are upgraded"
-            : records.Users.Version == 0 ? "the cluster has no users yet, so it has no session key"
+        string? problem = records.Users.Version == 0 ? "the cluster has no users yet, so it has no session key"
             : wanted.SessionKey.Length < SecretText.RandomBytes || wanted.AskedMs <= 0
                 ? "the request lacks the new session key or its timestamp"
             : null;

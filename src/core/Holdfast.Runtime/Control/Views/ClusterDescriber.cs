@@ -69,7 +69,7 @@ internal sealed class ClusterDescriber(
             Label = ClusterMaps.NewestOf(manifest()) is { Label.Length: > 0 } labelled ? labelled.Label : null,
             Backups = ClusterMaps.NewestOf(manifest()) is { Backups.Length: > 0 } scheduled ? scheduled.Backups : null,
             Leaders = DescribeLeaders(ClusterMaps.NewestOf(manifest()) ?? new ClusterMap()),
-            MaxValueBytes = ValueLimits.Of(manifest(), level?.Active ?? 0) ?? 0,
+            MaxValueBytes = ValueLimits.Of(manifest()) ?? 0,
             Backup = NodeReports.FindBackup(peers.All.Where(peers.IsUp).Select(static peer => peer.Report)),
             Epoch = ClusterMaps.EpochOf(ClusterMaps.NewestOf(manifest())),
             Version = options.Version,

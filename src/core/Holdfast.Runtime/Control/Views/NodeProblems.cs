@@ -48,6 +48,16 @@ internal sealed class NodeProblems(
                 yield return (peer.Id.Value, problem);
             }
 
+            if (peer.IsOutdated)
+            {
+                yield return (peer.Id.Value, new NodeProblem
+                {
+                    Code = "older-version",
+                    What = UpgradeStep.Describe(peer.Member),
+                    Remedy = UpgradeStep.Remedy,
+                });
+            }
+
             if (!peers.IsUp(peer) && marks.IsOlder(peer.Id.Value))
             {
                 yield return (peer.Id.Value, new NodeProblem

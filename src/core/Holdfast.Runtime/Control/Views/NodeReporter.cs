@@ -153,11 +153,7 @@ internal sealed class NodeReporter(EngineParts parts, DirectoryMarks marks, Leve
         };
         report.Load.CpuPercent =
             others.Statuses.Aggregate(parts.Requests.Load.CpuPercent, static (max, one) => Math.Max(max, one.CpuPercent));
-        if (_node.FeatureLevel >= FeatureLevels.Pieces)
-        {
-            report.WorkCount = others.Statuses.Aggregate(parts.Groups.LongWork.Progress.OwnCount, static (sum, one) => sum + one.WorkCount);
-        }
-
+        report.WorkCount = others.Statuses.Aggregate(parts.Groups.LongWork.Progress.OwnCount, static (sum, one) => sum + one.WorkCount);
         if (options.Zone is { } zone)
         {
             report.Zone = zone;

@@ -37,7 +37,7 @@ internal sealed class Readiness(
     public bool HasCaughtUp()
     {
         bool hasCaughtUp = (WaitingForStart() ?? WaitingForRebuild(skipsLostPartitions: true)) is null && !totals.Replicas.Any(IsBehind)
-            && (_hasCaughtUpOnce || !IsNewClusterBelowItsLevel());
+            && (_hasCaughtUpOnce || WaitingForLevel() is null);
         _hasCaughtUpOnce |= hasCaughtUp;
         return hasCaughtUp;
     }
@@ -123,20 +123,21 @@ internal sealed class Readiness(
     }
 
     private string? WaitingForLevel() =>
-        IsNewClusterBelowItsLevel() ? "the new cluster to enable the features that its nodes support" : null;
+        !node.IsOpen || totals.Replicas.Any(static replica => replica is { IsVoter: true, IsSound: true, IsCurrent: true, IsOpen: false })
+            ? "the cluster to enable the features that its nodes support" + DescribeDownPeers()
+            : null;
 
     /// <summary>A normal election must not take a node out of service, since the other nodes have no leader either.</summary>
     private bool HasLostLeader(NodeId? leader, long lastLedMicros) =>
         leader is null && clock.Micros - lastLedMicros > ReplicaDriver.ElectionMicros(clock.Timing);
 
-    /// <summary>The first clients of a new cluster should get the level that its nodes support, unless one of them is down.</summary>
-    private bool IsNewClusterBelowItsLevel() =>
-        peers.All.All(peers.IsUp)
-        && totals.Replicas.All(static replica => replica is { IsSound: true, IsUsed: false })
-        && totals.Replicas.Any(replica => Math.Min(replica.FeatureLevel, node.FeatureLevel) < node.SupportedLevel);
-
     private string DescribeDownPeers()
     {
+        if (peers.All.FirstOrDefault(static peer => peer.IsOutdated) is { } outdated)
+        {
+            return $"; {UpgradeStep.Explain(outdated.Member)}";
+        }
+
         string[] down = [.. peers.All.Where(peer => !peers.IsUp(peer)).Select(peer => $"node {peer.Id.Value} ({peer.Address})")];
         return down.Length == 0 ? "" : $"; unreachable: {string.Join(", ", down)}";
     }

@@ -43,10 +43,7 @@ internal readonly struct ReplicaFacts(PartitionReplica replica)
 
     public bool IsLeftOut { get; } = replica.IsLeftOut;
 
-    /// <summary>Whether anything was ever written to the partition.</summary>
-    public bool IsUsed { get; } = replica.Machine.State.Revision != Revision.None;
-
-    public uint FeatureLevel { get; } = replica.Machine.State.FeatureLevel;
+    public bool IsOpen { get; } = replica.IsOpen;
 
     public long Keys { get; } = replica.Machine.State.Count;
 

@@ -11,8 +11,14 @@ internal sealed partial class PartitionReplica
     /// <summary>How the state compares with the others'.</summary>
     public Comparison Comparison { get; } = new();
 
-    /// <summary>Whether it leads, and its state can be answered from.</summary>
-    public bool Serves => IsLeader && IsSound;
+    /// <summary>Whether it leads with a sound state. That is enough to finish old transactions and to raise the feature level.</summary>
+    public bool Leads => IsLeader && IsSound;
+
+    /// <summary>Whether clients may use its state: it is sound, and has reached <see cref="FeatureLevels.Oldest"/>.</summary>
+    public bool IsOpen => IsSound && Machine.State.FeatureLevel >= FeatureLevels.Oldest;
+
+    /// <summary>Whether it leads and is open. Until then, requests wait as they do for an election.</summary>
+    public bool Serves => IsLeader && IsOpen;
 
     /// <inheritdoc/>
     public override bool IsSound => Comparison.Quarantine is null && !IsLoading;

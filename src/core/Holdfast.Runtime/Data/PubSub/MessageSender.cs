@@ -63,7 +63,7 @@ internal sealed class MessageSender(
                     continue;
                 }
 
-                bool isTaken = request.Operation == Operation.Broadcast ? peer.TakesBroadcasts : peer.TakesMessages;
+                bool isTaken = peer.TakesMessages;
                 bool isSent = isMessage ? TrySendMessage(question, peer, request) : isTaken && fits && TrySend(question, peer, request);
                 if (isTracked)
                 {

@@ -33,7 +33,7 @@ internal sealed class PartitionUpkeep(LocalNode node, GroupSet groups, SnapshotT
     /// <summary>Raises the partitions that are led here to the cluster's feature level (docs/adr/0020) and limit for values.</summary>
     public void RaiseLevels()
     {
-        if (node.Manifest.Map is null || groups.System is { State.Map: null })
+        if (node.Manifest.Map is null || groups.System is { State.Map: null } || !node.IsOpen)
         {
             return;
         }
@@ -42,10 +42,8 @@ internal sealed class PartitionUpkeep(LocalNode node, GroupSet groups, SnapshotT
         foreach (PartitionReplica replica in groups.Partitions)
         {
             // A prepared transaction runs again when it commits, and a new level could change the result that it has promised.
-            uint current = replica.Machine.State.FeatureLevel;
-            bool isDue = current < level && replica.IsLeader;
-            bool mustWait = isDue && current >= FeatureLevels.Transactions
-                && (replica.AppliedTerm != replica.Raft.Term || replica.Locks.HasPrepared);
+            bool isDue = replica.Machine.State.FeatureLevel < level && replica.IsLeader;
+            bool mustWait = isDue && (replica.AppliedTerm != replica.Raft.Term || replica.Locks.HasPrepared);
             replica.RaiseWaitsSinceMicros = mustWait ? replica.RaiseWaitsSinceMicros ?? clock.Micros : null;
 
             // The refusals pause regularly, so that one transaction that is stuck doesn't stop all others.
@@ -58,7 +56,7 @@ internal sealed class PartitionUpkeep(LocalNode node, GroupSet groups, SnapshotT
             }
 
             // It follows the level in the log. From that level on, no result of a prepared transaction depends on the limit.
-            if (replica.Serves && !mustWait && replica.Machine.State.MaxValueBytes < maxValueBytes)
+            if (replica.Leads && !mustWait && replica.Machine.State.MaxValueBytes < maxValueBytes)
             {
                 _command.ResetWrittenCount();
                 CommandCodec.Encode(Command.ValueLimit(maxValueBytes), _command);

@@ -392,7 +392,7 @@ internal sealed partial class Forwarder(
     private bool TrySend(Forwarded forwarded, NodeId to, bool isOrdered = false)
     {
         Peer? peer = peers.Find(to);
-        forwarded.NeedsPieces = forwarded.IsLargeStep || forwarded.Request.Length > options.MaxWholeBytesAt(systemGroup.FeatureLevel);
+        forwarded.NeedsPieces = forwarded.IsLargeStep || forwarded.Request.Length > options.MaxWholeBytes;
         if (peer is { TakesRequests: false } || (peer is null && to != options.Self) || !forwarded.Lane.TryNumber(forwarded, _nowMicros))
         {
             return false;

@@ -53,7 +53,7 @@ internal sealed class ReplicaReadServer(EngineOptions options, RoutingTable tabl
             return false;
         }
 
-        if (replica is not { IsSound: true } || (replica.IsFilling && !IsPoll(request)))
+        if (replica is not { IsOpen: true } || (replica.IsFilling && !IsPoll(request)))
         {
             return !session.IsForwarder && !IsPoll(request) && TryForward(partition, session, encoded, request, deadlineMicros);
         }

@@ -408,7 +408,8 @@ internal sealed class Router : IRequestRouter
         {
             replica.Elements.Await(session, encoded, request, slot, _nowMicros, deadlineMicros);
         }
-        else if (isOfTransaction && replica is { Serves: true })
+        else if (isOfTransaction && replica is { Leads: true }
+            && (replica.IsOpen || request.Operation is Operation.Finish or Operation.Resolve))
         {
             Execute(ref call, replica, slot, isSpread);
         }

@@ -154,7 +154,7 @@ internal sealed class KeyReadiness(ScriptServices services, TransactionAge age, 
         return true;
     }
 
-    private static bool IsUsable(PartitionReplica replica) => replica is { IsGone: false, IsSound: true };
+    private static bool IsUsable(PartitionReplica replica) => replica is { IsGone: false, IsOpen: true };
 
     private static bool IsUpToDate(PartitionReplica replica, LogIndex goal) => replica.Serves
         ? replica.AppliedTerm == replica.Raft.Term && replica.StateIndex >= goal

@@ -44,7 +44,7 @@ internal sealed class TransactionRecovery : IReplySink
     {
         foreach (PartitionReplica replica in _table.LocalReplicas)
         {
-            if (replica.Serves && replica.Machine.State.OpenTransactions.Count > 0)
+            if (replica.Leads && replica.Machine.State.OpenTransactions.Count > 0)
             {
                 FinishLeftBehind(replica);
             }
@@ -56,7 +56,7 @@ internal sealed class TransactionRecovery : IReplySink
     /// <summary>Reports keys that stay locked because the partition that must decide doesn't answer.</summary>
     public IEnumerable<NodeProblem> FindUndecided()
     {
-        foreach (PartitionReplica replica in _table.LocalReplicas.Where(replica => replica.Serves))
+        foreach (PartitionReplica replica in _table.LocalReplicas.Where(replica => replica.Leads))
         {
             PartitionId[] homes = [.. replica.Machine.State.OpenTransactions.Select(id => FindLateHome(replica, id)).OfType<PartitionId>()];
             foreach (IGrouping<PartitionId, PartitionId> home in homes.GroupBy(home => home))

@@ -161,7 +161,7 @@ internal sealed class StateGuard(
     private bool DiffersAgain(Comparison comparison) => comparison.Rebuilds > 0 && _nowMicros - comparison.RebuiltMicros < SoonMicros;
 
     private static bool IsCompared(PartitionReplica replica) =>
-        replica.Machine.State.FeatureLevel >= FeatureLevels.StateChecks && replica.Raft.Configuration.Voters.Count + replica.Raft.Configuration.Learners.Count > 1;
+        replica.Raft.Configuration.Voters.Count + replica.Raft.Configuration.Learners.Count > 1;
 
     private static bool HasChanged(PartitionReplica replica) =>
         (IsCompared(replica) || HasShrunk(replica)) && replica.Machine.State.Checksum != replica.Comparison.Sums.Own.Checksum;
@@ -170,8 +170,7 @@ internal sealed class StateGuard(
     /// The entry of a comparison also records in the log that the entries before it are committed. A lone replica needs that after
     /// deletions, or the next start would hold the deleted data of all partitions until their elections.
     /// </summary>
-    private static bool HasShrunk(PartitionReplica replica) =>
-        replica.PeakMemoryBytes - replica.MemoryBytes >= MinShrinkBytes && replica.Machine.State.FeatureLevel >= FeatureLevels.StateChecks;
+    private static bool HasShrunk(PartitionReplica replica) => replica.PeakMemoryBytes - replica.MemoryBytes >= MinShrinkBytes;
 
     /// <summary>Looks for what changed in memory by itself, in one replica after the other.</summary>
     private void Scrub(bool isMemoryShort)
@@ -181,8 +180,7 @@ internal sealed class StateGuard(
             PartitionReplica replica = table.LocalReplicas[_scrubbed % table.LocalReplicas.Count];
             KeyspaceState state = replica.Machine.State;
             ulong before = state.Checksum;
-            bool isDone = state.FeatureLevel < FeatureLevels.StateChecks || state.Scrub(ScrubBytes, isMemoryShort);
-            if (isDone && ++_scrubbed % table.LocalReplicas.Count == 0)
+            if (state.Scrub(ScrubBytes, isMemoryShort) && ++_scrubbed % table.LocalReplicas.Count == 0)
             {
                 PausesUntilMicros = _nowMicros + PauseMicros;
             }

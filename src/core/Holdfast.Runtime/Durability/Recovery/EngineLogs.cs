@@ -13,7 +13,8 @@ namespace Holdfast.Runtime.Durability.Recovery;
 /// </summary>
 internal static class EngineLogs
 {
-    private const uint FormatWithLanes = NodeRecovery.FormatOfLevelZero + FeatureLevels.Engines;
+    /// <summary>The first format of a directory that may have several logs. A program that would read only the first refuses it.</summary>
+    internal const uint FormatWithLanes = 12;
 
     /// <summary>The logs that a manifest names, in the order of their engines.</summary>
     public static LogOptions[] Of(Manifest manifest, LogOptions first) => Of(manifest.Lanes ?? new LogLanes { Count = 1 }, first);
@@ -33,12 +34,7 @@ internal static class EngineLogs
             return null;
         }
 
-        // An older program would read lane 0 alone, and until the level has begun a node may be put back to one.
-        bool mayHaveLanes = manifest.Format >= FormatWithLanes || (isNew && options.MaxFeatureLevel >= FeatureLevels.Engines);
-        string? hindrance = !mayHaveLanes
-            ? $"adding engines needs feature level {FeatureLevels.Engines}; restart the node after the cluster reaches that level"
-            : isNew ? Begin(disk, manifest, options.Engines, first)
-            : Copy(disk, manifest, present, options.Engines, first);
+        string? hindrance = isNew ? Begin(disk, manifest, options.Engines, first) : Copy(disk, manifest, present, options.Engines, first);
         return hindrance is null ? null : string.Create(CultureInfo.InvariantCulture,
             $"--engines asks for {options.Engines} engines (partition threads), but the node runs {present.Length}: {hindrance}");
     }

@@ -109,10 +109,7 @@ internal sealed class RecoveredGroup
     /// <summary>The bytes of that snapshot.</summary>
     public long SnapshotBytes { get; set; }
 
-    /// <summary>
-    /// Whether that snapshot names other replicas to take the state from. Leaders of the first version give it to nobody who asks. But a node that
-    /// did not start would keep the cluster at their level.
-    /// </summary>
+    /// <summary>Whether that snapshot names other replicas to take the state from.</summary>
     public bool CanBeRebuilt { get; init; }
 
     /// <summary>Whether the log had entries that follow on others not read yet, and those were not read since.</summary>

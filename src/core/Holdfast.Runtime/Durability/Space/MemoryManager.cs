@@ -174,7 +174,7 @@ internal sealed class MemoryManager
         Budget.Reserve.SetCapacity(peer, report.KeyCapacityBytes);
         Buffers.Heard(peer, report.BufferBudgetBytes);
         Evictor.Heard(peer, EvictionPolicies.OfNumber(report.EvictionPolicy));
-        Watches.Heard(report.HasWatchedAgoMs ? report.WatchedAgoMs : 0, _clock.Micros);
+        Watches.Heard(report.WatchedAgoMs, _clock.Micros);
     }
 
     /// <summary>Takes the other engines into account, after one of them sent its status.</summary>

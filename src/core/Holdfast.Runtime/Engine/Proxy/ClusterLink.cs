@@ -14,26 +14,29 @@ internal sealed class ClusterLink(EngineOptions options, Incarnation incarnation
 {
     private readonly PeerHandle[] _seeds = [.. options.Peers.Select(peers.Open)];
     private readonly List<Peer> _messageRelay = [];
+    private uint? _refusedLevel;
 
     /// <summary>Identifies the cluster in frames; zero until a node has sent a welcome.</summary>
     public ulong Tag { get; private set; }
 
     /// <inheritdoc/>
-    public uint FeatureLevel { get; private set; }
+    public uint FeatureLevel { get; private set; } = FeatureLevels.Oldest;
 
-    /// <summary>A proxy learns of a level only when it is active, unless the cluster was founded with it.</summary>
-    public uint SupportedLevel { get; private set; }
+    /// <summary>A proxy learns of a level only when it is active.</summary>
+    public uint SupportedLevel => FeatureLevel;
 
     /// <summary>A live list with the one node, if any, that passes on published messages. A proxy doesn't know the other proxies.</summary>
     public IReadOnlyList<Peer> MessageRelay => _messageRelay;
 
     /// <summary>Completes the sentence "waiting for …"; null if the proxy is ready.</summary>
     public string? WaitingFor() =>
-        Tag == 0 ? $"a reply from any of these cluster nodes: {string.Join(", ", options.Peers)}"
+        Tag == 0 && _refusedLevel is { } level
+            ? $"the cluster, which is at feature level {level}, to reach level {FeatureLevels.Oldest}; {UpgradeStep.Remedy}"
+        : Tag == 0 ? $"a reply from any of these cluster nodes: {string.Join(", ", options.Peers)}"
         : peers.All.Any(peers.IsUp) ? null
         : "any cluster node to become reachable";
 
-    /// <summary>Adopts a welcome's cluster and feature level. Returns false if it is from another cluster.</summary>
+    /// <summary>Adopts a welcome's cluster and level. Returns false if it is from another cluster, or from one that is too old.</summary>
     /// <exception cref="NodeStoppedException">This version is too old for the cluster.</exception>
     public bool TryAccept(Welcome welcome)
     {
@@ -51,9 +54,15 @@ internal sealed class ClusterLink(EngineOptions options, Incarnation incarnation
                     + $"but this version supports only up to level {FeatureLevels.Newest}; upgrade Holdfast"));
         }
 
+        // A new cluster of the previous release is briefly below its level too, so the proxy waits instead of stopping.
+        if (welcome.FeatureLevel < FeatureLevels.Oldest)
+        {
+            _refusedLevel = welcome.FeatureLevel;
+            return false;
+        }
+
         Tag = tag;
         FeatureLevel = Math.Max(FeatureLevel, welcome.FeatureLevel);
-        SupportedLevel = Math.Max(FeatureLevel, welcome.Map.FoundingLevel);
         return true;
     }
 

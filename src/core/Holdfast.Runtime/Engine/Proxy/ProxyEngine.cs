@@ -95,7 +95,7 @@ public sealed class ProxyEngine : IEngine
     public int PartitionCount => _partitionCount;
 
     /// <inheritdoc/>
-    public int MaxValueBytes => ValueLimits.Of(_manifest, _cluster.SupportedLevel) ?? _options.MaxValueBytes;
+    public int MaxValueBytes => ValueLimits.Of(_manifest) ?? _options.MaxValueBytes;
 
     /// <inheritdoc/>
     public ClusterViewSource View { get; }
@@ -363,8 +363,7 @@ public sealed class ProxyEngine : IEngine
         if (_requests.Table.Ranges is null)
         {
             _requests.Table.Begin(
-                map.Partitions.Count, ClusterMaps.PartitionByOf(formation.Settings),
-                () => ValueLimits.Of(_manifest, _cluster.FeatureLevel)!.Value);
+                map.Partitions.Count, ClusterMaps.PartitionByOf(formation.Settings), () => MaxValueBytes);
         }
 
         _requests.Table.Place(map);
@@ -376,8 +375,7 @@ public sealed class ProxyEngine : IEngine
     {
         _requests.Table.Deadlines.Hear(peer, report.WorkCount);
         peer.Report = report;
-        peer.TakesMessages = report.TakesMessages;
-        peer.TakesBroadcasts = report.TakesBroadcasts;
+        peer.TakesMessages = true;
         _cluster.ChooseMessageRelay();
         _budgets.Heard(peer.Id, report.BufferBudgetBytes);
         _loads.Hear(peer.Id, report, _clock.Micros);

@@ -59,7 +59,7 @@ public readonly record struct PeerFrame(FrameKind Kind, NodeId From, Incarnation
 
     private const byte FormatVersion = 1;
 
-    /// <summary>The engine that sends it, so that the receiver can put the connection where its groups are. Older versions neither write nor read it.</summary>
+    /// <summary>The engine that sends it, so that the receiver can put the connection where its groups are.</summary>
     public EngineIndex EngineIndex { get; init; }
 
     /// <summary>Encodes the head; the body follows it.</summary>

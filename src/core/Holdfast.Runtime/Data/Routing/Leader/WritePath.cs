@@ -152,12 +152,8 @@ internal sealed class WritePath(
             return Refuse(write, FaultCode.Overloaded, "the partition has not reached the required feature level yet; retry later", 50);
         }
 
-        // The writes that a first start has held arrive before the partition's first level, and must not run under the oldest rules.
-        bool wasHeld = _options.FirstStartDelayMicros > 0 && write.Replica.Machine.State.FeatureLevel == 0
-            && setup.SystemGroup.FeatureLevel > 0 && !operation.Row().IsStep;
-
         // A level that all nodes support is active soon, as in the first moments of a new cluster.
-        return needsLimit || wasHeld || (missing > 0 && setup.SystemGroup.SupportedLevel >= missing) ? Defer(write) : null;
+        return needsLimit || (missing > 0 && setup.SystemGroup.SupportedLevel >= missing) ? Defer(write) : null;
     }
 
     private Disposition? CheckToken(in LeaderRequest write)

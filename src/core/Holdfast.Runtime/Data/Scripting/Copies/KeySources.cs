@@ -345,7 +345,7 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
     }
 
     private PartitionReplica? Usable(PartitionId partition) => !IsSupplied && !Avoids(partition)
-        && services.Table.LocalReplica(partition) is { IsSound: true } replica
+        && services.Table.LocalReplica(partition) is { IsOpen: true } replica
         && (replica.Serves || !(replica.IsFilling || replica.IsLeftOut))
             ? replica
             : null;

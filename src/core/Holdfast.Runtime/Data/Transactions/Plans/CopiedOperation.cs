@@ -46,7 +46,7 @@ internal sealed class CopiedOperation : SplitOperation
         foreach (byte[] key in keys)
         {
             Slot slot = services.SlotOf(key);
-            if (services.Table.LocalReplica(services.PartitionOf(slot)) is not { IsSound: true, IsLoading: false } replica)
+            if (services.Table.LocalReplica(services.PartitionOf(slot)) is not { IsOpen: true } replica)
             {
                 hasUnknownKey = true;
             }
