@@ -20,7 +20,7 @@ public sealed record KeyspaceOptions
     /// <summary>Keeps a short log entry from causing much work. Part of what the log means: never changes.</summary>
     public const int DefaultMaxBatchWorkBytes = 1 << 30;
 
-    /// <summary>The same below <see cref="FeatureLevels.Pieces"/>.</summary>
+    /// <summary>The same below level 18.</summary>
     public const int MaxSmallBatchWorkBytes = 64 << 20;
 
     /// <summary>The cluster-wide seed of key hashes, checksums and so of the order of <see cref="KeyspaceState.Scan"/>.</summary>

@@ -116,13 +116,13 @@ public sealed class KeyspaceState : IDisposable
     public ulong NextDeadlineMs => _expiry.NextDeadlineMs;
 
     /// <summary>The level that gates commands and snapshot formats (<see cref="FeatureLevels"/>). It starts at 0.</summary>
-    public uint FeatureLevel { get => Store.FeatureLevel; internal set => Store.FeatureLevel = Sessions.FeatureLevel = value; }
+    public uint FeatureLevel { get => Store.FeatureLevel; internal set => (Store.FeatureLevel, Sessions.Rules) = (value, new(value)); }
 
     /// <summary>The longest value: that of the options, unless a <see cref="CommandKind.ValueLimit"/> has raised it.</summary>
     public int MaxValueBytes => Store.MaxValueBytes;
 
     /// <summary>The <see cref="Command.ResultLimit"/> for the commands that this node creates for the keyspace.</summary>
-    public int WriteResultLimit => FeatureLevel >= FeatureLevels.ResultLimits ? Store.Options.ReadResultLimit : 0;
+    public int WriteResultLimit => Store.Options.ReadResultLimit;
 
     /// <summary>The number of keys. Expired keys count until they are removed; hidden keys don't count.</summary>
     public long Count => Table.VisibleCount;

@@ -115,7 +115,7 @@ internal sealed class BatchRunner(
 
     /// <summary>Whether a limit fails the whole batch. A committed transaction was checked by its trial, and must not fail.</summary>
     private bool AbortsOnLimits(BatchUse use) =>
-        store.FeatureLevel >= FeatureLevels.AtomicLimits && use is not (BatchUse.Prepared or BatchUse.Flushed);
+        store.Rules.HasAtomicLimits && use is not (BatchUse.Prepared or BatchUse.Flushed);
 
     /// <summary>Runs a batch. Returns the index of the operation that failed it, or -1.</summary>
     private int Run(in Command batch, BatchUse use, uint otherResultBytes, bool keepsItems, ref ApplyResult result)

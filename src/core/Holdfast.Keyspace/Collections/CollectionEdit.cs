@@ -20,7 +20,7 @@ internal abstract class CollectionEdit
     private const int MaxCompactItems = 128;
     private const int MaxCompactBytes = 40 << 10;
 
-    // From FeatureLevels.LongerOrderedHashes on, a compact hash may be this many times larger.
+    // With ReplayRules.HasLongerOrderedHashes, a compact hash may be this many times larger.
     private const int HashFactor = 4;
 
     // What a long change needed is not kept for the next.
@@ -126,13 +126,13 @@ internal abstract class CollectionEdit
         Meter = scope.Meter;
 
         // The steps of a scratch keyspace become a commit, which would otherwise have to hold the whole collection.
-        _maxLogBytes = scope.Store.Options.IsScratch ? Limits.MaxBatchBytesAt(scope.Store.FeatureLevel) : MostTold;
+        _maxLogBytes = scope.Store.Options.IsScratch ? Limits.MaxBatchBytes : MostTold;
         IsChanged = _isUntold = false;
-        (IsKept, DeadlineMs, _mayBeCompact) = (true, null, scope.HasFieldExpiry);
+        (IsKept, DeadlineMs, _mayBeCompact) = (true, null, scope.Store.Rules.HasFieldExpiry);
 
         // A scratch keyspace may hold a copy from a partition with a higher level. The lookups of a compact hash work in any order.
         _hasHashLimits = type == KeyType.Hash
-            && (scope.Store.FeatureLevel >= FeatureLevels.LongerOrderedHashes || scope.Store.Options.IsScratch);
+            && (scope.Store.Rules.HasLongerOrderedHashes || scope.Store.Options.IsScratch);
         (WasAbsent, NotifiesUnchanged) = (record.IsNone, false);
         Events.Clear();
         IsLarge = !record.IsNone && record.IsTree;
@@ -258,8 +258,8 @@ internal abstract class CollectionEdit
     /// <summary>The group time of the call, on which its result then depends.</summary>
     protected ulong ReadGroupTime() => _scope!.DeadlineOf(Lifetime.After(0));
 
-    /// <summary>Whether the log becomes a script's commit at this feature level or a later one.</summary>
-    protected bool IsCommitAt(uint level) => _scope!.Store.Options.IsScratch && _scope.Store.FeatureLevel >= level;
+    /// <summary>Whether the log becomes a script's commit.</summary>
+    protected bool IsCommit => _scope!.Store.Options.IsScratch;
 
     /// <summary>Called before each change.</summary>
     protected void Touch()

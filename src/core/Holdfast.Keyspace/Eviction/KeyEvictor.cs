@@ -29,7 +29,7 @@ public sealed class KeyEvictor
 
     /// <summary>How many keys a policy chooses from, including those that are spared.</summary>
     public long CountEvictable(EvictionPolicy policy) =>
-        policy == EvictionPolicy.NoEviction || _store.FeatureLevel < FeatureLevels.Eviction ? 0
+        policy == EvictionPolicy.NoEviction ? 0
         : policy.IsVolatile() ? Table.CountWithDeadline
         : Table.VisibleCount;
 

@@ -58,29 +58,8 @@ internal ref struct CallContext
     /// <summary>Whether it is a read outside the log.</summary>
     public readonly bool IsQuery => _scope.Frame.IsQuery;
 
-    /// <summary>Whether the partition has reached a feature level.</summary>
-    public readonly bool HasLevel(uint level) => _scope.Store.FeatureLevel >= level;
-
-    /// <summary>Whether the partition has reached <see cref="FeatureLevels.FieldExpiry"/>.</summary>
-    public readonly bool HasFieldExpiry => _scope.HasFieldExpiry;
-
-    /// <summary>Whether released functions follow Redis 8 instead of Redis 7.0, with its options and results.</summary>
-    public readonly bool FollowsRedis8 => _scope.Store.FeatureLevel >= FeatureLevels.NewerRedis;
-
-    /// <summary>Whether floats are read and combined by the rules below <see cref="FeatureLevels.NumberText"/>.</summary>
-    public readonly bool HasLegacyFloats => _scope.Store.FeatureLevel < FeatureLevels.NumberText;
-
-    /// <summary>Whether the partition has reached <see cref="FeatureLevels.StreamSettings"/>.</summary>
-    public readonly bool HasStreamSettings => _scope.Store.FeatureLevel >= FeatureLevels.StreamSettings;
-
-    /// <summary>Whether the partition has reached <see cref="FeatureLevels.BoundedSpaces"/>.</summary>
-    public readonly bool HasBoundedSpaces => _scope.Store.FeatureLevel >= FeatureLevels.BoundedSpaces;
-
-    /// <summary>Whether the level is at least <see cref="FeatureLevels.SpaceNotes"/>.</summary>
-    public readonly bool HasSpaceNotes => _scope.Store.FeatureLevel >= FeatureLevels.SpaceNotes;
-
-    /// <summary>Whether the partition has reached <see cref="FeatureLevels.AtomicLimits"/>.</summary>
-    public readonly bool HasAtomicLimits => _scope.Store.FeatureLevel >= FeatureLevels.AtomicLimits;
+    /// <summary>The rules of the partition's feature level.</summary>
+    public readonly ReplayRules Rules => _scope.Store.Rules;
 
     /// <summary>The longest value, in bytes.</summary>
     public readonly int MaxValueBytes => _scope.Store.MaxValueBytes;
@@ -121,7 +100,7 @@ internal ref struct CallContext
     public readonly void WriteResult(ReadOnlySpan<byte> part) => _result.Write(part);
 
     /// <summary>Whether a function on strings is called even for a key of another type.</summary>
-    public readonly bool ChecksTypeItself(Function function) => FollowsRedis8 && FunctionBodies.Of(function).ChecksArgumentsFirst;
+    public readonly bool ChecksTypeItself(Function function) => Rules.FollowsRedis8 && FunctionBodies.Of(function).ChecksArgumentsFirst;
 
     /// <summary>The size of the collection of which a key holds only a part; null if it holds all.</summary>
     public readonly long? WholeCountOf(CallKey key) =>
@@ -142,7 +121,7 @@ internal ref struct CallContext
     public StreamSettings NextStreamSettings()
     {
         ArgumentReader rest = _arguments;
-        if (!HasStreamSettings || rest.Left < 3 || StreamSettings.Read(rest.Next()) is not { } settings)
+        if (!Rules.HasStreamSettings || rest.Left < 3 || StreamSettings.Read(rest.Next()) is not { } settings)
         {
             return StreamSettings.Default;
         }
@@ -190,7 +169,7 @@ internal ref struct CallContext
 
     /// <summary>What Redis would most likely keep a collection as.</summary>
     public readonly ReadOnlySpan<byte> EncodingOf(in CallKey key, KeyType type) =>
-        StoredTypes.Of(type).EncodingOf(_scope.Find(key), _scope.Store.FeatureLevel);
+        StoredTypes.Of(type).EncodingOf(_scope.Find(key), Rules);
 
     /// <summary>Reports work besides <see cref="Get"/>, <see cref="Copy"/> and <see cref="Scratch"/>: bytes read, or other steps that take a few nanoseconds.</summary>
     public readonly void CountWork(long steps)

@@ -31,9 +31,6 @@ internal sealed class CallScope(RecordStore store, RecordEditor editor, Collecti
     /// <summary>Counts the steps of the running call.</summary>
     public WorkMeter Meter => Frame.Meter;
 
-    /// <summary>Whether <see cref="FeatureLevels.FieldExpiry"/> applies. It always does in a scratch keyspace.</summary>
-    public bool HasFieldExpiry => store.FeatureLevel >= FeatureLevels.FieldExpiry || store.Options.IsScratch;
-
     /// <summary>The longest result of the running call or batch, in bytes.</summary>
     public int MaxReplyBytes => Frame.ResultLimit == 0 ? store.MaxReplyBytes : Frame.ResultLimit;
 

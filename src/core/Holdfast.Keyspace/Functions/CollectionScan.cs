@@ -52,7 +52,7 @@ internal static class CollectionScan
             {
                 pattern = call.Next();
             }
-            else if (call.FollowsRedis8 && (option.Is("novalues"u8) || option.Is("noscores"u8)))
+            else if (call.Rules.FollowsRedis8 && (option.Is("novalues"u8) || option.Is("noscores"u8)))
             {
                 bool isOfHash = option.Is("novalues"u8);
                 if (type != (isOfHash ? KeyType.Hash : KeyType.SortedSet))

@@ -50,10 +50,10 @@ internal static class SortFunctions
         }
 
         // Older replicas apply the limits to the whole key.
-        SortWindow? window = call.HasAtomicLimits ? SortWindow.Of(options, type, items.Count) : null;
+        SortWindow? window = call.Rules.HasAtomicLimits ? SortWindow.Of(options, type, items.Count) : null;
         ItemCursor cursor = items.From(window?.Start ?? 0);
         long count = window?.Count ?? items.Count;
-        bool isBoundByMemory = call.HasLevel(FeatureLevels.LargerCalls);
+        bool isBoundByMemory = call.Rules.HasHigherLimits;
         int copies = stores ? Math.Max(options.Gets.Count, 1) : 1;
         if ((isBoundByMemory ? TryAllocate(call, cursor, count, type, copies) : new SortedElements()) is not { } elements)
         {
@@ -79,7 +79,7 @@ internal static class SortFunctions
         }
 
         WorkMeter meter = call.Meter;
-        bool isLegacy = call.HasLegacyFloats;
+        bool isLegacy = call.Rules.HasLegacyFloats;
         int[]? order = window is not null
             ? SortWindow.OrderOf(elements, options)
             : elements.Sort(
@@ -97,7 +97,7 @@ internal static class SortFunctions
         CallKey key = call.NextKey();
         _ = stores ? call.NextKey() : key;
         long count = call.ItemsOf(key);
-        if (count > MinWindowedElements && call.HasAtomicLimits && ReadOptions(call, stores, out _) is { } options)
+        if (count > MinWindowedElements && call.Rules.HasAtomicLimits && ReadOptions(call, stores, out _) is { } options)
         {
             count = SortWindow.Of(options, call.TypeOf(key)!.Value, count)?.Count ?? count;
         }

@@ -21,14 +21,14 @@ internal static class WholeFunctions
     private static ApplyStatus Describe(ref CallContext call)
     {
         CallKey key = call.NextKey();
-        int maxBytes = call.HasLevel(FeatureLevels.Pieces) ? Limits.MaxBatchBytes - (1 << 20) : Limits.MaxSmallBatchBytes;
+        int maxBytes = call.Rules.HasHigherLimits ? Limits.MaxBatchBytes - (1 << 20) : Limits.MaxSmallBatchBytes;
         bool hasLowerLimit = call.ResultLimit > 0 && call.ResultLimit < maxBytes;
         maxBytes = hasLowerLimit ? call.ResultLimit : maxBytes;
 
         // Field deadlines must follow all fields, so the parts of such a hash can't be joined.
         Record record = call.Find(key, index: 0);
         bool hasParts = record is { IsNone: false, IsTree: true, HasFieldDeadlines: false, LogicalBytes: > ResultBuffer.MaxCopiedBytes }
-            && call.HasLevel(FeatureLevels.Documents);
+            && call.Rules.DescribesInParts;
         bool fits = hasParts ? TryDescribeInParts(call, record, maxBytes) : TryDescribe(call, key, maxBytes);
         return fits ? ApplyStatus.Applied : hasLowerLimit ? call.RefuseLength() : call.Refuse(StoredErrors.KeyTooLarge);
     }
@@ -210,5 +210,5 @@ internal static class WholeFunctions
 
     // A version that didn't know a type refused its logs, and a replay of that entry must refuse them too.
     private static bool MayHold(in CallContext call, KeyType type) =>
-        TypeTable.Find(type) is CollectionType known && (type <= KeyType.Stream || call.HasLevel(known.Level));
+        TypeTable.Find(type) is CollectionType known && (type <= KeyType.Stream || call.Rules.Level >= known.Level);
 }

@@ -27,7 +27,7 @@ internal sealed class CauseRecorder(ChangeHistory history)
     // The operations that have yet to end before the listed causes are recorded alone. Their own causes are ignored.
     private int _describedOperations;
 
-    /// <summary>Whether causes are recorded. Otherwise all are zero, as older versions expect.</summary>
+    /// <summary>Whether causes are recorded. Otherwise all are zero, as in the logs of lower feature levels.</summary>
     public bool IsOn { get; set; }
 
     /// <summary>Whether the next change has listed causes, which <see cref="TakeListed"/> returns.</summary>
@@ -53,9 +53,9 @@ internal sealed class CauseRecorder(ChangeHistory history)
     }
 
     /// <summary>Adds the events that are left to the history, with a revision of their own.</summary>
-    public void AddListedAlone(Revision revision, uint featureLevel, ulong timeMs)
+    public void AddListedAlone(Revision revision, ReplayRules rules, ulong timeMs)
     {
-        if (_finalEdit is not null && featureLevel >= FeatureLevels.TransientHashes)
+        if (_finalEdit is not null && rules.ListsTransientHashes)
         {
             history.AddEvents(revision, _key.WrittenSpan, _finalEdit, timeMs);
         }

@@ -37,7 +37,7 @@ public readonly ref struct ChangeView
 
     /// <summary>
     /// What it was changed with: that of a batch in this partition alone has the revision of its first change, and a zero in the place of the partition, which a
-    /// keyspace doesn't know. None for a change that stood alone, and below <see cref="FeatureLevels.NamedTransactions"/>.
+    /// keyspace doesn't know. None for a change that stood alone, and below level 5.
     /// </summary>
     public TransactionId Transaction => _change.Transaction;
 }

@@ -182,7 +182,7 @@ internal sealed unsafe class HistoryLoader(ChangeHistory history, long maxBytes)
             ChangeKind.Flush => head is { KeyLength: 0, ValueLength: 0, DeadlineMs: 0, Base.Value: 0 },
             _ => false,
         };
-        isWellFormed &= limit.FeatureLevel >= FeatureLevels.KeyEvents || (head.Stamp == head.TimeMs && head.Kind != ChangeKind.Events);
+        isWellFormed &= limit.Rules.RecordsCauses || (head.Stamp == head.TimeMs && head.Kind != ChangeKind.Events);
         SnapshotFormatException.Require(isWellFormed, "it contains a malformed change");
         SnapshotFormatException.Require(
             head.Base != Revision.None || head.KeyLength + head.ValueLength <= UnreadBytes,

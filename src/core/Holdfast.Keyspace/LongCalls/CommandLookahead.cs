@@ -67,7 +67,7 @@ public sealed class CommandLookahead
     private long LargeKeyBytes => 2L * _store.Options.SliceSteps * WorkMeter.BytesPerStep;
 
     // Any other lookahead belongs to a leader that is about to propose the command.
-    private bool RunsTrials => MayReply || this != _state.Lookahead || _store.FeatureLevel < FeatureLevels.LocalTrials;
+    private bool RunsTrials => MayReply || this != _state.Lookahead || !_store.Rules.HasLocalTrials;
 
     private bool AreRecordsReady => _staged is not { IsReady: false } && _memory.IsReady;
 
@@ -99,10 +99,9 @@ public sealed class CommandLookahead
     public bool BeginEarly(ReadOnlyMemory<byte> stored)
     {
         bool hasWork = BeginInPlace(stored);
-        _start = _calls is not null && _store.FeatureLevel >= FeatureLevels.StartTimes
-            && CommandCodec.TryDecodeOuter(stored.Span, out Command command) && command.RunsCalls
-                ? CommandStart.Of(command, _store)
-                : null;
+        _start = _calls is not null && CommandCodec.TryDecodeOuter(stored.Span, out Command command) && command.RunsCalls
+            ? CommandStart.Of(command, _store)
+            : null;
         return hasWork;
     }
 

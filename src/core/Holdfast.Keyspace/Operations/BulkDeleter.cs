@@ -8,7 +8,7 @@ namespace Holdfast.Keyspace;
 internal sealed class BulkDeleter(RecordStore store, WorkMeter meter, PendingFlush pending)
 {
     /// <summary>
-    /// From <see cref="FeatureLevels.PendingFlushes"/> on, the entry of a flush deletes so many keys, and later advances delete the rest.
+    /// From level 18 on, the entry of a flush deletes so many keys, and later advances delete the rest.
     /// Part of what the log means: never changes.
     /// </summary>
     public const int MaxFlushedAtOnce = 1024;
@@ -73,7 +73,7 @@ internal sealed class BulkDeleter(RecordStore store, WorkMeter meter, PendingFlu
     /// </summary>
     public void FlushAlone(DatabaseSet databases, ref ApplyResult result)
     {
-        if (store.FeatureLevel < FeatureLevels.PendingFlushes)
+        if (!store.Rules.HasPendingFlushes)
         {
             Flush(databases, step: default, ref result);
             return;
@@ -108,7 +108,7 @@ internal sealed class BulkDeleter(RecordStore store, WorkMeter meter, PendingFlu
         }
         else
         {
-            long budget = store.FeatureLevel >= FeatureLevels.PendingFlushes ? MaxFlushedAtOnce : long.MaxValue;
+            long budget = store.Rules.HasPendingFlushes ? MaxFlushedAtOnce : long.MaxValue;
             TransactionId transaction = store.History.CurrentTransaction;
             var start = new FlushPosition(databases.First, databases, before, transaction, NextKey: []);
             long deleted = 0;

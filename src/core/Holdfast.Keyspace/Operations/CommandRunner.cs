@@ -118,7 +118,8 @@ internal sealed class CommandRunner(
                 $"an upgrade to feature level {level} (this version supports only up to level {FeatureLevels.Newest})");
         }
 
-        store.FeatureLevel = sessions.FeatureLevel = Math.Max(store.FeatureLevel, level);
+        store.FeatureLevel = Math.Max(store.FeatureLevel, level);
+        sessions.Rules = store.Rules;
     }
 
     private void SkipTo(Revision revision)

@@ -17,7 +17,7 @@ internal sealed class OperationRunner(
     public bool TakesReservedKeys { get; set; }
 
     // A sequential batch commits even if its trial had a write refused. Logs of earlier levels have applied that write.
-    private bool SkipsSpaceGuard => TakesReservedKeys || (IsPrepared && store.FeatureLevel < FeatureLevels.GuardedCommits);
+    private bool SkipsSpaceGuard => TakesReservedKeys || (IsPrepared && !store.Rules.GuardsCommits);
 
     /// <summary>Applies an operation. A caller that has just looked up its key passes that as <paramref name="located"/>.</summary>
     public void Apply(in Command command, ref ApplyResult result, scoped in KeyTarget located = default)
@@ -81,7 +81,7 @@ internal sealed class OperationRunner(
         result.Revision = _clock.Revision != before ? _clock.Revision : result.Revision;
         if (store.History.Causes.EndOperation(command))
         {
-            store.History.Causes.AddListedAlone(_clock.NextRevision(), store.FeatureLevel, _clock.TimeMs);
+            store.History.Causes.AddListedAlone(_clock.NextRevision(), store.Rules, _clock.TimeMs);
         }
     }
 

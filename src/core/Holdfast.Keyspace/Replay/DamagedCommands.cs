@@ -15,7 +15,7 @@ public static class DamagedCommands
     /// <summary>The command that a replica at this level applies for a logged one.</summary>
     public static ReadOnlyMemory<byte> Repair(ReadOnlyMemory<byte> command, uint level)
     {
-        if (level >= FeatureLevels.CheckedCommands || CommandCodec.TryDecode(command.Span, out _, out _))
+        if (new ReplayRules(level).HasCheckedCommands || CommandCodec.TryDecode(command.Span, out _, out _))
         {
             return command;
         }

@@ -4,8 +4,7 @@ using Holdfast.Primitives;
 
 namespace Holdfast.Keyspace;
 
-/// <summary>Below <see cref="FeatureLevels.NumberText"/>, results hold a coordinate as text with up to 17 decimals.</summary>
-/// <remarks>Delete it once log entries below level 18 no longer have to be applied.</remarks>
+/// <summary>Below level 18, results hold a coordinate as text with up to 17 decimals.</summary>
 internal static class DegreesText
 {
     private const int Decimals = 17;

@@ -2,8 +2,7 @@ using Holdfast.Primitives;
 
 namespace Holdfast.Keyspace;
 
-/// <summary>How leases survive a break below <see cref="FeatureLevels.SpaceNotes"/>, where there is no <see cref="LeaseClock"/>.</summary>
-/// <remarks>Delete it once log entries of 0.3.0 are no longer replayed.</remarks>
+/// <summary>How leases survive a break below level 18, where there is no <see cref="LeaseClock"/>.</summary>
 internal static class LeaseGrace
 {
     private const long MaxGraceMs = 10_000;

@@ -2,8 +2,7 @@ using Holdfast.Primitives;
 
 namespace Holdfast.Keyspace;
 
-/// <summary>Below <see cref="FeatureLevels.AtomicLimits"/>, one call trims no more of a stream than this. These never change.</summary>
-/// <remarks>Delete it once log entries below level 18 no longer have to be applied.</remarks>
+/// <summary>Below level 18, one call trims no more of a stream than this. These never change.</summary>
 internal static class TrimBounds
 {
     public const int MaxEntries = 50_000;

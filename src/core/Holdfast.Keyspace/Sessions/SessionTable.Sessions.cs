@@ -40,7 +40,7 @@ internal sealed partial class SessionTable
     /// <summary>Decides whether a command that has no kept result may be carried out.</summary>
     public ApplyStatus Admit(in SessionCall call, bool addsResult, long payloadBytes, bool mayFree = true)
     {
-        if (FeatureLevel < FeatureLevels.Pieces && call.Sequence - Math.Max(call.LowestKept, call.LowestOpen) >= MaxOpen)
+        if (!Rules.HasHigherLimits && call.Sequence - Math.Max(call.LowestKept, call.LowestOpen) >= MaxOpen)
         {
             return ApplyStatus.SessionsFull;
         }

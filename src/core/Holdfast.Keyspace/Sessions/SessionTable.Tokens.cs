@@ -11,7 +11,7 @@ internal sealed partial class SessionTable
     // A retry is looked up when its entry is applied. Before that, it may wait for a leader, for locks and for other partitions.
     private const ulong TokenMarginMs = 60_000;
 
-    private ulong TokenLifeMs => LifeMs + (FeatureLevel >= FeatureLevels.TokenMargin ? TokenMarginMs : 0);
+    private ulong TokenLifeMs => LifeMs + (Rules.HasTokenMargin ? TokenMarginMs : 0);
 
     /// <summary>Finds what is stored under a token's key.</summary>
     public TokenCall Find(ReadOnlySpan<byte> key, ulong timeMs)

@@ -18,7 +18,7 @@ internal sealed partial class SessionTable(RecordTable state, Revision changes)
     /// <summary>The most that <see cref="Bytes"/> may be, apart from large records.</summary>
     public const long MaxBytes = 64 << 20;
 
-    /// <summary>From <see cref="FeatureLevels.Pieces"/> on, larger results and transactions have a limit of their own.</summary>
+    /// <summary>From level 18 on, larger results and transactions have a limit of their own.</summary>
     public const int LargeRecordBytes = 8 << 20;
 
     /// <summary>That limit. It has room for several of the largest replies.</summary>
@@ -33,7 +33,7 @@ internal sealed partial class SessionTable(RecordTable state, Revision changes)
     /// <summary>How much longer a session may live, so that its deadline is not set anew by each command.</summary>
     public const ulong SlackMs = 60_000;
 
-    /// <summary>Below <see cref="FeatureLevels.Pieces"/>, how far a command's number may be above the lowest open one.</summary>
+    /// <summary>Below level 18, how far a command's number may be above the lowest open one.</summary>
     public const ulong MaxOpen = 10_000;
 
     /// <summary>How many blocks and results, and about how many of their bytes, one command of a session frees at most.</summary>
@@ -50,8 +50,8 @@ internal sealed partial class SessionTable(RecordTable state, Revision changes)
 
     private static Slot Slot => default;
 
-    /// <summary>The partition's feature level.</summary>
-    public uint FeatureLevel { get; set; }
+    /// <summary>The rules of the partition's feature level.</summary>
+    public ReplayRules Rules { get; set; }
 
     /// <summary>The logical bytes of the records of the <see cref="PieceStore"/>.</summary>
     public long PieceBytes { get; private set; }
@@ -293,7 +293,7 @@ internal sealed partial class SessionTable(RecordTable state, Revision changes)
     }
 
     private bool HasRoom(long usedBytes, long largeBytes, long addedBytes) =>
-        FeatureLevel < FeatureLevels.Pieces ? usedBytes + Reserve + addedBytes <= MaxBytes
+        !Rules.HasHigherLimits ? usedBytes + Reserve + addedBytes <= MaxBytes
         : addedBytes <= LargeRecordBytes ? usedBytes - largeBytes + Reserve + addedBytes <= MaxBytes
         : usedBytes - largeBytes + Reserve <= MaxBytes && largeBytes + addedBytes <= MaxLargeBytes;
 

@@ -200,18 +200,18 @@ public sealed class KeyspaceLoader : IDisposable
     {
         SnapshotFormat.RecordKind or SnapshotFormat.SessionRecordKind =>
             BeginPart(Stage.RecordHead, SnapshotFormat.RecordHeadSize, read: 1),
-        SnapshotFormat.CollectionKind when _header.FeatureLevel >= FeatureLevels.Collections =>
+        SnapshotFormat.CollectionKind when _header.Rules.HasCollections =>
             BeginPart(Stage.RecordHead, SnapshotFormat.RecordHeadSize + SnapshotFormat.AddedByCollection, read: 1),
-        SnapshotFormat.LargeCollectionKind when _header.FeatureLevel >= FeatureLevels.Collections =>
+        SnapshotFormat.LargeCollectionKind when _header.Rules.HasCollections =>
             BeginPart(Stage.RecordHead, SnapshotFormat.RecordHeadSize + SnapshotFormat.AddedByLargeCollection, read: 1),
-        SnapshotFormat.ExpiringHashKind when _header.FeatureLevel >= FeatureLevels.FieldExpiry =>
+        SnapshotFormat.ExpiringHashKind when _header.Rules.HasFieldExpiry =>
             BeginPart(Stage.RecordHead, SnapshotFormat.RecordHeadSize + SnapshotFormat.AddedByExpiringHash, read: 1),
         SnapshotFormat.SessionsHeadKind => BeginPart(Stage.SessionsHead, SnapshotFormat.SessionsHeadSize, read: 1),
         SnapshotFormat.HistoryHeadKind => BeginPart(Stage.HistoryHead, SnapshotFormat.HistoryHeadSize, read: 1),
         SnapshotFormat.ChangeItemKind => BeginPart(Stage.ChangeHead, SnapshotFormat.ChangeHeadSize, read: 1),
-        SnapshotFormat.TransactionChangeKind when _header.FeatureLevel >= FeatureLevels.NamedTransactions =>
+        SnapshotFormat.TransactionChangeKind when _header.Rules.NamesTransactions =>
             BeginPart(Stage.ChangeHead, SnapshotFormat.TransactionChangeHeadSize, read: 1),
-        SnapshotFormat.DeltaKind when _header.FeatureLevel >= FeatureLevels.StringDeltas =>
+        SnapshotFormat.DeltaKind when _header.Rules.HasStringDeltas =>
             BeginPart(Stage.DeltaHead, SnapshotFormat.DeltaHeadSize, read: 1),
         SnapshotFormat.FooterKind => BeginPart(Stage.Footer, SnapshotFormat.FooterSize, read: 1),
         SnapshotFormat.FormerSessionsHeadKind => throw SnapshotFormatException.Because(

@@ -245,7 +245,10 @@ internal static class SnapshotFormat
 }
 
 /// <summary>What a snapshot says of itself at its beginning.</summary>
-internal readonly record struct SnapshotBeginning(ulong HashSeed, SnapshotSums Keys, ulong TimeMs, uint FeatureLevel);
+internal readonly record struct SnapshotBeginning(ulong HashSeed, SnapshotSums Keys, ulong TimeMs, uint FeatureLevel)
+{
+    public ReplayRules Rules => new(FeatureLevel);
+}
 
 /// <summary>What a snapshot says in advance of the records of one state: the highest revision that they may have, and their sums.</summary>
 internal readonly record struct SnapshotSums(Revision Revision, long Count, long LogicalBytes, ulong Checksum)

@@ -59,20 +59,23 @@ internal sealed class RecordStore
     public uint FeatureLevel
     {
         get;
-        set => (field, History.Causes.IsOn) = (value, History.Causes.IsOn || value >= FeatureLevels.KeyEvents);
+        set => (field, History.Causes.IsOn) = (value, History.Causes.IsOn || new ReplayRules(value).RecordsCauses);
     }
+
+    /// <summary>The rules of the current feature level.</summary>
+    public ReplayRules Rules => new(FeatureLevel);
 
     /// <inheritdoc cref="KeyspaceState.MaxValueBytes"/>
     public int MaxValueBytes { get; set; }
 
     /// <summary>The longest result of a call or a batch at the current feature level.</summary>
-    public int MaxReplyBytes => Math.Min(Options.MaxReplyBytes, Limits.MaxReplyBytesAt(FeatureLevel));
+    public int MaxReplyBytes => Math.Min(Options.MaxReplyBytes, Rules.HasHigherLimits ? Limits.MaxReplyBytes : Limits.MaxSmallReplyBytes);
 
     /// <summary>The <see cref="KeyspaceOptions.ReadResultLimit"/> if it is below <see cref="MaxReplyBytes"/>; otherwise 0.</summary>
     public int ReadResultLimit => Options.ReadResultLimit < MaxReplyBytes ? Options.ReadResultLimit : 0;
 
     /// <summary>The bytes of values that a call or a batch may read and copy at the current feature level.</summary>
-    public int MaxWorkBytes => FeatureLevel >= FeatureLevels.Pieces
+    public int MaxWorkBytes => Rules.HasHigherLimits
         ? Options.MaxBatchWorkBytes
         : Math.Min(Options.MaxBatchWorkBytes, KeyspaceOptions.MaxSmallBatchWorkBytes);
 
@@ -327,7 +330,7 @@ internal sealed class RecordStore
     /// <summary>Makes the next changes one transaction in the history: part of one across partitions, or else a new one.</summary>
     public void BeginTransaction(TransactionId ofPartitions = default)
     {
-        if (FeatureLevel >= FeatureLevels.NamedTransactions)
+        if (Rules.NamesTransactions)
         {
             History.BeginTransaction(ofPartitions.IsNone ? new TransactionId(0, Clock.Revision.Next.Value) : ofPartitions);
         }

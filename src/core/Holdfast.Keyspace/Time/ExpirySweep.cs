@@ -112,7 +112,7 @@ internal sealed class ExpirySweep(RecordStore store, CallScope scope, SessionTab
         var log = new ArrayBufferWriter<byte>();
         EditLog.Begin(KeyType.Hash, log);
         ItemCursor fields = FieldDeadlines.Of(hash).From(0);
-        int minLogBytes = store.FeatureLevel >= FeatureLevels.ListedExpiredFields ? MinFieldListBytes : 0;
+        int minLogBytes = store.Rules.ListsExpiredFields ? MinFieldListBytes : 0;
         long unlisted = hash.Collection.Count;
         for (; unlisted > 0 && ((left > 0 && bytes > 0) || log.WrittenCount < minLogBytes) && fields.MoveNext(); left--, unlisted--)
         {

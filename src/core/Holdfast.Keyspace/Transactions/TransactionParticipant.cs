@@ -73,7 +73,7 @@ internal sealed class TransactionParticipant(
             return;
         }
 
-        if (store.FeatureLevel < FeatureLevels.LocalTrials)
+        if (!store.Rules.HasLocalTrials)
         {
             Run(body, _clock.ActingMs, BatchUse.Trial, ref result, output);
             if (result.Status != ApplyStatus.Applied)

@@ -34,7 +34,7 @@ internal abstract class StoredType(KeyType number)
     public virtual long LengthOf(Record record, ulong timeMs) => CollectionItems.CountOf(record);
 
     /// <summary>The result of OBJECT ENCODING. The default is what Redis returns for the type of a module.</summary>
-    public virtual ReadOnlySpan<byte> EncodingOf(Record record, uint level) => "raw"u8;
+    public virtual ReadOnlySpan<byte> EncodingOf(Record record, ReplayRules rules) => "raw"u8;
 
     /// <summary>Whether a step from a client's log can be applied to a value of <paramref name="count"/> elements.</summary>
     public abstract bool IsValid(in EditItem step, long count, in CallContext call);

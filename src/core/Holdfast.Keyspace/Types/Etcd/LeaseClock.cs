@@ -41,11 +41,6 @@ public readonly record struct LeaseClock
     public static long FindDue(KeyspaceState state, long nowMs, List<byte[]>? commands = null)
     {
         long earliestMs = long.MaxValue;
-        if (state.FeatureLevel < FeatureLevels.SpaceNotes)
-        {
-            return earliestMs;
-        }
-
         TreeCursor cursor = state.Table.Seek(SpaceName.Prefix, exclusive: false);
         for (; cursor.Current is { IsNone: false } record && record.Key.StartsWith(SpaceName.Prefix); cursor.MoveNext())
         {
@@ -80,7 +75,7 @@ public readonly record struct LeaseClock
     internal static long Tick(in CallContext call, SpaceEdit space)
     {
         (LeaseClock last, long nowMs) = (Of(space.View), (long)call.NowMs);
-        if (!call.HasSpaceNotes || nowMs - last.TickMs < MinStepMs)
+        if (!call.Rules.HasSpaceNotes || nowMs - last.TickMs < MinStepMs)
         {
             return last.PausedMs;
         }
@@ -96,7 +91,7 @@ public readonly record struct LeaseClock
     internal static void Reset(in CallContext call, SpaceEdit space)
     {
         space.RemoveNotes(space.View.AllOf(SpaceNote.LeaseClock));
-        if (call.HasSpaceNotes && space.View.HasLeases)
+        if (call.Rules.HasSpaceNotes && space.View.HasLeases)
         {
             Store(space, (long)call.NowMs, pausedMs: 0);
         }

@@ -140,7 +140,7 @@ internal static class SpaceAdminFunctions
     private static ApplyStatus Remove(ref CallContext call)
     {
         CallKey key = call.NextKey();
-        if (SpaceDraft.IsKey(key.Key) && call.HasLevel(FeatureLevels.DiscardedDrafts))
+        if (SpaceDraft.IsKey(key.Key) && call.Rules.DiscardsDrafts)
         {
             return SpaceFunction.Complete(call, call.Replace<SpaceEdit>(key, KeyType.Space));
         }

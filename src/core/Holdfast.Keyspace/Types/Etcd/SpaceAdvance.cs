@@ -34,7 +34,7 @@ public readonly record struct SpaceAdvance(long NowMs, long ServingSinceMs, long
 
     /// <summary>
     /// How much of the oldest history to free, however young it is. If <see cref="HistoryMs"/> is zero, only compacted history is freed.
-    /// It needs <see cref="IsMemoryShort"/> and <see cref="FeatureLevels.BoundedSpaces"/>.
+    /// It needs <see cref="IsMemoryShort"/> and level 18.
     /// </summary>
     public long FreeBytes { get; init; }
 
@@ -101,7 +101,7 @@ public readonly record struct SpaceAdvance(long NowMs, long ServingSinceMs, long
 
     private static SpaceError Run(in CallContext call, SpaceEdit space, ReadOnlyMemory<byte> argument, SpaceOutput output)
     {
-        if (Decode(argument) is not { } advance || (advance.FreeBytes > 0 && !call.HasBoundedSpaces))
+        if (Decode(argument) is not { } advance || (advance.FreeBytes > 0 && !call.Rules.HasBoundedSpaces))
         {
             return SpaceError.Malformed;
         }
@@ -109,7 +109,7 @@ public readonly record struct SpaceAdvance(long NowMs, long ServingSinceMs, long
         long pausedMs = space.View.HasLeases ? LeaseClock.Tick(call, space) : 0;
         for (long work = 0; work < MaxLeaseWork && advance.TryGetDue(space.View, rank: 0, pausedMs, out StoredLease lease); work++)
         {
-            long graceEndMs = call.HasSpaceNotes ? 0 : LeaseGrace.EndMsOf(lease, advance.ServingSinceMs);
+            long graceEndMs = call.Rules.HasSpaceNotes ? 0 : LeaseGrace.EndMsOf(lease, advance.ServingSinceMs);
             if (call.Bugs.ProlongsLeasesForever)
             {
                 space.SetLease(lease.RenewedAt(advance.NowMs - pausedMs));
@@ -146,7 +146,7 @@ public readonly record struct SpaceAdvance(long NowMs, long ServingSinceMs, long
 
     private static void Compact(in CallContext call, SpaceEdit space, long revision)
     {
-        if (call.HasSpaceNotes)
+        if (call.Rules.HasSpaceNotes)
         {
             CompactedChanges.Keep(space);
         }

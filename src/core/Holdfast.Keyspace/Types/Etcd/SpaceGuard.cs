@@ -19,7 +19,7 @@ internal static class SpaceGuard
 
     private static bool WritesReservedKey(RecordStore store, in Command command)
     {
-        if (store.FeatureLevel < FeatureLevels.Spaces)
+        if (!store.Rules.GuardsSpaces)
         {
             return false;
         }

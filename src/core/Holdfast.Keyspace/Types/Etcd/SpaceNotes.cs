@@ -3,7 +3,7 @@ using Holdfast.Primitives;
 namespace Holdfast.Keyspace;
 
 /// <summary>
-/// The second byte of a note: an item between the head and the leases, from <see cref="FeatureLevels.SpaceNotes"/> on. Notes are in
+/// The second byte of a note: an item between the head and the leases, from level 18 on. Notes are in
 /// snapshots, so their layouts never change. Backups omit them, because a restore restarts all leases and ends all watches.
 /// </summary>
 internal enum SpaceNote : byte

@@ -29,7 +29,7 @@ internal struct SpaceTxnRun
         }
 
         txn = call.Bugs.IgnoresCompares ? txn with { Compares = [] } : txn;
-        var plan = new SpaceTxnPlan(space, txn, call.HasBoundedSpaces ? SpaceLimits.MaxVisitedKeys : long.MaxValue);
+        var plan = new SpaceTxnPlan(space, txn, call.Rules.HasBoundedSpaces ? SpaceLimits.MaxVisitedKeys : long.MaxValue);
         SpaceError error = plan.Error;
         if (error == SpaceError.None && plan.MayFailLate)
         {

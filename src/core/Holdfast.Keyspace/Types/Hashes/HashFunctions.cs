@@ -266,7 +266,7 @@ internal static class HashFunctions
     {
         CallKey key = call.NextKey();
         ReadOnlySpan<byte> field = call.Next();
-        if (!LongDouble.TryParse(call.Next(), call.HasLegacyFloats, out LongDouble by))
+        if (!LongDouble.TryParse(call.Next(), call.Rules.HasLegacyFloats, out LongDouble by))
         {
             return call.RefuseFloat();
         }
@@ -282,7 +282,7 @@ internal static class HashFunctions
         }
 
         LongDouble number = default;
-        if (hash.TryGet(field, out ReadOnlySpan<byte> value) && !LongDouble.TryParse(value, call.HasLegacyFloats, out number))
+        if (hash.TryGet(field, out ReadOnlySpan<byte> value) && !LongDouble.TryParse(value, call.Rules.HasLegacyFloats, out number))
         {
             return call.Refuse("hash value is not a float"u8);
         }

@@ -14,7 +14,7 @@ internal sealed class StoredList() : StoredType<ListEdit>(KeyType.List)
         return default;
     }
 
-    public override ReadOnlySpan<byte> EncodingOf(Record record, uint level) => "quicklist"u8;
+    public override ReadOnlySpan<byte> EncodingOf(Record record, ReplayRules rules) => "quicklist"u8;
 
     public override bool IsValid(in EditItem step, long count, in CallContext call) => step.Index >= 0 && step.Step switch
     {

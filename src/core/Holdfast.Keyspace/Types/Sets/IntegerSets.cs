@@ -11,7 +11,7 @@ internal static class IntegerSets
     /// <summary>The indexes of a set's items in numeric order; null unless it is a small set of integers.</summary>
     public static int[]? OrderOf(in CallContext call, MapEdit set)
     {
-        if (!call.FollowsRedis8 || set.Count is < 2 or > MaxMembers)
+        if (!call.Rules.FollowsRedis8 || set.Count is < 2 or > MaxMembers)
         {
             return null;
         }
@@ -34,7 +34,7 @@ internal static class IntegerSets
     /// <summary>Writes the encoded members of a result in numeric order; false, without writing, unless they are few integers.</summary>
     public static bool TryWriteSorted(in CallContext call, ReadOnlySpan<byte> members, int count)
     {
-        if (!call.FollowsRedis8 || count > MaxMembers)
+        if (!call.Rules.FollowsRedis8 || count > MaxMembers)
         {
             return false;
         }

@@ -8,7 +8,7 @@ internal sealed class StoredSet() : StoredMap<MapEdit>(KeyType.Set)
 
     public override FunctionImplementation[] Functions => [.. SetFunctions.All, .. SetAlgebra.All];
 
-    public override ReadOnlySpan<byte> EncodingOf(Record record, uint level)
+    public override ReadOnlySpan<byte> EncodingOf(Record record, ReplayRules rules)
     {
         bool isIntset = CollectionItems.CountOf(record) <= MaxIntsetEntries;
         for (ItemCursor items = CollectionItems.Of(record); isIntset && items.MoveNext();)

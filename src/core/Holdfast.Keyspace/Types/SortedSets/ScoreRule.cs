@@ -13,7 +13,7 @@ internal enum Aggregate : byte
 
 /// <summary>How a union or intersection combines the scores of a member.</summary>
 /// <param name="Aggregate">The option.</param>
-/// <param name="IsLegacy">See <see cref="CallContext.HasLegacyFloats"/>.</param>
+/// <param name="IsLegacy">See <see cref="ReplayRules.HasLegacyFloats"/>.</param>
 internal readonly record struct ScoreRule(Aggregate Aggregate, bool IsLegacy)
 {
     /// <summary>Applies a weight. Infinity times zero is zero.</summary>

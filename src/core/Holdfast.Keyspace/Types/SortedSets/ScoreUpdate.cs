@@ -66,7 +66,7 @@ internal sealed class ScoreUpdate
             _onlyHigher = onlyHigher,
             _onlyLower = onlyLower,
             _countsChanges = countsChanges,
-            _isLegacy = call.HasLegacyFloats,
+            _isLegacy = call.Rules.HasLegacyFloats,
             IsIncrement = isIncrement,
         };
         status = call.ArgumentsLeft == 0 || call.ArgumentsLeft % 2 != 0 ? call.RefuseSyntax()

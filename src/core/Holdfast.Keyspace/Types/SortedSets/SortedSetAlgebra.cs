@@ -145,7 +145,7 @@ internal static class SortedSetAlgebra
         ref CallContext call, Join join, ref JoinSource[] sources, bool shows, out ScoreRule rule, out bool withScores,
         out ApplyStatus status)
     {
-        (rule, withScores, status) = (new ScoreRule(Aggregate.Sum, call.HasLegacyFloats), false, ApplyStatus.Applied);
+        (rule, withScores, status) = (new ScoreRule(Aggregate.Sum, call.Rules.HasLegacyFloats), false, ApplyStatus.Applied);
         while (status == ApplyStatus.Applied && call.ArgumentsLeft > 0)
         {
             ReadOnlySpan<byte> option = call.Next();
@@ -153,7 +153,7 @@ internal static class SortedSetAlgebra
             {
                 foreach (JoinSource source in sources)
                 {
-                    if (!DoubleText.TryParse(call.Next(), call.HasLegacyFloats, out double weight))
+                    if (!DoubleText.TryParse(call.Next(), call.Rules.HasLegacyFloats, out double weight))
                     {
                         status = call.Refuse("weight value is not a float"u8);
                         return false;
@@ -166,7 +166,7 @@ internal static class SortedSetAlgebra
             {
                 ReadOnlySpan<byte> word = call.Next();
                 Aggregate aggregate = word.Is("min"u8) ? Aggregate.Lowest : word.Is("max"u8) ? Aggregate.Highest : Aggregate.Sum;
-                aggregate = call.FollowsRedis8 && word.Is("count"u8) ? Aggregate.Count : aggregate;
+                aggregate = call.Rules.FollowsRedis8 && word.Is("count"u8) ? Aggregate.Count : aggregate;
                 status = aggregate == Aggregate.Sum && !Ascii.EqualsIgnoreCase(word, "sum"u8) ? call.RefuseSyntax() : status;
                 rule = rule with { Aggregate = aggregate };
             }

@@ -186,7 +186,7 @@ internal sealed class SortedSetEdit : CollectionEdit
         const int IndexDiscount = 6;
 
         // Watches and backups need the members. A commit doesn't, because the replicas find them again.
-        bool logsMembers = count <= 1 || !IsCommitAt(FeatureLevels.RankRemovals);
+        bool logsMembers = count <= 1 || !IsCommit;
         if (!logsMembers)
         {
             Tell(new EditItem { Step = EditStep.Remove, Index = rank, Count = count });

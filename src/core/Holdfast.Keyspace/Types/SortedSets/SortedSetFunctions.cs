@@ -38,7 +38,7 @@ internal static class SortedSetFunctions
         CallContext pairs = call;
         while (pairs.ArgumentsLeft > 0)
         {
-            if (!DoubleText.TryParse(pairs.Next(), call.HasLegacyFloats, out _))
+            if (!DoubleText.TryParse(pairs.Next(), call.Rules.HasLegacyFloats, out _))
             {
                 return call.RefuseFloat();
             }
@@ -54,7 +54,7 @@ internal static class SortedSetFunctions
         set.Notify(update.IsIncrement ? KeyEvent.ZIncr : KeyEvent.ZAdd);
         while (call.ArgumentsLeft > 0)
         {
-            _ = DoubleText.TryParse(call.Next(), call.HasLegacyFloats, out double score);
+            _ = DoubleText.TryParse(call.Next(), call.Rules.HasLegacyFloats, out double score);
             if (!update.Apply(set, call.Next(), score))
             {
                 return call.Refuse("resulting score is not a number (NaN)"u8);
@@ -68,7 +68,7 @@ internal static class SortedSetFunctions
     private static ApplyStatus ZIncrBy(ref CallContext call)
     {
         CallKey key = call.NextKey();
-        if (!DoubleText.TryParse(call.Next(), call.HasLegacyFloats, out double by))
+        if (!DoubleText.TryParse(call.Next(), call.Rules.HasLegacyFloats, out double by))
         {
             return call.RefuseFloat();
         }
@@ -362,7 +362,7 @@ internal static class SortedSetFunctions
                 SortedSetEdit.Split(item, out double score);
                 Span<byte> text = stackalloc byte[RedisDouble.MaxBytes];
                 call.Result.Bytes(
-                    call.HasLevel(FeatureLevels.NumberText) ? RedisDouble.Format(score, text) : RedisDouble.Format17Digits(score, text));
+                    !call.Rules.HasLegacyFloats ? RedisDouble.Format(score, text) : RedisDouble.Format17Digits(score, text));
             });
     }
 }

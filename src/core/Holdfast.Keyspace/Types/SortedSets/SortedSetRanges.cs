@@ -194,7 +194,7 @@ internal static class SortedSetRanges
             status = By switch
             {
                 By.Rank => DecimalInteger.TryParse(min, out _start) && DecimalInteger.TryParse(max, out _end) ? ApplyStatus.Applied : ApplyStatus.NotAnInteger,
-                By.Score => ScoreBounds.TryParse(min, max, call.HasLegacyFloats, out _scores)
+                By.Score => ScoreBounds.TryParse(min, max, call.Rules.HasLegacyFloats, out _scores)
                     ? ApplyStatus.Applied
                     : call.Refuse("min or max is not a float"u8),
                 _ => MemberBounds.TryParse(min, max, out _) ? ApplyStatus.Applied : call.Refuse("min or max not valid string range item"u8),

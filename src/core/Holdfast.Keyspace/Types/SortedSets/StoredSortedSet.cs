@@ -22,14 +22,14 @@ internal sealed class StoredSortedSet() : StoredType<SortedSetEdit>(KeyType.Sort
         return buffer;
     }
 
-    public override ReadOnlySpan<byte> EncodingOf(Record record, uint level) =>
+    public override ReadOnlySpan<byte> EncodingOf(Record record, ReplayRules rules) =>
         CollectionItems.FitListpack(record) ? "listpack"u8 : "skiplist"u8;
 
     public override bool IsValid(in EditItem step, long count, in CallContext call) => step.Step switch
     {
         EditStep.Put => step.Value.Length == sizeof(double) && !double.IsNaN(ScoreOf(step)),
         EditStep.Take => true,
-        EditStep.Remove => step is { Index: >= 0, Count: >= 0 } && call.HasLevel(FeatureLevels.RankRemovals),
+        EditStep.Remove => step is { Index: >= 0, Count: >= 0 } && call.Rules.HasRankRemovals,
         _ => false,
     };
 

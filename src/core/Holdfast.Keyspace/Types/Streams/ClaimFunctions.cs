@@ -30,7 +30,7 @@ internal static class ClaimFunctions
     {
         CallKey key = call.NextKey();
         int? byteLimit = ReadByteLimit(ref call);
-        var claim = new Claimant(call.Next(), call.Next(), call.NowMs, call.FollowsRedis8, call.Meter);
+        var claim = new Claimant(call.Next(), call.Next(), call.NowMs, call.Rules.FollowsRedis8, call.Meter);
         claim.Budget = new EntryBudget(call, byteLimit);
         ApplyStatus status = Open(call, key, claim, out StreamEdit stream);
         if (status != ApplyStatus.Applied)
@@ -84,7 +84,7 @@ internal static class ClaimFunctions
     private static int? ReadByteLimit(ref CallContext call)
     {
         CallContext rest = call;
-        int? limit = call.HasLevel(FeatureLevels.WholeStreamReads) ? ClaimLimit.Read(rest.Next()) : null;
+        int? limit = call.Rules.HasWholeStreamReads ? ClaimLimit.Read(rest.Next()) : null;
         call = limit is null ? call : rest;
         return limit;
     }
@@ -125,7 +125,7 @@ internal static class ClaimFunctions
     {
         CallKey key = call.NextKey();
         int? byteLimit = ReadByteLimit(ref call);
-        var claim = new Claimant(call.Next(), call.Next(), call.NowMs, call.FollowsRedis8, call.Meter);
+        var claim = new Claimant(call.Next(), call.Next(), call.NowMs, call.Rules.FollowsRedis8, call.Meter);
         ApplyStatus status = ReadAutoClaim(ref call, ref claim, out StreamId start, out long count);
         if (status != ApplyStatus.Applied || (status = Open(call, key, claim, out StreamEdit stream)) != ApplyStatus.Applied)
         {

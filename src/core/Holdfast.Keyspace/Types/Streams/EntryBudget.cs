@@ -9,7 +9,7 @@ internal struct EntryBudget
     /// <summary>The maximum size of an entry in a result, without its fields.</summary>
     public const int BytesPerEntry = 64;
 
-    // The limit of every result below FeatureLevels.WholeStreamReads. Part of what the log means: never changes.
+    // The limit of every result without ReplayRules.HasWholeStreamReads. Part of what the log means: never changes.
     private const int LegacyMaxBytes = 16 << 20;
     private const int LegacyMaxEntries = 10_000;
 
@@ -23,7 +23,7 @@ internal struct EntryBudget
     /// <summary>A budget for a call. Without a byte limit, the result has all entries or is refused.</summary>
     public EntryBudget(scoped in CallContext call, long? byteLimit)
     {
-        if (call.HasLevel(FeatureLevels.WholeStreamReads))
+        if (call.Rules.HasWholeStreamReads)
         {
             (_maxBytes, _refusedAbove) = (byteLimit ?? long.MaxValue, call.MaxReplyBytes);
 
@@ -46,7 +46,7 @@ internal struct EntryBudget
 
     /// <summary>The most pending entries that one XAUTOCLAIM examines.</summary>
     public static int MaxExamined(scoped in CallContext call) =>
-        call.HasLevel(FeatureLevels.LargerCalls) ? LegacyMaxBytes / BytesPerEntry : LegacyMaxEntries;
+        call.Rules.HasHigherLimits ? LegacyMaxBytes / BytesPerEntry : LegacyMaxEntries;
 
     /// <summary>Whether streams of this size may exceed the result limit, so that a dry run must check that first.</summary>
     public readonly bool NeedsDryRun(long storedBytes) => storedBytes > _refusedAbove / MaxResultGrowth;

@@ -80,7 +80,7 @@ internal static class EntryFunctions
             message.Remember(stream, id, call.NowMs);
         }
 
-        trim.Apply(stream, settings, isBounded: !call.HasAtomicLimits, out _);
+        trim.Apply(stream, settings, isBounded: !call.Rules.HasAtomicLimits, out _);
         call.Result.Id(id);
         return ApplyStatus.Applied;
     }
@@ -252,7 +252,7 @@ internal static class EntryFunctions
             return ApplyStatus.WrongType;
         }
 
-        long removed = trim.Apply(stream, settings, isBounded: !call.HasAtomicLimits, out bool hasMore);
+        long removed = trim.Apply(stream, settings, isBounded: !call.Rules.HasAtomicLimits, out bool hasMore);
         call.Result.Integer(isStep && hasMore ? -removed : removed);
         return status;
     }
@@ -273,7 +273,7 @@ internal static class EntryFunctions
 
         StreamView view = stream.View;
         status = !view.Exists ? call.RefuseAbsentKey()
-            : call.HasStreamSettings && id < view.Counters.MaxDeletedId
+            : call.Rules.HasStreamSettings && id < view.Counters.MaxDeletedId
                 ? call.Refuse("The ID specified in XSETID is smaller than current max_deleted_entry_id"u8)
             : view.EntriesAfter(id).Count > 0 ? call.Refuse("The ID specified in XSETID is smaller than the target stream top item"u8)
             : added >= 0 && added < view.Length ? call.Refuse("The entries_added specified in XSETID is smaller than the target stream length"u8)

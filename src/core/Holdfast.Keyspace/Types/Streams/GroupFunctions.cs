@@ -109,7 +109,7 @@ internal static class GroupFunctions
             return call.RefuseLongName();
         }
 
-        consumer = call.FollowsRedis8 ? consumer with { ActiveMs = StreamItem.NeverActive } : consumer;
+        consumer = call.Rules.FollowsRedis8 ? consumer with { ActiveMs = StreamItem.NeverActive } : consumer;
         call.Result.Integer(!stream.View.TryGet(consumer, out _) && stream.Put(consumer) ? 1 : 0);
         return status;
     }
@@ -122,14 +122,14 @@ internal static class GroupFunctions
         if (status == ApplyStatus.Applied)
         {
             long owned = stream.View.OwnedBy(consumer.Group, consumer.Consumer).Count;
-            call.Result.Integer(stream.Take(consumer) || !call.FollowsRedis8 ? owned : 0);
+            call.Result.Integer(stream.Take(consumer) || !call.Rules.FollowsRedis8 ? owned : 0);
         }
 
         return status;
     }
 
     private static long LimitRead(in CallContext call, StreamEdit stream, long read) =>
-        call.FollowsRedis8 ? Math.Min(read, stream.View.Counters.Count) : read;
+        call.Rules.FollowsRedis8 ? Math.Min(read, stream.View.Counters.Count) : read;
 
     private static ApplyStatus OpenGroup(in CallContext call, in CallKey key, ReadOnlySpan<byte> group, out StreamEdit stream) =>
         !call.TryOpenStream(key, out stream) ? ApplyStatus.WrongType

@@ -102,6 +102,6 @@ internal static class IdempotencyFunctions
     private static ApplyStatus Open(in CallContext call, in CallKey key, out StreamEdit stream) =>
         !call.TryOpenStream(key, out stream) ? ApplyStatus.WrongType
         : !stream.View.Exists ? call.RefuseAbsentKey()
-        : !call.FollowsRedis8 ? call.Refuse("the command needs feature level 15; upgrade all nodes to raise it"u8)
+        : !call.Rules.FollowsRedis8 ? call.Refuse("the command needs feature level 15; upgrade all nodes to raise it"u8)
         : ApplyStatus.Applied;
 }

@@ -37,7 +37,7 @@ internal static class InfoFunctions
         ResultWriter result = call.Result;
         StreamItem counters = stream.Counters;
         long nodes = (stream.Length + EntriesOfNode - 1) / EntriesOfNode;
-        result.Map((isFull ? 9 : 10) + (call.FollowsRedis8 ? 6 : 0));
+        result.Map((isFull ? 9 : 10) + (call.Rules.FollowsRedis8 ? 6 : 0));
         result.Named("length"u8).Integer(stream.Length);
         result.Named("radix-tree-keys"u8).Integer(nodes);
         result.Named("radix-tree-nodes"u8).Integer(nodes + 1);
@@ -45,7 +45,7 @@ internal static class InfoFunctions
         result.Named("max-deleted-entry-id"u8).Id(counters.MaxDeletedId);
         result.Named("entries-added"u8).Integer(counters.Count);
         result.Named("recorded-first-entry-id"u8).Id(stream.FirstId);
-        if (call.FollowsRedis8)
+        if (call.Rules.FollowsRedis8)
         {
             WriteIdempotency(call, stream);
         }
@@ -111,11 +111,11 @@ internal static class InfoFunctions
         {
             call.Meter.Add(8 * WorkMeter.TreeSteps);
             StreamItem group = stream[index];
-            result.Map(call.FollowsRedis8 ? 8 : 7);
+            result.Map(call.Rules.FollowsRedis8 ? 8 : 7);
             result.Named("name"u8).Bytes(group.Group);
             WriteProgress(call, stream, group);
             result.Named("pel-count"u8).Integer(stream.PendingOf(group.Group).Count);
-            if (call.FollowsRedis8)
+            if (call.Rules.FollowsRedis8)
             {
                 result.Named("nacked-count"u8).Integer(ReleaseFunction.Survey(call, stream, group.Group).Count);
             }
@@ -127,10 +127,10 @@ internal static class InfoFunctions
             {
                 call.Meter.Add(4 * WorkMeter.TreeSteps);
                 StreamItem consumer = stream[at];
-                result.Map(call.FollowsRedis8 ? 5 : 4);
+                result.Map(call.Rules.FollowsRedis8 ? 5 : 4);
                 result.Named("name"u8).Bytes(consumer.Consumer);
                 result.Named("seen-time"u8).Integer((long)consumer.TimeMs);
-                if (call.FollowsRedis8)
+                if (call.Rules.FollowsRedis8)
                 {
                     result.Named("active-time"u8).Integer(consumer.ActiveMs);
                 }
@@ -158,7 +158,7 @@ internal static class InfoFunctions
                 result.Bytes(pending.Consumer);
             }
 
-            result.Integer(call.FollowsRedis8 && pending.IsReleased ? 0 : (long)pending.TimeMs);
+            result.Integer(call.Rules.FollowsRedis8 && pending.IsReleased ? 0 : (long)pending.TimeMs);
             result.Integer(pending.Count);
         }
     }
@@ -192,7 +192,7 @@ internal static class InfoFunctions
         ResultWriter result = call.Result;
         result.Named("last-delivered-id"u8).Id(group.Id);
         result.Named("entries-read"u8).IntegerOrNull(group.Count == StreamItem.UnknownCount ? null : group.Count);
-        result.Named("lag"u8).IntegerOrNull(call.FollowsRedis8 ? stream.Progress.LagInRedis8(group) : stream.Progress.LagOf(group));
+        result.Named("lag"u8).IntegerOrNull(call.Rules.FollowsRedis8 ? stream.Progress.LagInRedis8(group) : stream.Progress.LagOf(group));
     }
 
     private static ApplyStatus Consumers(ref CallContext call)
@@ -212,11 +212,11 @@ internal static class InfoFunctions
         {
             call.Meter.Add(4 * WorkMeter.TreeSteps);
             StreamItem consumer = stream[index];
-            result.Map(call.FollowsRedis8 ? 4 : 3);
+            result.Map(call.Rules.FollowsRedis8 ? 4 : 3);
             result.Named("name"u8).Bytes(consumer.Consumer);
             result.Named("pending"u8).Integer(stream.OwnedBy(group, consumer.Consumer).Count);
             result.Named("idle"u8).Integer(call.IdleSince(consumer.TimeMs));
-            if (call.FollowsRedis8)
+            if (call.Rules.FollowsRedis8)
             {
                 long inactiveMs = consumer.ActiveMs < 0 ? StreamItem.NeverActive : call.IdleSince((ulong)consumer.ActiveMs);
                 result.Named("inactive"u8).Integer(inactiveMs);

@@ -139,7 +139,7 @@ internal static class PendingFunctions
             call.CountWork(CostOfPending);
             call.Meter.Add(WorkMeter.TreeSteps);
             StreamItem pending = view.PendingAt(items.Current);
-            long idle = call.FollowsRedis8 && pending.IsReleased ? -1 : call.IdleSince(pending.TimeMs);
+            long idle = call.Rules.FollowsRedis8 && pending.IsReleased ? -1 : call.IdleSince(pending.TimeMs);
             if (idle < 0 || idle >= leastIdle)
             {
                 shown++;

@@ -43,7 +43,7 @@ internal struct ProducedMessage
         }
 
         bool isAuto = word.Is("idmpauto"u8);
-        if (!call.FollowsRedis8 || !(isAuto || word.Is("idmp"u8)) || call.ArgumentsLeft < (isAuto ? 1 : 2))
+        if (!call.Rules.FollowsRedis8 || !(isAuto || word.Is("idmp"u8)) || call.ArgumentsLeft < (isAuto ? 1 : 2))
         {
             return null;
         }

@@ -44,13 +44,14 @@ internal static class ReadFunctions
 
         long? byteLimit = null;
         if ((options & (byte)StreamReadOptions.HasByteLimit) != 0 && claim.Length >= sizeof(uint)
-            && (call.IsQuery || call.HasLevel(hasGroup ? FeatureLevels.ResultLimits : FeatureLevels.WholeStreamReads)))
+            && (call.IsQuery || (hasGroup ? call.Rules.HasGroupByteLimits : call.Rules.HasWholeStreamReads)))
         {
             byteLimit = (long)BinaryPrimitives.ReadUInt32LittleEndian(claim[^sizeof(uint)..]) * keys.KeysLeft;
             claim = claim[..^sizeof(uint)];
         }
 
-        if (!(claim.IsEmpty || (hasGroup && call.FollowsRedis8 && claim.Length == sizeof(long))) || call.ArgumentsLeft != keys.KeysLeft)
+        if (!(claim.IsEmpty || (hasGroup && call.Rules.FollowsRedis8 && claim.Length == sizeof(long)))
+            || call.ArgumentsLeft != keys.KeysLeft)
         {
             return call.RefuseSyntax();
         }
@@ -58,7 +59,7 @@ internal static class ReadFunctions
         reader.MinIdleMs = claim.IsEmpty ? null : BinaryPrimitives.ReadInt64LittleEndian(claim);
         reader.Options = (StreamReadOptions)options;
         reader.Budget = new EntryBudget(call, byteLimit);
-        bool isCapped = hasGroup || call.HasLevel(FeatureLevels.WholeStreamReads);
+        bool isCapped = hasGroup || call.Rules.HasWholeStreamReads;
         reader.Count = Math.Min(count > 0 ? count : long.MaxValue, isCapped ? reader.Budget.MaxEntries : long.MaxValue);
         ApplyStatus status = reader.Consumer.Length > StreamItem.MaxNameBytes ? call.RefuseLongName() : Check(reader, keys, ids: call);
         if (status != ApplyStatus.Applied)
@@ -172,13 +173,13 @@ internal static class ReadFunctions
         StreamView view = stream!.View;
         bool isHistory = reader.HasGroup && after is not null;
         bool needsRead = isHistory || view.EntriesAfter(after ?? LastDelivered(view, reader.Group).Id).Count > 0;
-        if (call.FollowsRedis8 && call.ArgumentsLeft > 0)
+        if (call.Rules.FollowsRedis8 && call.ArgumentsLeft > 0)
         {
             var consumer = new StreamItem { Part = StreamPart.Consumer, Group = reader.Group, Consumer = call.Next() };
             needsRead |= !view.TryGet(consumer, out StreamItem known) || call.IdleSince(known.TimeMs) >= SeenIntervalMs;
         }
 
-        long? delayMs = call.FollowsRedis8 && call.ArgumentsLeft > 0 && DecimalInteger.TryParse(call.Next(), out long minIdleMs)
+        long? delayMs = call.Rules.FollowsRedis8 && call.ArgumentsLeft > 0 && DecimalInteger.TryParse(call.Next(), out long minIdleMs)
             ? IdleEntries.DelayMs(call, view, reader.Group, minIdleMs)
             : null;
         needsRead |= delayMs == 0;
@@ -220,7 +221,7 @@ internal static class ReadFunctions
         public readonly ApplyStatus Open(scoped in CallContext call, scoped in CallKey key, scoped ReadOnlySpan<byte> id, out StreamEdit? stream, out StreamId? after)
         {
             // Redis 8 gives a consumer that has waited the same errors as any other.
-            bool hasWaited = (Options & StreamReadOptions.HasWaited) != StreamReadOptions.None && !(HasGroup && call.FollowsRedis8);
+            bool hasWaited = (Options & StreamReadOptions.HasWaited) != StreamReadOptions.None && !(HasGroup && call.Rules.FollowsRedis8);
             stream = call.TryOpenStream(key, out StreamEdit opened) ? opened : null;
             after = null;
             if (HasGroup && hasWaited && stream is not { View.Exists: true })
@@ -247,12 +248,12 @@ internal static class ReadFunctions
                 case [(byte)'$']:
                     after = stream.View.Counters.Id;
                     return ApplyStatus.Applied;
-                case [(byte)'+'] when call.FollowsRedis8 && HasGroup:
+                case [(byte)'+'] when call.Rules.FollowsRedis8 && HasGroup:
                     return call.Refuse([
                         .. "The + ID is meaningless in the context of XREADGROUP: you want to read the history of this consumer by "u8,
                         .. "specifying a proper ID, or use the > ID to get new messages. "u8,
                         .. "The + ID would just return an empty result set."u8]);
-                case [(byte)'+'] when call.FollowsRedis8:
+                case [(byte)'+'] when call.Rules.FollowsRedis8:
                     after = (stream.View.Length > 0 ? stream.View[stream.View.Length - 1].Id.Previous : null) ?? StreamId.Zero;
                     return ApplyStatus.Applied;
                 case [(byte)'>']:
@@ -292,7 +293,7 @@ internal static class ReadFunctions
             int claimed = idle?.Count ?? 0;
             if (range.Count + claimed == 0)
             {
-                if (HasGroup && call.FollowsRedis8)
+                if (HasGroup && call.Rules.FollowsRedis8)
                 {
                     stream.SeeAttempt(Group, Consumer, call.NowMs);
                 }
@@ -372,7 +373,7 @@ internal static class ReadFunctions
         // In Redis 8, a consumer is active only when entries become pending for it.
         private readonly void See(scoped in CallContext call, StreamEdit stream, bool isActive)
         {
-            if (isActive || !call.FollowsRedis8)
+            if (isActive || !call.Rules.FollowsRedis8)
             {
                 stream.See(Group, Consumer, call.NowMs);
             }
@@ -409,7 +410,7 @@ internal static class ReadFunctions
             See(call, stream, isActive: needsAck || hasClaimed);
             foreach (StreamId id in ids)
             {
-                long read = call.FollowsRedis8 ? progress.ReadInRedis8(id, group) : progress.ReadWith(id, group.Count);
+                long read = call.Rules.FollowsRedis8 ? progress.ReadInRedis8(id, group) : progress.ReadWith(id, group.Count);
                 group = group with { Id = id, Count = read };
                 if (needsAck)
                 {

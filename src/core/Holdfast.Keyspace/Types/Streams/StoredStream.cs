@@ -28,11 +28,11 @@ internal sealed class StoredStream() : StoredType<StreamEdit>(KeyType.Stream)
 
     public override long LengthOf(Record record, ulong timeMs) => StreamView.Of(record).Length;
 
-    public override ReadOnlySpan<byte> EncodingOf(Record record, uint level) => "stream"u8;
+    public override ReadOnlySpan<byte> EncodingOf(Record record, ReplayRules rules) => "stream"u8;
 
     public override bool IsValid(in EditItem step, long count, in CallContext call) =>
         step.Step is EditStep.Add or EditStep.Put or EditStep.Take or EditStep.Trim
-        && StreamItem.TryRead(step, out StreamItem item) && (call.HasFieldExpiry || !item.NeedsNewerRedis);
+        && StreamItem.TryRead(step, out StreamItem item) && (call.Rules.HasFieldExpiry || !item.NeedsNewerRedis);
 
     protected override void Replay(in EditItem step, StreamEdit edit)
     {

@@ -96,7 +96,7 @@ internal static class StreamCalls
 
     /// <summary>One more delivery. XNACK FATAL sets the highest count, which must stay.</summary>
     public static long CountDelivery(this in CallContext call, long deliveries) =>
-        deliveries == long.MaxValue && call.FollowsRedis8 ? deliveries : deliveries + 1;
+        deliveries == long.MaxValue && call.Rules.FollowsRedis8 ? deliveries : deliveries + 1;
 
     public static void Id(this ResultWriter result, StreamId id) => result.Bytes(id.Format(stackalloc byte[StreamId.MaxTextBytes]));
 

@@ -24,7 +24,7 @@ internal struct StreamTrim
 
     /// <summary>Reads an option with its arguments; null when the word is none.</summary>
     public ApplyStatus? Read(scoped ReadOnlySpan<byte> word, ref CallContext call) =>
-        _policy is null && call.FollowsRedis8 && (_policy = GroupReferences.ParsePolicy(word)) is not null ? ApplyStatus.Applied
+        _policy is null && call.Rules.FollowsRedis8 && (_policy = GroupReferences.ParsePolicy(word)) is not null ? ApplyStatus.Applied
         : call.ArgumentsLeft == 0 ? null
         : word.Is("maxlen"u8) ? ReadStrategy(ref call, isByLength: true)
         : word.Is("minid"u8) ? ReadStrategy(ref call, isByLength: false)

@@ -81,7 +81,7 @@ internal ref struct BoundedIncrement
             return _byInteger is null ? call.Refuse("Increment is not an integer or out of range"u8) : ApplyStatus.Applied;
         }
 
-        _byFloat = LongDouble.TryParse(text, call.HasLegacyFloats, out LongDouble number) ? number : null;
+        _byFloat = LongDouble.TryParse(text, call.Rules.HasLegacyFloats, out LongDouble number) ? number : null;
         return _byFloat is null ? call.Refuse("Increment is not a valid float"u8)
             : number.IsInfinite ? call.Refuse("BYFLOAT increment cannot be Infinity"u8)
             : ApplyStatus.Applied;
@@ -144,7 +144,7 @@ internal ref struct BoundedIncrement
     private readonly ApplyStatus AddFloat(in CallContext call, in CallKey key, LongDouble by)
     {
         (LongDouble lowest, LongDouble highest, Lifetime lifetime) = (LongDouble.MaxValue.Negated, LongDouble.MaxValue, default);
-        bool isLegacy = call.HasLegacyFloats;
+        bool isLegacy = call.Rules.HasLegacyFloats;
         ApplyStatus status =
             _hasLowerBound && !LongDouble.TryParse(_lowerBound, isLegacy, out lowest) ? call.Refuse("LBOUND is not a valid float"u8)
             : _hasUpperBound && !LongDouble.TryParse(_upperBound, isLegacy, out highest) ? call.Refuse("UBOUND is not a valid float"u8)

@@ -13,7 +13,7 @@ internal static class CommonSubsequence
     /// <summary>The most pairs of bytes. Redis needs four bytes for each, and allows 512 MiB.</summary>
     private const long MaxPairs = 128 << 20;
 
-    /// <summary>The same below <see cref="FeatureLevels.LargerCalls"/>.</summary>
+    /// <summary>The same below level 18.</summary>
     private const long MaxSmallPairs = 16 << 20;
 
     public static FunctionImplementation[] All { get; } =
@@ -42,7 +42,7 @@ internal static class CommonSubsequence
         }
 
         long pairs = (long)first.Length * second.Length;
-        if (pairs > (call.HasLevel(FeatureLevels.LargerCalls) ? MaxPairs : MaxSmallPairs))
+        if (pairs > (call.Rules.HasHigherLimits ? MaxPairs : MaxSmallPairs))
         {
             return call.Refuse(StoredErrors.LcsTooLong);
         }

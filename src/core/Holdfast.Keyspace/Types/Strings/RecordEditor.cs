@@ -22,7 +22,7 @@ internal sealed class RecordEditor(RecordStore store)
     private int _lengthBefore;
 
     /// <summary>Whether long strings are overwritten in place: snapshots may hold deltas, or this scratch keyspace needs none.</summary>
-    public bool OverwritesInPlace => store.FeatureLevel >= FeatureLevels.StringDeltas || store.Options.IsScratch;
+    public bool OverwritesInPlace => store.Rules.HasStringDeltas;
 
     private RecordTable Table => store.Table;
 

@@ -106,8 +106,8 @@ internal static class StringFunctions
         CallKey key = call.NextKey();
         ReadOnlySpan<byte> value = call.Get(key, out bool found);
         LongDouble number = default;
-        if ((found && !LongDouble.TryParse(value, call.HasLegacyFloats, out number))
-            || !LongDouble.TryParse(call.Next(), call.HasLegacyFloats, out LongDouble increment))
+        if ((found && !LongDouble.TryParse(value, call.Rules.HasLegacyFloats, out number))
+            || !LongDouble.TryParse(call.Next(), call.Rules.HasLegacyFloats, out LongDouble increment))
         {
             return call.Refuse("value is not a valid float"u8);
         }

@@ -28,13 +28,13 @@ internal static class GeoFunctions
 
     /// <summary>The place of a member with any score. One that is out of range converts to an integer as in Redis on x64.</summary>
     public static GeoPoint PointOf(in CallContext call, double score) => GeoPoint.OfCell(
-        call.HasLegacyFloats || score is >= 0 and < 18446744073709551616.0 ? (ulong)score : score < 0 ? (ulong)(long)score : 0);
+        call.Rules.HasLegacyFloats || score is >= 0 and < 18446744073709551616.0 ? (ulong)score : score < 0 ? (ulong)(long)score : 0);
 
     /// <summary>Writes where a place is.</summary>
     public static void WritePoint(in CallContext call, in GeoPoint point)
     {
         call.Result.Array(2);
-        if (call.HasLevel(FeatureLevels.NumberText))
+        if (!call.Rules.HasLegacyFloats)
         {
             call.Result.Double(point.Longitude);
             call.Result.Double(point.Latitude);
@@ -51,8 +51,8 @@ internal static class GeoFunctions
     {
         point = default;
         status = ApplyStatus.Applied;
-        if (!DoubleText.TryParse(call.Next(), call.HasLegacyFloats, out double longitude)
-            || !DoubleText.TryParse(call.Next(), call.HasLegacyFloats, out double latitude))
+        if (!DoubleText.TryParse(call.Next(), call.Rules.HasLegacyFloats, out double longitude)
+            || !DoubleText.TryParse(call.Next(), call.Rules.HasLegacyFloats, out double latitude))
         {
             status = call.RefuseFloat();
             return false;

@@ -208,7 +208,7 @@ internal sealed class GeoSearch
             return call.RefuseSyntax();
         }
 
-        if (call.FollowsRedis8 && word.Is("bypolygon"u8) && left > 1 && !(_isAroundMember || _isAroundPlace || _isCircle || _isBox))
+        if (call.Rules.FollowsRedis8 && word.Is("bypolygon"u8) && left > 1 && !(_isAroundMember || _isAroundPlace || _isCircle || _isBox))
         {
             return ReadPolygon(ref call);
         }
@@ -270,7 +270,7 @@ internal sealed class GeoSearch
 
     private ApplyStatus ReadRadius(ref CallContext call)
     {
-        if (!DoubleText.TryParse(call.Next(), call.HasLegacyFloats, out double radius))
+        if (!DoubleText.TryParse(call.Next(), call.Rules.HasLegacyFloats, out double radius))
         {
             return call.Refuse("need numeric radius"u8);
         }
@@ -286,12 +286,12 @@ internal sealed class GeoSearch
 
     private ApplyStatus ReadBox(ref CallContext call)
     {
-        if (!DoubleText.TryParse(call.Next(), call.HasLegacyFloats, out _width))
+        if (!DoubleText.TryParse(call.Next(), call.Rules.HasLegacyFloats, out _width))
         {
             return call.Refuse("need numeric width"u8);
         }
 
-        if (!DoubleText.TryParse(call.Next(), call.HasLegacyFloats, out _height))
+        if (!DoubleText.TryParse(call.Next(), call.Rules.HasLegacyFloats, out _height))
         {
             return call.Refuse("need numeric height"u8);
         }

@@ -92,7 +92,7 @@ internal static class BitFunctions
         ReadOnlySpan<byte> value = call.Peek(key, out bool found);
         int arguments = call.ArgumentsLeft;
         BitRange range = BitRange.All(value.Length);
-        if ((found || call.FollowsRedis8) && arguments > 0)
+        if ((found || call.Rules.FollowsRedis8) && arguments > 0)
         {
             if (arguments is 1 or > 3)
             {
@@ -107,7 +107,7 @@ internal static class BitFunctions
             // Such a range is empty whatever the unit, and Redis 7.0 answers without reading it.
             bool isBackward = start < 0 && end < start;
             bool inBits = false;
-            if ((!isBackward || call.FollowsRedis8) && arguments == 3 && !TryReadUnit(call.Next(), out inBits))
+            if ((!isBackward || call.Rules.FollowsRedis8) && arguments == 3 && !TryReadUnit(call.Next(), out inBits))
             {
                 return call.RefuseSyntax();
             }
@@ -140,7 +140,7 @@ internal static class BitFunctions
             return call.Refuse("The bit argument must be 1 or 0."u8);
         }
 
-        if (!found && !call.FollowsRedis8)
+        if (!found && !call.Rules.FollowsRedis8)
         {
             call.Result.Integer(-bit);
             return ApplyStatus.Applied;
@@ -198,7 +198,7 @@ internal static class BitFunctions
         ReadOnlySpan<byte> name = call.Next();
         if (!TryReadOperation(name, out BitOperation operation))
         {
-            return call.FollowsRedis8 ? CompareSources(sources, destination, name, length) : call.RefuseSyntax();
+            return call.Rules.FollowsRedis8 ? CompareSources(sources, destination, name, length) : call.RefuseSyntax();
         }
 
         if (operation == BitOperation.Not && keys != 1)
