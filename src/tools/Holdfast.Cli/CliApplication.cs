@@ -8,6 +8,7 @@ using Holdfast.Client;
 using Holdfast.Primitives;
 using Holdfast.Redis;
 using Holdfast.Transfer;
+using Holdfast.Transfer.Input;
 using Holdfast.Workbench;
 
 namespace Holdfast.Cli;
@@ -73,7 +74,7 @@ internal static class CliApplication
         {
             return ExitStatus.Done;
         }
-        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or InvalidTextException)
         {
             return Fail(host, voice, exception.Message, ExitStatus.Failed);
         }

@@ -1,10 +1,12 @@
 using System.Buffers.Text;
 using System.Globalization;
+using System.Text;
 using System.Text.Json;
 using Google.Protobuf;
 using Google.Protobuf.Reflection;
 using Grpc.Core;
 using Holdfast.Api;
+using Holdfast.Primitives;
 
 namespace Holdfast.Etcd;
 
@@ -30,19 +32,19 @@ internal ref struct JsonRequests
     public static T Parse<T>(ReadOnlySpan<byte> json)
         where T : class, IMessage<T>, new()
     {
-        json = json.StartsWith("\uFEFF"u8) ? json[3..] : json;
-        if (json.Trim(" \t\r\n"u8).IsEmpty)
-        {
-            return new T();
-        }
-
         try
         {
+            json = StrictEncoding.ToUtf8(json, declared: null);
+            if (json.Trim(" \t\r\n"u8).IsEmpty)
+            {
+                return new T();
+            }
+
             var reader = new JsonRequests(json);
             reader._json.Read();
             return RequestParser.Parse<T>(reader.ReadMessage(new T().Descriptor, "the request").Span);
         }
-        catch (Exception malformed) when (malformed is JsonException or InvalidOperationException)
+        catch (Exception malformed) when (malformed is JsonException or InvalidOperationException or DecoderFallbackException)
         {
             throw NotJson(malformed);
         }

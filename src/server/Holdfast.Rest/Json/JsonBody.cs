@@ -1,9 +1,13 @@
 using System.Globalization;
+using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
+using System.Text.Unicode;
 using Holdfast.Api;
+using Holdfast.Primitives;
 using Holdfast.Rest.Calls;
 using Holdfast.Rest.Problems;
+using Microsoft.Net.Http.Headers;
 
 namespace Holdfast.Rest.Json;
 
@@ -23,22 +27,41 @@ internal static class JsonBody
             return (refusal, null);
         }
 
-        ReadOnlyMemory<byte> text = default;
+        string charset = MediaTypeHeaderValue.TryParse(call.Http.Request.ContentType, out MediaTypeHeaderValue? media)
+            ? HeaderUtilities.RemoveQuotes(media.Charset).ToString() : "";
+        if ((charset.Length == 0 ? StrictEncoding.Utf8 : StrictEncoding.Find(charset)) is not { } declared)
+        {
+            return (Problem.Of(FaultCode.BadRequest, $"The charset '{charset}' in Content-Type is not a known encoding."), null);
+        }
+
+        ReadOnlySpan<byte> text = default;
         try
         {
-            text = JsonEncoding.ToUtf8(body.Bytes);
-            return JsonSerializer.Deserialize(text.Span, type) is { } value
+            text = StrictEncoding.ToUtf8(body.Bytes.Span, declared);
+            return JsonSerializer.Deserialize(text, type) is { } value
                 ? (null, value)
                 : (Problem.Of(FaultCode.BadRequest, "The body is null."), null);
         }
+        catch (DecoderFallbackException)
+        {
+            return (Problem.Of(FaultCode.BadRequest, Undecodable(StrictEncoding.Of(body.Bytes.Span, declared).Encoding)), null);
+        }
         catch (JsonException malformed)
         {
-            return (Problem.Of(FaultCode.BadRequest, $"{Reason(malformed, text.Span)} {Place(malformed)}"), null);
+            return (Problem.Of(FaultCode.BadRequest, $"{Reason(malformed, text)} {Place(malformed)}"), null);
         }
     }
 
+    private static string Undecodable(Encoding encoding) =>
+        $"The body is not {encoding.WebName.ToUpperInvariant()} text. Send UTF-8, or name the encoding as the charset in Content-Type.";
+
     private static string Reason(JsonException malformed, ReadOnlySpan<byte> text)
     {
+        if (text.Contains((byte)0) || !Utf8.IsValid(text))
+        {
+            return Undecodable(Encoding.UTF8);
+        }
+
         if (malformed is BodyException)
         {
             return malformed.Message;

@@ -1,7 +1,6 @@
 using System.CommandLine;
 using System.IO.Pipelines;
 using System.Net;
-using System.Text;
 using System.Text.Json;
 using Holdfast.Api;
 using Holdfast.Cli.Hosting;
@@ -85,9 +84,10 @@ internal sealed class EtcdImportCommand : EtcdCommand
             throw new CommandFailedException(
                 $"{from} is not a snapshot, and not a complete JSON response of etcd: {bad.Message}; nothing was imported");
         }
-        catch (DecoderFallbackException)
+        catch (InvalidTextException invalid)
         {
-            throw new CommandFailedException($"{from} is not a snapshot or a JSON response of etcd; nothing was imported");
+            throw new CommandFailedException(
+                $"{from} is not a snapshot or a JSON response of etcd: {invalid.Message}; nothing was imported");
         }
         catch (InvalidDataException)
         {

@@ -60,15 +60,13 @@ internal sealed class ImportCommand : ClientCommand
         CustomParser = result =>
         {
             string name = result.Tokens[0].Value;
-            try
-            {
-                return CodePagesEncodingProvider.Instance.GetEncoding(name) ?? Encoding.GetEncoding(name);
-            }
-            catch (ArgumentException)
+            Encoding? encoding = StrictEncoding.Find(name);
+            if (encoding is null)
             {
                 result.AddError($"--encoding: '{name}' is not a known encoding; use a name such as utf-8, utf-16 or windows-1252");
-                return null;
             }
+
+            return encoding;
         },
     };
 
@@ -123,7 +121,7 @@ internal sealed class ImportCommand : ClientCommand
             await import.RunAsync(file ?? call.Host.Input, cancellationToken);
         }
         catch (Exception exception) when (exception is BadLineException or HoldfastException or FormatException or ImportStoppedException
-            or RdbFormatException or InvalidDataException or DecoderFallbackException or OperationCanceledException)
+            or RdbFormatException or InvalidDataException or InvalidTextException or OperationCanceledException)
         {
             bool isKnown = exception is BadLineException or ImportStoppedException { IsInDoubt: false };
             throw Describe(exception, import.Records, isKnown ? import.Commands?.SoFar : import.Commands?.SoFarAtLeast, name);
@@ -216,6 +214,7 @@ internal sealed class ImportCommand : ClientCommand
             BadLineException bad => new($"{name}, line {bad.Line}: {bad.Message}; {soFar}"),
             HoldfastException refusal => new(
                 $"{name}, line {importer.Reached}: {FailureText.Of(refusal)}; {soFar}", ExitStatus.Of(refusal)),
+            InvalidTextException invalid => new($"{name}, {invalid.MessageWithFlag}; {soFar}"),
             FormatException => new($"{name}: {exception.Message}"),
             OperationCanceledException => new($"interrupted; {soFar}"),
             _ => new($"{name}: the file is corrupt: {exception.Message}; {soFar}"),

@@ -1,4 +1,3 @@
-using System.Text;
 using Holdfast.Cli.Hosting;
 using Holdfast.Cli.Http;
 using Holdfast.Client;
@@ -27,7 +26,7 @@ internal static class StartupImport
             return await ImportAsync(request, cancellationToken);
         }
         catch (Exception failure) when (failure is BadLineException or HoldfastException or FormatException or ImportStoppedException
-            or RdbFormatException or InvalidDataException or DecoderFallbackException or TransferException or RedisErrorException)
+            or RdbFormatException or InvalidDataException or InvalidTextException or TransferException or RedisErrorException)
         {
             string reason = failure switch
             {

@@ -1,7 +1,5 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
-using System.IO.Pipelines;
-using System.Text;
 using System.Text.Json;
 using Holdfast.Cli.Hosting;
 using Holdfast.Transfer.Input;
@@ -122,8 +120,8 @@ internal sealed class SettingSources
         try
         {
             await using FileStream file = InputFile.Open(path);
-            PipeReader text = await TextInput.OpenAsync(file, declared: null, cancellationToken);
-            return await JsonDocument.ParseAsync(text.AsStream(), Lenient, cancellationToken);
+            using StreamReader text = TextInput.StrictReader(await TextInput.DecodeAsync(file, cancellationToken));
+            return JsonDocument.Parse(await text.ReadToEndAsync(cancellationToken), Lenient);
         }
         catch (IOException exception)
         {
@@ -135,7 +133,7 @@ internal sealed class SettingSources
                 $"can't read the configuration {path}: invalid JSON at line {exception.LineNumber + 1}, byte "
                 + $"{exception.BytePositionInLine + 1}");
         }
-        catch (Exception exception) when (exception is FormatException or InvalidDataException or DecoderFallbackException)
+        catch (InvalidTextException exception)
         {
             throw new UsageException($"can't read the configuration {path}: {exception.Message}");
         }

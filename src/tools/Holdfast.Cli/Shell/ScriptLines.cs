@@ -1,6 +1,7 @@
 using System.IO.Pipelines;
 using System.Runtime.CompilerServices;
 using System.Text;
+using Holdfast.Transfer.Input;
 
 namespace Holdfast.Cli.Shell;
 
@@ -8,21 +9,16 @@ namespace Holdfast.Cli.Shell;
 internal static class ScriptLines
 {
     /// <summary>Returns each line as soon as it has arrived.</summary>
+    /// <exception cref="InvalidTextException">The script is not valid in the encoding of its mark.</exception>
     public static async IAsyncEnumerable<byte[]> ReadAsync(Stream input, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        var pipe = PipeReader.Create(input, new StreamPipeReaderOptions(leaveOpen: true));
-        ReadResult start = await pipe.ReadAsync(cancellationToken);
+        PipeReader script = await TextInput.DecodeAsync(input, cancellationToken);
 
-        // The reader must not act on a UTF-8 mark, because it would then replace the bytes that are not UTF-8. Latin-1 preserves them.
-        bool mayBeWide = start.Buffer.FirstSpan is [0xFF or 0xFE or 0, ..];
-        pipe.AdvanceTo(start.Buffer.Start);
-        using var reader = new StreamReader(pipe.AsStream(), Encoding.Latin1, detectEncodingFromByteOrderMarks: mayBeWide);
-        while (await reader.ReadLineAsync(cancellationToken) is { } text)
+        // Latin-1 maps each byte to one character.
+        using var reader = new StreamReader(script.AsStream(), Encoding.Latin1, detectEncodingFromByteOrderMarks: false);
+        while (await reader.ReadLineAsync(cancellationToken) is { } line)
         {
-            byte[] line = (reader.CurrentEncoding.Equals(Encoding.Latin1) ? Encoding.Latin1 : Encoding.UTF8).GetBytes(text);
-
-            // Concatenated files can have a mark on any line.
-            yield return line.AsSpan().StartsWith(Encoding.UTF8.Preamble) ? line[Encoding.UTF8.Preamble.Length..] : line;
+            yield return Encoding.Latin1.GetBytes(line);
         }
     }
 }

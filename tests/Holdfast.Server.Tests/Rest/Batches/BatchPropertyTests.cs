@@ -38,7 +38,7 @@ public sealed class BatchPropertyTests
         BatchBody? batch;
         try
         {
-            batch = JsonSerializer.Deserialize(JsonEncoding.ToUtf8(body).Span, RestJson.Default.BatchBody);
+            batch = JsonSerializer.Deserialize(body, RestJson.Default.BatchBody);
         }
         catch (JsonException)
         {
@@ -100,7 +100,7 @@ public sealed class BatchPropertyTests
     {
         string blank = random.Chance(0.2) ? "\r\n\t" : string.Empty;
         string text = $"{blank}{{\"ops\":[{blank}{string.Join("," + blank, operations.Select(operation => Json(operation, random)))}{blank}]}}{blank}";
-        return random.Chance(0.1) ? Encoding.Unicode.GetBytes(text) : Encoding.UTF8.GetBytes(text);
+        return Encoding.UTF8.GetBytes(text);
     }
 
     /// <summary>One operation, its members in any order and letter case.</summary>

@@ -155,7 +155,9 @@ public sealed class RestHost : IAsyncDisposable
         foreach (string header in headers)
         {
             int colon = header.IndexOf(':');
-            Assert.True(request.Headers.TryAddWithoutValidation(header[..colon], header[(colon + 1)..].Trim()));
+            (string name, string value) = (header[..colon], header[(colon + 1)..].Trim());
+            Assert.True(
+                request.Headers.TryAddWithoutValidation(name, value) || request.Content!.Headers.TryAddWithoutValidation(name, value));
         }
 
         return await _client.SendAsync(request, completion);

@@ -8,29 +8,38 @@ public sealed class JsonEncodingTests : HostedTest
 {
     private const string Batch = """{"ops":[{"op":"put","key":"ключ","value":"värde 🙂"}]}""";
 
-    public static TheoryData<string, bool> Encodings => new()
-    {
-        { "utf-8", true }, { "utf-8", false }, { "utf-16", true }, { "utf-16", false }, { "utf-16BE", true }, { "utf-16BE", false },
-    };
-
     [Theory]
-    [MemberData(nameof(Encodings))]
-    public async Task A_body_is_read_in_each_encoding_of_Unicode_with_and_without_a_mark(string name, bool hasMark)
+    [InlineData("utf-8", false, "")]
+    [InlineData("utf-8", false, "; charset=UTF8")]
+    [InlineData("utf-8", true, "")]
+    [InlineData("utf-8", true, "; charset=iso-8859-1")]
+    [InlineData("utf-16", true, "")]
+    [InlineData("utf-16BE", true, "; charset=utf-16")]
+    [InlineData("utf-16", false, "; charset=utf-16")]
+    [InlineData("utf-16BE", false, ";Charset=\"UTF-16BE\"")]
+    public async Task A_body_is_read_by_its_mark_or_else_by_its_charset(string name, bool hasMark, string parameter)
     {
         var encoding = Encoding.GetEncoding(name);
-        Answer answer = await Host.SendAsync("POST", "/v1/batch", [.. hasMark ? encoding.GetPreamble() : [], .. encoding.GetBytes(Batch)]);
+        byte[] body = [.. hasMark ? encoding.GetPreamble() : [], .. encoding.GetBytes(Batch)];
+        Answer answer = await Host.SendAsync("POST", "/v1/batch", body, $"Content-Type: application/json{parameter}");
 
         Assert.Equal(200, answer.Status);
         Assert.Equal("värde 🙂", (await Host.SendAsync("GET", $"/v1/kv/{Uri.EscapeDataString("ключ")}")).Text);
     }
 
-    [Fact]
-    public async Task Half_a_character_is_400()
+    [Theory]
+    [InlineData("latin1", "", "The body is not UTF-8 text. Send UTF-8, or name the encoding as the charset")]
+    [InlineData("utf-16", "", "The body is not UTF-8 text. Send UTF-8, or name the encoding as the charset")]
+    [InlineData("utf-8", "; charset=us-ascii", "The body is not US-ASCII text")]
+    [InlineData("utf-8", "; charset=klingon", "The charset 'klingon' in Content-Type is not a known encoding")]
+    public async Task A_body_that_does_not_match_its_charset_is_refused(string name, string parameter, string reason)
     {
-        Answer answer = await Host.SendAsync("POST", "/v1/batch", Encoding.Unicode.GetBytes(Batch)[..^1]);
+        byte[] body = Encoding.GetEncoding(name).GetBytes(Batch);
+        Answer answer = await Host.SendAsync("POST", "/v1/batch", body, $"Content-Type: application/json{parameter}");
 
         Assert.Equal(400, answer.Status);
-        Assert.Contains("UTF-16", answer.Text, StringComparison.Ordinal);
+        Assert.Contains(reason, answer.Text, StringComparison.Ordinal);
+        Assert.Empty(Gate.Seen);
     }
 
     [Fact]

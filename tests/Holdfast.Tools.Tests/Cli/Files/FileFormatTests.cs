@@ -20,7 +20,6 @@ public sealed class FileFormatTests : IDisposable
         { "empty lines", "\n \n" + Lines.Replace("\n", "\n\t\n\n", StringComparison.Ordinal) },
         { "commas between lines", "{\"key\":\"a\",\"value\":\"é\"},\n{\"key\":\"b\",\"value\":\"2\"},\n" },
         { "letter case", "{\"Key\":\"a\",\"VALUE\":\"é\"}\n{\"Value\":\"2\",\"KEY\":\"b\"}\n" },
-        { "two files in one", "{\"key\":\"a\",\"value\":\"é\"}\n\uFEFF{\"key\":\"b\",\"value\":\"2\"}\n" },
         { "comments", "// saved today\n/* a\nnote */ {\"key\":\"a\",\"value\":\"é\"} // one\n{\"key\":\"b\",\"value\":\"2\"}\n// the end" },
         { "an array with comments", "// saved today\n[{\"key\":\"a\",\"value\":\"é\"}, /* and */ {\"key\":\"b\",\"value\":\"2\"} // the end\n]\n" },
         { "an object of keys with comments", "/* mine */ {\"a\":\"é\", // one\n\"b\":\"2\" /* two */ } // the end\n" },
@@ -58,7 +57,6 @@ public sealed class FileFormatTests : IDisposable
             ("UTF-8 with a mark", Marked(Encoding.UTF8, text)),
             ("UTF-16", Marked(Encoding.Unicode, text)),
             ("UTF-16, high bytes first", Marked(Encoding.BigEndianUnicode, text)),
-            ("UTF-16 without a mark", Encoding.Unicode.GetBytes(text)),
             ("UTF-32", Marked(Encoding.UTF32, text)),
             ("gzip", Packed(Encoding.UTF8.GetBytes(text))),
             ("gzip of UTF-16", Packed(Marked(Encoding.Unicode, text))),
@@ -156,7 +154,6 @@ public sealed class FileFormatTests : IDisposable
     [Theory]
     [InlineData("{\"key\":\"a\",\"value\":\"1\"}\n{\"key\":\"b\",\"value\":\"é\"}\n")]
     [InlineData("{\"key\":\"a\",\"value\":\"1\"}\n{\"value\":[\"é\"],\"key\":\"b\"}\n")]
-    [InlineData("key,value\na,1\nb,é\n")]
     public async Task Another_encoding_is_named_and_can_be_told(string text)
     {
         string file = Write(Encoding.Latin1.GetBytes(text));
@@ -166,6 +163,54 @@ public sealed class FileFormatTests : IDisposable
 
         Assert.Equal(0, await _cli.RunAsync("import", file, "--encoding", "windows-1252"));
         Assert.Contains("é", _cli.Client.Text()["b"], StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("utf-8", "E9", 2)]
+    [InlineData("utf-8", "E9", 9000)]
+    [InlineData("utf-16", "00D8", 2)]
+    [InlineData("utf-16BE", "DC00", 9000)]
+    [InlineData("utf-32", "FFFFFFFF", 9000)]
+    public async Task Invalid_bytes_are_named_with_their_line_and_the_flag(string name, string invalid, int line)
+    {
+        var encoding = Encoding.GetEncoding(name);
+        string rows = string.Concat(Enumerable.Range(2, line - 2).Select(row => $"key{row},é𝄞\r\n"));
+        byte[] valid = Marked(encoding, $"key,value\r\n{rows}b,");
+        string file = Write([.. valid, .. Convert.FromHexString(invalid), .. encoding.GetBytes("\r\n")]);
+
+        Assert.Equal(1, await _cli.RunAsync("import", file));
+        Assert.Contains($"{file}, line {line}: the text is not {name.ToUpperInvariant()}; ", _cli.Error, StringComparison.Ordinal);
+        Assert.Contains("--encoding", _cli.Error, StringComparison.Ordinal);
+
+        // The advice must not skip the rows that were read ahead. Row 2 has the first key.
+        int imported = _cli.Client.Text().Count;
+        Assert.Contains(imported == 0 ? "nothing was imported" : $"--from-line {imported + 1}\n", _cli.Error, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(Csv, "latin1", "line 2: the text is not UTF-8")]
+    [InlineData("\"ClusterID\" : 1\n\"Key\" : \"a\"\n\"Value\" : \"é\"\n\"More\" : false\n\"Count\" : 1\n", "latin1", "line 3: the text")]
+    [InlineData(Csv, "utf-16", "line 1: the text has zero bytes")]
+    [InlineData(Lines, "utf-16BE", "line 1: the text has zero bytes")]
+    [InlineData(Lines, "utf-32", "line 1: the text has zero bytes")]
+    public async Task Without_a_mark_another_encoding_needs_the_flag(string text, string encoding, string message)
+    {
+        string file = Write(Encoding.GetEncoding(encoding).GetBytes(text));
+        Assert.Equal(1, await _cli.RunAsync("import", file));
+        Assert.Contains(message, _cli.Error, StringComparison.Ordinal);
+        Assert.Contains("--encoding", _cli.Error, StringComparison.Ordinal);
+        Assert.Empty(_cli.Client.Text());
+
+        Assert.Equal(0, await _cli.RunAsync("import", file, "--encoding", encoding));
+        Assert.Equal("é", _cli.Client.Text()["a"]);
+    }
+
+    [Fact]
+    public async Task A_mark_overrides_the_flag_and_no_character_is_reserved()
+    {
+        string file = Write(Marked(Encoding.UTF8, "key,value\na,é\uFFFF\uFFFD\n"));
+        Assert.Equal(0, await _cli.RunAsync("import", file, "--encoding", "windows-1252"));
+        Assert.Equal("é\uFFFF\uFFFD", _cli.Client.Text()["a"]);
     }
 
     [Theory]

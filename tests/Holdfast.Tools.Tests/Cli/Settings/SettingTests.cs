@@ -161,6 +161,18 @@ public sealed class SettingTests : IDisposable
     }
 
     [Theory]
+    [InlineData("latin1", "line 2: the text is not UTF-8")]
+    [InlineData("utf-16", "line 1: the text has zero bytes")]
+    public async Task A_configuration_in_another_encoding_without_a_mark_is_refused(string encoding, string message)
+    {
+        string file = _directory.PathOf("c.json");
+        await File.WriteAllBytesAsync(file, Encoding.GetEncoding(encoding).GetBytes("{\n\"zone\": \"zürich\"}"));
+
+        Assert.Equal(2, await _cli.RunAsync("server", "--config", file));
+        Assert.Contains($"{file}: {message}", _cli.Error, StringComparison.Ordinal);
+    }
+
+    [Theory]
     [InlineData("""{"prot": 8000}""", "unknown setting \"prot\"")]
     [InlineData("""{"port": "x"}""", "\"port\": 'x' is not a port")]
     [InlineData("""[]""", "one JSON object")]

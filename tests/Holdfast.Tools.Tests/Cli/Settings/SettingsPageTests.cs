@@ -36,7 +36,8 @@ public sealed partial class SettingsPageTests
             {"port": 8000, "peers": ["db2:8000", "db3:8000"], "max-memory": "2G"}
 
         Keys ignore case, dashes and underscores. Comments and trailing commas are allowed. An unknown key is an error. A command ignores
-        the keys that belong to other commands, so a server and its clients can share one file. The encoding can be UTF-8, UTF-16 or UTF-32.
+        the keys that belong to other commands, so a server and its clients can share one file. The encoding is UTF-8, or UTF-16 or UTF-32
+        with a byte order mark.
 
         `holdfast server` also reads a [`redis.conf` and the flags of `redis-server`](../operations/redis-conf.md).
 

@@ -19,7 +19,7 @@ internal sealed class RecordFile
     private static readonly Encoding[] Encodings =
     [
         new UTF8Encoding(encoderShouldEmitUTF8Identifier: false), new UTF8Encoding(encoderShouldEmitUTF8Identifier: true),
-        Encoding.Unicode, Encoding.BigEndianUnicode, Encoding.UTF32, new UnicodeEncoding(bigEndian: false, byteOrderMark: false),
+        Encoding.Unicode, Encoding.BigEndianUnicode, Encoding.UTF32,
     ];
 
     private readonly StringBuilder _text = new();
@@ -68,7 +68,7 @@ internal sealed class RecordFile
     {
         for (int i = 0; i < count; i++)
         {
-            WriteGap(isOutside: true);
+            WriteGap();
             WriteObject();
             _text.Append(_random.Next(4) switch { 0 => ",", 1 => " // x", _ => string.Empty }).Append(_lineEnd);
         }
@@ -76,7 +76,7 @@ internal sealed class RecordFile
 
     private void WriteList(char begin, char end, int count, Action writeItem)
     {
-        WriteGap(isOutside: true);
+        WriteGap();
         _text.Append(begin);
         for (int i = 0; i < count; i++)
         {
@@ -88,7 +88,7 @@ internal sealed class RecordFile
 
         WriteGap();
         _text.Append(end);
-        WriteGap(isOutside: true);
+        WriteGap();
     }
 
     private void WriteObject()
@@ -133,14 +133,13 @@ internal sealed class RecordFile
         return record;
     }
 
-    /// <summary>What may stand between the parts of JSON; outside of all of them also the mark that a file begins with.</summary>
-    private void WriteGap(bool isOutside = false) => _text.Append(_random.Next(12) switch
+    /// <summary>What may stand between the parts of JSON.</summary>
+    private void WriteGap() => _text.Append(_random.Next(12) switch
     {
         0 => " ",
         1 => "\t" + _lineEnd,
         2 => "/* \" */",
         3 => "// [" + _lineEnd,
-        4 when isOutside => "\uFEFF",
         _ => string.Empty,
     });
 

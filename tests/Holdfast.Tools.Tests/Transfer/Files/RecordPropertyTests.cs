@@ -46,7 +46,7 @@ public sealed class RecordPropertyTests
         byte[] bytes = Damage.Of(RecordFile.Random(random).ToBytes(random), random);
         List<string> whole = Read(bytes, pieces: null);
         List<string> pieces = Read(bytes, random);
-        if (whole is not [.., nameof(DecoderFallbackException)])
+        if (whole is not [.., nameof(InvalidTextException)])
         {
             // Otherwise what stands before the damage is read or not, as it comes together with it or not.
             Assert.Equal(whole, pieces);
@@ -72,7 +72,7 @@ public sealed class RecordPropertyTests
         {
             read.Add($"line {exception.Line}: {exception.Message}");
         }
-        catch (Exception exception) when (exception is FormatException or InvalidDataException or DecoderFallbackException)
+        catch (Exception exception) when (exception is FormatException or InvalidDataException or InvalidTextException)
         {
             read.Add(exception.GetType().Name);
         }

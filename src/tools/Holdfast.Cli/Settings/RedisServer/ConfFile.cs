@@ -97,7 +97,7 @@ internal static partial class ConfFile
     {
         string[] lines = (await ReadTextAsync(path, cancellationToken)).Replace("\r\n", "\n", StringComparison.Ordinal).Split('\n', '\r');
         return from line in lines.Index()
-               let text = line.Item.Trim(' ', '\t', '\uFEFF')
+               let text = line.Item.Trim(' ', '\t')
                where text is not ("" or ['#', ..])
                select (text, string.Create(CultureInfo.InvariantCulture, $"{path}:{line.Index + 1}"));
     }
@@ -123,11 +123,13 @@ internal static partial class ConfFile
         try
         {
             await using FileStream file = InputFile.Open(path);
-            PipeReader text = await TextInput.OpenAsync(file, declared: null, cancellationToken);
+            PipeReader text = await TextInput.DecodeAsync(file, cancellationToken);
+
+            // As in Redis, a comment may have any bytes. RequireText checks the words.
             using var reader = new StreamReader(text.AsStream());
             return await reader.ReadToEndAsync(cancellationToken);
         }
-        catch (Exception failure) when (failure is IOException or FormatException or InvalidDataException or DecoderFallbackException)
+        catch (Exception failure) when (failure is IOException or InvalidTextException)
         {
             throw new UsageException($"can't read the Redis configuration {path}: {failure.Message}");
         }

@@ -8,16 +8,10 @@ namespace Holdfast.Transfer.Files;
 /// <summary>Reads one record from each row of a CSV file.</summary>
 internal sealed class CsvRecordReader(CsvLayout layout, UnknownFields unknown)
 {
-    /// <summary>Stands for bytes that are no UTF-8; no text has this character.</summary>
-    private const char NotText = '\uFFFF';
-
-    private static readonly Encoding Utf8 =
-        Encoding.GetEncoding("utf-8", EncoderFallback.ExceptionFallback, new DecoderReplacementFallback(NotText.ToString()));
-
     /// <exception cref="BadLineException">A row is no record.</exception>
     public async IAsyncEnumerable<KeyRecord> ReadAsync(PipeReader text, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        using var reader = new StreamReader(text.AsStream(), Utf8, detectEncodingFromByteOrderMarks: false, bufferSize: 16 * 1024);
+        using StreamReader reader = TextInput.StrictReader(text);
         using var rows = new CsvRows(reader, layout.Separator, layout.IsSpaced);
         while (await rows.ReadAsync() is { } row)
         {
@@ -36,11 +30,6 @@ internal sealed class CsvRecordReader(CsvLayout layout, UnknownFields unknown)
         {
             string field = row.Fields[i];
             CsvColumn column = i < layout.Columns.Count ? layout.Columns[i] : default;
-            if (field.Contains(NotText))
-            {
-                throw new BadLineException(row.Line, RawRecord.NotUtf8);
-            }
-
             if (column.Field != RecordField.Unknown && !record.Has(column.Field))
             {
                 record.Set(column.Field, Encoding.UTF8.GetBytes(field));

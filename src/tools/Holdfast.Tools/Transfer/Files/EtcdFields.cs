@@ -15,15 +15,13 @@ internal sealed class EtcdFields(UnknownFields unknown)
     private const string Escapes = "abfnrtv\\\"'";
     private const string Escaped = "\a\b\f\n\r\t\v\\\"'";
 
-    private static readonly UTF8Encoding Utf8 = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
-
     /// <summary>Whether a text is that, by its beginning.</summary>
     public static bool IsOne(string head) => head.AsSpan().TrimStart().StartsWith(First, StringComparison.Ordinal);
 
     /// <exception cref="BadLineException">A line is no field, or the last ones are missing.</exception>
     public async IAsyncEnumerable<KeyRecord> ReadAsync(PipeReader text, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        using var reader = new StreamReader(text.AsStream(), Utf8, detectEncodingFromByteOrderMarks: false, bufferSize: 16 * 1024);
+        using StreamReader reader = TextInput.StrictReader(text);
         RawRecord? record = null;
         bool isWhole = false;
         for (long line = 1; await reader.ReadLineAsync(cancellationToken) is { } field; line++)

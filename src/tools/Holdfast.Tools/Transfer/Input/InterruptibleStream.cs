@@ -4,22 +4,8 @@ namespace Holdfast.Transfer.Input;
 /// Standard input that an interrupt ends. The system's own reads of a terminal or a pipe go on until something comes; such a one is left
 /// alone, which is right only because nobody reads on after an interrupt.
 /// </summary>
-internal sealed class InterruptibleStream(Stream inner, CancellationToken interrupted) : Stream
+internal sealed class InterruptibleStream(Stream inner, CancellationToken interrupted) : AsyncInputStream
 {
-    public override bool CanRead => true;
-
-    public override bool CanSeek => false;
-
-    public override bool CanWrite => false;
-
-    public override long Length => throw new NotSupportedException();
-
-    public override long Position
-    {
-        get => throw new NotSupportedException();
-        set => throw new NotSupportedException();
-    }
-
     public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
     {
         // A buffer of its own: what comes after the interrupt must not land in memory that others use by then.
@@ -29,18 +15,5 @@ internal sealed class InterruptibleStream(Stream inner, CancellationToken interr
         return read;
     }
 
-    public override Task<int> ReadAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
-        ReadAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();
-
     public override int Read(byte[] buffer, int offset, int count) => inner.Read(buffer, offset, count);
-
-    public override void Flush()
-    {
-    }
-
-    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-    public override void SetLength(long value) => throw new NotSupportedException();
-
-    public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
 }

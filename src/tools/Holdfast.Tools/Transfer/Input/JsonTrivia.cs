@@ -2,11 +2,9 @@ using System.Buffers;
 
 namespace Holdfast.Transfer.Input;
 
-/// <summary>Skips what may appear between JSON values: white space, comments, and the byte-order marks of concatenated files.</summary>
+/// <summary>Skips what may appear between JSON values: white space and comments.</summary>
 internal static class JsonTrivia
 {
-    private static ReadOnlySpan<byte> ByteOrderMark => [0xEF, 0xBB, 0xBF];
-
     /// <summary>Passes over it, as far as it is there.</summary>
     /// <param name="text">What comes next.</param>
     /// <param name="isAll">Whether nothing follows the text.</param>
@@ -16,11 +14,6 @@ internal static class JsonTrivia
         while (true)
         {
             text.AdvancePastAny((byte)' ', (byte)'\t', (byte)'\r', (byte)'\n');
-            if (text.IsNext(ByteOrderMark, advancePast: true))
-            {
-                continue;
-            }
-
             if (text.IsNext("//"u8))
             {
                 if (text.TryAdvanceToAny("\r\n"u8, advancePastDelimiter: false))
@@ -45,8 +38,8 @@ internal static class JsonTrivia
                 return isAll;
             }
 
-            bool mayBegin = !text.TryPeek(out byte next) || next == '/' || next == ByteOrderMark[0];
-            return isAll || !mayBegin || text.Remaining >= ByteOrderMark.Length;
+            // A single slash may begin a comment.
+            return isAll || text.Remaining > 1 || (text.TryPeek(out byte next) && next != '/');
         }
     }
 }

@@ -1,16 +1,15 @@
 using System.IO.Compression;
 using System.IO.Pipelines;
 using System.Text;
+using Holdfast.Primitives;
 
 namespace Holdfast.Transfer.Input;
 
-/// <summary>
-/// Text as people save it, as UTF-8 without a byte-order mark: gzip is unpacked, UTF-16 and UTF-32 are known by their mark or by the
-/// zeros of their first character.
-/// </summary>
+/// <summary>Opens input as UTF-8 without a byte order mark.</summary>
 internal static class TextInput
 {
     private const int StartBytes = 16;
+    private const int LongestMarkBytes = 4;
 
     private static readonly UTF8Encoding Plain = new(encoderShouldEmitUTF8Identifier: false);
 
@@ -29,26 +28,15 @@ internal static class TextInput
         ("```"u8.ToArray(), "wrapped in Markdown code fences (```)", "remove the opening and closing ``` lines"),
     ];
 
-    /// <summary>The text of a stream, which is read as the text is.</summary>
-    /// <param name="input">The bytes.</param>
-    /// <param name="declared">What they are encoded in when nothing in them tells; null for UTF-8.</param>
-    /// <param name="cancellationToken">Ends the wait for the first bytes.</param>
-    /// <exception cref="FormatException">It is no text; the message says what it is.</exception>
-    public static async Task<PipeReader> OpenAsync(Stream input, Encoding? declared, CancellationToken cancellationToken)
-    {
-        (PipeReader reader, byte[] start) = await UnpackAsync(input, cancellationToken);
-        return await OpenAsync(reader, start, declared, cancellationToken);
-    }
-
     /// <summary>What a stream holds, without gzip around it, and its first bytes, which stay unread.</summary>
     public static async Task<(PipeReader Content, byte[] Start)> UnpackAsync(Stream input, CancellationToken cancellationToken)
     {
         PipeReader reader = Over(input);
-        byte[] start = await StartAsync(reader, cancellationToken);
+        byte[] start = await StartAsync(reader, LongestMarkBytes, cancellationToken);
         if (start is [0x1F, 0x8B, ..])
         {
             reader = Over(new GZipStream(reader.AsStream(), CompressionMode.Decompress));
-            start = await StartAsync(reader, cancellationToken);
+            start = await StartAsync(reader, LongestMarkBytes, cancellationToken);
         }
 
         return (reader, start);
@@ -70,43 +58,40 @@ internal static class TextInput
             }
         }
 
-        (Encoding? encoding, int mark) = EncodingOf(start);
-        ReadResult marked = await reader.ReadAsync(cancellationToken);
-        reader.AdvanceTo(marked.Buffer.GetPosition(mark));
-        return (encoding ?? declared) is null or UTF8Encoding
-            ? reader
-            : Over(Encoding.CreateTranscodingStream(reader.AsStream(), Strict(encoding ?? declared!), Plain));
+        return await DecodeAsync(reader, declared, cancellationToken);
     }
 
-    /// <summary>The encoding, null for UTF-8 or none that shows, and the length of its mark.</summary>
-    private static (Encoding? Encoding, int Mark) EncodingOf(ReadOnlySpan<byte> start) => start switch
-    {
-        [0xEF, 0xBB, 0xBF, ..] => (Encoding.UTF8, 3),
-        [0xFF, 0xFE, 0, 0, ..] => (Encoding.UTF32, 4),
-        [0, 0, 0xFE, 0xFF, ..] => (new UTF32Encoding(bigEndian: true, byteOrderMark: false), 4),
-        [0xFF, 0xFE, ..] => (Encoding.Unicode, 2),
-        [0xFE, 0xFF, ..] => (Encoding.BigEndianUnicode, 2),
-        [not 0, 0, 0, 0, ..] => (Encoding.UTF32, 0),
-        [0, 0, 0, not 0, ..] => (new UTF32Encoding(bigEndian: true, byteOrderMark: false), 0),
-        [not 0, 0, ..] => (Encoding.Unicode, 0),
-        [0, not 0, ..] => (Encoding.BigEndianUnicode, 0),
-        _ => (null, 0),
-    };
+    /// <summary>Skips the byte order mark, and converts other encodings. UTF-8 is not validated, since commands may be binary.</summary>
+    /// <exception cref="InvalidTextException">The text is not valid in its encoding. Later reads can throw this too.</exception>
+    public static Task<PipeReader> DecodeAsync(Stream input, CancellationToken cancellationToken) =>
+        DecodeAsync(Over(input), declared: null, cancellationToken);
 
-    /// <summary>The same, but bytes that are no text of it are an error instead of a question mark.</summary>
-    private static Encoding Strict(Encoding encoding)
+    /// <summary>Reads UTF-8 as characters. A read throws <see cref="InvalidTextException"/> at invalid bytes.</summary>
+    public static StreamReader StrictReader(PipeReader utf8) =>
+        new(new DecodedStream(utf8.AsStream(), StrictEncoding.Utf8), Plain, detectEncodingFromByteOrderMarks: false, bufferSize: 16 * 1024);
+
+    private static async Task<PipeReader> DecodeAsync(PipeReader reader, Encoding? declared, CancellationToken cancellationToken)
     {
-        var strict = (Encoding)encoding.Clone();
-        strict.DecoderFallback = DecoderFallback.ExceptionFallback;
-        return strict;
+        // A short first line of ASCII must not wait for more input.
+        byte[] start = await StartAsync(reader, 2, cancellationToken);
+        start = start is [> 0 and < 0x80, ..] ? start : await StartAsync(reader, LongestMarkBytes, cancellationToken);
+        (Encoding encoding, int mark) = StrictEncoding.Of(start, declared);
+        if (mark == 0 && declared is null && start is [0, ..] or [_, 0, ..])
+        {
+            throw new InvalidTextException(1, "the text has zero bytes, like UTF-16 without a byte order mark", "utf-16");
+        }
+
+        ReadResult marked = await reader.ReadAsync(cancellationToken);
+        reader.AdvanceTo(marked.Buffer.GetPosition(mark));
+        return encoding is UTF8Encoding ? reader : Over(new DecodedStream(reader.AsStream(), encoding));
     }
 
     private static PipeReader Over(Stream stream) => PipeReader.Create(stream, new StreamPipeReaderOptions(bufferSize: 64 * 1024, leaveOpen: true));
 
     /// <summary>The first bytes, which stay unread.</summary>
-    private static async Task<byte[]> StartAsync(PipeReader reader, CancellationToken cancellationToken)
+    private static async Task<byte[]> StartAsync(PipeReader reader, int minBytes, CancellationToken cancellationToken)
     {
-        ReadResult result = await reader.ReadAtLeastAsync(4, cancellationToken);
+        ReadResult result = await reader.ReadAtLeastAsync(minBytes, cancellationToken);
         byte[] start = System.Buffers.BuffersExtensions.ToArray(result.Buffer.Slice(0, Math.Min(StartBytes, result.Buffer.Length)));
         reader.AdvanceTo(result.Buffer.Start);
         return start;

@@ -56,7 +56,8 @@ public sealed class CommandImportTests(ServedNode node) : IClassFixture<ServedNo
             _ => Protocol("\n"),
         };
         var cli = new CliRun { HasNodes = true };
-        Assert.True(await cli.RunAsync(["import", Written(Encoding.GetEncoding(encoding).GetBytes(text)), .. node.Flags]) == 0, cli.Error);
+        string file = Written(Encoding.GetEncoding(encoding).GetBytes(text));
+        Assert.True(await cli.RunAsync(["import", file, "--encoding", encoding, .. node.Flags]) == 0, cli.Error);
 
         Assert.StartsWith("9 commands executed, 0 retried", cli.Output, StringComparison.Ordinal);
         Assert.Equal("holdfast: ignored unknown fields or commands: \"PING\" (1×)\n", cli.Error);
