@@ -15,9 +15,8 @@ public sealed class RedisWriterTests
         writer.Add("PING");
         writer.Clear();
         writer.Add("SETEX", "k", 60, value);
-        writer.Raw("*0\r\n"u8);
         Assert.Equal(
-            $"*4\r\n$5\r\nSETEX\r\n$1\r\nk\r\n$2\r\n60\r\n${valueBytes}\r\n{value}\r\n*0\r\n",
+            $"*4\r\n$5\r\nSETEX\r\n$1\r\nk\r\n$2\r\n60\r\n${valueBytes}\r\n{value}\r\n",
             Encoding.ASCII.GetString(writer.Written.Span));
     }
 }

@@ -19,18 +19,8 @@ public sealed class RedisWriter
         _bytes.WriteHeader(RespType.Array, words.Length);
         foreach (RedisWord word in words)
         {
-            Bulk(word.Bytes.Span);
+            _bytes.WriteBulk(word.Bytes.Span);
         }
-    }
-
-    /// <summary>Appends an argument of a command whose header was written.</summary>
-    public void Bulk(ReadOnlySpan<byte> bytes) => _bytes.WriteBulk(bytes);
-
-    /// <summary>Appends bytes that are already encoded.</summary>
-    public void Raw(ReadOnlySpan<byte> bytes)
-    {
-        bytes.CopyTo(_bytes.GetSpan(bytes.Length));
-        _bytes.Advance(bytes.Length);
     }
 
     /// <summary>Empties the buffer.</summary>

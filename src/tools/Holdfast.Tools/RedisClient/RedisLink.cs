@@ -138,6 +138,9 @@ public sealed class RedisLink : IAsyncDisposable
         }
     }
 
+    /// <summary>Closes the connection, which fails a read or write in flight. Thread-safe.</summary>
+    public void Abort() => _stream.Dispose();
+
     /// <inheritdoc/>
     public ValueTask DisposeAsync() => _stream.DisposeAsync();
 

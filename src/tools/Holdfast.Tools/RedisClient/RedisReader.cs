@@ -31,7 +31,7 @@ public sealed class RedisReader(Stream stream, TimeSpan silence)
     {
         while (true)
         {
-            if (ParseBuffered() is { } reply)
+            if (ReadBuffered() is { } reply)
             {
                 return reply;
             }
@@ -78,7 +78,9 @@ public sealed class RedisReader(Stream stream, TimeSpan silence)
         return count;
     }
 
-    private RedisReply? ParseBuffered()
+    /// <summary>The next reply if it has already arrived; otherwise null.</summary>
+    /// <exception cref="IOException">The data is not a reply. The inner exception is an <see cref="InvalidDataException"/>.</exception>
+    public RedisReply? ReadBuffered()
     {
         ReadOnlySpan<byte> buffered = _buffer.AsSpan(_start, _end - _start);
         try

@@ -95,8 +95,9 @@ public sealed class RespBenchConnectionTests : IDisposable
         await using var eve = new RespBenchConnection(options with { User = "eve" }, 16, _clock);
 
         Assert.Equal(OperationResult.Done, await ada.ExecuteAsync(0, Of(OperationKind.Read, "a")));
+        string refusal = $"WRONGPASS invalid username-password pair (from the node at {server.Endpoint}).";
         Assert.Equal(
-            OperationResult.Failed("login-required", Outcome.NotApplied, "WRONGPASS invalid username-password pair"), await eve.ExecuteAsync(0, Of(OperationKind.Read, "a")));
+            OperationResult.Failed("login-required", Outcome.NotApplied, refusal), await eve.ExecuteAsync(0, Of(OperationKind.Read, "a")));
         Assert.Equal(["AUTH ada s3cret", "GET a", "AUTH eve s3cret"], commands);
     }
 
@@ -117,11 +118,13 @@ public sealed class RespBenchConnectionTests : IDisposable
         Assert.Equal(("timeout", Outcome.Unknown), (result.Code, result.Outcome));
     }
 
-    [Fact]
-    public async Task A_server_of_another_protocol_and_no_server_at_all_are_failures()
+    [Theory]
+    [InlineData("HTTP/1.1 400 Bad Request\r\n\r\n")]
+    [InlineData("*1\r\n+OK\r\n")]
+    public async Task An_unexpected_reply_and_no_server_at_all_are_failures(string reply)
     {
         Endpoint gone;
-        await using (var server = new RespServer(_ => "HTTP/1.1 400 Bad Request\r\n\r\n"))
+        await using (var server = new RespServer(_ => reply))
         {
             gone = server.Endpoint;
             await using RespBenchConnection connection = To(Patience, server.Endpoint);

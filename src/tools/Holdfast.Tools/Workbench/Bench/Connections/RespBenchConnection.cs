@@ -1,7 +1,6 @@
-using System.Net.Sockets;
 using Holdfast.Api;
 using Holdfast.Client;
-using Holdfast.Client.Connections;
+using Holdfast.Redis;
 using Holdfast.Workbench.Bench.Measuring;
 using Holdfast.Workbench.Bench.Pacing;
 using Holdfast.Workbench.Bench.Workload;
@@ -40,13 +39,13 @@ public sealed class RespBenchConnection(
         {
             return await (await ConnectAsync()).ExecuteAsync(lane, operation);
         }
-        catch (Exception exception) when (exception is SocketException or IOException or OperationCanceledException)
+        catch (IOException exception)
         {
             return OperationResult.Failed(OperationResult.Unreachable, Outcome.NotApplied, exception.Message);
         }
-        catch (LoginException exception)
+        catch (RedisErrorException exception)
         {
-            return OperationResult.Failed(exception.Refusal.Code.Name(), Outcome.NotApplied, exception.Message);
+            return OperationResult.Failed(FaultCode.LoginRequired.Name(), Outcome.NotApplied, exception.Message);
         }
     }
 
@@ -85,7 +84,7 @@ public sealed class RespBenchConnection(
             Volatile.Write(ref _channel, channel);
             return channel;
         }
-        catch (Exception exception) when (exception is SocketException or IOException or LoginException or OperationCanceledException)
+        catch (Exception exception) when (exception is IOException or RedisErrorException)
         {
             _endpoint++;
             await Task.Delay(PauseAfterFailure);

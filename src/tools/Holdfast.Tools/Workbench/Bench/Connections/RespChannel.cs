@@ -1,8 +1,7 @@
-using System.Net.Sockets;
 using Holdfast.Api;
 using Holdfast.Client;
-using Holdfast.Client.Connections;
 using Holdfast.Redis;
+using Holdfast.RedisClient;
 using Holdfast.Workbench.Bench.Measuring;
 using Holdfast.Workbench.Bench.Pacing;
 using Holdfast.Workbench.Bench.Workload;
@@ -10,34 +9,34 @@ using Holdfast.Workbench.Bench.Workload;
 namespace Holdfast.Workbench.Bench.Connections;
 
 /// <summary>
-/// One socket that speaks the Redis protocol, pipelined: what lanes send while a write runs, or while the replies of one read are
-/// handed out, goes out together. Ends for good when the connection is lost. Thread-safe.
+/// Shares one <see cref="RedisLink"/> among lanes. Commands are sent together if they are queued during a write, or while the replies of
+/// one read are delivered. The channel closes for good when the connection is lost. Thread-safe.
 /// </summary>
 internal sealed class RespChannel : IAsyncDisposable
 {
     private const string LostCode = "connection-lost";
-    private const int ReadBytes = 64 * 1024;
 
     /// <summary>How often late commands are looked for, at most.</summary>
     private static readonly TimeSpan LeastPace = TimeSpan.FromMilliseconds(10);
 
+    private static readonly RedisWord Get = "GET", Set = "SET", Increment = "INCR";
+
     private readonly Lock _lock = new();
-    private readonly Stream _stream;
+    private readonly RedisLink _link;
     private readonly IBenchClock _clock;
     private readonly TimeSpan _timeout;
     private readonly RespCall[] _calls;
     private readonly Queue<RespCall> _waiting = [];
+    private readonly Queue<BenchOperation> _unsent = [];
     private readonly Timer _expiry;
     private readonly Task _reading;
-    private RedisWriter _gathering = new();
-    private RedisWriter _sending = new();
     private bool _isSending;
     private bool _handingOut;
     private bool _closed;
 
-    private RespChannel(Stream stream, int lanes, IBenchClock clock, TimeSpan timeout)
+    private RespChannel(RedisLink link, int lanes, IBenchClock clock, TimeSpan timeout)
     {
-        (_stream, _clock, _timeout) = (stream, clock, timeout);
+        (_link, _clock, _timeout) = (link, clock, timeout);
         _calls = [.. Enumerable.Range(0, lanes).Select(_ => new RespCall())];
         TimeSpan pace = timeout / 4 < LeastPace ? LeastPace : timeout / 4;
         _expiry = new Timer(_ => Expire(), null, pace, pace);
@@ -47,29 +46,25 @@ internal sealed class RespChannel : IAsyncDisposable
     /// <summary>Whether it may still be used.</summary>
     public bool IsOpen => !Volatile.Read(ref _closed);
 
-    /// <exception cref="SocketException">There is no connection.</exception>
-    /// <exception cref="IOException">TLS came to nothing.</exception>
-    /// <exception cref="LoginException">The node doesn't take the login.</exception>
-    /// <exception cref="OperationCanceledException">There is none within the timeout.</exception>
+    /// <exception cref="IOException">There is no connection.</exception>
+    /// <exception cref="RedisErrorException">The login was refused.</exception>
     public static async Task<RespChannel> ConnectAsync(Endpoint endpoint, HoldfastClientOptions options, int lanes, IBenchClock clock)
     {
-        using var bound = new CancellationTokenSource(options.Timeout);
-        Stream stream = await ClientStream.OpenAsync(endpoint, options, bound.Token);
-        try
-        {
-            await RespLogin.LogInAsync(stream, options, bound.Token);
-            return new RespChannel(stream, lanes, clock, options.Timeout);
-        }
-        catch
-        {
-            await stream.DisposeAsync();
-            throw;
-        }
+        RedisLink link = await RedisLink.OpenAsync(options with { Endpoints = [endpoint] }, CancellationToken.None);
+
+        // A paced benchmark can be idle for any time, so only commands time out.
+        link.Input.Silence = Timeout.InfiniteTimeSpan;
+        return new RespChannel(link, lanes, clock, options.Timeout);
     }
 
     /// <summary>Sends an operation, and gives its result.</summary>
     public ValueTask<OperationResult> ExecuteAsync(int lane, in BenchOperation operation)
     {
+        if (operation.Kind is not (OperationKind.Read or OperationKind.Increment or OperationKind.Update or OperationKind.Insert))
+        {
+            throw new ArgumentException($"the Redis protocol does not support {operation.Kind.Name()}", nameof(operation));
+        }
+
         ValueTask<OperationResult> result;
         lock (_lock)
         {
@@ -80,7 +75,7 @@ internal sealed class RespChannel : IAsyncDisposable
 
             RespCall call = _calls[lane];
             result = call.Begin(operation.Kind.IsWrite(), _clock.NowNs);
-            _gathering.Add(operation);
+            _unsent.Enqueue(operation);
             _waiting.Enqueue(call);
         }
 
@@ -93,13 +88,14 @@ internal sealed class RespChannel : IAsyncDisposable
         Close(LostCode, "the benchmark closed the connection");
         await _expiry.DisposeAsync();
         await _reading;
+        await _link.DisposeAsync();
     }
 
     private void Flush()
     {
         lock (_lock)
         {
-            if (_isSending || _handingOut || _closed || _gathering.Length == 0)
+            if (_isSending || _handingOut || _closed || _unsent.Count == 0)
             {
                 return;
             }
@@ -119,22 +115,36 @@ internal sealed class RespChannel : IAsyncDisposable
             {
                 lock (_lock)
                 {
-                    if (_gathering.Length == 0 || _closed)
+                    if (_unsent.Count == 0 || _closed)
                     {
                         _isSending = false;
                         return;
                     }
 
-                    (_gathering, _sending) = (_sending, _gathering);
-                    _gathering.Clear();
+                    while (_unsent.TryDequeue(out BenchOperation operation))
+                    {
+                        Encode(operation);
+                    }
                 }
 
-                await _stream.WriteAsync(_sending.Written);
+                await _link.SendAsync(CancellationToken.None);
             }
         }
         catch (Exception exception) when (exception is IOException or ObjectDisposedException)
         {
             Close(LostCode, exception.Message);
+        }
+    }
+
+    private void Encode(in BenchOperation operation)
+    {
+        if (operation.Kind is OperationKind.Update or OperationKind.Insert)
+        {
+            _link.Add(Set, operation.Key, operation.Value);
+        }
+        else
+        {
+            _link.Add(operation.Kind == OperationKind.Read ? Get : Increment, operation.Key);
         }
     }
 
@@ -142,49 +152,33 @@ internal sealed class RespChannel : IAsyncDisposable
     {
         // The constructor must be over before a reply is handed out.
         await Task.Yield();
-        byte[] buffer = new byte[ReadBytes];
-        var reader = new RespReplyReader();
         try
         {
             while (true)
             {
-                int count = await _stream.ReadAsync(buffer);
-                if (count == 0)
+                RedisReply? reply = await _link.ReadAsync(CancellationToken.None);
+                SetHandingOut(true);
+                for (; reply is not null; reply = _link.Input.ReadBuffered())
                 {
-                    Close(LostCode, "the server closed the connection");
-                    return;
+                    OperationResult result = ResultOf(reply);
+                    TakeOldestCall().End(result);
                 }
 
-                SetHandingOut(true);
-                HandOut(reader, buffer.AsSpan(0, count));
                 SetHandingOut(false);
                 Flush();
             }
         }
-        catch (InvalidDataException exception)
+        catch (Exception exception) when (exception is IOException or ObjectDisposedException or InvalidDataException)
         {
-            Close("protocol-error", exception.Message);
-        }
-        catch (Exception exception) when (exception is IOException or ObjectDisposedException)
-        {
-            Close(LostCode, exception.Message);
+            Close(exception.GetBaseException() is InvalidDataException ? "protocol-error" : LostCode, exception.Message);
         }
     }
 
-    private void HandOut(RespReplyReader reader, ReadOnlySpan<byte> bytes)
+    private RespCall TakeOldestCall()
     {
-        while (reader.TryRead(ref bytes, out RespReply reply))
+        lock (_lock)
         {
-            RespCall? call;
-            lock (_lock)
-            {
-                if (!_waiting.TryDequeue(out call))
-                {
-                    throw new InvalidDataException("received a reply with no matching command");
-                }
-            }
-
-            call.End(ResultOf(reply));
+            return _waiting.TryDequeue(out RespCall? call) ? call : throw new InvalidDataException("received a reply without a command");
         }
     }
 
@@ -197,13 +191,14 @@ internal sealed class RespChannel : IAsyncDisposable
     }
 
     /// <summary>The first word of an error is its kind; only UNKNOWN says that a write may have been done (docs/guides/redis.md).</summary>
-    private static OperationResult ResultOf(RespReply reply)
+    private static OperationResult ResultOf(RedisReply reply)
     {
-        if (reply.Error is not { } error)
+        if (reply.Type is RespType.SimpleString or RespType.Integer or RespType.BulkString or RespType.Null)
         {
             return reply.IsNull ? OperationResult.Miss : OperationResult.Done;
         }
 
+        string error = reply.IsError ? reply.Text! : throw new InvalidDataException($"unexpected reply type {reply.Type}");
         string word = error.Split(' ', 2)[0];
         return OperationResult.Failed(word, word == "UNKNOWN" ? Outcome.Unknown : Outcome.NotApplied, error);
     }
@@ -238,7 +233,7 @@ internal sealed class RespChannel : IAsyncDisposable
             _waiting.Clear();
         }
 
-        _stream.Dispose();
+        _link.Abort();
         foreach (RespCall call in left)
         {
             call.End(OperationResult.Lost(code, call.IsWrite, detail));
