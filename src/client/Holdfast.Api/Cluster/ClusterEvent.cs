@@ -44,4 +44,13 @@ public sealed record ClusterEvent(ulong Id, EventKind Kind, EventLevel Level, st
 
     /// <summary>The address that the user's connection came from; null where nobody did it.</summary>
     public string? From { get; init; }
+
+    /// <summary>The key that <see cref="What"/> names; null if that was not recorded, as before 0.5.0.</summary>
+    public KeyMention? Key { get; init; }
 }
+
+/// <summary>Where the sentence of an event names a key. The default stands for a sentence without a key.</summary>
+/// <param name="Start">The index of the name's first character.</param>
+/// <param name="Length">The length of the name.</param>
+/// <param name="Prefix">Only users who may read every key with this prefix may see the name.</param>
+public readonly record struct KeyMention(int Start, int Length, string? Prefix = null);

@@ -14,6 +14,9 @@ public sealed class SeenEvent(EventKind kind, EventLevel level)
     /// <summary>What happened, in a sentence.</summary>
     public required string What { get; set; }
 
+    /// <summary>The key that the sentence names.</summary>
+    public KeyMention Key { get; set; }
+
     /// <summary>The user who did it; null where nobody did.</summary>
     public string? User { get; init; }
 

@@ -12,8 +12,14 @@ public sealed record PlacementView(bool IsPaused, string? Stopped, IReadOnlyList
 /// <param name="From">The node that gives it up; null where the partition gets one more.</param>
 /// <param name="To">The node that gets it; null where the partition gets one fewer.</param>
 /// <param name="Reason">Why: <c>repair</c>, <c>drain</c>, <c>spread</c> or <c>balance</c>.</param>
-/// <param name="State">How it stands: <c>running 43 %</c>, <c>waiting for …</c> or <c>impossible: …</c>.</param>
-public sealed record MoveView(uint Partition, uint? From, uint? To, string Reason, string State);
+/// <param name="State">How it stands, for a person, such as <c>running 43 %</c>.</param>
+/// <param name="Stage"><c>running</c>, <c>waiting</c>, <c>impossible</c>, or <c>planned</c> in a dry run.</param>
+/// <param name="Percent">How much of a running move is done.</param>
+/// <param name="Obstacle">Why it is impossible: <c>no-quorum</c>, <c>too-few-nodes</c> or <c>target-leaving</c>.</param>
+/// <param name="WaitsFor">The unreachable node that it waits for.</param>
+public sealed record MoveView(
+    uint Partition, uint? From, uint? To, string Reason, string State,
+    string Stage = "waiting", int Percent = 0, string? Obstacle = null, uint? WaitsFor = null);
 
 /// <summary>How far an operation is.</summary>
 public enum OperationState

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using Holdfast.Api;
 
 namespace Holdfast.Access;
 
@@ -10,6 +11,19 @@ namespace Holdfast.Access;
 public readonly record struct Deed(string Event, string What, string? Done)
 {
     private const int MostQuoted = 64;
+
+    /// <summary>The key that <see cref="Done"/> names.</summary>
+    public KeyMention Key { get; private init; }
+
+    /// <summary>A deed whose sentence has a name that only users who may read all keys with a prefix may see.</summary>
+    public static Deed Naming(string kind, string what, (string Before, string Name, string After) sentence, string prefix)
+    {
+        string name = Quote(sentence.Name);
+
+        // A shorter prefix shows the name to fewer users, never to more. It ends before bytes that were not UTF-8.
+        string kept = string.Concat(prefix.EnumerateRunes().TakeWhile(rune => rune != Rune.ReplacementChar).Take(MostQuoted));
+        return new Deed(kind, what, sentence.Before + name + sentence.After) { Key = new(sentence.Before.Length, name.Length, kept) };
+    }
 
     /// <summary>What a user wrote, in quotes: short, and without what would not show or would change how the rest does.</summary>
     public static string Quote(string text)

@@ -1,3 +1,5 @@
+using Holdfast.Api;
+
 namespace Holdfast.Access;
 
 /// <summary>Something that an operator may have to account for later. It never holds a secret or a value.</summary>
@@ -15,6 +17,12 @@ public sealed record AccessEvent(string Event, string User, Caller? Caller, Logi
 
     /// <summary>What was done, in a sentence; null when it wasn't, or changed nothing.</summary>
     public string? Done { get; init; }
+
+    /// <summary>The key that <see cref="Done"/> names.</summary>
+    public KeyMention Key { get; init; }
+
+    /// <summary>Whether this is a refusal whose <see cref="What"/> contains a key.</summary>
+    public bool IsAboutKey { get; init; }
 }
 
 /// <summary>Takes what operators may have to account for. Thread-safe, quick, and never waits.</summary>

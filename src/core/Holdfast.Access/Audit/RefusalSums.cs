@@ -1,4 +1,3 @@
-using System.Globalization;
 using Holdfast.Api;
 using Holdfast.Primitives;
 
@@ -79,7 +78,7 @@ internal sealed class RefusalSums
                 From = first is null ? null : AccessStory.AddressOf(first),
                 AgoMs = toldMs - nowMs,
             };
-            _event.What = Describe();
+            (_event.What, _event.Key) = first is { Event: not "login" } ? DescribeRequest(first) : (Describe(), default);
             _event.Count = Told = Count;
             TellMs = toldMs + _pauseMs;
             _pauseMs *= 2;
@@ -88,21 +87,21 @@ internal sealed class RefusalSums
 
         private string Describe()
         {
-            string times = Count.ToString("N0", CultureInfo.InvariantCulture);
             if (first is null)
             {
                 return $"{Plural.Grouped(Count, "more request")} from other users and addresses {(Count == 1 ? "was" : "were")} refused";
             }
 
-            if (first.Event == "login")
-            {
-                string user = first.User == "?" ? "" : $" as {Deed.Quote(first.User)}";
-                string why = first.Outcome == "refused" ? "" : $": {first.Outcome}";
-                return Count == 1 ? $"A login{user} was refused{why}" : $"Logins{user} were refused {times} times{why}";
-            }
+            string user = first.User == "?" ? "" : $" as {Deed.Quote(first.User)}";
+            string why = first.Outcome == "refused" ? "" : $": {first.Outcome}";
+            return Count == 1 ? $"A login{user} was refused{why}" : $"Logins{user} were refused {Plural.Grouped(Count, "time")}{why}";
+        }
 
-            string refused = $"User {Deed.Quote(first.User)} was refused";
-            return Count == 1 ? $"{refused} {Deed.Quote(first.What)}: {first.Outcome}" : $"{refused} {times} times, first {Deed.Quote(first.What)}: {first.Outcome}";
+        private (string What, KeyMention Key) DescribeRequest(AccessEvent refused)
+        {
+            string start = $"User {Deed.Quote(refused.User)} was refused {(Count == 1 ? "" : $"{Plural.Grouped(Count, "time")}, first ")}";
+            string name = Deed.Quote(refused.What);
+            return ($"{start}{name}: {refused.Outcome}", refused.IsAboutKey ? new KeyMention(start.Length, name.Length) : default);
         }
     }
 }

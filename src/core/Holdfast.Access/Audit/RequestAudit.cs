@@ -49,8 +49,8 @@ public static class RequestAudit
     public static Deed DescribeClear(ReadOnlySpan<byte> prefix)
     {
         string text = Encoding.UTF8.GetString(prefix);
-        return new Deed("clear", text, text.Length == 0 ? "All keys were deleted"
-            : $"All keys with the prefix {Deed.Quote(text)} were deleted");
+        return text.Length == 0 ? new Deed("clear", text, "All keys were deleted")
+            : Deed.Naming("clear", text, ("All keys with the prefix ", text, " were deleted"), prefix: text);
     }
 
     /// <summary>A deletion of all keys at once.</summary>
@@ -70,7 +70,7 @@ public static class RequestAudit
             _ => ("", null),
         };
         return done is not null && SpaceName.OfKey(request.Key) is { } space
-            ? new Deed("etcd", $"{action} {space}", $"The etcd keyspace '{space}' {done}")
+            ? Deed.Naming("etcd", $"{action} {space}", ("The etcd keyspace ", space.ToString(), $" {done}"), prefix: "")
             : null;
     }
 

@@ -9,8 +9,6 @@ public static class KeyNames
     /// <summary>The text that replaces a hidden name.</summary>
     public const string Hidden = "(hidden)";
 
-    private const string KeyspaceChannel = "__keyspace@";
-
     /// <summary>Whether a user may read every key that begins with a prefix.</summary>
     public static bool MaySeePrefix(User user, ReadOnlySpan<byte> prefix) =>
         user.Permissions.VisibleKeys.AllowsRange(prefix, KeyRange.EndOfPrefix(prefix), KeyAccess.Read);
@@ -36,42 +34,22 @@ public static class KeyNames
         _ => refusal.What,
     };
 
-    /// <summary>
-    /// The sentence of an event, as a user may see it. Events are stored as sentences, also by older versions, with names in quotes. A name
-    /// may itself contain quotes, so everything from the first quote to the last is hidden unless it is one readable name.
-    /// </summary>
+    /// <summary>The sentence of an event, as a user may see it.</summary>
     public static string Show(ClusterEvent happened, User user)
     {
         string text = happened.What;
-        int first = MaySeePrefix(user, []) ? -1 : FindFirstQuote(happened);
-        if (first < 0)
+        if (happened.Kind == EventKind.Cluster)
         {
             return text;
         }
 
-        // A long sentence is cut, and may have lost its last quote.
-        int last = text.LastIndexOf('\'');
-        if (last == first || text.EndsWith('…'))
-        {
-            return text[..first] + Hidden;
-        }
-
-        string name = text[(first + 1)..last];
-        bool isReadable = happened.Kind == EventKind.Data && !name.Contains('\'') && MaySeePrefix(user, Encoding.UTF8.GetBytes(name));
-        return isReadable ? text : text[..first] + Hidden + text[(last + 1)..];
+        // An event of an older version may name a key anywhere.
+        KeyMention key = happened.Key ?? new KeyMention(0, text.Length);
+        return key.Length == 0 || MaySeePrefix(user, Encoding.UTF8.GetBytes(key.Prefix ?? ""))
+            ? text : text[..Math.Min(key.Start, text.Length)] + Hidden + text[Math.Min(key.Start + key.Length, text.Length)..];
     }
 
-    private static int FindFirstQuote(ClusterEvent happened)
-    {
-        string text = happened.What;
-        if (happened.Kind == EventKind.Data)
-        {
-            return text.IndexOf('\'');
-        }
-
-        bool namesKey = text.EndsWith("no right to the key", StringComparison.Ordinal)
-            || text.Contains(KeyspaceChannel, StringComparison.Ordinal);
-        int refused = namesKey && happened.Kind == EventKind.Access ? text.IndexOf(" was refused ", StringComparison.Ordinal) : -1;
-        return refused < 0 ? -1 : text.IndexOf('\'', refused);
-    }
+    /// <summary>Whether a channel or pattern of keyspace notifications may contain a key.</summary>
+    internal static bool IsChannelOfKey(string channel) =>
+        channel.Contains("__keyspace@", StringComparison.Ordinal) || channel.Contains("__subkeyspace", StringComparison.Ordinal);
 }

@@ -48,11 +48,16 @@ public sealed class AccessControl(Func<UserDirectory> users, IAccessClock clock,
         log.Note(new AccessEvent(deed.Event, login.User.Name, login.Caller, login.Kind, deed.What, outcome)
         {
             Done = outcome != AccessEvent.IsDone || deed.Done is null || keys == 0 ? null : keys is null ? deed.Done : string.Create(CultureInfo.InvariantCulture, $"{deed.Done}: {keys:N0}"),
+            Key = deed.Key,
         });
 
     /// <summary>Records a deed that failed. Its sentence, if it has one, becomes an event: the deed was partly done.</summary>
     public void NoteFailure(in Deed deed, Login login, string outcome) =>
-        log.Note(new AccessEvent(deed.Event, login.User.Name, login.Caller, login.Kind, deed.What, outcome) { Done = deed.Done });
+        log.Note(new AccessEvent(deed.Event, login.User.Name, login.Caller, login.Kind, deed.What, outcome)
+        {
+            Done = deed.Done,
+            Key = deed.Key,
+        });
 
     /// <summary>Tells of something that the program did to a user by itself.</summary>
     public void NoteOwn(string user, string what, string done) =>
@@ -61,7 +66,10 @@ public sealed class AccessControl(Func<UserDirectory> users, IAccessClock clock,
     /// <summary>Tells that a login may not do something. The same refusal again and again is told once a minute.</summary>
     public void Refused(Login login, string reason, string what)
     {
-        var refusal = new AccessEvent("refusal", login.User.Name, login.Caller, login.Kind, what, $"no right to the {reason}");
+        var refusal = new AccessEvent("refusal", login.User.Name, login.Caller, login.Kind, what, $"no right to the {reason}")
+        {
+            IsAboutKey = reason == "key" || (reason == "channel" && KeyNames.IsChannelOfKey(what)),
+        };
         if (Refusals.Add(reason, what, login.User.Name, login.Caller, clock.UnixMs))
         {
             log.Note(refusal);

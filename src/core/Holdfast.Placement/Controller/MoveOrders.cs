@@ -38,7 +38,7 @@ internal sealed class MoveOrders
             else if (move.To.Count == 0)
             {
                 steps.Add(new DropSurplus(move.Group.Partition, move.Surplus));
-                statuses.Add(StatusOf(move, "running 100 %"));
+                statuses.Add(StatusOf(move, MoveState.Running(100)));
             }
             else
             {
@@ -52,86 +52,88 @@ internal sealed class MoveOrders
             .Min();
         foreach (WantedMove move in ready.OrderBy(move => move.Reason))
         {
-            string? wait = move.Reason > first ? WaitFor(first) : FullNode(move);
+            MoveState? wait = move.Reason > first ? WaitFor(first) : FullNode(move);
             if (wait is null)
             {
                 Count(move.To, move.Group.Leader);
                 steps.Add(new OrderMove(move.Group.Partition, move.To, move.Surplus.Count == 0 ? null : move.Surplus[0], move.Reason));
             }
 
-            statuses.Add(StatusOf(move, wait ?? "running 0 %"));
+            statuses.Add(StatusOf(move, wait ?? MoveState.Running(0)));
         }
 
         return steps;
     }
 
-    private static string WaitFor(MoveReason reason) => reason switch
+    private static MoveState WaitFor(MoveReason reason) => reason switch
     {
-        MoveReason.Repair => "waiting for lost replicas to be rebuilt",
-        MoveReason.Drain => "waiting for other replicas to move off nodes that are being drained or removed",
-        _ => "waiting for replicas to be spread over zones",
+        MoveReason.Repair => MoveState.Waiting("for lost replicas to be rebuilt"),
+        MoveReason.Drain => MoveState.Waiting("for other replicas to move off nodes that are being drained or removed"),
+        _ => MoveState.Waiting("for replicas to be spread over zones"),
     };
 
-    private static MoveStatus StatusOf(WantedMove move, string state) =>
+    private static MoveStatus StatusOf(WantedMove move, MoveState state) =>
         new(move.Group.Partition, move.To, move.Surplus.Count == 0 ? null : move.Surplus[0].Node, move.Reason, state);
 
     // What keeps a move from beginning whatever the others do, so that it doesn't hold them up.
-    private string? ObstacleTo(WantedMove move)
+    private MoveState? ObstacleTo(WantedMove move)
     {
         ObservedGroup group = move.Group;
         int answering = group.Voters.Count(_facts.Answers);
         if (group.Voters.Count > 0 && answering <= group.Voters.Count / 2)
         {
-            return $"impossible: partition {group.Partition} has no quorum (reachable replicas: {answering} of {group.Voters.Count})";
+            return MoveState.Impossible(
+                "no-quorum", $"partition {group.Partition} has no quorum (reachable replicas: {answering} of {group.Voters.Count})");
         }
 
         // Whatever the plan says, only people lower the number of replicas.
         if (move.Copies % 2 == 0 || move.Copies < InitialPlacement.EffectiveReplicas(move.Replicas.Count, _record.Replicas))
         {
-            return "impossible: needs more nodes";
+            return MoveState.TooFewNodes("more nodes");
         }
 
         // No plan does this, but people may wish for it.
         if (move.To.Where(node => _facts.Find(node) is not { Leaving: false }).ToArray() is [var unfit, ..])
         {
-            return $"impossible: node {unfit} is being drained or removed";
+            return MoveState.Impossible("target-leaving", $"node {unfit} is being drained or removed");
         }
 
         if (group.Leader is null || group.Voters.Count == 0)
         {
-            return "waiting for a leader";
+            return MoveState.Waiting("for a leader");
         }
 
         if (group.IsJoint || !group.Voters.ToHashSet().SetEquals(move.Replicas))
         {
-            return "waiting for an earlier change of the partition's replicas to finish";
+            return MoveState.Waiting("for an earlier change of the partition's replicas to finish");
         }
 
         if (_record.Setbacks.FirstOrDefault(setback => setback.Partition == group.Partition) is { } last && last.Rests(_nowMillis))
         {
             long seconds = (last.RetryMillis - _nowMillis + 999) / 1000;
-            return $"waiting for a retry in {seconds} s, after {Plural.Of(last.Failures, "failed attempt")}";
+            return MoveState.Waiting($"for a retry in {seconds} s, after {Plural.Of(last.Failures, "failed attempt")}");
         }
 
         // A live replica goes only when all that stay are live.
         bool removesLive = move.Surplus.Any(_facts.Answers);
         NodeId[] needed = [.. move.To, .. removesLive ? move.Replicas.Except(move.Surplus).Select(replica => replica.Node) : []];
         NodeId[] silent = [.. needed.Where(node => !_facts.IsLive(node))];
-        return silent.Length > 0 ? $"waiting for node {silent[0]}"
+        return silent.Length > 0 ? MoveState.WaitingFor(silent[0])
             : _stopped is null ? null
-            : _limits.Paused ? "waiting for an operator to resume moves"
-            : $"waiting for an operator: {_stopped}";
+            : _limits.Paused ? MoveState.Waiting("for an operator to resume moves")
+            : MoveState.Waiting($"for an operator: {_stopped}");
     }
 
-    private string? FullNode(WantedMove move)
+    private MoveState? FullNode(WantedMove move)
     {
         NodeId leader = move.Group.Leader!.Value.Node;
         NodeId[] full = [.. move.To.Where(node => _copiesIn.GetValueOrDefault(node) >= _limits.CopiesIn)];
         int sent = _copiesOut.GetValueOrDefault(leader);
 
         // A pair may exceed the limit where nothing else is sent: else it would never begin.
-        return full.Length > 0 ? $"waiting for other moves to node {full[0]} to finish"
-            : sent > 0 && sent + move.To.Count > _limits.CopiesOut ? $"waiting for other moves to finish copying from node {leader}"
+        return full.Length > 0 ? MoveState.Waiting($"for other moves to node {full[0]} to finish")
+            : sent > 0 && sent + move.To.Count > _limits.CopiesOut
+                ? MoveState.Waiting($"for other moves to finish copying from node {leader}")
             : null;
     }
 

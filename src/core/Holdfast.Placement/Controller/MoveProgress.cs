@@ -1,4 +1,3 @@
-using System.Globalization;
 using Holdfast.Primitives;
 
 namespace Holdfast.Placement;
@@ -6,12 +5,13 @@ namespace Holdfast.Placement;
 /// <summary>Looks at a move that was ordered, and ends or gives it up. The leader of the partition's group does the rest.</summary>
 internal sealed class MoveProgress(PlacementRecord record, ClusterFacts facts, PlacementLimits limits, long nowMillis)
 {
-    private const string Done = "running 100 %";
     private const string SlowsWriters = "; writes are throttled so that the new replica can catch up";
-    private const string NoLeader = "waiting for a leader";
 
-    /// <summary>How the move stands, in words, and whether it is over.</summary>
-    public (string State, RecordStep? Step) Of(Move move, ObservedGroup group)
+    private static readonly MoveState Done = MoveState.Running(100);
+    private static readonly MoveState NoLeader = MoveState.Waiting("for a leader");
+
+    /// <summary>How the move stands, and whether it is over.</summary>
+    public (MoveState State, RecordStep? Step) Of(Move move, ObservedGroup group)
     {
         if (group.IsJoint)
         {
@@ -26,23 +26,24 @@ internal sealed class MoveProgress(PlacementRecord record, ClusterFacts facts, P
         IReadOnlyList<NodeId> wish = record.Wish.Partitions[(int)move.Partition.Value];
         if (!move.Copies.All(copy => facts.Exists(copy) && wish.Contains(copy.Node)))
         {
-            return ("waiting to be cancelled, because the move is no longer needed", new GiveUpMove(move.Partition, Failed: false));
+            return (MoveState.Waiting("to be cancelled, because the move is no longer needed"),
+                new GiveUpMove(move.Partition, Failed: false));
         }
 
         if (HasDrifted(move, group))
         {
-            return ("waiting for a retry", new GiveUpMove(move.Partition, Failed: false));
+            return (MoveState.Waiting("for a retry"), new GiveUpMove(move.Partition, Failed: false));
         }
 
         ObservedLearner[] learners = [.. group.Learners.Where(learner => move.Copies.Contains(learner.Replica))];
         if (IsLate(move, learners))
         {
-            return ("waiting for a retry", new GiveUpMove(move.Partition, Failed: true));
+            return (MoveState.Waiting("for a retry"), new GiveUpMove(move.Partition, Failed: true));
         }
 
         int percent = learners.Length < move.Copies.Count ? 0 : learners.Min(learner => learner.Percent);
         return group.Leader is null ? (NoLeader, null)
-            : percent < 100 ? (string.Create(CultureInfo.InvariantCulture, $"running {percent} %{(learners.Any(learner => learner.SlowsWriters) ? SlowsWriters : "")}"), null)
+            : percent < 100 ? (MoveState.Running(percent, learners.Any(learner => learner.SlowsWriters) ? SlowsWriters : ""), null)
             : BeforeSwap(move);
     }
 
@@ -55,7 +56,7 @@ internal sealed class MoveProgress(PlacementRecord record, ClusterFacts facts, P
     }
 
     // A leader takes the vote of a live replica only when all that stay are live.
-    private (string State, RecordStep? Step) BeforeSwap(Move move)
+    private (MoveState State, RecordStep? Step) BeforeSwap(Move move)
     {
         bool removesLive = move.Replaces is { } replaced && facts.Answers(replaced);
         IEnumerable<ReplicaId> needed = removesLive ? record.Placement[(int)move.Partition.Value] : move.Copies;
@@ -68,7 +69,7 @@ internal sealed class MoveProgress(PlacementRecord record, ClusterFacts facts, P
         // A lost or leaving replica is replaced first, and while a node is silent for long, others can use the move's place in the limits.
         bool isBlocked = silent.Any(replica => !facts.Exists(replica) || facts.Find(replica.Node) is { Leaving: true }
             || facts.SilentMillis(replica.Node) >= limits.StillMillis);
-        return ($"waiting for node {silent[0].Node}", isBlocked ? new GiveUpMove(move.Partition, Failed: false) : null);
+        return (MoveState.WaitingFor(silent[0].Node), isBlocked ? new GiveUpMove(move.Partition, Failed: false) : null);
     }
 
     private bool IsLate(Move move, ObservedLearner[] learners) => learners.Length < move.Copies.Count

@@ -7,5 +7,5 @@ namespace Holdfast.Placement;
 /// <param name="To">The nodes that get a replica.</param>
 /// <param name="From">The node that loses one, if any does.</param>
 /// <param name="Reason">Why it moves.</param>
-/// <param name="State">In words: <c>running 43 %</c>, <c>waiting for …</c> or <c>impossible: …</c>.</param>
-public sealed record MoveStatus(PartitionId Partition, IReadOnlyList<NodeId> To, NodeId? From, MoveReason Reason, string State);
+/// <param name="State">How far it is, or what holds it up.</param>
+public sealed record MoveStatus(PartitionId Partition, IReadOnlyList<NodeId> To, NodeId? From, MoveReason Reason, MoveState State);

@@ -27,7 +27,7 @@ public static class PlacementController
         var statuses = new List<MoveStatus>();
         foreach (Move move in record.Moves)
         {
-            (string state, RecordStep? step) = progress.Of(move, cluster.Groups[(int)move.Partition.Value]);
+            (MoveState state, RecordStep? step) = progress.Of(move, cluster.Groups[(int)move.Partition.Value]);
             statuses.Add(new(move.Partition, [.. move.Copies.Select(copy => copy.Node)], move.Replaces?.Node, move.Reason, state));
             steps.AddRange(step is null ? [] : [step]);
         }
@@ -75,7 +75,7 @@ public static class PlacementController
         record.Wish.Partitions.SelectMany((wish, partition) =>
         {
             PlacementNode[] stranded = [.. wish.Select(facts.Find).OfType<PlacementNode>().Where(node => !node.Stays)];
-            string state = $"impossible: needs {Plural.Of(stranded.Length, "more node")}";
+            var state = MoveState.TooFewNodes(Plural.Of(stranded.Length, "more node"));
             return stranded.Select(node => new MoveStatus(
                 new PartitionId((uint)partition), [], node.Id, node.Dead ? MoveReason.Repair : MoveReason.Drain, state));
         });

@@ -42,13 +42,13 @@ internal static class ClusterMetrics
             list.Begin("holdfast_moves", "gauge", "Number of running and pending replica moves, by state.");
             foreach (string state in MoveStates)
             {
-                list.Add(placement.Moves.Count(move => move.State.StartsWith(state, StringComparison.Ordinal)), ("state", state));
+                list.Add(placement.Moves.Count(move => move.Stage == state), ("state", state));
             }
 
             list.Gauge("holdfast_moves_progress_ratio",
                 "Total progress of all replica moves: each move counts from 0 (not started) to 1 (done). "
                 + "If the sum stops changing, the moves are stalled.",
-                placement.Moves.Sum(static move => PercentOf(move.State)) / 100.0);
+                placement.Moves.Sum(static move => move.Percent) / 100.0);
         }
     }
 
@@ -109,8 +109,4 @@ internal static class ClusterMetrics
         int sound = voters.Count(static replica => replica.State is ReplicaState.Ok);
         return sound < voters.Length && sound <= (voters.Length / 2) + 1;
     }
-
-    /// <summary>How far a move is whose state says so: <c>running 43 %</c>.</summary>
-    private static int PercentOf(string state) =>
-        state.Split(' ') is ["running", var percent, ..] && int.TryParse(percent, NumberStyles.None, CultureInfo.InvariantCulture, out int number) ? number : 0;
 }

@@ -16,7 +16,7 @@ namespace Holdfast.Cli.Bundles;
 /// <param name="Filter">Keeps the allowed part of a response. Throws <see cref="JsonException"/> if the response is malformed.</param>
 internal sealed partial record BundlePart(string File, string Path, Func<string, string> Filter)
 {
-    private const string MoveFields = "partition from to reason state";
+    private const string MoveFields = "partition from to reason state stage percent obstacle waits_for";
 
     private static readonly JsonSerializerOptions Readable = new()
     {

@@ -48,7 +48,7 @@ public class ControllerRuleTests
         cluster.Stop(Node(1));
         Rounds(cluster, 3);
         Leave(cluster, 0);
-        cluster.RunUntil(() => cluster.Last.Moves.Any(move => move.State == "waiting for node 1"));
+        cluster.RunUntil(() => cluster.Last.Moves.Any(move => move.State is { Text: "waiting for node 1", WaitsFor.Value: 1 }));
         Assert.Empty(cluster.Record.Moves);
         cluster.Start(Node(1));
         cluster.RunUntil(() => cluster.IsQuiet);
@@ -77,7 +77,7 @@ public class ControllerRuleTests
         cluster.Join(zone: null);
         cluster.RunUntil(() => cluster.Record.Moves.Count > 0);
         cluster.Stop(Node(2));
-        cluster.RunUntil(() => cluster.Last.Moves.Take(cluster.Limits.CopiesIn).All(move => move.State == "waiting for node 2"));
+        cluster.RunUntil(() => cluster.Last.Moves.Take(cluster.Limits.CopiesIn).All(move => move.State.Text == "waiting for node 2"));
 
         Leave(cluster, 2);
 
@@ -161,7 +161,8 @@ public class ControllerRuleTests
         ModelGroup failing = cluster.Groups.First(group => group.Voters.Any(voter => voter.Node == Node(0)));
         failing.Fails = true;
         cluster.RunUntil(() => cluster.Groups.Count(group => group.Voters.Any(voter => voter.Node == Node(0))) == 1);
-        cluster.RunUntil(() => cluster.Last.Moves.Any(move => move.State.EndsWith("s, after 3 failed attempts", StringComparison.Ordinal)));
+        cluster.RunUntil(() => cluster.Last.Moves.Any(
+            move => move.State.Text.EndsWith("s, after 3 failed attempts", StringComparison.Ordinal)));
         failing.Fails = false;
         cluster.RunUntil(() => cluster.IsQuiet);
         Assert.Empty(cluster.Record.Setbacks);
@@ -197,7 +198,7 @@ public class ControllerRuleTests
         ModelCluster cluster = Cluster(nodes: 3);
         cluster.Stop(Node(2));
         cluster.RunUntil(() => cluster.Record.Wish.Nodes.Any(node => node.Dead));
-        Assert.All(Rounds(cluster, 50), move => Assert.Equal("impossible: needs 1 more node", move.State));
+        Assert.All(Rounds(cluster, 50), move => Assert.Equal("impossible: needs 1 more node", move.State.Text));
         Assert.All(cluster.Groups, group => Assert.Equal(3, group.Voters.Length));
 
         cluster.Start(Node(2));
@@ -219,7 +220,7 @@ public class ControllerRuleTests
         Assert.Equal<uint>([1, 2, 3], adopt.Wish.Partitions[0].Select(node => node.Value).Order());
         decision = PlacementController.Decide(cluster.Record.After(adopt, 0), unheard, cluster.Limits, 0);
         Assert.Empty(decision.Steps);
-        Assert.Equal("waiting for a leader", decision.Moves.Single().State);
+        Assert.Equal("waiting for a leader", decision.Moves.Single().State.Text);
     }
 
     [Fact]
@@ -241,7 +242,7 @@ public class ControllerRuleTests
         PlacementDecision decision = PlacementController.Decide(
             record, new([.. nodes.Select(node => new ObservedNode(node, 0))], [group]), new PlacementLimits(), 0);
         Assert.Empty(decision.Steps);
-        Assert.Equal("impossible: needs more nodes", decision.Moves.Single().State);
+        Assert.True(decision.Moves.Single().State is { Text: "impossible: needs more nodes", Obstacle: "too-few-nodes" });
     }
 
     [Fact]
@@ -296,12 +297,13 @@ public class ControllerRuleTests
     {
         ModelCluster cluster = Cluster(nodes: 4);
         Leave(cluster, 0);
-        cluster.RunUntil(() => cluster.Last.Moves.Any(move => move.State.StartsWith("running 1", StringComparison.Ordinal)));
-        Assert.Contains(cluster.Last.Moves, move => move.State.StartsWith("waiting for other moves ", StringComparison.Ordinal));
+        cluster.RunUntil(() => cluster.Last.Moves.Any(move => move.State is { Stage: "running", Percent: >= 10 and < 20 }));
+        Assert.Contains(cluster.Last.Moves, move => move.State.Text.StartsWith("waiting for other moves ", StringComparison.Ordinal));
         cluster.Stop(Node(1));
         cluster.Stop(Node(2));
         Assert.Contains(Rounds(cluster, 3),
-            move => move.State == $"impossible: partition {move.Partition} has no quorum (reachable replicas: 1 of 3)");
+            move => move.State.Obstacle == "no-quorum"
+                && move.State.Text == $"impossible: partition {move.Partition} has no quorum (reachable replicas: 1 of 3)");
     }
 
     [Fact]

@@ -25,7 +25,7 @@ public sealed class LateNewsTests
         PlacementDecision decision = Decide(voters, new Move(Partition, [new(Nodes[2], 1)], voters[2], MoveReason.Repair, 0), voters[..2]);
 
         Assert.Empty(decision.Steps);
-        Assert.Equal("running 0 %", decision.Moves.Single().State);
+        Assert.Equal("running 0 %", decision.Moves.Single().State.Text);
     }
 
     private static PlacementDecision Decide(ReplicaId[] voters, Move move, params ReplicaId[] staying)

@@ -68,7 +68,7 @@ public class MapEventsTests
         cluster.RunUntil(() => cluster.IsQuiet);
         cluster.Record = cluster.Record.Wanting(new PartitionId(0), cluster.Record.Placement[0][0].Node, free);
         cluster.RunUntil(() => cluster.IsQuiet);
-        Assert.Contains(cluster.Last.Moves, move => move.State == $"impossible: node {free} is being drained or removed");
+        Assert.Contains(cluster.Last.Moves, move => move.State.Text == $"impossible: node {free} is being drained or removed");
     }
 
     [Fact]

@@ -48,7 +48,7 @@ internal sealed class ModelCluster
 
     /// <summary>Whether nothing is under way and nothing is left to do.</summary>
     public bool IsQuiet => Last.Steps.Count + Record.Moves.Count == 0
-        && Last.Moves.All(move => move.State.StartsWith("impossible", StringComparison.Ordinal))
+        && Last.Moves.All(move => move.State.Stage == "impossible")
         && Groups.All(group => group.IsAs(Record));
 
     public IEnumerable<NodeId> Down => _silentSince.Keys;

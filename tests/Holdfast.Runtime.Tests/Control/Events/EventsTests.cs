@@ -91,7 +91,7 @@ public sealed class EventsTests : IDisposable
     [Fact]
     public void What_happens_again_and_again_is_one_event_in_few_entries()
     {
-        var seen = new SeenEvent(EventKind.Access, EventLevel.Warn) { What = "1" };
+        var seen = new SeenEvent(EventKind.Access, EventLevel.Warn) { What = "1", Key = new KeyMention(0, 1, "shop/") };
         var source = new Source(seen);
         uint follower = Ids().First(id => id != _cluster[0].Engine.BuildView().System.Leader);
         _cluster[follower].Engine.EventSource = source;
@@ -105,6 +105,8 @@ public sealed class EventsTests : IDisposable
 
         _cluster.Until(() => Ids().All(id => EventsOf(id).Any(happened => happened.What == "200")));
         Assert.All(Ids(), id => Assert.Single(EventsOf(id), happened => happened.Kind == EventKind.Access));
+
+        Assert.All(Ids(), id => Assert.Contains(EventsOf(id), happened => happened.Key == seen.Key));
 
         // Ten seconds went by.
         Assert.InRange(AppliedAt(follower) - before, 1UL, 20UL);

@@ -100,13 +100,15 @@ public sealed class ProblemWatchTests
     public void Who_leads_tells_what_all_see_and_each_node_that_it_hears_no_majority()
     {
         _leads = false;
-        Set(Problem("node-down", 1, ""), Problem("no-majority", null, "this node can reach 1 of 3 nodes, including itself, but a quorum needs 2"));
+        _view = _view with { Nodes = [Node(0), Node(1) with { State = NodeState.Down }, Node(2) with { State = NodeState.Down }] };
+        Set(Problem("node-down", 1, ""), Problem("no-majority", null, ""));
         Pass(5);
         Assert.Equal(["Node 0 can reach 1 of 3 nodes, including itself, but a quorum needs 2"], _told);
         Assert.Equal(["no-majority/0"], _open);
 
         // Another node's is not for this one to end.
         _open.Add("no-majority/2");
+        _view = _view with { Nodes = [Node(0), Node(1), Node(2)] };
         _leads = true;
         Set();
         Pass(5);

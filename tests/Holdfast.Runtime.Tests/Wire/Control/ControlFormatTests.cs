@@ -68,6 +68,7 @@ public class ControlFormatTests
         EventRecord.count=7 UInt64
         EventRecord.from=6 String
         EventRecord.id=1 Fixed64
+        EventRecord.key=11 Message KeyPlace
         EventRecord.kind=2 UInt32
         EventRecord.level=3 UInt32
         EventRecord.matter=8 String
@@ -123,6 +124,9 @@ public class ControlFormatTests
         HostedReplica.group=1 UInt32
         HostedReplica.is_given_up=3 Bool
         HostedReplica.replica=2 UInt64
+        KeyPlace.length=2 Int32
+        KeyPlace.prefix=3 String
+        KeyPlace.start=1 Int32
         LibraryRecord.name=1 String
         LibraryRecord.text=2 Bytes
         LibraryState.changes=3 Fixed64 repeated

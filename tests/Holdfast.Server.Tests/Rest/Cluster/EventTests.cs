@@ -61,8 +61,8 @@ public sealed class EventTests : HostedTest
     {
         Users.SetRole("shop", "reader", "shop/");
         Show(
-            new ClusterEvent(2, EventKind.Data, EventLevel.Info, "'hr/' gone"),
-            new ClusterEvent(1, EventKind.Data, EventLevel.Info, "'shop/a' gone"));
+            new ClusterEvent(2, EventKind.Data, EventLevel.Info, "'hr/' gone") { Key = new KeyMention(0, 5, "hr/") },
+            new ClusterEvent(1, EventKind.Data, EventLevel.Info, "'shop/a' gone") { Key = new KeyMention(0, 8, "shop/a") });
 
         Assert.Matches(@"\(hidden\) gone.*'shop/a' gone", (await Host.SendAsync("GET", "/v1/events", FakeUsers.As("shop"))).Text);
         Assert.Contains("'hr/' gone", (await Host.SendAsync("GET", "/v1/events")).Text, StringComparison.Ordinal);

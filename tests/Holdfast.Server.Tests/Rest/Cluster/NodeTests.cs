@@ -37,7 +37,7 @@ public sealed class NodeTests : HostedTest
 
     [Fact]
     public async Task The_operation_has_the_shape_of_the_contract() => Assert.Equal(
-        """{"id":"17","kind":"drain-node","node":3,"state":"pending","done":0,"total":1,"bytes":0,"plan":[{"partition":3,"from":3,"to":4,"reason":"drain","state":"waiting for room"}],"error":null,"started":"2023-11-14T22:13:20Z","finished":null}""",
+        """{"id":"17","kind":"drain-node","node":3,"state":"pending","done":0,"total":1,"bytes":0,"plan":[{"partition":3,"from":3,"to":4,"reason":"drain","state":"waiting for room","stage":"waiting","percent":0,"obstacle":null,"waits_for":null}],"error":null,"started":"2023-11-14T22:13:20Z","finished":null}""",
         (await Host.SendAsync("POST", "/v1/cluster/nodes/3/drain")).Text);
 
     [Fact]

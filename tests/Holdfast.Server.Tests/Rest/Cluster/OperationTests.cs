@@ -61,10 +61,10 @@ public sealed class OperationTests : HostedTest
 
         Host.Cluster.Current = Host.Cluster.Current with
         {
-            Placement = new PlacementView(true, "half of the nodes are down", [new MoveView(5, 1, 4, "repair", "running 43 %")], []),
+            Placement = new PlacementView(true, "half of the nodes are down", [new MoveView(5, 1, 4, "repair", "running 43 %", "running", 43)], []),
         };
         Assert.Equal(
-            """{"paused":true,"stopped":"half of the nodes are down","moves":[{"partition":5,"from":1,"to":4,"reason":"repair","state":"running 43 %"}]}""",
+            """{"paused":true,"stopped":"half of the nodes are down","moves":[{"partition":5,"from":1,"to":4,"reason":"repair","state":"running 43 %","stage":"running","percent":43,"obstacle":null,"waits_for":null}]}""",
             (await Host.SendAsync("GET", "/v1/cluster/moves")).Text);
     }
 

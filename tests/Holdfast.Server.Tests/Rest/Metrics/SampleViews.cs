@@ -23,7 +23,7 @@ internal static class SampleViews
         LeadershipsBegun = 5,
         ElectionsStarted = 2,
         Timing = new TimingView(new ElectionTimeoutView(600, "elections keep failing"), [new RoundTripView(1, 20_500)]),
-        Placement = new PlacementView(false, null, [new MoveView(1, 0, 1, "repair", "running 43 %"), new MoveView(2, 0, 1, "repair", "waiting for node 1")], []),
+        Placement = new PlacementView(false, null, [new MoveView(1, 0, 1, "repair", "running 43 %", "running", 43), new MoveView(2, 0, 1, "repair", "waiting for node 1")], []),
     };
 
     private static NodeView Node(uint id, NodeState state) => new()

@@ -49,7 +49,7 @@ public sealed class TimeoutTests : IDisposable
     public async Task A_change_goes_to_the_next_endpoint_when_the_first_is_paused()
     {
         using var server = new UserServer();
-        server.Answer("DELETE /v1/users/ada", """{"deleted":1}""");
+        server.Answer("DELETE /v1/users/ada?force=true", """{"deleted":1}""");
         string endpoints = $"{_paused.LocalEndpoint},{server.Address}";
 
         Assert.Equal(0, await new CliRun().RunAsync("user", "remove", "ada", "--yes", "--timeout", "60s", "--endpoint", endpoints));

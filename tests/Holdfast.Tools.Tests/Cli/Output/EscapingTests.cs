@@ -31,7 +31,7 @@ public sealed class EscapingTests
         using var server = new UserServer();
         var cli = new CliRun();
         server.Answer("GET /v1/users/ada", $$"""{"code":"not-found","detail":"{{Escaped}}"}""", 404);
-        server.Answer("DELETE /v1/users/" + Uri.EscapeDataString(Hostile), """{"deleted":1}""");
+        server.Answer($"DELETE /v1/users/{Uri.EscapeDataString(Hostile)}?force=true", """{"deleted":1}""");
 
         Assert.Equal(1, await cli.RunAsync("user", "show", "ada", "--endpoint", server.Address));
         Assert.Equal(0, await cli.RunAsync("user", "remove", Hostile, "--yes", "--endpoint", server.Address));

@@ -35,6 +35,7 @@ internal static class EventRecords
         User = Shorten(seen.User, MostNameLength),
         From = Shorten(seen.From, MostNameLength),
         Count = (ulong)seen.Count,
+        Key = new KeyPlace { Start = seen.Key.Start, Length = seen.Key.Length, Prefix = seen.Key.Prefix ?? "" },
     };
 
     /// <summary>Takes events into a list.</summary>
@@ -121,6 +122,7 @@ internal static class EventRecords
     {
         User = record.User.Length > 0 ? record.User : null,
         From = record.From.Length > 0 ? record.From : null,
+        Key = record.Key is { } key ? new KeyMention(key.Start, key.Length, key.Prefix) : null,
     };
 
     private static void Put(EventState state, EventRecord record)

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Holdfast.Api;
+using Holdfast.Runtime.Control.Views;
 
 namespace Holdfast.Runtime.Control.Events;
 
@@ -35,10 +36,10 @@ public static class ProblemText
     public static string Sentence(string phrase) => phrase.Length == 0 ? "" : char.ToUpperInvariant(phrase[0]) + phrase[1..];
 
     /// <summary>That a problem began.</summary>
-    public static string Began(string matter, ProblemView problem) => problem.Code switch
+    public static string Began(string matter, ProblemView problem, ClusterView view) => problem.Code switch
     {
         NodeDown => $"Node {problem.Node} became unreachable",
-        NoMajority => Sentence(problem.What.Replace("this node", $"node {NodeOf(matter)}", StringComparison.Ordinal)),
+        NoMajority => Reach.Of(view.Nodes).Describe($"Node {NodeOf(matter)}"),
         _ => Sentence(problem.What),
     };
 

@@ -78,7 +78,8 @@ internal sealed class ProblemWatch(uint self)
         if (problem is not null && !isOpen && agoMicros >= LastingMicros)
         {
             course.Times++;
-            news.Add(new Occurrence(matter, ProblemText.Began(matter, problem), ProblemText.LevelOf(problem.Code), Turn.Began, agoMicros));
+            string text = ProblemText.Began(matter, problem, view);
+            news.Add(new Occurrence(matter, text, ProblemText.LevelOf(problem.Code), Turn.Began, agoMicros));
         }
         else if (problem is null && isOpen && agoMicros >= PatienceOf(course))
         {

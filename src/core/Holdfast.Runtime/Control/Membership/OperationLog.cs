@@ -74,7 +74,7 @@ internal static class OperationLog
             Plan = plan,
 
             // While some replica moves, the others only wait for their turn.
-            Error = Array.Exists(plan, move => move.State.StartsWith("running", StringComparison.Ordinal)) ? null : plan.FirstOrDefault()?.State,
+            Error = Array.Exists(plan, move => move.Stage == MoveState.RunningStage) ? null : plan.FirstOrDefault()?.State,
             Started = DateTimeOffset.FromUnixTimeMilliseconds(operation.StartedMs),
             Finished = operation.FinishedMs > 0 ? DateTimeOffset.FromUnixTimeMilliseconds(operation.FinishedMs) : null,
         };
@@ -85,7 +85,9 @@ internal static class OperationLog
     [
         .. from move in moves
            from to in move.To.Select(node => (uint?)node.Value).DefaultIfEmpty()
-           select new MoveView(move.Partition.Value, move.From?.Value, to, NameOf(move.Reason), move.State),
+           select new MoveView(
+               move.Partition.Value, move.From?.Value, to, NameOf(move.Reason),
+               move.State.Text, move.State.Stage, move.State.Percent, move.State.Obstacle, move.State.WaitsFor?.Value),
     ];
 
     /// <summary>What a kind is called in the HTTP API.</summary>

@@ -45,6 +45,6 @@ internal static class PlacementForecast
         uint?[] to = [.. planned.Except(held).Select(node => (uint?)node.Value)];
         string reason = OperationLog.NameOf(kind is PlacementChangeKind.RemoveNode or PlacementChangeKind.DrainNode ? MoveReason.Drain : MoveReason.Balance);
         return Enumerable.Range(0, Math.Max(from.Length, to.Length))
-            .Select(i => new MoveView(partition, from.ElementAtOrDefault(i), to.ElementAtOrDefault(i), reason, Planned));
+            .Select(i => new MoveView(partition, from.ElementAtOrDefault(i), to.ElementAtOrDefault(i), reason, Planned, Stage: Planned));
     }
 }

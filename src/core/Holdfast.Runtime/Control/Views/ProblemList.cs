@@ -65,16 +65,10 @@ internal sealed class ProblemList
 
     private void FindInCluster(IReadOnlyList<NodeView> nodes, IReadOnlyList<PartitionView> partitions, bool hasSystemLeader)
     {
-        int joined = nodes.Count(node => node.State != NodeState.Joining);
-        int up = nodes.Count(node => node.State is NodeState.Up or NodeState.Draining);
-        int majority = (joined / 2) + 1;
-        if (joined > 0 && up < majority)
+        var reach = Reach.Of(nodes);
+        if (reach.Joined > 0 && reach.Up < reach.Majority)
         {
-            Add(
-                "no-majority",
-                string.Create(CultureInfo.InvariantCulture,
-                    $"this node can reach {up} of {joined} nodes, including itself, but a quorum needs {majority}"),
-                "restart the nodes that are down, or fix the network between them");
+            Add("no-majority", reach.Describe("this node"), "restart the nodes that are down, or fix the network between them");
         }
         else if (nodes.Count > 0 && !hasSystemLeader)
         {
@@ -88,7 +82,7 @@ internal sealed class ProblemList
             Add(
                 "no-leader",
                 $"{Plural.Of(without, "partition has", "partitions have")} no leader",
-                up >= majority && nodes.Any(static node => node.Loading > 0)
+                reach.Up >= reach.Majority && nodes.Any(static node => node.Loading > 0)
                     ? "wait for the nodes to load these partitions"
                     : "start the nodes of these partitions that are down, or fix the network between them");
         }

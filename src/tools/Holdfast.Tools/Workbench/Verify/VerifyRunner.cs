@@ -123,9 +123,7 @@ internal sealed class VerifyRunner
         async Task<bool> IsHealthyAsync()
         {
             problem = await Testbed.Health.FindProblemAsync(cancellationToken);
-            return problem?.StartsWith("replica", StringComparison.Ordinal) == true
-                ? throw new ViolationException(Violation.EqualReplicas, problem)
-                : problem is null;
+            return problem is null;
         }
     }
 

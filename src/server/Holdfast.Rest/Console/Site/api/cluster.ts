@@ -12,7 +12,6 @@ export type NodeBody = Schemas['Nodes']['nodes'][number];
 export type PartitionBody = Schemas['Partitions']['partitions'][number];
 export type ReplicaBody = PartitionBody['replicas'][number];
 export type MovesBody = Schemas['Moves'];
-/** Its `state` is `running 43 %`, `waiting for …` or `impossible: …`. */
 export type MoveBody = MovesBody['moves'][number];
 export type OperationBody = Schemas['OperationView'];
 

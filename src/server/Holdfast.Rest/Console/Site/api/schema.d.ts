@@ -1,6 +1,6 @@
 // Generated from the OpenAPI document. To update it, run:
 // HOLDFAST_REWRITE=1 dotnet test tests/Holdfast.Server.Tests --filter ConsoleTypes
-// Checksum: 750e5cc745a57ffc27c8086912f01c880ede4b3671bf367536f794974caee2ef
+// Checksum: 24335378738c85180ff624794f1fa7a0e5553de3ad0053c52616fb1449b297cb
 
 export type paths = Record<string, never>;
 export type webhooks = Record<string, never>;
@@ -316,6 +316,14 @@ export interface components {
                 readonly to: number | null;
                 readonly reason: string;
                 readonly state: string;
+                /** @default waiting */
+                readonly stage: string;
+                /** @default 0 */
+                readonly percent: number;
+                /** @default null */
+                readonly obstacle: string | null;
+                /** @default null */
+                readonly waits_for: number | null;
             }[];
         };
         readonly OperationView: {
@@ -333,6 +341,14 @@ export interface components {
                 readonly to: number | null;
                 readonly reason: string;
                 readonly state: string;
+                /** @default waiting */
+                readonly stage: string;
+                /** @default 0 */
+                readonly percent: number;
+                /** @default null */
+                readonly obstacle: string | null;
+                /** @default null */
+                readonly waits_for: number | null;
             }[];
             readonly error: string | null;
             /** Format: date-time */
@@ -395,6 +411,14 @@ export interface components {
                     readonly to: number | null;
                     readonly reason: string;
                     readonly state: string;
+                    /** @default waiting */
+                    readonly stage: string;
+                    /** @default 0 */
+                    readonly percent: number;
+                    /** @default null */
+                    readonly obstacle: string | null;
+                    /** @default null */
+                    readonly waits_for: number | null;
                 }[];
                 readonly error: string | null;
                 /** Format: date-time */

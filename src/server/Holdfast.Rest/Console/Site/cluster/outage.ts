@@ -78,7 +78,7 @@ export function lossOf(cluster: Cluster, node: number): string {
 /** Where the replicas of a node that is down go by themselves. */
 export function whatMoves(cluster: Cluster, node: number): string {
   const { moves, paused, stopped } = cluster.placement;
-  const rebuilt = moves.filter((move) => move.from === node && move.reason === 'repair' && !move.state.startsWith('impossible')).length;
+  const rebuilt = moves.filter((move) => move.from === node && move.reason === 'repair' && move.stage !== 'impossible').length;
   if (cluster.heldBy(node).length === 0) return '';
   if (paused) return 'Its replicas are not being rebuilt because moves are paused.';
   if (stopped) return `Its replicas are not rebuilt elsewhere while ${stopped}.`;

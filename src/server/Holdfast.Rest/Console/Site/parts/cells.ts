@@ -22,7 +22,7 @@ export function kindOf(partition: PartitionBody, node: number): CellKind {
 /** How much of a copy is there, by the state of its move. */
 export function doneOf(cluster: Cluster, partition: number, node: number): number {
   const move = cluster.placement.moves.find((one) => one.partition === partition && one.to === node);
-  return Number(/(\d+)\s*%/.exec(move?.state ?? '')?.[1] ?? 0) / 100;
+  return (move?.percent ?? 0) / 100;
 }
 
 export function cell(cluster: Cluster, partition: PartitionBody, node: number): HTMLElement {

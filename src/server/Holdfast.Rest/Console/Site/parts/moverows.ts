@@ -15,7 +15,7 @@ type Stage = 'impossible' | 'running' | 'waiting';
 const MARKS: Readonly<Record<Stage, IconName>> = { impossible: 'warn', running: 'changes', waiting: 'wait' };
 const ORDER: readonly Stage[] = ['impossible', 'running', 'waiting'];
 
-export const stageOf = (move: MoveBody): Stage => ORDER.find((stage) => move.state.startsWith(stage)) ?? 'waiting';
+export const stageOf = (move: MoveBody): Stage => ORDER.find((stage) => move.stage === stage) ?? 'waiting';
 
 /** What runs has a row each; what waits for the same on the same way shares one. */
 export function moveTable(cluster: Cluster): Child {
@@ -41,7 +41,7 @@ function row(cluster: Cluster, key: string, moves: readonly MoveBody[]): Child {
   if (!first) return null;
   const stage = stageOf(first);
   const size = moves.reduce((sum, move) => sum + (cluster.partitions[move.partition]?.bytes ?? 0), 0);
-  const done = Number(/(\d+)\s*%/.exec(first.state)?.[1] ?? 0) / 100;
+  const done = (first.percent ?? 0) / 100;
   const left = stage === 'running' ? timeLeft(key, done) : null;
   return h('tr', { key },
     h('td', h('a', { href: link('partitions', { p: first.partition }), 'data-row': true }, moves.length === 1 ? `Partition ${first.partition}` : plural(moves.length, 'partition')),
@@ -60,14 +60,14 @@ function wayOf({ from, to }: MoveBody): string {
 }
 
 /** What makes it possible. It then begins by itself. */
-function wayOut({ state, from, reason }: MoveBody): Child {
-  const text = /more nodes?$/.test(state)
+function wayOut({ obstacle, from, reason }: MoveBody): Child {
+  const text = obstacle === 'too-few-nodes'
     ? `${reason === 'repair' ? `Start node ${from} again, or add a node.` : `Add a node, or keep node ${from}.`} The move then resumes `
         + 'automatically.'
-    : /no quorum|copies$/.test(state)
+    : obstacle === 'no-quorum'
       ? 'Start the other nodes that hold this partition. If their disks are permanently lost, '
           + 'use `holdfast recover` to continue with the remaining data.'
-    : /^impossible: node \d+ /.test(state)
+    : obstacle === 'target-leaving'
       ? 'Move the replica to a different node, or cancel the removal or drain of the destination node.' : null;
   return text && h('small', rich(text));
 }

@@ -56,16 +56,16 @@ function progress(page: Page, operation: OperationBody, mayChange: boolean): HTM
   return h('div.in.operation', { key: `operation-${operation.id}` }, h('div.why',
     h('span', h('b', title), total > 0 && `: ${num(done)} of ${plural(total, 'replica')} done${operation.bytes > 0 ? `, ${bytes(operation.bytes)} remaining` : ''}`),
     total > 0 && bar(done / total, 'live'),
-    !isRunning && operation.error && h('small', sentence(operation.error), awaited(page.cluster, operation.error)),
+    !isRunning && operation.error && h('small', sentence(operation.error), awaited(page.cluster, operation)),
     operation.kind === 'replace-node' && node !== null && waitsForStart(page.cluster, node)),
     mayChange && node !== null && go('Cancel…',
       link('nodes', { plan: 'keep', node }), { kind: 'small', 'aria-label': `Cancel: ${title}` }));
 }
 
 /** Nobody else can end this wait. */
-function awaited(cluster: Cluster, error: string): Child {
-  const node = /^waiting for node (\d+)$/.exec(error)?.[1];
-  return node !== undefined && cluster.node(Number(node))?.state === 'down' && ' Start that node, or remove it if it is permanently lost.';
+function awaited(cluster: Cluster, { plan }: OperationBody): Child {
+  const node = plan[0]?.waits_for ?? null;
+  return node !== null && cluster.node(node)?.state === 'down' && ' Start that node, or remove it if it is permanently lost.';
 }
 
 function waitsForStart(cluster: Cluster, id: number): Child {

@@ -12,6 +12,7 @@ internal sealed class HealthProbe(IReadOnlyList<IHoldfastClient> nodes) : IAsync
             "backup-failing", "backup-paused"], StringComparer.Ordinal);
 
     /// <summary>What keeps the cluster from being healthy; null when nothing does.</summary>
+    /// <exception cref="ViolationException">Replicas differ, or have differed.</exception>
     public async Task<string?> FindProblemAsync(CancellationToken cancellationToken)
     {
         foreach (IHoldfastClient node in nodes)
@@ -22,7 +23,10 @@ internal sealed class HealthProbe(IReadOnlyList<IHoldfastClient> nodes) : IAsync
                 IReadOnlyList<PartitionInfo> partitions = await node.GetPartitionsAsync(cancellationToken);
                 if (cluster.Problems.FirstOrDefault(problem => !IgnoredProblems.Contains(problem.Code)) is { } problem)
                 {
-                    return $"{problem.Code}: {problem.What}";
+                    string text = $"{problem.Code}: {problem.What}";
+                    return problem.Code is "replica-differs" or "replica-differs-again" or "replica-rebuilt" or "replicas-disagree"
+                        ? throw new ViolationException(Violation.EqualReplicas, text)
+                        : text;
                 }
 
                 if (cluster.Partitions == 0 || partitions.Count < cluster.Partitions || partitions.FirstOrDefault(partition => partition.State != "ok") is { })

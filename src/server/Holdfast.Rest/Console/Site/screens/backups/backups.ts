@@ -71,7 +71,7 @@ export function backups(page: Page): Screen {
   };
 }
 
-const isWithoutPlace = (failure: unknown): boolean => failure instanceof Problem && failure.status === 404 && failure.detail.includes('--backups');
+const isWithoutPlace = (failure: unknown): boolean => failure instanceof Problem && failure.status === 404;
 
 /** Others may have a place: then only the node that this page asks has none. */
 const noPlace = ({ cluster }: Page): HTMLElement => blank('backups', cluster.about.backup

@@ -122,11 +122,9 @@ function refused({ cluster }: Page, wish: Departure, refusal: unknown, ask: (nex
 
   const { replicas } = cluster.about;
   const fewer = replicas - 2;
-  const lacking = Number(/needs (\d+) more/.exec(refusal.detail)?.[1] ?? 1);
   return [
     inset('bad', h('span', h('b', `Not possible with ${plural(cluster.nodes.length, 'node')}. `),
-      `Without node ${wish.node}, there are too few nodes for ${plural(replicas, 'replica')} of each partition. `
-        + `Add ${plural(lacking, 'node')} first.`)),
+      `Without node ${wish.node}, there are too few nodes for ${plural(replicas, 'replica')} of each partition. Add a node first.`)),
     wish.kind === 'remove' && fewer > 0 && h('p', rich(`Or reduce the number of replicas from ${replicas} to ${fewer}.`)),
     acts(button('Close', { onclick: close }),
       wish.kind === 'remove' && fewer > 0 && button(`Preview with ${plural(fewer, 'replica')}`,
