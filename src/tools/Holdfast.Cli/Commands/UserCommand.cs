@@ -10,9 +10,6 @@ namespace Holdfast.Cli.Commands;
 /// <summary>A command about the users of a cluster.</summary>
 internal abstract class UserCommand(CliHost host, string name, string description) : ClientCommand(host, name, description)
 {
-    /// <summary>The call whose lockout was confirmed, so that the question is asked once.</summary>
-    private Invocation? _confirmed;
-
     /// <summary>The user that a command is about.</summary>
     protected static Argument<string> User { get; } = new("name") { Description = "User name" };
 
@@ -26,18 +23,19 @@ internal abstract class UserCommand(CliHost host, string name, string descriptio
 
     protected sealed override async Task<int> RunAsync(Invocation call, CancellationToken cancellationToken)
     {
-        using var users = new UserApi(ClientSettings.Options(call.Settings, patient: false), () => ConfirmLockout(call));
+        using var users = new UserApi(ClientSettings.Options(call.Settings, patient: false)) { AllowsLockout = call.Flags.GetValue(Yes) };
         return await RunAsync(call, users, cancellationToken);
     }
 
-    /// <summary>Asks before a change that removes the last administrator. Nodes refuse that themselves, but older ones don't.</summary>
+    /// <summary>Asks before a change that removes the last administrator. Without a yes, the node would refuse it.</summary>
     /// <param name="call">The call.</param>
     /// <param name="users">The users.</param>
     /// <param name="change">The user that is to change as it will be then; null when it goes.</param>
     /// <param name="cancellationToken">Ends it.</param>
-    protected async Task ConfirmAsync(Invocation call, UserApi users, Func<UserBody, UserBody?> change, CancellationToken cancellationToken)
+    protected static async Task ConfirmAsync(
+        Invocation call, UserApi users, Func<UserBody, UserBody?> change, CancellationToken cancellationToken)
     {
-        if (call.Flags.GetValue(Yes))
+        if (users.AllowsLockout)
         {
             return;
         }
@@ -49,22 +47,21 @@ internal abstract class UserCommand(CliHost host, string name, string descriptio
         if (before.Any(user => user.CanAdminister(now)) && !after.Any(user => user.CanAdminister(now)))
         {
             ConfirmLockout(call);
+            users.AllowsLockout = true;
         }
     }
 
-    private void ConfirmLockout(Invocation call)
+    private static void ConfirmLockout(Invocation call)
     {
-        if (call.Flags.GetValue(Yes) || ReferenceEquals(_confirmed, call))
-        {
-            return;
-        }
-
         string loss = $"'{call.Flags.GetValue(User)}' is the last user that can manage users and nodes";
         if (call.Host.Terminal is not { } terminal)
         {
             throw new UsageException($"{loss}: add --yes to continue anyway");
         }
 
-        _confirmed = terminal.Confirm($"{loss}. Continue?") ? call : throw new CommandFailedException("nothing was changed");
+        if (!terminal.Confirm($"{loss}. Continue?"))
+        {
+            throw new CommandFailedException("nothing was changed");
+        }
     }
 }

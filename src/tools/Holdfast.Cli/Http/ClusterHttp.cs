@@ -27,7 +27,7 @@ internal sealed class ClusterHttp(HoldfastClientOptions options) : IClusterHttp
     ];
 
     private readonly KeyspaceApi _keyspaces = new(options);
-    private readonly UserApi _users = new(options, static () => { });
+    private readonly UserApi _users = new(options);
     private readonly ClusterApi _cluster = new(options);
 
     public static ClusterInventory OpenInventory(IHoldfastClient client, HoldfastClientOptions options, bool isStale = false) =>

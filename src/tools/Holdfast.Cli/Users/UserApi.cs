@@ -17,12 +17,16 @@ namespace Holdfast.Cli.Users;
 /// call fails with <see cref="HoldfastException"/>.
 /// </summary>
 /// <param name="options">How to reach the cluster.</param>
-/// <param name="confirmLockout">Called before a change is forced that leaves no administrator; throws to prevent it.</param>
-internal sealed class UserApi(HoldfastClientOptions options, Action confirmLockout) : IDisposable
+internal sealed class UserApi(HoldfastClientOptions options) : IDisposable
 {
     private const string Users = "/v1/users";
 
     private readonly HttpClient _http = NodeHttp.Open(options);
+
+    /// <summary>Whether changes and removals are made even if they leave no administrator.</summary>
+    public bool AllowsLockout { get; set; }
+
+    private string ForceQuery => AllowsLockout ? "?force=true" : "";
 
     public async Task<IReadOnlyList<UserBody>> ListAsync(CancellationToken cancellationToken) =>
         (await CallAsync(HttpMethod.Get, Users, [], UserAnswerJson.Default.UsersBody, cancellationToken)).Users;
@@ -35,11 +39,11 @@ internal sealed class UserApi(HoldfastClientOptions options, Action confirmLocko
         UserAnswerJson.Default.MadeUserBody, cancellationToken);
 
     public Task<UserBody> ChangeAsync(string name, UserChangeBody changes, CancellationToken cancellationToken) => CallAsync(
-        HttpMethod.Patch, PathOf(name), JsonSerializer.SerializeToUtf8Bytes(changes, UserRequestJson.Default.UserChangeBody),
+        HttpMethod.Patch, PathOf(name) + ForceQuery, JsonSerializer.SerializeToUtf8Bytes(changes, UserRequestJson.Default.UserChangeBody),
         UserAnswerJson.Default.UserBody, cancellationToken);
 
     public Task RemoveAsync(string name, CancellationToken cancellationToken) =>
-        CallAsync(HttpMethod.Delete, PathOf(name), [], UserAnswerJson.Default.ClearBody, cancellationToken);
+        CallAsync(HttpMethod.Delete, PathOf(name) + ForceQuery, [], UserAnswerJson.Default.ClearBody, cancellationToken);
 
     public Task<MadeSecretBody> AddSecretAsync(string name, NewSecretBody secret, CancellationToken cancellationToken) => CallAsync(
         HttpMethod.Post, PathOf(name) + "/secrets", JsonSerializer.SerializeToUtf8Bytes(secret, UserRequestJson.Default.NewSecretBody),
@@ -47,7 +51,7 @@ internal sealed class UserApi(HoldfastClientOptions options, Action confirmLocko
 
     public Task RemoveSecretAsync(string name, string secret, CancellationToken cancellationToken) =>
         CallAsync(
-            HttpMethod.Delete, $"{PathOf(name)}/secrets/{Uri.EscapeDataString(secret)}", [], UserAnswerJson.Default.ClearBody,
+            HttpMethod.Delete, $"{PathOf(name)}/secrets/{Uri.EscapeDataString(secret)}{ForceQuery}", [], UserAnswerJson.Default.ClearBody,
             cancellationToken);
 
     public Task EndSessionsAsync(CancellationToken cancellationToken) =>
@@ -57,21 +61,7 @@ internal sealed class UserApi(HoldfastClientOptions options, Action confirmLocko
 
     private static string PathOf(string name) => $"{Users}/{Uri.EscapeDataString(name)}";
 
-    private async Task<T> CallAsync<T>(HttpMethod method, string path, byte[] body, JsonTypeInfo<T> type, CancellationToken cancellationToken)
-    {
-        try
-        {
-            return await SendAsync(method, path, body, type, cancellationToken);
-        }
-        catch (HoldfastException refusal) when (refusal.Fault.Detail.Contains(UserChange.LockoutWarning, StringComparison.Ordinal))
-        {
-            // The parameter is sent only now, because older nodes reject it.
-            confirmLockout();
-            return await SendAsync(method, path + "?force=true", body, type, cancellationToken);
-        }
-    }
-
-    private async Task<T> SendAsync<T>(
+    private async Task<T> CallAsync<T>(
         HttpMethod method, string path, byte[] body, JsonTypeInfo<T> type, CancellationToken cancellationToken)
     {
         var deadline = new Deadline(options.Clock, options.Timeout);

@@ -156,7 +156,7 @@ public sealed class UserCommandTests : IDisposable
     [InlineData("set", "default", "--rule", "resetpass")]
     public async Task The_last_user_that_can_manage_users_is_not_shut_out_by_accident(params string[] arguments)
     {
-        _server.Answer("PATCH /v1/users/default", Default);
+        _server.Answer("PATCH /v1/users/default?force=true", Default);
 
         Assert.Equal(2, await RunAsync(arguments));
         Assert.Contains("'default' is the last user that can manage users and nodes: add --yes", _cli.Error, StringComparison.Ordinal);
@@ -171,18 +171,13 @@ public sealed class UserCommandTests : IDisposable
     }
 
     [Fact]
-    public async Task A_lockout_that_the_node_refuses_is_forced_only_after_one_confirmation()
+    public async Task A_lockout_that_only_the_node_sees_is_reported_and_not_forced()
     {
-        _server.Answer("PATCH /v1/users/default", $$"""{"code":"bad-request","detail":"{{Api.UserChange.LockoutWarning}}"}""", 400);
-        _server.Answer("PATCH /v1/users/default?force=true", Default);
         _server.Answer("DELETE /v1/users/ada", $$"""{"code":"bad-request","detail":"{{Api.UserChange.LockoutWarning}}"}""", 400);
 
-        Assert.Equal(2, await RunAsync("remove", "ada"));
+        Assert.NotEqual(0, await RunAsync("remove", "ada"));
+        Assert.Contains(Api.UserChange.LockoutWarning, _cli.Error, StringComparison.Ordinal);
         Assert.DoesNotContain(_server.Changes, change => change.Contains("force", StringComparison.Ordinal));
-
-        var yes = new CliRun { Terminal = new FakeTerminal("y") };
-        Assert.Equal(0, await yes.RunAsync("user", "set", "default", "--off", "--endpoint", _server.Address));
-        Assert.Equal("""PATCH /v1/users/default?force=true {"enabled":false}""", _server.Changes.Last());
     }
 
     [Fact]
