@@ -80,14 +80,5 @@ public sealed class QueuedKeyUseTests : IDisposable
     [Fact]
     public void An_absent_key_has_no_frequency_whichever_policy_is_set() => Assert.Equal("", _redis.Call("OBJECT FREQ absent"));
 
-    [Fact]
-    public void A_transaction_can_list_keys_beside_it_before_an_upgrade_has_finished()
-    {
-        using var redis = new RedisScene(static engine => engine with { MaxFeatureLevel = FeatureLevels.Listings - 1 });
-        redis.Call("SET k v");
-
-        Assert.Matches("^[0-9]+ 1$", redis.Exec("OBJECT IDLETIME k", "DBSIZE"));
-    }
-
     public void Dispose() => _redis.Dispose();
 }

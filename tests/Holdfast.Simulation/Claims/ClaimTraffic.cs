@@ -20,7 +20,7 @@ internal sealed class ClaimTraffic(World world) : ISideWork
     public void Start() => world.After(10 * VirtualTime.Millisecond, () =>
     {
         SimHost[] up = [.. world.Hosts.Where(static host => host is { Node: not null, IsKnown: true, IsReturning: false, HasLeft: false })];
-        if (!_isStopping && _activeClients <= (ParallelRounds - 1) * ClaimWorkload.Clients && up.Length > 0 && up.All(HasMarks))
+        if (!_isStopping && _activeClients <= (ParallelRounds - 1) * ClaimWorkload.Clients && up.Length > 0 && up.All(IsOpen))
         {
             foreach (PipelinedCommand[][] pipelines in _workload.NextRound())
             {
@@ -61,8 +61,8 @@ internal sealed class ClaimTraffic(World world) : ISideWork
         work.Add(WorkKind.WatchedAbort, Transactions.Count(static transaction => transaction.IsAborted));
     }
 
-    private static bool HasMarks(SimHost host) =>
-        host.Node!.Engines is [var engine, ..] && engine.View.Current.FeatureLevel?.Active >= FeatureLevels.AbsenceMarks;
+    private static bool IsOpen(SimHost host) =>
+        host.Node!.Engines is [var engine, ..] && engine.View.Current.FeatureLevel?.Active >= FeatureLevels.Oldest;
 
     // Some clients pause long enough for a failover, a snapshot or a restart.
     private void Send(PipelineConnection connection, PipelinedCommand[][] pipelines) =>

@@ -56,10 +56,10 @@ internal sealed class LimitTraffic(World world, SmallLimits limits) : ISideWork
         work.Add(WorkKind.OverLimit, _refused);
     }
 
-    // The rule holds from a feature level on, which a new cluster reaches after a moment.
+    // A new cluster serves clients only after a moment.
     private static bool IsReady(SimHost host) =>
         host is { Node.Engines: [var engine, ..], IsKnown: true, IsReturning: false, HasLeft: false }
-        && engine.View.Current.FeatureLevel?.Active >= FeatureLevels.AtomicLimits;
+        && engine.View.Current.FeatureLevel?.Active >= FeatureLevels.Oldest;
 
     private void Connect()
     {

@@ -25,9 +25,6 @@ internal abstract class PipelineConnection(World world, SimHost host, SeededRand
     /// <summary>Whether a transaction over partitions is ordered with all its other commands, or only with those on the same keys.</summary>
     public abstract bool OrdersTransactions { get; }
 
-    /// <summary>Whether all its commands on several keys are atomic. Below their feature level, MGET and DEL are not.</summary>
-    public bool IsAtomic { get; protected set; } = true;
-
     /// <summary>Whether its commands keep their order across partitions.</summary>
     public bool IsStrict { get; protected set; }
 

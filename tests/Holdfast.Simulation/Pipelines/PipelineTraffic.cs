@@ -50,7 +50,7 @@ internal sealed class PipelineTraffic(World world, FaultPlan plan) : ISideWork
 
         SimHost[] hosts = UpHosts();
         if (Array.TrueForAll(hosts, static host =>
-            host.Node!.Engines is [var first, ..] && first.View.Current.FeatureLevel?.Active >= FeatureLevels.CommitMessages))
+            host.Node!.Engines is [var first, ..] && first.View.Current.FeatureLevel?.Active >= FeatureLevels.Oldest))
         {
             _misorderedMessages = new CommitMessages(world, _random.Fork(), _frontEnds).Run(hosts);
         }
@@ -89,24 +89,15 @@ internal sealed class PipelineTraffic(World world, FaultPlan plan) : ISideWork
 
     private void CheckSerialOrder(IReadOnlyList<WatchedPartition> watches)
     {
-        PipelinedCommand[] atomic =
-        [
-            .. _connections.SelectMany(connection => connection.Sent.Where(command => connection.IsAtomic || command.Words[0] != "MGET")),
-        ];
-        var order = new SerialOrder(watches.SelectMany(watch => watch.Changes).Select(change => (change.Key, change.Value)), atomic);
+        PipelinedCommand[] sent = [.. _connections.SelectMany(connection => connection.Sent)];
+        var order = new SerialOrder(watches.SelectMany(watch => watch.Changes).Select(change => (change.Key, change.Value)), sent);
         foreach (PipelineConnection connection in _connections.Where(connection => connection.IsStrict))
         {
             order.AddConnection(connection.Sent);
         }
 
         world.Expect(SerialOrder.Rule, order.FindCycle());
-
-        // A DEL that deletes each key by itself may leave half a pair for others to find.
-        bool keepsPairs = _connections.TrueForAll(connection => connection.IsAtomic || !connection.Sent.Exists(IsPairDelete));
-        world.Expect(SerialOrder.AtomicRule,
-            keepsPairs ? SerialOrder.FindTorn(_connections.Where(one => one.IsAtomic).SelectMany(one => one.Sent)) : null);
-
-        static bool IsPairDelete(PipelinedCommand command) => command is { IsOnPair: true, Words: ["DEL", ..] };
+        world.Expect(SerialOrder.AtomicRule, SerialOrder.FindTorn(sent));
     }
 
     private SimHost[] UpHosts() =>

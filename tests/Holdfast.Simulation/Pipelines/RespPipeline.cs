@@ -63,8 +63,7 @@ internal sealed class RespPipeline(World world, SimHost host, SeededRandom rando
         if (_session is null && frontEnds.Of(Host, node) is { } server)
         {
             _session = new RespSession(_options, server, this, new Caller("client:1", IsLocal: true, "resp"), Host.Address);
-            IsAtomic = node.Engines[0].View.Current.FeatureLevel?.Active >= FeatureLevels.AtomicCommands;
-            IsStrict = IsAtomic && RespFrontEnds.IsStrict(Host);
+            IsStrict = RespFrontEnds.IsStrict(Host);
             _session.NextEngine = _engine % node.Engines.Count is > 0 and var engine ? engine : null;
         }
 

@@ -62,7 +62,7 @@ internal sealed class SearchTraffic(World world) : ISideWork
 
     private SimHost[] UpHosts() => [.. world.Hosts.Where(static host =>
         host is { Node.Engines: [var engine, ..], IsKnown: true, IsReturning: false, HasLeft: false }
-        && engine.View.Current.FeatureLevel?.Active >= FeatureLevels.Indexes)];
+        && engine.View.Current.FeatureLevel?.Active >= FeatureLevels.Oldest)];
 
     private void Continue() => world.After(1 + _random.Next(_random.Chance(0.7) ? 10_000 : 500_000), () =>
     {

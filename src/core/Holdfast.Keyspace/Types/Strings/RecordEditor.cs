@@ -21,7 +21,7 @@ internal sealed class RecordEditor(RecordStore store)
     private KeyPlace _place;
     private int _lengthBefore;
 
-    /// <summary>Whether long strings are overwritten in place: snapshots may hold deltas, or this scratch keyspace needs none.</summary>
+    /// <summary>Whether long strings are overwritten in place.</summary>
     public bool OverwritesInPlace => store.Rules.HasStringDeltas;
 
     private RecordTable Table => store.Table;
