@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Text;
-using Holdfast.Primitives;
 
 namespace Holdfast.Api;
 
@@ -17,9 +16,9 @@ public static class LimitErrors
 
     /// <summary>A batch was not applied, because of the size of its results.</summary>
     public static string ReplyTooLong { get; } = Text(
-        $"the results exceed the limit of {Limits.MaxReplyBytes / MiB} MiB for one reply (32 MiB below feature level 18)");
+        $"the results exceed the limit of {Limits.MaxReplyBytes / MiB} MiB for one reply");
 
-    /// <summary>A batch was applied below <see cref="FeatureLevels.AtomicLimits"/>, but its results can't be sent.</summary>
+    /// <summary>A batch was applied, but its results can't be sent.</summary>
     public static ReadOnlyMemory<byte> AppliedReplyTooLong { get; } = Encoding.UTF8.GetBytes($"the batch was applied, but {ReplyTooLong}");
 
     /// <summary>A key is too long.</summary>
@@ -38,16 +37,11 @@ public static class LimitErrors
 
     /// <summary>A key can't be copied to the node that runs a command on several partitions.</summary>
     public static string KeyTooLargeToCopy { get; } = Text(
-        $"a value exceeds the limit of {Limits.MaxBatchBytes / MiB} MiB for commands across partitions (24 MiB below feature level 18)")
-        + "; give the keys the same hash tag";
-
-    /// <summary>A request is too large for nodes of earlier versions.</summary>
-    public static string TooLargeForLevel { get; } = Text(
-        $"the request exceeds the limit of {Limits.MaxSmallBatchBytes / MiB} MiB, which applies until all nodes are upgraded");
+        $"a value exceeds the limit of {Limits.MaxBatchBytes / MiB} MiB for commands across partitions; give the keys the same hash tag");
 
     /// <summary>A transaction would write too much.</summary>
-    public static string ChangesTooLarge(int maxOperations, int maxBytes = Limits.MaxBatchBytes) =>
-        Text($"too many changes for one transaction: the limit is {maxOperations} operations and {maxBytes / MiB} MiB");
+    public static string ChangesTooLarge { get; } = Text(
+        $"too many changes for one transaction: the limit is {Limits.MaxBatchOperations} operations and {Limits.MaxBatchBytes / MiB} MiB");
 
     /// <summary>A request brings a string that is too long.</summary>
     public static string StringTooLong(int bytes, int maxBytes) => Text($"the value has {bytes} bytes; at most {maxBytes} are allowed");

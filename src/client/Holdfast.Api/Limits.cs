@@ -60,10 +60,6 @@ public static class Limits
     /// <summary>The most bytes of a value that a listing shows in place of the whole.</summary>
     public const int MaxPreviewBytes = 4096;
 
-    /// <summary>The most operations in a batch at a feature level.</summary>
-    public static int MaxBatchOperationsAt(uint level) =>
-        level >= FeatureLevels.LargeRequests ? MaxBatchOperations : MaxSmallBatchOperations;
-
     /// <summary>The largest batch at a feature level, in bytes.</summary>
     public static int MaxBatchBytesAt(uint level) => level >= FeatureLevels.Pieces ? MaxBatchBytes : MaxSmallBatchBytes;
 

@@ -40,11 +40,11 @@ public sealed class FunctionDefinitionTests
     }
 
     [Fact]
-    public void No_function_is_added_to_a_released_level() => Assert.All(Release.All, release =>
+    public void No_function_is_added_to_a_released_level()
     {
-        int count = FunctionTable.All.Count(function => function.Row().Level <= release.Level);
-        Assert.True(count == release.Functions, $"{count} functions have a level of {release}.\n{LevelAdvice}");
-    });
+        int count = FunctionTable.All.Count(static function => function.Row().Level <= Release.Newest.Level);
+        Assert.True(count == Release.Newest.Functions, $"{count} functions have no Level, or a released one.\n{LevelAdvice}");
+    }
 
     [Fact]
     public void At_most_one_level_is_unreleased() => Assert.InRange(FeatureLevels.Newest, Release.Newest.Level, Release.Newest.Level + 1);
@@ -53,7 +53,7 @@ public sealed class FunctionDefinitionTests
     public void Every_function_has_a_definition_with_a_level_that_this_version_reaches() => Assert.All(FunctionTable.All, function =>
     {
         Assert.True(function.Row().Place != OperationPlace.None, $"{function} has no Read or Write attribute");
-        Assert.InRange(function.Row().Level, FeatureLevels.Functions, FeatureLevels.Newest);
+        Assert.InRange(function.Row().Level, 0U, FeatureLevels.Newest);
         Assert.True(function.Signature().Keys > 0, $"{function} needs a key, which decides its partition");
     });
 
@@ -73,7 +73,7 @@ public sealed class FunctionDefinitionTests
         FunctionSignature signature = function.Signature();
         string?[] parts =
         [
-            $"{(int)function} {function} \"{row.Name}\" level={row.Level} keys={signature.Keys} arguments={signature.Arguments}",
+            $"{(int)function} {function} \"{row.Name}\" keys={signature.Keys} arguments={signature.Arguments}",
             signature.Variadic ? "variadic" : null,
             signature.Seeded ? "seeded" : null,
             row.IsWrite ? $"write needs={row.Needs}" : "read",

@@ -54,19 +54,17 @@ public sealed partial class MonitorTests : IDisposable
         Assert.Equal(shown, Decoration().Replace(_monitor.Take(), "").TrimEnd().Replace("\r\n", ";", StringComparison.Ordinal));
     }
 
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public void A_monitored_script_runs_at_the_leader_if_all_nodes_can_return_its_commands(bool isNewest)
+    [Fact]
+    public void A_monitored_script_runs_at_the_leader()
     {
-        var node = new FakeNode(partitions: 1, isNewest ? new NewestCluster() : null, access: _users.Access);
+        var node = new FakeNode(partitions: 1, access: _users.Access);
         using FakeConnection monitor = node.Connect(), client = node.Connect(remote: "c:1");
         monitor.Send("MONITOR\r\n");
         List<bool> forwarded = ForwardedScript.ForwardAll(node);
 
         Assert.Equal(":1\r\n", client.Send("EVAL return(redis.call(ARGV[1],KEYS[1])) 1 k incr\r\n"));
 
-        Assert.Equal([isNewest], forwarded);
+        Assert.Equal([true], forwarded);
         Assert.EndsWith("1 k incr\r\n[0 lua] incr k\r\n", Decoration().Replace(monitor.Take(), ""));
     }
 

@@ -1,6 +1,5 @@
 using System.Text;
 using Holdfast.Api;
-using Holdfast.Primitives;
 using Holdfast.Resp.Tests.Fakes;
 
 namespace Holdfast.Resp.Tests.Cluster;
@@ -109,12 +108,9 @@ public sealed class RedirectionTests : IDisposable
         Assert.Equal(":0\r\n", _client.Call("CLUSTER", "COUNTKEYSINSLOT", $"{_shards.SlotOf(Encoding.ASCII.GetBytes(keys[1]))}"));
     }
 
-    [Theory]
-    [InlineData(FeatureLevels.Listings - 1)]
-    [InlineData(FeatureLevels.Listings)]
-    public void In_a_transaction_they_cover_what_this_node_leads_and_deleting_all_comes_last(uint level)
+    [Fact]
+    public void In_a_transaction_they_cover_what_this_node_leads_and_deleting_all_comes_last()
     {
-        _shards.Current = _shards.Current with { FeatureLevel = new FeatureLevelView(level, level, []) };
         foreach (uint partition in (uint[])[0, 1, 2, 3])
         {
             _plain.Call("SET", _shards.KeyIn(partition), "1");
@@ -156,7 +152,7 @@ public sealed class RedirectionTests : IDisposable
     [Fact]
     public void A_scan_ends_a_partition_that_it_has_begun_also_when_its_leader_moved()
     {
-        string[] keys = [.. Enumerable.Range(0, 30).Select(i => _shards.KeyIn(3, $"{i}-"))];
+        string[] keys = [.. Enumerable.Range(0, 300).Select(i => _shards.KeyIn(3, $"{i}-"))];
         foreach (string key in keys)
         {
             _plain.Call("SET", key, "1");
@@ -166,7 +162,7 @@ public sealed class RedirectionTests : IDisposable
         string cursor = first.Split("\r\n")[2];
         Assert.NotEqual("0", cursor);
         _shards.Leaders[3] = 1;
-        string rest = _client.Call("SCAN", cursor, "COUNT", "100");
+        string rest = _client.Call("SCAN", cursor, "COUNT", "1000");
         Assert.StartsWith("*2\r\n$1\r\n0\r\n", rest);
         Assert.All(keys, key => Assert.Contains($"\r\n{key}\r\n", first + rest));
     }

@@ -20,19 +20,6 @@ public sealed class BatchCommandTests
     }
 
     [Fact]
-    public void More_than_an_entry_can_hold_is_refused_until_all_nodes_are_upgraded()
-    {
-        const string Refusal = "-ERR the request exceeds the limit of 24 MiB, which applies until all nodes are upgraded\r\n";
-        _node.Gate.Level = Primitives.FeatureLevels.Pieces - 1;
-        string[] pairs = [.. Enumerable.Repeat(new string('x', 1000), 26_000)];
-        Assert.Equal(Refusal, _client.Call(["MSET", .. pairs]));
-        Assert.Equal(Refusal, _client.Call(["MSETNX", .. pairs]));
-        string value = new('v', 15_000_000);
-        Assert.Equal(Refusal, _client.Call("MSET", "a", value, "b", value));
-        Assert.Equal(":0\r\n", _client.Call("EXISTS", "a"));
-    }
-
-    [Fact]
     public void A_value_above_the_limit_is_refused_in_redis_words()
     {
         _node.Gate.MaxValueBytes = 100_000;

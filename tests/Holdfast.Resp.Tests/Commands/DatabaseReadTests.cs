@@ -6,7 +6,7 @@ namespace Holdfast.Resp.Tests.Commands;
 /// <summary>KEYS, DBSIZE and RANDOMKEY show one moment of a database, and take a snapshot only if they must.</summary>
 public sealed class DatabaseReadTests : IDisposable
 {
-    private readonly FakeNode _node = new(partitions: 4, new NewestCluster());
+    private readonly FakeNode _node = new(partitions: 4);
     private readonly FakeConnection _client;
     private int _renames;
 

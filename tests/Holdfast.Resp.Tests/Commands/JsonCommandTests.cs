@@ -1,5 +1,3 @@
-using Holdfast.Api;
-using Holdfast.Primitives;
 using Holdfast.Resp.Tests.Fakes;
 
 namespace Holdfast.Resp.Tests.Commands;
@@ -17,7 +15,7 @@ public sealed class JsonCommandTests : IDisposable
 
     public JsonCommandTests()
     {
-        _node = new FakeNode(4, new NewestCluster(), _shards, access: _users.Access);
+        _node = new FakeNode(4, routes: _shards, access: _users.Access);
         _client = _node.Connect();
     }
 
@@ -149,14 +147,6 @@ public sealed class JsonCommandTests : IDisposable
         Assert.Matches(@"^\*23 keyspace .* scripting json search \*26( json\.\S+)+$", Run("ACL CAT;ACL CAT json"));
         Assert.EndsWith("modules\r\n" + Modules("%4"), _client.Call("HELLO", "3"), StringComparison.Ordinal);
         Assert.Equal("+OK\r\n+QUEUED\r\n*1\r\n" + Modules("%4"), _client.Send("MULTI\r\nMODULE LIST\r\nEXEC\r\n"));
-    }
-
-    [Fact]
-    public void The_module_is_listed_only_once_all_nodes_are_upgraded()
-    {
-        _shards.Current = _shards.Current with { FeatureLevel = new FeatureLevelView(17, FeatureLevels.Newest, []) };
-        using FakeConnection client = new FakeNode(cluster: _shards).Connect();
-        Assert.EndsWith("modules *0 *0 # Modules", Run("HELLO;MODULE LIST;INFO modules", client), StringComparison.Ordinal);
     }
 
     /// <summary>The list of modules, with the header of a map in RESP2 or RESP3.</summary>

@@ -1,11 +1,10 @@
-using Holdfast.Api;
 using Holdfast.Resp.Tests.Fakes;
 
 namespace Holdfast.Resp.Tests.Commands;
 
 public sealed class LargeCommandTests
 {
-    private readonly FakeConnection _client = new FakeNode(partitions: 4, new Upgraded(), new FakeShards()).Connect();
+    private readonly FakeConnection _client = new FakeNode(partitions: 4, routes: new FakeShards()).Connect();
 
     [Theory]
     [InlineData("HSET", 55_000)]
@@ -14,11 +13,6 @@ public sealed class LargeCommandTests
     [InlineData("RPUSH", 110_000)]
     public void A_command_can_have_more_than_100000_arguments(string name, int added) =>
         Assert.Equal($":{added}\r\n", _client.Call([name, "k", .. Numbers(110_000)]));
-
-    [Fact]
-    public void The_old_limit_on_arguments_holds_while_a_node_is_not_upgraded() => Assert.Equal(
-        "-ERR too many arguments: the limit is 100000 until all nodes have been upgraded\r\n",
-        new FakeNode().Connect().Call(["RPUSH", "k", .. Numbers(100_000)]));
 
     [Fact]
     public void A_large_mset_replaces_values_of_any_type_and_the_last_value_of_a_key_wins()
@@ -62,9 +56,4 @@ public sealed class LargeCommandTests
     }
 
     private static IEnumerable<string> Numbers(int count) => Enumerable.Range(0, count).Select(i => $"{i}");
-
-    private sealed class Upgraded : IClusterViewSource
-    {
-        public ClusterView Current { get; } = new FakeCluster().Current with { FeatureLevel = new FeatureLevelView(15, 15, []) };
-    }
 }

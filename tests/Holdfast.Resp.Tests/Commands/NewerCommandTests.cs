@@ -1,6 +1,3 @@
-using Holdfast.Api;
-using Holdfast.Primitives;
-using Holdfast.Resp.Tests.Conformance;
 using Holdfast.Resp.Tests.Fakes;
 
 namespace Holdfast.Resp.Tests.Commands;
@@ -50,37 +47,6 @@ public sealed class NewerCommandTests : IDisposable
         int[] members = [.. Enumerable.Range(0, 512).Select(i => (i * 37 % 512 * 1000) - 9000)];
         Run($"SADD s {string.Join(' ', members)}");
         Assert.EndsWith(string.Join(' ', members.Order()), Run(command), StringComparison.Ordinal);
-    }
-
-    [Theory]
-    [InlineData("SET k v IFEQ w")]
-    [InlineData("MSETEX 1 k v")]
-    [InlineData("BITOP DIFF k k k")]
-    [InlineData("XADD s MAXLEN ~ 5 ACKED * a b")]
-    [InlineData("XADD s IDMP p i * a b")]
-    [InlineData("XTRIM s MAXLEN 0 DELREF")]
-    [InlineData("XREADGROUP GROUP g c CLAIM 5 STREAMS s >")]
-    [InlineData("XREADGROUP GROUP g c CLAIM 5 BLOCK 0 STREAMS s >")]
-    [InlineData("ZUNIONSTORE z 1 z AGGREGATE COUNT")]
-    [InlineData("EVAL \"return redis.pcall('xcfgset','s','idmp-maxsize',5)\" 1 s")]
-    public void A_new_write_is_refused_until_all_nodes_are_upgraded(string command)
-    {
-        _node.Gate.Level = Comparison.LevelOfRedis7;
-        Run("XGROUP CREATE s g 0 MKSTREAM;XADD t 1 acked idmp");
-        Assert.Contains("needs feature level 15", Run(command), StringComparison.Ordinal);
-        Assert.Equal(":0 :1", Run("XLEN s;XLEN t"));
-    }
-
-    [Theory]
-    [InlineData(FeatureLevels.NewerRedis, "7.4.0")]
-    [InlineData(Comparison.LevelOfRedis7, "7.0.15")]
-    public void The_version_is_raised_once_the_new_commands_work(uint level, string version)
-    {
-        FakeShards shards = new();
-        shards.Current = shards.Current with { FeatureLevel = new FeatureLevelView(level, FeatureLevels.Newest, []) };
-        using FakeConnection client = new FakeNode(cluster: shards).Connect();
-        Assert.Contains($"redis_version:{version}\r\n", client.Call("INFO", "server"), StringComparison.Ordinal);
-        Assert.Contains($"version {version} ", Flatten(client.Call("HELLO")), StringComparison.Ordinal);
     }
 
     [Fact]

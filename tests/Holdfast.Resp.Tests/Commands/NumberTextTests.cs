@@ -1,4 +1,3 @@
-using Holdfast.Primitives;
 using Holdfast.Resp.Tests.Fakes;
 
 namespace Holdfast.Resp.Tests.Commands;
@@ -53,45 +52,37 @@ public sealed class NumberTextTests
         Assert.Equal(":0\r\n", client.Call(find));
     }
 
-    [Theory]
-    [InlineData(FeatureLevels.NumberText - 1, "0.10000000000000001", "13.36138933897018433")]
-    [InlineData(FeatureLevels.NumberText, "0.1", "13.361389338970184")]
-    public void Results_that_a_partition_may_store_change_only_with_its_feature_level(uint level, string score, string longitude)
+    [Fact]
+    public void Scores_and_coordinates_have_their_short_text()
     {
-        FakeNode node = new();
-        node.Gate.Level = level;
-        using FakeConnection client = node.Connect();
+        using FakeConnection client = new FakeNode().Connect();
         client.Call("ZADD", "z", "0.1", "m");
         client.Call("GEOADD", "g", "13.361389", "38.115556", "m");
-        Assert.EndsWith(Bulk(score), client.Call("ZSCAN", "z", "0"), StringComparison.Ordinal);
-        Assert.Contains(Bulk(longitude), client.Call("GEOPOS", "g", "m"), StringComparison.Ordinal);
+        Assert.EndsWith(Bulk("0.1"), client.Call("ZSCAN", "z", "0"), StringComparison.Ordinal);
+        Assert.Contains(Bulk("13.361389338970184"), client.Call("GEOPOS", "g", "m"), StringComparison.Ordinal);
     }
 
     [Theory]
-    [InlineData("ZINCRBY a 0x1.8p3 m", "12", NotAFloat)]
-    [InlineData("ZINCRBY a 0x1.000000000000080000000000000000001 m", "1.0000000000000002", NotAFloat)]
-    [InlineData("ZINCRBY a 0x1p-1075 m", NotAFloat, NotAFloat)]
-    [InlineData("ZINCRBY a 1e400 m", NotAFloat, "inf")]
-    [InlineData("ZINCRBY a 1e-400 m", NotAFloat, "0")]
-    [InlineData("ZINCRBY a 0.0e-400 m", "0", "0")]
-    [InlineData("ZINCRBY a 5e-324 m", "5e-324", "5e-324")]
-    [InlineData("ZADD a inf m;ZADD a NX INCR -inf m", "$-1", "-ERR resulting score is not a number (NaN)")]
-    [InlineData("ZADD a 16 m;ZCOUNT a 0x10 1e400", ":1", "-ERR min or max is not a float")]
-    [InlineData("SET a 0x10;INCRBYFLOAT a -0x.8", "15.5", NotAFloat)]
-    [InlineData("INCRBYFLOAT a 3e-4951", "0", NotAFloat)]
-    [InlineData("HINCRBYFLOAT a f 0XAp-1", "5", NotAFloat)]
-    [InlineData("GEOADD a 0x10 0x10 m", ":1", NotAFloat)]
-    [InlineData("RPUSH a 0x10 3;SORT a", "0x10", NotSortable)]
-    [InlineData("RPUSH a 1e-400;SORT a", NotSortable, "1e-400")]
-    [InlineData("ZADD a 0 m;ZUNION 1 a WEIGHTS -1 WITHSCORES", "-0", "0")]
-    [InlineData("ZADD a 0 m;ZINTER 2 a a WEIGHTS -1 1 AGGREGATE MAX WITHSCORES", "-0", "0")]
-    [InlineData("ZADD a 0 m;ZUNIONSTORE a 1 a WEIGHTS -1;ZSCORE a m", "0", "0")]
-    [InlineData("ZADD a inf m;ZINTERSTORE a 2 a a WEIGHTS 1 0;ZSCORE a m", "0", "inf")]
-    public void Floats_follow_redis_from_the_feature_level_on_and_old_entries_keep_their_rules(string commands, string reply, string old)
-    {
-        Assert.Equal(reply, LastLine(FeatureLevels.NumberText, commands));
-        Assert.Equal(old, LastLine(FeatureLevels.NumberText - 1, commands));
-    }
+    [InlineData("ZINCRBY a 0x1.8p3 m", "12")]
+    [InlineData("ZINCRBY a 0x1.000000000000080000000000000000001 m", "1.0000000000000002")]
+    [InlineData("ZINCRBY a 0x1p-1075 m", NotAFloat)]
+    [InlineData("ZINCRBY a 1e400 m", NotAFloat)]
+    [InlineData("ZINCRBY a 1e-400 m", NotAFloat)]
+    [InlineData("ZINCRBY a 0.0e-400 m", "0")]
+    [InlineData("ZINCRBY a 5e-324 m", "5e-324")]
+    [InlineData("ZADD a inf m;ZADD a NX INCR -inf m", "$-1")]
+    [InlineData("ZADD a 16 m;ZCOUNT a 0x10 1e400", ":1")]
+    [InlineData("SET a 0x10;INCRBYFLOAT a -0x.8", "15.5")]
+    [InlineData("INCRBYFLOAT a 3e-4951", "0")]
+    [InlineData("HINCRBYFLOAT a f 0XAp-1", "5")]
+    [InlineData("GEOADD a 0x10 0x10 m", ":1")]
+    [InlineData("RPUSH a 0x10 3;SORT a", "0x10")]
+    [InlineData("RPUSH a 1e-400;SORT a", NotSortable)]
+    [InlineData("ZADD a 0 m;ZUNION 1 a WEIGHTS -1 WITHSCORES", "-0")]
+    [InlineData("ZADD a 0 m;ZINTER 2 a a WEIGHTS -1 1 AGGREGATE MAX WITHSCORES", "-0")]
+    [InlineData("ZADD a 0 m;ZUNIONSTORE a 1 a WEIGHTS -1;ZSCORE a m", "0")]
+    [InlineData("ZADD a inf m;ZINTERSTORE a 2 a a WEIGHTS 1 0;ZSCORE a m", "0")]
+    public void Floats_follow_redis(string commands, string reply) => Assert.Equal(reply, LastLine(commands));
 
     [Theory]
     [InlineData("0x10", "x")]
@@ -101,11 +92,11 @@ public sealed class NumberTextTests
     [InlineData("1e400", "-ERR timeout is out of range")]
     [InlineData("1e5000", "-ERR timeout is not a float or out of range")]
     public void A_timeout_is_read_as_a_long_double(string timeout, string reply) =>
-        Assert.Equal(reply, LastLine(FeatureLevels.Newest, $"RPUSH a x;BLPOP a {timeout}"));
+        Assert.Equal(reply, LastLine($"RPUSH a x;BLPOP a {timeout}"));
 
     [Fact]
     public void A_stream_read_refuses_a_timeout_that_overflows() =>
-        Assert.Equal("-ERR timeout is out of range", LastLine(FeatureLevels.Newest, $"XREAD BLOCK {long.MaxValue} STREAMS s $"));
+        Assert.Equal("-ERR timeout is out of range", LastLine($"XREAD BLOCK {long.MaxValue} STREAMS s $"));
 
     [Theory]
     [InlineData("0x1.00000000000008001", "1.0000000000000002")]
@@ -116,11 +107,9 @@ public sealed class NumberTextTests
         Assert.Equal(Bulk(text), client.Call("EVAL", Store, "1", "k", number));
     }
 
-    private static string LastLine(uint level, string commands)
+    private static string LastLine(string commands)
     {
-        FakeNode node = new();
-        node.Gate.Level = level;
-        using FakeConnection client = node.Connect();
+        using FakeConnection client = new FakeNode().Connect();
         return string.Concat(commands.Split(';').Select(command => client.Call(command.Split(' ')))).Split("\r\n")[^2];
     }
 

@@ -14,7 +14,7 @@ public sealed class RdbKeepAliveTests
     [InlineData(60_000, 2)]
     public void A_slow_transfer_touches_the_snapshot_of_every_partition_once_a_minute(int pauseMs, int rounds)
     {
-        FakeNode node = new(Partitions, new NewestCluster()) { Gate = { PageKeys = 1 } };
+        FakeNode node = new(Partitions) { Gate = { PageKeys = 1 } };
         using FakeConnection client = node.Connect();
         client.Send(string.Concat(Enumerable.Range(0, 30).Select(i => $"SET key{i} value{i}\r\n")));
         client.Send("REPLCONF capa eof rdb-only 1\r\n");

@@ -9,17 +9,15 @@ public sealed class RuntimeSettingTests
 {
     private const string Events = SharedSettings.KeyspaceEvents;
 
-    [Theory]
-    [InlineData(FeatureLevels.SharedSettings, "gE")]
-    [InlineData(FeatureLevels.SharedSettings - 1, null)]
-    public void Notifications_are_stored_in_the_cluster_once_its_feature_level_allows_that(uint level, string? stored)
+    [Fact]
+    public void Notifications_are_stored_in_the_cluster()
     {
-        FakeNode node = NodeAt(level);
+        FakeNode node = new();
         using FakeConnection client = node.Connect();
 
         Assert.Equal("+OK\r\n", client.Call("CONFIG", "SET", Events, "Eg", "slowlog-max-len", "7"));
 
-        Assert.Equal(stored, node.Gate.Settings.Values.GetValueOrDefault(Events));
+        Assert.Equal("gE", node.Gate.Settings.Values.GetValueOrDefault(Events));
         Assert.Equal(("gE", "7"), (Get(client, Events), Get(client, "slowlog-max-len")));
     }
 
@@ -80,7 +78,7 @@ public sealed class RuntimeSettingTests
     [Fact]
     public void No_local_setting_changes_if_the_cluster_refuses_its_part()
     {
-        FakeNode node = NodeAt(FeatureLevels.SharedSettings);
+        FakeNode node = new();
         using FakeConnection client = node.Connect();
         node.Gate.Fails = (_, _) => new Fault(FaultCode.Timeout, Outcome.NotApplied, "no leader");
 

@@ -18,7 +18,8 @@ public sealed class ServerCommandTests : IDisposable
         string info = _client.Call("INFO");
         foreach (string line in new[]
         {
-            "# Server", "redis_version:7.0.15", "redis_mode:standalone", "holdfast_feature_level:7", "holdfast_feature_level_held_back_by:0,7", "tcp_port:8000", "# Clients", "connected_clients:1", "# Memory",
+            "# Server", "redis_version:7.4.0", "redis_mode:standalone", "tcp_port:8000",
+            "# Clients", "connected_clients:1", "# Memory",
             "used_memory:0", "loading:0", "# Replication", "role:master", "# Cluster", "cluster_enabled:0",
             "# Keyspace", "db0:keys=10,expires=0,avg_ttl=0,subexpiry=0",
         })
@@ -28,18 +29,27 @@ public sealed class ServerCommandTests : IDisposable
     }
 
     [Fact]
+    public void Info_names_the_nodes_that_hold_the_feature_level_back()
+    {
+        FakeCluster cluster = new();
+        cluster.Current = cluster.Current with { FeatureLevel = new(18, 19, [new(0, 18, "runs an older version"), new(7, 18, "is held")]) };
+        using FakeConnection client = new FakeNode(cluster: cluster).Connect();
+        Assert.Contains("holdfast_feature_level:18\r\nholdfast_feature_level_held_back_by:0,7\r\n", client.Call("INFO"));
+    }
+
+    [Fact]
     public void Info_adds_up_the_databases_of_all_partitions()
     {
         FakeCluster cluster = new();
         FakeNode node = new(cluster: cluster);
         ulong now = (ulong)node.Clock.UnixTimeMicroseconds / 1000;
-        PartitionView old = cluster.Current.Partitions[0];
-        PartitionView one = old with { Databases = [new(7, 5, 1, now + 1000, 4)], Expired = new(2, 1, 30, 20) };
-        PartitionView other = old with { Databases = [new(0, 1, 0, 0), new(7, 3, 3, now + 5000, 2)], Expired = new(3, 3, 7, 6) };
-        cluster.Current = cluster.Current with { Partitions = [one, other, old] };
+        PartitionView first = cluster.Current.Partitions[0];
+        PartitionView one = first with { Databases = [new(7, 5, 1, now + 1000, 4)], Expired = new(2, 1, 30, 20) };
+        PartitionView other = first with { Databases = [new(0, 1, 0, 0), new(7, 3, 3, now + 5000, 2)], Expired = new(3, 3, 7, 6) };
+        cluster.Current = cluster.Current with { Partitions = [one, other] };
         using FakeConnection client = node.Connect();
         string info = client.Call("INFO");
-        Assert.EndsWith("\r\ndb0:keys=11,expires=0,avg_ttl=0,subexpiry=0\r\ndb7:keys=8,expires=4,avg_ttl=4000,subexpiry=6\r\n\r\n", info);
+        Assert.EndsWith("\r\ndb0:keys=1,expires=0,avg_ttl=0,subexpiry=0\r\ndb7:keys=8,expires=4,avg_ttl=4000,subexpiry=6\r\n\r\n", info);
         Assert.Contains("\nexpired_subkeys:37\r\nexpired_subkeys_active:26\r\nexpired_keys:5\r\nexpired_keys_active:4\r", info);
         Assert.Contains(
             "\nexpired_subkeys:0\r\nexpired_subkeys_active:0\r\nexpired_keys:0\r\nexpired_keys_active:0\r",
@@ -132,7 +142,7 @@ public sealed class ServerCommandTests : IDisposable
     [InlineData("zset-max-listpack-entries", "1000")]
     public void An_encoding_setting_shows_the_value_that_it_accepted(string name, string value)
     {
-        using FakeConnection client = new FakeNode(cluster: new NewestCluster()).Connect();
+        using FakeConnection client = new FakeNode().Connect();
         Assert.Equal("+OK\r\n", client.Call("CONFIG", "SET", name, value));
         Assert.EndsWith($"\r\n{value}\r\n", client.Call("CONFIG", "GET", name), StringComparison.Ordinal);
     }

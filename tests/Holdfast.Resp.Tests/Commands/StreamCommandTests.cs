@@ -13,11 +13,16 @@ public sealed class StreamCommandTests : IDisposable
     private const string NoGroup = "-NOGROUP No such key 's' or consumer group 'g' in XREADGROUP with GROUP option\r\n";
     private const string Entry = "*1\r\n*2\r\n$1\r\ns\r\n*1\r\n*2\r\n$3\r\n2-0\r\n*2\r\n$1\r\na\r\n$1\r\nb\r\n";
 
-    private readonly FakeNode _node = new();
+    private readonly FakeCluster _cluster = new();
+    private readonly FakeNode _node;
     private readonly FakeConnection _client;
     private readonly FakeConnection _other;
 
-    public StreamCommandTests() => (_client, _other) = (_node.Connect(), _node.Connect());
+    public StreamCommandTests()
+    {
+        _node = new FakeNode(cluster: _cluster);
+        (_client, _other) = (_node.Connect(), _node.Connect());
+    }
 
     public void Dispose()
     {
@@ -130,10 +135,9 @@ public sealed class StreamCommandTests : IDisposable
 
     [Fact]
     [Trait("Tier", "Extended")]
-    public void A_group_read_whose_stream_names_overfill_one_result_returns_all_that_it_delivers()
+    public void A_group_read_whose_stream_names_are_too_long_for_one_call_returns_all_streams()
     {
         FakeNode node = new(partitions: 1);
-        node.Gate.MaxReplyBytes = 32 << 20;
         using FakeConnection client = node.Connect();
         string[] keys = [.. Enumerable.Range(0, 500).Select(static i => $"{i}".PadRight(40_000, 'k'))];
         foreach (string key in keys)
@@ -143,9 +147,6 @@ public sealed class StreamCommandTests : IDisposable
         }
 
         string[] read = ["XREADGROUP", "GROUP", "g", "c", "STREAMS", .. keys, .. keys.Select(static _ => ">")];
-        client.Call("MULTI");
-        client.Call(read);
-        Assert.EndsWith("none of the transaction's commands were applied\r\n", client.Call("EXEC"), StringComparison.Ordinal);
         Assert.StartsWith("*500\r\n", client.Call(read), StringComparison.Ordinal);
     }
 
@@ -162,6 +163,7 @@ public sealed class StreamCommandTests : IDisposable
     public void Below_level_19_a_group_gets_at_most_16_MiB()
     {
         _node.Gate.Level = FeatureLevels.WholeStreamReads - 1;
+        _cluster.Current = _cluster.Current with { FeatureLevel = new FeatureLevelView(_node.Gate.Level, FeatureLevels.Newest, []) };
         Fill(entries: 3, bytes: 7 << 20);
         _client.Send("XGROUP CREATE s g 0\r\n");
         Assert.StartsWith("*1\r\n*2\r\n$1\r\ns\r\n*2\r\n", _client.Send("XREADGROUP GROUP g c STREAMS s >\r\n"), StringComparison.Ordinal);

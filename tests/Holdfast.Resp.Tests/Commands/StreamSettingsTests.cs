@@ -1,5 +1,3 @@
-using Holdfast.Api;
-using Holdfast.Primitives;
 using Holdfast.Resp.Tests.Fakes;
 
 namespace Holdfast.Resp.Tests.Commands;
@@ -7,7 +5,7 @@ namespace Holdfast.Resp.Tests.Commands;
 /// <summary>The settings for streams, and the other stream behavior of feature level 16.</summary>
 public sealed class StreamSettingsTests : IDisposable
 {
-    private readonly FakeCluster _cluster = new() { Current = new NewestCluster().Current };
+    private readonly FakeCluster _cluster = new();
     private readonly FakeNode _node;
     private readonly FakeConnection _client;
 
@@ -65,30 +63,10 @@ public sealed class StreamSettingsTests : IDisposable
         Assert.Contains("must be between", Run($"CONFIG SET {setting}"), StringComparison.Ordinal);
 
     [Fact]
-    public void The_settings_are_not_used_until_all_nodes_are_upgraded()
+    public void The_last_id_cannot_be_set_below_a_deleted_one()
     {
-        const uint Level = FeatureLevels.StreamSettings - 1;
-        _node.Gate.Level = Level;
-        _cluster.Current = _cluster.Current with
-        {
-            FeatureLevel = new FeatureLevelView(Level, FeatureLevels.Newest, [new LevelHoldView(1, Level, "runs an older version")]),
-        };
-        Fill();
-        Assert.Equal("+OK :200", Run("CONFIG SET stream-node-max-entries 10 stream-idmp-maxsize 100;XTRIM s MAXLEN ~ 7"));
-
-        // A partition can reach the level a moment after the cluster.
-        _cluster.Current = new NewestCluster().Current;
-        Assert.Contains("needs feature level 16", Run("XTRIM s MAXLEN ~ 7"), StringComparison.Ordinal);
-    }
-
-    [Theory]
-    [InlineData(FeatureLevels.StreamSettings, "-ERR The ID specified in XSETID is smaller than current max_deleted_entry_id +OK")]
-    [InlineData(FeatureLevels.StreamSettings - 1, "+OK +OK")]
-    public void The_last_id_cannot_be_set_below_a_deleted_one_from_level_16_on(uint level, string replies)
-    {
-        _node.Gate.Level = level;
         Run("XADD s 1 a b;XADD s 3 a b;XDEL s 3");
-        Assert.Equal(replies, Run("XSETID s 2;XSETID s 3"));
+        Assert.Equal("-ERR The ID specified in XSETID is smaller than current max_deleted_entry_id +OK", Run("XSETID s 2;XSETID s 3"));
     }
 
     private void Fill() => Run(string.Join(';', Enumerable.Range(1, 250).Select(id => $"XADD s {id} a b")));

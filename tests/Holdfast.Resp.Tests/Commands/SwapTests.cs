@@ -8,7 +8,7 @@ public sealed class SwapTests
 {
     private const string TooManyKeys = "-ERR not-applied: SWAPDB supports at most 4 keys in both databases together";
 
-    private readonly FakeNode _node = new(cluster: new NewestCluster());
+    private readonly FakeNode _node = new();
 
     [Theory]
     [InlineData("SWAPDB 0 1")]
@@ -66,7 +66,7 @@ public sealed class SwapTests
     [Fact]
     public void It_has_the_memory_limit_of_a_script()
     {
-        var node = new FakeNode(cluster: new NewestCluster(), scriptLimits: ScriptLimits.Default with { MemoryBytes = 100_000 });
+        var node = new FakeNode(scriptLimits: ScriptLimits.Default with { MemoryBytes = 100_000 });
         using FakeConnection client = node.Connect();
         Fill(client, 1_000);
 

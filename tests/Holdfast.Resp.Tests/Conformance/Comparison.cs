@@ -1,6 +1,5 @@
 using System.Net.Sockets;
 using System.Text;
-using Holdfast.Primitives;
 using Holdfast.Resp.Tests.Fakes;
 
 namespace Holdfast.Resp.Tests.Conformance;
@@ -12,13 +11,10 @@ internal static class Comparison
     public const string Marker = "ECHO the-end\r\n";
     public const string MarkerReply = "$7\r\nthe-end\r\n";
 
-    /// <summary>The last feature level at which streams, bitmaps and coordinates behave as in Redis 7.0.</summary>
-    public const uint LevelOfRedis7 = FeatureLevels.NewerRedis - 1;
-
-    public static void WithRedis7(string preamble, IEnumerable<string> lines, int partitions = 4, uint level = FeatureLevels.Newest)
+    public static void WithRedis7(string preamble, IEnumerable<string> lines, int partitions = 4)
     {
         using RedisServer redis = new();
-        Compare(redis, preamble, lines, partitions, level);
+        Compare(redis, preamble, lines, partitions);
     }
 
     public static void WithRedis8(string preamble, IEnumerable<string> lines, int partitions = 4)
@@ -33,12 +29,10 @@ internal static class Comparison
         Compare(valkey, preamble, lines, partitions);
     }
 
-    private static void Compare(
-        RedisServer redis, string preamble, IEnumerable<string> lines, int partitions, uint level = FeatureLevels.Newest)
+    private static void Compare(RedisServer redis, string preamble, IEnumerable<string> lines, int partitions)
     {
         using Socket socket = redis.Connect();
-        FakeNode node = new(partitions, level == FeatureLevels.Newest ? new NewestCluster() : null);
-        node.Gate.Level = level;
+        FakeNode node = new(partitions);
         using FakeConnection client = node.Connect();
         RedisServer.Exchange(socket, preamble + Marker, MarkerReply);
         client.Send(preamble + Marker);

@@ -44,7 +44,7 @@ internal static class Conversation
             node.Gate.DeliverAll();
             foreach ((string who, (Socket socket, FakeConnection ours)) in clients)
             {
-                string actual = WithoutModules(ours.Send(""));
+                string actual = AsRedis7(ours.Send(""));
                 string expected = Read(socket, actual.Length);
                 if (WithoutId(expected) != WithoutId(actual))
                 {
@@ -77,9 +77,10 @@ internal static class Conversation
         return text.ToString();
     }
 
-    /// <summary>HELLO lists one module that Redis 7 lacks.</summary>
-    private static string WithoutModules(string text) =>
-        text.Replace("modules\r\n" + JsonCommandTests.Modules("*8"), "modules\r\n*0\r\n", StringComparison.Ordinal);
+    /// <summary>HELLO reports a later version than Redis 7.0, and modules that it lacks.</summary>
+    private static string AsRedis7(string text) => text
+        .Replace("modules\r\n" + JsonCommandTests.Modules("*8"), "modules\r\n*0\r\n", StringComparison.Ordinal)
+        .Replace("version\r\n$5\r\n7.4.0", "version\r\n$6\r\n7.0.15", StringComparison.Ordinal);
 
     /// <summary>HELLO tells the client's number.</summary>
     private static string WithoutId(string text)

@@ -53,7 +53,7 @@ public sealed partial class KeyEventConformanceTests
     [Trait("Tier", "Extended")]
     public void Every_write_has_the_events_of_redis(Sending sending, int partitions)
     {
-        FakeNode node = new(partitions, new NewestCluster());
+        FakeNode node = new(partitions);
         using FakeConnection listener = node.Connect(), writer = node.Connect();
         writer.Send("SET start 1\r\n");
         listener.Send(Subscribe);

@@ -27,7 +27,17 @@ public sealed class NewerConformanceTests
     [NewerRedisTheory]
     [MemberData(nameof(Setups))]
     public void Coordinates_match_redis_8(string preamble, int partitions) =>
-        Comparison.WithRedis8(preamble, GeoCorpus.Random(seed: partitions, count: 2_000), partitions);
+        Comparison.WithRedis8(preamble, [.. GeoCorpus.Lines, .. GeoCorpus.Random(seed: partitions, count: 2_000)], partitions);
+
+    [NewerRedisTheory]
+    [MemberData(nameof(Setups))]
+    public void Commands_on_bits_match_redis_8(string preamble, int partitions) => Comparison.WithRedis8(
+        preamble, [.. BitCorpus.Reads, .. BitCorpus.Writes, .. BitCorpus.Random(seed: partitions, count: 3_000)], partitions);
+
+    [NewerRedisTheory]
+    [MemberData(nameof(Setups))]
+    public void The_older_commands_on_streams_match_redis_8(string preamble, int partitions) =>
+        Comparison.WithRedis8(preamble, [.. StreamCorpus.Lines, .. StreamCorpus.Random(seed: partitions, count: 3_000)], partitions);
 
     [NewerRedisTheory]
     [MemberData(nameof(Setups))]

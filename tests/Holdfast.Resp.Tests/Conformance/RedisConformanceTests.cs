@@ -92,18 +92,6 @@ public sealed class RedisConformanceTests
         Compare(preamble, [.. TransactionCorpus.Single, .. TransactionCorpus.Transactions, .. StringCorpus.Together], partitions);
 
     [RedisTheory]
-    [InlineData("", 1)]
-    [InlineData("HELLO 3\r\n", 16)]
-    public void Commands_on_bits_are_those_of_redis(string preamble, int partitions) =>
-        Comparison.WithRedis7(preamble, [.. BitCorpus.Reads, .. BitCorpus.Writes], partitions, Comparison.LevelOfRedis7);
-
-    [RedisTheory]
-    [InlineData("", 1)]
-    [InlineData("HELLO 3\r\n", 2)]
-    public void Any_commands_on_bits_together_are_those_of_redis(string preamble, int seed) =>
-        Comparison.WithRedis7(preamble, BitCorpus.Random(seed, count: 3_000), partitions: 1, Comparison.LevelOfRedis7);
-
-    [RedisTheory]
     [Trait("Tier", "Extended")]
     [InlineData("", 1, 1)]
     [InlineData("HELLO 3\r\n", 2, 1)]
@@ -112,28 +100,12 @@ public sealed class RedisConformanceTests
         Compare(preamble, [.. CollectionCorpus.Lines, .. CollectionCorpus.Random(seed, LongRun.Count(6_000, 20_000))], partitions);
 
     [RedisTheory]
-    [InlineData("", 1, 1)]
-    [InlineData("HELLO 3\r\n", 2, 4)]
-    [Trait("Tier", "Extended")]
-    public void Streams_are_those_of_redis(string preamble, int seed, int partitions) =>
-        Comparison.WithRedis7(
-            preamble, [.. StreamCorpus.Lines, .. StreamCorpus.Random(seed, count: 3_000)], partitions, Comparison.LevelOfRedis7);
-
-    [RedisTheory]
     [InlineData("", 1)]
     [InlineData("HELLO 3\r\n", 2)]
     [LongRunData("", 3)]
     [Trait("Tier", "Extended")]
     public void Counts_of_different_elements_are_those_of_redis(string preamble, int seed) =>
         Compare(preamble, [.. HyperLogLogCorpus.Lines, .. HyperLogLogCorpus.Random(seed, Commands)], partitions: 1);
-
-    [RedisTheory]
-    [InlineData("", 1)]
-    [InlineData("HELLO 3\r\n", 2)]
-    [LongRunData("", 3)]
-    public void Places_are_those_of_redis(string preamble, int seed) =>
-        Comparison.WithRedis7(
-            preamble, [.. GeoCorpus.Lines, .. GeoCorpus.Random(seed, Commands)], partitions: 1, Comparison.LevelOfRedis7);
 
     [RedisTheory]
     [InlineData("", 1, 1)]
@@ -175,7 +147,7 @@ public sealed class RedisConformanceTests
     public void Any_transactions_of_several_clients_are_those_of_redis(int seed)
     {
         const int Clients = 3;
-        FakeNode node = new(partitions: 4, new NewestCluster(), new FakeShards());
+        FakeNode node = new(partitions: 4, routes: new FakeShards());
         using RedisServer redis = new();
         Socket[] expecting = [.. Enumerable.Range(0, Clients).Select(_ => redis.Connect())];
         FakeConnection[] asking = [.. Enumerable.Range(0, Clients).Select(_ => node.Connect())];

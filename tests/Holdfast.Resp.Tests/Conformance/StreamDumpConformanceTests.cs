@@ -11,15 +11,16 @@ public sealed partial class StreamDumpConformanceTests
 {
     private const string BadFormat = "-ERR Bad data format\r\n";
 
-    [RedisFact]
-    public void Streams_go_from_redis_to_a_node_and_back_with_groups_and_pending_entries()
+    [NewerRedisTheory]
+    [InlineData(1)]
+    [Trait("Tier", "Extended")]
+    public void Streams_go_from_redis_to_a_node_and_back_with_groups_and_pending_entries(int seed)
     {
-        using RedisServer redis = new("--sanitize-dump-payload", "yes");
+        using RedisServer redis = RedisServer.StartRedis8("--sanitize-dump-payload", "yes");
         using Socket socket = redis.Connect();
         FakeNode node = new(partitions: 1);
-        node.Gate.Level = Comparison.LevelOfRedis7;
         using FakeConnection client = node.Connect();
-        var random = new Random(1);
+        var random = new Random(seed);
         for (int i = 0; i < 40; i++)
         {
             Ask(socket, "FLUSHALL");
@@ -141,6 +142,7 @@ public sealed partial class StreamDumpConformanceTests
 
     private static string BulkOf(string reply) => reply[(reply.IndexOf('\n', StringComparison.Ordinal) + 1)..^2];
 
-    [GeneratedRegex(@"radix-tree-\w+\r\n:\d+", RegexOptions.NonBacktracking)]
+    // RESTORE reads a consumer as Redis 7.0 has it, without an active time.
+    [GeneratedRegex(@"(radix-tree-\w+|active-time)\r\n:-?\d+", RegexOptions.NonBacktracking)]
     private static partial Regex Layout();
 }

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Buffers.Binary;
 using System.Text;
 using Holdfast.Api;
+using Holdfast.Buffers;
 using Holdfast.Primitives;
 using Holdfast.TestKit.Nodes;
 
@@ -40,6 +41,9 @@ public sealed class FakeGate(int partitions = 4) : IRequestGate
 
     /// <summary>The longest reply of the store; to be set before the first request.</summary>
     public int MaxReplyBytes { get; set; } = Limits.MaxReplyBytes;
+
+    /// <summary>The buffer budget of the store; to be set before the first request.</summary>
+    public long BudgetBytes { get; set; } = BufferBudget.AmpleBytes;
 
     /// <summary>The feature level of the store; to be set before the first request.</summary>
     public uint Level { get; set; } = FeatureLevels.Newest;
@@ -151,10 +155,18 @@ public sealed class FakeGate(int partitions = 4) : IRequestGate
 
     private (KeyType Type, long Length) Measure(string key)
     {
-        _store ??= new MemoryStore(_partitions, NowMs, MaxValueBytes, Level, MaxReplyBytes);
+        _store ??= NewStore();
         Reply.TryRead(_store.Carry(new Request { Operation = Operation.Measure, Key = Encoding.Latin1.GetBytes(key) }), out Reply reply, out _);
         return (reply.Payload.IsEmpty ? KeyType.String : (KeyType)reply.Payload[0], (reply.Flags & ReplyFlags.Found) == ReplyFlags.None ? 0 : reply.Number);
     }
+
+    private MemoryStore NewStore() => new(_partitions, NowMs, options => options with
+    {
+        MaxValueBytes = MaxValueBytes,
+        MaxReplyBytes = MaxReplyBytes,
+        MaxFeatureLevel = Level,
+        Budget = new BufferBudget(BudgetBytes),
+    });
 
     private byte[] Broadcast(in Request request)
     {
@@ -216,7 +228,7 @@ public sealed class FakeGate(int partitions = 4) : IRequestGate
             return Encode(new Reply { Id = request.Id, Outcome = Outcome.Done });
         }
 
-        _store ??= new MemoryStore(_partitions, NowMs, MaxValueBytes, Level, MaxReplyBytes);
+        _store ??= NewStore();
         if (request.Operation == Operation.List)
         {
             request.Argument = PageKeys;
@@ -307,7 +319,7 @@ public sealed class FakeGate(int partitions = 4) : IRequestGate
 
         public bool TryRun(ulong id, IKeyProgram program, IReadOnlyList<byte[]> keys, uint timeoutMs)
         {
-            gate._store ??= new MemoryStore(gate._partitions, gate.NowMs, gate.MaxValueBytes, gate.Level, gate.MaxReplyBytes);
+            gate._store ??= gate.NewStore();
             Replies.Add(gate._store.Run(id, new RelayedProgram(gate.ChangeProgram?.Invoke(program) ?? program, gate.Channels), keys));
             return true;
         }

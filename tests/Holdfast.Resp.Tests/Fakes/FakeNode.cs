@@ -32,7 +32,7 @@ public sealed class FakeCluster : IClusterViewSource
         Replicas = 1,
         PartitionBy = "key",
         System = new SystemView(0, 1, [0]),
-        FeatureLevel = new FeatureLevelView(7, 8, [new LevelHoldView(0, 7, "runs an older version"), new LevelHoldView(7, 0, "is held")]),
+        FeatureLevel = new FeatureLevelView(FeatureLevels.Newest, FeatureLevels.Newest, []),
         Problems = [],
         Nodes =
         [
@@ -47,7 +47,7 @@ public sealed class FakeCluster : IClusterViewSource
             new PartitionView
             {
                 Id = 0, FirstSlot = 0, LastSlot = 16383, Leader = 0, Term = 1, Commit = 1, Keys = 10, Bytes = 100,
-                State = PartitionState.Ok, Replicas = [],
+                State = PartitionState.Ok, Replicas = [], Databases = [new(0, 10, 0, 0)],
             },
         ],
     };

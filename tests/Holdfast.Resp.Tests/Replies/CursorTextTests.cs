@@ -69,12 +69,8 @@ public sealed class CursorTextTests
         var cursors = new CursorText(foundingLevel: 0);
         Assert.True(cursors.TryParse(Encoding.ASCII.GetBytes($"{position}"), out long parsed));
         Assert.Equal(position, parsed);
-        Assert.Equal($"{position / 100}00", cursors.Format(start: 0, position));
+        Assert.Equal($"{position / 100}00", cursors.Format(position));
     }
-
-    [Fact]
-    public void A_page_that_an_older_leader_ended_early_still_advances_the_cursor() =>
-        Assert.Equal("1207", new CursorText(foundingLevel: 0).Format(start: 1_200, next: 1_207));
 
     [Theory]
     [InlineData(0, "1e3")]

@@ -37,7 +37,7 @@ public sealed class RenameScriptTests : IDisposable
     [Fact]
     public void A_collection_survives_a_flush_of_the_database_that_a_script_has_moved_it_from()
     {
-        using FakeConnection client = new FakeNode(partitions: 1, new NewestCluster()).Connect();
+        using FakeConnection client = new FakeNode(partitions: 1).Connect();
         client.Call(Fill("list", "k").Split(' '));
 
         client.Send("MULTI\r\nEVAL \"return redis.call('MOVE', 'k', 1)\" 0\r\nFLUSHDB\r\nEXEC\r\n");

@@ -43,7 +43,7 @@ internal sealed partial class ScriptComparison : IDisposable
 
     private static (FakeConnection, FakeConnection) Start()
     {
-        FakeNode node = new(partitions: 4, new NewestCluster());
+        FakeNode node = new(partitions: 4);
         (FakeConnection writer, FakeConnection listener) = (node.Connect(), node.Connect());
         writer.Call("SET", "start", "1");
         listener.Send("CONFIG SET notify-keyspace-events KAnoc\r\nPSUBSCRIBE __keyspace@*\r\n");

@@ -113,7 +113,7 @@ public sealed class ScriptPauseTests : IDisposable
     [InlineData("redis.call('json.set', 'k', '$', '[]', 'nx') redis.call('json.arrappend', 'k', '$', cjson.encode(text))")]
     public void A_script_pauses_within_a_large_dump_and_restore(string add)
     {
-        FakeNode node = new(cluster: new NewestCluster());
+        FakeNode node = new();
         using FakeConnection client = node.Connect();
         client.Call("EVAL", $"local text = string.rep('x', 140000) for i = 1, 15 do {add} end", "0");
         string dump = client.Call("DUMP", "k");

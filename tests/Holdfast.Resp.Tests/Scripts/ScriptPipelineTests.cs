@@ -53,10 +53,10 @@ public sealed class ScriptPipelineTests : IDisposable
 
     [Theory]
     [InlineData("redis.call('incr', KEYS[1]) string.rep('x', 2^31 - 1)", "-ERR the script exceeded its memory limit")]
-    [InlineData("for i = 1, 3 do redis.call('setrange', 'big' .. i, 1e7, 'x') end redis.call('incr', KEYS[1])", "-ERR the script's keys")]
+    [InlineData("for i = 1, 3 do redis.call('setrange', 'big' .. i, 1e7, 'x') end redis.call('incr', KEYS[1])", "-ERR the size of")]
     public void A_script_that_exceeds_a_limit_fails_alone(string failing, string error)
     {
-        _node.Gate.Level = Primitives.FeatureLevels.Pieces - 1;
+        _node.Gate.BudgetBytes = 184 << 20;
         string script = FakeConnection.Encode("EVAL", Increment, "1", "n");
 
         string[] replies = _client.Send(script + FakeConnection.Encode("EVAL", failing, "1", "n") + script).Split("\r\n");

@@ -19,7 +19,7 @@ public sealed class ScriptReportTests : IDisposable
 
     public ScriptReportTests()
     {
-        _node = new FakeNode(partitions: 4, new NewestCluster(), access: _users.Access);
+        _node = new FakeNode(partitions: 4, access: _users.Access);
         (_client, _writer, _forwarded) = (_node.Connect(), _node.Connect(), ForwardedScript.ForwardAll(_node));
         _client.Send("HELLO 3\r\n");
     }
@@ -141,19 +141,6 @@ public sealed class ScriptReportTests : IDisposable
 
         Assert.Equal([true], _forwarded);
         Assert.StartsWith("-TRYAGAIN", _client.Call("GET", "other"), StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public void A_tracked_script_stays_at_its_node_while_older_nodes_may_lead()
-    {
-        var node = new FakeNode(access: _users.Access);
-        using FakeConnection client = node.Connect();
-        List<bool> forwarded = ForwardedScript.ForwardAll(node);
-
-        client.Send($"HELLO 3\r\nCLIENT TRACKING ON\r\n{Call} GET k\r\n");
-
-        Assert.Equal([false], forwarded);
-        Assert.EndsWith(Invalidation("k"), client.Send("SET k 1\r\n"), StringComparison.Ordinal);
     }
 
     private static string Invalidation(string key) => ">2\r\n$10\r\ninvalidate\r\n" + FakeConnection.Encode([key]);

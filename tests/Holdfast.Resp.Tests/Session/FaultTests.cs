@@ -64,32 +64,26 @@ public sealed class FaultTests : IDisposable
         }
     }
 
-    [Fact]
-    public void A_command_of_which_a_part_was_done_has_an_unknown_outcome()
+    [Theory]
+    [InlineData(false, "-UNKNOWN outcome unknown: the command was partly applied, then failed: TRYAGAIN not-applied: of  3\r\n")]
+    [InlineData(true, "-UNKNOWN outcome unknown: of  3\r\n")]
+    public void A_command_has_an_unknown_outcome_if_a_part_was_done_or_may_have_been(bool failsBoth, string error)
     {
-        _client.Call("SET", "a", "1");
-        _node.Gate.Fails = (_, key) => key == "b" ? new Fault(FaultCode.NoLeader, Outcome.NotApplied, "no leader\r\nfor b") : null;
-        Assert.Equal("-UNKNOWN outcome unknown: the command was partly applied, then failed: CLUSTERDOWN not-applied: no leader  for b\r\n", _client.Call("DEL", "a", "b"));
+        // On the cluster port, FLUSHALL has a part for each partition that the node leads: 0 and 3.
+        FakeShards shards = new();
+        FakeNode node = new(4, shards, shards);
+        using FakeConnection client = node.Connect(new RespOptions { Cluster = true });
+        node.Gate.Fails = (_, partition) => partition == "3"
+            ? new Fault(FaultCode.Timeout, failsBoth ? Outcome.Unknown : Outcome.NotApplied, "of\r\n3")
+            : failsBoth ? new Fault(FaultCode.Timeout, Outcome.NotApplied, "of 0") : null;
 
-        // Now nothing is there to delete, so nothing was done.
-        Assert.Equal("-CLUSTERDOWN not-applied: no leader  for b\r\n", _client.Call("DEL", "a", "b"));
-        Assert.Equal("-CLUSTERDOWN not-applied: no leader  for b\r\n", _client.Call("MGET", "a", "b"));
+        Assert.Equal(error, client.Call("FLUSHALL"));
     }
 
     [Fact]
-    public void An_unknown_outcome_of_a_part_outweighs_another_parts_fault()
+    public void A_read_of_all_partitions_fails_if_one_of_them_does()
     {
-        _node.Gate.Fails = (_, key) => new Fault(FaultCode.Timeout, key == "b" ? Outcome.Unknown : Outcome.NotApplied, "of " + key);
-        Assert.Equal("-UNKNOWN outcome unknown: of b\r\n", _client.Call("DEL", "a", "b", "c"));
-    }
-
-    [Fact]
-    public void A_flush_that_some_partitions_refused_was_done_in_part()
-    {
-        // So it is where not all nodes know a flush as one change.
-        _node.Gate.Fails = (operation, partition) => operation == Operation.Batch ? new Fault(FaultCode.Unsupported, Outcome.NotApplied, "old")
-            : partition == "2" ? new Fault(FaultCode.NoLeader, Outcome.NotApplied, "why") : null;
-        Assert.StartsWith("-UNKNOWN outcome unknown: the command was partly applied", _client.Call("FLUSHALL"));
+        _node.Gate.Fails = (_, partition) => partition == "2" ? new Fault(FaultCode.NoLeader, Outcome.NotApplied, "why") : null;
         Assert.Equal("-CLUSTERDOWN not-applied: why\r\n", _client.Call("DBSIZE"));
         Assert.Equal("-CLUSTERDOWN not-applied: why\r\n", _client.Call("KEYS", "*"));
     }

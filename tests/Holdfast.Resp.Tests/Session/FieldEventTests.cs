@@ -1,5 +1,4 @@
 using Holdfast.Api;
-using Holdfast.Primitives;
 using Holdfast.Resp.PubSub;
 using Holdfast.Resp.Tests.Fakes;
 
@@ -8,7 +7,7 @@ namespace Holdfast.Resp.Tests.Session;
 /// <summary>Subkey notifications, which name the fields of a hash.</summary>
 public sealed class FieldEventTests : IDisposable
 {
-    private readonly FakeNode _node = new(1, new NewestCluster());
+    private readonly FakeNode _node = new(1);
     private readonly FakeConnection _listener;
     private readonly FakeConnection _writer;
 
@@ -86,18 +85,16 @@ public sealed class FieldEventTests : IDisposable
         Assert.Null(new FieldEvents().Take(Edit(log)));
     }
 
-    [Theory]
-    [InlineData(FeatureLevels.TransientHashes, "new hset hset|1:c hdel hdel|1:c del")]
-    [InlineData(FeatureLevels.TransientHashes - 1, "new hset hdel del")]
-    public void A_hash_that_is_created_and_emptied_at_once_names_its_fields_from_level_16_on(uint level, string messages)
+    [Fact]
+    public void A_hash_that_is_created_and_emptied_at_once_names_its_fields()
     {
-        FakeNode node = new(1, new NewestCluster());
-        node.Gate.Level = level;
+        FakeNode node = new(1);
         using FakeConnection listener = node.Connect();
         using FakeConnection writer = node.Connect();
         listener.Send("CONFIG SET notify-keyspace-events AKSn\r\nPSUBSCRIBE *\r\n");
         writer.Send("HSETEX k PX 0 FIELDS 1 c 1\r\n");
-        Assert.Equal(messages, string.Join(' ', listener.Send("").Split("\r\n").Where((_, line) => line % 9 == 8)));
+        Assert.Equal(
+            "new hset hset|1:c hdel hdel|1:c del", string.Join(' ', listener.Send("").Split("\r\n").Where((_, line) => line % 9 == 8)));
     }
 
     [Theory]

@@ -39,7 +39,7 @@ public sealed class FlushWaitTests
     [Fact]
     public void A_transaction_announces_each_database_that_it_flushes()
     {
-        var node = new FakeNode(partitions: 4, new NewestCluster(), flushGate: (databases, _) =>
+        var node = new FakeNode(partitions: 4, flushGate: (databases, _) =>
         {
             _announced.Add(string.Join(' ', databases));
             return Task.CompletedTask;

@@ -1,5 +1,3 @@
-using Holdfast.Api;
-using Holdfast.Primitives;
 using Holdfast.Resp.Tests.Fakes;
 
 namespace Holdfast.Resp.Tests.Session;
@@ -14,7 +12,6 @@ public sealed class GuardedPopTests : IDisposable
 
     public GuardedPopTests()
     {
-        SetLevel(FeatureLevels.GuardedPops);
         _node = new FakeNode(4, _shards, _shards);
         (_client, _other) = (_node.Connect(), _node.Connect());
     }
@@ -83,18 +80,6 @@ public sealed class GuardedPopTests : IDisposable
         Assert.EndsWith("$3\r\njob\r\n", _other.Send(""), StringComparison.Ordinal);
     }
 
-    [Fact]
-    public void A_pop_queues_first_while_a_leader_may_not_know_the_guard()
-    {
-        SetLevel(FeatureLevels.GuardedPops - 1);
-
-        Assert.Equal("", _client.Send("BLPOP q 0\r\n"));
-        Assert.Empty(_node.Gate.Log);
-    }
-
     private string WithKeys(string command) => string.Join(' ', command.Split(' ')
         .Select(word => word switch { "A" => _shards.KeyIn(0, "a"), "B" => _shards.KeyIn(2, "b"), _ => word })) + "\r\n";
-
-    private void SetLevel(uint level) =>
-        _shards.Current = _shards.Current with { FeatureLevel = new FeatureLevelView(level, FeatureLevels.Newest, []) };
 }

@@ -85,7 +85,7 @@ public sealed class KeyEventTests : IDisposable
     [InlineData(2_500, "")]
     public void A_script_whose_events_would_exceed_the_commit_succeeds_and_disconnects_subscribers(int keys, string events)
     {
-        _node.Gate.Level = Primitives.FeatureLevels.Pieces - 1;
+        _node.Gate.BudgetBytes = 184 << 20;
         _listener.Send("SUBSCRIBE __keyspace@0__:k\r\n");
         string script = $"for i = 1, {keys} do redis.call('INCR', string.rep('x', 4000) .. i) end return redis.call('INCR', 'k')";
         Assert.Equal(":1\r\n", _writer.Call("EVAL", script, "0"));
@@ -97,7 +97,7 @@ public sealed class KeyEventTests : IDisposable
     [InlineData(2_500, "")]
     public void A_transaction_whose_events_would_exceed_the_commit_succeeds_and_disconnects_subscribers(int keys, string events)
     {
-        _node.Gate.Level = Primitives.FeatureLevels.Pieces - 1;
+        _node.Gate.BudgetBytes = 184 << 20;
         _listener.Send("SUBSCRIBE __keyspace@0__:k\r\n");
         string increments = string.Concat(Enumerable.Range(1, keys - 1).Select(i => $"INCR {new string('x', 4000)}{i}\r\n"));
         string reply = _writer.Send($"MULTI\r\n{increments}INCR k\r\nMSETEX 4 a 1 b 1 c 1 d 1\r\nEXEC\r\n");

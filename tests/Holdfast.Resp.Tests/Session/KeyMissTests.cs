@@ -77,7 +77,7 @@ public sealed class KeyMissTests
 
     private static (string Replies, string Published) Run(string subscribe, string input)
     {
-        FakeNode node = new(16, new NewestCluster());
+        FakeNode node = new(16);
         using FakeConnection listener = node.Connect(), client = node.Connect();
         client.Send("SET text v\r\nSADD set m\r\n");
         listener.Send(subscribe);

@@ -14,7 +14,7 @@ public sealed class LargePayloadTests : IDisposable
 
     public LargePayloadTests()
     {
-        _node = new FakeNode(cluster: new NewestCluster(), computeWorker: _worker);
+        _node = new FakeNode(computeWorker: _worker);
         _client = _node.Connect();
         _client.Call(["RPUSH", "list", .. Enumerable.Range(0, 50).Select(static i => $"{i}".PadLeft(100_000))]);
         _dump = _client.Call("DUMP", "list");

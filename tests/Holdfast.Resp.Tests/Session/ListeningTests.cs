@@ -23,7 +23,7 @@ public sealed class ListeningTests
     [Fact]
     public void A_transaction_on_keys_sends_its_messages_with_its_batch_and_replies_before_they_arrive()
     {
-        FakeNode node = new(4, new NewestCluster());
+        FakeNode node = new(4);
         using FakeConnection client = node.Connect();
         client.Call("HELLO", "3");
         client.Call("SUBSCRIBE", "x");
@@ -39,7 +39,7 @@ public sealed class ListeningTests
     {
         const string Refusal = "a channel name must have at most 16384 bytes";
         const string Script = "redis.call('set', 'k', 'v') redis.call('publish', ARGV[1], 'm')";
-        FakeNode node = new(4, new NewestCluster());
+        FakeNode node = new(4);
         using FakeConnection client = node.Connect();
         string channel = new('x', Limits.MaxChannelBytes + 1);
         client.Send("MULTI\r\nSET k v\r\n");
@@ -53,7 +53,7 @@ public sealed class ListeningTests
     [Fact]
     public void A_message_of_a_transaction_follows_a_subscription_that_was_queued_before_it()
     {
-        FakeNode node = new(4, new NewestCluster());
+        FakeNode node = new(4);
         using FakeConnection client = node.Connect();
         client.Call("HELLO", "3");
         client.Send("MULTI\r\nSET k v\r\nPUBLISH x 1\r\nSUBSCRIBE x\r\nPUBLISH x 2\r\n");

@@ -112,11 +112,13 @@ public sealed class OrderTests
     }
 
     [Fact]
-    public void A_command_over_many_keys_sends_them_in_windows_and_keeps_its_place()
+    public void After_READONLY_a_command_over_many_keys_sends_them_in_windows_and_keeps_its_place()
     {
-        FakeNode node = new();
+        FakeShards shards = new();
+        FakeNode node = new(4, shards, shards);
         using FakeConnection client = node.Connect();
         string[] keys = [.. Enumerable.Range(0, 600).Select(i => $"k{i}")];
+        client.Call("READONLY");
         client.Feed(FakeConnection.Encode(["MGET", .. keys]) + FakeConnection.Encode("SET", "k599", "late"));
         Assert.Equal(256, node.Gate.Log.Count);
         string reply = client.Send("");

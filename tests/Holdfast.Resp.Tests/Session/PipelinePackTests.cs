@@ -17,7 +17,6 @@ public sealed class PipelinePackTests : IDisposable
 
     public PipelinePackTests()
     {
-        _shards.Current = _shards.Current with { FeatureLevel = new FeatureLevelView(FeatureLevels.Newest, FeatureLevels.Newest, []) };
         _node = new FakeNode(4, _shards, _shards);
         _client = _node.Connect();
         (_one, _two) = (_shards.KeyIn(0, "one"), _shards.KeyIn(2, "two"));

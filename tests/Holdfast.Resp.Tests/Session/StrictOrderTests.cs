@@ -1,5 +1,4 @@
 using Holdfast.Api;
-using Holdfast.Primitives;
 using Holdfast.Resp.Tests.Fakes;
 
 namespace Holdfast.Resp.Tests.Session;
@@ -15,7 +14,6 @@ public sealed class StrictOrderTests : IDisposable
 
     public StrictOrderTests()
     {
-        _shards.Current = _shards.Current with { FeatureLevel = new FeatureLevelView(FeatureLevels.Newest, FeatureLevels.Newest, []) };
         _node = new FakeNode(4, _shards, _shards);
         _client = _node.Connect();
         (_one, _two) = (_shards.KeyIn(1, "one"), _shards.KeyIn(2, "two"));

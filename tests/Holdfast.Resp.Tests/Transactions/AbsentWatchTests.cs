@@ -1,4 +1,3 @@
-using Holdfast.Primitives;
 using Holdfast.Resp.Tests.Fakes;
 
 namespace Holdfast.Resp.Tests.Transactions;
@@ -21,7 +20,7 @@ public sealed class AbsentWatchTests : IDisposable
 
     public AbsentWatchTests()
     {
-        _node = new FakeNode(4, new NewestCluster(), _shards);
+        _node = new FakeNode(4, routes: _shards);
         (_client, _other) = (_node.Connect(), _node.Connect());
     }
 
@@ -88,14 +87,6 @@ public sealed class AbsentWatchTests : IDisposable
         _client.Feed("WATCH k\r\n");
         _other.Feed("SET k 1\r\n");
         Assert.Equal("+OK\r\n+OK\r\n*0\r\n", _client.Send("") + _client.Send("MULTI\r\nEXEC\r\n"));
-    }
-
-    [Fact]
-    public void Below_the_feature_level_an_absent_key_only_has_to_be_absent()
-    {
-        _node.Gate.Level = FeatureLevels.AbsenceMarks - 1;
-        Assert.EndsWith("*0\r\n", Run("", "SET ONE 1;DEL ONE", ""), StringComparison.Ordinal);
-        Assert.EndsWith(Aborted, Run("", "SET ONE 1", ""), StringComparison.Ordinal);
     }
 
     private string Run(string before, string change, string transaction)

@@ -1,6 +1,5 @@
 using Holdfast.Api;
 using Holdfast.Resp.Tests.Fakes;
-using Holdfast.Resp.Transactions;
 
 namespace Holdfast.Resp.Tests.Transactions;
 
@@ -45,7 +44,7 @@ public sealed class AllKeysTests : IDisposable
         _client.Feed("SET a 1\r\nMULTI\r\nGET a\r\nDBSIZE\r\nDBSIZE\r\nEXEC\r\nDEL a\r\n");
         Assert.Equal(["Put a"], _node.Gate.Log);
         Assert.Equal("+OK\r\n+OK\r\n+QUEUED\r\n+QUEUED\r\n+QUEUED\r\n*3\r\n$1\r\n1\r\n:1\r\n:1\r\n:1\r\n", _client.Send(""));
-        Assert.Equal(["Put a", "Sequential: Cut , Get a", "Count 0", "Count 1", "Count 0", "Count 1", "EndCut 0", "EndCut 1", "Delete a"], _node.Gate.Log);
+        Assert.Equal(["Put a", "Sequential: Get a, Listing , Listing ", "Delete a"], _node.Gate.Log);
     }
 
     [Fact]
@@ -60,15 +59,6 @@ public sealed class AllKeysTests : IDisposable
         Assert.Equal(
             "+OK\r\n+QUEUED\r\n+QUEUED\r\n-UNKNOWN outcome unknown: late\r\n:1\r\n",
             _client.Send("MULTI\r\nSET a 1\r\nFLUSHALL\r\nEXEC\r\nEXISTS w\r\n"));
-    }
-
-    [Fact]
-    public void One_that_fails_says_so_in_its_place()
-    {
-        _node.Gate.Fails = (operation, _) => operation == Operation.Count ? new Fault(FaultCode.NoLeader, Outcome.NotApplied, "none") : null;
-        Assert.Equal(
-            "+OK\r\n+QUEUED\r\n+QUEUED\r\n+QUEUED\r\n*3\r\n+OK\r\n-CLUSTERDOWN not-applied: none\r\n*1\r\n$1\r\na\r\n",
-            _client.Send("MULTI\r\nSET a 1\r\nDBSIZE\r\nKEYS *\r\nEXEC\r\n"));
     }
 
     [Fact]
@@ -93,23 +83,6 @@ public sealed class AllKeysTests : IDisposable
         Assert.Matches(
             @"\*5\r\n\+OK\r\n\*3\r\n(\$1\r\n[abc]\r\n){3}:3\r\n\*2\r\n\$1\r\n0\r\n\*3\r\n(\$1\r\n[abc]\r\n){3}\$1\r\n[abc]\r\n$", _client.Send(""));
         Assert.EndsWith("+OK\r\n:1\r\n", other.Call("DBSIZE"));
-    }
-
-    [Fact]
-    public void A_client_that_leaves_lets_go_of_the_moment()
-    {
-        _client.Feed("MULTI\r\nKEYS *\r\nEXEC\r\n");
-        _node.Gate.Deliver(1);
-        _client.Dispose();
-        Assert.Equal(["Sequential: Cut ", "List 0", "List 1", "EndCut 0", "EndCut 1"], _node.Gate.Log);
-    }
-
-    [Fact]
-    public void A_transaction_that_is_too_large_with_them_does_nothing()
-    {
-        string renames = string.Concat(Enumerable.Repeat("RENAME a b\r\n", 84_000));
-        Assert.EndsWith("+QUEUED\r\n-" + Transaction.TooLarge + "\r\n", _client.Send($"MULTI\r\n{renames}DBSIZE\r\nEXEC\r\n"));
-        Assert.Empty(_node.Gate.Log);
     }
 
     [Fact]

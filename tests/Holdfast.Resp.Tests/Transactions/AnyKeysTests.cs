@@ -31,32 +31,6 @@ public sealed class AnyKeysTests : IDisposable
     }
 
     [Fact]
-    public void A_command_over_partitions_waits_for_the_earlier_ones_and_holds_back_the_later_ones()
-    {
-        _client.Feed($"SET {_one} 1\r\nMSET {_one} 2 {_two} 2\r\nAPPEND {_two} x\r\nGET {_one}\r\n");
-        Assert.Equal([$"Put {_one}"], _node.Gate.Log);
-        _node.Gate.DeliverAll();
-        _client.Offer();
-        Assert.Equal($"Batch: Put {_one}, Put {_two}", _node.Gate.Log[^1]);
-        Assert.False(_client.Session.WantsInput);
-        _node.Gate.DeliverAll();
-        _client.Offer();
-        Assert.Equal([$"Append {_two}", $"Get {_one}"], _node.Gate.Log[2..]);
-        Assert.Equal("+OK\r\n+OK\r\n:2\r\n$1\r\n2\r\n", _client.Send(""));
-    }
-
-    [Fact]
-    public void A_transaction_over_partitions_keeps_its_place_too()
-    {
-        _client.Feed($"SET {_one} 1\r\nMULTI\r\nINCR {_one}\r\nINCR {_two}\r\nEXEC\r\nGET {_two}\r\n");
-        Assert.Equal([$"Put {_one}"], _node.Gate.Log);
-        _node.Gate.DeliverAll();
-        _client.Offer();
-        Assert.Equal([$"Put {_one}", $"Sequential: Increment {_one}, Increment {_two}"], _node.Gate.Log);
-        Assert.Equal("+OK\r\n+OK\r\n+QUEUED\r\n+QUEUED\r\n*2\r\n:2\r\n:1\r\n$1\r\n1\r\n", _client.Send(""));
-    }
-
-    [Fact]
     public void Keys_of_one_partition_are_pipelined_whatever_their_slots()
     {
         string other = _shards.KeyIn(0, "other");

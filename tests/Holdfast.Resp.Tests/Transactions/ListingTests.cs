@@ -22,7 +22,7 @@ public sealed class ListingTests : IDisposable
 
     public ListingTests()
     {
-        _node = new FakeNode(partitions: 4, new NewestCluster(), access: _users.Access);
+        _node = new FakeNode(partitions: 4, access: _users.Access);
         _client = _node.Connect(new RespOptions { MaxKeysReply = 100 });
     }
 
@@ -43,7 +43,7 @@ public sealed class ListingTests : IDisposable
         string[] scripts = ["CALL SET K 2", "CALL DEL K K", "CALL SADD K 2", "CALL RPUSH K 2", "CALL TYPE K", "CALL KEYS *", "SWAPDB 0 1"];
         templates = hasScripts ? [.. templates, .. scripts] : templates;
         var random = new SeededRandom(1);
-        using FakeConnection model = new FakeNode(partitions: 4, new NewestCluster()).Connect();
+        using FakeConnection model = new FakeNode(partitions: 4).Connect();
         string Choose(string word) => word switch
         {
             "K" => random.Next(15) is > 0 and int number ? $"k{number}" : "\"\"",

@@ -1,5 +1,3 @@
-using Holdfast.Primitives;
-
 namespace Holdfast.Simulation.Tests;
 
 public sealed class QueuedKeyUseTests : IDisposable

@@ -30,12 +30,8 @@ public sealed class MemoryStore : ITransport, IDiskLanes, IReplySink, IDisposabl
     /// <summary>A store without keys, with a leader for each partition.</summary>
     /// <param name="partitions">How many partitions it has.</param>
     /// <param name="unixMs">The time, which may be moved on by any amount between requests.</param>
-    /// <param name="maxValueBytes">The longest value.</param>
-    /// <param name="level">Its feature level.</param>
-    /// <param name="maxReplyBytes">The longest reply.</param>
-    public MemoryStore(
-        int partitions, Func<long> unixMs, int maxValueBytes = Limits.DefaultMaxValueBytes, uint level = FeatureLevels.Newest,
-        int maxReplyBytes = Limits.MaxReplyBytes)
+    /// <param name="change">Changes the options of its engine.</param>
+    public MemoryStore(int partitions, Func<long> unixMs, Func<EngineOptions, EngineOptions>? change = null)
     {
         _unixMs = unixMs;
         var options = new EngineOptions
@@ -45,11 +41,9 @@ public sealed class MemoryStore : ITransport, IDiskLanes, IReplySink, IDisposabl
             Peers = [],
             Partitions = partitions,
             Replicas = 1,
-            MaxValueBytes = maxValueBytes,
-            MaxReplyBytes = maxReplyBytes,
             MaxCommitDelayMicros = 0,
-            MaxFeatureLevel = level,
         };
+        options = change?.Invoke(options) ?? options;
         var random = new SeededRandom(1);
         RecoveredNode recovered = NodeRecovery.Open(_disk, options, _arena, SegmentBytes, synced: true, random);
 

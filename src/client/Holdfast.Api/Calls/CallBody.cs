@@ -18,9 +18,6 @@ public readonly ref struct CallBody
     /// <summary>The most arguments: as many as a Redis command may have.</summary>
     public const int MaxArguments = 1024 * 1024;
 
-    /// <summary>The most arguments below <see cref="FeatureLevels.LargeRequests"/>.</summary>
-    public const int MaxSmallArguments = 100_000;
-
     private readonly ReadOnlySpan<byte> _arguments;
 
     private CallBody(ReadOnlySpan<byte> source)
@@ -53,10 +50,6 @@ public readonly ref struct CallBody
 
     /// <summary>How many keys a body of at least <see cref="HeaderBytes"/> names, whether or not the rest is whole.</summary>
     public static int KeyCountOf(ReadOnlySpan<byte> body) => (body[3] << 16) | BinaryPrimitives.ReadUInt16LittleEndian(body[4..]);
-
-    /// <summary>Whether a body of at least <see cref="HeaderBytes"/> needs <see cref="FeatureLevels.LargeRequests"/>.</summary>
-    public static bool IsLarge(ReadOnlySpan<byte> body) =>
-        KeyCountOf(body) > ushort.MaxValue || ArgumentCountOf(body) > MaxSmallArguments;
 
     /// <summary>The number of arguments in a body of at least <see cref="HeaderBytes"/>.</summary>
     public static uint ArgumentCountOf(ReadOnlySpan<byte> body) => BinaryPrimitives.ReadUInt32LittleEndian(body[6..]);

@@ -1,5 +1,3 @@
-using Holdfast.Primitives;
-
 namespace Holdfast.Api;
 
 /// <summary>
@@ -7,15 +5,16 @@ namespace Holdfast.Api;
 /// <see cref="FunctionSignature"/>. They are fields, because reflection would compile a stub for each property setter.
 /// </summary>
 /// <param name="name">The name in lower case, with a space before a subcommand.</param>
-/// <param name="level">
-/// The first feature level at which every node knows the function. It has no default: with too low a level, an older node finds an entry
-/// in its log that it can't read, and stops.
-/// </param>
 /// <param name="keys">The minimum number of keys.</param>
 /// <param name="arguments">The minimum number of other arguments.</param>
 [AttributeUsage(AttributeTargets.Field)]
-internal abstract class FunctionAttribute(string name, uint level, int keys, int arguments) : Attribute
+internal abstract class FunctionAttribute(string name, int keys, int arguments) : Attribute
 {
+#pragma warning disable CS0649 // Only a release that adds functions assigns it.
+    /// <summary>The feature level of a function that the previous release lacks. Its nodes would stop at such a log entry.</summary>
+    public uint Level;
+#pragma warning restore CS0649
+
     public bool Variadic;
 
     public bool Seeded;
@@ -31,14 +30,14 @@ internal abstract class FunctionAttribute(string name, uint level, int keys, int
 
     public virtual OperationRow ToRow()
     {
-        var row = new OperationRow(name, Place, KeyUse.One) { Level = level };
+        var row = new OperationRow(name, Place, KeyUse.One) { Level = Level };
         return Command is null ? row : row with { Command = Command };
     }
 }
 
 /// <summary>Defines a function that changes nothing.</summary>
 [AttributeUsage(AttributeTargets.Field)]
-internal class ReadAttribute(string name, uint level, int keys, int arguments) : FunctionAttribute(name, level, keys, arguments)
+internal class ReadAttribute(string name, int keys, int arguments) : FunctionAttribute(name, keys, arguments)
 {
     public KeyAccess Access = KeyAccess.Read;
 
@@ -58,7 +57,7 @@ internal class ReadAttribute(string name, uint level, int keys, int arguments) :
 
 /// <summary>Defines a function that may change its keys, and therefore goes through the log.</summary>
 [AttributeUsage(AttributeTargets.Field)]
-internal class WriteAttribute(string name, uint level, int keys, int arguments) : FunctionAttribute(name, level, keys, arguments)
+internal class WriteAttribute(string name, int keys, int arguments) : FunctionAttribute(name, keys, arguments)
 {
     public KeyAccess Access = KeyAccess.Both;
 
@@ -89,7 +88,7 @@ internal class WriteAttribute(string name, uint level, int keys, int arguments) 
 /// scripts can't contain calls on spaces.
 /// </summary>
 [AttributeUsage(AttributeTargets.Field)]
-internal sealed class SpaceReadAttribute(string name, uint level = FeatureLevels.Spaces) : ReadAttribute(name, level, keys: 1, arguments: 1)
+internal sealed class SpaceReadAttribute(string name) : ReadAttribute(name, keys: 1, arguments: 1)
 {
     public override OperationRow ToRow() => base.ToRow() with { IsAdmin = true, Place = OperationPlace.Request };
 }
@@ -98,8 +97,8 @@ internal sealed class SpaceReadAttribute(string name, uint level = FeatureLevels
 [AttributeUsage(AttributeTargets.Field)]
 internal sealed class SpaceWriteAttribute : WriteAttribute
 {
-    public SpaceWriteAttribute(string name, uint level = FeatureLevels.Spaces)
-        : base(name, level, keys: 1, arguments: 1) => Event = KeyEvent.None;
+    public SpaceWriteAttribute(string name)
+        : base(name, keys: 1, arguments: 1) => Event = KeyEvent.None;
 
     public override OperationRow ToRow() => base.ToRow() with { IsAdmin = true, Place = OperationPlace.Request };
 }

@@ -93,7 +93,7 @@ public sealed record OperationRow(string Name, OperationPlace Place, KeyUse Keys
     /// <summary>The options that it can't honour, and is refused with.</summary>
     public RequestFlags Refuses { get; init; }
 
-    /// <summary>The feature level that the log must have for it (docs/internals/formats.md).</summary>
+    /// <summary>The feature level that the log must have for it; zero if the previous release knows it.</summary>
     public uint Level { get; init; }
 
     /// <summary>Whether it may be a request of its own.</summary>

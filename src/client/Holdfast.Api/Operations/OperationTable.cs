@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using Holdfast.Primitives;
 
 namespace Holdfast.Api;
 
@@ -52,9 +51,12 @@ public static class OperationTable
         Step("decide"),
         Step("finish") with { Refuses = ~RequestFlags.WithoutRevisions },
         Step("resolve"),
-        new("cut", OperationPlace.Both, KeyUse.None) { Command = "list", Access = KeyAccess.Read, IsWrite = true, NeedsTime = true, Refuses = ~RequestFlags.None, Level = FeatureLevels.WholeTransactions },
+        new("cut", OperationPlace.Both, KeyUse.None)
+        {
+            Command = "list", Access = KeyAccess.Read, IsWrite = true, NeedsTime = true, Refuses = ~RequestFlags.None,
+        },
         new("end-cut", OperationPlace.Request, KeyUse.None) { Command = "list", Access = KeyAccess.Read, Refuses = ~RequestFlags.None },
-        new("raise-revision", OperationPlace.Request, KeyUse.None) { IsAdmin = true, IsWrite = true, Refuses = ~RequestFlags.None, Level = FeatureLevels.RaisedRevisions },
+        new("raise-revision", OperationPlace.Request, KeyUse.None) { IsAdmin = true, IsWrite = true, Refuses = ~RequestFlags.None },
         new("publish", OperationPlace.Request, KeyUse.None) { IsOfChannels = true, Refuses = ~RequestFlags.None },
         new("subscribe", OperationPlace.Request, KeyUse.None) { IsOfChannels = true, Refuses = ~RequestFlags.None },
         new("unsubscribe", OperationPlace.Request, KeyUse.None) { IsOfChannels = true, Refuses = ~RequestFlags.None },
@@ -66,7 +68,7 @@ public static class OperationTable
         OfScripts("effects", OperationPlace.Batch, KeyUse.One),
         new("read-batch", OperationPlace.Request, KeyUse.None)
         {
-            Command = "exec", IsAdmin = true, Level = FeatureLevels.MergedRounds,
+            Command = "exec", IsAdmin = true,
             Refuses = ~(RequestFlags.Sequential | RequestFlags.IfRevision | UseMeasures.NoTouch),
         },
         Unknown,
@@ -78,36 +80,37 @@ public static class OperationTable
         new("mark-absent", OperationPlace.Request, KeyUse.One)
         {
             Command = "exists", Access = KeyAccess.Read, IsWrite = true, NeedsTime = true, Refuses = ~RequestFlags.None,
-            Level = FeatureLevels.AbsenceMarks,
         },
         OfDrafts("draft"),
         OfDrafts("reserve"),
         new("listing", OperationPlace.Batch, KeyUse.None)
         {
-            Command = "list", Access = KeyAccess.Read, IsWrite = true, Refuses = ~RequestFlags.None, Level = FeatureLevels.Listings,
+            Command = "list", Access = KeyAccess.Read, IsWrite = true, Refuses = ~RequestFlags.None,
         },
-        new("probe", OperationPlace.Request, KeyUse.None) { IsAdmin = true, Refuses = ~RequestFlags.None, Level = FeatureLevels.Probes },
+        new("probe", OperationPlace.Request, KeyUse.None) { IsAdmin = true, Refuses = ~RequestFlags.None },
         new("search", OperationPlace.Request, KeyUse.None)
         {
-            Command = "ft.search", Access = KeyAccess.Read, IsAdmin = true, Refuses = ~RequestFlags.None, Level = FeatureLevels.Indexes,
+            Command = "ft.search", Access = KeyAccess.Read, IsAdmin = true, Refuses = ~RequestFlags.None,
         },
         OfDrafts("find-blocked"),
         new("release-results", OperationPlace.Request, KeyUse.None)
         {
-            IsAdmin = true, IsWrite = true, Refuses = ~RequestFlags.None, Level = FeatureLevels.Pieces,
+            IsAdmin = true, IsWrite = true, Refuses = ~RequestFlags.None,
         },
     }];
 
     private static OperationRow OfScripts(string name, OperationPlace place, KeyUse keys) =>
-        new(name, place, keys) { Command = "eval", IsWrite = true, Refuses = ~RequestFlags.None, Level = FeatureLevels.LeaderScripts };
+        new(name, place, keys) { Command = "eval", IsWrite = true, Refuses = ~RequestFlags.None };
 
     private static OperationRow OfDrafts(string name) => new(name, OperationPlace.Request, KeyUse.None)
     {
-        Command = "eval", IsAdmin = true, Refuses = ~RequestFlags.None, Level = FeatureLevels.RemoteKeys,
+        Command = "eval", IsAdmin = true, Refuses = ~RequestFlags.None,
     };
 
-    private static OperationRow Step(string name) =>
-        new(name, OperationPlace.Request, KeyUse.None) { IsStep = true, IsWrite = true, IsAdmin = true, NeedsTime = true, Refuses = ~RequestFlags.None, Level = FeatureLevels.Transactions };
+    private static OperationRow Step(string name) => new(name, OperationPlace.Request, KeyUse.None)
+    {
+        IsStep = true, IsWrite = true, IsAdmin = true, NeedsTime = true, Refuses = ~RequestFlags.None,
+    };
 
     /// <summary>What is general about an operation.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]

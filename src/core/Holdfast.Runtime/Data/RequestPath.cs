@@ -67,13 +67,16 @@ internal sealed class RequestPathSetup
     /// <summary>Null if the node has no other engines.</summary>
     public EngineOutbox? Outbox { get; init; }
 
+    /// <summary>The feature level of scripts. One that runs before the cluster serves clients commits only afterwards.</summary>
+    public uint ScratchLevel => Math.Max(SystemGroup.FeatureLevel, FeatureLevels.Oldest);
+
     /// <summary>Creates an empty keyspace in which a script or a transaction can be tried out.</summary>
     public KeyspaceState NewScratch()
     {
         // What a function accepts and returns depends on the feature level.
         var scratch = new KeyspaceState(Arena, Options.ScratchOptions(Manifest().Map, Table.MaxValueBytes));
         ApplyResult unused = default;
-        scratch.Apply(Command.Level(SystemGroup.FeatureLevel), ref unused);
+        scratch.Apply(Command.Level(ScratchLevel), ref unused);
         return scratch;
     }
 }

@@ -255,9 +255,6 @@ public sealed record EngineOptions
     internal long MaxMemoryBytesIn(ClusterMap map) =>
         map.FoundingLevel == 0 ? OlderClusterMaxMemoryBytes ?? MaxMemoryBytes : MaxMemoryBytes;
 
-    /// <summary>The longest reply at a feature level.</summary>
-    internal int MaxReplyBytesAt(uint level) => Math.Min(MaxReplyBytes, Limits.MaxReplyBytesAt(level));
-
     /// <summary>How much log a partition may keep for a replica that is copying it.</summary>
     internal long MaxLogBytesForCopies => Math.Min(MaxLogBytes, LogBudgetOf(groups: 4) / 2);
 

@@ -149,8 +149,7 @@ internal sealed class BlockingPop(AwaitedPop pop, bool isOverPartitions, User us
     private static Request IfAbsent(byte[] key) => new() { Operation = Operation.Check, Flags = RequestFlags.IfAbsent, Key = key };
 
     // Without a leader, a write would wait beyond the command's own timeout.
-    private static bool CanGuard(RespSession session, byte[] key) =>
-        session.Server.Cluster.Latest.FeatureLevel?.Active >= FeatureLevels.GuardedPops && session.Router.HasLeader(key);
+    private static bool CanGuard(RespSession session, byte[] key) => session.Router.HasLeader(key);
 
     // A waiting client's connection closes at the end of its input, and the commands behind the pop are dropped. If there are any, the pop
     // must not wait before it has tried all keys. Checking them at the close instead could take an element that was pushed after it.

@@ -68,7 +68,7 @@ internal sealed class RespCall(
         _session = session;
         if (database != 0)
         {
-            // An inline command. It goes through the session, so the user's rules and the feature level apply as to any SELECT.
+            // An inline command. It goes through the session, so the user's rules apply as to any SELECT.
             ConsumeFraming(Encoding.ASCII.GetBytes(FormattableString.Invariant($"SELECT {database}\r\n")));
         }
 

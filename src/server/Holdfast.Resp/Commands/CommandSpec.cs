@@ -1,6 +1,5 @@
 using Holdfast.Access;
 using Holdfast.Api;
-using Holdfast.Resp.Legacy;
 using Holdfast.Resp.Protocol;
 using Holdfast.Resp.Transactions;
 
@@ -211,9 +210,6 @@ internal sealed record CommandSpec(string Name, int Arity, CommandTraits Traits,
     /// <see cref="QueuedCode"/>. If this writes a reply, the command doesn't run again.
     /// </summary>
     public CommandHandler? OnQueued { get; init; }
-
-    /// <summary>As <see cref="OnQueued"/>, for limits that depend on the data. They are checked right before the commit.</summary>
-    public CommandTrial? Trial { get; init; }
 
     /// <summary>Whether a transaction that follows depends on its keys.</summary>
     public bool BeginsWatch { get; init; }

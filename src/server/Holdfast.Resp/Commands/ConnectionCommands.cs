@@ -107,11 +107,6 @@ internal static class ConnectionCommands
         {
             session.Writer.Error("ERR SELECT is not allowed in cluster mode"u8);
         }
-        else if (index > 0 && session.DatabaseAsked == 0)
-        {
-            session.Writer.Error(
-                "ERR not-applied: only database 0 is available until all nodes run a version that supports more databases"u8);
-        }
         else
         {
             database = (int)index;
@@ -224,7 +219,7 @@ internal static class ConnectionCommands
         writer.Bulk("server"u8);
         writer.Bulk("redis"u8);
         writer.Bulk("version"u8);
-        writer.Bulk(ServerInfo.VersionOf(session.Server));
+        writer.Bulk(ServerInfo.RedisVersion);
         writer.Bulk("proto"u8);
         writer.Integer(session.Client.Resp3 ? 3 : 2);
         writer.Bulk("id"u8);
@@ -234,7 +229,7 @@ internal static class ConnectionCommands
         writer.Bulk("role"u8);
         writer.Bulk(session.Options.Replica ? "replica"u8 : "master"u8);
         writer.Bulk("modules"u8);
-        OperatorCommands.WriteModules(writer, session.Server);
+        OperatorCommands.WriteModules(writer);
     }
 
     /// <summary>Logs in with a secret, or writes the error reply and returns false.</summary>

@@ -2,7 +2,6 @@ using System.Buffers.Binary;
 using System.Security.Cryptography;
 using Holdfast.Api;
 using Holdfast.Buffers;
-using Holdfast.Primitives;
 using Holdfast.Redis;
 using Holdfast.Resp.Protocol;
 using Holdfast.Resp.Replies;
@@ -46,12 +45,12 @@ internal static class FunctionCommands
 
     /// <summary>As <see cref="Of"/>, with the node's stream settings behind the key.</summary>
     private static CommandHandler OfStream(Function function) => (RespSession session, in RespCommand command) =>
-        Ask(session, ReplyShape.Result, function, command, session.Server.Streams.ArgumentFor(session.Server.Cluster));
+        Ask(session, ReplyShape.Result, function, command, session.Server.Streams.ToArgument());
 
     /// <summary>As <see cref="Of"/>, with a <see cref="ClaimLimit"/> behind the key.</summary>
     private static CommandHandler OfClaim(Function function) => (RespSession session, in RespCommand command) =>
     {
-        int bytes = StreamCommands.EntryBytesLimit(session, FeatureLevels.WholeStreamReads, nameBytes: 0);
+        int bytes = StreamCommands.HasWholeReads(session) ? StreamCommands.EntryBytesLimit(session, nameBytes: 0) : 0;
         if (bytes > 0 && session.QueuingInto is { } transaction)
         {
             (byte[][] key, byte[][] others) = (command.Copy(1, 2), command.Copy(2, command.Count));
@@ -67,15 +66,6 @@ internal static class FunctionCommands
     private static void Ask(RespSession session, ReplyShape shape, Function function, in RespCommand command, ReadOnlySpan<byte> extra)
     {
         CommandSpec spec = session.Server.Commands.Find(command)!;
-        if (command.Count > CallBody.MaxSmallArguments
-            && session.Server.Cluster.Latest.FeatureLevel is { Active: < FeatureLevels.LargeRequests, HeldBackBy.Count: > 0 })
-        {
-            // An older leader would call the request malformed.
-            session.RefuseOverLimit(
-                $"ERR too many arguments: the limit is {CallBody.MaxSmallArguments} until all nodes have been upgraded");
-            return;
-        }
-
         if (spec.Keys.CountAt > 0 && CountedKeyErrors.Find(spec, command) is { } error)
         {
             // Redis finds it when it carries the command out, so it dooms no transaction.

@@ -4,7 +4,6 @@ using Holdfast.Primitives;
 using Holdfast.Redis;
 using Holdfast.Resp.Databases;
 using Holdfast.Resp.Keys;
-using Holdfast.Resp.Legacy;
 using Holdfast.Resp.Listings;
 using Holdfast.Resp.Protocol;
 using Holdfast.Resp.Replies;
@@ -50,16 +49,15 @@ internal static class KeyCommands
             return;
         }
 
-        var search = new RandomKey(query, partitions, session.Server)
-        {
-            Number = session.NextNumber,
-            Moment = session.Moment,
-            Added = session.Moment?.AddedNames(session, pattern: null) ?? [],
-        };
-        if (partitions.Count == 0 || !search.TryStart(session))
+        var search = new RandomKey(query, partitions, session.Server) { Number = session.NextNumber };
+        if (partitions.Count == 0)
         {
             search.Write(session.Writer);
+            return;
         }
+
+        session.Gather(search, exclusive: true);
+        search.Start(session);
     }
 
     /// <summary>KEYS pattern.</summary>
@@ -72,12 +70,7 @@ internal static class KeyCommands
             return;
         }
 
-        KeyListing listing = new(session.FollowsCommit ? query with { MaxKeys = int.MaxValue, MaxBytes = long.MaxValue } : query)
-        {
-            Number = session.NextNumber,
-            Moment = session.Moment,
-            Added = session.Moment?.AddedNames(session, query.Pattern) ?? [],
-        };
+        var listing = new KeyListing(query) { Number = session.NextNumber };
         if (partitions.Count == 0)
         {
             listing.Write(session.Writer);
@@ -87,15 +80,6 @@ internal static class KeyCommands
         session.Gather(listing, exclusive: true);
         listing.Start(session, partitions);
     }
-
-    /// <summary>The query of KEYS, with the session's limits and permissions.</summary>
-    public static ListingQuery KeysQuery(RespSession session, ReadOnlySpan<byte> pattern) => new(ListingKind.Keys, session.Database)
-    {
-        Pattern = pattern.ToArray(),
-        MaxKeys = session.Options.MaxListedKeys,
-        MaxBytes = session.Options.MaxGatheredBytes,
-        Readable = session.Access.ReadablePatterns,
-    };
 
     /// <summary>SCAN cursor [MATCH pattern] [COUNT count] [TYPE type].</summary>
     public static void Scan(RespSession session, in RespCommand command)
@@ -139,9 +123,7 @@ internal static class KeyCommands
 
         int partitions = session.Server.Gate.PartitionCount;
         int maxKeys = (int)Math.Min(count, session.Options.MaxPageKeys);
-        int first = cursor > 0 && session.Moment is not { IsEmptied: true }
-            ? PartitionCursor.Partition(cursor, partitions)
-            : session.NextCovered(0, Operation.Scan);
+        int first = cursor > 0 ? PartitionCursor.Partition(cursor, partitions) : session.Router.NextCovered(0, Operation.Scan);
         if (session.QueuingInto is not null && first >= 0)
         {
             ListingQuery query = KeysQuery(session, pattern ?? "*"u8) with
@@ -159,9 +141,6 @@ internal static class KeyCommands
         {
             Number = session.NextNumber,
             Cursors = cursors,
-            From = cursor,
-            Moment = session.Moment,
-            Added = type is null or KeyType.String ? session.Moment?.AddedNames(session, pattern) ?? [] : [],
         };
         if (first < 0)
         {
@@ -184,7 +163,7 @@ internal static class KeyCommands
             return;
         }
 
-        var count = new DatabaseSize(query, partitions, session.DatabaseAsked) { Number = session.NextNumber, Moment = session.Moment };
+        var count = new DatabaseSize(query, partitions, session.DatabaseArgument) { Number = session.NextNumber };
         if (partitions.Count == 0)
         {
             count.Write(session.Writer);
@@ -199,7 +178,7 @@ internal static class KeyCommands
     public static void FlushAll(RespSession session, in RespCommand command) => Flush(session, command, database: 0);
 
     /// <summary>FLUSHDB [ASYNC|SYNC].</summary>
-    public static void FlushDatabase(RespSession session, in RespCommand command) => Flush(session, command, session.DatabaseAsked);
+    public static void FlushDatabase(RespSession session, in RespCommand command) => Flush(session, command, session.DatabaseArgument);
 
     /// <summary>MOVE key db.</summary>
     public static void Move(RespSession session, in RespCommand command)
@@ -244,25 +223,27 @@ internal static class KeyCommands
         }
     }
 
+    /// <summary>The query of KEYS, with the session's limits and permissions.</summary>
+    private static ListingQuery KeysQuery(RespSession session, ReadOnlySpan<byte> pattern) => new(ListingKind.Keys, session.Database)
+    {
+        Pattern = pattern.ToArray(),
+        MaxKeys = session.Options.MaxListedKeys,
+        MaxBytes = session.Options.MaxGatheredBytes,
+        Readable = session.Access.ReadablePatterns,
+    };
+
     private static void Swap(RespSession session, int one, int other)
     {
-        ulong number = session.NextNumber;
         if (session.QueuingInto is { } transaction)
         {
             transaction.TakeSwap(one, other);
+            return;
         }
-        else if (session.Server.Cluster.Latest.FeatureLevel?.Active >= FeatureLevels.Listings)
-        {
-            var program = new SwapProgram(session.Server, one, other, session.Options.MaxSwappedKeys);
-            session.Gather(new SwapReply(program, session.Tracking) { Number = number, IsWrite = true, Outstanding = 1 }, exclusive: true);
-            session.Scripts.Run(number, program, keys: []);
-        }
-        else
-        {
-            DatabaseSwap swap = new(new SwapPlan(one, other), session.Server.Gate.PartitionCount) { Number = number, IsWrite = true };
-            session.Gather(swap, exclusive: true);
-            swap.Start(session);
-        }
+
+        ulong number = session.NextNumber;
+        var program = new SwapProgram(session.Server, one, other, session.Options.MaxSwappedKeys);
+        session.Gather(new SwapReply(program, session.Tracking) { Number = number, IsWrite = true, Outstanding = 1 }, exclusive: true);
+        session.Scripts.Run(number, program, keys: []);
     }
 
     /// <summary>In a transaction, queues a listing and returns true. One that covers no partition has its reply immediately.</summary>
@@ -273,7 +254,7 @@ internal static class KeyCommands
             return false;
         }
 
-        var reply = new ListingReply(query.Kind, new CursorText(session.Server.FoundingLevel()), query.Position);
+        var reply = new ListingReply(query.Kind, new CursorText(session.Server.FoundingLevel()));
         transaction.Take(reply, (session.IsCluster ? query with { Partitions = partitions } : query).ToRequest(), partitions.Count);
         return true;
     }
@@ -311,7 +292,7 @@ internal static class KeyCommands
         }
         else
         {
-            flush.StartAsOne(session, partitions);
+            flush.StartAsOne(session);
         }
     }
 }

@@ -1,5 +1,4 @@
 using Holdfast.Api;
-using Holdfast.Resp.Legacy;
 using Holdfast.Resp.Transactions;
 
 namespace Holdfast.Resp.Commands;
@@ -41,7 +40,6 @@ internal static class KeyRows
             Since = "1.0.0",
             Summary = "Find all keys matching the given pattern",
             Limits = "fails if the names of the matching keys exceed 256 MiB, or less on a small node: use SCAN",
-            Trial = KeysTrial.Start,
             Complexity = "O(N) with N being the number of keys that begin with the pattern's literal prefix",
             Tips = ["request_policy:all_shards", "nondeterministic_output_order"],
             OverPartitions = true,

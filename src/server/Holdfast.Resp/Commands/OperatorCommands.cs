@@ -128,14 +128,13 @@ internal static class OperatorCommands
             : "ERR unknown subcommand or wrong number of arguments. Holdfast supports only DEBUG ERROR <message>."u8);
 
     /// <summary>MODULE LIST.</summary>
-    public static void ListModules(RespSession session, in RespCommand command) => WriteModules(session.Writer, session.Server);
+    public static void ListModules(RespSession session, in RespCommand command) => WriteModules(session.Writer);
 
     /// <summary>The modules, for MODULE LIST and HELLO.</summary>
-    public static void WriteModules(RespWriter writer, RespServer server)
+    public static void WriteModules(RespWriter writer)
     {
-        IReadOnlyList<(string Name, int Version, string Group)> modules = BuiltInModules.ListedBy(server);
-        writer.Array(modules.Count);
-        foreach ((string name, int version, _) in modules)
+        writer.Array(BuiltInModules.All.Count);
+        foreach ((string name, int version, _) in BuiltInModules.All)
         {
             writer.Map(4);
             writer.Bulk("name"u8);
@@ -159,7 +158,7 @@ internal static class OperatorCommands
         }
 
         RespServer server = session.Server;
-        session.Writer.Text($"Holdfast {server.Cluster.Current.Version}, compatible with Redis ver. {ServerInfo.VersionOf(server)}\n");
+        session.Writer.Text($"Holdfast {server.Cluster.Current.Version}, compatible with Redis ver. {ServerInfo.RedisVersion}\n");
     }
 
     /// <summary>MEMORY STATS.</summary>

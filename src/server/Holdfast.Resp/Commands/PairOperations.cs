@@ -6,8 +6,8 @@ using Holdfast.Resp.Protocol;
 namespace Holdfast.Resp.Commands;
 
 /// <summary>
-/// Turns the pairs of MSET and MSETNX into operations. A small command has one for each key, which every feature level accepts. A large
-/// command has one call for each partition, which saves a header and a result for each key.
+/// Turns the pairs of MSET and MSETNX into operations. A small command has one for each key. A large command has one call for each
+/// partition, which saves a header and a result for each key.
 /// </summary>
 internal static class PairOperations
 {

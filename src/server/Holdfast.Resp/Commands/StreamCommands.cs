@@ -23,28 +23,6 @@ internal static class StreamCommands
 
     private const string Syntax = "ERR syntax error";
 
-    private static readonly CommandHandler TrimOnce = FunctionCommands.Of(Function.XTrim);
-
-    /// <summary>XTRIM key MAXLEN|MINID [=|~] threshold [LIMIT count]. It takes several steps only below feature level 18.</summary>
-    public static void Trim(RespSession session, in RespCommand command)
-    {
-        if (session.QueuingInto is not null)
-        {
-            TrimOnce(session, command);
-            return;
-        }
-
-        byte[][] options = command.Copy(2, command.Count);
-        options = session.Server.Streams.ArgumentFor(session.Server.Cluster) is { } settings ? [settings, .. options] : options;
-        StreamTrimming trimming = new(new CallArguments(Function.XTrimStep, [command[1].ToArray()], options))
-        {
-            Number = session.NextNumber,
-            IsWrite = true,
-        };
-        session.Gather(trimming, exclusive: true);
-        trimming.Start(session);
-    }
-
     /// <summary>XREAD [COUNT count] [BLOCK ms] STREAMS key... id...</summary>
     public static void Read(RespSession session, in RespCommand command) => Read(session, command, hasGroup: false);
 
@@ -92,23 +70,25 @@ internal static class StreamCommands
         }
     }
 
-    /// <summary>The byte limit for the entries of a read; 0 if the cluster doesn't support limits yet.</summary>
-    public static int EntryBytesLimit(RespSession session, StreamQuery query) => EntryBytesLimit(
-        session,
-        query.Group is null ? FeatureLevels.WholeStreamReads : FeatureLevels.ResultLimits,
-        query.Keys.Sum(static key => (long)key.Length + StreamOverheadBytes));
+    /// <summary>The byte limit for the entries of a read; 0 if the cluster doesn't support limits for XREAD yet.</summary>
+    public static int EntryBytesLimit(RespSession session, StreamQuery query) => query.Group is null && !HasWholeReads(session)
+        ? 0
+        : EntryBytesLimit(session, query.Keys.Sum(static key => (long)key.Length + StreamOverheadBytes));
+
+    /// <summary>Whether XREAD, XCLAIM and XAUTOCLAIM can carry a byte limit.</summary>
+    public static bool HasWholeReads(RespSession session) =>
+        session.Server.Cluster.Latest.FeatureLevel?.Active >= FeatureLevels.WholeStreamReads;
 
     /// <summary>
-    /// The byte limit for a call that supports one from a given feature level. Without it, an oversized reply would be refused every
-    /// time, and the consumer could never get past its backlog. A transaction or script that has exceeded a limit is repeated with half of
-    /// the reply, which leaves room for its other commands.
+    /// The byte limit for a call. Without it, an oversized reply would be refused every time, and the consumer could never get past its
+    /// backlog. A transaction or script that has exceeded a limit is repeated with half of the reply, which leaves room for its other
+    /// commands.
     /// </summary>
-    public static int EntryBytesLimit(RespSession session, uint level, long nameBytes)
+    public static int EntryBytesLimit(RespSession session, long nameBytes)
     {
-        ClusterView cluster = session.Server.Cluster.Latest;
-        int reply = ReplyBytesLimit(cluster);
-        return !(cluster.FeatureLevel?.Active >= level) ? 0
-            : session.QueuingInto is not null || (session.Server.Gate is CopiesGate script && !script.TryReadWholeStreams()) ? reply / 2
+        int reply = ReplyBytesLimit(session.Server.Cluster.Latest);
+        return session.QueuingInto is not null || (session.Server.Gate is CopiesGate script && !script.TryReadWholeStreams())
+            ? reply / 2
             : (int)Math.Max(reply - nameBytes - ReplyOverheadBytes, 1);
     }
 

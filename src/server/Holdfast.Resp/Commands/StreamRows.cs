@@ -83,7 +83,7 @@ internal static class StreamRows
             Summary = "Record an idempotent ID for an existing stream entry",
             Complexity = "O(log(N))",
         },
-        new("xtrim", -4, CommandTraits.Write, StreamCommands.Trim)
+        new("xtrim", -4, CommandTraits.Write, FunctionCommands.Of(Function.XTrim))
         {
             Arguments = "key trim{strategy(MAXLEN|MINID) [operator] threshold [LIMIT count:integer] [condition(KEEPREF|DELREF|ACKED)]}",
             Keys = KeyPositions.One("RW delete"),

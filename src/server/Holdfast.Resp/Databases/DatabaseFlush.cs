@@ -8,9 +8,6 @@ namespace Holdfast.Resp.Databases;
 /// <summary>FLUSHALL and FLUSHDB outside a transaction.</summary>
 internal sealed class DatabaseFlush : GatheredReply
 {
-    // Asked one by one when the nodes can't do it as one change yet; else null.
-    private List<int>? _others;
-
     /// <summary>Which numbered database it is about, as the operation says it.</summary>
     public int Database { get; init; }
 
@@ -29,9 +26,8 @@ internal sealed class DatabaseFlush : GatheredReply
     }
 
     /// <summary>Asks for one change of all partitions.</summary>
-    public void StartAsOne(RespSession session, List<int> partitions)
+    public void StartAsOne(RespSession session)
     {
-        _others = partitions;
         Outstanding = 1;
         BatchBuilder batch = new();
         batch.Add(new Request { Operation = Operation.Flush, Argument = Database });
@@ -41,19 +37,8 @@ internal sealed class DatabaseFlush : GatheredReply
     }
 
     /// <inheritdoc/>
-    protected override bool IsResult(FaultCode fault) => _others is not null && fault is FaultCode.Unsupported or FaultCode.BadRequest;
-
-    /// <inheritdoc/>
     protected override bool Take(RespSession session, int part, in Reply reply)
     {
-        if (reply.Fault != FaultCode.None)
-        {
-            // A node of an older version.
-            Start(session, _others!);
-            _others = null;
-            return false;
-        }
-
         Removed += Math.Max(0, reply.Number);
         return true;
     }

@@ -21,7 +21,6 @@ internal abstract class DatabaseRead(ListingQuery query) : GatheredReply
     // The revision of each partition when it was first read.
     private readonly SortedDictionary<int, Revision> _revisions = [];
     private Phase _phase;
-    private TransactionId _snapshot;
     private int _replies;
     private int _refusals;
     private bool _mustReadAgain;
@@ -42,7 +41,7 @@ internal abstract class DatabaseRead(ListingQuery query) : GatheredReply
     protected ListingQuery Query => query;
 
     /// <summary>The snapshot that requests read from; none for the current state.</summary>
-    protected TransactionId Cut => Moment?.Id ?? _snapshot;
+    protected TransactionId Cut { get; private set; }
 
     /// <summary>The probe for a change of the result.</summary>
     protected abstract Request Probe { get; }
@@ -75,7 +74,7 @@ internal abstract class DatabaseRead(ListingQuery query) : GatheredReply
         }
         else if (_phase == Phase.TakingSnapshot)
         {
-            _snapshot = reply.Fault == FaultCode.None ? TransactionId.Read(reply.Payload) : default;
+            Cut = reply.Fault == FaultCode.None ? TransactionId.Read(reply.Payload) : default;
         }
         else if (_phase == Phase.Locking)
         {
@@ -120,7 +119,7 @@ internal abstract class DatabaseRead(ListingQuery query) : GatheredReply
                 (_phase, Outstanding) = (Phase.TakingSnapshot, 1);
                 session.Send(DatabaseProbes.PacedSnapshot with { Id = RequestId.Of(Number, 0) });
                 break;
-            case Phase.TakingSnapshot when !_snapshot.IsNone:
+            case Phase.TakingSnapshot when !Cut.IsNone:
                 ReadAgain(session, Phase.ReadingSnapshot);
                 break;
             case Phase.TakingSnapshot when ++_refusals < MaxRefusals:
@@ -167,9 +166,8 @@ internal abstract class DatabaseRead(ListingQuery query) : GatheredReply
     /// <summary>Forgets the result, whose held bytes are released already, and sends the first reads again.</summary>
     protected abstract void Restart(RespSession session);
 
-    /// <summary>False in a transaction or script, which has its own view, and for cluster clients, which combine nodes.</summary>
-    private bool NeedsValidation(RespSession session) => Moment is null && !session.IsOfScript && !session.IsCluster
-        && session.Server.Cluster.Latest.FeatureLevel?.Active >= FeatureLevels.AtomicCommands;
+    /// <summary>False in a script, which has its own view, and for cluster clients, which combine nodes.</summary>
+    private static bool NeedsValidation(RespSession session) => !session.IsOfScript && !session.IsCluster;
 
     private void SendProbes(RespSession session)
     {
@@ -198,11 +196,11 @@ internal abstract class DatabaseRead(ListingQuery query) : GatheredReply
 
     private void EndSnapshot(RespSession session)
     {
-        for (uint p = 0; !_snapshot.IsNone && p < session.Server.Gate.PartitionCount; p++)
+        for (uint p = 0; !Cut.IsNone && p < session.Server.Gate.PartitionCount; p++)
         {
-            session.Send(new Request { Operation = Operation.EndCut, Partition = new(p), Cut = _snapshot, Id = RequestId.Unheard });
+            session.Send(new Request { Operation = Operation.EndCut, Partition = new(p), Cut = Cut, Id = RequestId.Unheard });
         }
 
-        _snapshot = default;
+        Cut = default;
     }
 }

@@ -40,5 +40,5 @@ internal sealed class DatabaseSize(ListingQuery query, List<int> partitions, int
     protected override void Restart(RespSession session) => Start(session);
 
     /// <inheritdoc/>
-    protected override void WriteRead(RespWriter writer) => writer.Integer(_counts.Values.Sum() + (Moment?.Difference ?? 0));
+    protected override void WriteRead(RespWriter writer) => writer.Integer(_counts.Values.Sum());
 }

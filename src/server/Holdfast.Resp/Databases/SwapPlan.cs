@@ -14,9 +14,6 @@ internal sealed class SwapPlan(int one, int other)
     /// <summary>The number of keys in both databases.</summary>
     public int Count => _names[0].Count + _names[1].Count;
 
-    /// <summary>The size of the renames, which name each key twice.</summary>
-    public long Bytes { get; private set; }
-
     /// <summary>The names of the keys in both databases.</summary>
     public IEnumerable<byte[]> Names => _names[0].Concat(_names[1]);
 
@@ -28,34 +25,18 @@ internal sealed class SwapPlan(int one, int other)
     public int DatabaseOf(int side) => side == 0 ? one : other;
 
     /// <summary>Forgets all keys.</summary>
-    public void Clear()
-    {
-        Array.ForEach(_names, static names => names.Clear());
-        Bytes = 0;
-    }
+    public void Clear() => Array.ForEach(_names, static names => names.Clear());
 
-    /// <summary>Adds a key if it is in the side's database.</summary>
-    public void Add(int side, ReadOnlySpan<byte> key)
+    /// <summary>Adds the keys of a listing that are in the side's database.</summary>
+    public void AddPage(int side, ReadOnlySpan<byte> page)
     {
-        if (KeyDatabase.Of(key) == DatabaseOf(side))
-        {
-            byte[] name = KeyDatabase.NameOf(key).ToArray();
-            _names[side].Add(name);
-            Bytes += (_names[1 - side].Contains(name) ? 2 : 1) * (Request.HeaderBytes + (2L * name.Length));
-        }
-    }
-
-    /// <summary>Adds a page of a side's listing, and returns its last key.</summary>
-    public ReadOnlySpan<byte> AddPage(int side, ReadOnlySpan<byte> page)
-    {
-        ReadOnlySpan<byte> last = default;
         while (PageItem.TryRead(ref page, out PageItem item))
         {
-            last = item.Key;
-            Add(side, last);
+            if (KeyDatabase.Of(item.Key) == DatabaseOf(side))
+            {
+                _names[side].Add(KeyDatabase.NameOf(item.Key).ToArray());
+            }
         }
-
-        return last;
     }
 
     /// <summary>The renames in their order. A name that exists in both databases takes three.</summary>

@@ -28,17 +28,13 @@ internal sealed class KeyUseReply(UseMeasure asked) : GatheredReply
         {
             _number = reply.Number;
         }
-        else if (reply.Payload.SequenceEqual(UseMeasures.NotKept))
+        else
         {
             Fail([
                 .. asked == UseMeasure.Frequency
                     ? "ERR An LFU maxmemory policy is not selected, access frequency not tracked."u8
                     : "ERR An LFU maxmemory policy is selected, idle time not tracked."u8,
                 .. " Please note that when switching between policies at runtime LRU and LFU data will take some time to adjust."u8]);
-        }
-        else
-        {
-            Fail("ERR access time and frequency are not available until all nodes are upgraded"u8);
         }
 
         return false;

@@ -29,13 +29,8 @@ internal readonly struct CursorText(uint foundingLevel)
         return isValid;
     }
 
-    /// <summary>The cursor of a page that covers the positions from <paramref name="start"/> to before <paramref name="next"/>.</summary>
-    public string Format(long start, long next)
-    {
-        // An older leader may end a page at any gap, and then rounding could repeat the page forever.
-        long rounded = next - (next % 100);
-        return (IsShort ? next / ScanCursor.PageGap : rounded > start ? rounded : next).ToString(CultureInfo.InvariantCulture);
-    }
+    /// <summary>The cursor of a page that ends before this position.</summary>
+    public string Format(long next) => (IsShort ? next / ScanCursor.PageGap : next - (next % 100)).ToString(CultureInfo.InvariantCulture);
 
     private static bool TryParseExponent(ReadOnlySpan<byte> text, out long cursor)
     {

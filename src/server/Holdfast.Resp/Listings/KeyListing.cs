@@ -29,14 +29,8 @@ internal sealed class KeyListing(ListingQuery query) : DatabaseRead(query)
     private long _bytes;
     private int _count;
 
-    /// <summary>Whether it only checks the limits, and keeps no keys.</summary>
-    public bool IsTrial { get; init; }
-
     /// <inheritdoc/>
     protected override Request Probe => DatabaseProbes.ForChanges(_start);
-
-    /// <inheritdoc/>
-    protected override bool IsCertain => IsTrial;
 
     /// <summary>Asks some of the partitions for their first pages; the others follow.</summary>
     public void Start(RespSession session, List<int> partitions)
@@ -79,8 +73,7 @@ internal sealed class KeyListing(ListingQuery query) : DatabaseRead(query)
         {
             last = item.Key;
             ReadOnlySpan<byte> name = KeyDatabase.NameOf(item.Key);
-            if (KeyDatabase.Of(item.Key) == Query.Database && _matcher.Matches(name) && session.MayRead(name)
-                && Moment?.Has(item.Key) != false)
+            if (KeyDatabase.Of(item.Key) == Query.Database && _matcher.Matches(name) && session.MayRead(name))
             {
                 Keep(name, matches);
             }
@@ -105,22 +98,18 @@ internal sealed class KeyListing(ListingQuery query) : DatabaseRead(query)
     /// <inheritdoc/>
     protected override void WriteRead(RespWriter writer)
     {
-        writer.Array(_count + Added.Count);
+        writer.Array(_count);
         ListingReply.WritePages(writer, [.. _pages.Select(static page => page.Memory)]);
-        foreach (byte[] key in Added)
-        {
-            writer.Bulk(key);
-        }
     }
 
     private void Keep(ReadOnlySpan<byte> key, ListedNames matches)
     {
         _bytes += key.Length;
-        if (_count++ + Added.Count >= Query.MaxKeys || _bytes > Query.MaxBytes)
+        if (_count++ >= Query.MaxKeys || _bytes > Query.MaxBytes)
         {
             FailOverLimit($"ERR {Query.TooManyKeys}");
         }
-        else if (!IsTrial)
+        else
         {
             matches.Add(key);
         }

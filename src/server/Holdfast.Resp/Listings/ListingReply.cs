@@ -6,8 +6,7 @@ namespace Holdfast.Resp.Listings;
 /// <summary>Writes the result of a <see cref="ListingQuery"/> as the reply to its command.</summary>
 /// <param name="Kind">The command.</param>
 /// <param name="Cursors">Formats the cursor of SCAN.</param>
-/// <param name="From">The position at which SCAN has started.</param>
-internal readonly record struct ListingReply(ListingKind Kind, CursorText Cursors = default, long From = 0)
+internal readonly record struct ListingReply(ListingKind Kind, CursorText Cursors = default)
 {
     /// <summary>Writes the reply from the number and the payload of the result.</summary>
     public void Write(RespWriter writer, long number, ReadOnlySpan<byte> names)
@@ -25,7 +24,7 @@ internal readonly record struct ListingReply(ListingKind Kind, CursorText Cursor
                 break;
             case ListingKind.Scan:
                 writer.Array(2);
-                writer.Bulk(Cursors.Format(From, number));
+                writer.Bulk(Cursors.Format(number));
                 WriteNames(writer, names);
                 break;
             default:

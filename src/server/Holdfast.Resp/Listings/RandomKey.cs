@@ -17,7 +17,7 @@ internal sealed class RandomKey(ListingQuery query, IReadOnlyList<int> partition
     // Keys are as far apart as their hashes happen to be: one of several evens that out.
     private const int Choice = 16;
 
-    // Of a page whose keys the transaction has all deleted, longer ones follow.
+    // After a page without a key of the database, longer ones follow.
     private const int NextChoice = 1000;
 
     private readonly int _all = server.Gate.PartitionCount;
@@ -31,25 +31,18 @@ internal sealed class RandomKey(ListingQuery query, IReadOnlyList<int> partition
     /// <summary>Finding no key proves nothing, because a key may have moved behind the search.</summary>
     protected override bool IsCertain => _key is not null;
 
-    /// <summary>Asks the first partition; false when the key is one that the transaction has added, and nobody has to be asked.</summary>
-    public bool TryStart(RespSession session)
+    /// <summary>Draws a partition, and reads from a random position in it.</summary>
+    public void Start(RespSession session)
     {
         long[] keys = KeysLately();
-        long drawn = Random.Shared.NextInt64(Added.Count + keys.Sum()) - Added.Count;
-        if (drawn < 0)
-        {
-            return false;
-        }
-
+        long drawn = Random.Shared.NextInt64(keys.Sum());
         for (drawn -= keys[0]; drawn >= 0; drawn -= keys[_index])
         {
             _index++;
         }
 
-        session.Gather(this, exclusive: true);
         int partition = partitions[_index];
         Ask(session, Random.Shared.NextInt64(PartitionCursor.First(partition, _all), PartitionCursor.First(partition + 1, _all)), Choice);
-        return true;
     }
 
     /// <inheritdoc/>
@@ -76,7 +69,7 @@ internal sealed class RandomKey(ListingQuery query, IReadOnlyList<int> partition
         ReadOnlySpan<byte> page = reply.Payload;
         while (PageItem.TryRead(ref page, out PageItem item))
         {
-            if (KeyDatabase.Of(item.Key) == Query.Database && Moment?.Has(item.Key) != false && Random.Shared.Next(++count) == 0)
+            if (KeyDatabase.Of(item.Key) == Query.Database && Random.Shared.Next(++count) == 0)
             {
                 chosen = KeyDatabase.NameOf(item.Key);
             }
@@ -95,10 +88,6 @@ internal sealed class RandomKey(ListingQuery query, IReadOnlyList<int> partition
         if (_key is { } key)
         {
             writer.Bulk(key.Bytes);
-        }
-        else if (Added.Count > 0)
-        {
-            writer.Bulk(Added[Random.Shared.Next(Added.Count)]);
         }
         else
         {
@@ -127,7 +116,7 @@ internal sealed class RandomKey(ListingQuery query, IReadOnlyList<int> partition
             Operation = Operation.Scan,
             Partition = new PartitionId((uint)partitions[_index]),
             Argument = cursor,
-            Revision = new Revision((uint)choice | ((ulong)(uint)session.DatabaseAsked << 32)),
+            Revision = new Revision((uint)choice | ((ulong)(uint)session.DatabaseArgument << 32)),
             Id = RequestId.Of(Number, partitions[_index]),
             Cut = Cut,
         });

@@ -27,9 +27,6 @@ internal sealed class ScanPage(byte[]? pattern, KeyType? type, int count, int pa
     /// <summary>Formats the cursor of the reply.</summary>
     public required CursorText Cursors { get; init; }
 
-    /// <summary>The position that the client sent.</summary>
-    public required long From { get; init; }
-
     /// <summary>Asks for the page at a cursor.</summary>
     public void Start(RespSession session, long cursor)
     {
@@ -40,9 +37,8 @@ internal sealed class ScanPage(byte[]? pattern, KeyType? type, int count, int pa
             Operation = Operation.Scan,
             Partition = new PartitionId((uint)PartitionCursor.Partition(cursor, partitions)),
             Argument = cursor,
-            Revision = new Revision((uint)(count - _seen) | ((ulong)(uint)session.DatabaseAsked << 32)),
+            Revision = new Revision((uint)(count - _seen) | ((ulong)(uint)session.DatabaseArgument << 32)),
             Id = RequestId.Of(Number, PartitionCursor.Partition(cursor, partitions)),
-            Cut = Moment?.Id ?? default,
             Collections = type is null ? null : default(CollectionsAsked),
         });
     }
@@ -65,7 +61,7 @@ internal sealed class ScanPage(byte[]? pattern, KeyType? type, int count, int pa
             _seen++;
             ReadOnlySpan<byte> name = KeyDatabase.NameOf(item.Key);
             if ((type is null || item.Type == type) && KeyDatabase.Of(item.Key) == database && _matcher?.Matches(name) != false
-                && session.MayRead(name) && Moment?.Has(item.Key) != false)
+                && session.MayRead(name))
             {
                 _keys.Add(session.Hold(name));
                 _bytes += name.Length;
@@ -73,7 +69,7 @@ internal sealed class ScanPage(byte[]? pattern, KeyType? type, int count, int pa
         }
 
         _next = reply.Number;
-        if (_next == 0 && session.NextCovered(part + 1, Operation.Scan) is >= 0 and int next)
+        if (_next == 0 && session.Router.NextCovered(part + 1, Operation.Scan) is >= 0 and int next)
         {
             _next = PartitionCursor.First(next, partitions);
         }
@@ -94,17 +90,11 @@ internal sealed class ScanPage(byte[]? pattern, KeyType? type, int count, int pa
     protected override void WriteResult(RespWriter writer)
     {
         writer.Array(2);
-        writer.Bulk(Cursors.Format(From, _next));
-        writer.Array(_keys.Count + Added.Count);
+        writer.Bulk(Cursors.Format(_next));
+        writer.Array(_keys.Count);
         foreach (HeldReply key in _keys)
         {
             writer.Bulk(key.Bytes);
-        }
-
-        // Nobody knows in which page they would be, and a page may show keys that others do.
-        foreach (byte[] key in Added)
-        {
-            writer.Bulk(key);
         }
     }
 }

@@ -17,10 +17,6 @@ internal static class ServerInfo
     /// <summary>The version of Redis whose commands and words are spoken.</summary>
     public const string RedisVersion = "7.4.0";
 
-    /// <summary>Clients turn features on by the version, so a cluster that is not fully upgraded reports the older one.</summary>
-    public static string VersionOf(RespServer server) =>
-        server.Cluster.Current.FeatureLevel is { Active: > 0 and < FeatureLevels.NewerRedis } ? "7.0.15" : RedisVersion;
-
     private static readonly string[] OnRequest = ["Commandstats", "Latencystats"];
 
     private static readonly (string Name, Action<StringBuilder, RespServer, bool> Append)[] Sections =
@@ -93,7 +89,7 @@ internal static class ServerInfo
 
     private static void AppendModules(StringBuilder text, RespServer server, bool cluster)
     {
-        foreach ((string name, int version, _) in BuiltInModules.ListedBy(server))
+        foreach ((string name, int version, _) in BuiltInModules.All)
         {
             Line(text, "module", $"name={name},ver={version},api=1,filters=0,usedby=[],using=[],options=[]");
         }
@@ -101,7 +97,7 @@ internal static class ServerInfo
 
     private static void AppendServer(StringBuilder text, RespServer server, bool cluster)
     {
-        Line(text, "redis_version", VersionOf(server));
+        Line(text, "redis_version", RedisVersion);
         Line(text, "redis_mode", ModeOf(cluster));
         Line(text, "holdfast_version", server.Cluster.Current.Version);
         if (server.Cluster.Current.FeatureLevel is { } level)
@@ -307,9 +303,7 @@ internal static class ServerInfo
 
     private static void AppendKeyspace(StringBuilder text, RespServer server, bool cluster)
     {
-        // An older node reports only totals.
-        IEnumerable<DatabaseTally> sizes = PartitionsOf(server).SelectMany(static partition =>
-            partition is { Databases.Count: 0, Keys: > 0 } ? [new(0, partition.Keys, partition.KeysWithDeadline, 0)] : partition.Databases);
+        IEnumerable<DatabaseTally> sizes = PartitionsOf(server).SelectMany(static partition => partition.Databases);
         long nowMs = server.Clock.UnixTimeMicroseconds / 1000;
         foreach (IGrouping<int, DatabaseTally> database in sizes.GroupBy(static size => size.Database).OrderBy(static group => group.Key))
         {

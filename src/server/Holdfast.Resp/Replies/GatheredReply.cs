@@ -2,7 +2,6 @@ using Holdfast.Access;
 using System.Text;
 using Holdfast.Api;
 using Holdfast.Resp.Commands;
-using Holdfast.Resp.Legacy;
 using Holdfast.Resp.Protocol;
 
 namespace Holdfast.Resp.Replies;
@@ -26,12 +25,6 @@ internal abstract class GatheredReply
 
     /// <summary>Whether the command changes state.</summary>
     public bool IsWrite { get; init; }
-
-    /// <summary>Of a command that reads all keys in a transaction: how they are at its place.</summary>
-    public Moment? Moment { get; init; }
-
-    /// <summary>Of such a command: the keys that the transaction has added by then and that it is to show.</summary>
-    public IReadOnlyList<byte[]> Added { get; init; } = [];
 
     /// <summary>Whether the command failed, so that no more requests need to be sent.</summary>
     public bool Failed => _error is not null;

@@ -43,8 +43,6 @@ internal sealed class ScriptLoader(RespServer server) : IProgramLoader
         {
             StoredScript script = run.Script;
             if (run.Login != login || run.Bytes > IPortableProgram.MaxCallBytes
-                || (run.Report is not null && !HasLevel(server, FeatureLevels.MonitoredScripts))
-                || (run.KeyNames.Count < run.Keys.Length && !HasLevel(server, FeatureLevels.DataInKeys))
                 || (script.IsFunction && !ReferenceEquals(functions.Find(script.Name), script)))
             {
                 return false;
@@ -88,8 +86,6 @@ internal sealed class ScriptLoader(RespServer server) : IProgramLoader
 
         return first;
     }
-
-    private static bool HasLevel(RespServer server, uint level) => server.Cluster.Latest.FeatureLevel?.Active >= level;
 
     private static void WriteHead(Login login, ulong librariesVersion, ulong? renames, IBufferWriter<byte> output)
     {

@@ -123,7 +123,7 @@ internal sealed class ScriptRun(ScriptCaller caller, StoredScript script, byte[]
     /// <summary>Its changes have committed. It belongs to the pending command with this number.</summary>
     public void OnCommitted(RespSession session, RequestSender requests, ulong command)
     {
-        // The script still has messages only below FeatureLevels.CommitMessages.
+        // Empty if the commit has published them.
         requests.Append(_messages.WrittenSpan);
         Report?.Apply(session, command);
     }

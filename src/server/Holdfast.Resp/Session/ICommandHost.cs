@@ -18,7 +18,7 @@ internal interface ICommandHost
     /// <summary>Calls a command's <see cref="CommandSpec.OnQueued"/>, if it has one.</summary>
     void OnQueued(CommandSpec spec, in RespCommand command);
 
-    /// <summary>Starts an EXEC that runs on a draft, or whose batch is deferred.</summary>
+    /// <summary>Starts an EXEC that runs on a draft.</summary>
     void StartTransaction(TransactionReply reply);
 
     /// <summary>Executes an authorized command as if the client had just sent it.</summary>

@@ -109,7 +109,6 @@ public sealed partial class RespSession
         Access.ReleaseConnection();
         using (_requests.Gate)
         {
-            _transactions?.ReleaseSnapshot();
             Replies.Blocked?.Leave(this);
             Client.Transfer?.Stop(this);
             StopTracking();

@@ -2,7 +2,6 @@ using System.Runtime.CompilerServices;
 using Holdfast.Api;
 using Holdfast.Resp.Clients;
 using Holdfast.Resp.Commands;
-using Holdfast.Resp.Legacy;
 using Holdfast.Resp.Protocol;
 using Holdfast.Resp.PubSub;
 using Holdfast.Resp.Scripts;
@@ -40,12 +39,6 @@ public sealed partial class RespSession : IMessageSink, ICommandHost, IPushHost
 
     /// <summary>The scripts and functions that the current command sees, if it is being queued; otherwise null.</summary>
     internal QueuedCode? QueuedCode => QueuingInto is { Queue: { } queue } ? queue.Code ??= new(Server.Scripts, Server.Functions) : null;
-
-    /// <inheritdoc cref="TransactionExecutor.Snapshot"/>
-    internal Moment? Moment => _transactions?.Snapshot;
-
-    /// <inheritdoc cref="TransactionExecutor.HasCommittedWrites"/>
-    internal bool FollowsCommit => _transactions is { HasCommittedWrites: true };
 
     /// <inheritdoc cref="TransactionExecutor.IsAfterCommit"/>
     internal bool IsAfterCommit => _transactions is { IsAfterCommit: true };

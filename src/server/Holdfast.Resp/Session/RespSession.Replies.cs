@@ -92,10 +92,10 @@ public sealed partial class RespSession
     }
 
     /// <summary>
-    /// Whether a command such as MGET sends a request for each key: in a script, while older nodes are in the cluster, and for reads
+    /// Whether a command such as MGET sends a request for each key: in a script, which then reads each key in place, and for reads
     /// after READONLY, which any replica may serve.
     /// </summary>
-    internal bool SplitsKeys(bool isWrite) => !Context.HasAtomicCommands || (!isWrite && MayReadStale);
+    internal bool SplitsKeys(bool isWrite) => IsOfScript || (!isWrite && MayReadStale);
 
     /// <inheritdoc cref="CommandMetrics.CountReads"/>
     internal void CountReads(int hits, int misses) => _metrics.CountReads(hits, misses);
@@ -247,7 +247,6 @@ public sealed partial class RespSession
     }
 
     private bool CanPack() => Server.Routes is not null
-        && (Context.HasAtomicCommands || Server.Cluster.Latest.FeatureLevel?.Active >= FeatureLevels.MergedRounds)
         && (_requests.Packer is not null || Replies.Count == 0 || (Replies.First >= _firstPlain && _requests.HoldsAllFrom(Replies.First)));
 
     // A sequential batch reports a failure with the operation's own error text.

@@ -137,8 +137,8 @@ public sealed partial class RespSession : IClientSink, IBudgetedSink, IDisposabl
     /// <summary>The current command's database.</summary>
     internal int Database => InTransaction ? Transactions.QueuedDatabase : Client.Database;
 
-    /// <summary>The database as a request on all keys encodes it. It is 0, for all databases, while older nodes know only one.</summary>
-    internal int DatabaseAsked => Server.Cluster.Latest.FeatureLevel?.Active >= FeatureLevels.Collections ? Database + 1 : 0;
+    /// <summary>The database as a request on all keys encodes it, where 0 stands for all databases.</summary>
+    internal int DatabaseArgument => Database + 1;
 
     private bool AcceptsCommand
     {
@@ -257,14 +257,11 @@ public sealed partial class RespSession : IClientSink, IBudgetedSink, IDisposabl
     /// <inheritdoc cref="SessionAccess.MayRead"/>
     internal bool MayRead(ReadOnlySpan<byte> key) => Access.MayRead(key);
 
-    /// <summary>As <see cref="KeyRouter.NextCovered"/>, but no partition is covered after a transaction has deleted all keys.</summary>
-    internal int NextCovered(int from, Operation operation) => Moment is { IsEmptied: true } ? -1 : Router.NextCovered(from, operation);
-
     /// <summary>All partitions that an operation on all keys covers.</summary>
     internal List<int> Covered(Operation operation)
     {
         List<int> covered = [];
-        for (int p = NextCovered(0, operation); p >= 0; p = NextCovered(p + 1, operation))
+        for (int p = Router.NextCovered(0, operation); p >= 0; p = Router.NextCovered(p + 1, operation))
         {
             covered.Add(p);
         }

@@ -1,5 +1,4 @@
 using Holdfast.Api;
-using Holdfast.Primitives;
 using Holdfast.Resp.Clients;
 using Holdfast.Resp.Scripts;
 
@@ -38,9 +37,6 @@ internal sealed class SessionContext(RespOptions options, RespServer server, Res
     /// <summary>Whether reads cause <c>keymiss</c> events. Like the clock, the setting is read once for a batch of commands.</summary>
     public bool ReportsMisses { get; set; }
 
-    /// <summary>Whether the cluster has reached <see cref="FeatureLevels.AtomicCommands"/>. Read once for a batch of commands.</summary>
-    public bool HasAtomicCommands { get; private set; }
-
     /// <summary>Whether pipelined commands keep their order across partitions. Read once for a batch of commands.</summary>
     public bool OrdersAcrossKeys { get; private set; }
 
@@ -66,14 +62,9 @@ internal sealed class SessionContext(RespOptions options, RespServer server, Res
         NowMs = NowMicros / 1000;
     }
 
-    /// <summary>Updates <see cref="HasAtomicCommands"/> and <see cref="OrdersAcrossKeys"/>.</summary>
-    public void ReadClusterSettings()
-    {
-        // A script is atomic anyway, and a request on a single key lets it read the key in place.
-        HasAtomicCommands = HasAtomicCommands
-            || (Server.Gate is not CopiesGate && Server.Cluster.Latest.FeatureLevel?.Active >= FeatureLevels.AtomicCommands);
-        OrdersAcrossKeys = HasAtomicCommands && !Options.Cluster && Server.Routes is not null && Server.PipelineOrder.IsStrict;
-    }
+    /// <summary>Updates <see cref="OrdersAcrossKeys"/>. A script's commands are in order anyway.</summary>
+    public void ReadClusterSettings() =>
+        OrdersAcrossKeys = Server is { Gate: not CopiesGate, Routes: not null } && !Options.Cluster && Server.PipelineOrder.IsStrict;
 
     /// <summary>Whether the session now runs on the thread of <paramref name="engine"/>. Thread-safe.</summary>
     public bool IsServedBy(RespServer engine) => _servedBy == engine;

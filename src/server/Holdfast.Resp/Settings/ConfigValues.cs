@@ -106,13 +106,9 @@ internal static class ConfigValues
         };
     }
 
-    /// <summary>
-    /// Whether CONFIG SET stores a setting in the cluster. Clusters from before 0.3.0 keep their notifications per node. Those from before
-    /// 0.5.0 accept encoding settings without storing them.
-    /// </summary>
+    /// <summary>Whether CONFIG SET stores a setting in the cluster. Below their level, encoding settings are only accepted.</summary>
     public static bool IsShared(RespServer server, string name) => SharedSettings.LevelOf(name) is { } level
-        && ((name != SharedSettings.KeyspaceEvents && EncodingLimit.Find(name) is null)
-            || server.Cluster.Current.FeatureLevel?.Active >= level);
+        && (EncodingLimit.Find(name) is null || server.Cluster.Current.FeatureLevel?.Active >= level);
 
     /// <summary>The settings that can be changed at this node, with their current values.</summary>
     public static IEnumerable<(string Name, string Value)> Changeables(RespServer server) => Values

@@ -1,6 +1,5 @@
 using System.Text;
 using Holdfast.Api;
-using Holdfast.Primitives;
 using Holdfast.Resp.Protocol;
 using Holdfast.Resp.PubSub;
 using Holdfast.Resp.Scripts;
@@ -59,7 +58,7 @@ internal sealed class SortProgram(RespServer server, byte[] key, SortOptions opt
         List<byte[]?> values = run.Sort(key);
         if (run.Error is null && options.Destination is { } destination)
         {
-            run.Store(destination, values, namesEvent: server.Cluster.Latest.FeatureLevel?.Active >= FeatureLevels.KeyEvents);
+            run.Store(destination, values);
             _stored = values.Count;
         }
         else if (run.Error is null)

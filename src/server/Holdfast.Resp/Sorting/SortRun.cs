@@ -77,7 +77,7 @@ internal sealed class SortRun(IKeyCopies copies, ScriptBudget budget, SortOption
     public bool IsSet(byte[] key) => Send(new Request { Operation = Operation.Measure, Key = key }).Payload is [(byte)KeyType.Set, ..];
 
     /// <summary>Replaces a key with a list of the values.</summary>
-    public void Store(byte[] destination, List<byte[]?> values, bool namesEvent)
+    public void Store(byte[] destination, List<byte[]?> values)
     {
         var batch = new BatchBuilder();
         if (values.Count == 0)
@@ -94,13 +94,9 @@ internal sealed class SortRun(IKeyCopies copies, ScriptBudget budget, SortOption
                 EditLog.Add(new EditItem { Step = EditStep.Insert, Index = i, Value = values[i] }, log);
             }
 
-            if (namesEvent)
-            {
-                byte[] cause = new byte[ChangeCause.Size];
-                new ChangeCause(KeyEvent.SortStore).Write(cause);
-                batch.Add(NotifyCall.Of(destination, cause, operations: 1));
-            }
-
+            byte[] cause = new byte[ChangeCause.Size];
+            new ChangeCause(KeyEvent.SortStore).Write(cause);
+            batch.Add(NotifyCall.Of(destination, cause, operations: 1));
             batch.Add(new CallArguments(Function.Edit, [destination], [log.WrittenSpan.ToArray(), new byte[sizeof(ulong)]]).ToRequest());
         }
 

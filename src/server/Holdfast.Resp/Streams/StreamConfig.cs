@@ -1,5 +1,4 @@
 using Holdfast.Api;
-using Holdfast.Primitives;
 
 namespace Holdfast.Resp.Streams;
 
@@ -14,8 +13,8 @@ internal sealed class StreamConfig(Func<SharedSettings> shared)
     /// <summary>Changes some of this process's own settings, at startup.</summary>
     public void Change(Func<StreamSettings, StreamSettings> change) => _snapshot = new(change(_snapshot.Own), null, null);
 
-    /// <summary>The argument that passes the settings to a function; null for the defaults, or while older nodes can't read it.</summary>
-    public byte[]? ArgumentFor(IClusterViewSource cluster)
+    /// <summary>The argument that passes the settings to a function; null for the defaults.</summary>
+    public byte[]? ToArgument()
     {
         (Snapshot snapshot, SharedSettings stored) = (_snapshot, shared());
         if (!ReferenceEquals(snapshot.Shared, stored))
@@ -24,7 +23,7 @@ internal sealed class StreamConfig(Func<SharedSettings> shared)
             _snapshot = snapshot = new(snapshot.Own, stored, settings == StreamSettings.Default ? null : settings.ToArgument());
         }
 
-        return snapshot.Argument is { } argument && cluster.Latest.FeatureLevel?.Active >= FeatureLevels.StreamSettings ? argument : null;
+        return snapshot.Argument;
     }
 
     private sealed record Snapshot(StreamSettings Own, SharedSettings? Shared, byte[]? Argument);

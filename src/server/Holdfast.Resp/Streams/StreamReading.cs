@@ -199,7 +199,7 @@ internal sealed class StreamReading : WaitingReply
     {
         bool isTooLong = StoredErrors.IsOverBudget(reply.Payload) || reply.Payload.SequenceEqual(StoredErrors.ResultTooLong)
             || reply.Payload.SequenceEqual(StoredErrors.Explain(StoredErrors.ResultTooLong))
-            || Ascii.Equals(reply.Payload, LimitErrors.ReplyTooLong);
+            || reply.Payload.StartsWith(Encoding.ASCII.GetBytes(LimitErrors.ReplyTooLong));
         int limit = isTooLong && _query.BytesPerStream is null && IsBatch ? StreamCommands.EntryBytesLimit(session, _query) : 0;
         if (limit > 0)
         {

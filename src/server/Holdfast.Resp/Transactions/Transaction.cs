@@ -5,7 +5,6 @@ using Holdfast.Buffers;
 using Holdfast.Primitives;
 using Holdfast.Resp.Commands;
 using Holdfast.Resp.Databases;
-using Holdfast.Resp.Legacy;
 using Holdfast.Resp.Listings;
 using Holdfast.Resp.Protocol;
 using Holdfast.Resp.Replies;
@@ -66,13 +65,10 @@ internal sealed class Transaction(BufferBudget budget)
     public bool HasFailedWatch => _unreadWatches > 0 || _watchIsElsewhere;
 
     /// <summary>Whether there is something to ask the store: an operation, or a check.</summary>
-    public bool HasOperations => ReadsAll || _batch is { Count: > 0 } || Queue is { Scripts.Count: > 0 };
+    public bool HasOperations => _batch is { Count: > 0 } || Queue is { Scripts.Count: > 0 };
 
     /// <summary>The operations of its batch.</summary>
     public byte[] Operations => Batch.Count == 0 ? [] : Batch.ToRequest(_key).Value.ToArray();
-
-    /// <summary>Whether a command reads all keys from a <see cref="Moment"/>.</summary>
-    public bool ReadsAll { get; private set; }
 
     /// <summary>Whether an operation changes state.</summary>
     public bool IsWrite { get; private set; }
@@ -158,43 +154,17 @@ internal sealed class Transaction(BufferBudget budget)
         _partition = null;
         IsOverPartitions = false;
         IsWrite = false;
-        ReadsAll = false;
         Queue = null;
         IsDoomed = false;
     }
 
-    /// <summary>The batch as a request, good until the next change of this; false when it is too large with what the commands on all keys need.</summary>
-    /// <param name="database">The database that these are about.</param>
-    /// <param name="request">The request.</param>
-    public bool TryToRequest(int database, out Request request)
+    /// <summary>The batch as a request, valid until the transaction changes.</summary>
+    public Request ToRequest()
     {
-        BatchBuilder? batch = Batch;
-
         // Listings conflict with most writes. With the same home, their transactions wait in one queue instead of restarting.
-        ReadOnlySpan<byte> key = Queue!.HasListings ? KeyDatabase.EmptyKey : _key;
-        if (ReadsAll)
-        {
-            Request own = default;
-            if (Batch.Count > 0)
-            {
-                own = Batch.ToRequest(_key);
-            }
-
-            // Without a key of their own those that concern all keys are decided in one place, where they take turns.
-            key = default;
-            Queue.Moment = new Moment(database);
-            batch = Queue.Moment.Extend(own);
-        }
-
-        request = default;
-        if (batch is null)
-        {
-            return false;
-        }
-
-        request = batch.ToRequest(key, sequential: true);
+        Request request = Batch.ToRequest(Queue!.HasListings ? KeyDatabase.EmptyKey : _key, sequential: true);
         request.Flags |= RequestFlags.WithoutRevisions;
-        return true;
+        return request;
     }
 
     /// <summary>Begins to queue a command.</summary>
@@ -348,7 +318,6 @@ internal sealed class Transaction(BufferBudget budget)
         if (TryReserve(1, command.Bytes))
         {
             Queue!.AddOfAll(command);
-            ReadsAll |= !Queue.IsFlushedLast && command.Spec.InTransaction is TransactionRule.ReadsAll or TransactionRule.ChangesAll;
             IsOverPartitions = true;
         }
     }

@@ -3,7 +3,6 @@ using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Resp.Commands;
 using Holdfast.Resp.Databases;
-using Holdfast.Resp.Legacy;
 using Holdfast.Resp.Protocol;
 using Holdfast.Resp.PubSub;
 using Holdfast.Resp.Replies;
@@ -19,16 +18,8 @@ namespace Holdfast.Resp.Transactions;
 internal sealed class TransactionExecutor(
     SessionContext context, SessionAccess access, KeyRouter router, ReplyQueue replies, RequestSender requests, ICommandHost host)
 {
-    // A Moment follows a transaction's changes in only one database.
-    private const string MixedDatabases = "ERR a transaction can't combine SELECT with a command that operates on a whole database";
-
     private User? _userAtMulti;
     private bool _hasSelect;
-    private bool _usesAllKeys;
-    private bool _hasFlush;
-
-    // Fixed at MULTI, so that an upgrade doesn't give one transaction both listings and a Moment.
-    private bool _queuesListings;
 
     // A committed transaction whose reply still waits for commands that run after the batch, and the batch's results.
     private TransactionQueue? _incomplete;
@@ -40,15 +31,6 @@ internal sealed class TransactionExecutor(
     /// <summary>The database of the next queued command. A queued SELECT changes the connection's own only at EXEC.</summary>
     public int QueuedDatabase { get; private set; }
 
-    /// <summary>While EXEC runs a command that reads all keys: the keyspace at that command's position. Otherwise null.</summary>
-    public Moment? Snapshot => _incomplete?.Moment;
-
-    /// <summary>
-    /// Whether the current command belongs to a transaction whose writes have committed. A limit must not fail it any more: its
-    /// <see cref="CommandSpec.Trial"/> has checked the limits before the commit.
-    /// </summary>
-    public bool HasCommittedWrites => _incomplete is { IsWrite: true };
-
     /// <summary>Whether the running command is one that its transaction runs after the commit.</summary>
     public bool IsAfterCommit => _incomplete is not null;
 
@@ -57,20 +39,16 @@ internal sealed class TransactionExecutor(
 
     // Streams share the reply only after their complete entries have been refused.
     private bool TriesWholeStreams =>
-        Current.HasDeliveries && _queuesListings && context.Server.Cluster.Latest.FeatureLevel?.Active >= FeatureLevels.WholeStreamReads;
+        Current.HasDeliveries && context.Server.Cluster.Latest.FeatureLevel?.Active >= FeatureLevels.WholeStreamReads;
 
     private int ReplyBytesLimit => StreamCommands.ReplyBytesLimit(context.Server.Cluster.Latest);
-
-    private bool CommitsMessages =>
-        context.Server.Cluster.Latest.FeatureLevel?.Active >= FeatureLevels.CommitMessages && !context.Options.Bugs.PublishesAfterReply;
 
     /// <summary>Starts queuing commands (MULTI).</summary>
     public void Begin()
     {
         _userAtMulti = access.Login.User;
         QueuedDatabase = context.Client.Database;
-        (_hasSelect, _usesAllKeys, _hasFlush) = (false, false, false);
-        _queuesListings = context.Server.Cluster.Latest.FeatureLevel?.Active >= FeatureLevels.Listings;
+        _hasSelect = false;
         Current.Open();
     }
 
@@ -97,10 +75,6 @@ internal sealed class TransactionExecutor(
         {
             Current.Doom();
         }
-        else if (MixesDatabases(spec))
-        {
-            Reject(MixedDatabases);
-        }
         else if (!Current.IsDoomed && Add(spec, command) is { } error)
         {
             Reject(error);
@@ -114,17 +88,7 @@ internal sealed class TransactionExecutor(
     /// <summary>Makes the following queued commands use another database (SELECT).</summary>
     public void Select(int database)
     {
-        if (database == QueuedDatabase)
-        {
-            return;
-        }
-
-        _hasSelect = true;
-        if (_usesAllKeys)
-        {
-            Current.Refuse(MixedDatabases);
-        }
-
+        _hasSelect |= database != QueuedDatabase;
         QueuedDatabase = database;
     }
 
@@ -156,8 +120,7 @@ internal sealed class TransactionExecutor(
             Current.AnswerLate(host);
             Current.ShareReply();
             host.Tracking?.OnExecute();
-            queue.IsWrite = Current.IsWrite;
-            if (queue.Scripts.Count > 0 || queue.UsesKeysAfterSwap || (queue.Swaps is not null && _queuesListings))
+            if (queue.Scripts.Count > 0 || queue.Swaps is not null)
             {
                 RunOnDraft(queue);
             }
@@ -218,16 +181,10 @@ internal sealed class TransactionExecutor(
             queue.Write(replies.Writer, _incompleteResults);
             if (queue.TakeOfAll() is { } next)
             {
-                if (next.Spec.InTransaction == TransactionRule.ChangesAll)
-                {
-                    ReleaseSnapshot();
-                }
-
                 host.Execute(next.Spec, next.Command);
             }
             else
             {
-                ReleaseSnapshot();
                 SetIncomplete(null, []);
                 if (queue.UntrackedReads is { } keys)
                 {
@@ -258,47 +215,25 @@ internal sealed class TransactionExecutor(
         replies.EndCommand();
     }
 
-    /// <summary>Lets the partitions drop the snapshot that they keep for the transaction, if there is one.</summary>
-    public void ReleaseSnapshot()
-    {
-        if (Snapshot is { Id.IsNone: false } snapshot)
-        {
-            _incomplete!.Moment = null;
-            snapshot.Release(requests, context.Server.Gate.PartitionCount);
-        }
-    }
-
     private void Reject(string error)
     {
         Current.Doom();
         replies.Writer.Error(error);
     }
 
-    private bool MixesDatabases(CommandSpec spec)
-    {
-        _usesAllKeys |= !_queuesListings && spec.InTransaction is TransactionRule.ReadsAll or TransactionRule.ChangesAll;
-        return _usesAllKeys && _hasSelect;
-    }
-
     /// <summary>Adds a command to the transaction. Returns the error if it is rejected, and otherwise null.</summary>
     private string? Add(CommandSpec spec, in RespCommand command)
     {
         Current.BeginCommand();
-
-        // These two need a draft, which can't be combined with a listing below that level.
-        bool runsAfterwards = spec.InTransaction == TransactionRule.Afterwards
-            || (!_queuesListings && spec.FullName is "object|idletime" or "object|freq")
-            || (spec.Handler == TrackingCommands.Caching && Current.Queue!.UntrackedReads is not null);
-        Current.Queue!.UsesKeysAfterSwap |= Current.Queue.Swaps is not null && spec.Handler != KeyCommands.SwapDatabases
-            && spec.IsData && !runsAfterwards;
-        _hasFlush |= spec.InTransaction == TransactionRule.ChangesAll;
+        TransactionQueue queue = Current.Queue!;
         if (spec.InTransaction == TransactionRule.ChangesAll)
         {
-            Current.Queue.FlushedDatabases |= FlushWait.DatabasesOf(spec, QueuedDatabase);
+            queue.FlushedDatabases |= FlushWait.DatabasesOf(spec, QueuedDatabase);
         }
 
-        if (runsAfterwards
-            || (spec.InTransaction == TransactionRule.ReadsAll && (!_queuesListings || Current.Queue.IsFlushedLast))
+        if (spec.InTransaction == TransactionRule.Afterwards
+            || (spec.Handler == TrackingCommands.Caching && queue.UntrackedReads is not null)
+            || (spec.InTransaction == TransactionRule.ReadsAll && queue.IsFlushedLast)
             || (spec.InTransaction == TransactionRule.ChangesAll && router.IsCluster))
         {
             host.OnQueued(spec, command);
@@ -307,16 +242,9 @@ internal sealed class TransactionExecutor(
                 return Current.EndCommand();
             }
 
-            var kept = new KeptCommand(spec, command);
-            Current.TakeOfAll(kept);
-
-            // After a flush, the command sees only the keys that the transaction itself adds.
-            if (spec.Trial is not null && !_hasFlush)
-            {
-                (Current.Queue!.Trials ??= []).Enqueue(kept);
-            }
+            Current.TakeOfAll(new KeptCommand(spec, command));
         }
-        else if (spec.InTransaction == TransactionRule.Late && !(Current.Queue.FollowsScript && spec.Handler == ConnectionCommands.Time))
+        else if (spec.InTransaction == TransactionRule.Late && !(queue.FollowsScript && spec.Handler == ConnectionCommands.Time))
         {
             Current.TakeLate(new KeptCommand(spec, command));
         }
@@ -332,7 +260,7 @@ internal sealed class TransactionExecutor(
                 Current.TakeLookups(KeyMisses.KeysReadBy(spec, command), context.Server);
             }
 
-            if (Current.Queue.UntrackedReads is { } untracked && TrackingClient.IsRead(spec))
+            if (queue.UntrackedReads is { } untracked && TrackingClient.IsRead(spec))
             {
                 KeyArguments keys = spec.Keys.In(command);
                 for (int i = 0; i < keys.Count; i++)
@@ -350,9 +278,9 @@ internal sealed class TransactionExecutor(
 
     private void SendBatch(TransactionQueue queue)
     {
-        bool fits = Current.TryToRequest(QueuedDatabase, out Request batch);
-        batch.Messages = CommitsMessages && queue.Messages is { } messages ? messages.Encode() : default;
-        if (!fits || batch.Value.Length + batch.Messages.Length > Limits.MaxBatchBytes)
+        Request batch = Current.ToRequest();
+        batch.Messages = !context.Options.Bugs.PublishesAfterReply && queue.Messages is { } messages ? messages.Encode() : default;
+        if (batch.Value.Length + batch.Messages.Length > Limits.MaxBatchBytes)
         {
             replies.Writer.Error(Transaction.TooLarge);
             return;
@@ -365,7 +293,6 @@ internal sealed class TransactionExecutor(
             HasMessages = !batch.Messages.IsEmpty,
             Outstanding = 1,
         };
-        bool isDeferred = DeferredBatch.IsNeeded(queue);
         batch.Id = RequestId.Of(reply.Number, 0);
         bool mayResend = TriesWholeStreams;
         if (mayResend)
@@ -375,29 +302,13 @@ internal sealed class TransactionExecutor(
             Current.LimitEachStream(ReplyBytesLimit);
         }
 
-        replies.Add(reply, exclusive: _hasSelect || isDeferred || mayResend);
-        if (isDeferred)
-        {
-            reply.Deferred = new DeferredBatch(queue, reply, batch);
-            host.StartTransaction(reply);
-        }
-        else
-        {
-            host.SendBatch(batch, Current.IsOverPartitions);
-        }
-
+        replies.Add(reply, exclusive: _hasSelect || mayResend);
+        host.SendBatch(batch, Current.IsOverPartitions);
         ApplyQueuedDatabase();
     }
 
     private void RunOnDraft(TransactionQueue queue)
     {
-        if (Current.ReadsAll)
-        {
-            replies.Writer.Error(
-                "ERR a transaction can't list keys beside a script or after SWAPDB until all nodes have been upgraded"u8);
-            return;
-        }
-
         replies.CountRequest((int)Current.Bytes);
         byte[] firstKey = Current.Key.ToArray();
         var run = new TransactionRun(Current.Operations, firstKey, queue.Scripts, queue.Messages)

@@ -4,7 +4,6 @@ using Holdfast.Primitives;
 using Holdfast.Resp.Clients;
 using Holdfast.Resp.Commands;
 using Holdfast.Resp.Keys;
-using Holdfast.Resp.Legacy;
 using Holdfast.Resp.Listings;
 using Holdfast.Resp.Protocol;
 using Holdfast.Resp.PubSub;
@@ -65,9 +64,6 @@ internal sealed class TransactionQueue(int checks)
     /// <summary>Whether one of them deletes all keys of the node, once the others are done. Commands on all keys that follow it show what is there then.</summary>
     public bool IsFlushedLast { get; private set; }
 
-    /// <summary>Whether a command on keys follows a SWAPDB, so that the renames can't be added to the end of the batch.</summary>
-    public bool UsesKeysAfterSwap { get; set; }
-
     /// <summary>Whether it has an OBJECT IDLETIME or OBJECT FREQ.</summary>
     public bool MeasuresUses { get; set; }
 
@@ -86,17 +82,8 @@ internal sealed class TransactionQueue(int checks)
     /// <summary>Whether a command that runs after the batch may write or publish.</summary>
     public bool WritesAfterwards => _ofAll.Any(static command => ClientPause.MayWrite(command.Spec));
 
-    /// <summary>The commands that have a <see cref="CommandSpec.Trial"/> to run before the commit; null if there are none.</summary>
-    public Queue<KeptCommand>? Trials { get; set; }
-
-    /// <summary>Whether its batch or one of its scripts may write. Set by EXEC.</summary>
-    public bool IsWrite { get; set; }
-
     /// <summary>The commands that were queued while there was a monitor; null if there are none.</summary>
     public MonitorLines? MonitorLines { get; set; }
-
-    /// <summary>All keys as they are where the reply has come to; null when no command reads them.</summary>
-    public Moment? Moment { get; set; }
 
     /// <summary>The bytes of what is kept of the commands, beside their operations.</summary>
     public int Bytes => _known.WrittenCount + _keptBytes + (Code?.Bytes ?? 0);
@@ -236,7 +223,6 @@ internal sealed class TransactionQueue(int checks)
             KeyMisses.Publish(_lookups.Server, _lookups.Misses);
         }
 
-        Moment?.CatchUp(ref rest);
         _itemsRead = items.Length - rest.Length;
     }
 
@@ -292,7 +278,7 @@ internal sealed class TransactionQueue(int checks)
         }
     }
 
-    private void WriteShaped(RespWriter writer, QueuedCommand command, ref ReadOnlySpan<byte> items)
+    private static void WriteShaped(RespWriter writer, QueuedCommand command, ref ReadOnlySpan<byte> items)
     {
         Reply shown = Next(ref items, command.Operation);
         for (int i = 1; i < command.Length; i++)
@@ -307,7 +293,7 @@ internal sealed class TransactionQueue(int checks)
         ReplyText.Write(writer, command.Shape, command.Operation.IsWrite(), shown);
     }
 
-    private void WriteCount(RespWriter writer, QueuedCommand command, ref ReadOnlySpan<byte> items)
+    private static void WriteCount(RespWriter writer, QueuedCommand command, ref ReadOnlySpan<byte> items)
     {
         long count = 0;
         for (int i = 0; i < command.Length; i++)
@@ -318,7 +304,7 @@ internal sealed class TransactionQueue(int checks)
         writer.Integer(count);
     }
 
-    private void WriteValues(RespWriter writer, QueuedCommand command, ref ReadOnlySpan<byte> items)
+    private static void WriteValues(RespWriter writer, QueuedCommand command, ref ReadOnlySpan<byte> items)
     {
         writer.Array(command.Length);
         for (int i = 0; i < command.Length; i++)
@@ -328,13 +314,8 @@ internal sealed class TransactionQueue(int checks)
         }
     }
 
-    private Reply Next(ref ReadOnlySpan<byte> items, Operation operation)
+    private static Reply Next(ref ReadOnlySpan<byte> items, Operation operation)
     {
-        if (Moment is not null)
-        {
-            return ItemReply.Of(Moment.Next(ref items), operation);
-        }
-
         Invariant.Require(BatchItem.TryRead(ref items, out BatchItem item), "a batch that was done has an item for each operation");
         return ItemReply.Of(item, operation);
     }

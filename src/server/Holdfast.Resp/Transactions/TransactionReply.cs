@@ -2,7 +2,6 @@ using System.Buffers;
 using Holdfast.Access;
 using Holdfast.Api;
 using Holdfast.Resp.Commands;
-using Holdfast.Resp.Legacy;
 using Holdfast.Resp.Protocol;
 using Holdfast.Resp.Replies;
 using Holdfast.Resp.Scripts;
@@ -17,7 +16,7 @@ internal sealed class TransactionReply(TransactionExecutor executor, Transaction
     private bool _isEncoding;
     private ArrayBufferWriter<byte>? _fallback;
 
-    /// <summary>Its run, if it has scripts or a SWAPDB. Older clusters may use a <see cref="DatabaseSwap"/> instead.</summary>
+    /// <summary>Its run, if it has scripts or a SWAPDB.</summary>
     public TransactionRun? Run { get; init; }
 
     /// <summary>The keys that the <see cref="Run"/> declares.</summary>
@@ -26,23 +25,8 @@ internal sealed class TransactionReply(TransactionExecutor executor, Transaction
     /// <summary>Whether its batch carries the queued messages, so that the reply ends with their receivers.</summary>
     public bool HasMessages { get; init; }
 
-    /// <summary>Its batch, if an older cluster needs other requests before it.</summary>
-    public DeferredBatch? Deferred { get; set; }
-
-    private bool IsSent => Deferred is not { IsInStep: true };
-
-    /// <summary>Starts the <see cref="Run"/> or the <see cref="Deferred"/> batch.</summary>
-    public void Start(RespSession session)
-    {
-        if (Run is not null)
-        {
-            session.Scripts.Run(Number, Run, RunKeys);
-        }
-        else
-        {
-            Deferred!.SendNext(session);
-        }
-    }
+    /// <summary>Starts the <see cref="Run"/>.</summary>
+    public void Start(RespSession session) => session.Scripts.Run(Number, Run!, RunKeys);
 
     /// <summary>Copies a batch to send instead if a limit refuses the transaction. Later commands must wait for this reply.</summary>
     public void SetFallback(in Request batch)
@@ -77,7 +61,7 @@ internal sealed class TransactionReply(TransactionExecutor executor, Transaction
             executor.OnUnknownWrites(Number);
         }
 
-        return FaultText.OfTransaction(reply, IsWrite && IsSent);
+        return FaultText.OfTransaction(reply, IsWrite);
     }
 
     /// <inheritdoc/>
@@ -89,17 +73,6 @@ internal sealed class TransactionReply(TransactionExecutor executor, Transaction
             _items = session.Replies.HoldInPlace(queue.OnDumpsEncoded());
             executor.OnCommitted(queue, _items.Bytes);
             return true;
-        }
-
-        if (!IsSent)
-        {
-            if (!Failed && Deferred!.ContinueStep(session, part, reply) is { } error)
-            {
-                executor.OnAborted(databaseBefore);
-                Fail(error);
-            }
-
-            return false;
         }
 
         if (Run is { ExceedsLimit: true } && TryFallBack(session))
@@ -182,8 +155,6 @@ internal sealed class TransactionReply(TransactionExecutor executor, Transaction
         return true;
     }
 
-    // In an older cluster, the batch can have more operations than were queued, so the results of the dumps may be elsewhere.
     private bool TryStartDumps(RespSession session, ulong id, ReadOnlySpan<byte> items) =>
-        queue is { Dumps: { } dumps, Moment: null } && Deferred is null && !session.Replies[Number].Is(PendingFlags.Silent)
-        && dumps.TryStart(session.Dumps, id, items);
+        queue.Dumps is { } dumps && !session.Replies[Number].Is(PendingFlags.Silent) && dumps.TryStart(session.Dumps, id, items);
 }

@@ -18,15 +18,11 @@ internal sealed class WatchReading(Transaction transaction, byte[][] keys) : Gat
     public void Start(RespSession session) => SendWindow(session);
 
     /// <inheritdoc/>
-    /// <remarks>Until all nodes are upgraded, a key gets no mark, and EXEC only checks that it is absent.</remarks>
-    protected override bool IsResult(FaultCode fault) => fault == FaultCode.Unsupported;
-
-    /// <inheritdoc/>
     protected override bool Take(RespSession session, int part, in Reply reply)
     {
         bool exists = (reply.Flags & ReplyFlags.Found) != ReplyFlags.None;
-        _states[part] = (exists, reply.Fault == FaultCode.None ? reply.Revision : Revision.None);
-        if (!exists && reply is { Fault: FaultCode.None, Number: AbsenceMark.IsNeeded } && !Failed)
+        _states[part] = (exists, reply.Revision);
+        if (!exists && reply.Number == AbsenceMark.IsNeeded && !Failed)
         {
             Send(session, part, Operation.MarkAbsent, argument: 0);
         }

@@ -196,15 +196,12 @@ public sealed class LargeWriteTests : IDisposable
         Assert.All(Replicas.Zip(before), one => Assert.InRange(one.First.Machine.State.Steps - one.Second, 1, Strings * 64));
     }
 
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public void The_large_shares_of_a_transaction_travel_in_pieces_and_are_stored_in_slices_once_all_nodes_are_upgraded(bool isUpgraded)
+    [Fact]
+    public void The_large_shares_of_a_transaction_travel_in_pieces_and_are_stored_in_slices()
     {
         const int StringBytes = 1 << 20;
         const int Strings = (StepRequest.MaxWholeBytes / StringBytes) + 1;
-        uint level = isUpgraded ? FeatureLevels.Newest : FeatureLevels.Pieces - 1;
-        Form(options => options with { MaxEntryBytes = StepRequest.MaxWholeBytes, PieceBytes = StringBytes, MaxFeatureLevel = level });
+        Form(options => options with { MaxEntryBytes = StepRequest.MaxWholeBytes, PieceBytes = StringBytes });
         int remote = Enumerable.Range(0, Partitions).First(partition => _cluster.LeaderOf(partition) != Leader);
         string[] tags = [Key, $"{{{SpreadScene.KeyIn(remote)}}}"];
         string[] keys = [.. from tag in tags from i in Enumerable.Range(0, Strings) select tag + i];
@@ -214,10 +211,10 @@ public sealed class LargeWriteTests : IDisposable
         Assert.Equal(FaultCode.None, _client.Send(Leader, keys[0]).Fault);
 
         AssertSettled();
-        Assert.Equal(isUpgraded, _cluster.Network.LongestWholeFrame < StepRequest.MaxWholeBytes);
+        Assert.True(_cluster.Network.LongestWholeFrame < StepRequest.MaxWholeBytes);
 
         // The entries of all replicas together copy less than one string. 32 copied bytes count as a step.
-        Assert.Equal(isUpgraded, Replicas.Sum(static replica => replica.Machine.State.Steps) - stepsBefore < StringBytes / 32);
+        Assert.True(Replicas.Sum(static replica => replica.Machine.State.Steps) - stepsBefore < StringBytes / 32);
         Assert.All(keys, key => Assert.True(key.PadRight(StringBytes) == _client.Get(Leader, key)));
     }
 
@@ -671,21 +668,6 @@ public sealed class LargeWriteTests : IDisposable
         Assert.Equal(FaultCode.None, _client.Exchange(0, append).Fault);
         Assert.Equal(FaultCode.ValueTooLarge, _client.Exchange(0, append).Fault);
         AssertSettled();
-    }
-
-    [Fact]
-    public void Until_all_nodes_are_upgraded_there_are_no_pieces_and_no_higher_limits()
-    {
-        Form(static options => options with { MaxFeatureLevel = FeatureLevels.Pieces - 1 });
-        LogIndex before = ReplicaAt(Leader).Raft.LastIndex;
-        _client.Put(Key, Large);
-        Assert.InRange(ReplicaAt(Leader).Raft.LastIndex - before, 1UL, 2UL);
-
-        Assert.All(_cluster.Nodes, node => Assert.Equal(Limits.MaxSmallValueBytes, node.Engine.MaxValueBytes));
-        Assert.Equal(FaultCode.BadRequest, RaiseValueLimit(Limits.DefaultMaxValueBytes));
-        string half = new('v', Limits.MaxSmallBatchBytes / 2);
-        BatchReply reply = _client.Add(Operation.Put, Key, half).Add(Operation.Put, Neighbor, half).Send(Follower, Key);
-        Assert.Equal((Outcome.NotApplied, LimitErrors.TooLargeForLevel), (reply.Outcome, reply.Payload));
     }
 
     [Theory]

@@ -173,22 +173,13 @@ public sealed class SpaceUpkeepTests : IDisposable
         Assert.InRange(reply.Payload.Length, 1_400_000, 1_400_100);
     }
 
-    [Fact]
-    public void A_cluster_at_an_earlier_feature_level_refuses_writes()
-    {
-        Begin(static options => options with { MaxFeatureLevel = FeatureLevels.Spaces - 1 }, FeatureLevels.Spaces - 1);
-        KeptReply reply = Run(Put());
-        Assert.Equal((false, Outcome.NotApplied), (reply.IsDone, reply.Outcome));
-        Assert.False(StateAt(Leader).HasSpaces());
-    }
-
     private static SpaceCall<SpaceTxnResult> Put(long lease = 0, int bytes = 1) =>
         SpaceCalls.Txn(Name, SpaceTxn.Of(new SpacePut("key"u8.ToArray(), new byte[bytes]) { Lease = lease }));
 
-    private void Begin(Func<EngineOptions, EngineOptions> change, uint level = FeatureLevels.Newest)
+    private void Begin(Func<EngineOptions, EngineOptions> change)
     {
         _cluster = TestCluster.Formed(nodes: 3, partitions: 1, change);
-        _cluster.Until(() => StateAt(Follower).FeatureLevel == level);
+        _cluster.Until(() => StateAt(Follower).FeatureLevel == FeatureLevels.Newest);
     }
 
     private KeyspaceState StateAt(uint node) => _cluster[node].Engine.Replicas.OfType<PartitionReplica>().Single().Machine.State;

@@ -305,21 +305,6 @@ public sealed class DeadlineTests : IDisposable
     }
 
     [Fact]
-    public void Below_the_level_for_probes_a_lost_request_keeps_its_own_deadline()
-    {
-        Form(replicas: 1, level: FeatureLevels.Probes - 1);
-        BatchSink sink = null!;
-        Lose(FrameKind.Requests, () => sink = _client.Begin(Leader, OnRemoteKey(1, Operation.Get)));
-
-        // A long turn counts as large work.
-        _cluster.StepMicros = 500_000;
-        _cluster.Steps(Limits.DefaultTimeoutMs / 500);
-
-        Assert.True(_cluster[0].Engine.PostponesTimeouts);
-        Assert.Equal(FaultCode.Timeout, sink.Reply?.Fault);
-    }
-
-    [Fact]
     public void A_forwarded_write_behind_large_reads_does_not_make_them_run_again()
     {
         const int Readers = 16;
@@ -350,12 +335,11 @@ public sealed class DeadlineTests : IDisposable
         Assert.InRange(_cluster.NowMs - stoppedMs, Limits.DefaultTimeoutMs - 200, Limits.DefaultTimeoutMs + 1_200);
     }
 
-    private void Form(int replicas, int? pieceBytes = null, int? entryBytes = null, uint level = FeatureLevels.Newest)
+    private void Form(int replicas, int? pieceBytes = null, int? entryBytes = null)
     {
         _cluster = TestCluster.Formed(nodes: 3, Partitions, options => options with
         {
             Replicas = replicas,
-            MaxFeatureLevel = level,
             MaxEntryBytes = entryBytes ?? pieceBytes ?? options.MaxEntryBytes,
             PieceBytes = pieceBytes ?? options.PieceBytes,
         });

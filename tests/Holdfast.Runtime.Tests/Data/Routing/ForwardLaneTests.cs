@@ -15,7 +15,7 @@ public class ForwardLaneTests
     private static readonly NodeId Self = new(0);
     private static readonly NodeId Leader = new(1);
     private readonly ForwardLane _lane =
-        new(new PartitionId(3), new ForwarderSession(new SeededRandom(1), () => 0, releaseBytes: 1), new RaftClock(), Large);
+        new(new PartitionId(3), new ForwarderSession(new SeededRandom(1), releaseBytes: 1), new RaftClock(), Large);
 
     [Fact]
     public void While_the_first_write_is_not_answered_others_wait()

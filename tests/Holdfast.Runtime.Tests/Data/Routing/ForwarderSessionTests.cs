@@ -7,10 +7,7 @@ namespace Holdfast.Runtime.Tests.Data.Routing;
 
 public class ForwarderSessionTests
 {
-    private readonly ForwarderSession _session;
-    private uint _level = FeatureLevels.Pieces - 1;
-
-    public ForwarderSessionTests() => _session = new(new SeededRandom(1), () => _level, releaseBytes: 1 << 20);
+    private readonly ForwarderSession _session = new(new SeededRandom(1), releaseBytes: 1 << 20);
 
     [Fact]
     public void The_second_number_is_taken_once_the_first_write_was_applied()
@@ -54,29 +51,6 @@ public class ForwarderSessionTests
     }
 
     [Fact]
-    public void Below_the_level_of_releases_the_open_numbers_are_limited()
-    {
-        Begin();
-        for (int i = 0; i < ForwarderSession.MaxOpen; i++)
-        {
-            Assert.True(_session.CanTake);
-            _session.Take();
-        }
-
-        Assert.False(_session.CanTake);
-        Assert.Throws<InvariantViolationException>(() => _session.Take());
-        for (ulong sequence = _session.Last; sequence > 2; sequence--)
-        {
-            _session.Close(_session.Id, sequence, wasApplied: true);
-        }
-
-        Assert.False(_session.CanTake);
-        _session.Close(_session.Id, 2, wasApplied: true);
-        Assert.Equal((_session.Last + 1, true, true), (_session.LowestOpen, _session.CanTake, _session.HasRoom));
-        Assert.Throws<InvariantViolationException>(() => _session.Close(_session.Id, 2, wasApplied: true));
-    }
-
-    [Fact]
     public void What_was_sent_in_an_earlier_session_keeps_its_number_and_closes_none_of_this()
     {
         Begin();
@@ -97,7 +71,6 @@ public class ForwarderSessionTests
     [InlineData(2_000_000, 1)]
     public void Writes_that_pass_a_slow_one_are_released_whenever_their_results_reach_the_threshold(int payloadBytes, int expected)
     {
-        _level = FeatureLevels.Pieces;
         Begin();
         ulong slow = _session.Take();
         for (int round = 0; round < 20; round++)
@@ -118,7 +91,6 @@ public class ForwarderSessionTests
     [InlineData(300_000, true)]
     public void Only_large_results_are_released_if_they_are_closed_in_order(int payloadBytes, bool needsRelease)
     {
-        _level = FeatureLevels.Pieces;
         Begin();
         for (int i = 0; i < 2_000; i++)
         {
@@ -133,7 +105,6 @@ public class ForwarderSessionTests
     [Fact]
     public void A_failed_release_is_repeated_until_the_slow_write_is_answered()
     {
-        _level = FeatureLevels.Pieces;
         Begin();
         ulong slow = _session.Take();
         _session.OnReleaseFailed();
@@ -147,7 +118,6 @@ public class ForwarderSessionTests
     [Fact]
     public void Open_numbers_match_a_plain_set_whatever_the_order_of_replies()
     {
-        _level = FeatureLevels.Pieces;
         Begin();
         var random = new SeededRandom(2);
         List<(ulong Sequence, bool IsPassable)> open = [];

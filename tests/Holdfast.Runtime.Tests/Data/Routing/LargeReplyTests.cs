@@ -13,7 +13,7 @@ public sealed class LargeReplyTests : IDisposable
     private const int Mebibyte = 1 << 20;
 
     private readonly RecordingSink _sink = new();
-    private TestCluster _cluster = Form(FeatureLevels.Newest);
+    private TestCluster _cluster = Form(Limits.MaxReplyBytes);
     private long _mostUnsent;
 
     private uint Leader => _cluster.LeaderOf(0) ?? throw new InvalidOperationException("no leader");
@@ -99,9 +99,8 @@ public sealed class LargeReplyTests : IDisposable
     [Trait("Tier", "Extended")]
     public void A_batch_that_shows_more_than_a_reply_holds_is_refused_and_changes_nothing()
     {
-        // At this level, a reply has at most 32 MiB.
         _cluster.Dispose();
-        _cluster = Form(FeatureLevels.Pieces - 1);
+        _cluster = Form(maxReplyBytes: 31 * Mebibyte);
         Put("key", 16 * Mebibyte);
         var batch = new BatchBuilder();
         batch.Add(new Request { Operation = Operation.Put, Key = "key"u8, Value = "new"u8, Flags = RequestFlags.ReturnOld });
@@ -174,8 +173,8 @@ public sealed class LargeReplyTests : IDisposable
         Assert.Equal(Keys, found);
     }
 
-    private static TestCluster Form(uint level) =>
-        TestCluster.Formed(nodes: 3, partitions: 1, options => options with { MaxFeatureLevel = level }, segmentBytes: 64L * Mebibyte);
+    private static TestCluster Form(int maxReplyBytes) =>
+        TestCluster.Formed(3, partitions: 1, options => options with { MaxReplyBytes = maxReplyBytes }, segmentBytes: 64L * Mebibyte);
 
     private string Put(string key, int length)
     {

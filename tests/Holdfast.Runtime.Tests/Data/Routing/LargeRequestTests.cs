@@ -14,14 +14,7 @@ public sealed class LargeRequestTests
     [InlineData("transaction")]
     [InlineData("arguments")]
     [InlineData("keys")]
-    public void A_write_that_older_nodes_cannot_read_needs_the_feature_level(string kind)
-    {
-        BatchReply refused = Send(kind, FeatureLevels.LargeRequests - 1);
-
-        Assert.Equal((FaultCode.Unsupported, Outcome.NotApplied), (refused.Fault, refused.Outcome));
-        Assert.Contains("needs feature level 15", refused.Payload, StringComparison.Ordinal);
-        Assert.Equal(FaultCode.None, Send(kind, FeatureLevels.LargeRequests).Fault);
-    }
+    public void A_write_may_have_long_keys_and_many_parts(string kind) => Assert.Equal(FaultCode.None, Send(kind).Fault);
 
     [Theory]
     [InlineData(Operation.List)]
@@ -39,9 +32,9 @@ public sealed class LargeRequestTests
             operation == Operation.List ? "{06S}z1" : longKey[..Limits.MaxShortKeyBytes], reply.Payload, StringComparison.Ordinal);
     }
 
-    private static BatchReply Send(string kind, uint level)
+    private static BatchReply Send(string kind)
     {
-        using var scene = new SpreadScene(nodes: 1, level);
+        using var scene = new SpreadScene(nodes: 1);
         string longKey = "{a}" + new string('k', Limits.MaxShortKeyBytes);
 
         return kind switch
@@ -52,7 +45,7 @@ public sealed class LargeRequestTests
                 0, Fakes.Requests.Encode(new Request { Operation = Operation.Put, Key = KeyDatabase.EmptyKey })),
             "batch" => SendPuts(scene.Client, "{a}"),
             "transaction" => SendPuts(scene.Client, "a"),
-            "arguments" => scene.Client.Exchange(0, Call(Function.RPush, keys: 1, CallBody.MaxSmallArguments + 1)),
+            "arguments" => scene.Client.Exchange(0, Call(Function.RPush, keys: 1, 100_001)),
             _ => scene.Client.Exchange(0, Call(Function.SUnionStore, keys: 65_536, arguments: 65_536)),
         };
     }

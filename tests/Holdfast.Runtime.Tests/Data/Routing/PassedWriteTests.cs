@@ -2,7 +2,6 @@ using System.Text;
 using Holdfast.Api;
 using Holdfast.Keyspace;
 using Holdfast.Runtime.Data.Groups;
-using Holdfast.Runtime.Data.Routing;
 using Holdfast.Runtime.Tests.Fakes;
 
 namespace Holdfast.Runtime.Tests.Data.Routing;
@@ -74,7 +73,7 @@ public sealed class PassedWriteTests : IDisposable
     [InlineData(true)]
     public void Any_number_of_writes_pass_it_and_the_partition_frees_their_results(bool leaderCrashes)
     {
-        const int Writes = 3 * ForwarderSession.MaxOpen;
+        const int Writes = 24_576;
         SubmitPipeline();
         var sink = new RecordingSink();
         using IRequestSession busy = _cluster[Follower].Engine.Open(sink);
@@ -112,7 +111,7 @@ public sealed class PassedWriteTests : IDisposable
     [Fact]
     public void Other_clients_pass_it_however_many_writes_its_own_client_has_queued_behind_it()
     {
-        const int Writes = ForwarderSession.MaxOpen + 2_000;
+        const int Writes = 10_192;
         _client.Submit(Fakes.Requests.Put(0, "key", Large));
         for (ulong id = 1; id <= Writes; id++)
         {

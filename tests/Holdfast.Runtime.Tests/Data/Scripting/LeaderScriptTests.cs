@@ -311,16 +311,6 @@ public sealed class LeaderScriptTests : IDisposable
     }
 
     [Fact]
-    public void Below_the_feature_level_scripts_run_where_they_arrive()
-    {
-        Start(level: FeatureLevels.LeaderScripts - 1);
-
-        long count = 0;
-        Assert.All(_loaders.Keys, node => Assert.Equal(2 * ++count, Call(node, "!a !b +a +b")));
-        Assert.All(_loaders.Values, loader => Assert.Equal(1, loader.Runs));
-    }
-
-    [Fact]
     public void A_leader_that_cannot_load_a_script_hands_it_back()
     {
         Start();
@@ -414,10 +404,10 @@ public sealed class LeaderScriptTests : IDisposable
     private IEnumerable<uint> HoldersOf(string key) => _loaders.Keys.Where(node => node != Proxy
         && _cluster[node].Engine.Replicas.OfType<PartitionReplica>().Any(replica => replica.Group.Partition == PartitionOf(key)));
 
-    private void Start(int nodes = 3, uint level = FeatureLevels.Newest, int partitions = Partitions)
+    private void Start(int nodes = 3, int partitions = Partitions)
     {
         _ranges = new SlotRanges(partitions);
-        _cluster = TestCluster.Formed(nodes, partitions, options => options with { MaxFeatureLevel = level });
+        _cluster = TestCluster.Formed(nodes, partitions);
         _proxy = _cluster.StartProxy("proxy:1", join: 0);
         _cluster.Until(() => _proxy.WaitingFor is null);
         _cluster.Steps(1_100);

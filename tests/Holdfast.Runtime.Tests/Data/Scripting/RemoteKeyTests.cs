@@ -523,18 +523,6 @@ public sealed class RemoteKeyTests : IDisposable
     }
 
     [Fact]
-    public void Below_the_feature_level_a_large_key_is_fetched()
-    {
-        Start(level: FeatureLevels.RemoteKeys - 1);
-        Fill("RPush {a}list", i => $"{i}");
-        var pop = new Program(send => send("LPop {a}list"));
-
-        Run(_proxy.Engine, pop, "{a}list");
-
-        Assert.Equal((1, "0"), (pop.Runs, pop.Results[0]));
-    }
-
-    [Fact]
     [Trait("Tier", "Extended")]
     public void A_command_that_pauses_on_borrowed_blocks_survives_a_flush_and_leaves_no_memory_behind()
     {
@@ -597,9 +585,9 @@ public sealed class RemoteKeyTests : IDisposable
         };
     }
 
-    private void Start(int maxFetchCost = 256 << 10, uint level = FeatureLevels.Newest)
+    private void Start(int maxFetchCost = 256 << 10)
     {
-        EngineOptions Change(EngineOptions options) => options with { MaxFetchCost = maxFetchCost, MaxFeatureLevel = level };
+        EngineOptions Change(EngineOptions options) => options with { MaxFetchCost = maxFetchCost };
         _cluster = TestCluster.Formed(nodes: 3, partitions: 4, Change, segmentBytes: 16 << 20);
         _proxy = _cluster.StartProxy("proxy:1", join: 0, Change);
         _client = new CommandClient(_cluster);

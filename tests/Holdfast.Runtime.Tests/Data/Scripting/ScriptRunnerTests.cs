@@ -141,9 +141,9 @@ public sealed class ScriptRunnerTests : IDisposable
     [Trait("Tier", "Extended")]
     public void A_program_whose_changes_are_too_large_is_refused_and_those_that_arrive_with_it_are_not()
     {
-        // At this level, a commit has at most 24 MiB.
+        // With this budget, a commit has at most 24 MiB.
         _cluster.Dispose();
-        _cluster = TestCluster.Formed(Nodes, partitions: 4, static options => options with { MaxFeatureLevel = FeatureLevels.Pieces - 1 });
+        _cluster = TestCluster.Formed(Nodes, partitions: 4, static options => options with { Budget = new(184 << 20) });
         Run(0, new Raising("n"), ["n"]);
         Run(0, new Raising("n") { Fills = ["a", "b"] }, ["n"]);
         Run(0, new Raising("n") { Fills = ["c", "d"] }, ["n"]);

@@ -2,7 +2,6 @@ using System.Text;
 using Holdfast.Api;
 using Holdfast.Buffers;
 using Holdfast.Placement;
-using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Transactions;
 using Holdfast.Runtime.Tests.Fakes;
 
@@ -57,11 +56,9 @@ public sealed class LargeResultTests
     }
 
     [Fact]
-    public void A_retryable_transaction_whose_results_exceed_a_request_fails_and_releases_its_keys()
+    public void A_retryable_transaction_whose_results_exceed_a_reply_fails_and_releases_its_keys()
     {
-        const uint Level = FeatureLevels.Pieces - 1;
-        using var cluster = TestCluster.Formed(nodes: 1, partitions: 8, static options => options with { MaxFeatureLevel = Level });
-        cluster.Until(() => cluster[0].Engine.BuildView().FeatureLevel?.Active == Level);
+        using var cluster = TestCluster.Formed(nodes: 1, partitions: 8, static options => options with { MaxReplyBytes = 32 << 20 });
         var client = new BatchClient(cluster);
         string[] keys = [.. Enumerable.Range(0, 8).Select(i => $"k{i}")];
         Array.ForEach(keys, key => client.Put(key, new string('x', 500_000)));

@@ -1,9 +1,9 @@
-using System.Buffers;
 using Holdfast.Api;
 using Holdfast.Buffers;
 using Holdfast.Primitives;
+using Holdfast.Redis;
 using Holdfast.Runtime.Data.Groups;
-using Holdfast.Runtime.Data.Legacy;
+using Holdfast.Runtime.Data.Routing;
 using Holdfast.Runtime.Data.Transactions;
 using Holdfast.Runtime.Tests.Fakes;
 using static Holdfast.Runtime.Tests.Fakes.SpreadScene;
@@ -51,38 +51,15 @@ public sealed class LevelRaiseTests
     [Fact]
     public void A_prepare_needs_the_level_of_its_operations()
     {
-        byte[] call = KeyContent.Call(Function.XTrim, [1], StreamSettings.Default.ToArgument(), "MAXLEN"u8.ToArray(), "1"u8.ToArray());
+        byte[] call = KeyContent.Call(Function.XClaim, [1], ClaimLimit.ToArgument(1_000), [2], [3], "0"u8.ToArray(), "1"u8.ToArray());
         byte[] operation = Fakes.Requests.Encode(new Request { Operation = Operation.Call, Key = [1], Value = call });
         var step = new PooledBuffer(leastBytes: 256, keptBytes: 256);
         var body = new TransactionBody { Id = new TransactionId(1, 1), EndMs = 1, Operations = operation };
         StepRequest.Write(Operation.Prepare, default, 1, 1, body, default, step);
         _ = Request.TryRead(step.Written, out Request prepare, out _);
 
-        Assert.Equal(FeatureLevels.StreamSettings, LevelCheck.Needed(prepare));
-    }
-
-    [Fact]
-    public void A_function_of_the_level_of_transactions_is_not_mistaken_for_a_step()
-    {
-        var call = new Request { Operation = Operation.Call, Key = [1], Value = KeyContent.Call(Function.MSetNx, [1], [2]) };
-
-        Assert.Equal(FeatureLevels.Transactions, LevelCheck.Needed(call));
-    }
-
-    [Fact]
-    public void The_commit_of_a_script_needs_the_level_of_its_edits()
-    {
-        var log = new ArrayBufferWriter<byte>();
-        EditLog.Begin(KeyType.SortedSet, log);
-        EditLog.Add(new EditItem { Step = EditStep.Remove, Count = 2 }, log);
-        var effects = new ArrayBufferWriter<byte>();
-        default(ScriptEffects).Write(effects);
-        ReadOnlySpan<byte> call = KeyContent.Edit("z"u8.ToArray(), log.WrittenSpan, deadlineMs: 0);
-        new Request { Operation = Operation.Call, Key = "z"u8, Value = call }.Write(effects);
-        var batch = new BatchBuilder();
-        batch.Add(new Request { Operation = Operation.Effects, Key = "z"u8, Value = effects.WrittenSpan });
-
-        Assert.Equal(FeatureLevels.RankRemovals, LevelCheck.Needed(batch.ToRequest("z"u8)));
+        Assert.Equal(FeatureLevels.WholeStreamReads, LevelCheck.Missing(prepare, FeatureLevels.WholeStreamReads - 1));
+        Assert.Null(LevelCheck.Refuse(prepare, FeatureLevels.WholeStreamReads));
     }
 
     private static bool IsBehind(PartitionReplica replica) => replica.Machine.State.FeatureLevel < FeatureLevels.Newest;

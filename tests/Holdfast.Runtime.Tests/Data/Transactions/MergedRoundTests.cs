@@ -39,12 +39,10 @@ public sealed class MergedRoundTests(ITestOutputHelper output) : IDisposable
         Assert.InRange(entries, 0, 3);
     }
 
-    [Theory]
-    [InlineData(FeatureLevels.Newest, 0, 0.35)]
-    [InlineData(FeatureLevels.MergedRounds - 1, 4, 4.1)]
-    public void Transactions_on_the_same_keys_each_get_their_own_result(uint level, double minEntries, double maxEntries)
+    [Fact]
+    public void Transactions_on_the_same_keys_each_get_their_own_result()
     {
-        using var scene = new SpreadScene(level: level);
+        using var scene = new SpreadScene();
         List<BatchSink> all = [];
         double entries = scene.MeasureEntries(clients: 25, requests: 500, node =>
         {
@@ -53,7 +51,7 @@ public sealed class MergedRoundTests(ITestOutputHelper output) : IDisposable
         });
 
         output.WriteLine($"{entries:F2} entries");
-        Assert.InRange(entries, minEntries, maxEntries);
+        Assert.InRange(entries, 0, 0.35);
         Assert.Equal(Enumerable.Range(1, 500), all.Select(sink => (int)sink.Reply!.Items[0].Number).Order());
         Assert.All(all, sink => Assert.Equal(10 * sink.Reply!.Items[0].Number, sink.Reply.Items[1].Number));
     }
@@ -264,12 +262,10 @@ public sealed class MergedRoundTests(ITestOutputHelper output) : IDisposable
         Assert.All([7, 11], partition => Assert.Empty(_scene.LeaderOf(partition).Machine.State.OpenTransactions));
     }
 
-    [Theory]
-    [InlineData(FeatureLevels.Newest, 1)]
-    [InlineData(FeatureLevels.BareFinishes - 1, 2)]
-    public void A_leader_runs_the_reads_of_a_pack_once(uint level, int runs)
+    [Fact]
+    public void A_leader_runs_the_reads_of_a_pack_once()
     {
-        using var scene = new SpreadScene(level: level);
+        using var scene = new SpreadScene();
         Item[][] reads = [.. Enumerable.Repeat<Item[]>([new Item(Operation.Get, B)], 100)];
         long StepsOf(byte[] pack, int partition)
         {
@@ -282,7 +278,7 @@ public sealed class MergedRoundTests(ITestOutputHelper output) : IDisposable
         // The home partition runs its operations only in the decision.
         long once = StepsOf(Pack([Both(), .. reads.Select(_ => (Item[])[new Item(Operation.Get, A)])]), partition: 0);
 
-        Assert.Equal(runs, Math.Round(StepsOf(Pack([Both(), .. reads]), partition: 7) / (double)once));
+        Assert.Equal(1, Math.Round(StepsOf(Pack([Both(), .. reads]), partition: 7) / (double)once));
     }
 
     [Theory]

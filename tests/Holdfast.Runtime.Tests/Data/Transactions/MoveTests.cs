@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.RegularExpressions;
 using Holdfast.Api;
+using Holdfast.Buffers;
 using Holdfast.Placement;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Tests.Fakes;
@@ -12,7 +13,6 @@ public sealed partial class MoveTests : IDisposable
 {
     private const int Partitions = 4;
     private const int Million = 1_000_000;
-    private const uint LevelWithSmallLimits = FeatureLevels.Pieces - 1;
 
     // A hash tag in each partition.
     private static readonly string[] Tags = [.. Enumerable.Range(0, Partitions).Select(TagIn)];
@@ -28,7 +28,7 @@ public sealed partial class MoveTests : IDisposable
     [Fact]
     public void A_renamed_key_does_not_expire_in_the_middle_of_a_transaction_if_the_time_of_its_new_partition_is_ahead()
     {
-        Form(nodes: 1, FeatureLevels.Newest);
+        Form(nodes: 1);
         var client = new BatchClient(_cluster);
         RestartWithClock(600_000);
         client.Add(Operation.Put, $"{B}stamp", expiry: Expiry.After(1)).Send(0, $"{B}stamp");
@@ -50,7 +50,7 @@ public sealed partial class MoveTests : IDisposable
     [Trait("Tier", "Extended")]
     public void Pops_and_moves_on_a_list_of_a_million_elements_allocate_what_one_element_needs()
     {
-        Form(nodes: 1, LevelWithSmallLimits);
+        Form(nodes: 1, static options => options with { Budget = new BufferBudget(184 << 20) });
         Fill($"RPush {A}", Element);
         string last = Element(Million - 1);
 
@@ -68,7 +68,7 @@ public sealed partial class MoveTests : IDisposable
 
         BatchReply refused = _client.Wait(_client.Begin(0, "", $"Rename {A} {B}")).Reply!;
         Assert.Equal((FaultCode.ValueTooLarge, Outcome.NotApplied), (refused.Fault, refused.Outcome));
-        Assert.StartsWith("the command's keys and changes exceed the limit of 24 MiB", refused.Payload, StringComparison.Ordinal);
+        Assert.StartsWith("the size of the command's keys and changes", refused.Payload, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -109,12 +109,11 @@ public sealed partial class MoveTests : IDisposable
 
     [Theory]
     [Trait("Tier", "Extended")]
-    [InlineData(1, 3, FeatureLevels.Newest)]
-    [InlineData(2, 5, FeatureLevels.Newest)]
-    [InlineData(3, 3, FeatureLevels.PreparedHome - 1)]
-    public void Random_transactions_have_the_same_results_as_in_one_partition(ulong seed, int nodes, uint level)
+    [InlineData(1, 3)]
+    [InlineData(2, 5)]
+    public void Random_transactions_have_the_same_results_as_in_one_partition(ulong seed, int nodes)
     {
-        Form(nodes, level);
+        Form(nodes);
         var random = new SeededRandom(seed);
         for (int i = 0; i < 600; i++)
         {
@@ -231,7 +230,7 @@ public sealed partial class MoveTests : IDisposable
     [Trait("Tier", "Extended")]
     public void Results_that_exceed_one_reply_name_that_limit_and_apply_nothing()
     {
-        Form(nodes: 1, LevelWithSmallLimits);
+        Form(nodes: 1, static options => options with { MaxReplyBytes = 32 << 20 });
         GrowBeyondCopyLimit(A);
 
         BatchReply reply = _client.Wait(_client.Begin(0, "", $"LRange {A} 0 -1", $"LRange {A} 0 -1", $"LMove {A} {B} LEFT LEFT")).Reply!;
@@ -284,9 +283,9 @@ public sealed partial class MoveTests : IDisposable
             .First(key => ranges.PartitionOf(SlotHash.Of(Encoding.UTF8.GetBytes(key))).Value == partition);
     }
 
-    private void Form(int nodes, uint level = FeatureLevels.Newest)
+    private void Form(int nodes, Func<EngineOptions, EngineOptions>? change = null)
     {
-        _cluster = TestCluster.Formed(nodes, Partitions, options => options with { MaxFeatureLevel = level });
+        _cluster = TestCluster.Formed(nodes, Partitions, change);
         _client = new CommandClient(_cluster);
     }
 

@@ -154,17 +154,6 @@ public sealed class ReadOnlyTransactionTests : IDisposable
     }
 
     [Fact]
-    public void Below_its_feature_level_a_read_goes_through_the_log()
-    {
-        using var scene = new SpreadScene(level: FeatureLevels.MergedRounds - 1);
-        scene.Client.Put(B, "b");
-        long before = scene.Entries;
-
-        Assert.Equal("b", scene.Client.Add(Operation.Get, A).Add(Operation.Get, B).Send(0, A).Items[1].Payload);
-        Assert.True(scene.Entries > before);
-    }
-
-    [Fact]
     public void A_client_may_not_send_the_request_that_nodes_read_with()
     {
         var batch = new BatchBuilder();

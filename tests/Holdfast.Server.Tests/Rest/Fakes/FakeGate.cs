@@ -27,7 +27,8 @@ public sealed class FakeGate : IRequestGate, IRouteMap, IDisposable
 
     public FakeGate()
     {
-        _store = new Lazy<MemoryStore>(() => new MemoryStore(PartitionCount, () => UnixMs, MaxValueBytes));
+        _store = new Lazy<MemoryStore>(
+            () => new MemoryStore(PartitionCount, () => UnixMs, options => options with { MaxValueBytes = MaxValueBytes }));
         Changes = new FakeChanges(_work.Add);
         _engine = new Thread(Run) { IsBackground = true };
         _engine.Start();

@@ -19,9 +19,7 @@ internal sealed class AbsentSince(ClusterClock clock)
     private bool _hasUnknownPending;
     private bool _isScheduled;
 
-    /// <summary>
-    /// The revision that adds a time to <see cref="RequestFlags.IfAbsent"/>, or to a plain check that follows it. Older nodes ignore it.
-    /// </summary>
+    /// <summary>The revision that adds a time to <see cref="RequestFlags.IfAbsent"/>, or to a plain check that follows it.</summary>
     public static Revision Encode(ulong timeMs) => new(Marker | timeMs);
 
     /// <summary>Starts a command of this replica.</summary>

@@ -18,7 +18,6 @@ internal sealed class CommandTranslator(PlantedBugs bugs)
 
     private readonly StoredBatch _batch = new(BatchMode.Atomic);
     private readonly KeySlots _slots = new();
-    private CommandFlags _touchFlags;
 
     /// <summary>For <see cref="PlantedBugs.ForgetsTokensOfOthers"/>: a token counts together with this, unless it is zero.</summary>
     public ulong TokenSalt { get; set; }
@@ -49,8 +48,6 @@ internal sealed class CommandTranslator(PlantedBugs bugs)
         PooledBuffer output,
         in CommandStart? start = null)
     {
-        _touchFlags = state.FeatureLevel >= FeatureLevels.Touches ? CommandFlags.Use : CommandFlags.None;
-
         // CommandOf clears the locals of all its cases, which costs more than a put itself.
         Command command = request.Operation == Operation.Put ? PutOf(request, slot)
             : request.Operation == Operation.Batch ? BatchOf(request)
@@ -63,8 +60,8 @@ internal sealed class CommandTranslator(PlantedBugs bugs)
 
         command.StampMs = stampMs;
         command.Origin = OriginOf(request);
-        command.ResultLimit = !command.TakesResultLimit ? 0
-            : state.FeatureLevel < FeatureLevels.ResultLimits ? 0
+        command.ResultLimit = !command.TakesResultLimit
+            ? 0
             : ResultLimitOf(request, (command.Flags & CommandFlags.ReturnOldValue) != CommandFlags.None, state);
         if (command.Kind is not (CommandKind.Batch or (>= CommandKind.Prepare and <= CommandKind.Resolve)))
         {
@@ -90,8 +87,6 @@ internal sealed class CommandTranslator(PlantedBugs bugs)
     /// <summary>The stored form of a batch that only reads, valid until the next call.</summary>
     public Command Gather(in Request request, PartitionBy partitionBy)
     {
-        // It is not logged, so it needs no feature level.
-        _touchFlags = CommandFlags.Use;
         _batch.Reset(ModeOf(request));
         ReadOnlySpan<byte> rest = request.Value;
         while (Request.TryRead(rest, out Request operation, out int consumed) == OperationStatus.Done)
@@ -229,7 +224,7 @@ internal sealed class CommandTranslator(PlantedBugs bugs)
         Operation.ReleaseResults => Command.ReleaseResults(request.Value),
         Operation.Listing => Command.Listing(request.Value),
         Operation.Get => Command.Get(slot, request.Key),
-        Operation.Measure when request.Argument == (long)UseMeasure.Touch => Command.Measure(slot, request.Key, _touchFlags),
+        Operation.Measure when request.Argument == (long)UseMeasure.Touch => Command.Measure(slot, request.Key, CommandFlags.Use),
         Operation.Measure or Operation.Deadline => Command.Measure(slot, request.Key),
         Operation.MarkAbsent => Command.MarkAbsent(slot, request.Key),
         Operation.Check when AbsenceMark.IsCheck(request) => Command.Check(slot, request.Key, Condition.StillAbsent(request.Revision)),

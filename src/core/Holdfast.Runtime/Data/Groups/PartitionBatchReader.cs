@@ -1,7 +1,6 @@
 using Holdfast.Api;
 using Holdfast.Keyspace;
 using Holdfast.Primitives;
-using Holdfast.Runtime.Data.Legacy;
 
 namespace Holdfast.Runtime.Data.Groups;
 
@@ -18,10 +17,8 @@ internal sealed class PartitionBatchReader(PartitionMachine machine)
         Command batch = _translator.Gather(request, machine.PartitionBy);
         results.ResetWrittenCount();
         _longQueries.Clear();
-        List<int>? longQueries = machine.State.FeatureLevel >= FeatureLevels.LargerCalls ? _longQueries : null;
-        Reply reply = machine.ReplyOfBatch(BatchReader.Read(machine.State, batch, nowMs, results, longQueries));
+        Reply reply = machine.ReplyOfBatch(BatchReader.Read(machine.State, batch, nowMs, results, _longQueries));
         reply.Id = request.Id;
-        ReplySizeEstimate.RewriteForRead(ref reply);
         if (reply.Fault == FaultCode.None && (request.Flags & RequestFlags.IfRevision) != RequestFlags.None
             && BatchReader.HasChanged(machine.State, batch, request.Revision))
         {

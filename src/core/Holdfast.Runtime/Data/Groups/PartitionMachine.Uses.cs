@@ -24,9 +24,8 @@ internal sealed partial class PartitionMachine
         bool asksForUses = read is { Operation: Operation.Measure, Argument: (long)UseMeasure.IdleTime or (long)UseMeasure.Frequency };
         if (reply.Flags != ReplyFlags.Found)
         {
-            // A draft that has created the key needs to know the policy. Older front ends would show this as an error.
-            if (asksForUses && reply.Fault == FaultCode.None && State.FeatureLevel >= FeatureLevels.Touches
-                && !State.Uses.Keeps((UseMeasure)read.Argument))
+            // A draft that has created the key needs to know the policy.
+            if (asksForUses && reply.Fault == FaultCode.None && !State.Uses.Keeps((UseMeasure)read.Argument))
             {
                 reply.Payload = UseMeasures.NotKept;
             }

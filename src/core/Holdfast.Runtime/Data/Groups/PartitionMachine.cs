@@ -8,7 +8,6 @@ using Holdfast.Placement;
 using Holdfast.Primitives;
 using Holdfast.Redis;
 using Holdfast.Runtime.Control.Time;
-using Holdfast.Runtime.Data.Legacy;
 using Holdfast.Runtime.Data.Transactions;
 
 namespace Holdfast.Runtime.Data.Groups;
@@ -172,9 +171,9 @@ internal sealed partial class PartitionMachine(
             return TransactionReplies.ReplyTooLong with { ServedBy = self, Partition = partition };
         }
 
-        if (items.Length > Limits.MaxReplyBytesAt(State.FeatureLevel))
+        if (items.Length > Limits.MaxReplyBytes)
         {
-            return ReplySizeEstimate.AppliedReplyTooLong with { Revision = revision, ServedBy = self, Partition = partition };
+            return TransactionReplies.AppliedReplyTooLong with { Revision = revision, ServedBy = self, Partition = partition };
         }
 
         return new Reply

@@ -34,9 +34,6 @@ internal sealed class SpaceMemory
     public IReadOnlyList<SpaceTally> Tally(KeyspaceState state) => !state.HasSpaces() ? []
         : [.. state.TallySpaces().Select(space => space with { QuotaBytes = QuotaOf(space.Name), IsCompactionOff = IsCompactionOff })];
 
-    /// <summary>Whether the leader compacts by size.</summary>
-    public bool FreesBySize(KeyspaceState state) => !IsCompactionOff && state.FeatureLevel >= FeatureLevels.BoundedSpaces;
-
     /// <summary>Notes a write to a space that has been admitted.</summary>
     public void Admitted(RaftNode raft, long bytes) => _inFlightBytes = InFlightBytes(raft) + bytes;
 
@@ -52,7 +49,7 @@ internal sealed class SpaceMemory
     public long SpareBytes(PartitionReplica replica, long limitBytes)
     {
         KeyspaceState state = replica.Machine.State;
-        return _isStalled || !replica.IsSound || !FreesBySize(state)
+        return _isStalled || !replica.IsSound || IsCompactionOff
             ? 0
             : Math.Max(_peakBytes, Measure(state, limitBytes).Bytes) + InFlightBytes(replica.Raft);
     }

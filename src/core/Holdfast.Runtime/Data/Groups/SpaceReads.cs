@@ -28,7 +28,7 @@ internal sealed class SpaceReads(PartitionReplica replica)
     /// <summary>Adds the term and the applied entry to the reply to a call on a space, in fields that such replies don't use.</summary>
     public void Stamp(ref Reply reply, EntryId applied)
     {
-        if (reply.Fault == FaultCode.None && replica.Machine.State.FeatureLevel >= FeatureLevels.SpaceNotes)
+        if (reply.Fault == FaultCode.None)
         {
             reply.TimeToLiveMs = replica.Raft.Term.Value;
             reply.Number = applied.Term == replica.Raft.Term ? (long)applied.Index.Value : 0;

@@ -27,7 +27,7 @@ internal readonly record struct HistoryPressure(long UsedBytes, long LimitBytes,
     }
 
     /// <summary>Tightens the entry for a space as far as this limit requires.</summary>
-    public SpaceAdvance ApplyTo(SpaceAdvance advance, SpaceUsage space, bool mayFreeBySize)
+    public SpaceAdvance ApplyTo(SpaceAdvance advance, SpaceUsage space)
     {
         long excess = UsedBytes - MemoryBudget.ShortAt(LimitBytes);
         if (LimitBytes == 0 || excess < 0)
@@ -36,7 +36,7 @@ internal readonly record struct HistoryPressure(long UsedBytes, long LimitBytes,
         }
 
         // Freeing a little more than is needed saves an entry for each write.
-        long freeBytes = mayFreeBySize && space.HistoryBytes > ReservedBytes
+        long freeBytes = space.HistoryBytes > ReservedBytes
             ? Math.Min(excess + (LimitBytes / 32), space.HistoryBytes - (ReservedBytes / 2))
             : 0;
         bool isStuck = UsedBytes >= LimitBytes && space.HistoryBytes > 0 && freeBytes == 0;

@@ -100,7 +100,7 @@ internal sealed class ReplicaHost(
     /// <summary>Proposes the next membership change for each partition that is led here and differs from the map.</summary>
     public void ChangeMembers()
     {
-        if (node.Map is not { } map || !node.IsCurrent || node.FeatureLevel < FeatureLevels.ReplicaMoves)
+        if (node.Map is not { } map || !node.IsCurrent)
         {
             return;
         }

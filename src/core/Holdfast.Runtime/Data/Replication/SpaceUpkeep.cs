@@ -73,12 +73,11 @@ internal sealed class SpaceUpkeep(GroupSet groups, ClusterClock wallClock, Engin
     private SpaceAdvance.Planner PlannerFor(PartitionReplica replica, long nowMs, long sinceMs)
     {
         FullestNode node = memory.Limit is null ? default : memory.FindFullest(replica) ?? default;
-        bool mayFreeBySize = replica.Machine.State.FeatureLevel >= FeatureLevels.BoundedSpaces;
         return (key, space) =>
         {
             var advance = new SpaceAdvance(nowMs, sinceMs, historyMs, IsMemoryShort: false);
-            advance = HistoryPressure.OfMemory(space, node, memory.LowestMaxBytes).ApplyTo(advance, space, mayFreeBySize);
-            return HistoryPressure.OfQuota(space, replica.SpaceMemory.QuotaOf(key)).ApplyTo(advance, space, mayFreeBySize);
+            advance = HistoryPressure.OfMemory(space, node, memory.LowestMaxBytes).ApplyTo(advance, space);
+            return HistoryPressure.OfQuota(space, replica.SpaceMemory.QuotaOf(key)).ApplyTo(advance, space);
         };
     }
 }

@@ -8,7 +8,7 @@ namespace Holdfast.Runtime.Data.Requests;
 /// </summary>
 internal readonly record struct ClientKey(EngineSession Session, ushort Tag)
 {
-    /// <summary>The position of the tag in a forwarded request's id. Older nodes count below it, and so look like one client.</summary>
+    /// <summary>The position of the tag in a forwarded request's id.</summary>
     public const int TagShift = 43;
 
     /// <summary>The client of a request that must keep its place in the connection's order; null for any other request.</summary>

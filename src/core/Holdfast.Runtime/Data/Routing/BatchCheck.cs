@@ -85,7 +85,7 @@ internal static class BatchCheck
             // Each partition gets a copy of a listing.
             if (isListing && !isPrepare && (listingBytes += (long)consumed * ranges.Partitions) > Limits.MaxBatchBytes)
             {
-                return RequestCheck.Fault(FaultCode.ValueTooLarge, LimitErrors.ChangesTooLarge(Limits.MaxBatchOperations));
+                return RequestCheck.Fault(FaultCode.ValueTooLarge, LimitErrors.ChangesTooLarge);
             }
 
             bool isCheck = operation.Row().IsCheck;

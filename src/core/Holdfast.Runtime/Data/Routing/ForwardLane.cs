@@ -101,7 +101,7 @@ internal sealed class ForwardLane(PartitionId partition, ForwarderSession sessio
         ? _mayGoAtOnce && InFlight == 0
         : _wait switch
         {
-            Wait.Room => Session.HasRoom,
+            Wait.Room => Session.CanTake,
             Wait.Drained => InFlight == 0,
             _ => MayResume(_small) || MayResume(_large),
         };

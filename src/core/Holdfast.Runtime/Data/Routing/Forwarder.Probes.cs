@@ -23,7 +23,7 @@ internal sealed partial class Forwarder
 
     private void ProbeOverdue()
     {
-        if (_nowMicros < _nextProbeMicros || !MayPostpone(_nowMicros))
+        if (_nowMicros < _nextProbeMicros || !table.Deadlines.MayExtend(_nowMicros))
         {
             return;
         }

@@ -89,13 +89,9 @@ internal sealed partial class Forwarder
         }
     }
 
-    // Without probes, a lost request would wait for as long as large work postpones its timeout.
-    private long DeadlineOf(Forwarded forwarded) => MayPostpone(forwarded.Request.DeadlineMicros)
+    private long DeadlineOf(Forwarded forwarded) => table.Deadlines.MayExtend(forwarded.Request.DeadlineMicros)
         ? table.Deadlines.Extend(forwarded.Request.DeadlineMicros, forwarded.Lane.Partition)
         : forwarded.Request.DeadlineMicros;
-
-    private bool MayPostpone(long deadlineMicros) =>
-        table.Deadlines.MayExtend(deadlineMicros) && systemGroup.FeatureLevel >= FeatureLevels.Probes;
 
     private bool IsLate(Forwarded forwarded) => DeadlineOf(forwarded) <= _nowMicros;
 

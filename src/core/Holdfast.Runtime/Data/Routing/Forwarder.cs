@@ -5,7 +5,6 @@ using Holdfast.Api;
 using Holdfast.Buffers;
 using Holdfast.Consensus;
 using Holdfast.Primitives;
-using Holdfast.Runtime.Control.SystemGroup;
 using Holdfast.Runtime.Data.Groups;
 using Holdfast.Runtime.Data.Requests;
 using Holdfast.Runtime.Peers;
@@ -27,10 +26,8 @@ namespace Holdfast.Runtime.Data.Routing;
 /// <param name="router">Routes the requests held back behind forwarded ones, and those that this node now leads.</param>
 /// <param name="outbox">Takes the replies that are for another engine; null if the node has no others.</param>
 /// <param name="clock">Has the round-trip time.</param>
-/// <param name="systemGroup">Has the feature level.</param>
 internal sealed partial class Forwarder(
-    EngineOptions options, PeerTable peers, RoutingTable table, SeededRandom random, Router router, EngineOutbox? outbox, RaftClock clock,
-    ISystemGroup systemGroup)
+    EngineOptions options, PeerTable peers, RoutingTable table, SeededRandom random, Router router, EngineOutbox? outbox, RaftClock clock)
     : IReplySink, IForwardedRequests
 {
     private const int LargeBytes = 64 * 1024;
@@ -199,8 +196,7 @@ internal sealed partial class Forwarder(
             Array.Resize(ref _lanes, Math.Max((int)partition.Value + 1, table.Ranges?.Partitions ?? 0));
         }
 
-        return _lanes[partition.Value] ??= new ForwardLane(
-            partition, new(random, () => systemGroup.FeatureLevel, options.ReleaseBytes), clock, options.LargeRequestBytes);
+        return _lanes[partition.Value] ??= new ForwardLane(partition, new(random, options.ReleaseBytes), clock, options.LargeRequestBytes);
     }
 
     /// <inheritdoc/>
@@ -506,15 +502,14 @@ internal sealed partial class Forwarder(
 
     private void CheckWindow(ForwardLane lane)
     {
-        if (lane is { IsWindowOverHalf: true, ReturnedCount: 0 } && router.ServerOf(lane.Partition) == lane.Target
-            && systemGroup.FeatureLevel >= FeatureLevels.Pieces)
+        if (lane is { IsWindowOverHalf: true, ReturnedCount: 0 } && router.ServerOf(lane.Partition) == lane.Target)
         {
             (_windowCheck ??= new WindowCheck(router, table)).Send(lane, _lastNumber, _nowMicros);
         }
     }
 
-    private long BudgetOf(Peer? leader) =>
-        leader?.Report is not { } report || systemGroup.FeatureLevel < FeatureLevels.Pieces ? 0
+    private static long BudgetOf(Peer? leader) =>
+        leader?.Report is not { } report ? 0
         : report.BufferBudgetBytes > 0 ? report.BufferBudgetBytes
         : BufferBudget.AmpleBytes;
 

@@ -10,13 +10,9 @@ namespace Holdfast.Runtime.Data.Routing;
 /// The numbers under which this process forwards writes to one partition, so that one that is sent again takes effect once (Ongaro §6.3).
 /// </summary>
 /// <param name="random">Gives each session its id.</param>
-/// <param name="featureLevel">Returns the cluster's feature level.</param>
 /// <param name="releaseBytes">How many bytes of results may pass an open number before the partition is notified.</param>
-internal sealed class ForwarderSession(SeededRandom random, Func<uint> featureLevel, int releaseBytes)
+internal sealed class ForwarderSession(SeededRandom random, int releaseBytes)
 {
-    /// <summary>Below <see cref="FeatureLevels.Pieces"/>, a partition keeps only 10,000 results from the lowest open number on.</summary>
-    public const int MaxOpen = 8192;
-
     // The estimated sizes of a stored result without a payload, and of the record that one with a payload may get.
     private const int ResultBytes = 16;
     private const int RecordBytes = 96;
@@ -46,19 +42,16 @@ internal sealed class ForwarderSession(SeededRandom random, Func<uint> featureLe
     public bool IsBegun { get; private set; }
 
     /// <summary>Whether a number can be taken: the second one only once the partition knows the session.</summary>
-    public bool CanTake => IsBegun ? IsBelow(MaxOpen) : Last == 0;
-
-    /// <summary>Whether enough numbers can be taken for the waiting writes to resume.</summary>
-    public bool HasRoom => IsBegun ? IsBelow((MaxOpen / 2) + 1) : Last == 0;
+    public bool CanTake => IsBegun || Last == 0;
 
     /// <summary>Whether the partition keeps enough closed results to be worth a release.</summary>
-    public bool NeedsRelease => Math.Max(_passedBytes, _largeBytes) >= releaseBytes && featureLevel() >= FeatureLevels.Pieces;
+    public bool NeedsRelease => Math.Max(_passedBytes, _largeBytes) >= releaseBytes;
 
     /// <summary>Takes the next number; <see cref="CanTake"/> must hold.</summary>
     /// <param name="isPassable">Whether <see cref="OpenBefore"/> skips the number, so that later writes don't wait for it.</param>
     public ulong Take(bool isPassable = false)
     {
-        Invariant.Require(CanTake, "a number is taken only when there is room for its answer");
+        Invariant.Require(CanTake, "the second number is taken only after the first write was applied");
         if (++Last == 1 || Last % BlockNumbers == 0)
         {
             AddBlock(FirstOfBlock(Last));
@@ -164,8 +157,6 @@ internal sealed class ForwarderSession(SeededRandom random, Func<uint> featureLe
 
     // Negative if the number's block was removed.
     private int IndexOf(ulong sequence) => CollectionsMarshal.AsSpan(_blocks).BinarySearch(new BlockKey(FirstOfBlock(sequence)));
-
-    private bool IsBelow(int open) => Last - LowestOpen + 1 < (ulong)open || featureLevel() >= FeatureLevels.Pieces;
 
     private void AddBlock(ulong first)
     {

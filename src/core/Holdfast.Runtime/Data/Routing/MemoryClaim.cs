@@ -5,7 +5,7 @@ namespace Holdfast.Runtime.Data.Routing;
 /// <summary>
 /// What a derived write needs when memory or the disk is full. Scripts and commands across partitions are committed as puts and edits,
 /// which don't show that the client only removed or moved data. The node that derives them therefore states the need of the original
-/// commands in <see cref="Request.Argument"/>. A claim is not logged, and older nodes ignore it.
+/// commands in <see cref="Request.Argument"/>. A claim is not logged.
 /// </summary>
 /// <param name="Argument">
 /// Zero for no claim, -1 for <see cref="WriteNeed.Nothing"/>, -2 for <see cref="WriteNeed.NoValue"/>, or 1 + <see cref="ReserveBytes"/>.

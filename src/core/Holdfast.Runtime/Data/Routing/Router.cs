@@ -5,7 +5,6 @@ using Holdfast.Placement;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Control.SystemGroup;
 using Holdfast.Runtime.Data.Groups;
-using Holdfast.Runtime.Data.Legacy;
 using Holdfast.Runtime.Data.PubSub;
 using Holdfast.Runtime.Data.Requests;
 using Holdfast.Runtime.Data.Routing.Leader;
@@ -33,7 +32,6 @@ internal sealed class Router : IRequestRouter
     private readonly EngineOptions _options;
     private readonly RoutingTable _table;
     private readonly Admission _admission;
-    private readonly ISystemGroup _systemGroup;
     private readonly SystemRequests _systemRequests;
     private readonly MessageHub _messages;
     private readonly CommitPublisher _publisher;
@@ -65,7 +63,7 @@ internal sealed class Router : IRequestRouter
     public Router(RequestPathSetup setup, MessageHub messages, SystemRequests systemRequests)
     {
         (_options, _table, _admission, Counts) = (setup.Options, setup.Table, setup.Admission, setup.Counts);
-        (_systemGroup, _systemRequests, _messages) = (setup.SystemGroup, systemRequests, messages);
+        (_systemRequests, _messages) = (systemRequests, messages);
         _held = new HeldRequests(_options.LargeRequestBytes);
         Postponed = new PostponedReads(_options.Budget.Replies.LimitBytes / _options.Engines);
         Pacers = new ReplyPacers(_options.Budget.Replies, _table, this);
@@ -76,7 +74,7 @@ internal sealed class Router : IRequestRouter
         _otherEngines = setup.Outbox is { } outbox
             ? new EngineDispatcher(_options, _table, systemRequests, outbox, this, setup.Clock)
             : null;
-        Forwarder = new Forwarder(_options, setup.Peers, _table, setup.Random, this, setup.Outbox, setup.Clock, _systemGroup);
+        Forwarder = new Forwarder(_options, setup.Peers, _table, setup.Random, this, setup.Outbox, setup.Clock);
         _publisher = new CommitPublisher(this);
         _availability = new PartitionAvailability(_options.Self, _table, setup.Peers, setup.Clock, this);
         var services = ScriptServices.Of(setup, this, _publisher, _availability, IsCommitHeldBack);
@@ -159,7 +157,7 @@ internal sealed class Router : IRequestRouter
                 uint timeout = request.TimeoutMs == 0 ? Limits.DefaultTimeoutMs : request.TimeoutMs;
                 call.DeadlineMicros = _nowMicros + (timeout * 1000L);
                 if (request.Operation is not (Operation.Batch or Operation.ReadBatch)
-                    || !_batches.TryTake(session, call.Encoded, request, _systemGroup.FeatureLevel, call.DeadlineMicros))
+                    || !_batches.TryTake(session, call.Encoded, request, call.DeadlineMicros))
                 {
                     RouteOne(ref call);
                 }
@@ -376,11 +374,6 @@ internal sealed class Router : IRequestRouter
             return;
         }
 
-        if (request.Value.Length > Limits.MaxSmallValueBytes && TryWaitForHigherLimits(session, encoded, request, deadlineMicros))
-        {
-            return;
-        }
-
         if (!TryLocate(session, request, out PartitionId partition, out Slot slot, out bool isSpread))
         {
             return;
@@ -416,8 +409,8 @@ internal sealed class Router : IRequestRouter
         else if ((waitsForKey || (isForAnyReplica && ReplicaReadServer.IsPoll(request)) || isOfTransaction) && !session.IsForwarder)
         {
             // It may wait for seconds, so nothing else must wait behind it.
-            bool isLargeStep = StepRequest.IsLarge(request) && _systemGroup.FeatureLevel >= FeatureLevels.Pieces;
-            Forwarder.ForwardAside(server, partition, PendingRequest.Keep(session, encoded, request, deadlineMicros), isLargeStep);
+            var pending = PendingRequest.Keep(session, encoded, request, deadlineMicros);
+            Forwarder.ForwardAside(server, partition, pending, StepRequest.IsLarge(request));
         }
         else if (replica is { HasLeftovers: true }
             || (!session.IsForwarder && HoldsBack(call, partition, server) && !PassesHeld(session, replica)))
@@ -518,19 +511,6 @@ internal sealed class Router : IRequestRouter
         }
     }
 
-    /// <summary>Defers a large request while the level that raises the limits is supported by all nodes, but not active yet.</summary>
-    private bool TryWaitForHigherLimits(EngineSession session, ReadOnlySpan<byte> encoded, in Request request, long deadlineMicros)
-    {
-        if (_systemGroup is not { FeatureLevel: < FeatureLevels.Pieces, SupportedLevel: >= FeatureLevels.Pieces }
-            || _table.Ranges is not { } ranges || !request.Operation.HasKey() || session.IsOfTransactions)
-        {
-            return false;
-        }
-
-        _deferrals.Defer(session, encoded, request, ranges.PartitionOf(SlotHash.Of(request.Key, _table.PartitionBy)), deadlineMicros);
-        return true;
-    }
-
     private bool TryLocate(EngineSession session, in Request request, out PartitionId partition, out Slot slot, out bool isSpread)
     {
         partition = request.Partition;
@@ -563,12 +543,6 @@ internal sealed class Router : IRequestRouter
             && RequestCheck.Refuse(request, ranges, _table.PartitionBy, _table.MaxValueBytesFor(request), out isSpread) is { } fault)
         {
             session.Refuse(_options.Self, request.Id, fault.Code, Outcome.NotApplied, fault.Detail);
-            return false;
-        }
-
-        if (LargeRequest.NeedsPieces(request) && !session.IsForwarder && _systemGroup.FeatureLevel < FeatureLevels.Pieces)
-        {
-            session.Refuse(_options.Self, request.Id, FaultCode.ValueTooLarge, Outcome.NotApplied, LimitErrors.TooLargeForLevel);
             return false;
         }
 

@@ -23,7 +23,7 @@ internal static class SpaceQuota
             return null;
         }
 
-        mayWait = usage.Bytes < quota || (spaces.FreesBySize(state) && usage.HistoryBytes > SpaceTally.ReservedHistoryUnder(quota));
+        mayWait = usage.Bytes < quota || (!spaces.IsCompactionOff && usage.HistoryBytes > SpaceTally.ReservedHistoryUnder(quota));
         return mayWait
             ? new Fault(FaultCode.Overloaded, Outcome.NotApplied, "the etcd keyspace is close to its quota; retry later", default, 50)
             : new Fault(FaultCode.MemoryFull, Outcome.NotApplied, "the etcd keyspace has reached its --etcd-quota", default, 1000);

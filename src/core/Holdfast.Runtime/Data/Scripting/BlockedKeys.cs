@@ -77,7 +77,7 @@ internal sealed class BlockedKeys(ScriptServices services)
     /// <summary>Probes keys at their leaders with the next tick, and also at the leader of a transaction's home.</summary>
     public void Probe(IEnumerable<byte[]> keys, PartitionId? home)
     {
-        foreach (byte[] key in services.FeatureLevel() >= FeatureLevels.BlockedKeys ? keys : [])
+        foreach (byte[] key in keys)
         {
             Enqueue(services.PartitionOf(services.SlotOf(key)), key);
             if (home is { } coordinator)

@@ -1,5 +1,4 @@
 using Holdfast.Api;
-using Holdfast.Primitives;
 
 namespace Holdfast.Runtime.Data.Scripting;
 
@@ -40,8 +39,7 @@ internal sealed class CommitSchedule(ScriptServices services)
     /// <summary>Schedules an attempt if expiry may have failed the previous one.</summary>
     public void BeginAttempt(int attempt, long deadlineMicros)
     {
-        bool isNeeded = _firstDeadlineMs <= services.Clock.UnixMs && (attempt > PlainAttempts || _nextDelayMs > MaxPlainRetryMs)
-            && services.FeatureLevel() >= FeatureLevels.ScheduledCommits;
+        bool isNeeded = _firstDeadlineMs <= services.Clock.UnixMs && (attempt > PlainAttempts || _nextDelayMs > MaxPlainRetryMs);
         long leftMicros = services.Table.Deadlines.Extend(deadlineMicros, services.Table.Deadlines.Leaderless) - services.NowMicros;
         _delayMs = isNeeded ? Math.Min(_nextDelayMs, (ulong)Math.Max(0, leftMicros / 1_000) * 3 / 4) : 0;
         (TimeMs, _runStartMs) = (0, 0);

@@ -24,13 +24,9 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
     private const ulong MaxRunAgeMs = 5 * 60_000;
 
     private readonly Dictionary<PartitionId, Part> _parts = [];
-    private readonly bool _mayNest = services.FeatureLevel() >= FeatureLevels.LeaderScripts;
 
     // The parts that are in the batch. The others hold only operations of a script that was not accepted.
     private readonly List<Part> _used = [];
-    private readonly bool _hasEvents = services.FeatureLevel() >= FeatureLevels.KeyEvents;
-    private readonly bool _hasMarks = services.FeatureLevel() >= FeatureLevels.AbsenceMarks;
-    private readonly bool _hasCopies = services.FeatureLevel() >= FeatureLevels.RemoteKeys;
     private MemoryDemand _demand;
     private long _eventBytes;
     private int _events;
@@ -55,10 +51,7 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
     public long TransferMicros => (Bytes / 10) + (100L * OperationCount);
 
     /// <summary>The error for a script that exceeds the limits of a commit on its own.</summary>
-    public string TooLarge => _mayNest
-        || (MaxBytes < services.Limits.FixedCommitBytes && OperationCount <= Limits.MaxSmallBatchOperations)
-        ? services.Limits.CommitError
-        : LimitErrors.ChangesTooLarge(Limits.MaxSmallBatchOperations, Limits.MaxSmallBatchBytes);
+    public string TooLarge => services.Limits.CommitError;
 
     /// <summary>The messages of the scripts.</summary>
     public RoundMessages Messages { get; } = new(services);
@@ -71,11 +64,6 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
 
     /// <summary>Whether the scripts have used no key and need no receipt.</summary>
     public bool IsEmpty => _acceptedRanges == 0 && _used.Count == 0 && OnDatabases is null;
-
-    /// <summary>Whether the batch needs <see cref="FeatureLevels.LeaderScripts"/>.</summary>
-    public bool IsNested => _mayNest
-        && (HasEffects || NeedsAge || TimeMs != 0 || _acceptedRanges > 0 || OnDatabases is not null
-            || OperationCount > Limits.MaxSmallBatchOperations);
 
     /// <inheritdoc cref="CommitSchedule.TimeMs"/>
     public ulong TimeMs => workspace.ScheduledMs;
@@ -114,6 +102,10 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
     public bool NeedsQuorumFirst => HasEffects && _scripts > 1
         && (_hasKeylessScript || (!IsHomeLedHere && !_used.TrueForAll(part => services.Table.AreOnSameNodes(part.Partition, Home))));
 
+    /// <summary>Whether the operations are wrapped in <see cref="Operation.Effects"/>. Otherwise the batch only reads.</summary>
+    private bool IsNested => HasEffects || NeedsAge || TimeMs != 0 || _acceptedRanges > 0 || OnDatabases is not null
+        || OperationCount > Limits.MaxSmallBatchOperations;
+
     private int MaxBytes => services.Limits.CommitBytes;
 
     private int EncodedBytes => (int)Math.Min(Bytes + _eventBytes, MaxBytes) + 256;
@@ -134,7 +126,7 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
         }
 
         // A flush comes before all changes, so it may remove the source of a copy.
-        if (_hasCopies && workspace is { IsGivenUp: false, State: { } state, OnDatabases: null or { Flush: null } }
+        if (workspace is { IsGivenUp: false, State: { } state, OnDatabases: null or { Flush: null } }
             && state.Revision != workspace.ScriptStart)
         {
             logs = new CollectionLogs(workspace, commitsCopies: true);
@@ -292,7 +284,7 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
     private bool IsLedHere(PartitionId partition) => services.Table.LocalReplica(partition) is { Serves: true };
 
     // The margin of a shared commit is for the headers of its partitions.
-    private bool Fits() => Bytes + workspace.Listings.Bytes <= MaxBytes && (_mayNest || OperationCount <= Limits.MaxSmallBatchOperations)
+    private bool Fits() => Bytes + workspace.Listings.Bytes <= MaxBytes
         && (_scripts == 0 || Bytes + _eventBytes + workspace.Listings.Bytes <= RoundLimits.MaxSharedCommitBytes - (256 << 10));
 
     private void AddCopies(List<CollectionCopy>? copies)
@@ -353,7 +345,7 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
         }
 
         bool exists = workspace.State!.TryGet(key.Slot, key.Name, out ValueView now);
-        bool isTransient = !exists && key.Committed == Revision.None && _hasMarks && workspace.State.Revision != workspace.ScriptStart
+        bool isTransient = !exists && key.Committed == Revision.None && workspace.State.Revision != workspace.ScriptStart
             && (logs ??= new CollectionLogs(workspace)).Contains(key.Name);
         if (now.Revision == key.Committed && !isTransient)
         {
@@ -370,7 +362,7 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
         }
 
         key.IsWritten = true;
-        if (exists && now.Type == KeyType.String && _mayNest && now.Value.Length > MaxWholeStringBytes)
+        if (exists && now.Type == KeyType.String && now.Value.Length > MaxWholeStringBytes)
         {
             logs ??= new CollectionLogs(workspace);
             if (TryAddOverwrites(key, logs, now.Value.Length, deadlineMs))
@@ -402,7 +394,7 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
             workspace.Complete(key);
             change.Value = now.Value;
             change.Expiry = deadlineMs == 0 ? default : Expiry.At((long)deadlineMs);
-            change.Argument = deadlineMs != 0 && _hasMarks ? AbsenceMark.Argument : change.Argument;
+            change.Argument = deadlineMs != 0 ? AbsenceMark.Argument : change.Argument;
             SetCondition(key, ref change);
         }
 
@@ -424,7 +416,7 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
     }
 
     // A longer lifetime can't begin and end while a commit is in flight.
-    private bool IsShortLived(in ValueView value) => _mayNest && value.EndMs != 0 && value.EndMs <= workspace.NowMs + MaxRunAgeMs;
+    private bool IsShortLived(in ValueView value) => value.EndMs != 0 && value.EndMs <= workspace.NowMs + MaxRunAgeMs;
 
     private void RequireNoExpirySinceRun(ScriptKey key)
     {
@@ -460,7 +452,7 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
 
     private bool AddEvents(ScriptKey key, int operations, in Request write, ref CollectionLogs? logs)
     {
-        if (!_hasEvents || workspace.State!.Revision == workspace.ScriptStart)
+        if (workspace.State!.Revision == workspace.ScriptStart)
         {
             return false;
         }
@@ -499,7 +491,7 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
     private void AddCheck(ScriptKey key)
     {
         var check = new Request { Operation = Operation.Check, Key = key.Name };
-        check.Argument = _hasMarks && !key.IsUsed && key.Revision != Revision.None ? UseMeasures.NoUse : 0;
+        check.Argument = !key.IsUsed && key.Revision != Revision.None ? UseMeasures.NoUse : 0;
         if (SetCondition(key, ref check))
         {
             Add(key, check);

@@ -122,9 +122,7 @@ internal sealed class RoundKeys(
         }
 
         (_isRepeated, _isPrepared, _wereReplicasReady) = (attempt > 1, false, false);
-        _remote = _isRepeated && services.FeatureLevel() >= FeatureLevels.RemoteKeys
-            ? new LeaderReservations(services, Age, RemoteFlags)
-            : null;
+        _remote = _isRepeated ? new LeaderReservations(services, Age, RemoteFlags) : null;
         _remote?.Reserve(_reserved = [.. _known.Keys.Where(key => !IsBlocked(key, writes: true))], _ranges);
         _found = _isRepeated && _job is null ? new(BytesComparer.Instance) : null;
         _hasRun = false;

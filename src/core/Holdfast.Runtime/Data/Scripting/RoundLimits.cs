@@ -5,7 +5,7 @@ using Holdfast.Runtime.Data.Transactions;
 namespace Holdfast.Runtime.Data.Scripting;
 
 /// <summary>The memory limits of a round of scripts. A small budget lowers them.</summary>
-internal sealed class RoundLimits(BufferBudget budget, Func<uint> featureLevel)
+internal sealed class RoundLimits(BufferBudget budget)
 {
     /// <summary>A larger commit holds only one script. It waits for an election to end, because another run would be expensive.</summary>
     public const long MaxSharedCommitBytes = 4 << 20;
@@ -13,7 +13,7 @@ internal sealed class RoundLimits(BufferBudget budget, Func<uint> featureLevel)
     private const long FixedFetchedBytes = 256 << 20;
 
     /// <summary>The largest commit on any node. Leaves room for the header of each partition's effects.</summary>
-    public int FixedCommitBytes => Limits.MaxBatchBytesAt(featureLevel()) - (128 << 10);
+    private const int FixedCommitBytes = Limits.MaxBatchBytes - (128 << 10);
 
     /// <summary>The size of its commit, which takes the same way as a client's request.</summary>
     public int CommitBytes => (int)Math.Min(FixedCommitBytes, budget.MaxRequestBytes);
@@ -28,7 +28,7 @@ internal sealed class RoundLimits(BufferBudget budget, Func<uint> featureLevel)
     /// <summary>The error for a script that exceeds <see cref="CommitBytes"/>.</summary>
     public string CommitError => CommitBytes < FixedCommitBytes
         ? BufferBudget.DescribeTooLarge("the size of the script's keys and changes", CommitBytes)
-        : $"the script's keys and changes exceed the limit of {Limits.MaxBatchBytesAt(featureLevel()) >> 20} MiB for one commit";
+        : $"the script's keys and changes exceed the limit of {Limits.MaxBatchBytes >> 20} MiB for one commit";
 
     /// <summary>The error for a script that exceeds <see cref="FetchedBytes"/>.</summary>
     public string FetchError => FetchedBytes < FixedFetchedBytes

@@ -1,6 +1,5 @@
 using System.Buffers;
 using Holdfast.Api;
-using Holdfast.Primitives;
 using Holdfast.Runtime.Data.PubSub;
 
 namespace Holdfast.Runtime.Data.Scripting;
@@ -8,8 +7,6 @@ namespace Holdfast.Runtime.Data.Scripting;
 /// <summary>The messages of a round's scripts, in the order in which the scripts ran. They travel with the round's commit.</summary>
 internal sealed class RoundMessages(ScriptServices services)
 {
-    // While older nodes may lead, the scripts keep their messages, and their callers' nodes publish them.
-    private readonly bool _isOn = services.FeatureLevel() >= FeatureLevels.CommitMessages && !services.Options.Bugs.PublishesAfterReply;
     private readonly ArrayBufferWriter<byte> _requests = new();
     private readonly List<(IKeyProgram Script, int ReceiverBytes)> _scripts = [];
     private int _acceptedBytes;
@@ -20,7 +17,7 @@ internal sealed class RoundMessages(ScriptServices services)
     /// <summary>Takes the messages of the last script, and returns their size. If it is not accepted, no other script follows.</summary>
     public int Take(IKeyProgram script)
     {
-        if (_isOn)
+        if (!services.Options.Bugs.PublishesAfterReply)
         {
             script.MoveMessages(_requests);
         }

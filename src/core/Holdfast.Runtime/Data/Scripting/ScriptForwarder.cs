@@ -32,8 +32,7 @@ internal sealed class ScriptForwarder(ScriptServices services, Action<ScriptCall
 
     private bool TrySend(ScriptCall call, PartitionId home, bool withSource)
     {
-        if (call.Program is not IPortableProgram program || services.Table.LocalReplica(home) is { Serves: true }
-            || services.FeatureLevel() < FeatureLevels.LeaderScripts)
+        if (call.Program is not IPortableProgram program || services.Table.LocalReplica(home) is { Serves: true })
         {
             return false;
         }

@@ -585,7 +585,7 @@ internal sealed class ScriptRound(
         commit.Close();
         Keys.LastHome = commit.IsSpread ? commit.Home : null;
         var sent = new SentCommit(
-            commit.IsSpread ? [.. commit.WrittenKeys] : [], run.Scripts, commit.IsNested, commit.DependsOnDeadlines, workspace.Keys,
+            commit.IsSpread ? [.. commit.WrittenKeys] : [], run.Scripts, commit.DependsOnDeadlines, workspace.Keys,
             workspace.Listings.Ranges, commit.Messages, commit.OnDatabases);
         if (_attempts == 1 && merger.IsBehindOlder(this, workspace.Keys) && MayShare)
         {
@@ -699,10 +699,8 @@ internal sealed class ScriptRound(
             Keys.Learn(sent.Keys, sent.Ranges);
             Rest();
         }
-        else if ((reply.Fault.Row().IsPassing && reply.Fault != FaultCode.Stopping)
-            || (reply.Fault == FaultCode.Unsupported && sent.IsNested))
+        else if (reply.Fault.Row().IsPassing && reply.Fault != FaultCode.Stopping)
         {
-            // A partition reaches a feature level a moment after the cluster.
             Rest();
         }
         else if (sent.Scripts > 1)

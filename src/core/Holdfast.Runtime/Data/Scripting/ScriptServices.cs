@@ -34,7 +34,7 @@ internal sealed class ScriptServices
 
     public required RequestCounts Counts { get; init; }
 
-    /// <summary>The cluster's feature level.</summary>
+    /// <inheritdoc cref="RequestPathSetup.ScratchLevel"/>
     public required Func<uint> FeatureLevel { get; init; }
 
     /// <summary>Creates an empty keyspace for copies.</summary>
@@ -73,7 +73,7 @@ internal sealed class ScriptServices
 
     public LeaderMemory LeaderMemory => field ??= new LeaderMemory(Options);
 
-    public RoundLimits Limits => field ??= new RoundLimits(Options.Budget, FeatureLevel);
+    public RoundLimits Limits => field ??= new RoundLimits(Options.Budget);
 
     /// <summary>The bytes of the commits and results of the rounds that wait for their outcome.</summary>
     public long OutputBytes { get; set; }
@@ -99,7 +99,7 @@ internal sealed class ScriptServices
             Ages = new RequestAges(setup.WallClock, setup.Options.Self, setup.Outbox?.Sender.Number ?? 0),
             Random = setup.Random,
             Counts = setup.Counts,
-            FeatureLevel = () => setup.SystemGroup.FeatureLevel,
+            FeatureLevel = () => setup.ScratchLevel,
             NewScratch = setup.NewScratch,
             Requests = new ScriptRequests(router),
             Publisher = publisher,

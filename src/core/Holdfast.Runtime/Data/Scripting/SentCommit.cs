@@ -4,5 +4,5 @@ namespace Holdfast.Runtime.Data.Scripting;
 
 /// <summary>What a round needs to know of its batch when the reply arrives.</summary>
 internal sealed record SentCommit(
-    byte[][] WrittenKeys, int Scripts, bool IsNested, bool DependsOnDeadlines, List<ScriptKey> Keys, List<ListedRange> Ranges,
+    byte[][] WrittenKeys, int Scripts, bool DependsOnDeadlines, List<ScriptKey> Keys, List<ListedRange> Ranges,
     RoundMessages Messages, DatabaseOperations? OnDatabases);

@@ -30,7 +30,7 @@ internal sealed class BatchDispatcher(
     Action<PendingRequest> route)
 {
     /// <summary>Takes a batch or refuses an internal request; false if it is to be routed as it is.</summary>
-    public bool TryTake(EngineSession session, ReadOnlySpan<byte> encoded, in Request batch, uint level, long deadlineMicros)
+    public bool TryTake(EngineSession session, ReadOnlySpan<byte> encoded, in Request batch, long deadlineMicros)
     {
         // Scripts commit in a session of transactions. Their writes have chosen a home, but their reads need no log either.
         bool isDispatched = session.IsForwarder
@@ -55,7 +55,7 @@ internal sealed class BatchDispatcher(
         }
 
         // A retry with a session number or token must meet the first attempt in the log of its own key's partition.
-        if (isDispatched || level < FeatureLevels.MergedRounds || !batch.Session.IsNone || !batch.Token.IsEmpty)
+        if (isDispatched || !batch.Session.IsNone || !batch.Token.IsEmpty)
         {
             return false;
         }

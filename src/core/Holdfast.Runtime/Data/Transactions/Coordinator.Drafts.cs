@@ -65,14 +65,14 @@ internal sealed partial class Coordinator
     private void PrepareComputed(Transaction transaction, ComputedBatch job, RoundCommit commit)
     {
         PartitionId home = transaction.Home.Group.Partition;
-        int maxOperations = Limits.MaxBatchOperationsAt(transaction.Level);
-        if (commit.MinOperationCount > maxOperations)
+        if (commit.MinOperationCount > Limits.MaxBatchOperations)
         {
-            AbandonDraft(transaction, LimitErrors.ChangesTooLarge(maxOperations, Limits.MaxBatchBytesAt(transaction.Level)));
+            AbandonDraft(transaction, LimitErrors.ChangesTooLarge);
             return;
         }
 
-        var operations = SpreadBatch.Of(home, job.Listings, commit.ToParts(maxOperations - job.Listings.Count), _table.Ranges!);
+        int maxOperations = Limits.MaxBatchOperations - job.Listings.Count;
+        var operations = SpreadBatch.Of(home, job.Listings, commit.ToParts(maxOperations), _table.Ranges!);
         if (job.Scope != TransactionFlags.None)
         {
             operations.ReachAll(_table.Ranges!.Partitions);

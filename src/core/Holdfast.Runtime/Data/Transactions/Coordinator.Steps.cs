@@ -3,7 +3,6 @@ using System.Buffers.Binary;
 using System.Text;
 using Holdfast.Api;
 using Holdfast.Buffers;
-using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Groups;
 using Holdfast.Runtime.Data.Requests;
 using Holdfast.Runtime.Data.Routing;
@@ -99,10 +98,10 @@ internal sealed partial class Coordinator
 
     private void PrepareRound(Transaction transaction)
     {
-        (int maxOperations, int maxBytes) = (Limits.MaxBatchOperationsAt(transaction.Level), Limits.MaxBatchBytesAt(transaction.Level));
-        if (transaction.Plan!.NextRound(transaction.Home.Group.Partition) is not { } steps || !steps.Fits(maxOperations, maxBytes))
+        if (transaction.Plan!.NextRound(transaction.Home.Group.Partition) is not { } steps
+            || !steps.Fits(Limits.MaxBatchOperations, Limits.MaxBatchBytes))
         {
-            AbandonPlan(transaction, LimitErrors.ChangesTooLarge(maxOperations, maxBytes));
+            AbandonPlan(transaction, LimitErrors.ChangesTooLarge);
             return;
         }
 
@@ -414,7 +413,7 @@ internal sealed partial class Coordinator
     /// <summary>The refusal of a transaction whose reply would be too long; a reply without a fault if it fits.</summary>
     private Reply RefuseReply(Transaction transaction, long replyBytes) =>
         ReplyLimits.Exceeds(replyBytes, transaction.ReplyLimit) ? TransactionReplies.OverBudget(transaction.ReplyLimit)
-        : replyBytes > _options.MaxReplyBytesAt(transaction.Level) ? TransactionReplies.ReplyTooLong
+        : replyBytes > _options.MaxReplyBytes ? TransactionReplies.ReplyTooLong
         : default;
 
     private void Decide(Transaction transaction)
@@ -442,9 +441,8 @@ internal sealed partial class Coordinator
         long operationBytes = operations?.Length ?? 0;
 
         // The home partition's results are known only when it applies the decision, so it checks the size of the whole reply.
-        bool checksReply = operationBytes > 0 && transaction.Level >= FeatureLevels.AtomicLimits;
-        body.OtherResultBytes = checksReply ? (uint)transaction.OtherResultBytes : 0;
-        if (!StepRequest.Fits(body, transaction.Level, operationBytes + DecisionMessages.Of(transaction).Length))
+        body.OtherResultBytes = operationBytes > 0 ? (uint)transaction.OtherResultBytes : 0;
+        if (!StepRequest.Fits(body, operationBytes + DecisionMessages.Of(transaction).Length))
         {
             // The decision keeps the other partitions' results for a retry, and they are too large for that.
             Fail(transaction, FailureOf(transaction, transaction.Batch.Parts[0], TransactionReplies.ReplyTooLong));
@@ -516,8 +514,7 @@ internal sealed partial class Coordinator
         home.KeepItems(reply.Payload);
         transaction.Round?.Distribute(home, home.Items);
         transaction.Removed = Math.Max(0, reply.Number);
-        transaction.HasAllResults = transaction.Level >= FeatureLevels.BareFinishes
-            && transaction.Clients.All(static client => client.HasComputedReply || !client.NeedsRevisions);
+        transaction.HasAllResults = transaction.Clients.All(static client => client.HasComputedReply || !client.NeedsRevisions);
         if (reply.Fault != FaultCode.None)
         {
             // It was done, but what it shows is too long for an answer.

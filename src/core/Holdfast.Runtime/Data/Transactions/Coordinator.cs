@@ -104,12 +104,11 @@ internal sealed partial class Coordinator : IReplySink
             ? carried
             : NewAge(isLarge: request.Bytes.Length >= WorkProgress.LargeBytes);
         var transaction = new Transaction(request, home, batch, age);
-        if (batch is null && home.Machine.State.FeatureLevel >= FeatureLevels.PreparedHome)
+        if (batch is null)
         {
             transaction.Plan = BatchPlan.TryCreate(request.Decode(), _drafts.Services);
         }
-        else if (batch is not null && home.Machine.State.FeatureLevel >= FeatureLevels.MergedRounds
-            && transaction.TimeMs == 0 && MergeRules.CanMerge(request.Decode()))
+        else if (transaction.TimeMs == 0 && MergeRules.CanMerge(request.Decode()))
         {
             transaction.Cohort = Transaction.Newcomers;
         }

@@ -229,8 +229,7 @@ internal sealed class ReadOnlyTransactions : IReplySink
 
     private void AnswerItems(SpreadRead read)
     {
-        // A proxy replies only to its own clients, which no older node has to understand.
-        if (read.ItemBytes > _options.MaxReplyBytesAt(_table.Node?.FeatureLevel ?? FeatureLevels.Newest))
+        if (read.ItemBytes > _options.MaxReplyBytes)
         {
             Answer(read, TransactionReplies.ReplyTooLong);
         }

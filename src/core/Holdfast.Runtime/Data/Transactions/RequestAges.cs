@@ -33,7 +33,7 @@ internal sealed class RequestAges(ClusterClock clock, NodeId self, int engine)
     /// <summary>Marks an age as large. It keeps its order among other ages, and passes the reservations made under the old one.</summary>
     public static TransactionAge AsLarge(TransactionAge age) => age with { Tie = age.Tie & ~1UL };
 
-    /// <summary>Puts a script's age into fields of its <see cref="Operation.Effects"/> that neither the log nor older nodes use.</summary>
+    /// <summary>Puts a script's age into fields of its <see cref="Operation.Effects"/> that are not logged.</summary>
     public static Request Stamp(Request effects, TransactionAge age) =>
         effects with { Revision = new Revision(age.Ms), Argument = (long)age.Tie };
 

@@ -37,11 +37,6 @@ internal sealed class SlowHolders(ClusterClock clock, PartitionAvailability avai
     /// <param name="others">The ages of requests with reservations or claims.</param>
     public TransactionAge? Find(PartitionReplica replica, TransactionAge? holder, params ReadOnlySpan<TransactionAge?> others)
     {
-        if (replica.Machine.State.FeatureLevel < FeatureLevels.BlockedKeys)
-        {
-            return null;
-        }
-
         TransactionAge? oldest = FindStuck(replica, holder) ?? (IsLargeAndSlow(holder) ? holder : null);
         foreach (TransactionAge? other in others)
         {

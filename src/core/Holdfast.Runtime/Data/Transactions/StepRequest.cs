@@ -37,8 +37,8 @@ internal static class StepRequest
     }
 
     /// <summary>Whether a step fits into one request, together with its header, a token, and its operations and messages.</summary>
-    public static bool Fits(in TransactionBody body, uint level, long otherBytes) => body.EncodedBytes + otherBytes + 4096
-        <= (level >= FeatureLevels.Pieces ? NativeProtocol.MaxMessageBytes : NativeProtocol.MaxSmallMessageBytes);
+    public static bool Fits(in TransactionBody body, long otherBytes) =>
+        body.EncodedBytes + otherBytes + 4096 <= NativeProtocol.MaxMessageBytes;
 
     /// <summary>Writes a step.</summary>
     /// <param name="operation">Which one.</param>

@@ -147,11 +147,7 @@ internal sealed class Transaction(PendingRequest request, PartitionReplica home,
     public long NextMicros { get; set; }
 
     /// <summary>Whether it flushes some databases, and the others stay available meanwhile.</summary>
-    public bool LocksOnlyDatabase =>
-        Scope == (TransactionFlags.Flushes | TransactionFlags.OfDatabase) && Level >= FeatureLevels.DatabaseLocks;
-
-    /// <summary>The feature level of the home partition.</summary>
-    public uint Level => Home.Machine.State.FeatureLevel;
+    public bool LocksOnlyDatabase => Scope == (TransactionFlags.Flushes | TransactionFlags.OfDatabase);
 
     /// <summary>Whether whoever asked has an answer.</summary>
     public bool IsAnswered { get; set; }

@@ -27,6 +27,15 @@ internal sealed class TransactionReplies(NodeId self, CommitPublisher publisher)
         Payload = Encoding.UTF8.GetBytes(LimitErrors.ReplyTooLong),
     };
 
+    /// <summary>The reply to a batch that was applied, but whose results can't be sent.</summary>
+    public static Reply AppliedReplyTooLong => new()
+    {
+        Fault = FaultCode.ValueTooLarge,
+        Outcome = Outcome.Done,
+        Flags = ReplyFlags.AsWhole,
+        Payload = LimitErrors.AppliedReplyTooLong.Span,
+    };
+
     /// <summary>How many transactions have no reply yet.</summary>
     public int Unanswered { get; private set; }
 
@@ -171,7 +180,7 @@ internal sealed class TransactionReplies(NodeId self, CommitPublisher publisher)
 
     private void SendItems(Transaction transaction, ReadOnlyMemory<byte> items)
     {
-        bool fits = items.Length <= Limits.MaxReplyBytesAt(transaction.Level);
+        bool fits = items.Length <= Limits.MaxReplyBytes;
         Send(transaction, new Reply
         {
             Id = transaction.Request.Id,

@@ -1,5 +1,4 @@
 using Holdfast.Api;
-using Holdfast.Primitives;
 using Holdfast.Runtime.Control.Time;
 using Holdfast.Runtime.Data.Requests;
 using Holdfast.Runtime.Data.Scripting;
@@ -106,10 +105,8 @@ internal sealed class LockWaits(EngineOptions options, KeyReservations reservati
 
     private TransactionAge? FindOlderReserver(in LeaderRequest call)
     {
-        // Below that level, a script's own commit has no age and would wait for the script.
         bool mayWait = RequestAges.Of(call.Request) is not null
-            ? call.Replica.Machine.State.FeatureLevel >= FeatureLevels.LeaderScripts
-            : call.Request.Operation.IsWrite() && !call.Request.IsOnSpace() && !NeedsClaimForOrder(call);
+            || (call.Request.Operation.IsWrite() && !call.Request.IsOnSpace() && !NeedsClaimForOrder(call));
         return mayWait && reservations.OldestOn(call.Request) is { } oldest
             && oldest < (call.Replica.Locks.AgeOf(call.Session, call.Request) ?? RequestAges.Youngest) ? oldest : null;
     }

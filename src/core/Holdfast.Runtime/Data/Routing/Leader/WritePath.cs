@@ -3,7 +3,6 @@ using Holdfast.Api;
 using Holdfast.Consensus;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Groups;
-using Holdfast.Runtime.Data.Legacy;
 using Holdfast.Runtime.Data.Requests;
 using Holdfast.Runtime.Data.Scripting;
 using Holdfast.Runtime.Data.Transactions;
@@ -101,7 +100,6 @@ internal sealed class WritePath(
         return KeepClientOrder(write)
             ?? Admit(write)
             ?? WaitForKeys(write, nowMicros)
-            ?? CheckReplySize(write)
             ?? Precompute(write, nowMicros)
             ?? ProposePieces(write, nowMicros)
             ?? WaitForTime(write)
@@ -140,7 +138,7 @@ internal sealed class WritePath(
     private Disposition? WaitForLevel(in LeaderRequest write)
     {
         Operation operation = write.Request.Operation;
-        uint missing = LevelCheck.Missing(write.Request, write.IsSpread, write.Replica.Machine.State.FeatureLevel);
+        uint missing = LevelCheck.Missing(write.Request, write.Replica.Machine.State.FeatureLevel);
 
         // The leader raises the partition's limit for values right after its level.
         int maxValueBytes = write.Replica.Machine.State.MaxValueBytes;
@@ -243,10 +241,6 @@ internal sealed class WritePath(
     [MethodImpl(MethodImplOptions.NoInlining)]
     private bool IsOutcomeWithheld(in Request resolve) => transactions.WithholdsOutcome(StepRequest.BodyOf(resolve).Id);
 
-    private Disposition? CheckReplySize(in LeaderRequest write) => ReplySizeEstimate.IsTooLarge(write.Replica.Machine, write.Request)
-        ? Refuse(write, FaultCode.ValueTooLarge, LimitErrors.ReplyTooLong)
-        : null;
-
     private Disposition? Precompute(in LeaderRequest write, long nowMicros) => !EarlyRuns.MayBeLong(write.Request, write.Replica) ? null
         : proposer.IsApplied(write) ? Propose(write, nowMicros, isApplied: true)
         : proposer.TryPrecompute(write) ? Disposition.Taken
@@ -331,11 +325,6 @@ internal sealed class WritePath(
 
     private Disposition BeginTransaction(in LeaderRequest batch, long nowMicros)
     {
-        if (LevelCheck.RefuseSpread(batch.Replica.Machine.State.FeatureLevel) is { } fault)
-        {
-            return Refuse(batch, fault.Code, fault.Detail);
-        }
-
         bool isCut = batch.Request.Operation == Operation.Cut;
         SpreadBatch? parts =
             isCut ? null : SpreadBatch.TrySplit(batch.Request, batch.Partition, setup.Table.Ranges!, setup.Table.PartitionBy);

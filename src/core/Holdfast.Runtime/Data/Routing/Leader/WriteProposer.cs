@@ -53,7 +53,7 @@ internal sealed class WriteProposer(RequestPathSetup setup, ReplyRoom replyRoom,
     public bool TryPrecompute(in LeaderRequest write)
     {
         PartitionReplica replica = write.Replica;
-        if (replica.Machine.State.FeatureLevel < FeatureLevels.EarlyRuns || NeedsPieces(write))
+        if (NeedsPieces(write))
         {
             return false;
         }
@@ -79,8 +79,7 @@ internal sealed class WriteProposer(RequestPathSetup setup, ReplyRoom replyRoom,
     public bool HasPieces(in LeaderRequest write) => NeedsPieces(write) && write.Replica.LongWork.Large.Has(write.Key);
 
     /// <summary>Whether a write is too large for one log entry.</summary>
-    public bool NeedsPieces(in LeaderRequest write) =>
-        write.Request.Value.Length > _maxEntryBytes && write.Replica.Machine.State.FeatureLevel >= FeatureLevels.Pieces;
+    public bool NeedsPieces(in LeaderRequest write) => write.Request.Value.Length > _maxEntryBytes;
 
     /// <summary>Queues a large write while its pieces are proposed, and its long calls run (docs/adr/0076).</summary>
     public bool TryQueueForPieces(in LeaderRequest write)

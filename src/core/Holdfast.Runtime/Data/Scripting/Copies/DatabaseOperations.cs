@@ -1,7 +1,6 @@
 using System.Buffers;
 using Holdfast.Api;
 using Holdfast.Placement;
-using Holdfast.Primitives;
 using Holdfast.Redis;
 using Holdfast.Runtime.Data.Transactions;
 
@@ -11,7 +10,7 @@ namespace Holdfast.Runtime.Data.Scripting.Copies;
 /// The flushes and listings of a transaction that runs on a draft. A draft holds only the keys that it has used, so the partitions do
 /// this work in the commit: first the listings, then the checks, the flush and the changes (docs/adr/0078).
 /// </summary>
-internal sealed class DatabaseOperations(Workspace workspace, uint featureLevel)
+internal sealed class DatabaseOperations(Workspace workspace)
 {
     // Each listing goes through the keys that the run has used before it, without a pause.
     private const long MaxListedKeys = 1 << 22;
@@ -26,7 +25,7 @@ internal sealed class DatabaseOperations(Workspace workspace, uint featureLevel)
 
     /// <summary>Executes a flush or a listing with this index in its batch. A listing gets its result only in the commit.</summary>
     public Reply Execute(scoped Request operation, int index) =>
-        operation.Operation == Operation.Flush ? Add(FlushScope.Of(operation), index) : Add(ListingQuery.Read(operation.Value), index);
+        operation.Operation == Operation.Flush ? Add(FlushScope.Of(operation)) : Add(ListingQuery.Read(operation.Value), index);
 
     /// <summary>Writes the operations with which the commit of a transaction with scripts starts.</summary>
     public void Write(IBufferWriter<byte> commit)
@@ -51,16 +50,9 @@ internal sealed class DatabaseOperations(Workspace workspace, uint featureLevel)
         return results.WrittenSpan;
     }
 
-    private Reply Add(FlushScope flush, int index)
+    private Reply Add(FlushScope flush)
     {
-        FlushScope both = flush.Union(Flush);
-        if (featureLevel < FeatureLevels.DatabaseLocks && both.Databases is { IsAll: false, Others.Bits: > 0 })
-        {
-            ReadOnlySpan<byte> detail = "a transaction can't flush several databases until all nodes have been upgraded"u8;
-            return new Reply { Fault = FaultCode.BadRequest, Outcome = Outcome.NotApplied, Number = index, Payload = detail };
-        }
-
-        Flush = both;
+        Flush = flush.Union(Flush);
         workspace.DeleteOpenKeys(flush);
         return default;
     }

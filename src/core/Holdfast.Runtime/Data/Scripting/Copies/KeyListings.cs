@@ -38,6 +38,9 @@ internal sealed class KeyListings(ScriptServices services, KeySources sources, W
     // Every replica goes through the names again when it applies the commit.
     private const int NameCost = 300;
 
+    // TTLs that count from a fixed time give exact deadlines, and all runs send the same request.
+    private const ulong TtlOriginMs = 1;
+
     private ArrayBufferWriter<byte>? _page;
     private List<ScriptKey>? _writtenRemotely;
     private int _maxNames;
@@ -53,20 +56,12 @@ internal sealed class KeyListings(ScriptServices services, KeySources sources, W
     /// <summary>See <see cref="IKeyCopies.Cost"/>.</summary>
     public long Cost { get; private set; }
 
-    // TTLs that count from a fixed time give exact deadlines, and all runs send the same request. Older leaders count from now.
-    private ulong TtlOriginMs => services.FeatureLevel() >= FeatureLevels.ScheduledCommits ? 1U : 0;
-
     /// <summary>
     /// Replies to a listing with all names in its range, or to a scan with its next page. A listing's revision, if any, limits the stored
     /// names that it goes through.
     /// </summary>
     public Reply Execute(scoped in Request request)
     {
-        if (services.FeatureLevel() < FeatureLevels.LeaderScripts)
-        {
-            return Refuse("scripts can use KEYS and SCAN only after all nodes have been upgraded"u8);
-        }
-
         (_page, _writtenRemotely, _names, _shown) = (_page ?? new(), null, 0, 0);
         _page.ResetWrittenCount();
         long? number = request.Operation == Operation.Scan ? Scan(request) : List(request);
@@ -197,11 +192,10 @@ internal sealed class KeyListings(ScriptServices services, KeySources sources, W
     private ReadOnlySpan<byte> TakePage(ListedRange range, ReadOnlySpan<byte> page)
     {
         ReadOnlySpan<byte> last = default;
-        ulong originMs = TtlOriginMs;
         while (PageItem.TryRead(ref page, out PageItem item))
         {
             last = item.Key;
-            Take(range, item.Key, item.Type, deadlineMs: originMs == 0 || item.TimeToLiveMs == 0 ? 0 : originMs + item.TimeToLiveMs);
+            Take(range, item.Key, item.Type, deadlineMs: item.TimeToLiveMs == 0 ? 0 : TtlOriginMs + item.TimeToLiveMs);
         }
 
         return last;

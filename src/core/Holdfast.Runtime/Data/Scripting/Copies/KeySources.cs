@@ -153,8 +153,6 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
     /// <summary>Holds the contents of fetched keys; null while there are none.</summary>
     public KeyspaceState? Contents => _contents?.State;
 
-    private bool HasRemoteKeys => services.FeatureLevel() >= FeatureLevels.RemoteKeys;
-
     /// <summary>Whether a key of this partition is being fetched.</summary>
     public bool WaitsFor(PartitionId partition) => _inFlight.Contains(partition);
 
@@ -374,11 +372,9 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
             return false;
         }
 
-        Operation read = !key.HasContent ? Operation.Measure
-            : services.FeatureLevel() < FeatureLevels.Collections ? Operation.Get
-            : Operation.Query;
+        Operation read = key.HasContent ? Operation.Query : Operation.Measure;
         byte[] call = read == Operation.Query ? KeyContent.Ask(key.Name) : [];
-        long maxCost = !key.HasContent || !HasRemoteKeys ? 0
+        long maxCost = !key.HasContent ? 0
             : key.Detail == FetchDetail.Content ? services.Options.MaxFetchCost
             : long.MaxValue;
         Send(key, new Request { Operation = read, Key = key.Name, Value = call, Argument = maxCost }, isUnknown);
@@ -448,7 +444,7 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
         {
             // It is too large to fetch. The program may not need all of it.
             key.Problem = reply.Fault == FaultCode.ValueTooLarge ? reply.ToFault().Detail : KeyContent.ErrorOf(reply.Payload);
-            key.Remote = HasRemoteKeys ? new RemoteKey(copyCost: long.MaxValue) : null;
+            key.Remote = new RemoteKey(copyCost: long.MaxValue);
             Send(key, new Request { Operation = Operation.Measure, Key = key.Name });
             return;
         }

@@ -4,7 +4,7 @@ using Holdfast.Buffers;
 using Holdfast.Keyspace;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Groups;
-using Holdfast.Runtime.Data.Legacy;
+using Holdfast.Runtime.Data.Routing;
 
 namespace Holdfast.Runtime.Data.Scripting.Copies;
 
@@ -135,7 +135,7 @@ internal sealed class ScratchSpace(ScriptServices services) : IDisposable
 
     private Reply Write(scoped in Request request, Slot slot, ulong nowMs, Action? pause)
     {
-        if (LevelCheck.RefuseInScript(request, services.FeatureLevel()) is { } fault)
+        if (LevelCheck.Refuse(request, services.FeatureLevel()) is { } fault)
         {
             return new Reply { Fault = fault.Code, Outcome = Outcome.NotApplied, Payload = Encoding.UTF8.GetBytes(fault.Detail) };
         }

@@ -159,8 +159,8 @@ internal sealed class Workspace : IKeyCopies, IDisposable
     /// <summary>The earliest deadline of the keys and fields that the run has seen; the maximum if there is none.</summary>
     public ulong FirstDeadlineMs { get; private set; } = ulong.MaxValue;
 
-    /// <summary>The longest reply at the cluster's feature level.</summary>
-    public int MaxReplyBytes => _services.Options.MaxReplyBytesAt(_services.FeatureLevel());
+    /// <summary>The longest reply.</summary>
+    public int MaxReplyBytes => _services.Options.MaxReplyBytes;
 
     /// <inheritdoc cref="PartialStrings.HasLostPages"/>
     public bool HasLostPages => _scratch is { Strings.HasLostPages: true };
@@ -353,7 +353,7 @@ internal sealed class Workspace : IKeyCopies, IDisposable
             case Operation.Flush or Operation.Listing when ScriptNumber > 1:
                 Problem ??= "a transaction on a whole database runs alone";
                 return Unsupported();
-            case Operation.Flush or Operation.Listing when _services.FeatureLevel() >= FeatureLevels.Listings:
+            case Operation.Flush or Operation.Listing:
                 return ExecuteOnDatabases(request, index: 0);
             case Operation.Measure when request.Argument is (long)UseMeasure.IdleTime or (long)UseMeasure.Frequency:
                 return MeasureUse(request);
@@ -373,7 +373,7 @@ internal sealed class Workspace : IKeyCopies, IDisposable
             _ = TryReach(new PartitionId(i));
         }
 
-        return (OnDatabases ??= new DatabaseOperations(this, _services.FeatureLevel())).Execute(operation, index);
+        return (OnDatabases ??= new DatabaseOperations(this)).Execute(operation, index);
     }
 
     /// <summary>As <see cref="Execute"/>, for a request on keys. A remote key is fetched if the request needs more than its copy.</summary>

@@ -39,8 +39,7 @@ internal sealed class CopiedOperation : SplitOperation
     public static CopiedOperation? TryCreate(in Request operation, ScriptServices services)
     {
         byte[][] keys = [.. RequestNames.KeysOf(operation)];
-        bool needsSmallKeys = services.FeatureLevel() >= FeatureLevels.RemoteKeys
-            && KeyRoles.NeedsOnlyParts(KeyRoles.FunctionOf(operation));
+        bool needsSmallKeys = KeyRoles.NeedsOnlyParts(KeyRoles.FunctionOf(operation));
         bool hasUnknownKey = false;
         long bytes = 0;
         foreach (byte[] key in keys)

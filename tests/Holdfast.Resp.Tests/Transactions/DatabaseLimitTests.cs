@@ -3,7 +3,7 @@ using Holdfast.Resp.Tests.Fakes;
 namespace Holdfast.Resp.Tests.Transactions;
 
 /// <summary>The limits of KEYS and SWAPDB stop their whole transaction.</summary>
-public sealed class TrialTests
+public sealed class DatabaseLimitTests
 {
     private const string Aborted = "; none of the transaction's commands were applied\r\n";
 
@@ -36,16 +36,13 @@ public sealed class TrialTests
     }
 
     [Fact]
-    public void SWAPDB_commits_with_its_transaction()
+    public void SWAPDB_moves_the_keys_that_its_transaction_has_written()
     {
         using FakeConnection client = _node.Connect();
         client.Send("SET old 1\r\n");
-        _node.Gate.Log.Clear();
 
         Assert.EndsWith("*2\r\n+OK\r\n+OK\r\n", client.Send("MULTI\r\nSET new 1\r\nSWAPDB 0 1\r\nEXEC\r\n"), StringComparison.Ordinal);
 
-        string commit = Assert.Single(_node.Gate.Log, line => line.Contains("Rename", StringComparison.Ordinal));
-        Assert.StartsWith("Sequential: Put new, ", commit, StringComparison.Ordinal);
         Assert.Equal(":0\r\n+OK\r\n:2\r\n", client.Send("DBSIZE\r\nSELECT 1\r\nDBSIZE\r\n"));
     }
 

@@ -3,11 +3,11 @@ using Holdfast.Api;
 namespace Holdfast.Keyspace;
 
 /// <summary>Where the deletion of a range continues.</summary>
-/// <remarks>Delete it once clients of 0.2.0 or earlier are no longer supported.</remarks>
+/// <remarks>The position is stored with the result for retries, so all replicas and replays must cut it alike.</remarks>
 internal static class ClearPosition
 {
     /// <summary>
-    /// The next key, cut to the length that older clients can send. That is safe if it stays within the range, and if this step has
+    /// The next key, cut to the length that is reserved for it. That is safe if it stays within the range, and if this step has
     /// deleted something, since the next step may visit spared keys again.
     /// </summary>
     public static ReadOnlySpan<byte> Of(ReadOnlySpan<byte> next, scoped ReadOnlySpan<byte> start, bool hasDeleted) =>
