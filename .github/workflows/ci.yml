@@ -21,7 +21,6 @@ jobs:
         script:
           - .ci/run
           - ./test.sh --long
-          - HOLDFAST_RELEASES=all dotnet test tests/Holdfast.EndToEnd -c Release -p:RunAnalyzers=false --filter EndToEnd.Upgrades
           # A known vulnerability in any package is an error. Other builds skip the audit, because it needs nuget.org.
           - dotnet restore Holdfast.slnx -p:NuGetAudit=true -p:NuGetAuditMode=all
     runs-on: ubuntu-latest

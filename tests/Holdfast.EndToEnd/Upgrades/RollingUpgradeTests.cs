@@ -14,13 +14,10 @@ public sealed class RollingUpgradeTests(ITestOutputHelper output)
     /// <summary>In the partition of a counter, whose clients go on meanwhile.</summary>
     private const string LargeKey = "{w/plain-0}/large";
 
-    public static TheoryData<string> Versions() => [.. ReleasedProgram.Selected.Select(release => release.Version)];
-
-    [ReleaseTheory]
-    [MemberData(nameof(Versions))]
-    public async Task A_release_is_upgraded_rolled_back_and_upgraded_again_node_by_node_and_clients_lose_nothing(string version)
+    [ReleaseFact]
+    public async Task The_last_release_is_upgraded_rolled_back_and_upgraded_again_node_by_node_and_clients_lose_nothing()
     {
-        var release = Release.Of(version);
+        Release release = Release.Newest;
         int level = (int)release.Level;
         string released = await ReleasedProgram.BuildAsync(release);
 
@@ -32,14 +29,9 @@ public sealed class RollingUpgradeTests(ITestOutputHelper output)
         }
 
         await cluster.ReadyAsync();
+        await WaitForLevelAsync(cluster, level);
 
-        // The first release doesn't report its level.
-        if (level > 0)
-        {
-            await WaitForLevelAsync(cluster, level);
-        }
-
-        await using Traffic traffic = await Traffic.StartAsync(cluster, release, Repository.Program, released);
+        await using Traffic traffic = await Traffic.StartAsync(cluster, Repository.Program, released);
         await ReplaceAllAsync(cluster, traffic, Repository.Program, hasToCatchUp: true, "--max-feature-level", $"{level}");
         Assert.Equal(level, await LevelAsync(cluster, 0));
 

@@ -8,7 +8,7 @@ namespace Holdfast.EndToEnd.Upgrades;
 
 /// <summary>
 /// The load on a cluster during an upgrade: clients of every protocol and of both versions, each with its own counter, a reader and
-/// watchers of the counters, and the workloads that the release supports. Their replies must hold whichever versions the nodes run.
+/// watchers of the counters, and a workload for each kind of data. Their replies must hold whichever versions the nodes run.
 /// </summary>
 internal sealed class Traffic : IAsyncDisposable
 {
@@ -26,10 +26,10 @@ internal sealed class Traffic : IAsyncDisposable
     private Task[] _writing = [];
     private int _reads;
 
-    private Traffic(Cluster cluster, Release release, string[] programs)
+    private Traffic(Cluster cluster, string[] programs)
     {
         _cluster = cluster;
-        _workloads = [.. Workload.SupportedAt(release.Level, cluster)];
+        _workloads = Workload.CreateAll(cluster);
         _plain = [.. cluster.Ids.Select(id => new CountingClient(cluster, $"w/plain-{id}", isHttp: id % 2 == 0, id, Pause))];
         _shells = [.. programs.Select((program, i) => new ShellClient(cluster, program, $"w/client-{i}", Pause))];
         _watchers = [.. cluster.Ids.Select(id => new Watcher(cluster, id))];
@@ -44,16 +44,9 @@ internal sealed class Traffic : IAsyncDisposable
     public IEnumerable<string> Doubts => _plain.SelectMany(client => client.Unknown);
 
     /// <summary>Begins to use a cluster that is ready, among others with the .NET clients of some versions of the program.</summary>
-    public static async Task<Traffic> StartAsync(Cluster cluster, Release release, params string[] programs)
+    public static async Task<Traffic> StartAsync(Cluster cluster, params string[] programs)
     {
-        var traffic = new Traffic(cluster, release, programs);
-        foreach ((string key, _) in traffic.Counters)
-        {
-            // The released version forgets a partition's changes at its first write that speaks of time. This one comes before all of them.
-            using HttpResponseMessage answer = await cluster.Clients[0].SendAsync(HttpMethod.Put, $"/v1/kv/%7B{key}%7D/first?ttl=1h", "60s");
-            answer.EnsureSuccessStatusCode();
-        }
-
+        var traffic = new Traffic(cluster, programs);
         await Task.WhenAll(traffic._workloads.Select(workload => workload.PrepareAsync()));
         await cluster.UntilAsync("all watch", () => Task.FromResult(Array.TrueForAll(traffic._watchers, watcher => watcher.IsConnected)));
         CancellationToken stop = traffic._stopWriting.Token;

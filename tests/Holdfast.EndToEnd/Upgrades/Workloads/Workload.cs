@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Net;
 using Holdfast.EndToEnd.Harness;
-using Holdfast.Primitives;
 
 namespace Holdfast.EndToEnd.Upgrades.Workloads;
 
@@ -18,34 +17,17 @@ internal abstract class Workload(Cluster cluster, string name)
 
     protected WriteLedger Writes { get; } = new(name);
 
-    /// <summary>The workloads that a release with this feature level supports.</summary>
-    public static IEnumerable<Workload> SupportedAt(uint level, Cluster cluster)
-    {
-        yield return new AtomicWorkload(cluster, isScript: false, spansPartitions: false);
-        if (level >= FeatureLevels.Transactions)
-        {
-            // Scripts have no level of their own. They were released together with transactions across partitions.
-            yield return new AtomicWorkload(cluster, isScript: false, spansPartitions: true);
-            yield return new AtomicWorkload(cluster, isScript: true, spansPartitions: false);
-            yield return new AtomicWorkload(cluster, isScript: true, spansPartitions: true);
-        }
-
-        if (level >= FeatureLevels.Collections)
-        {
-            yield return new QueueWorkload(cluster, moves: false);
-            yield return new QueueWorkload(cluster, moves: true);
-        }
-
-        if (level >= FeatureLevels.Streams)
-        {
-            yield return new StreamWorkload(cluster);
-        }
-
-        if (level >= FeatureLevels.Spaces)
-        {
-            yield return new EtcdWorkload(cluster);
-        }
-    }
+    public static Workload[] CreateAll(Cluster cluster) =>
+    [
+        new AtomicWorkload(cluster, isScript: false, spansPartitions: false),
+        new AtomicWorkload(cluster, isScript: false, spansPartitions: true),
+        new AtomicWorkload(cluster, isScript: true, spansPartitions: false),
+        new AtomicWorkload(cluster, isScript: true, spansPartitions: true),
+        new QueueWorkload(cluster, moves: false),
+        new QueueWorkload(cluster, moves: true),
+        new StreamWorkload(cluster),
+        new EtcdWorkload(cluster),
+    ];
 
     /// <summary>Releases up to 0.3.0 reply 421 if a connection's first request arrives after their HTTP server has stopped.</summary>
     public static bool IsCausedByRestart(HttpStatusCode status) =>
