@@ -17,10 +17,15 @@ internal sealed class Cluster : IAsyncDisposable
     private readonly ProcessCluster _processes;
 
     public Cluster(ITestOutputHelper? output = null, int nodes = 3, params string[] extra)
+        : this(output, nodes, FreePorts.Take(nodes), extra)
+    {
+    }
+
+    private Cluster(ITestOutputHelper? output, int nodes, int firstPort, string[] extra)
     {
         _output = output;
         _extra = extra;
-        _processes = new ProcessCluster(nodes, FreePorts.Take(nodes), _folder.Path);
+        _processes = new ProcessCluster(nodes, firstPort, _folder.Path);
         Clients = [.. Enumerable.Range(0, nodes).Select(id => new NodeClient(PortOf(id)))];
     }
 
@@ -28,7 +33,7 @@ internal sealed class Cluster : IAsyncDisposable
     public IReadOnlyList<NodeClient> Clients { get; }
 
     /// <summary>Where the nodes have their data, when that is not for the cluster to choose.</summary>
-    public IReadOnlyList<string>? DataFolders { get => _processes.DataFolders; init => _processes.DataFolders = value; }
+    public IReadOnlyList<string>? DataFolders { get => _processes.DataFolders; set => _processes.DataFolders = value; }
 
     public int Count => Clients.Count;
 
@@ -45,6 +50,10 @@ internal sealed class Cluster : IAsyncDisposable
 
     /// <summary>The arguments of a node, as an operator types them.</summary>
     public string[] ArgumentsOf(int id) => [.. _processes.ServerArguments(id), .. _extra];
+
+    /// <summary>A cluster whose data directories already name its ports.</summary>
+    public static Cluster AtPorts(ITestOutputHelper output, int nodes, int firstPort, params string[] extra) =>
+        new(output, nodes, firstPort, extra);
 
     /// <summary>A cluster that runs and is ready.</summary>
     public static async Task<Cluster> StartAsync(ITestOutputHelper? output = null, int nodes = 3, params string[] extra)

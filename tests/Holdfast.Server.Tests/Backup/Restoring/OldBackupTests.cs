@@ -28,6 +28,10 @@ public sealed class OldBackupTests : IDisposable
     }
 
     [Fact]
+    public async Task A_backup_of_format_2_has_collections_and_their_later_edits() => Assert.Equal(
+        ["backups=2", "hash=hash g:2", "list=list b c", "scores=zset a:3 b:2", "set=set b:"], await RestoreAsync("backup-5670706.tar.gz"));
+
+    [Fact]
     public async Task A_backup_of_format_3_has_streams_and_what_was_done_to_them()
     {
         IReadOnlyList<string> all = await RestoreAsync("backup-a98cbf7.tar.gz");
