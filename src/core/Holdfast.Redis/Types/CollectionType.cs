@@ -5,7 +5,7 @@ using Holdfast.Api;
 namespace Holdfast.Redis;
 
 /// <summary>A type whose values leave a node as an <see cref="EditLog"/>, with its encodings. A long value comes in several logs.</summary>
-public abstract class CollectionType(KeyType number, uint level, int backupFormat) : TypeDescriptor(number, level, backupFormat)
+public abstract class CollectionType(KeyType number, uint level) : TypeDescriptor(number, level)
 {
     /// <summary>Writes the next part of a value in an RDB file.</summary>
     internal delegate void RdbPartWriter(in PageItem part, IBufferWriter<byte> output);

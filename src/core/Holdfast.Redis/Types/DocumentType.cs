@@ -8,7 +8,7 @@ using Holdfast.Primitives;
 namespace Holdfast.Redis;
 
 /// <summary>JSON documents. Every encoding holds a document's text, and not its items.</summary>
-public sealed class DocumentType() : CollectionType(KeyType.Json, FeatureLevels.Documents, backupFormat: 6)
+public sealed class DocumentType() : CollectionType(KeyType.Json, FeatureLevels.Documents)
 {
     // The name ReJSON-RL, and version 3 of its encoding.
     private const ulong ModuleId = 0x45E25238DF912C03;

@@ -8,7 +8,7 @@ using Holdfast.Primitives;
 namespace Holdfast.Redis;
 
 /// <summary>The encodings that lists, sets, sorted sets and hashes share. Each element is a string, or a string with a value.</summary>
-public abstract class ElementType(KeyType number) : CollectionType(number, FeatureLevels.Collections, backupFormat: 2)
+public abstract class ElementType(KeyType number) : CollectionType(number, FeatureLevels.Collections)
 {
     /// <summary>Whether an element has a value or a score, which is the <see cref="EditItem.Value"/> of its step.</summary>
     public bool HasValues { get; protected init; }

@@ -8,7 +8,7 @@ namespace Holdfast.Redis;
 internal sealed class StreamType : CollectionType
 {
     public StreamType()
-        : base(KeyType.Stream, FeatureLevels.Streams, backupFormat: 3) => (LengthCommand, EventClass) = ("XLEN", 't');
+        : base(KeyType.Stream, FeatureLevels.Streams) => (LengthCommand, EventClass) = ("XLEN", 't');
 
     public override ReadOnlySpan<byte> WrongTypeText => "the key holds a stream; read it with XRANGE"u8;
 

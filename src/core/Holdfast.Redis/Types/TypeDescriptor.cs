@@ -5,16 +5,13 @@ namespace Holdfast.Redis;
 /// <summary>What the nodes and the tools know about a value type (docs/internals/adding-a-type.md).</summary>
 /// <param name="number">The type.</param>
 /// <param name="level">The first feature level at which keys may have the type.</param>
-/// <param name="backupFormat">The first backup format that can hold the type.</param>
-public class TypeDescriptor(KeyType number, uint level, int backupFormat)
+public class TypeDescriptor(KeyType number, uint level)
 {
     public KeyType Number => number;
 
     public string Name => number.Name();
 
     public uint Level => level;
-
-    public int BackupFormat => backupFormat;
 
     /// <summary>Whether only the type's own functions and backups see its keys.</summary>
     public bool IsHidden { get; init; }

@@ -12,13 +12,13 @@ public static class TypeTable
     /// <summary>All types, by ascending number.</summary>
     public static IReadOnlyList<TypeDescriptor> All { get; } =
     [
-        new(KeyType.String, level: 0, backupFormat: 1) { LengthCommand = "STRLEN", EventClass = '$' },
+        new(KeyType.String, level: 0) { LengthCommand = "STRLEN", EventClass = '$' },
         new ListType(),
         new SetType(),
         new SortedSetType(),
         new HashType(),
         new StreamType(),
-        new(KeyType.Space, FeatureLevels.Spaces, backupFormat: 5) { IsHidden = true },
+        new(KeyType.Space, FeatureLevels.Spaces) { IsHidden = true },
         new DocumentType(),
     ];
 

@@ -27,13 +27,10 @@ internal sealed class ClusterCalls(IBackupCluster cluster, TimeProvider clock)
     /// The longest string to read from a history. Longer ones are read in parts from a kept moment, which loses the points in between, so
     /// the limit is as high as the smallest node allows.
     /// </summary>
-    public int MaxChangedStringBytes => HasStringParts && cluster.View.ReplyLimit is > 0 and int limit ? limit / 2 : int.MaxValue;
+    public int MaxChangedStringBytes => cluster.View.ReplyLimit is > 0 and int limit ? limit / 2 : int.MaxValue;
 
     /// <summary>The longest string that the smallest node can return at all, using its whole budget for replies.</summary>
     public int MaxWholeStringBytes => (int)Math.Min(4L * MaxChangedStringBytes, int.MaxValue);
-
-    /// <summary>Whether backups may read and store long strings in parts.</summary>
-    public bool HasStringParts => cluster.View.FeatureLevel?.Active >= FeatureLevels.StringParts;
 
     /// <summary>Keeps the reply empty where the changes themselves aren't needed.</summary>
     private static ReadOnlySpan<byte> UnlikelyPrefix => [0, 0xFF, 0, 0xFF];
@@ -69,13 +66,12 @@ internal sealed class ClusterCalls(IBackupCluster cluster, TimeProvider clock)
         cancellation);
 
     /// <summary>
-    /// The index definitions; null below their feature level. Read them before taking a moment: a flush between the two must not leave the
-    /// moment's keys without their indexes.
+    /// The index definitions. Read them before taking a moment: a flush between the two must not leave the moment's keys without their
+    /// indexes.
     /// </summary>
-    public async Task<IndexCatalog?> ReadIndexesAsync(CancellationToken cancellation) =>
-        cluster.View.FeatureLevel?.Active >= FeatureLevels.Indexes
-            ? IndexCatalog.Read(ReplyOf(await AskAsync(CatalogRequests.Read, cancellation)).Payload)
-            : null;
+    public async Task<IndexCatalog> ReadIndexesAsync(CancellationToken cancellation) =>
+        IndexCatalog.Read(ReplyOf(await AskAsync(CatalogRequests.Read, cancellation)).Payload)
+            ?? throw Invariant.Unreachable("a partition stores only catalogs that decode");
 
     /// <summary>Whether all partitions still have their changes after the given revisions.</summary>
     public async Task<bool> HasChangesAfterAsync(ulong[] positions, CancellationToken cancellation) => !(await AskAllAsync(
@@ -163,7 +159,7 @@ internal sealed class ClusterCalls(IBackupCluster cluster, TimeProvider clock)
             Argument = isOneKey ? 1 : 0,
             MaxStalenessMs = moment.IsNone ? 0 : null,
             Cut = moment,
-            Collections = place.Collections with { WithStringParts = HasStringParts && !place.WithWholeStrings },
+            Collections = place.Collections with { WithStringParts = !place.WithWholeStrings },
         },
         cancellation);
 

@@ -123,9 +123,9 @@ public sealed class DeletionGate
         return false;
     }
 
-    /// <summary>Whether a missing reply means that the backups are moving to another node. Older versions never reply.</summary>
-    private static bool ExpectsKeeper(ClusterView view) => view.FeatureLevel?.Active >= FeatureLevels.PartitionBackups && !IsPaused(view)
-        && !view.Problems.Any(static problem => problem.Code == "backup-failing");
+    /// <summary>Whether a missing reply means that the backups are moving to another node.</summary>
+    private static bool ExpectsKeeper(ClusterView view) =>
+        !IsPaused(view) && !view.Problems.Any(static problem => problem.Code == "backup-failing");
 
     private async Task<byte[]> BroadcastAsync(PlannedDeletion deletion)
     {

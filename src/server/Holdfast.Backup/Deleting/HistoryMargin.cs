@@ -27,7 +27,7 @@ internal sealed class HistoryMargin(ClusterCalls calls, ulong[] saved, HistoryUs
         await Task.WhenAll(reading, probing, measuring);
         ((ulong Position, HistoryUse Use)[] now, double[][] deleted) = (await reading, await measuring);
 
-        // A new leader may have a lower count, and an older version reports a size of zero.
+        // A new leader may have a lower count.
         bool Fits(int partition) => now[partition].Use.AddedBytes - useBefore[partition].AddedBytes is >= 0 and var unread
             && unread + deleted.Sum(range => range[partition]) < now[partition].Use.ShareBytes / (double)Parts;
         return await probing && Enumerable.Range(0, saved.Length).All(Fits) ? [.. now.Select(static one => one.Position)] : null;

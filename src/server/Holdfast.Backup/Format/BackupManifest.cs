@@ -27,22 +27,10 @@ public enum BackupKind
 /// </summary>
 public sealed record BackupManifest
 {
-    /// <summary>The first format whose data needs feature level 15.</summary>
-    public const int NewerRedisFormat = 4;
+    /// <summary>The format that this version writes. It also reads all earlier ones.</summary>
+    public const int NewestFormat = 6;
 
-    /// <summary>The first format with <see cref="WholePartitions"/>.</summary>
-    public const int WholePartitionsFormat = 6;
-
-    /// <summary>The format of backups with values above 16 MiB, or with <see cref="StringParts"/>.</summary>
-    public const int LargeValuesFormat = 6;
-
-    /// <summary>The format of backups with index definitions.</summary>
-    public const int IndexesFormat = 6;
-
-    /// <summary>The newest format that this version reads.</summary>
-    public static int NewestFormat { get; } = Math.Max(WholePartitionsFormat, TypeTable.All.Max(static type => type.BackupFormat));
-
-    /// <summary>The oldest format that can hold the files' changes, so that older versions refuse what they can't restore.</summary>
+    /// <summary>The format of the files, so that older versions refuse what they can't restore.</summary>
     public int Format { get; init; } = 1;
 
     /// <summary>What it is of.</summary>
@@ -138,13 +126,6 @@ public sealed record BackupManifest
     /// <summary>The bytes of all files.</summary>
     [JsonIgnore]
     public long Bytes => Files.Sum(static file => (long)file.Bytes);
-
-    /// <summary>Sets <see cref="Indexes"/>, and raises the format if the manifest or one of its moments has an index.</summary>
-    internal BackupManifest WithIndexes(IndexCatalog? catalog)
-    {
-        bool hasAny = catalog?.Entries.Count > 0 || Moments?.Any(static moment => moment.Indexes?.Length > 0) == true;
-        return this with { Indexes = catalog?.Encoded, Format = Math.Max(Format, hasAny ? IndexesFormat : 0) };
-    }
 }
 
 /// <summary>A moment inside a part with changes. The part has the last change of each key before it.</summary>

@@ -30,13 +30,9 @@ internal sealed class DataWriter(IBackupStore store, string cluster, string id) 
     private GZipStream? _packer;
     private int _unpacked;
 
-    /// <summary>The format of what was written (<see cref="BackupManifest.Format"/>).</summary>
-    public int Format { get; private set; } = 1;
-
     /// <summary>Appends changes of one partition.</summary>
     public async Task AddAsync(int partition, ReadOnlyMemory<byte> changes, CancellationToken cancellation)
     {
-        Format = Math.Max(Format, FormatOf(changes.Span));
         _packer ??= new GZipStream(_packed, CompressionLevel.Fastest, leaveOpen: true);
         byte[] header = new byte[BlockHeaderBytes];
         BinaryPrimitives.WriteInt32LittleEndian(header, partition);
@@ -70,32 +66,6 @@ internal sealed class DataWriter(IBackupStore store, string cluster, string id) 
         }
 
         await _packed.DisposeAsync();
-    }
-
-    private static int FormatOf(ReadOnlySpan<byte> changes)
-    {
-        int format = 1;
-        while (ChangeItem.TryRead(ref changes, out ChangeItem change))
-        {
-            format = Math.Max(format, FormatOf(change));
-        }
-
-        return format;
-    }
-
-    private static int FormatOf(in ChangeItem change)
-    {
-        bool isEdit = change.Kind == ChangeKind.Edit;
-        bool isOfNewerRedis = change.Key.Length > Limits.MaxShortKeyBytes || change.Key.SequenceEqual(KeyDatabase.EmptyKey)
-            || (isEdit && (EditLog.HasFieldExpiry(change.Value) || EditLog.HasNewerStreamItems(change.Value)));
-        TypeDescriptor type = TypeTable.Find(isEdit ? new EditReader(change.Value).Type : KeyType.String)
-            ?? throw Invariant.Unreachable("a cluster stores only types that all its nodes know");
-        if (change.IsStringPart() || change.Value.Length > (isEdit ? Limits.MaxSmallBatchBytes : Limits.MaxSmallValueBytes))
-        {
-            return BackupManifest.LargeValuesFormat;
-        }
-
-        return Math.Max(type.BackupFormat, isOfNewerRedis ? BackupManifest.NewerRedisFormat : 0);
     }
 
     private async Task EndFileAsync(CancellationToken cancellation)

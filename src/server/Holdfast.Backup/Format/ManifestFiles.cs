@@ -14,6 +14,7 @@ internal static class ManifestFiles
         ClusterView view = cluster.View;
         return new BackupManifest
         {
+            Format = BackupManifest.NewestFormat,
             Kind = kind,
             Cluster = view.Id!,
             Name = view.Name,

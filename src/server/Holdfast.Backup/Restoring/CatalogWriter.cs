@@ -16,13 +16,13 @@ internal sealed class CatalogWriter(ClusterCalls calls, byte[] encoded, bool kee
     private readonly IndexCatalog _restored = IndexCatalog.Read(encoded) ?? throw Refusal("their definitions are malformed");
 
     /// <exception cref="BackupRefusedException">The cluster can't take the indexes.</exception>
-    public async Task CheckAsync(CancellationToken cancellation) => Merge(await ReadAsync(cancellation));
+    public async Task CheckAsync(CancellationToken cancellation) => Merge(await calls.ReadIndexesAsync(cancellation));
 
     public async Task WriteAsync(CancellationToken cancellation)
     {
         for (int attempt = 1; ; attempt++)
         {
-            IndexCatalog current = await ReadAsync(cancellation);
+            IndexCatalog current = await calls.ReadIndexesAsync(cancellation);
             try
             {
                 await calls.AskAsync(
@@ -39,9 +39,6 @@ internal sealed class CatalogWriter(ClusterCalls calls, byte[] encoded, bool kee
 
     private static BackupRefusedException Refusal(string reason) =>
         new(new Fault(FaultCode.Unsupported, Outcome.NotApplied, $"can't restore the backup's indexes: {reason}"));
-
-    private async Task<IndexCatalog> ReadAsync(CancellationToken cancellation) => await calls.ReadIndexesAsync(cancellation)
-        ?? throw Refusal($"they need feature level {FeatureLevels.Indexes}; upgrade all nodes first");
 
     private IndexCatalog Merge(IndexCatalog current)
     {

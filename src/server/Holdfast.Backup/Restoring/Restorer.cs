@@ -73,7 +73,6 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
                 + "or all that match have expired; check the database, and choose a time at which the keys existed");
         }
 
-        RequireFeatureLevel(plan, keys.Spaces);
         IReadOnlyList<SpaceName> spaces = options.OnlyMissing ? await FindUnusedAsync(keys.Spaces, cancellation) : keys.Spaces;
         var protection = new SpaceProtectionPlan(plan.Users, cluster.Users, options, spaces);
         protection.CheckClient();
@@ -177,19 +176,6 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
     }
 
     private static BackupRefusedException Refusal(FaultCode code, string detail) => new(new Fault(code, Outcome.NotApplied, detail));
-
-    private void RequireFeatureLevel(RestorePlan plan, IReadOnlyList<SpaceName> spaces)
-    {
-        int format = plan.Parts.Max(static part => part.Manifest.Format);
-        uint needed = Math.Max(
-            format >= BackupManifest.NewerRedisFormat ? FeatureLevels.NewerRedis : 0,
-            TypeTable.All.Where(type => type.Number == KeyType.Space ? spaces.Count > 0 : type.BackupFormat <= format)
-                .Max(static type => type.Level));
-        if (cluster.View.FeatureLevel?.Active < needed)
-        {
-            throw Refusal(FaultCode.Unsupported, $"the backup needs feature level {needed}; upgrade all nodes first");
-        }
-    }
 
     private async Task CheckSpacesAsync(IReadOnlyList<SpaceName> spaces, RestoreOptions options, CancellationToken cancellation)
     {

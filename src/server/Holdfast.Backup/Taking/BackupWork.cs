@@ -95,7 +95,7 @@ internal sealed class BackupWork(IBackupCluster cluster, IBackupStore store, Tim
     /// <summary>Begins to copy all pairs, beside the steps that follow.</summary>
     public async Task BeginCopyAsync(CancellationToken cancellation)
     {
-        IndexCatalog? indexes = await _calls.ReadIndexesAsync(cancellation);
+        IndexCatalog indexes = await _calls.ReadIndexesAsync(cancellation);
         Moment moment = await _calls.TakeMomentAsync(countKeys: true, cancellation) with { Indexes = indexes };
         if (_changes is null)
         {

@@ -69,7 +69,7 @@ internal sealed class ChangeStream(ClusterCalls calls, IBackupStore store, TimeP
         ulong[] now = await calls.ReadPositionsAsync(cancellation);
         BackupUsers? users = calls.Cluster.Users is { } known && known.Version != _usersVersion ? known : null;
         FunctionLibraries? libraries = calls.Cluster.Libraries is { } loaded && loaded.Version != _librariesVersion ? loaded : null;
-        IndexCatalog? indexes = await calls.ReadIndexesAsync(cancellation);
+        IndexCatalog indexes = await calls.ReadIndexesAsync(cancellation);
         bool hasNewIndexes = HasNewIndexes(indexes, Sampler?.Between(Reached, new Moment(before, now, ClusterMs: 0)) ?? []);
         ulong settingsVersion = calls.Cluster.Settings.Version;
         if (now.AsSpan().SequenceEqual(Reached.Positions) && users is null && libraries is null && !hasNewIndexes && !IsForUndo
@@ -161,9 +161,8 @@ internal sealed class ChangeStream(ClusterCalls calls, IBackupStore store, TimeP
             IsForUndo = IsForUndo,
             UnbrokenSince = UnbrokenSince,
             Files = await writer.CompleteAsync(cancellation),
-            Format = Math.Max(writer.Format, overflows.Partitions.Count > 0 ? BackupManifest.WholePartitionsFormat : 0),
+            Indexes = HasNewIndexes(moment.Indexes, samples) ? moment.Indexes?.Encoded : null,
         };
-        manifest = manifest.WithIndexes(HasNewIndexes(moment.Indexes, samples) ? moment.Indexes : null);
         manifest = manifest with { TotalBytes = Sampler is null ? null : TotalBytes + manifest.Bytes };
         await ManifestFiles.WriteAsync(store, manifest, id, cancellation);
         foreach (NamedPoint point in named)

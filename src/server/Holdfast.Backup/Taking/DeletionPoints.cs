@@ -79,7 +79,7 @@ internal static class DeletionPoints
                 && string.CompareOrdinal(BackupNames.PointName(BackupNames.PointId(earliest, cause)), pointName) > 0;
         });
 
-    /// <summary>A release counts for one deletion. A later one may have come unannounced, through a node of an older version.</summary>
+    /// <summary>A release counts for one deletion. A later one may have gone ahead without a release.</summary>
     private static DeletionRelease? FindRelease(Deletion deletion, List<Deletion> all, ReleaseLookup? releases)
     {
         DeletionRelease? release = releases?.Invoke(deletion.First).LastOrDefault(one => !deletion.HasStartedBy(one.Acknowledged));
@@ -122,7 +122,7 @@ internal static class DeletionPoints
 
     private static NamedPoint Place(Deletion deletion, Moment before, Moment after, List<NamedPoint> others)
     {
-        // A partition without a report runs an older version, restarted, or wasn't part of the deletion. The moment before is safe there.
+        // A partition without a report has restarted, or wasn't part of the deletion. The moment before is safe there.
         ulong[] positions = [.. deletion.Reports.Select((report, partition) =>
             Math.Clamp(report?.Before ?? 0, before.Positions[partition], after.Positions[partition]))];
         bool isComplete = deletion.Reports.All(static report => report is not null);

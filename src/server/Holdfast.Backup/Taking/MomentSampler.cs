@@ -64,7 +64,7 @@ internal sealed class MomentSampler(ClusterCalls calls, TimeProvider clock)
         (BackupUsers? users, FunctionLibraries libraries) = (calls.Cluster.Users, calls.Cluster.Libraries);
         users = users?.Version == _last?.Users?.Version ? _last?.Users : users;
         IndexCatalog? indexes = await calls.ReadIndexesAsync(cancellation);
-        indexes = indexes?.Id == _last?.Indexes?.Id ? _last?.Indexes : indexes;
+        indexes = indexes.Id == _last?.Indexes?.Id ? _last?.Indexes : indexes;
         if (_last is { } last && ReferenceEquals(users, last.Users) && libraries.Version == last.Libraries.Version
             && indexes == last.Indexes && now.Select(static partition => partition.Position).SequenceEqual(last.Positions))
         {

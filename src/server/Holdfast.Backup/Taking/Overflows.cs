@@ -1,5 +1,4 @@
 using Holdfast.Api;
-using Holdfast.Primitives;
 
 namespace Holdfast.Backup.Taking;
 
@@ -20,7 +19,6 @@ internal sealed class Overflows(ClusterView view, ClusterClock clock)
     public ClusterClock Clock => clock;
 
     /// <summary>Adds a partition, given the bytes copied of the others. Returns false if it takes a full backup instead.</summary>
-    public bool TryAdd(int partition, long copiedBytes) => view.FeatureLevel?.Active >= FeatureLevels.PartitionBackups
-        && (_partitions.Count < Math.Max(1, view.Partitions.Count / 2) || copiedBytes <= MaxBytesOfMost)
-        && _partitions.Add(partition);
+    public bool TryAdd(int partition, long copiedBytes) =>
+        (_partitions.Count < Math.Max(1, view.Partitions.Count / 2) || copiedBytes <= MaxBytesOfMost) && _partitions.Add(partition);
 }

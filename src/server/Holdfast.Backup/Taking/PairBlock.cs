@@ -97,7 +97,7 @@ internal sealed class PairBlock(DataWriter writer, int partition)
         // It is stored in parts, because a restore may skip a put that has the revision of parts that were added before.
         for (int at = 0; TryFind(answer, key, out PageItem pair) && pair.Type == KeyType.String; at += PageItem.StringPartBytes)
         {
-            if (calls.HasStringParts && pair.Value.Length > PageItem.StringPartBytes)
+            if (pair.Value.Length > PageItem.StringPartBytes)
             {
                 int end = Math.Min(at + PageItem.StringPartBytes, pair.Value.Length);
                 (pair.Elements, pair.Next) = (pair.Value.Length, end < pair.Value.Length ? end : 0);

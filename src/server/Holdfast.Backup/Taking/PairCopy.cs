@@ -43,9 +43,8 @@ internal sealed class PairCopy(ClusterCalls calls, IBackupStore store, TimeProvi
             Users = calls.Cluster.Users,
             Libraries = calls.Cluster.Libraries is { Version: > 0 } libraries ? libraries : null,
             Files = await writer.CompleteAsync(cancellation),
-            Format = writer.Format,
+            Indexes = began.Indexes?.Encoded,
         };
-        manifest = manifest.WithIndexes(began.Indexes);
         await ManifestFiles.WriteAsync(store, manifest, id, cancellation);
         return (id, manifest);
     }

@@ -44,8 +44,9 @@ internal sealed class PointWriter(IBackupCluster cluster, IBackupStore store)
     {
         NamedPoint point = pending.Point;
         bool isExact = point.IsExact || point.Release?.Acknowledged.AreUpTo(point.Positions) == true;
-        return ManifestFiles.New(cluster, BackupKind.Points, point.Time).WithIndexes(point.Release?.Indexes) with
+        return ManifestFiles.New(cluster, BackupKind.Points, point.Time) with
         {
+            Indexes = point.Release?.Indexes?.Encoded,
             To = point.Positions,
             Flushed = pending.Flushed,
             Keys = point.Keys,

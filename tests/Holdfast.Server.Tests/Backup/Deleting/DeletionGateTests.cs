@@ -60,7 +60,7 @@ public sealed class DeletionGateTests : IAsyncLifetime, IDisposable
         IReadOnlyList<string> before = _cluster.All();
         if (reason == "gap")
         {
-            Schedule(new BackupSchedule(), hasOlderNodes: true);
+            _cluster.DropAllMoments();
         }
 
         if (reason != "large")
@@ -173,7 +173,7 @@ public sealed class DeletionGateTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
-    public async Task A_deletion_waits_for_the_next_node_that_takes_the_backups_unless_older_versions_may_take_them()
+    public async Task A_deletion_waits_for_the_next_node_that_takes_the_backups()
     {
         Task<bool> release = _otherNode.Deletions.WaitAsync(PlannedDeletion.OfFlush(null));
         await UntilAsync(() => _broadcasts > 2);
@@ -181,10 +181,6 @@ public sealed class DeletionGateTests : IAsyncLifetime, IDisposable
         _keeper.Start();
         Assert.True(await release.WaitAsync(Timeout));
         Assert.Equal(1, _store.CountIn("pairs"));
-
-        _cluster.OnBroadcast = null;
-        Schedule(new BackupSchedule(), hasOlderNodes: true);
-        Assert.True(await _otherNode.Deletions.WaitAsync(PlannedDeletion.OfFlush(null)).WaitAsync(Timeout));
     }
 
     [Fact]
@@ -220,14 +216,8 @@ public sealed class DeletionGateTests : IAsyncLifetime, IDisposable
     }
 
     // The interval is so long that only deletions cause steps.
-    private void Schedule(BackupSchedule schedule, bool hasOlderNodes = false)
-    {
-        _cluster.ChangeView = view => view with
-        {
-            Backups = (schedule with { Every = TimeSpan.FromDays(1) }).ToString(),
-            FeatureLevel = view.FeatureLevel! with { Active = hasOlderNodes ? FeatureLevels.PartitionBackups - 1 : FeatureLevels.Newest },
-        };
-    }
+    private void Schedule(BackupSchedule schedule) =>
+        _cluster.ChangeView = view => view with { Backups = (schedule with { Every = TimeSpan.FromDays(1) }).ToString() };
 
     private void HangStore() => _store.BeforeWrite = _ =>
     {

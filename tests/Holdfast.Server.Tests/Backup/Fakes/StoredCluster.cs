@@ -18,6 +18,7 @@ internal sealed class StoredCluster : IBackupCluster, IDisposable
     private readonly string _id;
     private ulong _raised;
     private bool _isDisposed;
+    private volatile bool _dropsAllMoments;
     private long _nowMs = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
 
     public StoredCluster(int partitions, string id = "0123456789abcdef0123456789abcdef")
@@ -51,6 +52,9 @@ internal sealed class StoredCluster : IBackupCluster, IDisposable
     /// <summary>Whether a kept moment is dropped after the first part of a key.</summary>
     public bool DropsMoments { get; set; }
 
+    /// <summary>Whether listings return long strings whole, so that a backup stores them as the formats below 6 did.</summary>
+    public bool ListsWholeStrings { get; set; }
+
     /// <summary>A limit gives batches the work budget of a small node.</summary>
     public int BatchReplyLimit { get; set; }
 
@@ -76,7 +80,13 @@ internal sealed class StoredCluster : IBackupCluster, IDisposable
         cancellation.ThrowIfCancellationRequested();
         Assert.Equal(OperationStatus.Done, Request.TryRead(request.Span, out Request asked, out _));
         asked.ReplyLimit = asked.Operation == Operation.Batch ? BatchReplyLimit : 0;
-        bool isDropped = DropsMoments && asked is { Operation: Operation.List, Cut.IsNone: false, Collections.From: > 0 };
+        if (ListsWholeStrings && asked.Collections is { } collections)
+        {
+            asked.Collections = collections with { WithStringParts = false };
+        }
+
+        bool isDropped = asked is { Operation: Operation.List, Cut.IsNone: false }
+            && (_dropsAllMoments || (DropsMoments && asked.Collections?.From > 0));
         if ((isDropped ? FaultCode.SnapshotGone : Refusal(asked.Operation)) is not FaultCode.None and var fault)
         {
             var refusal = new ArrayBufferWriter<byte>();
@@ -94,7 +104,6 @@ internal sealed class StoredCluster : IBackupCluster, IDisposable
 
         lock (_lock)
         {
-            Searches += asked.Operation == Operation.Search ? 1 : 0;
             WhenAsked?.Invoke();
             HasKeptMoments |= asked.Operation == Operation.List && !asked.Cut.IsNone;
             AtLastMoment = asked.Operation == Operation.Cut ? All() : AtLastMoment;
@@ -120,8 +129,6 @@ internal sealed class StoredCluster : IBackupCluster, IDisposable
 
     /// <summary>The largest request or reply of a backup or restore.</summary>
     public int LargestMessageBytes { get; private set; }
-
-    public int Searches { get; private set; }
 
     public void Put(string key, string value, long? deadlineMs = null) => Done(new Request
     {
@@ -289,9 +296,8 @@ internal sealed class StoredCluster : IBackupCluster, IDisposable
         }
     }
 
-    /// <summary>Reports older nodes, so that each overflow of a history leaves a gap in the backups.</summary>
-    public void LowerLevel() =>
-        ChangeView = static view => view with { FeatureLevel = view.FeatureLevel! with { Active = FeatureLevels.PartitionBackups - 1 } };
+    /// <summary>Drops every kept moment at once, as heavy writes do. Each overflow of a history then leaves a gap in the backups.</summary>
+    public void DropAllMoments() => _dropsAllMoments = true;
 
     /// <summary>All pairs, each as <c>key=value</c>; a collection as its type and elements, in an order that doesn't depend on the cluster.</summary>
     public IReadOnlyList<string> All()

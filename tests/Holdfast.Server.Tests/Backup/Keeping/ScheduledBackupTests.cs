@@ -179,7 +179,7 @@ public sealed class ScheduledBackupTests : IAsyncLifetime, IDisposable
     [Fact]
     public async Task A_gap_is_shown_at_once_and_is_a_problem_if_it_lasts()
     {
-        _cluster.LowerLevel();
+        _cluster.DropAllMoments();
         _service.Start();
         await UntilHealthyAsync();
         var release = new TaskCompletionSource();

@@ -29,7 +29,7 @@ public sealed class BackupListTests : IAsyncLifetime, IDisposable
     public async Task Ranges_end_and_start_at_a_gap(int stepsBefore, int stepsInGap)
     {
         DateTimeOffset lastBefore = await StepAsync(stepsBefore);
-        _cluster.LowerLevel();
+        _cluster.DropAllMoments();
         _cluster.LoseHistory();
         await Assert.ThrowsAsync<ChangesLostException>(() => _work.StepAsync(default));
 

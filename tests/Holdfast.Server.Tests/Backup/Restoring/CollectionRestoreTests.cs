@@ -146,32 +146,6 @@ public sealed class CollectionRestoreTests : IDisposable
         Assert.Equal(2, other.All().Count);
     }
 
-    [Theory]
-    [InlineData(Function.RPush, 2)]
-    [InlineData(Function.XAdd, 3)]
-    public async Task A_backup_names_the_oldest_format_that_has_its_types(Function function, int format)
-    {
-        Assert.True(_cluster.Call(function, 1, "key", "1-0", "a", "b"));
-        await TakeAsync();
-        Assert.Equal(format, _store.Files.Where(static file => file.Key.Contains("/pairs/", StringComparison.Ordinal)).Select(static file => ManifestText.Read(file.Key, file.Value).Format).Single());
-    }
-
-    [Fact]
-    public async Task A_cluster_below_level_15_refuses_field_deadlines_before_it_deletes_anything()
-    {
-        Assert.True(_cluster.Call(Function.HSet, 1, "key", "a", "b"));
-        Assert.True(_cluster.Call(Function.HExpire, 1, "key", "1000", "FIELDS", "1", "a"));
-        await TakeAsync();
-        using var older = new StoredCluster(2)
-        {
-            ChangeView = static view => view with { FeatureLevel = new FeatureLevelView(14, FeatureLevels.Newest, []) },
-        };
-        older.Put("kept", "value");
-
-        await Assert.ThrowsAsync<BackupRefusedException>(() => RestoreAsync(older, new RestoreOptions { Replaces = true }));
-        Assert.Equal(["kept=value"], older.All());
-    }
-
     [Fact]
     public async Task A_deadline_that_was_moved_later_takes_nothing_away_in_a_restore_after_the_first_one()
     {

@@ -45,7 +45,7 @@ public sealed class IndexRestoreTests : IDisposable
     }
 
     [Fact]
-    public async Task A_catalog_is_stored_once_and_only_indexes_raise_the_format()
+    public async Task A_catalog_is_stored_only_when_it_changes()
     {
         List<BackupManifest> parts = [];
         await using var work = new BackupWork(_cluster, _store, _clock) { OnPart = (_, part) => parts.Add(part) };
@@ -55,8 +55,7 @@ public sealed class IndexRestoreTests : IDisposable
         _cluster.Put("key", "1");
         await work.StepAsync(default);
 
-        Assert.Equal(1, work.Copy!.Format);
-        Assert.Equal([(6, true), (1, false)], parts.Select(static part => (part.Format, part.Indexes is not null)));
+        Assert.Equal([true, false], parts.Select(static part => part.Indexes is not null));
     }
 
     [Fact]
@@ -92,14 +91,6 @@ public sealed class IndexRestoreTests : IDisposable
 
         await Assert.ThrowsAsync<BackupRefusedException>(() => RestoreAsync(new RestoreOptions()));
         Assert.Empty(_other.All());
-    }
-
-    [Fact]
-    public async Task A_cluster_with_older_nodes_is_backed_up_without_reading_the_catalog()
-    {
-        _cluster.LowerLevel();
-        await BackUpAsync();
-        Assert.Equal(0, _cluster.Searches);
     }
 
     private async Task BackUpAsync(params string[] indexes)

@@ -99,7 +99,7 @@ public sealed class OverflowTests : IDisposable
     [Fact]
     public async Task A_node_that_takes_over_in_a_gap_knows_that_a_full_backup_is_needed()
     {
-        _cluster.LowerLevel();
+        _cluster.DropAllMoments();
         await using var first = new BackupWork(_cluster, _store, _clock);
         await first.CopyAsync(progress: null, default);
         _cluster.LoseHistory(1);
@@ -114,9 +114,9 @@ public sealed class OverflowTests : IDisposable
     }
 
     [Fact]
-    public async Task A_cluster_with_older_nodes_takes_a_full_backup_instead()
+    public async Task An_overflow_needs_a_full_backup_if_the_kept_moments_are_dropped()
     {
-        _cluster.LowerLevel();
+        _cluster.DropAllMoments();
         await using var work = new BackupWork(_cluster, _store, _clock);
         await work.CopyAsync(progress: null, default);
         _cluster.LoseHistory(1);

@@ -244,7 +244,7 @@ public sealed class RestorePointTests : IAsyncLifetime, IDisposable
         await _work.StepAsync(default);
         _cluster.Put("b", "2");
         _cluster.Clear("");
-        _cluster.LowerLevel();
+        _cluster.DropAllMoments();
         _cluster.LoseHistory();
         await Assert.ThrowsAsync<ChangesLostException>(() => _work.StepAsync(default));
         Assert.False(Assert.Single(await PointsAsync()).IsExact);
@@ -257,7 +257,7 @@ public sealed class RestorePointTests : IAsyncLifetime, IDisposable
         _cluster.Put("a", "1");
         await _work.StepAsync(default);
         _cluster.Put("b", "2");
-        _cluster.LowerLevel();
+        _cluster.DropAllMoments();
         _cluster.LoseHistory();
         await Assert.ThrowsAsync<ChangesLostException>(() => _work.StepAsync(default));
         _store.BeforeWrite =
@@ -281,11 +281,11 @@ public sealed class RestorePointTests : IAsyncLifetime, IDisposable
     [InlineData(false, false)]
     [InlineData(true, false)]
     [InlineData(true, true)]
-    public async Task A_restore_can_be_undone_and_its_point_does_not_become_the_newest_backup(bool isHistoryLost, bool hasOlderNodes)
+    public async Task A_restore_can_be_undone_and_its_point_does_not_become_the_newest_backup(bool isHistoryLost, bool leavesGap)
     {
-        if (hasOlderNodes)
+        if (leavesGap)
         {
-            _cluster.LowerLevel();
+            _cluster.DropAllMoments();
         }
 
         _cluster.Put("a", "1");

@@ -70,7 +70,7 @@ public sealed class RestoreTests : IDisposable
         await work.WaitAsync(TimeSpan.FromSeconds(10), default);
         await work.StepAsync(default);
         _cluster.Put("b", "2");
-        _cluster.LowerLevel();
+        _cluster.DropAllMoments();
         _cluster.LoseHistory();
         await Assert.ThrowsAsync<ChangesLostException>(() => work.StepAsync(default));
         Assert.False(work.IsRestorable);

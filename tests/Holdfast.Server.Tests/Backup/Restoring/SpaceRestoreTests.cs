@@ -185,21 +185,6 @@ public sealed class SpaceRestoreTests : IDisposable
         Assert.Equal(_cluster.ContentOf(Space), other.ContentOf(Space));
     }
 
-    [Fact]
-    public async Task Only_a_backup_with_a_keyspace_has_the_new_format_and_needs_its_feature_level()
-    {
-        _cluster.Put("plain", "1");
-        Assert.Equal(1, (await BackUpAsync()).Format);
-        Put("a", "1");
-        Assert.Equal(5, (await BackUpAsync()).Format);
-
-        using var older = new StoredCluster(1, id: "ab");
-        older.ChangeView = static view => view with { FeatureLevel = new(FeatureLevels.Spaces - 1, FeatureLevels.Newest, []) };
-        BackupRefusedException refused = await Assert.ThrowsAsync<BackupRefusedException>(() => RestoreAsync(older, new()));
-        Assert.Equal(FaultCode.Unsupported, refused.Fault.Code);
-        Assert.Equal(1, (await RestoreAsync(older, new() { SkipsSpaces = true })).Keys);
-    }
-
     private async Task<BackupManifest> BackUpAsync()
     {
         await using var work = new BackupWork(_cluster, _store, _clock);

@@ -80,9 +80,9 @@ public sealed class StringPartsTests : IDisposable
     }
 
     [Fact]
-    public async Task A_string_that_older_nodes_stored_whole_is_restored_in_parts()
+    public async Task A_string_that_an_old_backup_stored_whole_is_restored_in_parts()
     {
-        _cluster.LowerLevel();
+        _cluster.ListsWholeStrings = true;
         _cluster.Put("long", Text(Length));
         await BackUpAsync();
 
@@ -144,7 +144,7 @@ public sealed class StringPartsTests : IDisposable
     {
         if (isStoredWhole)
         {
-            _cluster.LowerLevel();
+            _cluster.ListsWholeStrings = true;
         }
 
         _cluster.Put("long", Text(1_100_000));

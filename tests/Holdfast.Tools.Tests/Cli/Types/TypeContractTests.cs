@@ -140,18 +140,13 @@ public sealed class TypeContractTests : IDisposable
     [Theory]
     [MemberData(nameof(All))]
     [Trait("Tier", "Extended")]
-    public async Task A_backup_has_the_format_of_the_type_and_restores_to_another_cluster(KeyType type)
+    public async Task A_backup_restores_to_another_cluster(KeyType type)
     {
         ServerOptions WithBackups(ServerOptions options) => options with { Backups = _directory.PathOf("backups") };
         await using SampleNode node = await SampleNode.StartAsync(type, WithBackups);
         string expected = await node.FillAsync();
         await node.RunAsync("backup", "now");
         string cluster = (await node.Node.Client.GetClusterAsync()).Id!;
-
-        // The node may be writing the next manifest.
-        string manifest = Directory.EnumerateFiles(_directory.PathOf($"backups/{cluster}/pairs"))
-            .Where(static path => Path.GetExtension(path) != ".tmp").Order(StringComparer.Ordinal).Last();
-        Assert.Equal(TypeTable.Find(type)!.BackupFormat, (int)JsonNode.Parse((await File.ReadAllLinesAsync(manifest))[0])!["format"]!);
         await using SampleNode other = await SampleNode.StartAsync(type, options => WithBackups(options) with { Partitions = 3 });
         await other.RunAsync("restore", "--cluster", cluster);
         Assert.Equal(expected, await other.ReadAllAsync());
