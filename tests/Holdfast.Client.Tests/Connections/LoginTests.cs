@@ -57,18 +57,6 @@ public sealed class LoginTests
     }
 
     [Fact]
-    public async Task A_node_that_does_not_know_logins_is_named_as_an_older_version()
-    {
-        await using FakeNode node = FakeNode.Start((request, connection) => Answer(request, connection, FaultCode.Unsupported));
-        await using HoldfastClient client = ClientOf(options => options, node.Endpoint);
-
-        HoldfastException failure = await Assert.ThrowsAsync<HoldfastException>(() => client.GetAsync(Key));
-
-        Assert.Equal(FaultCode.Unsupported, failure.Code);
-        Assert.Contains("the node runs an older version that does not support logins", failure.Message, StringComparison.Ordinal);
-    }
-
-    [Fact]
     public async Task A_node_that_refuses_the_login_is_passed_over_for_one_that_takes_it()
     {
         await using FakeNode behind = FakeNode.Start((request, connection) => Answer(request, connection, FaultCode.LoginRequired));

@@ -41,9 +41,10 @@ internal sealed record Answer
 
     public bool More => (Flags & ReplyFlags.More) != ReplyFlags.None;
 
-    /// <summary>Nodes report a wrong type as <c>unsupported</c>, for the sake of old clients, with the real code as the number.</summary>
-    public FailureCause Cause =>
-        Fault == FaultCode.Unsupported && Number == (long)FaultCode.WrongType ? FailureCause.WrongType : FailureCause.None;
+    /// <summary>Nodes of 0.4.0 report a wrong type as <c>unsupported</c>, with the real code as the number.</summary>
+    public FailureCause Cause => Fault == FaultCode.WrongType || (Fault == FaultCode.Unsupported && Number == (long)FaultCode.WrongType)
+        ? FailureCause.WrongType
+        : FailureCause.None;
 
     /// <summary>The index of the operation that failed a batch; null when it failed as a whole.</summary>
     public int? BatchIndexOf(Operation operation) => operation == Operation.Batch ? FaultTable.FailedOperation(Fault, Flags, Number) : null;

@@ -5,7 +5,7 @@ internal enum FailureCause
 {
     None,
 
-    /// <summary>The key holds another type, which the native protocol reports as <c>unsupported</c>.</summary>
+    /// <summary>The key holds another type, which nodes of 0.4.0 report as <c>unsupported</c>.</summary>
     WrongType,
 
     /// <summary>The node's certificate failed validation.</summary>

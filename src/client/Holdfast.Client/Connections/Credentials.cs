@@ -45,8 +45,6 @@ internal static class Credentials
         {
             case null: throw new LoginException(new Fault(FaultCode.Timeout, Outcome.NotApplied, attempt.Detail));
             case { Fault: FaultCode.None }: return;
-            case { Fault: FaultCode.Unsupported }: throw new LoginException(new Fault(FaultCode.Unsupported, Outcome.NotApplied,
-                "the node runs an older version that does not support logins"));
             case var refusal: throw new LoginException(refusal.ToFault());
         }
     }

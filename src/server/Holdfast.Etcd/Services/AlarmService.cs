@@ -34,10 +34,8 @@ internal static class AlarmService
 
     /// <summary>The members whose alarms clients have activated.</summary>
     public static async ValueTask<IReadOnlyList<long>> ReadActivatedAsync(EtcdSpace space, bool isStale, CancellationToken cancellation) =>
-        space.Node.Cluster.Current.FeatureLevel?.Active >= FeatureLevels.ActivatedAlarms
-            ? (await space.SendAsync(
-                SpaceCalls.Alarms(space.Name), isStale, EtcdSpace.DefaultTimeoutMs, UserMeter.Unlimited, client: null, cancellation)).Result
-            : [];
+        (await space.SendAsync(
+            SpaceCalls.Alarms(space.Name), isStale, EtcdSpace.DefaultTimeoutMs, UserMeter.Unlimited, client: null, cancellation)).Result;
 
     /// <summary>The members with an alarm: those in <paramref name="activated"/>, and each node on which the space lacks room.</summary>
     public static IEnumerable<ulong> MembersOf(EtcdSpace space, SpaceSize size, IReadOnlyList<long> activated)

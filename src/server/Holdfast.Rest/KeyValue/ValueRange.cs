@@ -49,8 +49,8 @@ internal sealed record ValueRange(long First, long Last, string Tag)
         return call;
     }
 
-    /// <summary>Whether a reply's part is what the client gets. It needs the whole of another value than it has; a node of an older version doesn't tell which it is.</summary>
-    public bool IsOf(in Reply reply) => !reply.Flags.HasFlag(ReplyFlags.Found) || (reply.Revision != Revision.None && (Tag.Length == 0 || Tag == EntityTag.Of(reply.Revision)));
+    /// <summary>Whether the client gets the reply's part. If the value has changed since its tag, it needs the whole value.</summary>
+    public bool IsOf(in Reply reply) => !reply.Flags.HasFlag(ReplyFlags.Found) || Tag.Length == 0 || Tag == EntityTag.Of(reply.Revision);
 
     /// <summary>The first byte of it that a value of a length has; null when it has none.</summary>
     public long? StartIn(long length) =>

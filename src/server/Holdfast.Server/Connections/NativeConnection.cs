@@ -212,7 +212,7 @@ internal sealed class NativeConnection(ClientLoop loop, AccessControl access, De
                 _writeBytes.TrimExcess();
             }
 
-            if (letsAll && reply.Fault != FaultCode.WrongType)
+            if (letsAll)
             {
                 _unanswered--;
                 continue;

@@ -94,13 +94,6 @@ internal sealed class NativeUser(
     /// <summary>Gives out an answer of the store as the user may see it; false when it is still to come.</summary>
     public bool TryShow(Reply reply, IBufferWriter<byte> output)
     {
-        if (reply.Fault == FaultCode.WrongType)
-        {
-            // The first clients fail on fault codes that they don't know. Newer ones read the real code from the number.
-            reply.Fault = FaultCode.Unsupported;
-            reply.Number = (long)FaultCode.WrongType;
-        }
-
         if (_audited.Remove(reply.Id, out (Login By, Deed Deed) audited))
         {
             access.Note(audited.Deed, audited.By, reply.Fault == FaultCode.None ? AccessEvent.IsDone : reply.Fault.Name());

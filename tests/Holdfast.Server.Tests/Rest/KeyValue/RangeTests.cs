@@ -98,15 +98,6 @@ public sealed class RangeTests : HostedTest
     }
 
     [Fact]
-    public async Task A_node_that_does_not_tell_the_revision_of_a_part_is_asked_for_the_whole_value()
-    {
-        Gate.IsOlder = true;
-        Gate.Seed(Bytes("a"), Bytes("0123456789"));
-
-        Assert.Equal((200, "0123456789"), await AskAsync("Range: bytes=0-1"));
-    }
-
-    [Fact]
     public async Task Who_may_read_values_but_no_parts_gets_the_whole_value()
     {
         Gate.Seed(Bytes("a"), Bytes("0123456789"));

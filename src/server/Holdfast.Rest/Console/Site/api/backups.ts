@@ -2,11 +2,11 @@
 import { ask, askJson, sendJson, type Question } from './http.js';
 import { NoAnswer, Problem } from './problem.js';
 import { linesOf } from './stream.js';
-import type { OlderOmit, Schemas } from './types.js';
+import type { Schemas } from './types.js';
 
 type BackedUpCluster = Schemas['Backups']['clusters'][number];
 
-export type BackupsBody = Omit<Schemas['Backups'], 'clusters'> & { readonly clusters: readonly OlderOmit<BackedUpCluster, 'points'>[] };
+export type BackupsBody = Schemas['Backups'];
 /** Times are written as `10s`, `12h` or `14d`. */
 export type Schedule = Schemas['BackupSchedule'];
 /** A copy of all keys with the changes after it: any time between `from` and `until` can be restored. */

@@ -1,8 +1,8 @@
 // What the calls below /v1/cluster answer (docs/reference/http-api.md).
 import { askJson, type Question } from './http.js';
-import type { OlderOmit, Schemas } from './types.js';
+import type { Schemas } from './types.js';
 
-export type ClusterBody = OlderOmit<Schemas['Cluster'], 'name' | 'label'>;
+export type ClusterBody = Schemas['Cluster'];
 export type ProblemBody = ClusterBody['problems'][number];
 /** The security settings that a new node needs to join. */
 export type JoiningBody = NonNullable<ClusterBody['joining']>;

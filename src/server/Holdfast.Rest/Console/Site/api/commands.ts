@@ -24,13 +24,10 @@ export function argument(bytes: Key): Argument {
 
 export const named = (key: Key): Named => ({ key, database: databaseOf(key), name: argument(nameOf(key)) });
 
-/** Names the database of a request. Database 0 is left out, because nodes of earlier versions refuse the parameter. */
-export const databaseQuery = (database: number): NonNullable<Question['query']> => ({ database: database === 0 ? null : database });
-
 /** Runs commands in a key's database, and throws the first error as a `Problem`. */
 async function send({ database }: Named, commands: readonly Command[], question: Question): Promise<readonly Result[]> {
   const answers = await sendJson<Schemas['CommandReplies']>(
-    'POST', 'v1/command/pipeline', commands, { ...question, query: databaseQuery(database), headers: { 'Upstash-Encoding': 'base64' } });
+    'POST', 'v1/command/pipeline', commands, { ...question, query: { database }, headers: { 'Upstash-Encoding': 'base64' } });
   const error = answers.find((answer) => answer.error !== undefined)?.error;
   if (error !== undefined) throw problemOf(error);
   return answers.map(({ result = null }) => result as Result);

@@ -1,5 +1,4 @@
 // Sends commands over HTTP and reads their RESP2 replies. Unlike JSON, RESP keeps the type of each value, and can be read in parts.
-import { databaseQuery } from '../../api/commands.js';
 import { ask } from '../../api/http.js';
 import { textOf, type Key } from '../../api/key.js';
 
@@ -70,7 +69,7 @@ export async function send(
 ): Promise<Reader> {
   const response = await ask(`v1/command/${route}`, {
     method: 'POST',
-    query: databaseQuery(database),
+    query: { database },
     isRead,
     headers: { 'Content-Type': 'application/json', Accept: 'application/x-resp' },
     body: JSON.stringify(commands.map((words) => words.map((word) => textOf(word) ?? { base64: btoa(word) }))),

@@ -2,7 +2,7 @@
 import type { NodeBody } from '../../api/cluster.js';
 import { askJson, askJsonAt, type Question } from '../../api/http.js';
 import { baseOf, currentBase, home } from '../../api/nodes.js';
-import { NoAnswer, Problem } from '../../api/problem.js';
+import { NoAnswer } from '../../api/problem.js';
 import type { Cluster } from '../../cluster/cluster.js';
 import { explain, inset } from '../../parts/failures.js';
 import { h, type Child } from '../../view/elements.js';
@@ -70,5 +70,5 @@ export function missing({ replies, failures }: Gathered<object>): Child {
 
 function reasonOf(failure: unknown): string {
   if (failure instanceof NoAnswer) return 'No response. The browser must be able to reach the advertised address of each node.';
-  return failure instanceof Problem && failure.status === 404 ? 'It runs an older version of Holdfast.' : explain(failure);
+  return explain(failure);
 }
