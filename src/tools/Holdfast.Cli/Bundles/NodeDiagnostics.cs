@@ -62,7 +62,6 @@ internal sealed class NodeDiagnostics(Endpoint address)
     {
         HttpStatusCode.Unauthorized => ": the login is missing or wrong",
         HttpStatusCode.Forbidden => ": the user lacks the right 'info', or the node refuses this host name or connection",
-        HttpStatusCode.NotFound => ": the node may run an older version",
         HttpStatusCode.ServiceUnavailable => ": the node is starting or stopping",
         _ => "",
     };

@@ -103,13 +103,6 @@ internal sealed class ExportCommand : ClientCommand
                 await ExportAsync(call, exporter, path, form, options, cancellationToken);
                 return;
             }
-            catch (HoldfastException failure) when (options.Snapshot && failure.Code == FaultCode.Unsupported)
-            {
-                await call.Host.Error.WriteLineAsync(
-                    "some nodes do not support consistent snapshots yet: the export may include some, but not all, of the writes "
-                    + "made while it runs");
-                options = options with { Snapshot = false };
-            }
             catch (HoldfastException failure) when (failure.Code == FaultCode.SnapshotGone && (path != "-" || !exporter.HasWritten) && attempt < MostAttempts)
             {
                 await call.Host.Error.WriteLineAsync($"restarting the export: {failure.Fault.Detail}");

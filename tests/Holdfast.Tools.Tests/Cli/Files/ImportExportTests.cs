@@ -71,7 +71,7 @@ public sealed class ImportExportTests : IDisposable
     }
 
     [Fact]
-    public async Task An_export_begins_anew_when_its_moment_is_lost_and_does_without_where_there_is_none()
+    public async Task An_export_restarts_when_its_snapshot_is_lost()
     {
         var cli = new CliRun();
         await cli.Client.PutAsync("a"u8.ToArray(), "1"u8.ToArray());
@@ -84,11 +84,6 @@ public sealed class ImportExportTests : IDisposable
         cli.Client.Lists.Clear();
         Assert.Equal(0, await cli.RunAsync("export", "-"));
         Assert.Equal(2, cli.Client.Lists.Count);
-
-        cli.Client.RefusesList = options => options.Snapshot ? new HoldfastException(new Fault(FaultCode.Unsupported, Outcome.NotApplied, "old")) : null;
-        Assert.Equal(0, await cli.RunAsync("export", file));
-        Assert.False(cli.Client.Lists[^1]!.Snapshot);
-        Assert.Single(await File.ReadAllLinesAsync(file));
     }
 
     [Fact]

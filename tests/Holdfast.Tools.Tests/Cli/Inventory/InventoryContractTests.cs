@@ -122,27 +122,6 @@ public sealed class InventoryContractTests : IDisposable
         await AssertCompleteAsync(old, copy);
     }
 
-    [Fact]
-    [Trait("Tier", "Extended")]
-    public async Task An_older_cluster_gets_what_it_can_store_only_if_the_rest_is_accepted_as_lost()
-    {
-        const string Lost = "indexes,etcd,settings";
-        await using SampleNode old = await StartFilledAsync();
-        await using SampleNode copy = await SampleNode.StartAsync(KeyType.String, static options => options with { MaxFeatureLevel = 16 });
-        await using var follower = new RunningFollower($"holdfast://{old.Node.Endpoint}", copy.Node);
-        await AwaitFollowingAsync(copy);
-        Assert.EndsWith($"--accept-loss {Lost}\n", await RunAsync(1, copy, "migrate", "switch"), StringComparison.Ordinal);
-        Assert.EndsWith("--accept-loss indexes\n", await RunAsync(1, copy, "migrate", "switch", "--accept-loss", "etcd,settings"),
-            StringComparison.Ordinal);
-        Assert.Contains("accepted loss", await RunAsync(0, copy, "migrate", "switch", "--accept-loss", Lost), StringComparison.Ordinal);
-
-        await old.RunAsync("export", _directory.PathOf("all"));
-        await copy.CallAsync("FLUSHALL");
-        Assert.EndsWith($"--accept-loss {Lost}\n", await RunAsync(1, copy, "import", _directory.PathOf("all")), StringComparison.Ordinal);
-        Assert.True(await InventorySamples.All[InventoryItem.Keys].IsIn(copy));
-        await copy.RunAsync("import", _directory.PathOf("all"), "--accept-loss", Lost);
-    }
-
     [Theory]
     [InlineData("redis", "etcd")]
     [InlineData("csv", "functions,indexes,etcd")]

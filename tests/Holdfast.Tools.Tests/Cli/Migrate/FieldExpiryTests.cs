@@ -24,24 +24,6 @@ public sealed class FieldExpiryTests
     public Task Valkey_9_is_followed_switched_and_mirrored_with_its_field_deadlines() => MigrateAsync(SourceKind.Valkey9);
 
     [SourceFact(SourceKind.Redis8)]
-    public async Task A_cluster_without_field_expiry_gets_the_fields_and_the_loss_is_reported()
-    {
-        using var source = new SourceServer(SourceKind.Redis8);
-        await using ServerKeys old = await source.OpenAsync();
-        await old.GiveAsync(Hashes);
-        await using var node = new HostedNode(options => options with { MaxFeatureLevel = 14 });
-        await using ServerKeys cluster = await ServerKeys.OpenAsync(node.Endpoint);
-        await using var follower = new RunningFollower(source.Address, node);
-        await follower.SaysAsync("needs feature level 15");
-        await old.GiveAsync("HSETEX later EX 9000 FIELDS 1 f v", "HPERSIST small FIELDS 1 a");
-        await follower.SaysAsync("skipped HSETEX");
-        await RunAsync(node, "migrate", "switch", "--accept-loss", "keys,deadlines");
-
-        Assert.Equal(("4", "v"), (await cluster.AskAsync("HLEN", "small"), await cluster.AskAsync("HGET", "later", "f")));
-        Assert.Contains("needs feature level 15", await CopyAsync(source.Endpoint, node.Endpoint, "later"), StringComparison.Ordinal);
-    }
-
-    [SourceFact(SourceKind.Redis8)]
     public async Task Dumps_and_exports_keep_field_deadlines()
     {
         using var redis = new SourceServer(SourceKind.Redis8);

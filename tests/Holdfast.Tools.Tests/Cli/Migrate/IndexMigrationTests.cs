@@ -146,15 +146,6 @@ public sealed class IndexMigrationTests
         Assert.Equal(1, await CountAsync(old, "current", "@color:{red}"));
     }
 
-    [Fact]
-    public async Task A_cluster_below_the_level_of_indexes_has_none_to_copy()
-    {
-        await using SampleNode node = await SampleNode.StartAsync(KeyType.Json, static options => options with { MaxFeatureLevel = 17 });
-        await using RedisLink link = await SampleNode.ConnectAsync(node.Node);
-        Assert.Null(await IndexMirror.RunAsync(link, link, replaces: true, fence: null, default));
-        Assert.StartsWith("0 exported", await ExportAsync(node), StringComparison.Ordinal);
-    }
-
     private static async Task<string> ExportAsync(SampleNode node, string? user = null, int status = 0)
     {
         var cli = new CliRun { HasNodes = true };

@@ -18,7 +18,7 @@ public sealed class CommandRewriterTests
 
     private static string Rewrite(string command, bool isPropagated)
     {
-        var rewriter = new CommandRewriter(PostponedDeadlines.OfImport, new SkipReport(Assert.Fail), isPropagated, TimeProvider.System);
+        var rewriter = new CommandRewriter(PostponedDeadlines.OfImport, isPropagated, TimeProvider.System);
         byte[][] words = [.. command.Split(' ').Select(word => Encoding.UTF8.GetBytes(word))];
         ReplayCommand rewritten = Assert.Single(rewriter.Rewrite(new ReplayCommand(words, Database: 0)));
         return string.Join(' ', rewritten.Words.Select(word => Encoding.UTF8.GetString(word)));

@@ -14,18 +14,6 @@ public sealed class FieldDeadlinesTests
     public void Deadlines_are_postponed(string command, string postponed) =>
         Assert.Equal(postponed, TextOf(FieldDeadlines.Postpone(Parse(command), nowMs: 1_000)));
 
-    [Theory]
-    [InlineData("HSETEX k FNX PXAT 5 FIELDS 2 f v g w", "HSET k f v g w", 1)]
-    [InlineData("HSETEX k FIELDS 1 f v PXAT 5", "HSET k f v", 1)]
-    [InlineData("HPEXPIREAT k 5 FIELDS 1 f", "", 1)]
-    [InlineData("HPERSIST k FIELDS 1 f", "", 0)]
-    public void Deadlines_are_removed_and_reported_for_a_cluster_without_field_expiry(string command, string plain, int reports)
-    {
-        List<string> lines = [];
-        Assert.Equal(plain, TextOf(FieldDeadlines.Remove(Parse(command), new SkipReport(lines.Add)) ?? []));
-        Assert.Equal(reports, lines.Count);
-    }
-
     [Fact]
     public void A_large_HSETEX_is_split_with_its_options()
     {

@@ -195,33 +195,20 @@ internal sealed class Importer(
     private async Task WriteCollectionAsync(KeyRecord record, CollectionParts parts, CancellationToken cancellationToken)
     {
         long nowMs = clock.GetUtcNow().ToUnixTimeMilliseconds();
-        async Task BuildAsync(byte[] log)
-        {
-            // A document's log can be ten times as long as its text, and only JSON.SET enforces the size limit.
-            Batch batch = record.Type == KeyType.Json
-                ? Batch.OfDocument(parts.Target, DocumentType.TextOf(log), record.TimeToLive)
-                : Batch.Build(parts.Target, log, record.TimeToLive, ifPresent: record.IsLaterPart && parts.MustExist(nowMs));
-            batch = record.DeadlineMs > 0 ? batch.ExpireAt(parts.Target, record.DeadlineMs) : batch;
+        byte[] log = record.HasFieldTtls
+            ? EditLog.WithFieldDeadlines(record.Value, ttlMs => Math.Min(nowMs + ttlMs, EditLog.MaxFieldDeadlineMs))
+            : record.Value;
 
-            // The old value goes first, so that memory needn't hold both.
-            batch = parts.IsStaged && !record.IsLaterPart ? batch.Delete(record.Key) : batch;
-            await client.BatchAsync(batch, new WriteOptions { Timeout = retryFor }, cancellationToken);
-            parts.AddWritten(log);
-        }
+        // A document's log can be ten times as long as its text, and only JSON.SET enforces the size limit.
+        Batch batch = record.Type == KeyType.Json
+            ? Batch.OfDocument(parts.Target, DocumentType.TextOf(log), record.TimeToLive)
+            : Batch.Build(parts.Target, log, record.TimeToLive, ifPresent: record.IsLaterPart && parts.MustExist(nowMs));
+        batch = record.DeadlineMs > 0 ? batch.ExpireAt(parts.Target, record.DeadlineMs) : batch;
 
-        try
-        {
-            await BuildAsync(record.HasFieldTtls
-                ? EditLog.WithFieldDeadlines(record.Value, ttlMs => Math.Min(nowMs + ttlMs, EditLog.MaxFieldDeadlineMs))
-                : record.Value);
-        }
-        catch (HoldfastException refusal)
-            when (refusal.Code is FaultCode.Unsupported or FaultCode.InvalidArgument && EditLog.HasFieldExpiry(record.Value))
-        {
-            // A new node refuses the feature level, and an old one the unknown steps. Any other cause makes this write fail too.
-            await BuildAsync(FieldDeadlines.Remove(record.Value));
-            skipReport.AddCommand(new ReplayCommand([CommandWords.Word("HPEXPIREAT"), record.Key], 0), FieldDeadlines.Unsupported);
-        }
+        // The old value goes first, so that memory needn't hold both.
+        batch = parts.IsStaged && !record.IsLaterPart ? batch.Delete(record.Key) : batch;
+        await client.BatchAsync(batch, new WriteOptions { Timeout = retryFor }, cancellationToken);
+        parts.AddWritten(log);
     }
 
     private async Task PublishAsync(CollectionParts parts, CancellationToken cancellationToken)

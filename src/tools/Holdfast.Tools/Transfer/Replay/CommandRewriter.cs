@@ -4,16 +4,12 @@ namespace Holdfast.Transfer.Replay;
 
 /// <summary>Rewrites a propagated command into commands that a cluster takes, as far as that needs no look at the data.</summary>
 /// <param name="later">How deadlines are postponed.</param>
-/// <param name="skipReport">Takes what a cluster doesn't have.</param>
 /// <param name="isPropagated">Whether a Redis surely wrote the commands, so that their conditions were met.</param>
 /// <param name="clock">The time.</param>
-internal sealed class CommandRewriter(PostponedDeadlines later, SkipReport skipReport, bool isPropagated, TimeProvider clock)
+internal sealed class CommandRewriter(PostponedDeadlines later, bool isPropagated, TimeProvider clock)
 {
     /// <summary>Whether a deadline was postponed.</summary>
     public bool HasMovedDeadlines { get; private set; }
-
-    /// <summary>Whether the cluster's hash fields can expire; null until a command needs that.</summary>
-    public bool? HasFieldExpiry { get; set; }
 
     public IEnumerable<ReplayCommand> Rewrite(ReplayCommand command)
     {
@@ -22,14 +18,8 @@ internal sealed class CommandRewriter(PostponedDeadlines later, SkipReport skipR
             return [indexChange];
         }
 
-        byte[][]? words = !FieldDeadlines.AreIn(command) ? command.Words
-            : HasFieldExpiry == false ? FieldDeadlines.Remove(command, skipReport)
-            : FieldDeadlines.Postpone(command, clock.GetUtcNow().ToUnixTimeMilliseconds());
-        if (words is null)
-        {
-            return [];
-        }
-
+        byte[][] words =
+            FieldDeadlines.AreIn(command) ? FieldDeadlines.Postpone(command, clock.GetUtcNow().ToUnixTimeMilliseconds()) : command.Words;
         HasMovedDeadlines |= words != command.Words;
         switch (command.Name)
         {
@@ -55,7 +45,7 @@ internal sealed class CommandRewriter(PostponedDeadlines later, SkipReport skipR
             "SET" => Array.Exists(["NX", "XX", "IFEQ", "IFNE", "IFDEQ", "IFDNE"], condition => IndexOf(words, condition, 3) > 0),
             _ => false,
         };
-        return (keepsCondition ? [words] : NewerCommands.Split(command.Name, words))
+        return (keepsCondition ? [words] : PlainCommands.Split(command.Name, words))
             .SelectMany(part => LargeCommands.Split(Postponed(command, part)));
     }
 

@@ -1,5 +1,3 @@
-using System.Globalization;
-using System.Text;
 using Holdfast.Primitives;
 using Holdfast.Redis;
 using static Holdfast.Transfer.Replay.CommandWords;
@@ -18,10 +16,7 @@ internal sealed class Emulation(IReplayTarget target, MissingKeys missing)
     {
         "SWAPDB" => command.Words.Length == 3,
         "LMOVEM" => command.Words.Length == 5 || (command.Words.Length == 8 && Number(command.Words[6]) > 0),
-        "BITOP" => command.Words.Length > 3 && Upper(command.Words[1]) is "DIFF" or "DIFF1" or "ANDOR" or "ONE",
-        "ZUNIONSTORE" or "ZINTERSTORE" => OptionOf(command.Words, "AGGREGATE") is > 0 and var at
-            && at + 1 < command.Words.Length && Is(command.Words[at + 1], "COUNT"),
-        _ => StreamEmulation.IsNeeded(command),
+        _ => false,
     };
 
     /// <summary>The commands that have the same effect.</summary>
@@ -35,25 +30,14 @@ internal sealed class Emulation(IReplayTarget target, MissingKeys missing)
 
         IEnumerable<byte[][]> steps = command.Name switch
         {
-            "BITOP" => await CombineBitsAsync(command, cancellationToken),
-            "ZUNIONSTORE" or "ZINTERSTORE" => await CountMembersAsync(command, cancellationToken),
             "LMOVEM" => await MoveElementsAsync(command, cancellationToken),
             "JSON.DEL" or "JSON.FORGET" => await ReplicatedDocuments.KeepEmptyAsync(target, command, cancellationToken),
-            "XSETID" => await LastIdEmulation.ExpandAsync(target, command, cancellationToken),
-            _ => await new StreamEmulation(target, command, cancellationToken).ExpandAsync(),
+            _ => await LastIdEmulation.ExpandAsync(target, command, cancellationToken),
         };
         return steps.SelectMany(words => LargeCommands.Split(new ReplayCommand(words, command.Database)));
     }
 
     private static int DatabaseOf(byte[] word) => (int)Math.Clamp(Number(word) ?? int.MaxValue, 0, int.MaxValue);
-
-    // ZUNIONSTORE destination count key... [WEIGHTS weight...] [AGGREGATE how]
-    private static int OptionOf(byte[][] words, string option) =>
-        words.Length > 3 && Number(words[2]) is > 0 and var keys && keys < words.Length ? IndexOf(words, option, 3 + (int)keys) : -1;
-
-    private static double ParseScore(byte[] word) => DoubleText.TryParse(word, isLegacy: false, out double score)
-        ? score
-        : throw new RedisErrorException("ERR weight value is not a float");
 
     private async Task<RedisReply> ReadAsync(int database, byte[][] words, CancellationToken cancellationToken) =>
         (await target.CallAsync(database, [words], cancellationToken))[0].OrThrow();
@@ -89,7 +73,7 @@ internal sealed class Emulation(IReplayTarget target, MissingKeys missing)
 
     private async Task<HashSet<string>> KeysAsync(int database, CancellationToken cancellationToken)
     {
-        List<byte[]> names = database < KeyDatabase.Count ? await ScanAsync(database, [Word("SCAN")], cancellationToken) : [];
+        List<byte[]> names = database < KeyDatabase.Count ? await ScanAsync(database, cancellationToken) : [];
         return
         [
             .. names.Select(name => new SourceKey(database, name)).Concat(missing.All)
@@ -97,13 +81,13 @@ internal sealed class Emulation(IReplayTarget target, MissingKeys missing)
         ];
     }
 
-    private async Task<List<byte[]>> ScanAsync(int database, byte[][] scan, CancellationToken cancellationToken)
+    private async Task<List<byte[]>> ScanAsync(int database, CancellationToken cancellationToken)
     {
         List<byte[]> items = [];
         byte[] cursor = Word(0);
         do
         {
-            RedisReply page = await ReadAsync(database, [.. scan, cursor, Word("COUNT"), Word(PageSize)], cancellationToken);
+            RedisReply page = await ReadAsync(database, [Word("SCAN"), cursor, Word("COUNT"), Word(PageSize)], cancellationToken);
             cursor = page.Items[0].Bytes!;
             items.AddRange(page.Items[1].Items.Select(item => item.Bytes!));
         }
@@ -144,68 +128,5 @@ internal sealed class Emulation(IReplayTarget target, MissingKeys missing)
             [Word(toLeft ? "LPUSH" : "RPUSH"), words[2], .. toLeft ? Enumerable.Reverse(moved) : moved],
             [Word("LTRIM"), words[1], Word(fromLeft ? count : 0), Word(fromLeft ? -1 : -count - 1)],
         ];
-    }
-
-    // BITOP operation destination key...
-    private async Task<byte[][][]> CombineBitsAsync(ReplayCommand command, CancellationToken cancellationToken)
-    {
-        byte[] first = (await ReadAsync(command.Database, [Word("GET"), command.Words[3]], cancellationToken)).Bytes ?? [];
-
-        // The bits that are set in one of the other keys, and in several of them.
-        byte[] once = new byte[first.Length];
-        byte[] twice = new byte[first.Length];
-        foreach (byte[] key in command.Words[4..])
-        {
-            byte[] value = (await ReadAsync(command.Database, [Word("GET"), key], cancellationToken)).Bytes ?? [];
-            Array.Resize(ref once, Math.Max(once.Length, value.Length));
-            Array.Resize(ref twice, once.Length);
-            for (int i = 0; i < value.Length; i++)
-            {
-                twice[i] |= (byte)(once[i] & value[i]);
-                once[i] |= value[i];
-            }
-        }
-
-        Array.Resize(ref first, once.Length);
-        string operation = Upper(command.Words[1]);
-        for (int i = 0; i < first.Length; i++)
-        {
-            first[i] = (byte)(operation switch
-            {
-                "DIFF" => first[i] & ~once[i],
-                "DIFF1" => ~first[i] & once[i],
-                "ANDOR" => first[i] & once[i],
-                _ => (first[i] ^ once[i]) & ~twice[i],
-            });
-        }
-
-        return [first.Length == 0 ? [Word("DEL"), command.Words[2]] : [Word("SET"), command.Words[2], first]];
-    }
-
-    /// <summary>AGGREGATE COUNT: a member's score is the sum of the weights of the keys that have it.</summary>
-    private async Task<List<byte[][]>> CountMembersAsync(ReplayCommand command, CancellationToken cancellationToken)
-    {
-        byte[][] words = command.Words;
-        int keys = (int)Number(words[2])!;
-        int weights = OptionOf(words, "WEIGHTS");
-        var members = new Dictionary<string, (int Keys, double Score)>(StringComparer.Ordinal);
-        for (int i = 0; i < keys; i++)
-        {
-            bool isSet = (await ReadAsync(command.Database, [Word("TYPE"), words[3 + i]], cancellationToken)).Text == "set";
-            List<byte[]> items = await ScanAsync(command.Database, [Word(isSet ? "SSCAN" : "ZSCAN"), words[3 + i]], cancellationToken);
-            double weight = weights < 0 ? 1 : ParseScore(words.ElementAtOrDefault(weights + 1 + i) ?? []);
-            foreach (string name in items.Where((_, at) => isSet || at % 2 == 0).Select(Encoding.Latin1.GetString).Distinct())
-            {
-                (int count, double score) = members.GetValueOrDefault(name);
-                members[name] = (count + 1, double.IsNaN(score + weight) ? 0 : score + weight);
-            }
-        }
-
-        byte[][] pairs =
-        [
-            .. members.Where(member => command.Name == "ZUNIONSTORE" || member.Value.Keys == keys).SelectMany(member => (byte[][])
-                [Word(member.Value.Score.ToString("R", CultureInfo.InvariantCulture)), Encoding.Latin1.GetBytes(member.Key)]),
-        ];
-        return pairs.Length == 0 ? [[Word("DEL"), words[1]]] : [[Word("DEL"), words[1]], [Word("ZADD"), words[1], .. pairs]];
     }
 }

@@ -1,20 +1,15 @@
-using System.Buffers;
 using Holdfast.Api;
 using Holdfast.Redis;
 using static Holdfast.Transfer.Replay.CommandWords;
 
 namespace Holdfast.Transfer.Replay;
 
-/// <summary>Postpones or removes the deadlines of hash fields in the commands that a replay repeats.</summary>
+/// <summary>Postpones the deadlines of hash fields in the commands that a replay repeats.</summary>
 internal static class FieldDeadlines
 {
-    /// <summary>Why deadlines are skipped.</summary>
-    public const string Unsupported =
-        "hash field expiration needs feature level 15, which the cluster has not enabled; the fields are copied without their expiry";
-
     private const byte FirstRdbType = 22;
 
-    /// <summary>Whether a command may need a cluster that has field expiry.</summary>
+    /// <summary>Whether a command may have deadlines of fields.</summary>
     public static bool AreIn(ReplayCommand command) => command.Words.Length > 3 && command.Name switch
     {
         "HEXPIRE" or "HPEXPIRE" or "HEXPIREAT" or "HPEXPIREAT" or "HPERSIST" or "HSETEX" or "HGETEX" => true,
@@ -23,9 +18,8 @@ internal static class FieldDeadlines
     };
 
     /// <summary>Whether the reply to a command on field deadlines shows that the server doesn't have them.</summary>
-    public static bool AreRefusedBy(RedisReply reply) => reply.IsError
-        && (reply.Text!.StartsWith("ERR unknown command", StringComparison.Ordinal)
-            || reply.Text.Contains("feature level", StringComparison.Ordinal));
+    public static bool AreRefusedBy(RedisReply reply) =>
+        reply.IsError && reply.Text!.StartsWith("ERR unknown command", StringComparison.Ordinal);
 
     /// <summary>A command with later, absolute deadlines; the same array if it sets none, or an invalid one.</summary>
     public static byte[][] Postpone(ReplayCommand command, long nowMs)
@@ -51,32 +45,6 @@ internal static class FieldDeadlines
             default:
                 return words;
         }
-    }
-
-    /// <summary>The command for a cluster without field expiry; null if nothing is left of it. Reports a deadline that is lost.</summary>
-    public static byte[][]? Remove(ReplayCommand command, SkipReport skipReport)
-    {
-        byte[][] words = command.Words;
-        byte[]? content = command.Name[0] == 'R' ? ContentOf(command) : null;
-        if (content is not null || command.Name.Contains("EXPIRE", StringComparison.Ordinal) || TimeOption(command) > 0)
-        {
-            skipReport.AddCommand(command, Unsupported);
-        }
-
-        return command.Name switch
-        {
-            "HSETEX" => FieldsOf(words, wordsPerField: 2) is { } pairs ? [Word("HSET"), words[1], .. words[pairs]] : words,
-            "RESTORE" or "RESTORE-ASKING" => content is null ? words : WithPayload(words, Remove(content)),
-            _ => null,
-        };
-    }
-
-    /// <summary>A copy of a hash's <see cref="EditLog"/> without deadlines.</summary>
-    public static byte[] Remove(byte[] log)
-    {
-        var plain = new ArrayBufferWriter<byte>(log.Length);
-        EditLog.WithoutFieldExpiry(log, plain);
-        return plain.WrittenSpan.ToArray();
     }
 
     /// <summary>The words after <c>FIELDS count</c>. Redis 8 accepts options before and after them.</summary>

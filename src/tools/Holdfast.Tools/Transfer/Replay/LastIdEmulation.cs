@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Globalization;
 using Holdfast.Api;
 using Holdfast.Redis;
 using static Holdfast.Transfer.Replay.CommandWords;
@@ -23,9 +24,9 @@ internal static class LastIdEmulation
         async Task<RedisReply> ReadAsync(params byte[][] words) =>
             (await target.CallAsync(command.Database, [words], cancellationToken))[0].OrThrow();
 
-        StreamId id = StreamEmulation.ParseId(command.Words[2]);
+        StreamId id = ParseId(command.Words[2]);
         RedisReply info = await ReadAsync(Word("XINFO"), Word("STREAM"), key);
-        if (id >= StreamEmulation.ParseId(StreamEmulation.Field(info, "max-deleted-entry-id")))
+        if (id >= ParseId(info.Items.Chunk(2).First(static pair => pair[0].Text == "max-deleted-entry-id")[1].Bytes!))
         {
             return [command.Words];
         }
@@ -40,6 +41,12 @@ internal static class LastIdEmulation
         long deadlineMs = Math.Max(0, (await ReadAsync(Word("PEXPIRETIME"), key)).Number);
         return [[Word("RESTORE"), key, Word(deadlineMs), payload, Word("REPLACE"), Word("ABSTTL")], command.Words];
     }
+
+    private static StreamId ParseId(byte[] word) => Upper(word).Split('-') is { Length: <= 2 } parts
+        && ulong.TryParse(parts[0], NumberStyles.None, CultureInfo.InvariantCulture, out ulong time)
+        && ulong.TryParse(parts is [_, var second] ? second : "0", NumberStyles.None, CultureInfo.InvariantCulture, out ulong sequence)
+            ? new StreamId(time, sequence)
+            : throw new RedisErrorException("ERR Invalid stream ID specified as stream command argument");
 
     private static byte[] WithoutDeletedId(byte[] payload)
     {

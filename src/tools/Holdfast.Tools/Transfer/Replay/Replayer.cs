@@ -22,7 +22,7 @@ internal sealed class Replayer(EvictionGuard target, PostponedDeadlines later, S
 
     private const string DependsOnMissing = "it depends on a key that was skipped";
 
-    private readonly CommandRewriter _rewriter = new(later, skipReport, isPropagated, clock);
+    private readonly CommandRewriter _rewriter = new(later, isPropagated, clock);
     private readonly Emulation _emulation = new(target, skipReport.Missing);
     private readonly TransactionPlanner _planner = new(target);
     private readonly HashSet<string> _unknownNames = [];
@@ -41,11 +41,6 @@ internal sealed class Replayer(EvictionGuard target, PostponedDeadlines later, S
         _queue.Clear();
         foreach (ReplayCommand command in Documents == DocumentModule.RedisJson2 ? commands.Select(ReplicatedDocuments.AsMerge) : commands)
         {
-            if (_rewriter.HasFieldExpiry is null && FieldDeadlines.AreIn(command))
-            {
-                _rewriter.HasFieldExpiry = await HasFieldExpiryAsync(cancellationToken);
-            }
-
             bool isEmulated = Emulation.IsNeeded(command) || (isPropagated && LastIdEmulation.IsNeeded(command))
                 || (Documents != DocumentModule.Redis8 && ReplicatedDocuments.MayEmpty(command));
             if (isEmulated)
@@ -81,14 +76,6 @@ internal sealed class Replayer(EvictionGuard target, PostponedDeadlines later, S
     /// <summary>FUNCTION runs outside a transaction, so it runs again if the connection is lost before the position is stored.</summary>
     private static bool IsRepeatedLibraryDeletion(ReplayCommand step, string error) =>
         step.Name == "FUNCTION" && error == "ERR Library not found";
-
-    /// <summary>Tries a write that changes nothing, because only writes are checked against the feature level.</summary>
-    private async Task<bool> HasFieldExpiryAsync(CancellationToken cancellationToken)
-    {
-        byte[] absent = Word($"holdfast:probe:{Guid.NewGuid():N}");
-        byte[][] probe = [Word("HPERSIST"), absent, Word("FIELDS"), Word(1), absent];
-        return !FieldDeadlines.AreRefusedBy((await target.CallAsync(0, [probe], cancellationToken))[0]);
-    }
 
     private async Task<IEnumerable<ReplayCommand>> ExpandAsync(ReplayCommand command, CancellationToken cancellationToken)
     {

@@ -16,7 +16,7 @@ internal sealed class TransactionPlanner(IReplayTarget target)
     private const long MaxCopiedBytes = 24 << 20;
 
     /// <summary>
-    /// The number of steps from <paramref name="start"/> on; zero if that step must run outside a transaction. It may add steps.
+    /// The number of steps from <paramref name="start"/> on; zero if that step must run outside a transaction.
     /// </summary>
     public async Task<int> CountAsync(List<ReplayCommand> steps, int start, CancellationToken cancellationToken)
     {
@@ -62,14 +62,12 @@ internal sealed class TransactionPlanner(IReplayTarget target)
         _ => 0,
     };
 
-    /// <summary>Ends the transaction before the step that would copy too much, or trim more than a transaction can.</summary>
+    /// <summary>Ends the transaction before the step that would copy too much.</summary>
     private async Task<int> LimitAsync(List<ReplayCommand> steps, int start, int end, CancellationToken cancellationToken)
     {
-        List<ReplayCommand> planned = steps[start..end];
-        Dictionary<SourceKey, long> sizes = await MeasureAsync("STRLEN", planned.Where(CopiesValue), cancellationToken);
-        Dictionary<SourceKey, long> lengths = await MeasureAsync("XLEN", planned.Where(step => TrimOf(step).Length > 0), cancellationToken);
+        Dictionary<SourceKey, long> sizes = await MeasureAsync(steps[start..end].Where(CopiesValue), cancellationToken);
         long copied = 0;
-        for (int i = start; i < end && sizes.Count + lengths.Count > 0; i++)
+        for (int i = start; i < end && sizes.Count > 0; i++)
         {
             ReplayCommand step = steps[i];
             var keys = CommandKeys.Of(step);
@@ -81,46 +79,23 @@ internal sealed class TransactionPlanner(IReplayTarget target)
             }
 
             copied += CopiesValue(step) ? size : 0;
-            bool isLongTrim = TrimOf(step) is [_, ..] trim && IsLong(trim, lengths[keys.Inputs[0]]);
-            if ((i > start && copied > MaxCopiedBytes) || (isLongTrim && step.Name == "XTRIM"))
+            if (i > start && copied > MaxCopiedBytes)
             {
                 return i;
-            }
-
-            if (isLongTrim)
-            {
-                // XADD must run exactly once, so an XTRIM after it removes the rest.
-                byte[][] rest = [Word("XTRIM"), step.Words[1], .. TrimOf(step)];
-                steps.Insert(i + 1, new ReplayCommand(rest, step.Database) { After = step.After, Line = step.Line });
-                return i + 1;
             }
         }
 
         return end;
     }
 
-    /// <summary>In a transaction XTRIM removes at most 50,000 entries or 16 MiB, and reports no error for the rest.</summary>
-    private static bool IsLong(byte[][] trim, long length)
-    {
-        const int MaxEntries = 1_000;
-        return length - (Is(trim[0], "MAXLEN") ? Number(trim[^1]) ?? 0 : 0) > MaxEntries;
-    }
-
-    /// <summary>How a step trims. XADD with MINID doesn't count: on a long stream each one would end its transaction.</summary>
-    private static byte[][] TrimOf(ReplayCommand step) =>
-        step.Words.Length > 3 && (step.Name == "XTRIM" || (step.Name == "XADD" && Is(step.Words[2], "MAXLEN")))
-            ? ReplicatedStreams.OptionsOf(step.Words).Trim
-            : [];
-
-    private async Task<Dictionary<SourceKey, long>> MeasureAsync(
-        string how, IEnumerable<ReplayCommand> steps, CancellationToken cancellationToken)
+    private async Task<Dictionary<SourceKey, long>> MeasureAsync(IEnumerable<ReplayCommand> steps, CancellationToken cancellationToken)
     {
         var sizes = new Dictionary<SourceKey, long>();
         foreach (IGrouping<int, SourceKey> keys in steps.SelectMany(step => CommandKeys.Of(step).Inputs)
             .Distinct().GroupBy(key => key.Database))
         {
             IReadOnlyList<RedisReply> replies =
-                await target.CallAsync(keys.Key, [.. keys.Select(key => (byte[][])[Word(how), key.Bytes])], cancellationToken);
+                await target.CallAsync(keys.Key, [.. keys.Select(key => (byte[][])[Word("STRLEN"), key.Bytes])], cancellationToken);
             foreach ((SourceKey key, RedisReply reply) in keys.Zip(replies))
             {
                 sizes[key] = reply.IsError ? 0 : reply.Number;

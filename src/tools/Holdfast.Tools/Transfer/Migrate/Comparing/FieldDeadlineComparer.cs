@@ -52,7 +52,7 @@ internal sealed class FieldDeadlineComparer(ServerPair pair, bool isFollowing, A
 
     private bool AreEqual(KeyMetadata key, IReadOnlyList<RedisReply> elements, RedisReply? there, RedisReply here)
     {
-        if (there is { IsError: true } || (here.IsError && !FieldDeadlines.AreRefusedBy(here)))
+        if (there is { IsError: true } || here.IsError)
         {
             differs(key, DifferenceKind.Unseen, there is { IsError: true } ? there.Text! : here.Text!, 0);
             return false;
@@ -61,7 +61,7 @@ internal sealed class FieldDeadlineComparer(ServerPair pair, bool isFollowing, A
         for (int i = 0; i < elements.Count / 2; i++)
         {
             long wanted = there is null ? Never : Math.Min(there.Items[i].Number, EditLog.MaxFieldDeadlineMs);
-            long found = here.IsError ? Never : here.Items[i].Number;
+            long found = here.Items[i].Number;
             found = isFollowing ? PostponedDeadlines.OfFields.MoveBack(found) : found;
             if (KeyComparer.DescribeDeadlines(wanted, found) is { } how)
             {

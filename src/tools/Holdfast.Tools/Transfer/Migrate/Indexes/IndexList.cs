@@ -10,8 +10,7 @@ namespace Holdfast.Transfer.Migrate.Indexes;
 internal sealed record IndexList(IReadOnlyList<IndexInfo> All, string? Error)
 {
     /// <summary>The error, unless it means that the server has no search.</summary>
-    public string? Refusal => Error is null || Error.Contains("unknown command", StringComparison.OrdinalIgnoreCase)
-        || Error.Contains("feature level", StringComparison.Ordinal) ? null : Error;
+    public string? Refusal => Error is null || Error.Contains("unknown command", StringComparison.OrdinalIgnoreCase) ? null : Error;
 
     /// <summary>Reads the definitions of all indexes but the excluded ones.</summary>
     public static async Task<IndexList> ReadAsync(RedisLink server, IReadOnlyList<byte[]> excluded, CancellationToken cancellationToken)

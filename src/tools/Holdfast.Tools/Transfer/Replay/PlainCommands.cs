@@ -3,10 +3,10 @@ using static Holdfast.Transfer.Replay.CommandWords;
 namespace Holdfast.Transfer.Replay;
 
 /// <summary>
-/// Translates commands of Redis 8 and Valkey into those of Redis 7.0. A server propagates only commands that changed something, so
-/// their conditions were met and can be dropped.
+/// Reduces propagated commands to plain writes, which can be split, and which also apply to a key that was skipped. A server propagates
+/// only commands that changed something, so their conditions were met and can be dropped.
 /// </summary>
-internal static class NewerCommands
+internal static class PlainCommands
 {
     /// <summary>The commands that do the same; often the command itself.</summary>
     public static IReadOnlyList<byte[][]> Split(string name, byte[][] words)
