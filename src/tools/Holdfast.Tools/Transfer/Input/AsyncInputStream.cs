@@ -1,6 +1,6 @@
 namespace Holdfast.Transfer.Input;
 
-/// <summary>A stream that is read once and asynchronously. A subclass overrides the <c>ReadAsync</c> that takes memory.</summary>
+/// <summary>A stream that is read once and asynchronously.</summary>
 internal abstract class AsyncInputStream : Stream
 {
     public override bool CanRead => true;
@@ -16,6 +16,8 @@ internal abstract class AsyncInputStream : Stream
         get => throw new NotSupportedException();
         set => throw new NotSupportedException();
     }
+
+    public abstract override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default);
 
     public override Task<int> ReadAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
         ReadAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();
