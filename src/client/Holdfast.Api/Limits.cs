@@ -1,5 +1,3 @@
-using Holdfast.Primitives;
-
 namespace Holdfast.Api;
 
 /// <summary>The bounds of the contract that every front end checks and the engine checks again.</summary>
@@ -8,7 +6,7 @@ public static class Limits
     /// <summary>The longest stored key, in bytes, with the prefix of its database. The shortest is one byte.</summary>
     public const int MaxKeyBytes = 40 * 1024;
 
-    /// <summary>The longest key below <see cref="FeatureLevels.LargeRequests"/>.</summary>
+    /// <summary>The longest key below level 15.</summary>
     public const int MaxShortKeyBytes = 4096;
 
     /// <summary>The longest name or pattern of a channel, in bytes.</summary>
@@ -17,7 +15,7 @@ public static class Limits
     /// <summary>The longest value in bytes, unless the operator sets a lower limit.</summary>
     public const int DefaultMaxValueBytes = 64 * 1024 * 1024;
 
-    /// <summary>The longest value below <see cref="FeatureLevels.Pieces"/>.</summary>
+    /// <summary>The longest value below level 18.</summary>
     public const int MaxSmallValueBytes = 16 * 1024 * 1024;
 
     /// <summary>The longest idempotency key, in bytes.</summary>
@@ -26,7 +24,7 @@ public static class Limits
     /// <summary>The most operations in a batch: room for 100,000 commands that each have a watched key.</summary>
     public const int MaxBatchOperations = 250_000;
 
-    /// <summary>The most operations in a batch below <see cref="FeatureLevels.LargeRequests"/>, and in a merged round.</summary>
+    /// <summary>The most operations in a batch below level 15, and in a merged round.</summary>
     public const int MaxSmallBatchOperations = 10_000;
 
     /// <summary>The most keys of a command such as SUNION, which opens all of them without interruption.</summary>
@@ -42,13 +40,13 @@ public static class Limits
     /// <remarks>A prepared batch and a stored reply are single records, which hold up to 512 MiB.</remarks>
     public const int MaxBatchBytes = 500 * 1024 * 1024;
 
-    /// <summary>The same below <see cref="FeatureLevels.Pieces"/>.</summary>
+    /// <summary>The same below level 18.</summary>
     public const int MaxSmallBatchBytes = 24 * 1024 * 1024;
 
     /// <summary>The longest payload of a reply, such as the results of a batch.</summary>
     public const int MaxReplyBytes = 500 * 1024 * 1024;
 
-    /// <summary>The same below <see cref="FeatureLevels.Pieces"/>, and for etcd. With its headers it fits into one frame.</summary>
+    /// <summary>The same below level 18, and for etcd. With its headers it fits into one frame.</summary>
     public const int MaxSmallReplyBytes = (32 * 1024 * 1024) - 1024;
 
     /// <summary>How long a request may take in ms when the client names no deadline.</summary>
@@ -59,10 +57,4 @@ public static class Limits
 
     /// <summary>The most bytes of a value that a listing shows in place of the whole.</summary>
     public const int MaxPreviewBytes = 4096;
-
-    /// <summary>The largest batch at a feature level, in bytes.</summary>
-    public static int MaxBatchBytesAt(uint level) => level >= FeatureLevels.Pieces ? MaxBatchBytes : MaxSmallBatchBytes;
-
-    /// <summary>The longest reply at a feature level, in bytes.</summary>
-    public static int MaxReplyBytesAt(uint level) => level >= FeatureLevels.Pieces ? MaxReplyBytes : MaxSmallReplyBytes;
 }

@@ -187,8 +187,8 @@ public sealed class BatchTests : IDisposable
     }
 
     [Theory]
-    [InlineData(FeatureLevels.AtomicLimits - 1, -1, true)]
-    [InlineData(FeatureLevels.AtomicLimits, 1, false)]
+    [InlineData(OldLevels.AtomicLimits - 1, -1, true)]
+    [InlineData(OldLevels.AtomicLimits, 1, false)]
     public void A_limit_aborts_a_sequential_batch_only_from_its_feature_level_on(uint level, int expectedFailedAt, bool isWritten)
     {
         ApplyResult unused = default;

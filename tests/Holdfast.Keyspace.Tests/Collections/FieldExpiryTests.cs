@@ -137,7 +137,7 @@ public sealed class FieldExpiryTests
     public void An_older_feature_level_refuses_edits_with_deadlines()
     {
         using var source = new HashKeyspace();
-        using var older = new HashKeyspace(FeatureLevels.FieldExpiry - 1);
+        using var older = new HashKeyspace(OldLevels.FieldExpiry - 1);
         source.Call(Function.HSetEx, "h PXAT 100 FIELDS 1 a 1");
         Assert.Equal(ApplyStatus.InvalidArgument, older.Edit("h"u8.ToArray(), source.Describe("h")!));
     }
@@ -164,11 +164,11 @@ public sealed class FieldExpiryTests
     [Fact]
     public void A_hash_from_an_older_feature_level_keeps_its_order_and_gets_new_fields_at_the_end()
     {
-        using var keyspace = new HashKeyspace(FeatureLevels.FieldExpiry - 1);
+        using var keyspace = new HashKeyspace(OldLevels.FieldExpiry - 1);
         keyspace.Call(Function.HSet, $"h {Fields(100, " value")}");
         string before = keyspace.Call(Function.HKeys, "h");
         Assert.NotEqual(Fields(100, ""), before);
-        keyspace.Apply(Command.Level(FeatureLevels.FieldExpiry));
+        keyspace.Apply(Command.Level(OldLevels.FieldExpiry));
         Assert.Equal("2", keyspace.Call(Function.HSet, "h x 1 f7 2 y 3"));
         Assert.Equal($"{before} x y", keyspace.Call(Function.HKeys, "h"));
     }

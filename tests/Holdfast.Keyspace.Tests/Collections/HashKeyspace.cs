@@ -12,7 +12,7 @@ internal sealed class HashKeyspace : IDisposable
 {
     private readonly KeyspaceArena _arena = new();
 
-    public HashKeyspace(uint level = FeatureLevels.FieldExpiry)
+    public HashKeyspace(uint level = OldLevels.FieldExpiry)
     {
         State = new KeyspaceState(_arena, Collect.Options);
         Apply(Command.Level(level));

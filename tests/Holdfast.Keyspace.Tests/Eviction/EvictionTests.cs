@@ -16,7 +16,7 @@ public sealed class EvictionTests : IDisposable
     public EvictionTests()
     {
         _keyspace = new KeyspaceState(_arena, Collect.Options);
-        Apply(Command.Level(FeatureLevels.Eviction));
+        Apply(Command.Level(OldLevels.Eviction));
     }
 
     public void Dispose()

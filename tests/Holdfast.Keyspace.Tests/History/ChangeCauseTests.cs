@@ -23,10 +23,10 @@ public sealed class ChangeCauseTests : IDisposable
     [Fact]
     public void A_cause_takes_no_memory_and_is_recorded_from_its_level_on()
     {
-        Apply(Command.Level(FeatureLevels.KeyEvents - 1));
+        Apply(Command.Level(OldLevels.KeyEvents - 1));
         _keyspace.Put(Slot, "a"u8, "1"u8, Lifetime.At(99));
         long bytes = _keyspace.HistoryBytes;
-        Apply(Command.Level(FeatureLevels.KeyEvents));
+        Apply(Command.Level(OldLevels.KeyEvents));
         _keyspace.Put(Slot, "b"u8, "1"u8, Lifetime.At(99));
 
         Assert.Equal(2 * bytes, _keyspace.HistoryBytes);
@@ -38,7 +38,7 @@ public sealed class ChangeCauseTests : IDisposable
     [InlineData(50_000)]
     public void Causes_survive_a_snapshot(int count)
     {
-        Apply(Command.Level(FeatureLevels.KeyEvents));
+        Apply(Command.Level(OldLevels.KeyEvents));
         ApplyBatch(count, operations: 1, puts: 1);
         ApplyBatch(count, operations: 0, puts: 0);
         ApplyBatch(count, operations: 2, puts: 3);
@@ -60,7 +60,7 @@ public sealed class ChangeCauseTests : IDisposable
     [Fact]
     public void Causes_do_not_outlast_their_batch()
     {
-        Apply(Command.Level(FeatureLevels.KeyEvents));
+        Apply(Command.Level(OldLevels.KeyEvents));
         ApplyBatch(causes: 3, operations: 5, puts: 0);
         _keyspace.Put(Slot, "k"u8, "1"u8);
         Assert.Equal(["1 Put 4018"], Read(_keyspace));

@@ -18,7 +18,7 @@ public sealed class NamedTransactionTests : IDisposable
     public NamedTransactionTests()
     {
         _keyspace = new KeyspaceState(_arena, Collect.Options);
-        Apply(Command.Level(FeatureLevels.NamedTransactions));
+        Apply(Command.Level(OldLevels.NamedTransactions));
         _keyspace.Put(Slot, "first"u8, "1"u8);
     }
 
@@ -136,7 +136,7 @@ public sealed class NamedTransactionTests : IDisposable
         byte[] snapshot = _keyspace.SnapshotAll();
         Assert.Contains(Golden.Replace(" ", "", StringComparison.Ordinal), Convert.ToHexString(snapshot), StringComparison.Ordinal);
 
-        snapshot[56] = (byte)(FeatureLevels.NamedTransactions - 1);
+        snapshot[56] = (byte)(OldLevels.NamedTransactions - 1);
         Assert.Contains("kind 8", Assert.Throws<SnapshotFormatException>(() => Collect.Load(_arena, snapshot)).Message, StringComparison.Ordinal);
     }
 
@@ -145,12 +145,12 @@ public sealed class NamedTransactionTests : IDisposable
     {
         using var older = new KeyspaceState(_arena, Collect.Options);
         ApplyResult result = default;
-        older.Apply(Command.Level(FeatureLevels.NamedTransactions - 1), ref result);
+        older.Apply(Command.Level(OldLevels.NamedTransactions - 1), ref result);
         older.Apply(Batch(BatchMode.Atomic, "a", "b"), ref result);
         Assert.Equal(["a", "b"], Told(older));
         Assert.Equal(2 * Change.SizeFor(2), older.HistoryBytes);
 
-        older.Apply(Command.Level(FeatureLevels.NamedTransactions), ref result);
+        older.Apply(Command.Level(OldLevels.NamedTransactions), ref result);
         older.Apply(Batch(BatchMode.Atomic, "c", "d"), ref result);
         Assert.Equal(["a", "b", "c 0-3", "d 0-3"], Told(older));
     }

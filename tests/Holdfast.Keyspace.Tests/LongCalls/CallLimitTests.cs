@@ -2,12 +2,11 @@ using System.Buffers;
 using System.Text;
 using Holdfast.Api;
 using Holdfast.Keyspace.Tests.Support;
-using Holdfast.Primitives;
 using static Holdfast.Keyspace.Tests.LongCalls.BulkScript;
 
 namespace Holdfast.Keyspace.Tests.LongCalls;
 
-/// <summary>The limits that <see cref="FeatureLevels.LargerCalls"/> raises.</summary>
+/// <summary>The limits that level 18 raises.</summary>
 public sealed class CallLimitTests : IDisposable
 {
     private const string NeedsMemory = "the command needs too much working memory";
@@ -19,7 +18,7 @@ public sealed class CallLimitTests : IDisposable
     public CallLimitTests()
     {
         _keyspace = new KeyspaceState(_arena, Collect.NoHistory with { SliceSteps = 50_000 });
-        Apply(Command.Level(FeatureLevels.LargerCalls - 1));
+        Apply(Command.Level(OldLevels.LargerCalls - 1));
     }
 
     public void Dispose()
@@ -38,7 +37,7 @@ public sealed class CallLimitTests : IDisposable
 
         Command store = Call(Function.SortStore, 2, "l", "d", "DESC", "LIMIT", 0, 1);
         Assert.Equal(SortedElements.TooMany, Apply(store));
-        Apply(Command.Level(FeatureLevels.LargerCalls));
+        Apply(Command.Level(OldLevels.LargerCalls));
 
         Command page = Call(Function.Sort, 1, "l", "BY", "nosort", "LIMIT", 199_999, 5);
         Assert.Equal("199999 200000", Apply(page));
@@ -54,7 +53,7 @@ public sealed class CallLimitTests : IDisposable
     [Fact]
     public void A_small_replica_limits_the_memory_of_a_sort()
     {
-        Apply(Command.Level(FeatureLevels.LargerCalls));
+        Apply(Command.Level(OldLevels.LargerCalls));
         Apply(Call(Function.RPush, 1, ["l", .. Enumerable.Repeat<object>(new byte[1 << 20], 9)]));
         Command store = Call(Function.SortStore, 2, "l", "d", "ALPHA", "LIMIT", 0, 1);
 
@@ -70,15 +69,15 @@ public sealed class CallLimitTests : IDisposable
         Command compare = Call(Function.Lcs, 2, "a", "b", "LEN");
         Assert.StartsWith("the strings are too long", Apply(compare), StringComparison.Ordinal);
 
-        Apply(Command.Level(FeatureLevels.LargerCalls));
+        Apply(Command.Level(OldLevels.LargerCalls));
         Assert.Equal("8192", Apply(compare));
         Assert.Equal(NeedsMemory, Apply(compare with { ResultLimit = 4 << 20 }));
         Assert.StartsWith("the strings are too long", Apply(Call(Function.Lcs, 2, "b", "b")), StringComparison.Ordinal);
     }
 
     [Theory]
-    [InlineData(FeatureLevels.LargerCalls - 1, 10_000)]
-    [InlineData(FeatureLevels.LargerCalls, 10_100)]
+    [InlineData(OldLevels.LargerCalls - 1, 10_000)]
+    [InlineData(OldLevels.LargerCalls, 10_100)]
     public void A_backlog_is_delivered_and_claimed_in_slices(uint level, int entries)
     {
         Apply(Command.Level(level));
@@ -94,7 +93,7 @@ public sealed class CallLimitTests : IDisposable
         Assert.InRange(_slices, 10, 100);
         Assert.EndsWith($" {entries}-0", Apply(claim), StringComparison.Ordinal);
         Assert.InRange(_slices, 10, 100);
-        if (level == FeatureLevels.LargerCalls)
+        if (level == OldLevels.LargerCalls)
         {
             Assert.Contains("buffer limit of 100000 bytes", Apply(claim with { ResultLimit = 100_000 }), StringComparison.Ordinal);
         }

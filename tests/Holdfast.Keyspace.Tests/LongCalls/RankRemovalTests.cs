@@ -25,7 +25,7 @@ public sealed class RankRemovalTests
 
     [Fact]
     public void The_step_is_refused_at_an_earlier_level() =>
-        Assert.NotEqual(ApplyStatus.Applied, Run(FeatureLevels.RankRemovals - 1, Removal(0, 2)).Status);
+        Assert.NotEqual(ApplyStatus.Applied, Run(OldLevels.RankRemovals - 1, Removal(0, 2)).Status);
 
     [Theory]
     [InlineData(10, false)]

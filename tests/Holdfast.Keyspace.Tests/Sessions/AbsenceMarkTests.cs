@@ -16,7 +16,7 @@ public sealed class AbsenceMarkTests : IDisposable
     {
         _keyspace = new KeyspaceState(_arena, Collect.NoHistory);
         ApplyResult result = default;
-        _keyspace.Apply(Command.Level(FeatureLevels.AbsenceMarks), ref result);
+        _keyspace.Apply(Command.Level(OldLevels.AbsenceMarks), ref result);
     }
 
     public void Dispose()

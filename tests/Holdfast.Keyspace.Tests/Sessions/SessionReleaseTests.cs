@@ -15,7 +15,7 @@ public sealed class SessionReleaseTests : IDisposable
     public SessionReleaseTests()
     {
         _keyspace = new KeyspaceState(_arena, Collect.NoHistory);
-        Outcome.Apply(_keyspace, Command.Level(FeatureLevels.Pieces));
+        Outcome.Apply(_keyspace, Command.Level(OldLevels.Pieces));
         Outcome.Apply(_keyspace, Command.Put(Slot, "large"u8, new byte[1_000]));
         Outcome.Apply(_keyspace, Write(1));
     }

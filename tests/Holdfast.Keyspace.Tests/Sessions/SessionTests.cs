@@ -226,7 +226,7 @@ public sealed class SessionTests : IDisposable
     public void With_pieces_a_number_may_be_at_any_distance_from_the_lowest_open_one()
     {
         ApplyResult result = default;
-        _keyspace.Apply(Command.Level(FeatureLevels.Pieces), ref result);
+        _keyspace.Apply(Command.Level(OldLevels.Pieces), ref result);
         Apply(Put("k"), 1);
         Assert.Equal(ApplyStatus.Applied, Apply(Put("k"), 1UL << 40).Outcome.Status);
     }

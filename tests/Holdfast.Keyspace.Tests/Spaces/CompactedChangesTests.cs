@@ -1,12 +1,11 @@
 using Holdfast.Api;
-using Holdfast.Primitives;
 using static Holdfast.Keyspace.Tests.Spaces.SpaceKeyspace;
 
 namespace Holdfast.Keyspace.Tests.Spaces;
 
 public sealed class CompactedChangesTests : IDisposable
 {
-    private readonly SpaceKeyspace _space = new(level: FeatureLevels.SpaceNotes);
+    private readonly SpaceKeyspace _space = new(level: OldLevels.SpaceNotes);
 
     public void Dispose() => _space.Dispose();
 

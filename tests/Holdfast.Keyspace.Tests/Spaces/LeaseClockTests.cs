@@ -6,7 +6,7 @@ namespace Holdfast.Keyspace.Tests.Spaces;
 
 public sealed class LeaseClockTests : IDisposable
 {
-    private readonly SpaceKeyspace _space = new(level: FeatureLevels.SpaceNotes);
+    private readonly SpaceKeyspace _space = new(level: OldLevels.SpaceNotes);
 
     public void Dispose() => _space.Dispose();
 
@@ -54,7 +54,7 @@ public sealed class LeaseClockTests : IDisposable
         upgraded.Run(SpaceCalls.Grant(Name, 1, 15));
         upgraded.NowMs += breakMs;
         ApplyResult result = default;
-        upgraded.State.Apply(Command.Level(FeatureLevels.SpaceNotes), ref result);
+        upgraded.State.Apply(Command.Level(OldLevels.SpaceNotes), ref result);
 
         upgraded.Serve(9_500);
         Assert.Equal(1, upgraded.Size.Leases);
@@ -87,7 +87,7 @@ public sealed class LeaseClockTests : IDisposable
         Assert.Equal(3, _space.Items.Count - expected.Length);
         foreach (List<byte[]> logs in new[] { _space.LogsAfter(default), _space.Describe(partBytes: 100) })
         {
-            using var restored = new SpaceKeyspace(level: FeatureLevels.SpaceNotes) { NowMs = _space.NowMs };
+            using var restored = new SpaceKeyspace(level: OldLevels.SpaceNotes) { NowMs = _space.NowMs };
             logs.ForEach(log => Assert.Equal(ApplyStatus.Applied, restored.Edit(log)));
             Assert.Equal(expected, restored.Items);
             restored.Run(SpaceAdminCalls.Publish(Draft, replaces: false));

@@ -37,7 +37,7 @@ public sealed class SpaceAdminTests : IDisposable
 
     [Theory]
     [InlineData(FeatureLevels.Spaces, SpaceError.Malformed, 2)]
-    [InlineData(FeatureLevels.DiscardedDrafts, SpaceError.None, 1)]
+    [InlineData(OldLevels.DiscardedDrafts, SpaceError.None, 1)]
     public void Discarding_frees_only_the_draft_and_can_be_repeated(uint level, SpaceError error, int records)
     {
         using var space = new SpaceKeyspace(level: level);

@@ -1,12 +1,11 @@
 using Holdfast.Api;
-using Holdfast.Primitives;
 using static Holdfast.Keyspace.Tests.Spaces.SpaceKeyspace;
 
 namespace Holdfast.Keyspace.Tests.Spaces;
 
 public sealed class SpaceAlarmTests : IDisposable
 {
-    private readonly SpaceKeyspace _space = new(level: FeatureLevels.ActivatedAlarms);
+    private readonly SpaceKeyspace _space = new(level: OldLevels.ActivatedAlarms);
 
     public void Dispose() => _space.Dispose();
 

@@ -21,7 +21,7 @@ public sealed class SpaceBoundTests
     [InlineData("deletions")]
     public void A_transaction_that_would_visit_too_many_keys_changes_nothing(string kind)
     {
-        using SpaceKeyspace space = Filled(FeatureLevels.BoundedSpaces);
+        using SpaceKeyspace space = Filled(OldLevels.BoundedSpaces);
         var first = new SpaceRange(SpaceKeys.All) { Limit = 1 };
         SpaceOperation repeated = kind switch
         {
@@ -43,7 +43,7 @@ public sealed class SpaceBoundTests
     [Fact]
     public void Ranges_count_the_keys_that_their_transaction_puts()
     {
-        using var space = new SpaceKeyspace(level: FeatureLevels.BoundedSpaces);
+        using var space = new SpaceKeyspace(level: OldLevels.BoundedSpaces);
         var sorted = new SpaceRange(SpaceKeys.All) { Limit = 1, SortBy = SpaceSortField.Version };
         Assert.Equal(SpaceError.TooMuchWork, space.ErrorOf(Txn([.. Puts(), .. Enumerable.Repeat(sorted, Repeats)])));
     }
@@ -51,7 +51,7 @@ public sealed class SpaceBoundTests
     [Fact]
     public void Pages_counts_and_branches_that_do_not_run_are_cheap()
     {
-        using SpaceKeyspace space = Filled(FeatureLevels.BoundedSpaces);
+        using SpaceKeyspace space = Filled(OldLevels.BoundedSpaces);
         var all = new SpaceRange(SpaceKeys.All);
         SpaceOperation[] cheap =
             [.. Enumerable.Repeat(all with { Limit = 2 }, Keys), .. Enumerable.Repeat(all with { CountOnly = true }, Keys)];
@@ -61,7 +61,7 @@ public sealed class SpaceBoundTests
     [Fact]
     public void A_single_step_is_never_refused_for_its_work()
     {
-        using SpaceKeyspace space = Filled(FeatureLevels.BoundedSpaces);
+        using SpaceKeyspace space = Filled(OldLevels.BoundedSpaces);
         var costly = AllExist with { Field = SpaceCompareField.Value, Relation = SpaceRelation.NotEqual, Value = new byte[1 << 20] };
         space.Run(SpaceCalls.Txn(Name, new SpaceTxn([costly], [Put("new")], [])));
         Assert.Equal(SpaceError.TooMuchWork, space.ErrorOf(SpaceCalls.Txn(Name, new SpaceTxn([costly, costly], [], []))));
@@ -80,7 +80,7 @@ public sealed class SpaceBoundTests
     [InlineData(0, 0, 10)]
     public void Freeing_by_size_takes_only_the_oldest_versions_and_only_if_compaction_is_on(long historyMs, long compacted, long versions)
     {
-        using var space = new SpaceKeyspace(level: FeatureLevels.BoundedSpaces);
+        using var space = new SpaceKeyspace(level: OldLevels.BoundedSpaces);
         for (int i = 0; i < 10; i++)
         {
             space.Run(Txn(Put("a", new string('x', 10_000))));

@@ -63,7 +63,7 @@ public sealed class SpaceIsolationTests : IDisposable
     [InlineData(CommandKind.Decide, TransactionFlags.HomePrepared)]
     public void A_write_that_a_prepare_has_refused_is_left_out_of_the_commit(CommandKind kind, TransactionFlags flags)
     {
-        Apply(Command.Level(FeatureLevels.GuardedCommits));
+        Apply(Command.Level(OldLevels.GuardedCommits));
 
         PrepareAndCommit(State, kind, flags, Key, Unused, Bytes("new"));
 
@@ -75,7 +75,7 @@ public sealed class SpaceIsolationTests : IDisposable
     [Fact]
     public void A_commit_at_an_earlier_level_still_applies_the_write_that_its_prepare_has_refused()
     {
-        using var old = new SpaceKeyspace(level: FeatureLevels.GuardedCommits - 1);
+        using var old = new SpaceKeyspace(level: OldLevels.GuardedCommits - 1);
 
         PrepareAndCommit(old.State, CommandKind.Finish, TransactionFlags.Commits, Unused);
 
@@ -133,7 +133,7 @@ public sealed class SpaceIsolationTests : IDisposable
     [Fact]
     public void A_flush_of_all_databases_beside_a_space_locks_them_all_and_continues_in_later_entries()
     {
-        Apply(Command.Level(FeatureLevels.PendingFlushes));
+        Apply(Command.Level(OldLevels.PendingFlushes));
         for (int i = 0; i < 1500; i++)
         {
             State.Put(default, KeyDatabase.KeyOf(i % KeyDatabase.Count, BitConverter.GetBytes(i)), "v"u8);

@@ -21,7 +21,7 @@ public sealed class StringEditCostTests : IDisposable
     public StringEditCostTests()
     {
         _keyspace = new KeyspaceState(_arena, Collect.Options);
-        _keyspace.Apply(Command.Level(FeatureLevels.StringDeltas));
+        _keyspace.Apply(Command.Level(OldLevels.StringDeltas));
     }
 
     public static TheoryData<string> Writes => ["setbit", "setrange", "bitfield", "append", "expire"];
@@ -136,7 +136,7 @@ public sealed class StringEditCostTests : IDisposable
     public void The_work_that_limits_a_batch_is_the_whole_length_below_the_feature_level(string write, long work)
     {
         using var released = new KeyspaceState(_arena, Collect.Options);
-        released.Apply(Command.Level(FeatureLevels.StringDeltas - 1));
+        released.Apply(Command.Level(OldLevels.StringDeltas - 1));
         foreach (KeyspaceState keyspace in (KeyspaceState[])[released, _keyspace])
         {
             keyspace.Put(StringCalls.Slot, Key, new byte[Long]);
@@ -144,7 +144,7 @@ public sealed class StringEditCostTests : IDisposable
         }
 
         Assert.Equal((Long, work), (released.Calls.Work, _keyspace.Calls.Work));
-        released.Apply(Command.Level(FeatureLevels.StringDeltas));
+        released.Apply(Command.Level(OldLevels.StringDeltas));
         Assert.Equal(released.Checksum, _keyspace.Checksum);
     }
 
@@ -152,7 +152,7 @@ public sealed class StringEditCostTests : IDisposable
     public void PFADD_gives_the_same_values_as_below_the_feature_level_and_the_history_keeps_little_of_them()
     {
         using var released = new KeyspaceState(_arena, Collect.Options);
-        released.Apply(Command.Level(FeatureLevels.StringDeltas - 1));
+        released.Apply(Command.Level(OldLevels.StringDeltas - 1));
         foreach (KeyspaceState keyspace in (KeyspaceState[])[released, _keyspace])
         {
             keyspace.Apply(Call(Function.PfAdd, Key, [.. Enumerable.Range(0, 5000).Cast<object>()]));

@@ -10,10 +10,10 @@ namespace Holdfast.Keyspace.Tests.Strings;
 public sealed class StringEditModelTests
 {
     [Theory]
-    [InlineData(FeatureLevels.StringDeltas, 0)]
-    [InlineData(FeatureLevels.StringDeltas, 12_000)]
-    [InlineData(FeatureLevels.StringDeltas, 200_000)]
-    [InlineData(FeatureLevels.StringDeltas - 1, 200_000)]
+    [InlineData(OldLevels.StringDeltas, 0)]
+    [InlineData(OldLevels.StringDeltas, 12_000)]
+    [InlineData(OldLevels.StringDeltas, 200_000)]
+    [InlineData(OldLevels.StringDeltas - 1, 200_000)]
     [Trait("Tier", "Extended")]
     public void Values_snapshots_cuts_and_watches_match_the_model_through_edits_and_failed_batches(uint level, long historyBytes)
     {

@@ -124,7 +124,7 @@ internal sealed partial class World
         ulong before = Model.Revision;
         (Model after, List<BatchScript.Item> items, int failedAt) = script.Run(Model);
         Model = after;
-        if (Keyspace.FeatureLevel >= FeatureLevels.NamedTransactions)
+        if (Keyspace.FeatureLevel >= OldLevels.NamedTransactions)
         {
             Model.Join(before);
         }

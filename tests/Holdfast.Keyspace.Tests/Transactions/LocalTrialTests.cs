@@ -29,7 +29,7 @@ public sealed class LocalTrialTests : IDisposable
     }
 
     [Theory]
-    [InlineData(FeatureLevels.LocalTrials - 1)]
+    [InlineData(OldLevels.LocalTrials - 1)]
     [InlineData(FeatureLevels.Newest)]
     [Trait("Tier", "Extended")]
     public void A_follower_has_the_state_of_the_leader_after_each_step(uint level)
@@ -77,7 +77,7 @@ public sealed class LocalTrialTests : IDisposable
         }
 
         Assert.Superset(new HashSet<ApplyStatus> { ApplyStatus.Applied, ApplyStatus.ConditionFailed, ApplyStatus.ValueTooLarge }, seen);
-        Assert.Equal(level >= FeatureLevels.AtomicLimits, seen.Contains(ApplyStatus.LimitExceeded));
+        Assert.Equal(level >= OldLevels.AtomicLimits, seen.Contains(ApplyStatus.LimitExceeded));
         Assert.Equal(_leader.SnapshotAll(), _follower.SnapshotAll());
     }
 

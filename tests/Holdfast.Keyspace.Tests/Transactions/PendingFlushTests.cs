@@ -50,7 +50,7 @@ public sealed class PendingFlushTests : IDisposable
     [Fact]
     public void Below_its_level_one_entry_deletes_all_keys_in_order()
     {
-        Fill(database: 0, FeatureLevels.PendingFlushes - 1);
+        Fill(database: 0, OldLevels.PendingFlushes - 1);
         _keyspace.Put(default, KeyDatabase.EmptyKey, "v"u8);
         _keyspace.Put(default, [0xFF, 0xFF], "v"u8);
         byte[][] keys = [.. _keyspace.ListAll().Select(static pair => pair.Key).Where(static key => KeyDatabase.Of(key) == 0)];
@@ -109,7 +109,7 @@ public sealed class PendingFlushTests : IDisposable
     [Fact]
     public void Long_values_count_as_several_keys()
     {
-        Apply(Command.Level(FeatureLevels.PendingFlushes));
+        Apply(Command.Level(OldLevels.PendingFlushes));
         _keyspace.Put(default, Other, "v"u8);
         for (int i = 0; i < 20; i++)
         {
@@ -175,7 +175,7 @@ public sealed class PendingFlushTests : IDisposable
 
     private static byte[] Key(int database, int number) => KeyDatabase.KeyOf(database, Encoding.ASCII.GetBytes($"key{number:D4}"));
 
-    private void Fill(int database, uint level = FeatureLevels.PendingFlushes)
+    private void Fill(int database, uint level = OldLevels.PendingFlushes)
     {
         Apply(Command.Level(level));
         _keyspace.Put(default, Other, "v"u8);

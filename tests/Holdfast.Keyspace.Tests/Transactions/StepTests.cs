@@ -19,7 +19,7 @@ public sealed class StepTests : IDisposable
     public StepTests()
     {
         _keyspace = new KeyspaceState(_arena, Collect.NoHistory);
-        Apply(Command.Level(FeatureLevels.Transactions));
+        Apply(Command.Level(OldLevels.Transactions));
         Apply(Command.Put(Slot, "key"u8, "1"u8));
     }
 
@@ -133,7 +133,7 @@ public sealed class StepTests : IDisposable
     [Fact]
     public void An_advance_passes_over_locked_keys_and_hashes_without_counting_them()
     {
-        Apply(Command.Level(FeatureLevels.FieldExpiry));
+        Apply(Command.Level(OldLevels.FieldExpiry));
         var batch = new StoredBatch(BatchMode.Atomic);
         for (byte key = 1; key <= 4; key++)
         {

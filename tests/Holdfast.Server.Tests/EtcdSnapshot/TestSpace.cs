@@ -17,7 +17,7 @@ internal sealed class TestSpace : ISpaceReader, IDisposable
     {
         _state = new KeyspaceState(_arena, new KeyspaceOptions { HashSeed = 42 });
         ApplyResult result = default;
-        _state.Apply(Command.Level(FeatureLevels.BoundedSpaces), ref result);
+        _state.Apply(Command.Level(FeatureLevels.Oldest), ref result);
     }
 
     public SpaceName Name => SpaceName.Default;

@@ -88,10 +88,8 @@ public sealed record SharedSettings(ulong Version, IReadOnlyDictionary<string, s
     /// <summary>The feature level from which the cluster stores a setting; null if it never does.</summary>
     public static uint? LevelOf(string name) => name switch
     {
-        KeyspaceEvents => FeatureLevels.SharedSettings,
+        KeyspaceEvents or LuaNumberText or PipelineOrder => FeatureLevels.Oldest,
         SearchDialect => FeatureLevels.SearchDialect,
-        LuaNumberText => FeatureLevels.NumberText,
-        PipelineOrder => FeatureLevels.AtomicCommands,
         _ => name is EventNames or MemoryPolicy || RangeOf(name) is not null ? FeatureLevels.ServiceSettings : null,
     };
 

@@ -1,5 +1,4 @@
 using System.Buffers;
-using Holdfast.Primitives;
 
 namespace Holdfast.Api;
 
@@ -8,7 +7,7 @@ namespace Holdfast.Api;
 /// <param name="totalBytes">Their total length.</param>
 public sealed class SortedElements(int count = 0, int totalBytes = 0)
 {
-    /// <summary>The most elements that a partition sorts below <see cref="FeatureLevels.LargerCalls"/>.</summary>
+    /// <summary>The most elements that a partition sorts below level 18.</summary>
     public const int MaxCount = 200_000;
 
     /// <summary>The memory that sorting takes for each element, besides its bytes.</summary>

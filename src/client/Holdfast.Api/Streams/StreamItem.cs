@@ -125,7 +125,7 @@ public readonly ref struct StreamItem
     /// <summary>Whether it belongs to an index that follows from other items.</summary>
     public bool IsDerived => Part is StreamPart.Owned or StreamPart.ProducedByAge;
 
-    /// <summary>Whether only nodes at <see cref="FeatureLevels.NewerRedis"/> can read it.</summary>
+    /// <summary>Whether only nodes at level 15 can read it.</summary>
     public bool NeedsNewerRedis => Part > StreamPart.Owned || ActiveMs != (long)TimeMs;
 
     /// <summary>A buffer of this length holds name and value.</summary>

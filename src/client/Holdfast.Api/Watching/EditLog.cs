@@ -148,7 +148,7 @@ public static class EditLog
     /// <summary>The latest deadline that Redis accepts for a field, in ms since the Unix epoch.</summary>
     public const long MaxFieldDeadlineMs = (1L << 46) - 1;
 
-    /// <summary>Whether a log has steps that need <see cref="FeatureLevels.FieldExpiry"/>.</summary>
+    /// <summary>Whether a log has steps that need level 15.</summary>
     public static bool HasFieldExpiry(ReadOnlySpan<byte> log)
     {
         for (var reader = new EditReader(log); reader.Type == KeyType.Hash && reader.TryRead(out EditItem item);)
@@ -176,7 +176,7 @@ public static class EditLog
         }
     }
 
-    /// <summary>Whether a log has stream items that need <see cref="FeatureLevels.NewerRedis"/>.</summary>
+    /// <summary>Whether a log has stream items that need level 15.</summary>
     public static bool HasNewerStreamItems(ReadOnlySpan<byte> log)
     {
         for (var reader = new EditReader(log); reader.Type == KeyType.Stream && reader.TryRead(out EditItem step);)

@@ -32,7 +32,7 @@ public interface ITransport
 
     /// <summary>
     /// Queues a frame of any size behind those on <see cref="TransportLane.Requests"/>, and takes over its memory. It travels in pieces,
-    /// and later frames from <see cref="Send"/> may pass it. Only from <see cref="FeatureLevels.Pieces"/> on.
+    /// and later frames from <see cref="Send"/> may pass it.
     /// </summary>
     /// <param name="peer">The receiver.</param>
     /// <param name="head">The start of the frame.</param>

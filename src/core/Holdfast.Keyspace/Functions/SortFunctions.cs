@@ -1,6 +1,5 @@
 using System.Text;
 using Holdfast.Api;
-using Holdfast.Primitives;
 using Holdfast.Redis;
 
 namespace Holdfast.Keyspace;

@@ -1,5 +1,3 @@
-using Holdfast.Primitives;
-
 namespace Holdfast.Keyspace;
 
 /// <summary>How leases survive a break below level 18, where there is no <see cref="LeaseClock"/>.</summary>

@@ -1,5 +1,3 @@
-using Holdfast.Primitives;
-
 namespace Holdfast.Keyspace;
 
 /// <summary>Below level 18, one call trims no more of a stream than this. These never change.</summary>

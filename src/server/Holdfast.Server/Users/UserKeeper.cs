@@ -3,7 +3,6 @@ using Holdfast.Access;
 using Holdfast.Api;
 using Holdfast.Net.Loop;
 using Holdfast.Net.Peers;
-using Holdfast.Primitives;
 using Holdfast.Server.Logging;
 using Microsoft.Extensions.Logging;
 

@@ -1,7 +1,6 @@
 using System.Buffers;
 using System.Buffers.Binary;
 using Holdfast.Api;
-using Holdfast.Primitives;
 
 namespace Holdfast.Keyspace;
 

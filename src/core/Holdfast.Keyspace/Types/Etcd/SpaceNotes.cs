@@ -1,5 +1,3 @@
-using Holdfast.Primitives;
-
 namespace Holdfast.Keyspace;
 
 /// <summary>

@@ -1,5 +1,4 @@
 using Holdfast.Api;
-using Holdfast.Primitives;
 using Holdfast.Redis;
 
 namespace Holdfast.Keyspace;

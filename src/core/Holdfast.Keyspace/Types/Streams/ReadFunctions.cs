@@ -1,6 +1,5 @@
 using System.Buffers.Binary;
 using Holdfast.Api;
-using Holdfast.Primitives;
 
 namespace Holdfast.Keyspace;
 

@@ -1,6 +1,5 @@
 using System.Text;
 using Holdfast.Api;
-using Holdfast.Primitives;
 
 namespace Holdfast.Keyspace;
 

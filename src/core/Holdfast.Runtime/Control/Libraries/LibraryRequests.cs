@@ -1,4 +1,3 @@
-using System.Globalization;
 using Google.Protobuf;
 using Holdfast.Api;
 using Holdfast.Consensus;

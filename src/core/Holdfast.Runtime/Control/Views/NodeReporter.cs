@@ -1,5 +1,4 @@
 using Holdfast.Api;
-using Holdfast.Primitives;
 using Holdfast.Runtime.Control.Metrics;
 using Holdfast.Runtime.Control.SystemGroup;
 using Holdfast.Runtime.Data.Replication;

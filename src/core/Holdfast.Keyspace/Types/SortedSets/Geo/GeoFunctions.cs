@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Text;
 using Holdfast.Api;
-using Holdfast.Primitives;
 using Holdfast.Redis;
 
 namespace Holdfast.Keyspace;
