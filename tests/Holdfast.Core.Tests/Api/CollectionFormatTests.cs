@@ -21,17 +21,15 @@ public class CollectionFormatTests
         Assert.False(PageItem.TryRead(ref page, out _));
     }
 
-    [Theory]
-    [InlineData(true, "01")]
-    [InlineData(false, "02")]
-    public void A_request_that_asks_for_them_is_frozen(bool isFromOlderClient, string marker)
+    [Fact]
+    public void A_request_that_asks_for_them_is_frozen()
     {
-        var collections = new CollectionsAsked(WithElements: true, 3, new Revision(10)) { IsFromOlderClient = isFromOlderClient };
+        var collections = new CollectionsAsked(WithElements: true, 3, new Revision(10));
         var output = new ArrayBufferWriter<byte>();
         new Request { Operation = Operation.List, Id = 1, Key = "key"u8, Collections = collections }.Write(output);
         Assert.Equal(
             Hex("43000000 01 07 0000 0100000000000000 00000000 00000000 0000000000000000 0000000000000000 0300 1400 00000000"
-                + $"81 1100 {marker} 0300000000000000 0a00000000000000 6b6579"),
+                + "81 1100 02 0300000000000000 0a00000000000000 6b6579"),
             Convert.ToHexStringLower(output.WrittenSpan));
         Assert.Equal(OperationStatus.Done, Request.TryRead(output.WrittenSpan, out Request request, out _));
         Assert.Equal(collections, request.Collections);

@@ -13,9 +13,6 @@ public static class NativeProtocol
     /// <summary>The longest request or reply after its length field. A transaction's decision holds a batch and a reply.</summary>
     public const int MaxMessageBytes = Limits.MaxBatchBytes + Limits.MaxReplyBytes + (1024 * 1024);
 
-    /// <summary>The longest that nodes and clients up to version 0.3 accept.</summary>
-    public const int MaxSmallMessageBytes = (32 * 1024 * 1024) - 1;
-
     /// <summary>The first bytes of every native connection.</summary>
     public static ReadOnlySpan<byte> Magic => "HFP1"u8;
 }

@@ -125,7 +125,7 @@ internal static class RequestExtension
         if (request.Collections is { } collections)
         {
             Span<byte> field = Field(ref output, CollectionsType, CollectionsBytes);
-            field[0] = (byte)(!collections.WithElements ? 0 : collections.IsFromOlderClient ? 1
+            field[0] = (byte)(!collections.WithElements ? 0
                 : collections.WithStringParts ? 5 : collections.WithSpaces ? 3 : collections.KnowsDocuments ? 4 : 2);
             BinaryPrimitives.WriteInt64LittleEndian(field[1..], collections.From);
             BinaryPrimitives.WriteUInt64LittleEndian(
@@ -313,7 +313,6 @@ internal static class RequestExtension
         long from = BinaryPrimitives.ReadInt64LittleEndian(field[1..]);
         request.Collections = new CollectionsAsked(field[0] != 0, from, new Revision(BinaryPrimitives.ReadUInt64LittleEndian(field[9..])))
         {
-            IsFromOlderClient = field[0] == 1,
             WithSpaces = field[0] is 3 or 5,
             WithStringParts = field[0] == 5,
             KnowsDocuments = field[0] >= 3 || (field[0] == 0 && field[9] == 1),

@@ -17,21 +17,12 @@ public readonly record struct CollectionsAsked(bool WithElements, long From = 0,
     /// <summary>The types and sizes of all keys, without elements.</summary>
     public static CollectionsAsked TypesOnly => new(WithElements: false) { KnowsDocuments = true };
 
-    /// <summary>Whether the client can't read the stream items of feature level 15, and gets streams without them.</summary>
-    public bool IsFromOlderClient { get; init; }
-
-    /// <summary>
-    /// Whether the client knows the type of JSON documents. Otherwise a listing treats them as it treats collections for a client that
-    /// knows only strings. One with elements is refused instead, so that an older export doesn't lose them.
-    /// </summary>
+    /// <summary>Whether the client knows the type of JSON documents. Nodes of 0.4.0 hide them from listings without this.</summary>
     public bool KnowsDocuments { get; init; }
 
     /// <summary>Whether a listing with elements, or a page of changes, includes spaces. Only backups request them.</summary>
     public bool WithSpaces { get; init; }
 
-    /// <summary>
-    /// Whether a listing with spaces returns long strings in parts (<see cref="PageItem.IsStringPart"/>). It needs
-    /// feature level 18: an older node would leave out the spaces.
-    /// </summary>
+    /// <summary>Whether a listing with spaces returns long strings in parts (<see cref="PageItem.IsStringPart"/>).</summary>
     public bool WithStringParts { get; init; }
 }

@@ -29,7 +29,7 @@ public sealed class ReadablePages(Action<ReadOnlySpan<byte>> submit)
 
     /// <summary>Whether a request's answer may be a page without pairs that is not the last, which its reader may not know of.</summary>
     public static bool MayBeEmpty(in Request request) =>
-        request.Operation == Operation.List && request.Collections is null or { WithElements: false, KnowsDocuments: false }
+        request.Operation == Operation.List && request.Collections is null
         && request.Cut.IsNone && (request.Flags & RequestFlags.KeysOnly) == RequestFlags.None;
 
     /// <summary>Whether no page is being asked for.</summary>

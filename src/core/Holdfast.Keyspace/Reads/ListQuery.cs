@@ -41,23 +41,14 @@ public readonly ref struct ListQuery
     /// <summary>Whether keys that hold no string are passed over.</summary>
     public bool StringsOnly { get; init; }
 
-    /// <summary>Whether JSON documents are passed over.</summary>
-    public bool SkipsDocuments { get; init; }
-
     /// <summary>Whether spaces are included. Their drafts never are.</summary>
     public bool WithSpaces { get; init; }
 
     /// <summary>Whether what collections hold counts as values do. After a long one it stops (<see cref="ValueView.IsLong"/>).</summary>
     public bool WithElements { get; init; }
 
-    /// <summary>
-    /// Up to this size, a page exceeds its limits rather than end with a key above 4 KiB. Older clients can't send such a key to continue.
-    /// </summary>
-    public long MaxBytesToEndShort { get; init; }
-
     /// <summary>Whether a page ends after these pairs.</summary>
-    internal bool IsFull(int count, long bytes, int lastKeyBytes) => (count >= Limit || (count > 0 && bytes >= MaxBytes))
-        && (lastKeyBytes <= Api.Limits.MaxShortKeyBytes || bytes >= MaxBytesToEndShort);
+    internal bool IsFull(int count, long bytes) => count >= Limit || (count > 0 && bytes >= MaxBytes);
 }
 
 /// <summary>What a <see cref="KeyspaceState.List"/> gave.</summary>

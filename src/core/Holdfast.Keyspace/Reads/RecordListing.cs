@@ -12,18 +12,17 @@ internal static class RecordListing
         where TCursor : struct, IRecordCursor
         where TVisitor : IPairVisitor, allows ref struct
     {
-        (int count, int skipped, int lastKeyBytes) = (0, 0, 0);
+        (int count, int skipped) = (0, 0);
         long bytes = 0;
         KeyCursor<TCursor> cursor = (view with { WithSpaces = query.WithSpaces }).Over(records);
         for (; cursor.IsBefore(query.End); cursor.MoveNext())
         {
-            if (query.IsFull(count, bytes, lastKeyBytes))
+            if (query.IsFull(count, bytes))
             {
                 return new ListResult(count, bytes, More: true);
             }
 
-            bool passes = !cursor.TryGet(out Record record) || (query.StringsOnly && record.Type != KeyType.String)
-                || (query.SkipsDocuments && record.Type == KeyType.Json);
+            bool passes = !cursor.TryGet(out Record record) || (query.StringsOnly && record.Type != KeyType.String);
             if (passes && skipped++ >= Math.Max(query.MaxSkipped, 1))
             {
                 return new ListResult(count, bytes, More: true) { NextKey = cursor.Position.ToArray() };
@@ -36,7 +35,7 @@ internal static class RecordListing
                     : record.ViewAt(view.TimeMs);
                 var pair = new PairView(record.Slot, record.Key, value) { Edited = query.KeysOnly ? null : cut?.FindEdited(record.Key) };
                 visitor.Visit(pair);
-                (count, lastKeyBytes) = (count + 1, record.Key.Length);
+                count++;
                 bytes += record.Key.Length + (!query.WithElements || value.Type == KeyType.String
                     ? Math.Min(pair.StringLength, query.ShownBytes)
                     : value.IsLong ? query.MaxBytes : value.Bytes);

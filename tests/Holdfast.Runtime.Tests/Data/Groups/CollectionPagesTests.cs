@@ -39,15 +39,11 @@ public sealed class CollectionPagesTests : IDisposable
     }
 
     [Fact]
-    public void An_older_client_gets_the_keys_of_documents_but_not_their_type()
+    public void A_document_is_listed_with_its_type()
     {
         Call(Function.JsonSet, "$", "1");
-        Push("list", 3);
-        var older = new Request { Operation = Operation.List, Collections = default(CollectionsAsked) };
-        Assert.Equal(["list list 3"], Items(older));
-        Assert.Equal(["key", "list list 3"], Items(older with { Flags = RequestFlags.KeysOnly }));
-        Assert.Equal(FaultCode.Unsupported, Ask(older with { Collections = new CollectionsAsked(WithElements: true) }).Fault);
-        Assert.StartsWith("key ReJSON-RL", Items(older with { Collections = CollectionsAsked.TypesOnly })[0], StringComparison.Ordinal);
+        string item = Assert.Single(Items(new Request { Operation = Operation.List, Collections = CollectionsAsked.TypesOnly }));
+        Assert.StartsWith("key ReJSON-RL", item, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -97,21 +93,6 @@ public sealed class CollectionPagesTests : IDisposable
         Assert.Equal(
             FaultCode.SnapshotGone,
             Ask(new Request { Operation = Operation.List, Key = "b"u8, Collections = new CollectionsAsked(WithElements: true, part.Next, part.Revision) }).Fault);
-    }
-
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public void An_older_client_gets_consumers_in_the_form_that_it_can_read(bool isOlder)
-    {
-        Call(Function.XAdd, "1-0", "a", "b");
-        Call(Function.XGroupCreate, "group", "0");
-        Call(Function.XGroupCreateConsumer, "group", "worker");
-        var collections = new CollectionsAsked(WithElements: true) { IsFromOlderClient = isOlder };
-        ReadOnlySpan<byte> log = Last(Ask(new Request { Operation = Operation.List, Collections = collections }).Payload).Value;
-
-        Assert.Equal(!isOlder, EditLog.HasNewerStreamItems(log));
-        Assert.True(log.IndexOf("worker"u8) >= 0);
     }
 
     private static PageItem Last(ReadOnlySpan<byte> page)

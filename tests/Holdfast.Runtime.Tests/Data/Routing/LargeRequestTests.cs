@@ -16,20 +16,17 @@ public sealed class LargeRequestTests
     [InlineData("keys")]
     public void A_write_may_have_long_keys_and_many_parts(string kind) => Assert.Equal(FaultCode.None, Send(kind).Fault);
 
-    [Theory]
-    [InlineData(Operation.List)]
-    [InlineData(Operation.Clear)]
-    public void An_older_client_can_continue_from_where_a_step_ends(Operation operation)
+    [Fact]
+    public void The_stored_position_of_a_range_deletion_is_cut_short()
     {
         using var scene = new SpreadScene(nodes: 1);
         string longKey = "{06S}" + new string('k', Limits.MaxShortKeyBytes);
         Array.ForEach([longKey + "1", longKey + "2", "{06S}z1", "{06S}z2"], key => scene.Client.Put(key, ""));
 
         BatchReply reply = scene.Client.Exchange(
-            0, Fakes.Requests.Encode(new Request { Operation = operation, Key = "{06S}"u8, Argument = 1 }));
+            0, Fakes.Requests.Encode(new Request { Operation = Operation.Clear, Key = "{06S}"u8, Argument = 1 }));
 
-        Assert.EndsWith(
-            operation == Operation.List ? "{06S}z1" : longKey[..Limits.MaxShortKeyBytes], reply.Payload, StringComparison.Ordinal);
+        Assert.EndsWith(longKey[..Limits.MaxShortKeyBytes], reply.Payload, StringComparison.Ordinal);
     }
 
     private static BatchReply Send(string kind)

@@ -38,8 +38,6 @@ internal sealed partial class PartitionMachine
         int shownBytes = request.Revision == Revision.None ? int.MaxValue : (int)Math.Min(request.Revision.Value, Limits.MaxPreviewBytes);
         bool stringsOnly = !keysOnly && request.Collections is null;
         bool withElements = !keysOnly && request.Collections is { WithElements: true } && shownBytes == int.MaxValue;
-        bool hidesDocuments = request.Collections is { KnowsDocuments: false };
-        bool skipsTypes = stringsOnly || (hidesDocuments && !keysOnly && !withElements);
         var query = new ListQuery
         {
             Start = request.Key,
@@ -47,20 +45,17 @@ internal sealed partial class PartitionMachine
             End = request.Value,
             Limit = request.Argument is > 0 and < int.MaxValue ? (int)request.Argument : int.MaxValue,
             MaxBytes = Limits.PageBytes,
-            MaxBytesToEndShort = withElements ? 0 : 16 * Limits.PageBytes,
             ShownBytes = shownBytes,
             KeysOnly = keysOnly,
             StringsOnly = stringsOnly,
-            SkipsDocuments = skipsTypes,
             WithElements = withElements,
             WithSpaces = withElements && request.Collections is { WithSpaces: true },
-            MaxSkipped = request.Cut.IsNone && !(skipsTypes && State.HasCollections) ? int.MaxValue : MaxPassedOver,
+            MaxSkipped = request.Cut.IsNone && !(stringsOnly && State.HasCollections) ? int.MaxValue : MaxPassedOver,
         };
         var page = new PageWriter(this, keysOnly, request)
         {
             ShownBytes = shownBytes,
             WithElements = withElements,
-            HidesDocuments = hidesDocuments,
         };
         ListResult result;
         if (request.Cut.IsNone || Bugs.ShowsNowForMoments)
@@ -76,13 +71,6 @@ internal sealed partial class PartitionMachine
         if (page.HasTooLongValue)
         {
             RefuseLength(ref reply);
-            return;
-        }
-
-        if (withElements && page.HasHiddenDocument)
-        {
-            (reply.Fault, reply.Outcome) = (FaultCode.Unsupported, Outcome.NotApplied);
-            reply.Payload = "this client is too old to read JSON documents; upgrade it"u8;
             return;
         }
 
@@ -207,11 +195,6 @@ internal sealed partial class PartitionMachine
 
         public bool WithElements { get; init; }
 
-        /// <summary>See <see cref="CollectionsAsked.KnowsDocuments"/>.</summary>
-        public bool HidesDocuments { get; init; }
-
-        public bool HasHiddenDocument { get; private set; }
-
         /// <summary>The numbered database whose keys are shown; negative: all.</summary>
         public int Database { get; init; } = -1;
 
@@ -238,11 +221,7 @@ internal sealed partial class PartitionMachine
                 Revision = pair.Entry.Revision,
                 TimeToLiveMs = _timeMs == 0 ? machine.TimeToLive(pair.Entry.DeadlineMs) : TimeToLive(pair.Entry.EndMs, _timeMs),
             };
-            if (HidesDocuments && pair.Entry.Type == KeyType.Json)
-            {
-                HasHiddenDocument = true;
-            }
-            else if (pair.Entry.Type == KeyType.String && !keysOnly)
+            if (pair.Entry.Type == KeyType.String && !keysOnly)
             {
                 ReadString(pair, ref item);
             }
@@ -298,13 +277,6 @@ internal sealed partial class PartitionMachine
             machine._results.ResetWrittenCount();
             item.Next = pair.Entry.Describe(TakeStart(pair), Limits.PageBytes, machine._results);
             item.Value = machine._results.WrittenSpan;
-            if (_collections!.Value.IsFromOlderClient && EditLog.HasNewerStreamItems(item.Value))
-            {
-                var older = new ArrayBufferWriter<byte>();
-                EditLog.WithoutNewerStreamItems(item.Value, older);
-                item.Value = older.WrittenSpan;
-            }
-
             HasMore = item.Next > 0;
         }
     }
