@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
 using Holdfast.Api;
-using Holdfast.Primitives;
 using Holdfast.Resp;
 using Holdfast.Rest.Tests.Fakes;
 using Holdfast.Rest.Tests.Hosting;
@@ -154,7 +153,6 @@ public sealed class CommandTests : HostedTest
     [InlineData(Transaction, """[["INCR","a"]]""", """[{"result":1}]""", "*1\r\n:1\r\n")]
     public async Task Commands_run_in_the_database_that_the_request_names(string route, string body, string json, string resp)
     {
-        SetFeatureLevel(FeatureLevels.Collections);
         Assert.Equal(json, (await PostAsync($"{route}?database=3", body)).Text);
         Assert.Equal(resp, (await PostAsync($"{route}?database=15", body, "Accept: application/x-resp")).Text);
         Assert.Equal(
@@ -178,9 +176,6 @@ public sealed class CommandTests : HostedTest
         }
 
         Users.Set("ada", "on ~* +@all");
-        SetFeatureLevel(FeatureLevels.Collections - 1);
-        await RefusedAsync("3", 400, "only database 0 is available");
-        SetFeatureLevel(FeatureLevels.Collections);
         foreach (string invalid in (string[])["16", "-1", "", "1.0", "x", "99999999999"])
         {
             await RefusedAsync(invalid, 400, "'database' must be an integer from 0 to 15");
@@ -214,9 +209,6 @@ public sealed class CommandTests : HostedTest
         Assert.Equal(200, (await PostAsync(Pipeline, Commands(Limits.MaxJsonItems))).Status);
         Assert.Equal(400, (await PostAsync(Pipeline, Commands(Limits.MaxJsonItems + 1))).Status);
     }
-
-    private void SetFeatureLevel(uint level) =>
-        Host.Cluster.Current = Host.Cluster.Current with { FeatureLevel = new FeatureLevelView(level, level, []) };
 
     private Task<Answer> PostAsync(string target, string body, params string[] headers) => Host.SendAsync("POST", target, Bytes(body), headers);
 }
