@@ -17,7 +17,7 @@ public class PipelineSeedTests(ITestOutputHelper output)
         using var report = new StringWriter();
 
         int status = SimulationCommand.Run(
-            ["--seed", "1800206", "--limits", "small", "--pipelines", "yes", "--loading", "yes"], new EngineFactory(), report);
+            ["--seed", "1800205", "--limits", "small", "--pipelines", "yes", "--loading", "yes"], new EngineFactory(), report);
 
         Assert.True(status == 0, report.ToString());
     }

@@ -17,6 +17,9 @@ internal sealed class TokenLimit(IReadOnlyList<PartitionReplica> replicas, Repli
     public const string Detail =
         "the storage for idempotency keys is full; retry later, or give the nodes more memory or a higher --max-buffer-memory";
 
+    // The sessions of other nodes count too, and must not use up a tiny budget by themselves.
+    private const long MinBytes = 1 << 20;
+
     /// <summary>Whether a write would store a result under a new idempotency key, and there is no room for that.</summary>
     public bool Refuses(PartitionReplica replica, in Request write) => HasNewToken(replica, write) && IsFull(replica);
 
@@ -39,5 +42,5 @@ internal sealed class TokenLimit(IReadOnlyList<PartitionReplica> replicas, Repli
         && !replica.Machine.State.IsRetry(CommandOrigin.OfToken(token, fingerprint: 0), replica.Machine.State.TimeMs);
 
     private bool IsFull(PartitionReplica replica) => replicas.Sum(static each => each.Machine.State.StoredResultBytes)
-        >= (budgets.SmallestBytesOf(replica) ?? options.Budget.Bytes) / 2 / options.Engines;
+        >= Math.Max(MinBytes, (budgets.SmallestBytesOf(replica) ?? options.Budget.Bytes) / 2 / options.Engines);
 }
