@@ -143,6 +143,6 @@ public sealed partial class StreamDumpConformanceTests
     private static string BulkOf(string reply) => reply[(reply.IndexOf('\n', StringComparison.Ordinal) + 1)..^2];
 
     // RESTORE reads a consumer as Redis 7.0 has it, without an active time.
-    [GeneratedRegex(@"(radix-tree-\w+|active-time)\r\n:-?\d+", RegexOptions.NonBacktracking)]
+    [GeneratedRegex(@"(radix-tree-\w+|active-time)\r\n:-?\d+", RegexOptions.NonBacktracking | RegexOptions.ExplicitCapture)]
     private static partial Regex Layout();
 }
