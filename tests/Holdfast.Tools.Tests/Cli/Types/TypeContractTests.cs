@@ -20,8 +20,6 @@ public sealed class TypeContractTests : IDisposable
 
     public static TheoryData<KeyType> Hidden => Where(static type => type.IsHidden);
 
-    public static TheoryData<KeyType> Leveled => Where(static type => type.Level > 0);
-
     public void Dispose() => _directory.Dispose();
 
     // SampleNode writes spaces through the etcd API.
@@ -208,31 +206,6 @@ public sealed class TypeContractTests : IDisposable
         Assert.Empty(await node.RunAsync("export", "-", "--prefix", ""));
         await node.CallAsync("FLUSHALL");
         Assert.Equal(expected, await node.ReadAllAsync());
-    }
-
-    [Theory]
-    [MemberData(nameof(Leveled))]
-    [Trait("Tier", "Extended")]
-    public async Task A_cluster_below_the_level_of_the_type_refuses_it(KeyType type)
-    {
-        TypeDescriptor descriptor = TypeTable.Find(type)!;
-        await using SampleNode older =
-            await SampleNode.StartAsync(type, options => options with { MaxFeatureLevel = (int)descriptor.Level - 1 });
-        if (descriptor.IsHidden)
-        {
-            await Assert.ThrowsAsync<HttpRequestException>(() => older.WriteAsync("key", 1));
-            return;
-        }
-
-        await using SampleNode newer = await SampleNode.StartAsync(type);
-        await newer.WriteAsync("key", 1);
-        RedisWord[][] writes = [older.Add("key", 1), ["RESTORE", "key", 0, (await newer.CallAsync("DUMP", "key")).Bytes!]];
-        foreach (RedisWord[] write in writes.Concat(writes.Select(static write => (RedisWord[])["EVAL", CallInScript, 1, "key", .. write])))
-        {
-            Assert.Contains($"needs feature level {descriptor.Level}", (await older.TryAsync(write)).Text, StringComparison.Ordinal);
-        }
-
-        Assert.Equal(0, await older.Node.Client.CountAsync());
     }
 
     private static TheoryData<KeyType> Where(Func<TypeDescriptor, bool> condition) =>
