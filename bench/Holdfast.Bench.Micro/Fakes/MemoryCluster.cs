@@ -26,7 +26,7 @@ internal sealed class MemoryCluster : IDisposable
 
     public MemoryNode this[int node] => _nodes[node];
 
-    /// <summary>Goes on until each partition has a leader and each node leads its share.</summary>
+    /// <summary>Runs until each partition has a leader, each node leads its share, and all nodes see the newest feature level.</summary>
     public void Form()
     {
         const long formingStepMicros = 1_000;
@@ -35,15 +35,17 @@ internal sealed class MemoryCluster : IDisposable
             Invariant.Require(step < 60_000, "nodes form a cluster within a minute");
             Step(formingStepMicros);
         }
-    }
 
-    /// <summary>Goes on until the front ends of all nodes see the newest feature level.</summary>
-    public void AwaitNewestLevel()
-    {
         for (int tick = 0; _nodes.Any(static node => node.Engine.View.Current.FeatureLevel?.Active != FeatureLevels.Newest); tick++)
         {
             Invariant.Require(tick < 10_000, "a new cluster soon reaches the newest feature level");
             StepToNextTick();
+        }
+
+        // The partitions log the level after the nodes have seen it. A request that came earlier would wait for a retry.
+        for (int step = 0; step < 100; step++)
+        {
+            Step(formingStepMicros);
         }
     }
 

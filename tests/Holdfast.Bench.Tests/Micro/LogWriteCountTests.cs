@@ -12,7 +12,6 @@ public sealed class LogWriteCountTests
     {
         using var cluster = new MemoryCluster(nodes: 3, partitions: 16, stepMicros: 10, maxTrailingBytes: 64 << 10);
         cluster.Form();
-        cluster.AwaitNewestLevel();
         using var client = new MemoryClient(cluster, node: 0);
         int[] keys = [.. Enumerable.Range(0, MemoryClient.Keys).Where(cluster[0].Leads)];
 

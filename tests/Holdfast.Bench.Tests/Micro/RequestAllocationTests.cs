@@ -45,7 +45,6 @@ public sealed class RequestAllocationTests
     {
         using var cluster = new MemoryCluster(nodes: 3, partitions: 16, stepMicros: 1);
         cluster.Form();
-        cluster.AwaitNewestLevel();
         using var client = new MemoryClient(cluster, node: 0, hasRoutes: true);
         client.SetEach();
 

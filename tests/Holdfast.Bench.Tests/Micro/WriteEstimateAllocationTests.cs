@@ -19,7 +19,6 @@ public sealed class WriteEstimateAllocationTests : IReplySink, IDisposable
     public WriteEstimateAllocationTests()
     {
         _cluster.Form();
-        _cluster.AwaitNewestLevel();
         _session = _cluster[0].Open(this);
 
         // A partition without collections estimates nothing.

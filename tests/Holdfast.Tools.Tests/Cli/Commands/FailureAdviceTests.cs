@@ -11,7 +11,7 @@ public sealed class FailureAdviceTests(ServedNode node) : IClassFixture<ServedNo
         await node.AskAsync("RPUSH list a");
 
         Assert.Equal(3, await cli.RunAsync(["append", "list", "x", .. node.Flags]));
-        Assert.StartsWith("holdfast: unsupported: ", cli.Error, StringComparison.Ordinal);
+        Assert.StartsWith("holdfast: wrong-type: ", cli.Error, StringComparison.Ordinal);
         Assert.EndsWith("; use a Redis command for this key, for example in 'holdfast shell'\n", cli.Error, StringComparison.Ordinal);
     }
 
