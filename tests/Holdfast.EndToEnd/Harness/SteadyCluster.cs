@@ -29,6 +29,10 @@ public sealed class SteadyCluster : IAsyncLifetime
     }
 }
 
-/// <summary>The tests that share the cluster, and a browser if they need one.</summary>
+/// <summary>The tests that share the cluster.</summary>
 [CollectionDefinition(SteadyCluster.Name)]
-public sealed class SteadyClusterTests : ICollectionFixture<SteadyCluster>, ICollectionFixture<Browser>;
+public sealed class SteadyClusterTests : ICollectionFixture<SteadyCluster>;
+
+/// <summary>The console's tests share a browser and another such cluster, because other tests' keys would fill its lists.</summary>
+[CollectionDefinition(nameof(ConsoleTests))]
+public sealed class ConsoleTests : ICollectionFixture<SteadyCluster>, ICollectionFixture<Browser>;

@@ -6,7 +6,7 @@ using static Microsoft.Playwright.Assertions;
 namespace Holdfast.EndToEnd.WebConsole;
 
 /// <summary>The backups of a node of its own: only the browser is shared.</summary>
-[Collection(SteadyCluster.Name)]
+[Collection(nameof(ConsoleTests))]
 [Trait("Tier", "Extended")]
 public sealed class BackupsTests(Browser browser, ITestOutputHelper output)
 {

@@ -5,7 +5,7 @@ using static Microsoft.Playwright.Assertions;
 namespace Holdfast.EndToEnd.WebConsole;
 
 /// <summary>The page is at node 0, and the clients are at node 2 and at the proxy.</summary>
-[Collection(SteadyCluster.Name)]
+[Collection(nameof(ConsoleTests))]
 [Trait("Tier", "Extended")]
 public sealed class ClientsTests(SteadyCluster steady, Browser browser) : IDisposable
 {

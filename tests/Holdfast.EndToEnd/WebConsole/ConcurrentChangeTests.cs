@@ -7,7 +7,7 @@ using static Microsoft.Playwright.Assertions;
 namespace Holdfast.EndToEnd.WebConsole;
 
 /// <summary>The console stays right while other clients, time or operators change what it shows.</summary>
-[Collection(SteadyCluster.Name)]
+[Collection(nameof(ConsoleTests))]
 [Trait("Tier", "Extended")]
 public sealed class ConcurrentChangeTests(SteadyCluster steady, Browser browser, ITestOutputHelper output)
 {

@@ -4,7 +4,7 @@ using static Microsoft.Playwright.Assertions;
 
 namespace Holdfast.EndToEnd.WebConsole;
 
-[Collection(SteadyCluster.Name)]
+[Collection(nameof(ConsoleTests))]
 [Trait("Tier", "Extended")]
 public sealed class DiagnosticsTests(SteadyCluster steady, Browser browser)
 {

@@ -5,7 +5,7 @@ using static Microsoft.Playwright.Assertions;
 namespace Holdfast.EndToEnd.WebConsole;
 
 /// <summary>The address that <c>holdfast dev</c> prints.</summary>
-[Collection(SteadyCluster.Name)]
+[Collection(nameof(ConsoleTests))]
 [Trait("Tier", "Extended")]
 public sealed class LinkTests(Browser browser)
 {

@@ -8,7 +8,7 @@ namespace Holdfast.EndToEnd.WebConsole;
 /// What the site's modules promise for any data. The properties are scripts in Modules, which a page of the console loads beside its own. HOLDFAST_INPUTS sets how
 /// many inputs each gets, HOLDFAST_SEED takes the one that a failure named.
 /// </summary>
-[Collection(SteadyCluster.Name)]
+[Collection(nameof(ConsoleTests))]
 [Trait("Tier", "Extended")]
 public sealed class ModulesTests(SteadyCluster steady, Browser browser)
 {

@@ -6,7 +6,7 @@ using static Microsoft.Playwright.Assertions;
 namespace Holdfast.EndToEnd.WebConsole;
 
 /// <summary>What the console says while nodes die, one after the other. These are nodes of its own: only the browser is shared.</summary>
-[Collection(SteadyCluster.Name)]
+[Collection(nameof(ConsoleTests))]
 [Trait("Tier", "Extended")]
 public sealed class OutageTests(Browser browser, ITestOutputHelper output)
 {

@@ -7,7 +7,7 @@ using static Microsoft.Playwright.Assertions;
 
 namespace Holdfast.EndToEnd.WebConsole;
 
-[Collection(SteadyCluster.Name)]
+[Collection(nameof(ConsoleTests))]
 [Trait("Tier", "Extended")]
 public sealed class ScreensTests(SteadyCluster steady, Browser browser)
 {

@@ -9,7 +9,7 @@ namespace Holdfast.EndToEnd.WebConsole;
 /// What the console says in states that last only for moments. The replies of a healthy cluster are edited on their way to the page, and
 /// the page's clock runs only when the test advances it.
 /// </summary>
-[Collection(SteadyCluster.Name)]
+[Collection(nameof(ConsoleTests))]
 [Trait("Tier", "Extended")]
 public sealed class StatusTests(SteadyCluster steady, Browser browser)
 {
