@@ -214,7 +214,7 @@ public sealed class CollectionsTests(SteadyCluster steady, Browser browser) : IA
         await Expect(Rows.Last).ToHaveTextAsync("29,999job-29999");
 
         // The steps after the first are held back, so the search is still running when it is stopped.
-        await Page.RouteAsync("**/v1/command/pipeline", static route =>
+        await Page.RouteAsync("**/v1/command/pipeline*", static route =>
             route.Request.PostData!.Contains("""["LRANGE","edited/long","3",""", StringComparison.Ordinal)
                 ? Task.CompletedTask
                 : route.ContinueAsync());
