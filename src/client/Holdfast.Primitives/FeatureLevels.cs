@@ -15,20 +15,11 @@ public static class FeatureLevels
     /// </summary>
     public const uint Oldest = 18;
 
-    /// <summary>The first level at which group 0 stores users.</summary>
-    public const uint Users = 2;
-
     /// <summary>The first level at which keys may hold lists, sets, sorted sets and hashes.</summary>
     public const uint Collections = 7;
 
-    /// <summary>The first level at which there may be libraries of functions for scripts.</summary>
-    public const uint Libraries = 9;
-
     /// <summary>The first level at which keys may hold streams.</summary>
     public const uint Streams = 10;
-
-    /// <summary>The first level at which group 0 stores settings, and slow hashes of short passwords.</summary>
-    public const uint SharedSettings = 15;
 
     /// <summary>The first level at which keys may hold spaces, the keyspaces of the etcd API.</summary>
     public const uint Spaces = 17;
@@ -39,9 +30,6 @@ public static class FeatureLevels
 
     /// <summary>The first level at which keys may hold JSON documents.</summary>
     public const uint Documents = 18;
-
-    /// <summary>The first level at which partitions store index definitions.</summary>
-    public const uint Indexes = 18;
 
     /// <summary>The first level at which every leader checks that a command decodes before it proposes it.</summary>
     public const uint CheckedCommands = 19;

@@ -181,7 +181,7 @@ public sealed class StoreCommandTests
     [Theory]
     [InlineData("watch")]
     [InlineData("import", "-")]
-    [InlineData("export", "-")]
+    [InlineData("export", "-", "--prefix", "")]
     public async Task A_long_command_says_at_once_that_no_cluster_is_there(params string[] arguments)
     {
         _cli.Client.Failure = new HoldfastException(new Fault(FaultCode.Timeout, Outcome.NotApplied, "a:1: refused"), unreachable: true);
@@ -217,7 +217,7 @@ public sealed class StoreCommandTests
         await _cli.Client.PutAsync("k"u8.ToArray(), "secret"u8.ToArray());
 
         Assert.Equal(0, await _cli.RunAsync("get", "k", "--file", directory.PathOf("value")));
-        Assert.True(await _cli.RunAsync("export", export) == 0, _cli.Error);
+        Assert.True(await _cli.RunAsync("export", export, "--prefix", "") == 0, _cli.Error);
         Assert.Equal((Private, Private), (File.GetUnixFileMode(directory.PathOf("value")), File.GetUnixFileMode(export)));
     }
 

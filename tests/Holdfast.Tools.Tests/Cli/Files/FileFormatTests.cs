@@ -273,7 +273,7 @@ public sealed class FileFormatTests : IDisposable
         await _cli.Client.PutAsync("a"u8.ToArray(), "1"u8.ToArray());
         var to = new CliRun();
 
-        Assert.Equal(0, await _cli.RunAsync("export", file));
+        Assert.Equal(0, await _cli.RunAsync("export", file, "--prefix", ""));
         Assert.Equal([0x1F, 0x8B], (await File.ReadAllBytesAsync(file))[..2]);
         Assert.Equal(0, await to.RunAsync("import", file));
         Assert.Equal([new("a", "1")], to.Client.Text());

@@ -22,7 +22,8 @@ public sealed class ImportExportTests : IDisposable
         await cli.Client.PutAsync("a"u8.ToArray(), "1,\""u8.ToArray());
         await cli.Client.PutAsync("b/c"u8.ToArray(), new byte[] { 0xFF });
         string file = _directory.PathOf(name);
-        Assert.Equal(0, await cli.RunAsync(["export", file, .. format.Length > 0 ? ["--format", format] : Array.Empty<string>()]));
+        string[] formatFlag = format.Length > 0 ? ["--format", format] : [];
+        Assert.Equal(0, await cli.RunAsync(["export", file, "--prefix", "", .. formatFlag]));
         Assert.Equal(text, await File.ReadAllTextAsync(file));
 
         var to = new CliRun();
@@ -53,7 +54,7 @@ public sealed class ImportExportTests : IDisposable
         await from.Client.PutAsync("text é \" \\ \u2028 \u0000"u8.ToArray(), "line\nline 🎉"u8.ToArray());
         string file = _directory.PathOf("all.jsonl");
 
-        Assert.Equal(0, await from.RunAsync("export", file));
+        Assert.Equal(0, await from.RunAsync("export", file, "--prefix", ""));
         Assert.Equal(0, await to.RunAsync("import", file));
 
         var arrived = new Dictionary<string, byte[]>(StringComparer.Ordinal);
@@ -77,12 +78,12 @@ public sealed class ImportExportTests : IDisposable
         await cli.Client.PutAsync("a"u8.ToArray(), "1"u8.ToArray());
         string file = _directory.PathOf("all.jsonl");
         cli.Client.RefusesList = _ => cli.Client.Lists.Count == 1 ? new HoldfastException(new Fault(FaultCode.SnapshotGone, Outcome.NotApplied, "a leader was lost")) : null;
-        Assert.Equal(0, await cli.RunAsync("export", file));
+        Assert.Equal(0, await cli.RunAsync("export", file, "--prefix", ""));
         Assert.Equal([true, true], cli.Client.Lists.Select(list => list!.Snapshot));
         Assert.Contains("restarting the export: a leader was lost", cli.Error, StringComparison.Ordinal);
 
         cli.Client.Lists.Clear();
-        Assert.Equal(0, await cli.RunAsync("export", "-"));
+        Assert.Equal(0, await cli.RunAsync("export", "-", "--prefix", ""));
         Assert.Equal(2, cli.Client.Lists.Count);
     }
 
@@ -94,7 +95,7 @@ public sealed class ImportExportTests : IDisposable
         await cli.Client.PutAsync("b"u8.ToArray(), new byte[] { 0xFE });
         await cli.Client.PutAsync("a"u8.ToArray(), "é"u8.ToArray());
 
-        Assert.Equal(0, await cli.RunAsync("export", "-", "--stale"));
+        Assert.Equal(0, await cli.RunAsync("export", "-", "--prefix", "", "--stale"));
 
         Assert.Equal("""
             {"key":"a","value":"é"}
@@ -113,7 +114,7 @@ public sealed class ImportExportTests : IDisposable
         var cli = new CliRun();
         cli.Client.Failure = new HoldfastException(new Fault(FaultCode.NoLeader, Outcome.NotApplied, "no leader"));
 
-        Assert.Equal(3, await cli.RunAsync("export", file));
+        Assert.Equal(3, await cli.RunAsync("export", file, "--prefix", ""));
         Assert.Equal("old", await File.ReadAllTextAsync(file));
         Assert.Equal(["all.jsonl"], _directory.Names);
     }

@@ -59,7 +59,7 @@ public sealed class EscapingTests
         var cli = new CliRun { OutputIsTerminal = isTerminal };
         await cli.Client.PutAsync("k", "a\u202eb");
 
-        Assert.Equal(0, await cli.RunAsync("export", "-"));
+        Assert.Equal(0, await cli.RunAsync("export", "-", "--prefix", ""));
         Assert.Contains(isTerminal ? @"a\xe2\x80\xaeb" : "a\u202eb", cli.Output, StringComparison.Ordinal);
     }
 

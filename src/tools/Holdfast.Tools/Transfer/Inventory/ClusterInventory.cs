@@ -29,19 +29,16 @@ internal sealed class ClusterInventory(IHoldfastClient client, HoldfastClientOpt
         IReadOnlyList<InventoryRecord> OfValues(IReadOnlyDictionary<string, string> values) =>
             [.. values.Select(value => new InventoryRecord(item, value.Key) { Value = value.Value })];
 
-        ClusterInfo cluster = await client.GetClusterAsync(cancellationToken);
-        uint level = cluster.FeatureLevel?.Active ?? 0;
         return item switch
         {
             InventoryItem.Keys or InventoryItem.Deadlines => [],
-            InventoryItem.Revision => level > 0 && (await ReadRevisionsAsync(cancellationToken)).Max() is > 0 and long highest
-                ? [new InventoryRecord(item, cluster.Id!) { Revision = highest }]
+            InventoryItem.Revision => (await ReadRevisionsAsync(cancellationToken)).Max() is > 0 and long highest
+                ? [new InventoryRecord(item, (await client.GetClusterAsync(cancellationToken)).Id!) { Revision = highest }]
                 : [],
-            InventoryItem.Functions => level < FeatureLevels.Libraries ? [] : await _redis.ListAsync(item, cancellationToken),
-            InventoryItem.Indexes => level < FeatureLevels.Indexes ? [] : await _redis.ListAsync(item, cancellationToken),
-            InventoryItem.Etcd => level < FeatureLevels.Spaces ? [] : await ListKeyspacesAsync(cancellationToken),
-            InventoryItem.Settings => level < FeatureLevels.SharedSettings ? [] : OfValues(await http.ReadSettingsAsync(cancellationToken)),
-            InventoryItem.Users => level < FeatureLevels.Users ? [] : OfValues(await http.ReadUsersAsync(cancellationToken)),
+            InventoryItem.Functions or InventoryItem.Indexes => await _redis.ListAsync(item, cancellationToken),
+            InventoryItem.Etcd => await ListKeyspacesAsync(cancellationToken),
+            InventoryItem.Settings => OfValues(await http.ReadSettingsAsync(cancellationToken)),
+            InventoryItem.Users => OfValues(await http.ReadUsersAsync(cancellationToken)),
             _ => throw new UnreachableException($"nothing reads the {item.Name()}"),
         };
     }
