@@ -129,7 +129,8 @@ public sealed class JobQueueTests(ITestOutputHelper output)
         {
             foreach ((Process script, Task<string> error) in scripts.Zip(errors))
             {
-                Assert.Equal(expected, await script.StandardOutput.ReadLineAsync().WaitAsync(Patience.Bound) ?? await error);
+                string line = await script.StandardOutput.ReadLineAsync().WaitAsync(Patience.Bound) ?? await error;
+                Assert.True(line == expected, line);
             }
         }
     }

@@ -59,7 +59,7 @@ internal sealed class OutgoingMessages(Peer peer, ulong link)
     {
         SendNotices(state, nowMicros);
         Write(request, state, nowMicros);
-        _lastId = request.Id;
+        _lastId = Math.Max(_lastId, request.Id);
     }
 
     /// <summary>Sends the notices that are due, and a mark for the peer to acknowledge.</summary>

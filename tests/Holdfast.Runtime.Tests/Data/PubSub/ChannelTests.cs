@@ -321,16 +321,62 @@ public sealed class ChannelTests : IDisposable
     [InlineData(Operation.Broadcast)]
     [InlineData(Operation.Listeners)]
     [InlineData(Operation.Publish)]
-    public void A_request_for_all_nodes_fails_for_a_broken_link_but_not_for_a_crashed_node(Operation operation)
+    public void A_request_for_all_nodes_survives_a_broken_link_and_a_crashed_node(Operation operation)
     {
         _cluster.Network.CutOff(TestCluster.AddressOf(2));
         RecordingSink sink = SendToAll(_cluster[0].Engine, operation);
         _cluster.Steps(1_000);
         _cluster.Network.Reconnect(TestCluster.AddressOf(2));
-        Assert.Contains(TestCluster.AddressOf(2), Await(sink).Payload, StringComparison.Ordinal);
+        Assert.Equal(FaultCode.None, Await(sink).Fault);
 
         _cluster.Crash(2);
         Assert.Equal(FaultCode.None, Await(SendToAll(_cluster[0].Engine, operation)).Fault);
+    }
+
+    [Theory]
+    [InlineData(false, 100)]
+    [InlineData(false, 2_400)]
+    [InlineData(true, 100)]
+    [InlineData(true, 2_400)]
+    public void A_request_for_all_nodes_includes_one_that_restarts_meanwhile(bool isSentBeforeCrash, int downSteps)
+    {
+        _cluster[2].IsPaused = true;
+        if (!isSentBeforeCrash)
+        {
+            _cluster.Crash(2);
+        }
+
+        RecordingSink sink = SendToAll(_cluster[0].Engine, Operation.Broadcast);
+        _cluster.Steps(10);
+        if (isSentBeforeCrash)
+        {
+            _cluster.Crash(2);
+        }
+
+        _cluster.Steps(downSteps);
+        _cluster.Restart(2).Engine.NodeService = new NamedService((byte)'c');
+
+        KeptReply reply = Await(sink);
+        Assert.Equal(FaultCode.None, reply.Fault);
+        Assert.True(reply.Payload == "c" || (downSteps > 2_000 && reply.Payload == ""), reply.Payload);
+    }
+
+    [Fact]
+    public void A_request_for_all_nodes_is_not_repeated_at_a_node_that_may_have_run_it()
+    {
+        var service = new NamedService((byte)'c');
+        _cluster[2].Engine.NodeService = service;
+        _cluster[2].IsPaused = true;
+        RecordingSink sink = SendToAll(_cluster[0].Engine, Operation.Broadcast);
+        _cluster.Steps(10);
+        _cluster.Network.CutOff(TestCluster.AddressOf(2));
+        _cluster[2].IsPaused = false;
+        _cluster.Steps(500);
+        _cluster.Network.Reconnect(TestCluster.AddressOf(2));
+
+        Assert.Equal("c", Await(sink).Payload);
+        _cluster.Steps(500);
+        Assert.Equal(1, service.Calls);
     }
 
     [Fact]
@@ -440,7 +486,13 @@ public sealed class ChannelTests : IDisposable
 
     private sealed class NamedService(byte name) : INodeService
     {
-        public void Handle(ReadOnlySpan<byte> request, IBufferWriter<byte> reply) => reply.Write([name]);
+        public int Calls { get; private set; }
+
+        public void Handle(ReadOnlySpan<byte> request, IBufferWriter<byte> reply)
+        {
+            Calls++;
+            reply.Write([name]);
+        }
 
         public void Tick(bool isIdle)
         {

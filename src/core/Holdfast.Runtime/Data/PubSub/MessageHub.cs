@@ -207,7 +207,8 @@ internal sealed class MessageHub
         else
         {
             // The sender of a message treats an error as a loss.
-            asker.Refuse(_self, LossNotice.Covers(request) ? FaultCode.Timeout : FaultCode.None, Outcome.NotApplied, default);
+            bool isMissed = LossNotice.Covers(request) || RequiresAll(request);
+            asker.Refuse(_self, isMissed ? FaultCode.Timeout : FaultCode.None, Outcome.NotApplied, default);
         }
     }
 

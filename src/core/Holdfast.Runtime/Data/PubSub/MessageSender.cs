@@ -1,3 +1,4 @@
+using System.Buffers;
 using Holdfast.Api;
 using Holdfast.Consensus;
 using Holdfast.Runtime.Peers;
@@ -21,6 +22,7 @@ internal sealed class MessageSender(
     private ulong _links;
     private long? _publishedMicros;
     private long? _firstTickMicros;
+    private Func<Peer, byte[], bool>? _tryResend;
 
     /// <summary>Whether the node is stopping. Its links close only when no request is in flight.</summary>
     public LinkState State { get; set; }
@@ -52,6 +54,13 @@ internal sealed class MessageSender(
         }
 
         request.TimeoutMs = isMessage ? 0 : request.TimeoutMs;
+        if (question.RequiresAll)
+        {
+            var encoded = new ArrayBufferWriter<byte>(request.EncodedBytes);
+            request.Write(encoded);
+            question.Encoded = encoded.WrittenSpan.ToArray();
+        }
+
         bool isTracked = LossNotice.Covers(request);
         foreach (IReadOnlyList<Peer> peers in targets)
         {
@@ -98,7 +107,7 @@ internal sealed class MessageSender(
         _firstTickMicros ??= clock.Micros;
         IsConnecting = IsConnecting && clock.Micros - _firstTickMicros < StartMicros
             && targets[0].Any(static node => node.Report is null || node.UnsentBulkBytes == long.MaxValue);
-        open.Tick(targets);
+        open.Tick(targets, _tryResend ??= TryResend);
         foreach (IReadOnlyList<Peer> peers in targets)
         {
             for (int i = 0; i < peers.Count; i++)
@@ -163,7 +172,27 @@ internal sealed class MessageSender(
         return hasRoom;
     }
 
+    private bool TryResend(Peer peer, byte[] encoded)
+    {
+        if (!peer.TakesMessages || !peer.HasRoomForMessage(encoded.Length) || FrameBuilder.NeedsPieces(encoded.Length + LinkMark.MaxBytes))
+        {
+            return false;
+        }
+
+        // The peer may have received later requests, and would drop this one under its old number.
+        _ = Request.TryRead(encoded, out Request request, out _);
+        request.Session = NextNumber();
+        Send(peer, request);
+        return true;
+    }
+
     private void Write(OpenQuestion question, Peer peer, in Request request)
+    {
+        Send(peer, request);
+        open.OnSent(question, peer, request);
+    }
+
+    private void Send(Peer peer, in Request request)
     {
         if (LinkTo(peer) is { } link)
         {
@@ -174,7 +203,5 @@ internal sealed class MessageSender(
             request.Write(peer.Messages.BeginItem(request.EncodedBytes));
             peer.Messages.EndItem();
         }
-
-        open.OnSent(question, peer, request);
     }
 }

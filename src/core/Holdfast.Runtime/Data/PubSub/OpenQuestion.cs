@@ -35,8 +35,7 @@ internal sealed class OpenQuestion(Asker asker, Operation operation)
 {
     private const int MostBytes = 16 << 20;
 
-    // The peers that have not replied, and whether the reply waits for each.
-    private List<(Peer Peer, bool IsAwaited)>? _pending;
+    private List<Receiver>? _pending;
     private long _number;
     private bool _hasTooMany;
     private byte[]? _incomplete;
@@ -49,6 +48,12 @@ internal sealed class OpenQuestion(Asker asker, Operation operation)
 
     /// <summary>Whether the request fails unless every peer replies or is down.</summary>
     public bool RequiresAll { get; init; }
+
+    /// <summary>The encoded request, if it requires all peers.</summary>
+    public byte[]? Encoded { get; set; }
+
+    /// <summary>Whether the request has waited for a peer to reconnect.</summary>
+    public bool WasDisconnected { get; private set; }
 
     /// <summary>The channel that a notice names if a peer misses the request; null if it gets none.</summary>
     public (ChannelKind Kind, byte[] Name)? Channel { get; set; }
@@ -66,10 +71,24 @@ internal sealed class OpenQuestion(Asker asker, Operation operation)
     public bool AwaitsConnectedPeer => _pending!.Exists(static sent => sent.IsAwaited && sent.Peer.UnsentBulkBytes < long.MaxValue);
 
     /// <summary>Records that a peer should get the request, and whether the reply waits for that peer.</summary>
-    public void SentTo(Peer peer, bool isAwaited)
+    public void SentTo(Peer peer, bool isAwaited, bool isSent = true)
     {
-        (_pending ??= []).Add((peer, isAwaited));
+        (_pending ??= []).Add(new Receiver(peer, isAwaited, isSent ? peer.Incoming.Link : null));
         Outstanding += isAwaited ? 1 : 0;
+    }
+
+    /// <summary>Retries the request where it can't run twice: at the peers that were never sent it, or have restarted since.</summary>
+    public void Retry(Func<Peer, byte[], bool> trySend)
+    {
+        foreach (ref Receiver receiver in CollectionsMarshal.AsSpan(_pending))
+        {
+            Peer peer = receiver.Peer;
+            WasDisconnected |= receiver.IsAwaited && peer.UnsentBulkBytes == long.MaxValue;
+            if (receiver.IsAwaited && receiver.Link != peer.Incoming.Link && receiver.Link != 0 && trySend(peer, Encoded!))
+            {
+                receiver = receiver with { Link = peer.Incoming.Link };
+            }
+        }
     }
 
     /// <summary>The addresses of the awaited peers that have not replied, except those that are gone.</summary>
@@ -84,7 +103,7 @@ internal sealed class OpenQuestion(Asker asker, Operation operation)
     public long LastProgressMicros(ulong id)
     {
         long micros = long.MinValue;
-        foreach ((Peer peer, bool isAwaited) in CollectionsMarshal.AsSpan(_pending))
+        foreach ((Peer peer, bool isAwaited, _) in CollectionsMarshal.AsSpan(_pending))
         {
             micros = isAwaited && peer.MessageAcks.AcknowledgedId < id ? Math.Max(micros, peer.MessageAcks.ProgressMicros) : micros;
         }
@@ -107,10 +126,11 @@ internal sealed class OpenQuestion(Asker asker, Operation operation)
             return;
         }
 
-        if (RequiresAll && reply is { Fault: FaultCode.Timeout, Payload.IsEmpty: false })
+        if (RequiresAll && reply.Fault == FaultCode.Timeout)
         {
             // A proxy's relay names the peers that it is missing.
-            _incomplete = reply.Payload.ToArray();
+            _incomplete = reply.Payload.IsEmpty ? _incomplete : reply.Payload.ToArray();
+            Fail([from.Address]);
             return;
         }
 
@@ -179,7 +199,7 @@ internal sealed class OpenQuestion(Asker asker, Operation operation)
     // A proxy doesn't know who has missed a message, so its publisher gets an error.
     private bool TryReportMissed(long nowMicros)
     {
-        foreach ((Peer peer, _) in Channel is null ? [] : CollectionsMarshal.AsSpan(_pending))
+        foreach ((Peer peer, _, _) in Channel is null ? [] : CollectionsMarshal.AsSpan(_pending))
         {
             if (peer.Outgoing is not { } link)
             {
@@ -206,4 +226,10 @@ internal sealed class OpenQuestion(Asker asker, Operation operation)
 
         return false;
     }
+
+    /// <summary>A peer that has not replied.</summary>
+    /// <param name="Peer">The peer.</param>
+    /// <param name="IsAwaited">Whether the reply waits for it.</param>
+    /// <param name="Link">Its <see cref="IncomingMessages.Link"/> when the request was sent; null if it wasn't.</param>
+    private readonly record struct Receiver(Peer Peer, bool IsAwaited, ulong? Link);
 }

@@ -73,7 +73,7 @@ internal sealed class OpenQuestions(NodeId self, RaftClock clock, Deadlines dead
     {
         if (question.RequiresAll && !IsSilent(peer) && peer.Incoming.State != LinkState.Closed)
         {
-            question.SentTo(peer, isAwaited: true);
+            question.SentTo(peer, isAwaited: true, isSent: false);
         }
     }
 
@@ -105,12 +105,20 @@ internal sealed class OpenQuestions(NodeId self, RaftClock clock, Deadlines dead
         }
     }
 
-    /// <summary>Replies to the requests whose peers are late.</summary>
-    public void Tick(IReadOnlyList<Peer>[] peers)
+    /// <summary>Retries the requests that a peer has missed, and replies to those whose peers are late.</summary>
+    public void Tick(IReadOnlyList<Peer>[] peers, Func<Peer, byte[], bool> tryResend)
     {
         if (_open.Count > 0)
         {
             Array.ForEach(peers, SampleQueues);
+        }
+
+        foreach ((ulong id, _) in _queries.Waiting)
+        {
+            if (_open.TryGetValue(id, out OpenQuestion? question) && question.RequiresAll)
+            {
+                question.Retry(tryResend);
+            }
         }
 
         FinishLate(_commits, CommitTimeoutMicros, maxMicros: CommitTimeoutMicros);
@@ -145,7 +153,10 @@ internal sealed class OpenQuestions(NodeId self, RaftClock clock, Deadlines dead
             {
                 line.ProgressMicros = Math.Max(Math.Max(line.ProgressMicros, first.SentMicros), question.LastProgressMicros(first.Id));
                 string[] missing = question.RequiresAll ? question.FindMissing(IsGone) : [];
-                if (clock.Micros - line.ProgressMicros < limitMicros && clock.Micros - first.SentMicros < maxMicros
+
+                // A peer that returns just before it counts as gone still needs time to reply.
+                long waitMicros = question.WasDisconnected ? 2 * limitMicros : limitMicros;
+                if (clock.Micros - line.ProgressMicros < waitMicros && clock.Micros - first.SentMicros < maxMicros
                     && (missing.Length > 0 || question.AwaitsConnectedPeer))
                 {
                     return;
