@@ -17,7 +17,7 @@ public readonly record struct CollectionsAsked(bool WithElements, long From = 0,
     /// <summary>The types and sizes of all keys, without elements.</summary>
     public static CollectionsAsked TypesOnly => new(WithElements: false) { KnowsDocuments = true };
 
-    /// <summary>Whether the client knows the type of JSON documents. Nodes of 0.4.0 hide them from listings without this.</summary>
+    /// <summary>Whether the client knows the type of JSON documents. Nodes of 0.4.0 hide or disguise them without this.</summary>
     public bool KnowsDocuments { get; init; }
 
     /// <summary>Whether a listing with elements, or a page of changes, includes spaces. Only backups request them.</summary>

@@ -176,20 +176,6 @@ public static class EditLog
         }
     }
 
-    /// <summary>Whether a log has stream items that need level 15.</summary>
-    public static bool HasNewerStreamItems(ReadOnlySpan<byte> log)
-    {
-        for (var reader = new EditReader(log); reader.Type == KeyType.Stream && reader.TryRead(out EditItem step);)
-        {
-            if (StreamItem.TryRead(step, out StreamItem item) && item.NeedsNewerRedis)
-            {
-                return true;
-            }
-        }
-
-        return false;
-    }
-
     /// <summary>The most members that a log removes from a sorted set by rank; null if it has no such step.</summary>
     public static long? CountRankRemovals(ReadOnlySpan<byte> log)
     {
@@ -200,23 +186,6 @@ public static class EditLog
         }
 
         return count;
-    }
-
-    /// <summary>Rewrites a stream's log for a reader that knows neither idempotent producers nor when a consumer was active.</summary>
-    public static void WithoutNewerStreamItems(ReadOnlySpan<byte> log, IBufferWriter<byte> output)
-    {
-        Begin(KeyType.Stream, output);
-        for (var reader = new EditReader(log); reader.TryRead(out EditItem step);)
-        {
-            if (!StreamItem.TryRead(step, out StreamItem item) || !item.NeedsNewerRedis)
-            {
-                Add(step, output);
-            }
-            else if (item.Part == StreamPart.Consumer)
-            {
-                (item with { ActiveMs = (long)item.TimeMs }).AddTo(output, step.Step);
-            }
-        }
     }
 
     /// <summary>A copy of a log whose field deadlines are converted by a function.</summary>

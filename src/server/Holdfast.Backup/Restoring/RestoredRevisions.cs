@@ -56,11 +56,6 @@ internal sealed class RestoredRevisions(ClusterCalls calls, TimeProvider clock, 
     /// <summary>Raises the unused spaces that the restored point lacks, because they were created later.</summary>
     public async Task RaiseLaterSpacesAsync(IEnumerable<SpaceName> restored, CancellationToken cancellation)
     {
-        if (calls.Cluster.View.FeatureLevel?.Active < FeatureLevels.Spaces)
-        {
-            return;
-        }
-
         foreach (string name in (manifests[^1].SpaceRevisions?.Keys ?? []).Except(restored.Select(static space => space.ToString())))
         {
             if (SpaceName.TryParse(name, out SpaceName? space) && await FindFloorAsync(space, cancellation) is > 0 and long floor

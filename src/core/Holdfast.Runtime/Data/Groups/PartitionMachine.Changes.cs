@@ -69,10 +69,9 @@ internal sealed partial class PartitionMachine
         bool tellsEdits = isBrief || request.Value.StartsWith(ChangeItem.AskForEdits);
         var page = new ChangeWriter(this, request.Value.StartsWith(ChangeItem.AskForTransactions), tellsEdits, isBrief, ChangeItem.AsksForEvictions(request.Value))
         {
-            KnowsFieldExpiry = ChangeItem.AsksForFieldExpiry(request.Value),
+            WithFieldExpiry = ChangeItem.AsksForFieldExpiry(request.Value),
             WithCauses = query.WithEvents,
             WithSpaces = request.Collections is { WithSpaces: true },
-            KnowsDocuments = request.Collections is { KnowsDocuments: true },
             NeedsLongStrings = filter.MaxValueBytes > MaxReadBytes,
         };
         ChangesResult result = State.ReadChanges(query, ref page);
@@ -97,9 +96,7 @@ internal sealed partial class PartitionMachine
     {
         private Revision _current;
 
-        public bool KnowsFieldExpiry { get; init; }
-
-        public bool KnowsDocuments { get; init; }
+        public bool WithFieldExpiry { get; init; }
 
         public bool WithCauses { get; init; }
 
@@ -132,12 +129,6 @@ internal sealed partial class PartitionMachine
             }
 
             ReadOnlySpan<byte> value = change.Kind == ChangeKind.Edit && change.Revision <= machine._begunWith ? change.Value[..1] : change.Value;
-            if (change.Kind == ChangeKind.Edit && isBrief && !KnowsDocuments && value is [(byte)KeyType.Json, ..])
-            {
-                // Older watchers fail at an unknown type, but must learn that the key has changed.
-                value = [(byte)KeyType.Hash];
-            }
-
             if (change.Kind == ChangeKind.Edit && isBrief && value.Length > EditLog.BriefBytes)
             {
                 machine._results.ResetWrittenCount();
@@ -151,18 +142,11 @@ internal sealed partial class PartitionMachine
                 return;
             }
 
-            if (change.Kind == ChangeKind.Edit && !KnowsFieldExpiry && EditLog.HasFieldExpiry(value))
+            if (change.Kind == ChangeKind.Edit && !WithFieldExpiry && EditLog.HasFieldExpiry(value))
             {
-                var older = new ArrayBufferWriter<byte>(value.Length);
-                EditLog.WithoutFieldExpiry(value, older);
-                value = older.WrittenSpan;
-            }
-            else if (change.Kind == ChangeKind.Edit && !KnowsFieldExpiry && EditLog.HasNewerStreamItems(value))
-            {
-                // These came with the same release as field expiry.
-                var older = new ArrayBufferWriter<byte>(value.Length);
-                EditLog.WithoutNewerStreamItems(value, older);
-                value = older.WrittenSpan;
+                var plain = new ArrayBufferWriter<byte>(value.Length);
+                EditLog.WithoutFieldExpiry(value, plain);
+                value = plain.WrittenSpan;
             }
 
             new ChangeItem
