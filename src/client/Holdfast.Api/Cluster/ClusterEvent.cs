@@ -39,6 +39,12 @@ public sealed record ClusterEvent(ulong Id, EventKind Kind, EventLevel Level, st
     /// <summary>When it happened.</summary>
     public DateTimeOffset Time => DateTimeOffset.FromUnixTimeMilliseconds((long)(Id >> IdBits));
 
+    /// <summary>A fixed name for what happened, such as <c>node-down</c>; null for a user's action that 0.4.0 recorded.</summary>
+    public string? Code { get; init; }
+
+    /// <summary>The node that it is about; null if no single node was recorded.</summary>
+    public uint? Node { get; init; }
+
     /// <summary>The user who did it; null where nobody did.</summary>
     public string? User { get; init; }
 

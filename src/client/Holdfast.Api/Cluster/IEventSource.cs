@@ -14,6 +14,9 @@ public sealed class SeenEvent(EventKind kind, EventLevel level)
     /// <summary>What happened, in a sentence.</summary>
     public required string What { get; set; }
 
+    /// <summary>A fixed name for what happened. It goes into debug bundles, so it must never come from a client.</summary>
+    public string Code { get; init; } = "";
+
     /// <summary>The key that the sentence names.</summary>
     public KeyMention Key { get; set; }
 

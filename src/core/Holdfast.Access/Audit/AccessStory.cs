@@ -59,6 +59,7 @@ public sealed class AccessStory(IAccessLog? audit, IAccessClock clock) : IAccess
     private static SeenEvent Describe(AccessEvent happened, long agoMs) => new(KindOf(happened), EventLevel.Info)
     {
         What = happened.Done!,
+        Code = happened.Event,
         Key = happened.Key,
         User = happened.User,
         From = AddressOf(happened),

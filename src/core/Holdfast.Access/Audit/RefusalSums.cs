@@ -74,6 +74,7 @@ internal sealed class RefusalSums
             _event ??= new SeenEvent(EventKind.Access, EventLevel.Warn)
             {
                 What = "",
+                Code = first is { Event: "login" } ? "login-refused" : "request-refused",
                 User = first is null or { User: "?" } ? null : SafeText.Escape(first.User),
                 From = first is null ? null : AccessStory.AddressOf(first),
                 AgoMs = toldMs - nowMs,

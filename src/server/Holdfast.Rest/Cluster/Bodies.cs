@@ -31,7 +31,8 @@ internal sealed record ClusterNameBody(string? Name, string? Label, LeaderMode? 
 internal sealed record EventsBody(IReadOnlyList<EventBody> Events, string? Next);
 
 /// <summary>One event of <see cref="EventsBody"/>.</summary>
-internal sealed record EventBody(string Id, DateTimeOffset Time, EventKind Kind, EventLevel Level, string What, string? User, string? From);
+internal sealed record EventBody(
+    string Id, DateTimeOffset Time, EventKind Kind, EventLevel Level, string? Code, uint? Node, string What, string? User, string? From);
 
 /// <summary>The answer of <c>GET /v1/cluster/nodes</c>.</summary>
 internal sealed record NodesBody(IReadOnlyList<NodeView> Nodes);

@@ -61,8 +61,9 @@ internal sealed class EventCalls(IClusterViewSource source)
 
     private static Problem Bad(string detail) => Problem.Of(FaultCode.BadRequest, detail);
 
-    private static EventBody Describe(ClusterEvent happened, User reader) =>
-        new(Text(happened.Id), happened.Time, happened.Kind, happened.Level, KeyNames.Show(happened, reader), happened.User, happened.From);
+    private static EventBody Describe(ClusterEvent happened, User reader) => new(
+        Text(happened.Id), happened.Time, happened.Kind, happened.Level, happened.Code, happened.Node, KeyNames.Show(happened, reader),
+        happened.User, happened.From);
 
     private static string Text(ulong id) => id.ToString(CultureInfo.InvariantCulture);
 }

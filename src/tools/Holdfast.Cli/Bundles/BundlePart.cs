@@ -53,11 +53,11 @@ internal sealed partial record BundlePart(string File, string Path, Func<string,
         Settings,
         Nodes,
         Json("status.json", "/v1/cluster", """
-            id name label epoch version partitions replicas partition_by health problems code since what node system leader term voters
+            id name label epoch version partitions replicas partition_by health problems code since node system leader term voters
             leaders mode gathered_at feature_level active newest held_back_by supports why backup until checked
             """),
         new("metrics.txt", "/metrics", FilterMetrics),
-        Json("events.json", "/v1/events?limit=1000", "events id time kind level what"),
+        Json("events.json", "/v1/events?limit=1000", "events id time kind level code node"),
         Json("slow.json", "/v1/slow", """
             threshold_us received_by requests id time operation partition node asked_by duration_us stages stage us
             """),
@@ -91,12 +91,10 @@ internal sealed partial record BundlePart(string File, string Path, Func<string,
         JsonObject fields => new JsonObject(
             from pair in fields
             where allowed.Contains(pair.Key)
-            select KeyValuePair.Create(pair.Key, pair.Key == "what" ? KeepSentence(pair.Value) : Keep(pair.Value, allowed))),
+            select KeyValuePair.Create(pair.Key, Keep(pair.Value, allowed))),
         JsonArray items => new JsonArray([.. items.Select(item => Keep(item, allowed))]),
         _ => json?.DeepClone(),
     };
-
-    private static JsonNode? KeepSentence(JsonNode? text) => JsonValue.Create(KnownSentences.Filter(text?.ToString() ?? ""));
 
     private static string FilterMetrics(string text) =>
         string.Concat(text.Split('\n').Where(static line => AllowedMetricLine().IsMatch(line)).Select(static line => line + "\n"));

@@ -104,6 +104,19 @@ public sealed class EventRecordsTests
         Assert.DoesNotContain('\uFFFD', System.Text.Encoding.UTF8.GetString(System.Text.Encoding.UTF8.GetBytes(record.What)));
     }
 
+    [Theory]
+    [InlineData("node-down/3", 1, "node-down", 3U)]
+    [InlineData("node-down/3", 2, "node-down-resolved", 3U)]
+    [InlineData("no-leader", 1, "no-leader", null)]
+    [InlineData("started/2/1858706621986766853", 0, "started", 2U)]
+    [InlineData("level/19", 0, "level", null)]
+    [InlineData("", 0, null, null)]
+    public void A_record_without_a_code_gets_its_code_and_node_from_its_matter(string matter, int turn, string? code, uint? node)
+    {
+        ClusterEvent read = Assert.Single(EventRecords.Read([Record(1, matter: matter, turn: (Turn)turn)]));
+        Assert.Equal((code, node), (read.Code, read.Node));
+    }
+
     private void Follow(EventState copy)
     {
         for (int i = 0; copy.Version < _state.Version; i++)

@@ -65,6 +65,7 @@ public class ControlFormatTests
         EtcdPort.port=2 UInt32
         EtcdPort.space=1 String
         EventBatch.events=1 Message EventRecord repeated
+        EventRecord.code=12 String
         EventRecord.count=7 UInt64
         EventRecord.from=6 String
         EventRecord.id=1 Fixed64

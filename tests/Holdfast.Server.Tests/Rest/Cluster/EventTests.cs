@@ -14,11 +14,20 @@ public sealed class EventTests : HostedTest
     {
         Show(
             new ClusterEvent((1_772_600_767_123 * Ms) + 5, EventKind.Access, EventLevel.Warn, "User 'shop' was refused") { User = "shop", From = "10.0.4.7" },
-            new ClusterEvent(1_772_600_767_000 * Ms, EventKind.Cluster, EventLevel.Bad, "Node 3 became unreachable"));
+            new ClusterEvent(1_772_600_767_000 * Ms, EventKind.Cluster, EventLevel.Bad, "Node 3 became unreachable")
+            {
+                Code = "node-down",
+                Node = 3,
+            });
         Answer answer = await Host.SendAsync("GET", "/v1/events");
         Assert.Equal((200, "application/json"), (answer.Status, answer.ContentType));
         Assert.Equal(
-            """{"events":[{"id":"1858706621986766853","time":"2026-03-04T05:06:07.123Z","kind":"access","level":"warn","what":"User 'shop' was refused","user":"shop","from":"10.0.4.7"},{"id":"1858706621857792000","time":"2026-03-04T05:06:07Z","kind":"cluster","level":"bad","what":"Node 3 became unreachable","user":null,"from":null}],"next":null}""",
+            """
+            {"events":[{"id":"1858706621986766853","time":"2026-03-04T05:06:07.123Z","kind":"access","level":"warn","code":null,"node":null,
+            "what":"User 'shop' was refused","user":"shop","from":"10.0.4.7"},{"id":"1858706621857792000","time":"2026-03-04T05:06:07Z",
+            "kind":"cluster","level":"bad","code":"node-down","node":3,"what":"Node 3 became unreachable","user":null,"from":null}],
+            "next":null}
+            """.ReplaceLineEndings(""),
             answer.Text);
     }
 

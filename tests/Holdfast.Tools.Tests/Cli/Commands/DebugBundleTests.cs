@@ -65,8 +65,9 @@ public sealed class DebugBundleTests : IDisposable
         Assert.All(files, file => Assert.DoesNotContain("canary", file.Value, StringComparison.OrdinalIgnoreCase));
         Assert.Equal(["manifest.json", .. BundlePart.All.Select(part => $"node-0/{part.File}")], files.Keys.ToList());
         Assert.Contains("1 complete, 0 incomplete, 0 missing", _cli.Error, StringComparison.Ordinal);
-        Assert.Contains("The cluster was formed by 1 node\"", files["node-0/events.json"], StringComparison.Ordinal);
-        Assert.Contains("All keys with the prefix (omitted) were deleted", files["node-0/events.json"], StringComparison.Ordinal);
+        Assert.Superset(
+            new HashSet<string?> { "formed", "clear", "user", "login-refused", "request-refused" },
+            JsonNode.Parse(files["node-0/events.json"])!["events"]!.AsArray().Select(happened => (string?)happened!["code"]).ToHashSet());
         Assert.Contains("backup-failing", files["node-0/status.json"], StringComparison.Ordinal);
         Assert.Contains("duration_us", files["node-0/slow.json"], StringComparison.Ordinal);
         Assert.Contains("holdfast_request_duration_seconds_bucket{", files["node-0/metrics.txt"], StringComparison.Ordinal);
@@ -87,6 +88,7 @@ public sealed class DebugBundleTests : IDisposable
         node.Answer("GET /v1/cluster/nodes", $$"""{"nodes":[{"id":0,"address":"{{node.Address}}"},{"id":1,"address":"{{down}}"}]}""");
         node.Answer("GET /health/ready", """{"code":"starting","waiting_for":"the system group","detail":"canary"}""", 503);
         node.Answer("GET /v1/slow", """{"requests":[{"operation":"put","key":"canary"}],"canary":1}""");
+        node.Answer("GET /v1/events?limit=1000", """{"events":[{"code":"node-down","node":1,"what":"canary","user":"canary"}]}""");
         node.Answer("GET /metrics", "holdfast_ready 1\nholdfast_hot{key=\"canary\"} 1\nholdfast_hot{kind=\"a\",prefix=\"canary\"} 1\n");
         node.Answer("GET /v1/cluster", "<html>canary");
         node.Answer("GET /v1/cluster/moves", """{"detail":"canary"}""", 500);
@@ -95,6 +97,7 @@ public sealed class DebugBundleTests : IDisposable
 
         Assert.All(files, file => Assert.DoesNotContain("canary", file.Value, StringComparison.Ordinal));
         Assert.Equal("holdfast_ready 1\n", files["node-0/metrics.txt"]);
+        Assert.Contains("node-down", files["node-0/events.json"], StringComparison.Ordinal);
         Assert.Contains("the system group", files["node-0/ready.json"], StringComparison.Ordinal);
         JsonNode nodes = JsonNode.Parse(files["manifest.json"])!["nodes"]!;
         Assert.Equal("the response is malformed", (string?)nodes[0]!["missing"]!["status.json"]);
@@ -115,16 +118,6 @@ public sealed class DebugBundleTests : IDisposable
         Assert.Contains("missing all files: no response within 0.2 s", _cli.Error, StringComparison.Ordinal);
         Assert.Empty(_directory.Names);
     }
-
-    [Theory]
-    [InlineData("Node 12 was started with version 0.2.0", "Node 12 was started with version 0.2.0")]
-    [InlineData("node 2 (db2:8000) is unreachable", "node 2 (omitted) is unreachable")]
-    [InlineData("User 'a' was refused 'b' was refused 4111 times': no right to the key", "User (omitted) was refused (omitted)")]
-    [InlineData("All keys with the prefix 'cut off…", "(omitted)")]
-    [InlineData("All keys with the prefix 'a\nb' were deleted: 3", "All keys with the prefix (omitted) were deleted (omitted)")]
-    [InlineData("A sentence of a newer version about key 4111", "(omitted)")]
-    public void Only_the_fixed_words_and_numbers_of_known_sentences_are_kept(string sentence, string kept) =>
-        Assert.Equal(kept, KnownSentences.Filter(sentence));
 
     private static async Task<bool> IsReadyAsync(Endpoint node) =>
         await new CliRun().RunAsync("health", "--ready", "--endpoint", $"{node}") == 0;

@@ -1,3 +1,4 @@
+using System.Globalization;
 using Holdfast.Api;
 using Holdfast.Wire.Control;
 
@@ -22,8 +23,15 @@ internal static class EventRecords
     public static long TimeOf(ulong id) => (long)(id >> ClusterEvent.IdBits);
 
     /// <summary>The record of something that a node noticed.</summary>
-    public static EventRecord Of(in Occurrence noticed, ulong id) =>
-        new() { Id = id, Level = (uint)noticed.Level, What = Shorten(noticed.What, MostTextLength), Matter = noticed.Matter, Turn = (uint)noticed.Turn };
+    public static EventRecord Of(in Occurrence noticed, ulong id) => new()
+    {
+        Id = id,
+        Level = (uint)noticed.Level,
+        What = Shorten(noticed.What, MostTextLength),
+        Code = noticed.Code,
+        Matter = noticed.Matter,
+        Turn = (uint)noticed.Turn,
+    };
 
     /// <summary>The record of something that a process saw.</summary>
     public static EventRecord Of(SeenEvent seen) => new()
@@ -32,6 +40,7 @@ internal static class EventRecords
         Kind = (uint)seen.Kind,
         Level = (uint)seen.Level,
         What = Shorten(seen.What, MostTextLength),
+        Code = seen.Code,
         User = Shorten(seen.User, MostNameLength),
         From = Shorten(seen.From, MostNameLength),
         Count = (ulong)seen.Count,
@@ -120,9 +129,23 @@ internal static class EventRecords
         record.Level <= (uint)EventLevel.Bad ? (EventLevel)record.Level : EventLevel.Info,
         record.What)
     {
+        Code = CodeOf(record),
+        Node = NodeOf(record),
         User = record.User.Length > 0 ? record.User : null,
         From = record.From.Length > 0 ? record.From : null,
         Key = record.Key is { } key ? new KeyMention(key.Start, key.Length, key.Prefix) : null,
+    };
+
+    private static string? CodeOf(EventRecord record) =>
+        record.Code.Length > 0 ? record.Code
+        : record.Matter.Length == 0 ? null
+        : ProblemText.CodeOf(record.Matter) + ((Turn)record.Turn == Turn.Ended ? "-resolved" : "");
+
+    // In other matters, the second part is a version or an ID.
+    private static uint? NodeOf(EventRecord record) => record.Matter.Split('/') switch
+    {
+        ["started" or "damaged" or "joined" or "dead" or "left", var node, ..] => uint.Parse(node, CultureInfo.InvariantCulture),
+        _ => (Turn)record.Turn == Turn.Happened ? null : ProblemText.NodeOf(record.Matter),
     };
 
     private static void Put(EventState state, EventRecord record)

@@ -47,7 +47,10 @@ internal sealed class MapEvents
                 after.GatherOrder.Count > 0 ? $"All partition leaders are being moved to node {after.GatherOrder[0]}"
                     : after.SaturatedRate > before.SaturatedRate
                     ? $"One node was saturated at {after.SaturatedRate} requests per second, so partition leaders are spread again"
-                    : "Partition leaders are spread over all nodes again"));
+                    : "Partition leaders are spread over all nodes again")
+            {
+                Code = after.GatherOrder.Count > 0 ? "leaders-gathered" : "leaders-spread",
+            });
         }
 
         if (ClusterMaps.EpochOf(after) > ClusterMaps.EpochOf(before))

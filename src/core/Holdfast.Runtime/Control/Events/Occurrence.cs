@@ -21,4 +21,9 @@ internal enum Turn : uint
 /// <param name="Level">How much it matters.</param>
 /// <param name="Turn">What it says of the matter.</param>
 /// <param name="AgoMicros">How long ago it was.</param>
-internal readonly record struct Occurrence(string Matter, string What, EventLevel Level = EventLevel.Info, Turn Turn = Turn.Happened, long AgoMicros = 0);
+internal readonly record struct Occurrence(
+    string Matter, string What, EventLevel Level = EventLevel.Info, Turn Turn = Turn.Happened, long AgoMicros = 0)
+{
+    /// <summary>The event's code, if it is not the first part of <see cref="Matter"/>.</summary>
+    public string Code { get; init; } = "";
+}
