@@ -78,11 +78,11 @@ public sealed class PortTests(ITestOutputHelper output) : IDisposable
         const string cause = "accepts only TLS";
         Assert.Contains(cause, (await Tool.RunAsync("redis-cli", ["-p", $"{cluster.PortOf(0)}", "PING"])).Out, StringComparison.Ordinal);
         Assert.Contains(cause, (await Tool.RunAsync("curl", ["-sS", $"http://{cluster.AddressOf(0)}/health/ready"])).Out, StringComparison.Ordinal);
-        foreach (string command in (string[])["put key value", "status"])
+        foreach (string command in (string[])["put key value", "status", "backup list", "user list"])
         {
             Ended refused = await cluster.HoldfastAsync(0, command.Split(' '));
             Assert.NotEqual(0, refused.Status);
-            Assert.Contains($"{cause} on this port: enable TLS with --tls,", refused.Error, StringComparison.Ordinal);
+            Assert.Contains($"{cause} on this port; enable TLS with --tls,", refused.Error, StringComparison.Ordinal);
         }
 
         Assert.Contains("uses plaintext, but this node accepts only TLS", cluster[0].Log, StringComparison.Ordinal);

@@ -66,7 +66,7 @@ internal sealed class Caller(HoldfastClientOptions options) : IAsyncDisposable
 
             if (connection is not null)
             {
-                failures.Note(connection.Endpoint, decision.Fault.Detail);
+                failures.Note(connection.Endpoint, decision.Fault.Detail, connection.TlsFailure);
                 if (attempt.Answer is not { Fault: FaultCode.TooManyRequests })
                 {
                     // Limits hold at each node: one that is reached is waited for, and not gone around.

@@ -11,6 +11,9 @@ internal enum FailureCause
     /// <summary>The node's certificate failed validation.</summary>
     UntrustedCertificate,
 
+    /// <summary>The node refuses plaintext.</summary>
+    TlsRequired,
+
     /// <summary>TLS failed for another reason.</summary>
     Tls,
 }

@@ -114,7 +114,9 @@ internal static class ClientStream
 }
 
 /// <summary>There is no connection for a reason that has to do with TLS; the message is for a person.</summary>
-internal sealed class TlsException(string message, Exception inner) : IOException(message, inner)
+internal sealed class TlsException(string message, Exception? inner) : IOException(message, inner)
 {
     public FailureCause Cause { get; init; } = FailureCause.Tls;
+
+    public static TlsException Required() => new("the node accepts only TLS on this port", null) { Cause = FailureCause.TlsRequired };
 }

@@ -43,6 +43,7 @@ internal static class Credentials
             .ConfigureAwait(false);
         switch (attempt.Answer)
         {
+            case null when connection.TlsFailure is { } failure: throw failure;
             case null: throw new LoginException(new Fault(FaultCode.Timeout, Outcome.NotApplied, attempt.Detail));
             case { Fault: FaultCode.None }: return;
             case var refusal: throw new LoginException(refusal.ToFault());

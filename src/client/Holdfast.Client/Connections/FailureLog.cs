@@ -33,8 +33,13 @@ internal sealed class FailureLog
     }
 
     /// <summary>Notes what came of asking an endpoint, in place of what came of it before.</summary>
-    public void Note(Endpoint endpoint, string reason)
+    public void Note(Endpoint endpoint, string reason, TlsException? tlsFailure = null)
     {
+        if (tlsFailure is not null)
+        {
+            _tlsFailure = tlsFailure;
+        }
+
         var failure = new EndpointFailure(endpoint, reason);
         EndpointFailure[] before;
         EndpointFailure[] after;
@@ -48,14 +53,7 @@ internal sealed class FailureLog
     }
 
     /// <summary>Records the exception that prevented a connection to an endpoint.</summary>
-    public void Note(Endpoint endpoint, Exception failure)
-    {
-        Note(endpoint, failure.Message);
-        if (failure is TlsException tls)
-        {
-            _tlsFailure = tls;
-        }
-    }
+    public void Note(Endpoint endpoint, Exception failure) => Note(endpoint, failure.Message, failure as TlsException);
 
     /// <summary>What the caller is told: the fault, with all of them as its detail.</summary>
     public HoldfastException ToException(Fault fault, bool unreachable)

@@ -35,6 +35,9 @@ internal sealed class ServerConnection : IAsyncDisposable
     /// <summary>Who is at the other end.</summary>
     public Endpoint Endpoint { get; }
 
+    /// <summary>Set before the open calls fail, if the node refused the connection because it is plaintext.</summary>
+    public TlsException? TlsFailure { get; private set; }
+
     /// <summary>Whether calls may be made on it.</summary>
     public bool IsOpen => Volatile.Read(ref _closedBecause) is null && !Volatile.Read(ref _isLoggedOut);
 
@@ -161,7 +164,8 @@ internal sealed class ServerConnection : IAsyncDisposable
                 {
                     if (buffer.IsTlsAlert)
                     {
-                        Fail("the node accepts only TLS on this port: enable TLS", wasHeard: false);
+                        TlsFailure = TlsException.Required();
+                        Fail(TlsFailure.Message, wasHeard: false);
                     }
 
                     Fail("the node closed the connection");

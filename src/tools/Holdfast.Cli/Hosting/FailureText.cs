@@ -2,7 +2,6 @@ using System.Text;
 using Holdfast.Api;
 using Holdfast.Client;
 using Holdfast.Client.Calls;
-using Holdfast.Client.Cluster;
 using Holdfast.Primitives;
 using Holdfast.Server;
 
@@ -15,12 +14,7 @@ internal static class FailureText
     {
         string detail = Encoding.UTF8.GetString(StoredErrors.Explain(Encoding.UTF8.GetBytes(failure.Fault.Detail)));
         string why = detail.Length == 0 ? failure.Code.Name() : detail.TrimEnd('.');
-        if (why.EndsWith(NodeHttp.TlsRequired, StringComparison.Ordinal))
-        {
-            return $"no node could be reached: {why} with --tls, or with --tls-ca FILE for a private CA{Doubt(failure)}";
-        }
-
-        return failure.Unreachable
+        return failure is { Unreachable: true } or { Cause: FailureCause.TlsRequired, Code: FaultCode.Timeout }
             ? $"no node could be reached: {why}; {ConnectionAdvice(failure.Cause)}{Doubt(failure)}"
             : $"{failure.Code.Name()}: {why}; {Advice(failure)}";
     }
@@ -29,6 +23,7 @@ internal static class FailureText
     {
         FailureCause.UntrustedCertificate =>
             "give the CA certificate with --tls-ca, and connect with a host name that is in the node's certificate",
+        FailureCause.TlsRequired => "enable TLS with --tls, or with --tls-ca FILE for a private CA",
         FailureCause.Tls => "see docs/operations/tls.md",
         _ => $"start a cluster with '{ProgramName.Typed} dev', or give another address with --endpoint",
     };
