@@ -50,10 +50,5 @@ public static class LimitErrors
     public static bool IsLimit(FaultCode fault, ReadOnlySpan<byte> detail) =>
         fault is FaultCode.ValueTooLarge or FaultCode.KeyTooLarge || (fault == FaultCode.InvalidArgument && StoredErrors.IsLimit(detail));
 
-    /// <summary>Whether a detail is about the length of one string. Nodes of earlier versions send the last form.</summary>
-    public static bool IsAboutString(ReadOnlySpan<byte> detail) =>
-        detail.IsEmpty || detail.StartsWith("the value has "u8) || detail.StartsWith("the value would "u8)
-        || detail.StartsWith("the value, "u8);
-
     private static string Text(FormattableString text) => text.ToString(CultureInfo.InvariantCulture);
 }

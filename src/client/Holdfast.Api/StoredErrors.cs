@@ -6,6 +6,7 @@ namespace Holdfast.Api;
 /// <summary>
 /// Error texts that are part of the replicated state: a session keeps them with its results, and the state checksum covers them. Replicas
 /// of different versions would diverge if one changed, so they are frozen, and front ends show <see cref="Explain"/> instead.
+/// Nodes of 0.4.0 also identify some limits in their replies only by the text. This is the one place that reads such texts.
 /// </summary>
 public static class StoredErrors
 {
@@ -49,6 +50,9 @@ public static class StoredErrors
     /// <summary>A <see cref="SpaceDraft"/> doesn't exist.</summary>
     public static ReadOnlySpan<byte> DraftExpired => "the restore or import was idle for 10 minutes, or has ended; start it again"u8;
 
+    /// <summary>The start of every error for a result that one reply can't hold, except those of batches.</summary>
+    private static ReadOnlySpan<byte> ReplyPrefix => "the reply would be longer than "u8;
+
     private static ReadOnlySpan<byte> OverBudgetPrefix => "the reply would be longer than the node's buffer limit of "u8;
 
     /// <summary>The result of a command exceeds what the node that serves it can buffer.</summary>
@@ -61,6 +65,14 @@ public static class StoredErrors
     /// <summary>Whether a detail is from <see cref="ResultOverBudget"/>.</summary>
     public static bool IsOverBudget(ReadOnlySpan<byte> detail) => detail.StartsWith(OverBudgetPrefix);
 
+    /// <summary>Whether a request failed because its result is too long, so that a request for less may succeed.</summary>
+    public static bool IsReplyTooLong(ReadOnlySpan<byte> detail) =>
+        detail.SequenceEqual(ResultTooLong) || detail.StartsWith(ReplyPrefix) || detail.StartsWith("the results exceed "u8);
+
+    /// <summary>Whether a <see cref="FaultCode.ValueTooLarge"/> is about one string, for which Redis has an error of its own.</summary>
+    public static bool IsStringTooLong(ReadOnlySpan<byte> detail) =>
+        detail.IsEmpty || detail.StartsWith("the value has "u8) || detail.StartsWith("the value would "u8);
+
     /// <summary>Whether a function's error reports a limit of Holdfast, and not a mistake that Redis would report too.</summary>
     public static bool IsLimit(ReadOnlySpan<byte> detail) =>
         detail.SequenceEqual(ResultTooLong) || detail.SequenceEqual(ValuesTooLarge) || detail.SequenceEqual(BudgetUsed)
@@ -71,19 +83,17 @@ public static class StoredErrors
     /// <summary>Returns the text to show for the detail of an error: the explanation of a stored text, or else the detail itself.</summary>
     public static ReadOnlySpan<byte> Explain(ReadOnlySpan<byte> detail) =>
         detail.SequenceEqual(ResultTooLong)
-            ? "the reply would be longer than the limit of 500 MiB (32 MiB below feature level 18); request fewer elements at a time"u8
+            ? "the reply would be longer than the limit of 500 MiB; request fewer elements at a time"u8
         : detail.SequenceEqual(ValuesTooLarge)
-            ? "the values of the command's keys exceed the limit of 1 GiB in total (64 MiB below feature level 18); use fewer keys"u8
+            ? "the values of the command's keys exceed the limit of 1 GiB in total; use fewer keys"u8
         : detail.SequenceEqual(BudgetUsed) ? "the transaction has reached its limit for values read and copied; split it"u8
         : detail.SequenceEqual(LcsTooLong)
-            ? "the strings are too long for LCS: the product of their lengths must not exceed 134217728 (16777216 below feature level 18)"u8
-        : Ascii.Equals(detail, SortedElements.TooMany)
-            ? "the key has more than 200000 elements, which is too many to sort below feature level 18"u8
+            ? "the strings are too long for LCS: the product of their lengths must not exceed 134217728"u8
         : detail.SequenceEqual(WorkMemoryExceeded)
             ? "the command needs too much working memory: the limit is 500 MiB, or half of the smallest node's --max-buffer-memory"u8
         : detail.SequenceEqual(SortTooLarge) ? "the elements are too large to sort: the limit is 2 GiB in total"u8
         : detail.SequenceEqual(KeyTooLarge)
-            ? "the key's value is too large for this command: the limit is 499 MiB (24 MiB below feature level 18)"u8
+            ? "the key's value is too large for this command: the limit is 499 MiB"u8
         : detail.SequenceEqual(EditTypeUnknown) ? "the node does not support this type of collection; upgrade Holdfast"u8
         : detail.SequenceEqual(EditMismatch) ? "the changes to the collection are malformed, or do not match its current contents"u8
         : detail.SequenceEqual(NameTooLong) ? "the name of a group or consumer must not be longer than 1024 bytes"u8

@@ -39,7 +39,7 @@ internal static class FaultText
             return detail.ToArray();
         }
 
-        if (fault == FaultCode.ValueTooLarge && !LimitErrors.IsAboutString(detail))
+        if (fault == FaultCode.ValueTooLarge && !StoredErrors.IsStringTooLong(detail))
         {
             return [.. "ERR "u8, .. detail];
         }

@@ -1,4 +1,3 @@
-using System.Text;
 using Holdfast.Access;
 using Holdfast.Api;
 using Holdfast.Primitives;
@@ -197,9 +196,7 @@ internal sealed class StreamReading : WaitingReply
     // A refusal would be repeated for every read, so the consumer could never get past its backlog.
     private bool TryDeliverLess(RespSession session, in Reply reply)
     {
-        bool isTooLong = StoredErrors.IsOverBudget(reply.Payload) || reply.Payload.SequenceEqual(StoredErrors.ResultTooLong)
-            || reply.Payload.SequenceEqual(StoredErrors.Explain(StoredErrors.ResultTooLong))
-            || reply.Payload.StartsWith(Encoding.ASCII.GetBytes(LimitErrors.ReplyTooLong));
+        bool isTooLong = StoredErrors.IsReplyTooLong(reply.Payload);
         int limit = isTooLong && _query.BytesPerStream is null && IsBatch ? StreamCommands.EntryBytesLimit(session, _query) : 0;
         if (limit > 0)
         {

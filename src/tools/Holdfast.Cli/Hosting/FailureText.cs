@@ -38,7 +38,7 @@ internal static class FailureText
             ? "the key does not exist; nothing was changed"
             : $"the key has revision {failure.Fault.Revision}; nothing was changed",
         { Code: FaultCode.InvalidKey or FaultCode.KeyTooLarge } => $"keys must be 1 to {Limits.MaxKeyBytes} bytes long",
-        { Code: FaultCode.ValueTooLarge } when LimitErrors.IsAboutString(Encoding.UTF8.GetBytes(failure.Fault.Detail)) =>
+        { Code: FaultCode.ValueTooLarge } when StoredErrors.IsStringTooLong(Encoding.UTF8.GetBytes(failure.Fault.Detail)) =>
             "check --max-value-bytes on the nodes",
         { Code: FaultCode.ValueTooLarge } => "split the request into smaller requests",
         { Code: FaultCode.NotAnInteger or FaultCode.Overflow } => "nothing was changed",
