@@ -40,7 +40,8 @@ export const run = (of: Named, commands: readonly Command[], question: Question 
 export const write = async (of: Named, command: Command, question: Question = {}): Promise<Result> =>
   (await send(of, [command], question))[0] ?? null;
 
-export const isReplyTooLong = (failure: unknown): boolean => failure instanceof Problem && failure.detail.includes('would be longer than');
+/** A reply that is too long has no code of its own. Any other such error recurs when the caller reads a single element. */
+export const mayBeTooLong = (failure: unknown): boolean => failure instanceof Problem && failure.code === 'ERR';
 
 function problemOf(error: string): Problem {
   const [, code = 'ERR', detail = error] = /^([A-Z]+) ([^]*)$/.exec(error) ?? [];

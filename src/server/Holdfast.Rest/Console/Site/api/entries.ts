@@ -1,5 +1,5 @@
 // The entries of a stream.
-import { bytesIn, isReplyTooLong, listIn, nameIn, pairsIn, run, write, type Named, type Result } from './commands.js';
+import { bytesIn, listIn, mayBeTooLong, nameIn, pairsIn, run, write, type Named, type Result } from './commands.js';
 import type { Key } from './key.js';
 
 export interface Entry {
@@ -68,7 +68,7 @@ async function gather(range: ReadRange, { from, to }: Place): Promise<{ readonly
     const fitting = Math.ceil((PAGE_BYTES - size) / Math.max(1, ...found.map((entry) => entry.size)));
     let count = Math.max(1, Math.min(PAGE_ENTRIES + 1 - found.length, found.length * GROWTH, fitting));
     const more = await range(place, count).catch((failure: unknown) => {
-      if (count === 1 || !isReplyTooLong(failure)) throw failure;
+      if (count === 1 || !mayBeTooLong(failure)) throw failure;
       return range(place, count = 1);
     });
     found.push(...more);

@@ -1,5 +1,5 @@
 // Pages of a collection. Elements are returned whole and can be megabytes long, so the size of each read follows from the reads before it.
-import { isReplyTooLong } from './commands.js';
+import { mayBeTooLong } from './commands.js';
 import { sizeOf, type Element, type ReadStep, type Step } from './elements.js';
 
 export const FIRST_CURSOR = '0';
@@ -52,7 +52,7 @@ async function readFitting(read: ReadStep, cursor: string, count: number): Promi
   try {
     return { ...await read(cursor, count), examined: count };
   } catch (failure) {
-    if (count === 1 || !isReplyTooLong(failure)) throw failure;
+    if (count === 1 || !mayBeTooLong(failure)) throw failure;
     return await readFitting(read, cursor, Math.ceil(count / GROWTH));
   }
 }

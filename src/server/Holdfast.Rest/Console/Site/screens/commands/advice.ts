@@ -7,21 +7,22 @@ const ONE_REQUEST = 'This screen sends each command as a separate HTTP request';
 
 const ALTERNATIVES: readonly (readonly [RegExp, string])[] = [
   [/^(UN)?WATCH$/, `${ONE_REQUEST}, so it can’t watch keys. Use a script with \`EVAL\`, \`SET\` with \`IFEQ\`, or ${SHELL}.`],
-  [/SUBSCRIBE$/, `${ONE_REQUEST}, so it can’t receive messages. Use the Channels screen or ${SHELL}.`],
+  [/^[PS]?(UN)?SUBSCRIBE$/, `${ONE_REQUEST}, so it can’t receive messages. Use the Channels screen or ${SHELL}.`],
   [/^MONITOR$/, `${ONE_REQUEST}, so it can’t stream commands. Use the Performance screen or ${SHELL}.`],
   [/^(AUTH|HELLO)$/, 'Commands run as the user of this console session. To change the user, log in from the Session menu.'],
-  [/^XREAD/, `An HTTP request must not wait for entries. Leave out \`BLOCK\`, or use ${SHELL}.`],
+  [/^XREAD(GROUP)?$/, `An HTTP request must not wait for entries. Leave out \`BLOCK\`, or use ${SHELL}.`],
   [/^SYNC$/, 'To download all keys, use `holdfast export` or `redis-cli --rdb`.'],
 ];
 
-export const isBlockingPop = (name: string): boolean => /^B[LRZ]/.test(name);
+export const isBlockingPop = (name: string): boolean => /^B([LR]POP|[LZ]MPOP|ZPOPM(IN|AX)|LMOVE|RPOPLPUSH)$/.test(name);
 
-/** Why a command failed or had no effect here, and what to use instead. The server decides which commands need a connection. */
+/** Why a command failed or had no effect here, and what to use instead. */
 export function adviceOn(words: readonly Key[], reply: string): string | null {
   const name = keyword(words[0]);
-  if (reply.includes('requires a Redis protocol connection') && reply.startsWith('(error)')) {
+  if (reply.startsWith('(error) ERR ')) {
     if (isBlockingPop(name)) return `An HTTP request must not wait for an element. Use \`${name.slice(1)}\`, or ${SHELL}.`;
-    return ALTERNATIVES.find(([pattern]) => pattern.test(name))?.[1] ?? `${ONE_REQUEST}, and keeps no connection. Use ${SHELL}.`;
+    if (name.startsWith('XREAD') && !words.some((word) => keyword(word) === 'BLOCK')) return null;
+    return ALTERNATIVES.find(([pattern]) => pattern.test(name))?.[1] ?? null;
   }
 
   return reply === 'OK' && /^(READONLY |READWRITE |CLIENT (SETNAME|SETINFO|NO-EVICT|NO-TOUCH)$)/.test(`${name} ${keyword(words[1])}`)
