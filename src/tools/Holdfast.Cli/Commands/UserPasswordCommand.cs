@@ -1,9 +1,9 @@
 using System.CommandLine;
-using System.Text;
 using Holdfast.Cli.Hosting;
 using Holdfast.Cli.Shell;
 using Holdfast.Cli.Users;
 using Holdfast.Rest.Users;
+using Holdfast.Transfer.Input;
 
 namespace Holdfast.Cli.Commands;
 
@@ -48,8 +48,15 @@ internal sealed class UserPasswordCommand : UserCommand
         }
         else
         {
-            using var reader = new StreamReader(host.Input, Encoding.UTF8, leaveOpen: true);
-            password = await reader.ReadLineAsync(cancellationToken);
+            try
+            {
+                using StreamReader reader = TextInput.StrictReader(await TextInput.DecodeAsync(host.Input, cancellationToken));
+                password = await reader.ReadLineAsync(cancellationToken);
+            }
+            catch (InvalidTextException invalid)
+            {
+                throw new UsageException($"can't read the password: {invalid.Message}");
+            }
         }
 
         // An empty one would remove what there is.

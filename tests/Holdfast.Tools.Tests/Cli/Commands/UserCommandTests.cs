@@ -251,6 +251,16 @@ public sealed class UserCommandTests : IDisposable
     }
 
     [Fact]
+    public async Task A_piped_password_that_is_not_UTF_8_is_refused()
+    {
+        var piping = new CliRun { InputStream = new MemoryStream([.. "correct h"u8, 0xF6, .. "rse\r\n"u8]) };
+
+        Assert.Equal(2, await piping.RunAsync("user", "password", "ada", "--endpoint", _server.Address));
+        Assert.Contains("line 1: the text is not UTF-8", piping.Error, StringComparison.Ordinal);
+        Assert.Empty(_server.Changes);
+    }
+
+    [Fact]
     public async Task The_first_endpoint_that_takes_a_connection_is_asked_by_the_user_that_is_set()
     {
         _cli.Variables["HOLDFAST_SECRET"] = "s3cret";
