@@ -1,6 +1,6 @@
 // Generated from the OpenAPI document. To update it, run:
 // HOLDFAST_REWRITE=1 dotnet test tests/Holdfast.Server.Tests --filter ConsoleTypes
-// Checksum: 24335378738c85180ff624794f1fa7a0e5553de3ad0053c52616fb1449b297cb
+// Checksum: 5db09e30b470aaa2b70d0afa5336b43991faecf53054efef6a3d6c1e83d614fd
 
 export type paths = Record<string, never>;
 export type webhooks = Record<string, never>;
@@ -545,6 +545,8 @@ export interface components {
                 readonly kind: "cluster" | "data" | "access";
                 /** @enum {unknown} */
                 readonly level: "info" | "warn" | "bad";
+                readonly code: string | null;
+                readonly node: number | null;
                 readonly what: string;
                 readonly user: string | null;
                 readonly from: string | null;
