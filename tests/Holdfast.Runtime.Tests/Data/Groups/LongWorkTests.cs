@@ -197,6 +197,24 @@ public sealed class LongWorkTests : IDisposable
     }
 
     [Fact]
+    public void A_forwarded_short_read_passes_the_long_reads_that_other_clients_of_its_node_have_queued()
+    {
+        uint follower = (Leader + 1) % 3;
+        Await(follower, 2, Put(2, "{a}small", "1"));
+        for (ulong id = 10; id < 22; id++)
+        {
+            Open(follower).Submit(Call(id, Function.ZRange, ["a", "0", "-1"]));
+        }
+
+        _cluster.Steps(10);
+        Open(follower).Submit(Get(3, "{a}small"));
+        _cluster.Until(() => _sink.Find(3) is not null);
+
+        Assert.Equal("1", _sink.Find(3)!.Payload);
+        Assert.DoesNotContain(_sink.Replies, reply => reply.Id >= 10);
+    }
+
+    [Fact]
     public void A_deposed_leader_stops_counting_what_its_uncommitted_writes_would_copy()
     {
         uint leader = Leader;

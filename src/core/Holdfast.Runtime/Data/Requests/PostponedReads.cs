@@ -89,7 +89,8 @@ internal sealed class PostponedReads(long budgetBytes)
         SessionReads waiting = session.Postponed ??= new();
         bool hasRoom = session.TakesReplies;
         if (_passedBytes >= MaxPassedBytes || !(hasRoom || (session.IsForwarder && waiting.PassedBytes < MaxPassedBytes))
-            || waiting.Has(ClientKey.TagOf(session, read.Id)) || session.IsSaturated || !session.HasRoomForLongRead
+            || waiting.Has(ClientKey.TagOf(session, read.Id)) || session.IsSaturated
+            || !(session.IsForwarder || session.HasRoomForLongRead)
             || source.KindOfShortRead(read) is not { } kind || (kind != 0 && (_hasPassedLong || _longKinds.Contains(kind))))
         {
             return false;
