@@ -45,8 +45,8 @@ public sealed class KeyspaceState : IDisposable
         _locks = new TransactionLocks(Store.Tables, Store.Clock, sessions);
         _checksum = new StateChecksum(Store, sessions);
         _borrower = options.IsScratch ? new Borrower(Store) : null;
-        Uses = new KeyUses(Store, arena.Uses);
-        Eviction = new KeyEvictor(Store, arena.Uses, Locks);
+        Uses = new KeyUses(Store, arena);
+        Eviction = new KeyEvictor(Store, arena, Locks);
 
         var collections = new CollectionWriter(Store);
         Scope = new CallScope(Store, new RecordEditor(Store), collections);
@@ -363,8 +363,8 @@ public sealed class KeyspaceState : IDisposable
         Batches.Results.ReleaseScratch(keptBytes);
     }
 
-    /// <summary>Frees everything, in time proportional to the pages held, not the keys. Ends a snapshot in progress.</summary>
-    public void Dispose()
+    /// <summary>Drops everything, and ends a snapshot in progress. <see cref="Reclaim(long)"/> then frees the memory in steps.</summary>
+    public void Close()
     {
         Table.Loan?.Recall();
         Lookahead.Clear();
@@ -375,6 +375,12 @@ public sealed class KeyspaceState : IDisposable
         Locks.Clear();
         Store.Tables.Discard(Sessions.State.Heap);
         Sessions.Reset(new RecordTable(_arena, Store.Options.Hasher, ofSessions: true));
+    }
+
+    /// <summary>Frees everything, in time proportional to the pages held, not the keys.</summary>
+    public void Dispose()
+    {
+        Close();
         while (Reclaim(long.MaxValue))
         {
         }

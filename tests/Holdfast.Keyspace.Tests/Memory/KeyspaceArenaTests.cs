@@ -1,3 +1,4 @@
+using Holdfast.Api;
 using Holdfast.Keyspace.Tests.Support;
 using Holdfast.Primitives;
 
@@ -53,6 +54,59 @@ public sealed class KeyspaceArenaTests
         keyspace.KeepHistory(0);
         Assert.False(keyspace.Reclaim(long.MaxValue));
         Assert.InRange(arena.AllocatedBytes, keyspace.UsedBytes, keyspace.UsedBytes + (2 * Chunk.Size));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_keyspace_of_a_branch_notes_uses_by_the_clock_of_the_arena_that_it_joined(bool notesOnlyChanges)
+    {
+        using var arena = new KeyspaceArena { Uses = { Seconds = 100, NotesOnlyChanges = notesOnlyChanges } };
+        KeyspaceArena branch = arena.BranchOff(borrowedBytes: 0);
+        using var keyspace = new KeyspaceState(branch, Collect.Options);
+        PutAll(keyspace, valueBytes: 10);
+        arena.Join(branch);
+
+        arena.Uses.Seconds = 130;
+        keyspace.Put(new Slot(0), [0], new byte[10]);
+        Assert.True(keyspace.TryGet(new Slot(0), [0], out _));
+        keyspace.Uses.NoteFound();
+        arena.Uses.Seconds = 135;
+
+        Assert.Equal(5, keyspace.Uses.OfFound(UseMeasure.IdleTime));
+        Assert.True(keyspace.TryGet(new Slot(0), [1], out _));
+        Assert.Equal(35, keyspace.Uses.OfFound(UseMeasure.IdleTime));
+    }
+
+    [Fact]
+    public void A_branch_reuses_the_pages_that_a_dropped_keyspace_left_between_those_of_another()
+    {
+        const int ManyKeys = 10_000;
+        using var arena = new KeyspaceArena();
+        using var other = new KeyspaceState(arena, Collect.NoHistory);
+        using (var dropped = new KeyspaceState(arena, Collect.NoHistory))
+        {
+            for (int key = 0; key < ManyKeys; key++)
+            {
+                other.Put(new Slot(0), BitConverter.GetBytes(key), new byte[1_000]);
+                dropped.Put(new Slot(0), BitConverter.GetBytes(key), new byte[1_000]);
+            }
+        }
+
+        long before = arena.AllocatedBytes;
+        KeyspaceArena branch = arena.BranchOff(borrowedBytes: long.MaxValue);
+        using var loaded = new KeyspaceState(branch, Collect.NoHistory);
+        for (int key = 0; key < ManyKeys; key++)
+        {
+            // The arena stays in use meanwhile, and the branch frees pages too.
+            other.Put(new Slot(0), BitConverter.GetBytes(key), [.. Enumerable.Repeat((byte)1, 1_000)]);
+            loaded.Put(new Slot(0), BitConverter.GetBytes(key), new byte[500]);
+            loaded.Put(new Slot(0), BitConverter.GetBytes(key), new byte[1_000]);
+        }
+
+        arena.Join(branch);
+        Assert.InRange(arena.AllocatedBytes, 0, before + Chunk.Size);
+        Assert.Equal((other.Checksum, loaded.Checksum), (other.RecomputeChecksum(), loaded.RecomputeChecksum()));
     }
 
     private static void PutAll(KeyspaceState keyspace, int valueBytes)

@@ -90,6 +90,26 @@ public class KeyspaceLoaderTests
     }
 
     [Fact]
+    public void A_changed_or_missing_byte_is_noticed_without_loading()
+    {
+        using World world = SmallWorld();
+        byte[] snapshot = world.Keyspace.SnapshotAll();
+        for (int i = 0; i < snapshot.Length; i++)
+        {
+            Assert.True(IsIntact(snapshot[..i], snapshot[i..]));
+            Assert.False(IsIntact(snapshot[..i]));
+            Assert.False(IsIntact(snapshot[..i], [(byte)(snapshot[i] ^ 0x40)], snapshot[(i + 1)..]));
+        }
+
+        static bool IsIntact(params byte[][] chunks)
+        {
+            var checksum = new SnapshotChecksum();
+            Array.ForEach(chunks, chunk => checksum.Add(chunk));
+            return checksum.IsIntact;
+        }
+    }
+
+    [Fact]
     public void A_snapshot_cut_anywhere_or_gone_beyond_is_refused()
     {
         using World world = SmallWorld();

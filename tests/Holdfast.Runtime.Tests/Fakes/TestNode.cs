@@ -15,6 +15,7 @@ internal sealed class TestNode : TestMachine, IDiskLanes
     private readonly Queue<DiskWork> _work = new();
     private readonly KeyspaceArena _arena = new();
     private readonly Queue<byte[]> _unread = new();
+    private readonly Queue<StateLoad> _receivedLoads = new();
     private bool _hasInput;
     private int _steps;
     private int _diskSteps;
@@ -27,6 +28,7 @@ internal sealed class TestNode : TestMachine, IDiskLanes
         RecoveredNode recovered = NodeRecovery.Open(disk, options, _arena, segmentBytes, synced: true, random, new SeededWorkers(count: 2, seed));
         Engine = new Engine(options, recovered, this, this, random, nowMicros);
         Loads = [.. recovered.Loads];
+        Engine.StartLoad = _receivedLoads.Enqueue;
         Engine.WhenRemoved = _ => IsRemoved = true;
         ReportDisk();
     }
@@ -38,6 +40,15 @@ internal sealed class TestNode : TestMachine, IDiskLanes
 
     /// <summary>What the start left to be loaded, and was not yet. Nothing is loaded unless a test says so.</summary>
     public List<StateLoad> Loads { get; }
+
+    /// <summary>While set, received snapshots are not loaded. Otherwise that takes a step.</summary>
+    public bool HoldsReceivedLoads { get; set; }
+
+    /// <summary>Whether the engine has started the load of a received snapshot, and it has not run yet.</summary>
+    public bool HasReceivedLoad => _receivedLoads.Count > 0;
+
+    /// <summary>The native memory of its keyspaces, without that of loads that are not back yet.</summary>
+    public long ArenaBytes => _arena.AllocatedBytes;
 
     public CrashableDisk Disk => _disk;
 
@@ -57,7 +68,8 @@ internal sealed class TestNode : TestMachine, IDiskLanes
     public int StepsPerDiskWork { get; set; } = 1;
 
     /// <summary>Whether it has something to do now, or asked to be woken by now.</summary>
-    public bool IsAwake(long nowMicros) => _hasInput || (_work.Count > 0 && !DiskHangs) || Engine.NextTickMicros <= nowMicros;
+    public bool IsAwake(long nowMicros) =>
+        _hasInput || (_work.Count > 0 && !DiskHangs) || (HasReceivedLoad && !HoldsReceivedLoads) || Engine.NextTickMicros <= nowMicros;
 
     public override void Receive(ReadOnlySpan<byte> frame, long nowMicros)
     {
@@ -128,6 +140,12 @@ internal sealed class TestNode : TestMachine, IDiskLanes
             }
 
             Engine.Complete(work);
+        }
+
+        if (!HoldsReceivedLoads && _receivedLoads.TryDequeue(out StateLoad? load))
+        {
+            load.Run();
+            Engine.Complete(load);
         }
 
         if (StepsALook > 0 && ++_steps % StepsALook == 0)

@@ -38,8 +38,12 @@ internal sealed class EngineTeam : IDisposable
             : [.. recovered.Others.Prepend(recovered).Select(Make)];
         foreach (StateLoad load in recovered.Loads)
         {
-            LoadLater(load);
+            LoadLater(load, LongestLoadMicros);
         }
+
+        // An engine loads received snapshots one after another.
+        int longestMicros = environment.LoadsSlowly ? LongestLoadMicros / environment.Partitions : TypicalLoadMicros;
+        Array.ForEach(All, engine => engine.StartLoad = load => LoadLater(load, longestMicros));
 
         Engine Make(RecoveredNode part)
         {
@@ -70,8 +74,8 @@ internal sealed class EngineTeam : IDisposable
     public void Dispose() => Array.ForEach(All, static engine => engine.Dispose());
 
     /// <summary>The files are read at the last moment, when the engine has had the most time to change them.</summary>
-    private void LoadLater(StateLoad load) => _environment.Later(
-        _environment.Random.Next(_environment.Random.Chance(0.5) ? TypicalLoadMicros : LongestLoadMicros),
+    private void LoadLater(StateLoad load, int longestMicros) => _environment.Later(
+        _environment.Random.Next(_environment.Random.Chance(0.5) ? TypicalLoadMicros : longestMicros),
         () => _run(() =>
         {
             load.Run();

@@ -263,7 +263,7 @@ public sealed class RaftNode
     /// <summary>
     /// The state machine can't be trusted: nothing more is given out to be applied until a snapshot beyond <see cref="Applied"/> takes its
     /// place. The log, which is sound, stays, and with it all that the replica does for its group but to serve. A leader must be told to send the
-    /// snapshot: <see cref="OfferState"/>.
+    /// snapshot: <see cref="OfferState"/>. Entries that were delivered and not applied will be delivered again.
     /// </summary>
     public void DiscardState() => _replica.DiscardState();
 

@@ -312,7 +312,7 @@ internal sealed class RaftReplica
     /// <summary>The state machine can't be trusted: it takes the next snapshot beyond what it has applied.</summary>
     public void DiscardState()
     {
-        Invariant.Require(Log.Delivered == Log.Applied, "what was given out is applied before the state is discarded");
+        Log.TakeBack();
         _bytesBeforeDiscard = AwaitsState ? _bytesBeforeDiscard : Log.Bytes - Log.UncommittedBytes;
         AwaitsState = true;
     }

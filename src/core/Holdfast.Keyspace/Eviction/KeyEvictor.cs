@@ -11,11 +11,11 @@ public sealed class KeyEvictor
     private const long EvictionReclaimBytes = 16 << 20;
 
     private readonly RecordStore _store;
-    private readonly UseClock _uses;
+    private readonly KeyspaceArena _arena;
     private readonly NameLocks _locks;
     private long _evicted;
 
-    internal KeyEvictor(RecordStore store, UseClock uses, NameLocks locks) => (_store, _uses, _locks) = (store, uses, locks);
+    internal KeyEvictor(RecordStore store, KeyspaceArena arena, NameLocks locks) => (_store, _arena, _locks) = (store, arena, locks);
 
     private RecordTable Table => _store.Table;
 
@@ -92,11 +92,11 @@ public sealed class KeyEvictor
 
     private long RankOf(Record record, EvictionPolicy policy)
     {
-        long usedAt = _uses.Seconds - _uses.IdleSeconds(record.Use);
+        long usedAt = _arena.Uses.Seconds - _arena.Uses.IdleSeconds(record.Use);
         return policy switch
         {
             EvictionPolicy.AllKeysLru or EvictionPolicy.VolatileLru or EvictionPolicy.AllKeysLrm or EvictionPolicy.VolatileLrm => usedAt,
-            EvictionPolicy.AllKeysLfu or EvictionPolicy.VolatileLfu => ((long)_uses.Frequency(record.Use) << 40) + usedAt,
+            EvictionPolicy.AllKeysLfu or EvictionPolicy.VolatileLfu => ((long)_arena.Uses.Frequency(record.Use) << 40) + usedAt,
             EvictionPolicy.VolatileTtl => (long)Math.Min(record.DeadlineMs, long.MaxValue),
             _ => 0,
         };

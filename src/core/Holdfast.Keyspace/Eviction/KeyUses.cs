@@ -11,31 +11,31 @@ public sealed class KeyUses
     private const int MaxFound = 256;
 
     private readonly RecordStore _store;
-    private readonly UseClock _uses;
+    private readonly KeyspaceArena _arena;
     private Record[]? _found;
 
-    internal KeyUses(RecordStore store, UseClock uses) => (_store, _uses) = (store, uses);
+    internal KeyUses(RecordStore store, KeyspaceArena arena) => (_store, _arena) = (store, arena);
 
     /// <inheritdoc cref="UseClock.IsPaused"/>
     public bool IsPaused
     {
-        get => _uses.IsPaused;
-        set => _uses.IsPaused = value;
+        get => _arena.Uses.IsPaused;
+        set => _arena.Uses.IsPaused = value;
     }
 
     /// <summary>Whether a call of a function counts as a use of its keys.</summary>
     public static bool IsUse(Function function) => function is not (Function.ObjectEncoding or Function.MemoryUsage or Function.Exists);
 
     /// <summary>Notes a read of the key that <see cref="KeyspaceState.TryGet"/> has just found, without a second lookup.</summary>
-    public void NoteFound() => _uses.Note(_store.LastFound);
+    public void NoteFound() => _arena.Uses.Note(_store.LastFound);
 
     /// <summary>The idle time or the frequency of the key that was just found; null if the other measure is tracked.</summary>
-    public long? OfFound(UseMeasure measure) => !_uses.Keeps(measure) ? null
-        : measure == UseMeasure.Frequency ? _uses.Frequency(_store.LastFound.Use)
-        : _uses.IdleSeconds(_store.LastFound.Use);
+    public long? OfFound(UseMeasure measure) => !_arena.Uses.Keeps(measure) ? null
+        : measure == UseMeasure.Frequency ? _arena.Uses.Frequency(_store.LastFound.Use)
+        : _arena.Uses.IdleSeconds(_store.LastFound.Use);
 
     /// <summary>Whether the eviction policy tracks a measure.</summary>
-    public bool Keeps(UseMeasure measure) => _uses.Keeps(measure);
+    public bool Keeps(UseMeasure measure) => _arena.Uses.Keeps(measure);
 
     /// <summary>Notes a use of each key of a call, unless the call only inspects how the key is stored.</summary>
     /// <param name="body">A whole <see cref="CallBody"/>.</param>
@@ -105,10 +105,10 @@ public sealed class KeyUses
             use = arguments.Next();
         }
 
-        if (use.Length == UseMeasures.RestoredBytes && _uses.Keeps((UseMeasure)use[0]) && _store.TryGet(restore.Slot, restore.Key, out _))
+        if (use.Length == UseMeasures.RestoredBytes && _arena.Uses.Keeps((UseMeasure)use[0]) && _store.TryGet(restore.Slot, restore.Key, out _))
         {
             Record restored = _store.LastFound;
-            restored.Use = _uses.Of(BinaryPrimitives.ReadUInt32LittleEndian(use[1..]));
+            restored.Use = _arena.Uses.Of(BinaryPrimitives.ReadUInt32LittleEndian(use[1..]));
         }
     }
 
@@ -122,11 +122,11 @@ public sealed class KeyUses
 
         if (_store.Clock.IsPast(stored))
         {
-            stored.Use = _uses.OfNew;
+            stored.Use = _arena.Uses.OfNew;
         }
         else
         {
-            _uses.Note(stored);
+            _arena.Uses.Note(stored);
         }
     }
 }

@@ -16,7 +16,7 @@ internal sealed unsafe partial class ChangeHistory
     private readonly ChangeBlocks _blocks;
     private readonly ChangeReader _reader;
     private readonly ValueChains _chains;
-    private readonly UseClock _uses;
+    private readonly KeyspaceArena _arena;
     private readonly long _shareBytes;
     private readonly ulong _maxAgeMs;
     private readonly bool _isScratch;
@@ -40,7 +40,7 @@ internal sealed unsafe partial class ChangeHistory
         _blocks = new ChangeBlocks(arena);
         _reader = new ChangeReader(_blocks);
         _chains = new ValueChains(arena);
-        _uses = arena.Uses;
+        _arena = arena;
         _maxBytes = _ceilingBytes = _shareBytes = options.MaxHistoryBytes;
         _maxAgeMs = options.HistoryMs;
         _isScratch = options.IsScratch;
@@ -84,7 +84,7 @@ internal sealed unsafe partial class ChangeHistory
     /// <summary>Adds that a record was put, appended to, or given another deadline.</summary>
     public void AddPut(Record record, ulong timeMs)
     {
-        _uses.NoteChange(record);
+        _arena.Uses.NoteChange(record);
         if (_isScratch)
         {
             AddRemoval(ChangeKind.Put, record.Revision, record.Key, timeMs);
@@ -144,7 +144,7 @@ internal sealed unsafe partial class ChangeHistory
     /// <summary>Adds what was done to a collection: an <see cref="EditLog"/>, in the place of a value.</summary>
     public void AddEdit(Record record, ReadOnlySpan<byte> log, ulong timeMs)
     {
-        _uses.NoteChange(record);
+        _arena.Uses.NoteChange(record);
         ulong stamp = TakeStamp(record.Revision, record.Key, timeMs);
         Change change = AddBytes(record.Slot, record.Key, log, record.Revision, stamp, _transaction);
         (change.Fields.Kind, change.Fields.DeadlineMs) = (ChangeKind.Edit, record.DeadlineMs);

@@ -175,13 +175,12 @@ public sealed class IndexSet
         return _blocks.HasEnded;
     }
 
-    /// <summary>Frees everything. No query may be running.</summary>
+    /// <summary>Drops everything, and leaves the memory for the store to free. No query may be running.</summary>
     internal void Close()
     {
         Discard();
-        long budget = long.MaxValue;
         _blocks.Forget();
-        _heap.Release(ref budget);
+        _store.Tables.Discard(_heap);
     }
 
 #if !SHIPPING

@@ -13,6 +13,9 @@ internal sealed unsafe class ArenaMemory
 
     private Chunk* _withFreePages;
     private Chunk* _spare;
+
+    // The borrowed pages that are free. Their chunks count them as live.
+    private Page* _borrowed;
     private long _largeBytes;
     private long _mostLargeBytes;
     private long _strandedBytes;
@@ -37,6 +40,17 @@ internal sealed unsafe class ArenaMemory
         }
     }
 
+    /// <summary>Lends free pages to a branch, until <see cref="TakeOver"/>.</summary>
+    public void Lend(ArenaMemory branch, long maxBytes)
+    {
+        for (long bytes = Page.Size; bytes <= maxBytes && _withFreePages != null; bytes += Page.Size)
+        {
+            Page* page = TakePage();
+            page->IsBorrowed = true;
+            branch.ReturnPage(page);
+        }
+    }
+
     /// <summary>Takes over all that another has given out, which is not used again.</summary>
     public void TakeOver(ArenaMemory other)
     {
@@ -50,6 +64,10 @@ internal sealed unsafe class ArenaMemory
         AllocatedBytes += other.AllocatedBytes;
         _largeBytes += other._largeBytes;
         _mostLargeBytes += other._mostLargeBytes;
+        while (other._borrowed != null)
+        {
+            ReturnPage(other.TakePage());
+        }
     }
 
     /// <inheritdoc cref="KeyspaceArena.Trim"/>
@@ -68,6 +86,13 @@ internal sealed unsafe class ArenaMemory
 
     public Page* TakePage()
     {
+        if (_borrowed != null)
+        {
+            Page* borrowed = _borrowed;
+            _borrowed = borrowed->NextOfHeap;
+            return borrowed;
+        }
+
         Chunk* chunk = _withFreePages;
         if (chunk == null)
         {
@@ -99,6 +124,13 @@ internal sealed unsafe class ArenaMemory
 
     public void ReturnPage(Page* page)
     {
+        if (IsRestoring && page->IsBorrowed)
+        {
+            page->NextOfHeap = _borrowed;
+            _borrowed = page;
+            return;
+        }
+
         Chunk* chunk = page->Chunk;
         page->NextOfHeap = chunk->FreePages;
         chunk->FreePages = page;

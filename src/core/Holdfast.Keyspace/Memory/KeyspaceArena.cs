@@ -20,7 +20,7 @@ public sealed unsafe class KeyspaceArena : IDisposable
         set => _memory.BeforeGrowth = value;
     }
 
-    /// <summary>The clock by which its keyspaces note that keys are used.</summary>
+    /// <summary>The clock by which its keyspaces note that keys are used. Don't keep it: <see cref="Join"/> replaces a branch's.</summary>
     public UseClock Uses { get; private set; } = new();
 
     /// <summary>
@@ -34,6 +34,18 @@ public sealed unsafe class KeyspaceArena : IDisposable
 
     /// <summary>An arena in which a thread builds keyspaces for another one, until <see cref="Join"/>. Their keys count as last used when the node started.</summary>
     public static KeyspaceArena Branch() => new() { _memory = new ArenaMemory { IsRestoring = true } };
+
+    /// <summary>
+    /// A branch of an arena that is in use. Its keys count as used now. It borrows up to so many bytes of free pages, which can't return
+    /// to the system while other keyspaces use the rest of their chunks.
+    /// </summary>
+    public KeyspaceArena BranchOff(long borrowedBytes)
+    {
+        KeyspaceArena branch = Branch();
+        (branch.Uses.Seconds, branch.Uses.CountsUses) = (Uses.Seconds, Uses.CountsUses);
+        _memory.Lend(branch._memory, borrowedBytes);
+        return branch;
+    }
 
     /// <summary>Makes the keyspaces of a branch this arena's, where they are. The branch is not disposed.</summary>
     public void Join(KeyspaceArena branch)

@@ -27,6 +27,9 @@ internal unsafe struct Page
     private ushort _live;
     private ushort _class;
 
+    /// <summary>Within a branch of an arena: whether the page's chunk is that arena's, which another thread uses.</summary>
+    public bool IsBorrowed;
+
     public readonly int Class => _class;
 
     public readonly bool IsEmpty => _live == 0;

@@ -16,8 +16,7 @@ internal sealed class ReplicaStorage : IDisposable
     private readonly SnapshotStore _store;
     private readonly RaftClock _clock;
 
-    public ReplicaStorage(
-        EngineOptions options, RecoveredNode recovered, IDiskLanes lanes, GroupSet groups, RaftClock clock, Action<long> checkMemory)
+    public ReplicaStorage(EngineOptions options, RecoveredNode recovered, IDiskLanes lanes, GroupSet groups, RaftClock clock)
     {
         (_groups, _store, _clock) = (groups, recovered.Snapshots, clock);
         Bulk = new BulkWork(lanes);
@@ -26,7 +25,7 @@ internal sealed class ReplicaStorage : IDisposable
         recovered.Log.Space = space;
         Snapshots = new SnapshotTaker(_store, Bulk, Log, space, options.ReplicationBytes, OnSnapshotTaken, OnSnapshotFailed);
         Sender = new SnapshotSender(_store, Bulk, Snapshots, () => options.MaxSnapshotPieceBytesOf(groups.All.Count), groups.MarkDirty);
-        Receiver = new SnapshotReceiver(_store, Bulk, space, options.ReplicationBytes, clock, groups.MarkDirty, checkMemory);
+        Receiver = new SnapshotReceiver(_store, Bulk, space, options.ReplicationBytes, clock, groups.MarkDirty);
         Space = new SpaceKeeper(groups, space, Log, _store, Snapshots, Sender, Receiver, Bulk, options.SnapshotLogBytes);
     }
 
@@ -79,11 +78,7 @@ internal sealed class ReplicaStorage : IDisposable
     }
 
     /// <summary>Abandons the snapshots in progress.</summary>
-    public void Dispose()
-    {
-        Snapshots.Dispose();
-        Receiver.Dispose();
-    }
+    public void Dispose() => Snapshots.Dispose();
 
     private long SnapshotReserveBytes() => SnapshotReserve.Of(_groups.All, _store) - Snapshots.WrittenBytes;
 

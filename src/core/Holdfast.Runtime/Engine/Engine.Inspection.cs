@@ -13,7 +13,7 @@ public sealed partial class Engine
     /// <summary>The memory of the log entries of all groups.</summary>
     internal long LogBytesInMemory => _parts.Memory.EntryBlocks.RentedBytes;
 
-    /// <summary>The groups that are building a state from a snapshot.</summary>
+    /// <summary>The groups that are receiving a snapshot.</summary>
     internal IEnumerable<GroupId> ReceivingGroups => _parts.Storage.Receiver.Groups;
 
     /// <summary>The engine's replicas, in the order in which they started.</summary>

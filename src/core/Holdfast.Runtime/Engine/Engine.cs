@@ -75,7 +75,7 @@ public sealed partial class Engine : IEngine, IMemoryControl
         _controller = recovered.EngineIndex.IsFirst ? new NodeController(_parts, _clock, transport) : null;
         _role = (INodeRole?)_controller ?? new ControllerClient(_parts);
         _driver = new ReplicaDriver(
-            _parts.Node, _groups, _parts.Peers, _parts.Storage, _requests, _parts.Guard, _parts.Totals, _parts.Timing, _clock.Raft,
+            _parts.Node, _groups, _parts.Peers, _parts.Storage, _requests, _parts.Loader, _parts.Totals, _parts.Timing, _clock.Raft,
             _controller);
         var consensus = new ConsensusReceiver(_parts.Node, _groups, _parts.Replicas, _driver, _parts.LogMemory, _parts.Relay, _clock.Raft);
         _frames = new FrameDispatcher(_parts.Node, _parts.Peers, _clock, consensus, _parts.PeerSessions, _requests.Router, _role);
@@ -152,6 +152,15 @@ public sealed partial class Engine : IEngine, IMemoryControl
         set => _parts.Host.WhenRemoved = value;
     }
 
+    /// <summary>
+    /// Runs the load of a received snapshot on another thread, and then passes it to <see cref="Complete(StateLoad)"/>. It must not block.
+    /// </summary>
+    public Action<StateLoad>? StartLoad
+    {
+        get => _parts.Host.StartLoad;
+        set => _parts.Host.StartLoad = value;
+    }
+
     /// <summary>Returns the engine's CPU use since the last call, in percent of what it can get. Called once a second.</summary>
     public Func<uint>? MeasureCpu
     {
@@ -221,7 +230,8 @@ public sealed partial class Engine : IEngine, IMemoryControl
     public bool IsHeavilyLoaded => _requests.Load.IsHeavy;
 
     /// <inheritdoc/>
-    public bool HasWork => _groups.DirtyCount > 0 || _groups.LongWork.HasWork || _requests.HasUndelivered || _outbox is { HasUnsent: true };
+    public bool HasWork => _groups.DirtyCount > 0 || _groups.LongWork.HasWork || _requests.HasUndelivered || _outbox is { HasUnsent: true }
+        || _parts.Loader.HasWork;
 
     /// <summary>Whether a prepared stop is complete: all requests have replies, no group is led here, and all writes are durable.</summary>
     public bool IsQuiet => _tasks.IsStopping
@@ -300,11 +310,11 @@ public sealed partial class Engine : IEngine, IMemoryControl
         _parts.Storage.Complete(work);
     }
 
-    /// <summary>Installs partition states that were loaded in the background after the start (docs/adr/0046).</summary>
+    /// <summary>Installs partition states that were loaded in the background (docs/adr/0046).</summary>
     /// <exception cref="NodeStoppedException">The disk failed, or a newer version wrote the data.</exception>
     public void Complete(StateLoad load)
     {
-        _parts.Replicas.FinishLoad(load);
+        _parts.Loader.Finish(load);
         _role.ReportNow();
     }
 
@@ -389,6 +399,11 @@ public sealed partial class Engine : IEngine, IMemoryControl
             {
                 break;
             }
+        }
+
+        if (_parts.Loader.Continue())
+        {
+            _role.ReportNow();
         }
 
         _parts.LogMemory.Trim(_release ??= router.OfferRoom);

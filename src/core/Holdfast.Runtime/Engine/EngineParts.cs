@@ -45,7 +45,7 @@ internal sealed class EngineParts : IDisposable
         Peers = new PeerTable(transport, options.Self, clock) { EngineIndex = index };
         Proxies = new ProxyTable(transport, clock);
         Memory = new MemoryManager(options, Groups, recovered.Arena, clock);
-        Storage = new ReplicaStorage(options, recovered, lanes, Groups, clock, Memory.CheckReceived);
+        Storage = new ReplicaStorage(options, recovered, lanes, Groups, clock);
         Timing = new TimingMonitor(options, Peers, Storage.Log.Pace, clock);
         Manifest = new ManifestKeeper(recovered.Manifest, Storage.Bulk, index.IsFirst ? null : outbox);
         Node = new LocalNode(options, recovered, Manifest, Groups, clock.Micros);
@@ -93,6 +93,7 @@ internal sealed class EngineParts : IDisposable
         };
         Replicas = new ReplicaHost(
             Node, recovered, Manifest, Groups, starter, Storage, Memory, Requests, Guard, Peers, OtherEngines, clock);
+        Loader = new StateLoader(Node, recovered, Groups, Requests.Router.Waiters, Guard, Memory.Budget, Host);
         PeerSessions = new PeerSessions(Requests.Router, options.MaxWholeBytes);
         PeerTracker = new PeerTracker(Node, Peers, Proxies, PeerSessions, Requests, Memory, Guard, Replicas, Totals);
         GroupProblems = new GroupProblems(options.Self, Groups, Guard, Requests.Router.Transactions, clock);
@@ -147,6 +148,8 @@ internal sealed class EngineParts : IDisposable
 
     public ReplicaHost Replicas { get; }
 
+    public StateLoader Loader { get; }
+
     public PeerSessions PeerSessions { get; }
 
     public PeerTracker PeerTracker { get; }
@@ -161,6 +164,7 @@ internal sealed class EngineParts : IDisposable
         LogMemory.Dispose();
         Storage.Dispose();
         Replicas.Dispose();
+        Loader.Dispose();
         Recovered.Arena.Dispose();
         Recovered.Log.Dispose();
     }

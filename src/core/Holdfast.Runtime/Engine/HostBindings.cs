@@ -1,4 +1,5 @@
 using Holdfast.Api;
+using Holdfast.Runtime.Durability.Startup;
 
 namespace Holdfast.Runtime;
 
@@ -22,6 +23,9 @@ internal sealed class HostBindings
 
     /// <inheritdoc cref="Engine.WhenRemoved"/>
     public Action<NodeStoppedException>? WhenRemoved { get; set; }
+
+    /// <inheritdoc cref="Engine.StartLoad"/>
+    public Action<StateLoad>? StartLoad { get; set; }
 
     /// <inheritdoc cref="Engine.MeasureCpu"/>
     public Func<uint>? MeasureCpu { get; set; }

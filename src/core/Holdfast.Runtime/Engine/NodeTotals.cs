@@ -19,11 +19,11 @@ internal sealed class NodeTotals(
 
     public int ReplicaCount => groups.Partitions.Count + others.Statuses.Sum(static other => other.Replicas.Length);
 
-    /// <summary>The number of replicas whose state is still being loaded.</summary>
+    /// <summary>The number of replicas that have been loading since the node started.</summary>
     public int LoadingCount => !loadsAtStart
         ? 0
-        : groups.Partitions.Count(static replica => replica.IsLoading)
-            + others.Statuses.Sum(static other => other.Replicas.Count(static replica => replica.IsLoading));
+        : groups.Partitions.Count(static replica => replica.IsLoadingAtStart)
+            + others.Statuses.Sum(static other => other.Replicas.Count(static replica => replica.IsLoadingAtStart));
 
     /// <summary>How often one of this engine's partition replicas became leader.</summary>
     public long OwnElectionsWon { get; private set; }

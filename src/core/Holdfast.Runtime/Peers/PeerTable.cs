@@ -91,7 +91,10 @@ internal sealed class PeerTable(ITransport transport, NodeId self, RaftClock clo
     /// <summary>Whether a node says that it is still loading the state of its replica.</summary>
     public bool IsLoading(GroupId group, ReplicaId replica) => FindState(group, replica) is { IsLoading: true };
 
-    /// <summary>Whether a node says that of any replica.</summary>
+    /// <summary>Whether a node says that its replica is loading its state, or waits for one.</summary>
+    public bool LacksState(GroupId group, ReplicaId replica) => FindState(group, replica) is { IsLoading: true } or { AwaitsFrom: > 0 };
+
+    /// <summary>Whether a node says that it is loading any replica.</summary>
     public bool IsLoading(NodeId node) => Find(node)?.Report?.States.Any(static state => state.IsLoading) == true;
 
     /// <summary>Whether another node is up, and says neither of these of its replica.</summary>

@@ -1,44 +1,72 @@
-using System.Collections.Concurrent;
 using Holdfast.Runtime.Durability.Startup;
 
 namespace Holdfast.Server.Hosting;
 
 /// <summary>The threads that load a node's partitions while it runs. They are not the pool's, which serves HTTP meanwhile.</summary>
-internal sealed class LoadThreads : IDisposable
+/// <param name="maxThreads">How many loads run at once. A thread ends when no load waits.</param>
+/// <param name="done">Brings a load that has run to its engine.</param>
+internal sealed class LoadThreads(int maxThreads, Action<StateLoad> done) : IDisposable
 {
-    private readonly IReadOnlyList<StateLoad> _loads;
-    private readonly ConcurrentQueue<StateLoad> _waiting;
-    private readonly Action<StateLoad> _done;
-    private readonly Thread[] _threads;
+    private readonly Lock _lock = new();
+    private readonly Queue<StateLoad> _waiting = new();
+    private readonly List<StateLoad> _running = [];
+    private readonly List<Thread> _threads = [];
+    private bool _isDisposed;
 
-    /// <summary>Starts them.</summary>
-    /// <param name="loads">The work, in its order.</param>
-    /// <param name="threads">The maximum number of threads.</param>
-    /// <param name="done">Brings work that has run to its engine.</param>
-    public LoadThreads(IReadOnlyList<StateLoad> loads, int threads, Action<StateLoad> done)
+    /// <summary>Runs a load after those that were added before. Thread-safe.</summary>
+    public void Add(StateLoad load)
     {
-        (_loads, _waiting, _done) = (loads, new ConcurrentQueue<StateLoad>(loads), done);
-        _threads = [.. Enumerable.Range(0, Math.Min(threads, loads.Count)).Select(_ => new Thread(Work) { Name = "holdfast load", IsBackground = true })];
-        Array.ForEach(_threads, static thread => thread.Start());
+        lock (_lock)
+        {
+            _waiting.Enqueue(load);
+            if (!_isDisposed && _threads.Count < maxThreads)
+            {
+                _threads.Add(new Thread(Work) { Name = "holdfast load", IsBackground = true });
+                _threads[^1].Start();
+            }
+        }
     }
 
-    /// <summary>Breaks off what is not done, and waits for the threads.</summary>
+    /// <summary>Abandons the loads, and waits for the threads. Later loads don't start.</summary>
     public void Dispose()
     {
-        foreach (StateLoad load in _loads)
+        Thread[] threads;
+        lock (_lock)
         {
-            load.Abandon();
+            _isDisposed = true;
+            _running.ForEach(static load => load.Abandon());
+            threads = [.. _threads];
         }
 
-        Array.ForEach(_threads, static thread => thread.Join());
+        Array.ForEach(threads, static thread => thread.Join());
     }
 
     private void Work()
     {
-        while (_waiting.TryDequeue(out StateLoad? load))
+        while (TakeNext() is { } load)
         {
             load.Run();
-            _done(load);
+            lock (_lock)
+            {
+                _running.Remove(load);
+            }
+
+            done(load);
+        }
+    }
+
+    private StateLoad? TakeNext()
+    {
+        lock (_lock)
+        {
+            if (_isDisposed || !_waiting.TryDequeue(out StateLoad? load))
+            {
+                _threads.Remove(Thread.CurrentThread);
+                return null;
+            }
+
+            _running.Add(load);
+            return load;
         }
     }
 }

@@ -71,7 +71,9 @@ internal sealed class NodeHost : IHost, IEngineChannel
         RecoveryGarbage.Release();
 
         // With the JIT compiler, creating the front ends takes most of a second, on one core. The other cores load meanwhile.
-        _loads = new LoadThreads(recovered.Loads, workers.Count, load => _engines[load.EngineIndex.Number].Loaded.Add(load));
+        _loads = new LoadThreads(workers.Count, load => _engines[load.EngineIndex.Number].Loaded.Add(load));
+        Array.ForEach([.. recovered.Loads], _loads.Add);
+        Array.ForEach(_engines, engine => engine.Engine.StartLoad = _loads.Add);
         _audit = AuditLog.Open(options.AuditLog, log);
         RunningEngine[] running = [.. _engines.Select(static engine => engine.Running)];
         var files = new DataFiles(options.Data, _disk);

@@ -66,6 +66,24 @@ public sealed class IndexWorkTests : IDisposable
 
     [Fact]
     [Trait("Tier", "Extended")]
+    public void A_replica_is_replaced_only_after_the_new_one_has_loaded_its_snapshot_and_built_its_indexes()
+    {
+        _cluster.Until(() => IndexesAt(_leader) is { HasWork: false });
+        _cluster[_leader].Engine.ForceSnapshot(_cluster[_leader].Engine.FindReplica(new PartitionId(0).Group)!);
+        _cluster[_outside].HoldsReceivedLoads = true;
+        var move = new Request { Id = 1, Operation = Operation.Move, Revision = new Revision(_leader), Argument = _outside };
+        Assert.Equal(FaultCode.None, _client.Exchange(_leader, Fakes.Requests.Encode(move)).Fault);
+        _cluster.Until(() => _cluster[_outside].HasReceivedLoad);
+        _cluster.Steps(500);
+        _cluster[_outside].HoldsReceivedLoads = false;
+
+        _cluster.Until(() => IndexesAt(_leader) is null);
+
+        Assert.True(IndexesAt(_outside) is { IsBuilding: false, UsedBytes: > 0 });
+    }
+
+    [Fact]
+    [Trait("Tier", "Extended")]
     public void A_failed_index_is_one_problem_until_a_new_build_has_finished()
     {
         IndexSet indexes = IndexesAt(_leader)!;

@@ -24,7 +24,7 @@ public sealed class ReceptionBudgetTests : IDisposable
     [Theory]
     [InlineData(2 << 20, false)]
     [InlineData(64 << 20, true)]
-    public void Snapshots_are_received_together_only_while_the_old_states_fit_the_budget(int budgetBytes, bool fit)
+    public void Snapshots_are_received_together_only_while_the_old_ones_fit_the_budget(int budgetBytes, bool fit)
     {
         FallBehind(budgetBytes);
 

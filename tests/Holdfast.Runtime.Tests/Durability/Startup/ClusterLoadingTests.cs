@@ -142,9 +142,14 @@ public sealed class ClusterLoadingTests
         Assert.True(scene.Put(leader, "meanwhile", "written").IsDone);
         scene.Cluster[leader].Engine.ForceSnapshot(scene.Of(leader));
         scene.Cluster.Restart(loading);
-        scene.Cluster.Until(() => scene.Of(loading).IsSound);
+        LogIndex before = scene.Of(loading).StateIndex;
+        scene.Cluster.Until(() => scene.Of(loading).StateIndex > before);
 
+        // The abandoned load may hold a whole state until it is back.
+        scene.Cluster.Steps(1_000);
+        Assert.True(scene.ViewOf(loading).IsLoading);
         scene.Cluster[loading].Load();
+        scene.Cluster.Until(() => scene.Of(loading).IsSound);
         KeptReply read = scene.Get(loading, "meanwhile", RequestFlags.Stale);
         Assert.Equal(("written", loading), (read.Payload, read.ServedBy));
     }

@@ -72,37 +72,15 @@ internal sealed class SystemReplica(RaftNode raft, SystemSnapshot state) : Repli
         }
     }
 
-    /// <inheritdoc/>
-    public override void Install(SnapshotMeta meta, IncomingState state)
+    /// <summary>Replaces the state with that of a received snapshot.</summary>
+    public void Install(ReadOnlySpan<byte> snapshot)
     {
-        State = ((IncomingSystem)state).Take();
+        State = SystemSnapshot.Parser.ParseFrom(snapshot);
         _bytes = null;
     }
 
     /// <inheritdoc/>
-    public override IncomingState BeginReceive() => new IncomingSystem();
-
-    /// <inheritdoc/>
     public override OutgoingState BeginSnapshot() => new OutgoingSystem(State.ToByteArray());
-
-    private sealed class IncomingSystem : IncomingState
-    {
-        private readonly ArrayBufferWriter<byte> _bytes = new();
-
-        public override bool Feed(ReadOnlySpan<byte> piece, out string problem)
-        {
-            _bytes.Write(piece);
-            problem = "";
-            return true;
-        }
-
-        public SystemSnapshot Take() => SystemSnapshot.Parser.ParseFrom(_bytes.WrittenSpan);
-
-        public override void Dispose()
-        {
-            // Nothing but managed memory.
-        }
-    }
 
     private sealed class OutgoingSystem(byte[] bytes) : OutgoingState
     {

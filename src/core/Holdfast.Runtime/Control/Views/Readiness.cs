@@ -47,7 +47,7 @@ internal sealed class Readiness(
         .Select(static replica => new ReplicaId(replica));
 
     // A copy gets its vote shortly before it has caught up.
-    private bool IsBehind(ReplicaFacts replica) => replica is { IsVoter: true, IsSound: true, IsCurrent: false }
+    private bool IsBehind(ReplicaFacts replica) => replica is { IsVoter: true, IsCatchingUp: true }
         && !(replica.BeganEmpty && _hasCaughtUpOnce)
         && !HasLostLeader(replica.Leader, Math.Max(replica.LastLedMicros, _joinedMicros!.Value));
 
@@ -84,9 +84,7 @@ internal sealed class Readiness(
             return "the system group (cluster metadata) to have a leader again" + DescribeDownPeers();
         }
 
-        // A quarantined replica doesn't count: it still votes, and its requests go to other nodes.
-        int behind = totals.Replicas.Count(
-            replica => (replica.IsSound && !replica.IsCurrent) || HasLostLeader(replica.Leader, replica.LastLedMicros));
+        int behind = totals.Replicas.Count(replica => replica.IsCatchingUp || HasLostLeader(replica.Leader, replica.LastLedMicros));
         return behind == 0 ? null : string.Create(
             CultureInfo.InvariantCulture, $"{behind} of {totals.ReplicaCount} partitions to catch up with a leader{DescribeDownPeers()}");
     }

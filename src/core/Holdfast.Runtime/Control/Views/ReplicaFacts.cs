@@ -41,6 +41,12 @@ internal readonly struct ReplicaFacts(PartitionReplica replica)
 
     public bool IsLoading { get; } = replica.IsLoading;
 
+    /// <inheritdoc cref="PartitionReplica.IsLoadingAtStart"/>
+    public bool IsLoadingAtStart { get; } = replica.IsLoadingAtStart;
+
+    /// <summary>Whether it has yet to catch up. A quarantined replica doesn't count: it votes, and its requests go to other nodes.</summary>
+    public bool IsCatchingUp => (IsSound || IsLoading) && !IsCurrent;
+
     public bool IsLeftOut { get; } = replica.IsLeftOut;
 
     public bool IsOpen { get; } = replica.IsOpen;

@@ -114,13 +114,6 @@ internal sealed class ElementWaiters(PartitionMachine machine, NodeId self, Clus
         }
     }
 
-    /// <summary>Another state took the place of the one before: any key may have changed.</summary>
-    public void StateReplaced()
-    {
-        Observe();
-        NoteAll();
-    }
-
     /// <summary>Takes the requests of all.</summary>
     public void TakeAll(List<PendingRequest> requests)
     {

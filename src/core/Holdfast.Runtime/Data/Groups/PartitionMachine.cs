@@ -49,14 +49,16 @@ internal sealed partial class PartitionMachine(
 
     private ulong ReadMs => DraftMs != 0 ? DraftMs : clock.UnixMs;
 
-    /// <summary>Puts the state of a snapshot in place of the state.</summary>
-    public void Replace(KeyspaceState state)
+    /// <summary>Replaces the state. Returns the former one, closed; its memory is the caller's to free.</summary>
+    public KeyspaceState Replace(KeyspaceState state)
     {
         _skipped = Bugs.SkipsChangesOfSnapshots ? state.Revision : _skipped;
         _begunWith = Bugs.LosesEditsOfSnapshots ? state.Revision : _begunWith;
         state.Indexes.Resources = State.Indexes.Resources;
-        State.Dispose();
+        KeyspaceState former = State;
+        former.Close();
         State = state;
+        return former;
     }
 
     /// <summary>Whether the last command had been applied before, so that its kept result was returned.</summary>

@@ -24,7 +24,8 @@ internal sealed partial class PartitionReplica
     public override bool IsSound => Comparison.Quarantine is null && !IsLoading;
 
     /// <summary>Not of a memory that changed by itself either: after a restart nothing would tell that state from a sound one.</summary>
-    public override bool MaySnapshot => Comparison.Quarantine is null ? !Comparison.IsDamaged && !IsLoading : Comparison.Quarantine is { IsFinal: true, IsOnDisk: true };
+    public override bool MaySnapshot =>
+        !IsLoading && (Comparison.Quarantine is null ? !Comparison.IsDamaged : Comparison.Quarantine is { IsFinal: true, IsOnDisk: true });
 
     /// <summary>
     /// Gives up all that waits here, since the state can't be trusted any more, or goes. What became of writes under way can't be told without it; the
@@ -32,8 +33,8 @@ internal sealed partial class PartitionReplica
     /// </summary>
     public void GiveUp(List<PendingRequest> reads)
     {
-        RefuseThrough(new LogIndex(ulong.MaxValue), IsGone
-            ? "the partition moved off this node; the write may have been applied"
+        RefuseThrough(new LogIndex(ulong.MaxValue), IsGone ? "the partition moved off this node; the write may have been applied"
+            : IsLoading ? ReplacedDetail
             : "this node's replica of the partition was found to differ from the other replicas; the write may have been applied");
         FailReadsBeforeWrites();
         Retries.TakeReady(reads);

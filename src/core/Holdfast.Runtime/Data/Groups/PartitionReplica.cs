@@ -18,18 +18,17 @@ namespace Holdfast.Runtime.Data.Groups;
 internal sealed partial class PartitionReplica : Replica, IReadSource
 {
     private const int LargeReplyBytes = 16 * 1024;
+    private const string ReplacedDetail =
+        "the replica was replaced by a snapshot before the result was known; the write may have been applied";
 
-    private readonly Func<KeyspaceLoader> _newLoader;
     private readonly List<PendingWrite> _taken = [];
     private readonly List<PendingRequest> _ready = new(KeyPrefetch.Capacity);
     private readonly NodeId _self;
     private readonly ClusterClock _clock;
 
-    public PartitionReplica(
-        GroupId group, RaftNode raft, KeyspaceState state, SlotRange slots, Func<KeyspaceLoader> newLoader, ClusterClock clock)
+    public PartitionReplica(GroupId group, RaftNode raft, KeyspaceState state, SlotRange slots, ClusterClock clock)
         : base(group, raft)
     {
-        _newLoader = newLoader;
         _self = raft.Id.Node;
         Machine = new PartitionMachine(state, group.Partition, slots, _self, clock);
         ReplyEstimates = new ReplyEstimates(Machine);
@@ -148,8 +147,8 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
     /// <inheritdoc/>
     public override long StateBytes => Machine.State.LogicalBytes;
 
-    /// <inheritdoc/>
-    public override long MemoryBytes => Machine.State.UsedBytes;
+    /// <summary>A dropped state counts until its successor is loaded, so that writes to other partitions don't take its room.</summary>
+    public override long MemoryBytes => Machine.State.UsedBytes + _droppedBytes;
 
     /// <inheritdoc/>
     public override long SnapshotBytes => _load?.Bytes ?? Machine.State.SnapshotBytes;
@@ -544,20 +543,15 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
         init => Machine.PartitionBy = value;
     }
 
-    /// <inheritdoc/>
-    public override void Install(SnapshotMeta meta, IncomingState state)
+    /// <summary>Settles the writes that were proposed here, as far as a snapshot that is about to replace the state decides them.</summary>
+    public void SettleWrites(SnapshotMeta meta)
     {
-        var incoming = (IncomingKeyspace)state;
-        AbandonLoad();
         FailReadsBeforeWrites();
-        RefuseThrough(meta.Id.Index, "the replica was replaced by a snapshot before the result was known; the write may have been applied");
+        RefuseThrough(meta.Id.Index, ReplacedDetail);
 
         // The snapshot's term may show that the writes after it were dropped, and an idle partition has no further entry that would.
         Writes.TryTake(meta.Id, _taken, out _);
         RetryDropped();
-        LongWork.Abort();
-        Machine.Replace(incoming.Take());
-        Elements.StateReplaced();
         Locks.Reached(meta.Id.Index);
     }
 
@@ -583,9 +577,6 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
         _taken.Clear();
         Messages?.ReportAbandoned(index);
     }
-
-    /// <inheritdoc/>
-    public override IncomingState BeginReceive() => new IncomingKeyspace(_newLoader());
 
     /// <inheritdoc/>
     public override OutgoingState BeginSnapshot() => new OutgoingKeyspace(Machine.State.BeginSnapshot());

@@ -115,12 +115,6 @@ internal abstract class Replica(GroupId group, RaftNode raft)
     /// <summary>Applies one committed entry.</summary>
     protected abstract void Apply(in Entry entry);
 
-    /// <summary>Takes the place of the state: a snapshot was installed.</summary>
-    public abstract void Install(SnapshotMeta meta, IncomingState state);
-
-    /// <summary>Begins to receive a state.</summary>
-    public abstract IncomingState BeginReceive();
-
     /// <summary>Begins to write the state out.</summary>
     public abstract OutgoingState BeginSnapshot();
 
@@ -135,16 +129,6 @@ internal abstract class Replica(GroupId group, RaftNode raft)
 
     /// <summary>Looks whether the replica has caught up with what a leader told it.</summary>
     public void ObserveProgress() => IsCurrent |= !IsLoading && raft.Leader is not null && StateIndex >= _heardCommit;
-}
-
-/// <summary>A state that is being received in pieces.</summary>
-internal abstract class IncomingState : IDisposable
-{
-    /// <summary>Takes the next piece; false when it can't be part of an intact state.</summary>
-    public abstract bool Feed(ReadOnlySpan<byte> piece, out string problem);
-
-    /// <inheritdoc/>
-    public abstract void Dispose();
 }
 
 /// <summary>A state that is being written in pieces, as it was at one moment.</summary>

@@ -1,10 +1,10 @@
 using Holdfast.Consensus;
 using Holdfast.Keyspace;
 using Holdfast.Primitives;
+using Holdfast.Runtime.Control.SystemGroup;
 using Holdfast.Runtime.Data.Groups;
 using Holdfast.Runtime.Data.Routing;
 using Holdfast.Runtime.Durability;
-using Holdfast.Runtime.Durability.Checksums;
 using Holdfast.Runtime.Peers;
 using Holdfast.Runtime.Peers.Liveness;
 
@@ -27,7 +27,7 @@ internal sealed class ReplicaDriver(
     PeerTable peers,
     ReplicaStorage storage,
     RequestPath requests,
-    StateGuard guard,
+    StateLoader loader,
     NodeTotals totals,
     TimingMonitor timing,
     RaftClock clock,
@@ -178,7 +178,9 @@ internal sealed class ReplicaDriver(
 
         var partition = replica as PartitionReplica;
         bool roleChanged = ready.RoleChanged;
-        LogIndex applied = Apply(replica, ready.Committed.Span);
+
+        // The entries after a snapshot that was just installed are delivered again when it is loaded.
+        LogIndex applied = replica.IsLoading ? LogIndex.Zero : Apply(replica, ready.Committed.Span);
         if (partition is not null)
         {
             foreach (ref readonly ReadGrant grant in ready.ReadGrants)
@@ -229,13 +231,16 @@ internal sealed class ReplicaDriver(
     private void Install(Replica replica, SnapshotMeta snapshot, bool restartsLog)
     {
         storage.Snapshots.Cancel(replica);
-        replica.Install(snapshot, storage.Receiver.TakeIncoming(replica, snapshot));
-        replica.StateIndex = snapshot.Id.Index;
         if (replica is PartitionReplica partition)
         {
-            guard.Installed(partition);
+            loader.Install(partition, snapshot);
+        }
+        else
+        {
+            ((SystemReplica)replica).Install(storage.Receiver.SystemState.Span);
         }
 
+        replica.StateIndex = snapshot.Id.Index;
         if (!restartsLog)
         {
             storage.Log.Release(replica);

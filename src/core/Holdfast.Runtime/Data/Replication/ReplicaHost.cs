@@ -8,7 +8,6 @@ using Holdfast.Runtime.Durability;
 using Holdfast.Runtime.Durability.Checksums;
 using Holdfast.Runtime.Durability.Recovery;
 using Holdfast.Runtime.Durability.Space;
-using Holdfast.Runtime.Durability.Startup;
 using Holdfast.Runtime.Peers;
 using Holdfast.Runtime.Peers.InterEngine;
 using Holdfast.Wire.Control;
@@ -72,25 +71,6 @@ internal sealed class ReplicaHost(
         }
     }
 
-    /// <summary>Gives the replicas their states, which other threads have loaded (docs/adr/0046).</summary>
-    public void FinishLoad(StateLoad load)
-    {
-        foreach (GroupLoad loaded in load.Finish(recovered.Arena))
-        {
-            // Raft may have accepted a snapshot meanwhile that is not installed yet.
-            if (!loaded.IsAbandoned && groups.Find(loaded.Group) is PartitionReplica { Raft.AwaitsState: true } replica)
-            {
-                replica.EndLoad(loaded.Keyspace);
-                guard.Recovered(replica, loaded.IsSpoiled, loaded.Compared);
-                groups.MarkDirty(replica);
-            }
-            else
-            {
-                loaded.Keyspace?.Dispose();
-            }
-        }
-    }
-
     public void Follow(ClusterMap map)
     {
         _table.Place(map);
@@ -118,7 +98,11 @@ internal sealed class ReplicaHost(
     private void ChangeMembers(PartitionReplica replica, ClusterMap map, ReplicaId[] desired)
     {
         int replicas = ClusterNodes.ReplicasOf(map, node.Manifest.Formation);
-        groups.ProposeMembers(replica, map, desired, [], replicas, change => replica.LongWork.Indexes.Delays(change, peers, clock.Micros));
+        groups.ProposeMembers(replica, map, desired, [], replicas, MustWait);
+
+        // A learner acknowledges its snapshot before it has loaded it, and can't take over from a voter until then.
+        bool MustWait(ConfigurationChange change) => change.AddVoters.Any(learner => peers.LacksState(replica.Group, learner))
+            || replica.LongWork.Indexes.Delays(change, peers, clock.Micros);
     }
 
     /// <summary>A leader contacted a replica that doesn't exist here. Starts it if the map places it on this node.</summary>
@@ -170,7 +154,7 @@ internal sealed class ReplicaHost(
         }
     }
 
-    /// <summary>Frees all states, including those that were recovered or loaded but never used.</summary>
+    /// <summary>Frees all states, including those that were recovered but never used.</summary>
     public void Dispose()
     {
         foreach (PartitionReplica replica in groups.Partitions)
@@ -181,11 +165,6 @@ internal sealed class ReplicaHost(
         foreach (RecoveredGroup unused in recovered.Groups.Values)
         {
             unused.Keyspace?.Dispose();
-        }
-
-        foreach (StateLoad load in recovered.Loads.Where(load => load.EngineIndex == node.EngineIndex))
-        {
-            load.Discard(recovered.Arena);
         }
     }
 

@@ -74,7 +74,7 @@ internal sealed class EngineRecovery(IDisk disk, EngineOptions options, Manifest
     /// <summary>The work of loading some of them together.</summary>
     public StateLoad NewLoad(IEnumerable<GroupLoad> groups)
     {
-        _loads.Add(new StateLoad(disk, seat, _shape, Log.KeepRecords(), groups));
+        _loads.Add(new StateLoad(disk, seat, _shape, KeyspaceArena.Branch(), Log.KeepRecords(), groups));
         return _loads[^1];
     }
 
@@ -100,6 +100,7 @@ internal sealed class EngineRecovery(IDisk disk, EngineOptions options, Manifest
     public RecoveredNode ToNode(string report, IEnumerable<EngineRecovery> all) =>
         new(seat.IsFirst ? manifest : manifest.Clone(), arena, Log, _snapshots!, _replay.Groups, report)
         {
+            Disk = disk,
             EngineIndex = seat,
             LeftBehind = _leftBehind,
             WrittenByOthers = [.. all.Where(other => other != this).Select(static other => other.Written)],

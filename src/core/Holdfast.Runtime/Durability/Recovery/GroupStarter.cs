@@ -50,7 +50,6 @@ internal sealed class GroupStarter(
             NewNode(partition.Group, group),
             group?.Keyspace ?? new KeyspaceState(arena, keyspaceOptions),
             table.Ranges!.RangeOf(partition),
-            () => new KeyspaceLoader(arena, keyspaceOptions),
             wallClock)
         {
             PartitionBy = table.PartitionBy,

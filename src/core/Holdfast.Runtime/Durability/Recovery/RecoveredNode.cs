@@ -48,6 +48,9 @@ public sealed class RecoveredNode
 
     internal Manifest Manifest { get; }
 
+    /// <summary>The directory, for later loads. The engine's own thread never uses it.</summary>
+    internal IDisk Disk { get; init; } = null!;
+
     /// <summary>Where the keyspaces live; the engine's until it is disposed.</summary>
     internal KeyspaceArena Arena { get; }
 

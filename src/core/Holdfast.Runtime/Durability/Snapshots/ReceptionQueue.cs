@@ -5,7 +5,7 @@ using Holdfast.Runtime.Data.Groups;
 namespace Holdfast.Runtime.Durability.Snapshots;
 
 /// <summary>
-/// The snapshots that wait for memory, in order of arrival. Each keeps its first piece, and its leader sends no other until that one is
+/// The snapshots that wait for their turn, in order of arrival. Each keeps its first piece, and its leader sends no other until that one is
 /// stored.
 /// </summary>
 internal sealed class ReceptionQueue

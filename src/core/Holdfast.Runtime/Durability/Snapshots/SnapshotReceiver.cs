@@ -1,4 +1,6 @@
+using System.Buffers;
 using Holdfast.Consensus;
+using Holdfast.Keyspace;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Groups;
 using Holdfast.Runtime.Durability.Space;
@@ -7,12 +9,11 @@ using Holdfast.Storage;
 namespace Holdfast.Runtime.Durability.Snapshots;
 
 /// <summary>
-/// Stores the pieces of snapshots that come from leaders, and builds the states from them as they come. The old state stays until the new
-/// one is complete, so several receptions run only while their old states fit into <paramref name="budgetBytes"/>. One always runs.
+/// Stores the snapshots that leaders send in files. The old file stays until the new one is complete, and the disk's reserve is for one
+/// snapshot at a time. So several receptions run only while their groups' snapshots fit into <paramref name="budgetBytes"/>.
 /// </summary>
 internal sealed class SnapshotReceiver(
-    SnapshotStore store, BulkWork bulk, DiskSpace space, long budgetBytes, RaftClock clock, Action<Replica> changed,
-    Action<long> checkMemory) : IDisposable
+    SnapshotStore store, BulkWork bulk, DiskSpace space, long budgetBytes, RaftClock clock, Action<Replica> changed)
 {
     /// <summary>A reception that gets no piece for this long loses its turn, if others wait.</summary>
     private const long StallMicros = 5_000_000;
@@ -24,12 +25,14 @@ internal sealed class SnapshotReceiver(
     private const int QuietLooks = 20;
 
     private readonly Dictionary<GroupId, Incoming> _incoming = [];
-    private readonly HashSet<Incoming> _abandoned = [];
     private readonly Dictionary<GroupId, Lack> _lacks = [];
     private readonly ReceptionQueue _queue = new();
 
-    /// <summary>The groups that hold a new state beside their old one.</summary>
+    /// <summary>The groups that are receiving a snapshot.</summary>
     public IEnumerable<GroupId> Groups => _incoming.Keys;
+
+    /// <summary>The last snapshot of group 0 that was stored. It is small, so it is installed from memory.</summary>
+    public ReadOnlyMemory<byte> SystemState { get; private set; }
 
     /// <summary>A follower got bytes of a snapshot.</summary>
     public void Write(Replica replica, in SnapshotWriteRequest request)
@@ -46,7 +49,7 @@ internal sealed class SnapshotReceiver(
         else
         {
             // A snapshot that has waited may be outdated. Its replacement would be too, if it had to wait again.
-            bool isReplacement = _incoming.GetValueOrDefault(replica.Group) is { IsStored: false };
+            bool isReplacement = _incoming.ContainsKey(replica.Group);
             Abandon(replica.Group);
 
             // The system group is small, and the node needs it for everything else.
@@ -61,7 +64,7 @@ internal sealed class SnapshotReceiver(
         }
     }
 
-    /// <summary>Starts the waiting receptions that have memory now.</summary>
+    /// <summary>Starts the waiting receptions whose turn has come.</summary>
     public void StartWaiting()
     {
         while (_queue.First is { } next)
@@ -88,10 +91,8 @@ internal sealed class SnapshotReceiver(
 
     private bool Fits(Replica replica)
     {
-        // A stored snapshot is installed at once, unless the replica has caught up without it. Then it must not block the others.
-        long used = _incoming.Values.Where(other => !other.IsStored || !HasStalled(other)).Concat(_abandoned)
-            .Sum(static other => other.Replica.MemoryBytes);
-        return used == 0 || used + replica.MemoryBytes <= budgetBytes;
+        long used = _incoming.Values.Sum(static other => other.Replica.SnapshotBytes);
+        return used == 0 || used + replica.SnapshotBytes <= budgetBytes;
     }
 
     private bool HasStalled(Incoming incoming) =>
@@ -99,7 +100,7 @@ internal sealed class SnapshotReceiver(
 
     private void GiveUpStalled()
     {
-        while (_incoming.Values.FirstOrDefault(incoming => !incoming.IsStored && HasStalled(incoming)) is { } stalled)
+        while (_incoming.Values.FirstOrDefault(HasStalled) is { } stalled)
         {
             GiveUp(stalled.Replica, stalled);
         }
@@ -120,10 +121,11 @@ internal sealed class SnapshotReceiver(
             return;
         }
 
-        checkMemory(_incoming.Values.Sum(static each => each.Writer.Length) + bytes);
-        if (!incoming.State.Feed(request.Data.Span, out _))
+        incoming.SystemBytes?.Write(request.Data.Span);
+        incoming.Checksum?.Add(request.Data.Span);
+        if (request.Last && incoming.Checksum is { IsIntact: false })
         {
-            // A leader verifies its file as it reads it, so that bytes which can't be a state are not chance.
+            // Once it is stored, it replaces the replica's own snapshot and log.
             GiveUp(replica, incoming);
             return;
         }
@@ -137,7 +139,7 @@ internal sealed class SnapshotReceiver(
     }
 
     /// <summary>Whether a snapshot comes in.</summary>
-    public bool IsReceiving => _incoming.Values.Any(incoming => !incoming.IsStored);
+    public bool IsReceiving => _incoming.Count > 0;
 
     /// <summary>The disk was looked at. Returns whether a reception was given up because there was no room for it, and there still isn't.</summary>
     public bool LacksRoom()
@@ -158,33 +160,10 @@ internal sealed class SnapshotReceiver(
     {
         foreach (Replica replica in replicas)
         {
-            if (_incoming.TryGetValue(replica.Group, out Incoming? incoming)
-                && incoming is { IsStored: false, OnDisk: 0 } && ++incoming.QuietLooks > QuietLooks)
+            if (_incoming.TryGetValue(replica.Group, out Incoming? incoming) && incoming.OnDisk == 0 && ++incoming.QuietLooks > QuietLooks)
             {
                 GiveUp(replica, incoming);
             }
-        }
-    }
-
-    /// <summary>The state of a snapshot that consensus now installs.</summary>
-    public IncomingState TakeIncoming(Replica replica, SnapshotMeta meta)
-    {
-        bool found = _incoming.Remove(replica.Group, out Incoming? incoming);
-        Invariant.Require(found && incoming!.Meta.Id == meta.Id && incoming.IsStored, "consensus installs the snapshot that was stored");
-        return incoming!.State;
-    }
-
-    /// <summary>Frees the states that are being received.</summary>
-    public void Dispose()
-    {
-        foreach (Incoming incoming in _incoming.Values)
-        {
-            incoming.State.Dispose();
-        }
-
-        foreach (Incoming incoming in _abandoned)
-        {
-            incoming.State.Dispose();
         }
     }
 
@@ -198,7 +177,7 @@ internal sealed class SnapshotReceiver(
         }
 
         SnapshotWriter writer = store.Begin(replica.StoredAs, id, SnapshotTaker.Describe(meta));
-        _incoming[replica.Group] = new Incoming(replica, meta, writer, replica.BeginReceive(), new FileBudget(space));
+        _incoming[replica.Group] = new Incoming(replica, meta, writer, new FileBudget(space));
         Append(replica, firstPiece);
     }
 
@@ -207,10 +186,10 @@ internal sealed class SnapshotReceiver(
     /// On a nearly full disk only one runs, or all would fail and restart. One that ran out of space starts when there is more.
     /// </summary>
     private bool MayBegin(Replica replica, SnapshotMeta meta, Incoming? current) =>
-        current is not { IsFinishing: true, IsStored: false }
+        current is not { IsFinishing: true }
         && !(store.Newest(replica.StoredAs)?.Id.Index >= meta.Id.Index)
         && (!_lacks.TryGetValue(replica.Group, out Lack? lack) || lack.Of != meta.Id || !IsLacking(lack))
-        && (!space.IsLow || _incoming.All(other => other.Key == replica.Group || other.Value.IsStored));
+        && (!space.IsLow || _incoming.Keys.All(group => group == replica.Group));
 
     private bool IsLacking(Lack lack) => space.Free <= lack.Bytes + (2 * space.LeftToLog);
 
@@ -244,6 +223,12 @@ internal sealed class SnapshotReceiver(
     {
         incoming.OnDisk--;
         store.Complete(finish);
+        if (incoming.IsAbandoned)
+        {
+            FinishAbandon(incoming);
+            return;
+        }
+
         if (finish.Failure is not null)
         {
             GiveUp(replica, incoming, finish.Failure);
@@ -252,9 +237,8 @@ internal sealed class SnapshotReceiver(
 
         incoming.Room.End();
         _lacks.Remove(replica.Group);
-
-        incoming.IsStored = true;
-        incoming.ProgressMicros = clock.Micros;
+        _incoming.Remove(replica.Group);
+        SystemState = incoming.SystemBytes?.WrittenMemory ?? SystemState;
         replica.SnapshotIndex = LogIndex.Max(replica.SnapshotIndex, incoming.Meta.Id.Index);
         replica.Raft.SnapshotStored(incoming.Meta);
         changed(replica);
@@ -301,20 +285,9 @@ internal sealed class SnapshotReceiver(
 
     private void Abandon(GroupId group)
     {
-        if (!_incoming.Remove(group, out Incoming? incoming))
-        {
-            return;
-        }
-
-        if (incoming.IsStored)
-        {
-            // Consensus caught up by itself meanwhile, and did not install it.
-            incoming.State.Dispose();
-        }
-        else
+        if (_incoming.Remove(group, out Incoming? incoming))
         {
             incoming.IsAbandoned = true;
-            _abandoned.Add(incoming);
             FinishAbandon(incoming);
         }
     }
@@ -323,14 +296,12 @@ internal sealed class SnapshotReceiver(
     {
         if (incoming.OnDisk == 0)
         {
-            _abandoned.Remove(incoming);
             incoming.Room.End();
-            incoming.State.Dispose();
             bulk.Submit(incoming.Writer.Abandon(), static _ => { });
         }
     }
 
-    private sealed class Incoming(Replica replica, SnapshotMeta meta, SnapshotWriter writer, IncomingState state, FileBudget room)
+    private sealed class Incoming(Replica replica, SnapshotMeta meta, SnapshotWriter writer, FileBudget room)
     {
         public Replica Replica => replica;
 
@@ -344,7 +315,9 @@ internal sealed class SnapshotReceiver(
 
         public SnapshotWriter Writer => writer;
 
-        public IncomingState State => state;
+        public ArrayBufferWriter<byte>? SystemBytes { get; } = replica.Group.IsSystem ? new() : null;
+
+        public SnapshotChecksum? Checksum { get; } = replica.Group.IsSystem ? null : new();
 
         public FileBudget Room => room;
 
@@ -357,8 +330,6 @@ internal sealed class SnapshotReceiver(
         public int QuietLooks { get; set; }
 
         public bool IsAbandoned { get; set; }
-
-        public bool IsStored { get; set; }
     }
 
     /// <summary>A reception found too little room after so many bytes.</summary>

@@ -80,7 +80,7 @@ internal sealed class MemoryBudget(NodeId self, IReadOnlyList<PartitionReplica> 
     }
 
     /// <summary>Those of this engine.</summary>
-    public long OwnBytes => replicas.Sum(replica => replica.Machine.State.UsedBytes);
+    public long OwnBytes => replicas.Sum(static replica => replica.MemoryBytes);
 
     /// <summary>What this node may have before it or another one is full; null when none has a limit.</summary>
     public long? Limit => _least == long.MaxValue ? null : _least;
@@ -300,7 +300,7 @@ internal sealed class MemoryBudget(NodeId self, IReadOnlyList<PartitionReplica> 
         share.Proposed = share.Term == replica.Raft.Term && replica.IsLeader ? Math.Min(share.Proposed, replica.Raft.UncommittedBytes) : 0;
         share.Term = replica.Raft.Term;
         replica.Evictions.Settle(replica.Raft, replica.StateIndex);
-        long bytes = replica.Machine.State.UsedBytes + share.Proposed + replica.LongWork.Large.PendingBytes - replica.Evictions.Bytes;
+        long bytes = replica.MemoryBytes + share.Proposed + replica.LongWork.Large.PendingBytes - replica.Evictions.Bytes;
         _bytes += bytes - share.Counted;
         share.Counted = bytes;
         return ref share;

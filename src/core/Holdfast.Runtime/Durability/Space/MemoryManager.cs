@@ -25,7 +25,6 @@ internal sealed class MemoryManager
     private MemorySettings _own;
     private SharedSettings _shared = SharedSettings.None;
     private long _tickArenaBytes;
-    private long _receivedBytes;
 
     public MemoryManager(EngineOptions options, GroupSet groups, KeyspaceArena arena, RaftClock clock)
     {
@@ -91,14 +90,7 @@ internal sealed class MemoryManager
     public void Tick()
     {
         Budget.Tick();
-        (_tickArenaBytes, _receivedBytes) = (_arena.AllocatedBytes, 0);
-        CheckGrowth(comingBytes: 0);
-    }
-
-    /// <summary>Called before each piece of a snapshot, with the bytes of all snapshots that are being received.</summary>
-    public void CheckReceived(long bytes)
-    {
-        _receivedBytes = bytes;
+        _tickArenaBytes = _arena.AllocatedBytes;
         CheckGrowth(comingBytes: 0);
     }
 
@@ -205,8 +197,8 @@ internal sealed class MemoryManager
     /// <summary>One entry, or the entries of one tick, can add more than the node has room for.</summary>
     private void CheckGrowth(long comingBytes)
     {
-        long addedBytes = _receivedBytes + Math.Max(0, _arena.AllocatedBytes - _tickArenaBytes) + comingBytes;
-        if (Budget.MaxBytes == 0 ? _receivedBytes > 0 : Budget.IsFarAboveLimit(addedBytes))
+        long addedBytes = Math.Max(0, _arena.AllocatedBytes - _tickArenaBytes) + comingBytes;
+        if (Budget.IsFarAboveLimit(addedBytes))
         {
             _options.CheckMemory?.Invoke(Budget.MaxBytes, comingBytes);
         }

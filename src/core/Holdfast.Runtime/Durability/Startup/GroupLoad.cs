@@ -14,17 +14,17 @@ using Holdfast.Wire.Messages;
 namespace Holdfast.Runtime.Durability.Startup;
 
 /// <summary>
-/// Builds the state of one group as far as the start found its log committed: the snapshot, then the entries. The thread of its <see cref="StateLoad"/>
-/// has it until that is back.
+/// Builds the state of one group from its snapshot, and at a start from the entries that are known to be committed. It belongs to the
+/// thread of its <see cref="StateLoad"/> until that is back.
 /// </summary>
 /// <param name="group">The group.</param>
-/// <param name="recovered">What the directory held of it.</param>
+/// <param name="recovered">What the directory held of it at the start; null for a snapshot that a leader has sent since.</param>
 /// <param name="snapshot">Its snapshot; null without one.</param>
-internal sealed class GroupLoad(GroupId group, RecoveredGroup recovered, SnapshotReader? snapshot)
+internal sealed class GroupLoad(GroupId group, RecoveredGroup? recovered, SnapshotReader? snapshot)
 {
-    private readonly EntryPlaces _places = recovered.Places;
-    private readonly LogIndex _through = recovered.Applied;
-    private readonly bool _canBeRebuilt = recovered.CanBeRebuilt;
+    private readonly EntryPlaces _places = recovered?.Places ?? new();
+    private readonly LogIndex _through = recovered?.Applied ?? default;
+    private readonly bool _canBeRebuilt = recovered?.CanBeRebuilt ?? true;
     private readonly List<Entry> _decoded = [];
     private int _run;
     private volatile bool _isAbandoned;
@@ -32,11 +32,14 @@ internal sealed class GroupLoad(GroupId group, RecoveredGroup recovered, Snapsho
     /// <summary>The group.</summary>
     public GroupId Group => group;
 
+    /// <summary>Whether it loads a snapshot that a leader has sent since the start.</summary>
+    public bool IsReceived { get; } = recovered is null;
+
     /// <inheritdoc cref="EngineOptions.OnDamagedEntry"/>
     public Action<PartitionId, LogIndex>? OnDamagedEntry { get; init; }
 
     /// <summary>The bytes that it is loaded from.</summary>
-    public long Bytes { get; } = recovered.StoredBytes;
+    public long Bytes { get; } = recovered?.StoredBytes ?? snapshot!.Info.PayloadBytes;
 
     /// <summary>The records that <see cref="Apply(ReadOnlyMemory{byte})"/> is to be given, in their order.</summary>
     public IEnumerable<RecordPlace> Places => _places.Runs.TakeWhile(run => run.First <= _through).Select(static run => run.Place);
@@ -151,8 +154,9 @@ internal sealed class GroupLoad(GroupId group, RecoveredGroup recovered, Snapsho
 
             return loader.Complete();
         }
-        catch (SnapshotFormatException damaged) when (damaged.IsOfSpoiledState && _canBeRebuilt)
+        catch (SnapshotFormatException damaged) when (IsReceived || (damaged.IsOfSpoiledState && _canBeRebuilt))
         {
+            // Leaders write only formats that all nodes can read, so the sender's memory was damaged.
             IsSpoiled = true;
             return null;
         }

@@ -15,13 +15,14 @@ public sealed class StateLoad
 
     private readonly IDisk _disk;
     private readonly KeyspaceShape _shape;
-    private readonly KeptRecords _records;
-    private readonly KeyspaceArena _branch = KeyspaceArena.Branch();
+    private readonly KeptRecords? _records;
+    private readonly KeyspaceArena _branch;
     private ExceptionDispatchInfo? _failure;
 
-    internal StateLoad(IDisk disk, EngineIndex seat, KeyspaceShape shape, KeptRecords records, IEnumerable<GroupLoad> groups)
+    internal StateLoad(
+        IDisk disk, EngineIndex engine, KeyspaceShape shape, KeyspaceArena branch, KeptRecords? records, IEnumerable<GroupLoad> groups)
     {
-        (_disk, EngineIndex, _shape, _records) = (disk, seat, shape, records);
+        (_disk, EngineIndex, _shape, _branch, _records) = (disk, engine, shape, branch, records);
         Groups = [.. groups];
         _branch.BeforeGrowth = shape.CheckMemory;
     }
@@ -75,7 +76,7 @@ public sealed class StateLoad
         GroupLoad[] groups = Groups;
         Groups = [];
         arena.Join(_branch);
-        _records.Release();
+        _records?.Release();
         Array.ForEach(groups, static group => group.Close());
         return groups;
     }
@@ -86,7 +87,7 @@ public sealed class StateLoad
         RecordPlace[] places = [.. Groups.SelectMany(static group => group.Places)];
         Array.Sort(places, owners, RecordPlace.LogOrder);
         int next = 0;
-        foreach (ReadOnlyMemory<byte> record in _records.Read(_disk, places))
+        foreach (ReadOnlyMemory<byte> record in _records?.Read(_disk, places) ?? [])
         {
             if (owners[next++] is { IsWanted: true } group)
             {
