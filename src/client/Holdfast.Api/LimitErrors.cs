@@ -9,6 +9,9 @@ namespace Holdfast.Api;
 /// </summary>
 public static class LimitErrors
 {
+    /// <summary>Follows the text of a size limit in the Redis protocol, where the code of such an error is only ERR.</summary>
+    public const string RedisTag = " (value-too-large)";
+
     private const int MiB = 1 << 20;
 
     /// <summary>A write would make a string too long.</summary>
@@ -49,6 +52,11 @@ public static class LimitErrors
     /// <summary>Whether a fault reports a limit of Holdfast. Such a fault aborts the transaction or script in which it occurs.</summary>
     public static bool IsLimit(FaultCode fault, ReadOnlySpan<byte> detail) =>
         fault is FaultCode.ValueTooLarge or FaultCode.KeyTooLarge || (fault == FaultCode.InvalidArgument && StoredErrors.IsLimit(detail));
+
+    /// <summary>Whether an error of the Redis protocol reports a size limit.</summary>
+    public static bool IsRedisLimit(string? error) => error is not null
+        && (error.Contains(RedisTag, StringComparison.Ordinal) || error.StartsWith("ERR key-too-large ", StringComparison.Ordinal)
+            || error.StartsWith(FaultCode.ValueTooLarge.Row().RedisText!, StringComparison.Ordinal));
 
     private static string Text(FormattableString text) => text.ToString(CultureInfo.InvariantCulture);
 }

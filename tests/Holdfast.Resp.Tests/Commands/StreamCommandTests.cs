@@ -181,7 +181,8 @@ public sealed class StreamCommandTests : IDisposable
     {
         _client.Send("XADD s 1 a b\r\nXGROUP CREATE s g 0\r\n");
         string With(int length) => command.Replace("NAME", new string('n', length), StringComparison.Ordinal) + "\r\n";
-        Assert.Equal("-ERR the name of a group or consumer must not be longer than 1024 bytes\r\n", _client.Send(With(1025)));
+        Assert.Equal("-ERR the name of a group or consumer must not be longer than 1024 bytes (value-too-large)\r\n",
+            _client.Send(With(1025)));
         Assert.NotEqual('-', _client.Send(With(1024))[0]);
     }
 

@@ -37,7 +37,7 @@ public sealed class RespParserTests
         { FakeConnection.Encode("SET", "k", Fitting), [$"Command <SET> <k> <{Fitting}>"] },
         {
             FakeConnection.Encode("MSET", Fitting, Fitting, Fitting) + "PING\r\n",
-            ["Refused command exceeds maximum allowed size of 300 bytes", "Command <PING>"]
+            ["Refused command exceeds maximum allowed size of 300 bytes (value-too-large)", "Command <PING>"]
         },
         { "*2\r\n$101\r\n" + Large + "\r\n:1\r\n", ["ProtocolError Protocol error: expected '$', got ':'"] },
     };

@@ -74,7 +74,7 @@ internal static class TwinParser
             size += line.Length + 2 + length + 2;
             refusal ??= length > ParserHarness.MaxBulkBytes
                 ? "Refused string exceeds maximum allowed size (proto-max-bulk-len)"
-                : size > ParserHarness.MaxCommandBytes ? $"Refused command exceeds maximum allowed size of {ParserHarness.MaxCommandBytes} bytes" : null;
+                : size > ParserHarness.MaxCommandBytes ? $"Refused command exceeds maximum allowed size of {ParserHarness.MaxCommandBytes} bytes (value-too-large)" : null;
             if (input.Length - p < length + 2)
             {
                 return null;

@@ -22,7 +22,7 @@ public sealed class FaultTests : IDisposable
     [InlineData(FaultCode.DiskFull, "-ERR disk-full not-applied: why\r\n")]
     [InlineData(FaultCode.NotAnInteger, "-ERR value is not an integer or out of range\r\n")]
     [InlineData(FaultCode.Overflow, "-ERR increment or decrement would overflow\r\n")]
-    [InlineData(FaultCode.ValueTooLarge, "-ERR why\r\n")]
+    [InlineData(FaultCode.ValueTooLarge, "-ERR why (value-too-large)\r\n")]
     [InlineData(FaultCode.Unsupported, "-ERR unsupported not-applied: why\r\n")]
     public void A_fault_that_was_not_applied_has_its_own_words(FaultCode code, string expected)
     {

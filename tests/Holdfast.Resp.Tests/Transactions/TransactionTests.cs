@@ -103,7 +103,7 @@ public sealed class TransactionTests : IDisposable
     [Trait("Tier", "Extended")]
     public void A_transaction_that_grows_too_large_is_refused_where_it_does()
     {
-        const string Refusal = "-ERR too large to apply atomically: the limit is 250000 operations and 500 MiB\r\n";
+        const string Refusal = "-ERR too large to apply atomically: the limit is 250000 operations and 500 MiB (value-too-large)\r\n";
         string value = new('v', 10_000_000);
         _client.Call("MULTI");
         for (int i = 1; i < Limits.MaxBatchBytes / value.Length; i++)

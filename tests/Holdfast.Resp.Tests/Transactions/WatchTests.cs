@@ -163,7 +163,8 @@ public sealed class WatchTests : IDisposable
         Assert.Equal("+OK\r\n", _client.Call(["WATCH", .. keys]));
         string[] queued = [.. Enumerable.Repeat("k", 249_001)];
         Assert.Equal(
-            "-ERR too large to apply atomically: the limit is 250000 operations and 500 MiB\r\n", _client.Call(["WATCH", .. queued]));
+            "-ERR too large to apply atomically: the limit is 250000 operations and 500 MiB (value-too-large)\r\n",
+            _client.Call(["WATCH", .. queued]));
         Assert.Equal("+OK\r\n", _client.Call("MULTI"));
         Assert.StartsWith("-ERR too large", _client.Call(["EXISTS", .. queued]));
     }

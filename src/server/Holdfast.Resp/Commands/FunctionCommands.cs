@@ -81,7 +81,7 @@ internal static class FunctionCommands
 
         if (size > Limits.MaxBatchBytes)
         {
-            session.RefuseOverLimit($"ERR {LimitErrors.ArgumentsTooLong}");
+            session.RefuseOverLimit($"ERR {LimitErrors.ArgumentsTooLong}{LimitErrors.RedisTag}");
             return;
         }
 

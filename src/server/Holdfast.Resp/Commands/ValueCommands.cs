@@ -46,7 +46,8 @@ internal static class ValueCommands
             ?? (DumpPayload.Read(PayloadOf(command), MaxContentBytes(session.Server, command), out byte[] decoded, meter), decoded);
         if (status == RdbStatus.TooLarge)
         {
-            session.RefuseOverLimit($"ERR the value exceeds the limit of {MaxWriteBytes(session.Server) >> 20} MiB for one write");
+            session.RefuseOverLimit(
+                $"ERR the value exceeds the limit of {MaxWriteBytes(session.Server) >> 20} MiB for one write{LimitErrors.RedisTag}");
             return;
         }
 

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using System.Text;
+using Holdfast.Api;
 using Holdfast.Buffers;
 using Holdfast.Primitives;
 using Holdfast.Redis;
@@ -238,8 +239,8 @@ internal sealed class RespParser
 
     private string? Refusal(ReadOnlySpan<byte> input, long length) => length > MaxBulkBytes && !IsAtRestorePayload(input)
         ? "string exceeds maximum allowed size (proto-max-bulk-len)"
-        : _commandBytes > MaxCommandBytes ? DescribeTooLong(MaxCommandBytes)
-        : _commandBytes > MaxBufferedBytes ? BufferBudget.DescribeTooLarge("the command", MaxBufferedBytes)
+        : _commandBytes > MaxCommandBytes ? DescribeTooLong(MaxCommandBytes) + LimitErrors.RedisTag
+        : _commandBytes > MaxBufferedBytes ? BufferBudget.DescribeTooLarge("the command", MaxBufferedBytes) + LimitErrors.RedisTag
         : null;
 
     /// <summary>Takes the argument that a header announced; of a command that is refused, skips as much of it as there is.</summary>

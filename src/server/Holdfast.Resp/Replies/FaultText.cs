@@ -39,9 +39,10 @@ internal static class FaultText
             return detail.ToArray();
         }
 
-        if (fault == FaultCode.ValueTooLarge && !StoredErrors.IsStringTooLong(detail))
+        if (fault == FaultCode.ValueTooLarge ? !StoredErrors.IsStringTooLong(detail)
+            : fault == FaultCode.InvalidArgument && outcome != Outcome.Unknown && StoredErrors.IsLimit(detail))
         {
-            return [.. "ERR "u8, .. detail];
+            return [.. "ERR "u8, .. StoredErrors.Explain(detail), .. Encoding.ASCII.GetBytes(LimitErrors.RedisTag)];
         }
 
         string text = isWrite && outcome == Outcome.Unknown ? "UNKNOWN outcome unknown: " : fault.Row().RedisText ?? $"ERR {fault.Name()} not-applied: ";

@@ -22,7 +22,8 @@ internal sealed class Transaction(BufferBudget budget)
     /// <summary>What is said of more than one change takes.</summary>
     public static readonly string TooLarge = string.Create(
         CultureInfo.InvariantCulture,
-        $"ERR too large to apply atomically: the limit is {Limits.MaxBatchOperations} operations and {Limits.MaxBatchBytes >> 20} MiB");
+        $"ERR too large to apply atomically: the limit is {Limits.MaxBatchOperations} operations and {Limits.MaxBatchBytes >> 20} MiB")
+        + LimitErrors.RedisTag;
 
     private BatchBuilder? _batch;
     private List<(int At, int Streams, int MaxBytes, Func<int, Request> Build)>? _deliveries;
@@ -370,6 +371,7 @@ internal sealed class Transaction(BufferBudget budget)
     /// <summary>Commands without operations count too: a transaction is as large as what is kept of it.</summary>
     private string? SizeRefusal(int operations, long bytes) =>
         Math.Max(Batch.Count, Queue?.Count ?? 0) + operations > Limits.MaxBatchOperations || Bytes + bytes > Limits.MaxBatchBytes ? TooLarge
-        : Bytes + bytes > budget.MaxRequestBytes ? "ERR " + BufferBudget.DescribeTooLarge("the transaction", budget.MaxRequestBytes)
+        : Bytes + bytes > budget.MaxRequestBytes
+            ? $"ERR {BufferBudget.DescribeTooLarge("the transaction", budget.MaxRequestBytes)}{LimitErrors.RedisTag}"
         : null;
 }

@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using Holdfast.Api;
 using Holdfast.Client;
 using Holdfast.Redis;
 using Holdfast.RedisClient;
@@ -18,10 +19,6 @@ internal sealed class ImportTarget(HoldfastClientOptions options, TimeSpan retry
 
     /// <summary>How long the mark of an import that was stopped stays.</summary>
     private static readonly TimeSpan MarkLife = TimeSpan.FromDays(1);
-
-    /// <summary>What the errors for a value or a change that is too large say.</summary>
-    private static readonly string[] SizeErrors =
-        ["exceed", "at most", "more than", "more in", "too long", "longer than", "too-large", "too large", "too many", "SORT can"];
 
     private readonly string _run = Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(6));
     private RedisLink? _link;
@@ -115,7 +112,7 @@ internal sealed class ImportTarget(HoldfastClientOptions options, TimeSpan retry
     public void CheckFailure(ReplayCommand command, string error)
     {
         bool isTolerated = (CommandNames.IsDefinition(command.Name) && !IsMemoryFull(error))
-            || SizeErrors.Any(text => error.Contains(text, StringComparison.Ordinal))
+            || LimitErrors.IsRedisLimit(error)
             || (MayLackKeys && (error.StartsWith("ERR no such key", StringComparison.Ordinal) || error == "ERR Bad data format"));
         if (!isTolerated)
         {

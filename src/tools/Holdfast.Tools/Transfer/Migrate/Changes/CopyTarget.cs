@@ -149,8 +149,8 @@ internal sealed class CopyTarget : IAsyncDisposable
         }
     }
 
-    /// <summary>Whether a cluster refused a transaction because its node can't buffer that much. This object stays usable.</summary>
-    public static bool IsTooLarge(string? error) => error?.Contains("that this node can buffer", StringComparison.Ordinal) == true;
+    /// <summary>Whether a cluster refused a transaction for its size. This object stays usable.</summary>
+    public static bool IsTooLarge(string? error) => error?.Contains(LimitErrors.RedisTag, StringComparison.Ordinal) == true;
 
     /// <summary>What the server says about eviction; null if it refuses INFO.</summary>
     public async Task<EvictionState?> ReadEvictionsAsync(CancellationToken cancellationToken)
@@ -246,7 +246,7 @@ internal sealed class CopyTarget : IAsyncDisposable
             ? await RunAsync([.. data, position], cancellationToken)
             : await RunAsync(Fence, [position, .. data], cancellationToken);
         byte[]? before = _record;
-        if (outcome.Refused is { Error: var refusal } && IsTooLarge(refusal.Text))
+        if ((outcome.Refused?.Error ?? outcome.Exec) is { IsError: true } refusal && IsTooLarge(refusal.Text))
         {
             // The caller may continue with smaller transactions.
             await ReadWatchedAsync(cancellationToken);

@@ -250,7 +250,7 @@ internal sealed class KeyComparer(ServerPair pair, bool tellsMoments, TimeSpan l
         void OnError(KeyMetadata key, string cursor, string error)
         {
             // A node with little memory refuses a page of long elements.
-            if (key.PageElements > 1 && error.Contains("buffer", StringComparison.Ordinal))
+            if (key.PageElements > 1 && LimitErrors.IsRedisLimit(error))
             {
                 key.PageElements /= 10;
                 more.Add((key, cursor));
