@@ -29,7 +29,9 @@ public sealed partial class StreamDumpConformanceTests
             Assert.Equal("+OK\r\n", client.Send(FakeConnection.Encode("RESTORE", "k", "0", BulkOf(Ask(socket, "DUMP", "k")), "REPLACE")));
             Assert.Equal(expected, Show(command => client.Send(FakeConnection.Encode(command))));
             Assert.Equal("+OK\r\n", Ask(socket, "RESTORE", "k", "0", BulkOf(client.Send(FakeConnection.Encode("DUMP", "k"))), "REPLACE"));
-            Assert.Equal(expected, Show(command => Ask(socket, command)));
+
+            // So that Redis 7.0 can restore it, such a payload has no active times, and Redis uses the seen times instead.
+            Assert.Equal(ConsumerTimes().Replace(expected, "${before}${seen}"), Show(command => Ask(socket, command)));
 
             // Backwards Redis reads other parts of a node.
             Assert.Equal(client.Send(FakeConnection.Encode("XREVRANGE", "k", "+", "-")), Ask(socket, "XREVRANGE", "k", "+", "-"));
@@ -93,6 +95,8 @@ public sealed partial class StreamDumpConformanceTests
         Assert.Equal("+OK\r\n", Ask(socket, "CONFIG", "SET", "sanitize-dump-payload", "yes"));
         Assert.Equal("+OK\r\n", Ask(socket, "RESTORE", "k", "0", BulkOf(Send("DUMP k"))));
         Assert.Equal(Show(command => Send(string.Join(' ', command))), Show(command => Ask(socket, command)));
+        Assert.Equal("+OK\r\n", client.Send(FakeConnection.Encode("RESTORE", "k", "0", BulkOf(Ask(socket, "DUMP", "k")), "REPLACE")));
+        Assert.Contains("active-time\r\n:-1\r\n", Send("XINFO STREAM k FULL"), StringComparison.Ordinal);
 
         // The third ID of a producer displaces its oldest one.
         Array.ForEach(
@@ -142,7 +146,9 @@ public sealed partial class StreamDumpConformanceTests
 
     private static string BulkOf(string reply) => reply[(reply.IndexOf('\n', StringComparison.Ordinal) + 1)..^2];
 
-    // RESTORE reads a consumer as Redis 7.0 has it, without an active time.
-    [GeneratedRegex(@"(radix-tree-\w+|active-time)\r\n:-?\d+", RegexOptions.NonBacktracking | RegexOptions.ExplicitCapture)]
+    [GeneratedRegex(@"radix-tree-\w+\r\n:\d+", RegexOptions.NonBacktracking)]
     private static partial Regex Layout();
+
+    [GeneratedRegex(@"(?<before>seen-time\r\n:(?<seen>\d+)\r\n\$11\r\nactive-time\r\n:)-?\d+", RegexOptions.NonBacktracking)]
+    private static partial Regex ConsumerTimes();
 }

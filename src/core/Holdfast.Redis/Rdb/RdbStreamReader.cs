@@ -159,12 +159,9 @@ internal sealed class RdbStreamReader(RdbType type)
     {
         _consumer = reader.String().ToArray();
         ulong seenMs = ReadTime(ref reader);
-        if (type >= RdbType.Stream3)
-        {
-            // When it last got an entry.
-            reader.Int64();
-        }
 
+        // Older formats lack the active time, and Redis then uses the seen time too.
+        long activeMs = type >= RdbType.Stream3 ? Math.Max(StreamItem.NeverActive, reader.Int64()) : (long)seenMs;
         _left = reader.Length();
         if (reader.Failed)
         {
@@ -174,7 +171,8 @@ internal sealed class RdbStreamReader(RdbType type)
         _consumersLeft--;
 
         // In the format of Redis 7.0, released entries are written as those of a consumer without a name.
-        var consumer = new StreamItem { Part = StreamPart.Consumer, Group = _group, Consumer = _consumer, TimeMs = seenMs };
+        var consumer =
+            new StreamItem { Part = StreamPart.Consumer, Group = _group, Consumer = _consumer, TimeMs = seenMs, ActiveMs = activeMs };
         return IsNew(_consumer, _consumers) && (consumer.IsReleased || content.Add(consumer)) && GoTo(Piece.Owned);
     }
 
