@@ -131,6 +131,8 @@ public sealed class CompareCommandTests : IAsyncLifetime, IDisposable
             ("fields", "XADD k 601-0 a 1", "XADD k 601-0 a 2", "the entry 601-0 has different fields"),
             ("holes", "XDEL k 590-0", "XDEL k 591-0", "the entry 591-0 is missing in the cluster"),
             ("groups", "XLEN k", "XGROUP CREATE k h 0", "the group \"h\" is missing on the old server"),
+            ("idle", "XGROUP CREATECONSUMER k g d", "XLEN k", "the consumer \"d\" of the group \"g\" is missing in the cluster"),
+            ("extra", "XLEN k", "XGROUP CREATECONSUMER k g d", "the consumer \"d\" of the group \"g\" is missing on the old server"),
             ("moved", "XGROUP SETID k g 7-0", "XLEN k", "the group \"g\" is at 7-0 on the old server, at 550-0 in the cluster"),
             ("owner", "XCLAIM k g d 0 540-0", "XLEN k", "the entry 540-0 of the group \"g\" is pending for \"d\" on the old server, pending for \"c\" in the cluster"),
         ];
@@ -140,7 +142,20 @@ public sealed class CompareCommandTests : IAsyncLifetime, IDisposable
 
         string said = Plain(await CompareAsync(1, () => Task.CompletedTask));
         Assert.All(streams.Skip(1), stream => Assert.Contains($"value 0 {stream.Key} {stream.How}", said, StringComparison.Ordinal));
-        Assert.Contains("6 keys differ", said, StringComparison.Ordinal);
+        Assert.Contains("8 keys differ", said, StringComparison.Ordinal);
+    }
+
+    [RedisFact]
+    public async Task While_a_cluster_follows_it_may_lack_a_consumer_that_redis_does_not_replicate()
+    {
+        string record = $"SET {System.Text.Encoding.UTF8.GetString(Migration.Key)} "
+            + """{"from":"a","state":"following","place":"","laterMs":1}""";
+        await GiveAsync(_there!, "SELECT 0", "XGROUP CREATE k g 0 MKSTREAM", "XREADGROUP GROUP g polling STREAMS k 0");
+        await GiveAsync(_here!, "SELECT 0", "XGROUP CREATE k g 0 MKSTREAM");
+        await CompareAsync(1, () => Task.CompletedTask);
+
+        await GiveAsync(_here!, record);
+        await CompareAsync(0, () => Task.CompletedTask);
     }
 
     [RedisFact]

@@ -234,7 +234,7 @@ internal sealed class KeyComparer(ServerPair pair, bool tellsMoments, TimeSpan l
             }
         }
 
-        await new StreamComparer(pair, differs).CompareAsync(streams, cancellationToken);
+        await new StreamComparer(pair, _later.ByMs > 0, differs).CompareAsync(streams, cancellationToken);
 
         // The first pages of all keys, then the second ones of those that are longer, and so on.
         while (pages.Count > 0)

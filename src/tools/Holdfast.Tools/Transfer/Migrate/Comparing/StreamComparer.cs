@@ -5,12 +5,13 @@ using Holdfast.Transfer.Formatting;
 namespace Holdfast.Transfer.Migrate.Comparing;
 
 /// <summary>
-/// Compares streams: their entries, their last ID, where each group stands, and which entries are pending for which consumer. Times, counts of deliveries and idle
-/// consumers are left out, since Redis doesn't send all changes of those to its replicas.
+/// Compares streams: their entries and last ID, each group's position and consumers, and the owner of each pending entry. Times and
+/// delivery counts are left out, since Redis doesn't replicate all changes to them.
 /// </summary>
 /// <param name="pair">The two.</param>
+/// <param name="isFollowing">Whether the cluster is following a Redis.</param>
 /// <param name="differs">Takes each key that differs, with how, and a number for what the old server has.</param>
-internal sealed class StreamComparer(ServerPair pair, Action<KeyMetadata, DifferenceKind, string, int> differs)
+internal sealed class StreamComparer(ServerPair pair, bool isFollowing, Action<KeyMetadata, DifferenceKind, string, int> differs)
 {
     private const int PageItems = 500;
 
@@ -41,7 +42,7 @@ internal sealed class StreamComparer(ServerPair pair, Action<KeyMetadata, Differ
     }
 
     // Each question follows from the answers to those before it.
-    private static IEnumerable<Question> QuestionsOf(byte[] key)
+    private IEnumerable<Question> QuestionsOf(byte[] key)
     {
         yield return new Question(["XINFO", "STREAM", key], info => [new Fact("the last ID", ValueOf(info, "last-generated-id").Text!)]);
         var groups = new Question(["XINFO", "GROUPS", key], reply => reply.Items.Select(group => new Fact(NameOf(group), $"at {ValueOf(group, "last-delivered-id").Text}")));
@@ -52,11 +53,28 @@ internal sealed class StreamComparer(ServerPair pair, Action<KeyMetadata, Differ
         IEnumerable<Question> entries = Pages(
             from => ["XRANGE", key, from, "+", "COUNT", PageItems],
             entry => new Fact($"the entry {entry.Items[0].Text}", "", entry.Items[1].Items));
-        foreach (Question page in entries.Concat(pending))
+        IEnumerable<Question> consumers = groups.Answer.Items.Select(group =>
+            new Question(["XINFO", "CONSUMERS", key, ValueOf(group, "name").Bytes!], reply => ConsumersOf(group, reply)));
+        foreach (Question page in entries.Concat(pending).Concat(consumers))
         {
             yield return page;
         }
     }
+
+    // Before Redis 8.8, a consumer without a name stands in for released entries.
+    private IEnumerable<Fact> ConsumersOf(RedisReply group, RedisReply consumers) =>
+        from consumer in consumers.Items
+        let name = ValueOf(consumer, "name")
+        where name.Bytes!.Length > 0
+        select new Fact($"the consumer \"{PlainText.Of(name.Bytes)}\" of {NameOf(group)}", "", [name])
+        {
+            // Redis doesn't replicate a consumer that was created by a read without a result.
+            MayBeAbsent = isFollowing && !HasReceivedEntries(consumer),
+        };
+
+    // Redis 7.0 and earlier don't report "inactive".
+    private static bool HasReceivedEntries(RedisReply consumer) => ValueOf(consumer, "pending").Number > 0
+        || consumer.Items.Chunk(2).Any(static member => member[0].Text == "inactive" && member[1].Number >= 0);
 
     private static IEnumerable<Question> Pages(Func<string, RedisWord[]> words, Func<RedisReply, Fact> factOf)
     {
@@ -75,7 +93,7 @@ internal sealed class StreamComparer(ServerPair pair, Action<KeyMetadata, Differ
     private static string? Compare(Fact[] there, Fact[] here)
     {
         Dictionary<string, Fact> left = here.ToDictionary(fact => fact.What);
-        foreach (Fact fact in there)
+        foreach (Fact fact in there.Where(fact => !fact.MayBeAbsent || left.ContainsKey(fact.What)))
         {
             if (!left.Remove(fact.What, out Fact? ours))
             {
@@ -89,7 +107,9 @@ internal sealed class StreamComparer(ServerPair pair, Action<KeyMetadata, Differ
             }
         }
 
-        return left.Count > 0 ? $"{left.Keys.First()} is missing on the old server" : null;
+        return left.Values.FirstOrDefault(static fact => !fact.MayBeAbsent) is { } extra
+            ? $"{extra.What} is missing on the old server"
+            : null;
     }
 
     private bool AreAlike(KeyMetadata key, Question question, RedisReply there, RedisReply here)
@@ -121,6 +141,9 @@ internal sealed class StreamComparer(ServerPair pair, Action<KeyMetadata, Differ
             : this(what, state, [])
         {
         }
+
+        /// <summary>Whether it is no difference if the other side lacks it.</summary>
+        public bool MayBeAbsent { get; init; }
     }
 
     private sealed record Question(RedisWord[] Words, Func<RedisReply, IEnumerable<Fact>> FactsOf)
