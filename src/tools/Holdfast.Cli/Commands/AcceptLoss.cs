@@ -7,7 +7,7 @@ namespace Holdfast.Cli.Commands;
 /// <summary>The flag <c>--accept-loss</c> of the commands that copy data.</summary>
 internal static class AcceptLoss
 {
-    private static readonly string Names = string.Join(", ", InventoryItems.All.Select(InventoryItems.Name));
+    private static readonly string Names = string.Join(", ", InventoryItems.Losable.Select(InventoryItems.Name));
 
     public static Option<InventoryItem[]> Flag { get; } = new("--accept-loss")
     {

@@ -172,7 +172,7 @@ public sealed class SwitchTests
     }
 
     [SourceFact(SourceKind.Redis7)]
-    public async Task A_large_transaction_is_one_write_unless_the_old_server_has_little_memory()
+    public async Task A_large_transaction_is_one_write_or_else_a_loss()
     {
         await using Pair pair = await Pair.FollowAsync(SourceKind.Redis7, []);
         await pair.SwitchAsync(0);
@@ -193,7 +193,10 @@ public sealed class SwitchTests
         Assert.DoesNotContain("too large", said, StringComparison.Ordinal);
 
         await pair.Old.GiveAsync("CONFIG SET maxmemory 120mb");
-        Assert.Contains("too large for one write", await pair.MirrorAsync(0, WriteAsync), StringComparison.Ordinal);
+        Assert.Contains("add --accept-loss transactions", await pair.MirrorAsync(1, WriteAsync), StringComparison.Ordinal);
+        said = await pair.MirrorAsync(0, WriteAsync, "--accept-loss", "transactions");
+        Assert.Contains("accepted loss: a transaction", said, StringComparison.Ordinal);
+        await pair.MirrorAsync(0);
     }
 
     [SourceTheory(SourceKind.Redis7)]

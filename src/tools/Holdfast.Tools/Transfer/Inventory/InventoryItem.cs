@@ -33,12 +33,19 @@ internal enum InventoryItem
 
     /// <summary>Users. Only a restore copies them, and only on request, so other copies just mention them.</summary>
     Users,
+
+    /// <summary>Not data, but the guarantee that readers never see a part of a transaction. Only a mirror owes it.</summary>
+    Transactions,
 }
 
 /// <summary>The names of the <see cref="InventoryItem"/> values.</summary>
 internal static class InventoryItems
 {
-    public static IReadOnlyList<InventoryItem> All { get; } = Enum.GetValues<InventoryItem>();
+    /// <summary>The kinds of loss.</summary>
+    public static IReadOnlyList<InventoryItem> Losable { get; } = Enum.GetValues<InventoryItem>();
+
+    /// <summary>The kinds of data.</summary>
+    public static IReadOnlyList<InventoryItem> All { get; } = [.. Losable.Except([InventoryItem.Transactions])];
 
     public static string Name(this InventoryItem item) => item.ToString().ToLowerInvariant();
 
@@ -49,7 +56,7 @@ internal static class InventoryItems
     public static InventoryItem[]? Parse(string text)
     {
         string[] names = text.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
-        InventoryItem[] items = [.. All.Where(item => names.Contains(item.Name()))];
+        InventoryItem[] items = [.. Losable.Where(item => names.Contains(item.Name()))];
         return items.Length == names.Distinct().Count() ? items : null;
     }
 

@@ -146,6 +146,11 @@ internal sealed class ClusterCopy : IAsyncDisposable
             }
             else if (change.Kind is WatchEventKind.Gap or WatchEventKind.Flush)
             {
+                if (change.Kind == WatchEventKind.Flush && next.IsWhole)
+                {
+                    OnSplit?.Invoke();
+                }
+
                 next = next.Anew(partition);
                 _sweep = null;
             }

@@ -24,6 +24,9 @@ internal sealed class CopyLoop(TimeProvider clock, IHoldfastClient client, ITran
     private string? _trouble;
     private long? _splitLogged;
 
+    /// <summary>Whether readers of the copy could see a part of a transaction, other than during a full copy.</summary>
+    public bool HasSplit => _splitLogged is not null;
+
     /// <summary>Goes on until it is said to be over.</summary>
     /// <exception cref="TransferException">It can't go on; the message says why.</exception>
     public async Task RunAsync(Func<ClusterCopy, CancellationToken, Task<bool>> isOver, CancellationToken cancellationToken)

@@ -58,7 +58,7 @@ internal sealed class Mirror(
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
             await EndAsync(run, migration);
-            AddTo(losses);
+            AddTo(losses, run);
             await AddKeyspacesAsync(losses);
             progress.Log(losses is { Refusal: null, AcceptedSummary: null }
                 ? $"{server} has all writes that the cluster acknowledged"
@@ -85,8 +85,16 @@ internal sealed class Mirror(
         }
     }
 
-    private void AddTo(Losses losses)
+    private void AddTo(Losses losses, CopyLoop run)
     {
+        if (run.HasSplit)
+        {
+            losses.Add(
+                InventoryItem.Transactions,
+                $"a transaction, flush or backlog was too large for one write, so readers of {server} may have seen a part of it "
+                + "before the rest arrived");
+        }
+
         if (_hasForeignWrites)
         {
             losses.Add(InventoryItem.Keys, ForeignWrites);
