@@ -38,6 +38,10 @@ public sealed record PartitionView
     [JsonIgnore]
     public IReadOnlyList<SpaceTally> Spaces { get; init; } = [];
 
+    /// <summary>Its etcd keyspaces that have nothing but a revision, such as removed ones.</summary>
+    [JsonIgnore]
+    public IReadOnlyList<SpaceTally> EmptySpaces { get; init; } = [];
+
     /// <summary>How many keys and fields have expired since the replica that counts them was loaded.</summary>
     [JsonIgnore]
     public ExpiryTally Expired { get; init; }

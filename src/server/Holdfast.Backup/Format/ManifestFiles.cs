@@ -20,12 +20,16 @@ internal static class ManifestFiles
             Name = view.Name,
             Label = view.Label,
             Settings = cluster.Settings.Values is { Count: > 0 } settings ? settings : null,
-            SpaceRevisions = view.Partitions.SelectMany(static partition => partition.Spaces)
-                .ToDictionary(static space => space.Name, static space => space.Revision),
+            SpaceRevisions = SpaceRevisionsIn(view),
             Version = view.Version,
             Time = time,
         };
     }
+
+    /// <summary>The revision of each space. Clients may still hold revisions of an empty one.</summary>
+    public static Dictionary<string, long> SpaceRevisionsIn(ClusterView view) =>
+        view.Partitions.SelectMany(static partition => partition.Spaces.Concat(partition.EmptySpaces))
+            .ToDictionary(static space => space.Name, static space => space.Revision);
 
     /// <summary>Writes a manifest, whose files are all there, and reads back what was written.</summary>
     /// <exception cref="DamagedBackupException">The store gives something else.</exception>

@@ -1,4 +1,5 @@
 using Holdfast.Api;
+using Holdfast.Backup.Format;
 
 namespace Holdfast.Backup.Restoring;
 
@@ -14,6 +15,7 @@ internal sealed class KeyCounter(RestoredKeys wanted, DateTimeOffset now, TableS
     private readonly ulong _nowMs = (ulong)Math.Max(0, now.ToUnixTimeMilliseconds());
     private readonly KeyTable<bool> _changed = new(storage);
     private readonly HashSet<SpaceName> _spaces = [];
+    private readonly HashSet<SpaceName> _usedSpaces = [];
     private byte[] _lastCopied = [];
     private bool _isLastCounted;
 
@@ -29,6 +31,9 @@ internal sealed class KeyCounter(RestoredKeys wanted, DateTimeOffset now, TableS
     /// <summary>The names of those spaces.</summary>
     public IReadOnlyList<string> SpaceNames => [.. Spaces.Select(static space => space.ToString())];
 
+    /// <summary>The spaces that may have more than a revision.</summary>
+    public IReadOnlySet<SpaceName> UsedSpaces => _usedSpaces;
+
     /// <summary>Takes the next block.</summary>
     /// <exception cref="Cluster.BackupRefusedException">A key would be too long under its new name.</exception>
     public Task TakeAsync(in ReplayedBlock read, CancellationToken cancellation)
@@ -39,6 +44,10 @@ internal sealed class KeyCounter(RestoredKeys wanted, DateTimeOffset now, TableS
             if (read.Includes(change) && wanted.SpaceOf(change) is { } space)
             {
                 _spaces.Add(space);
+                if (!_usedSpaces.Contains(space) && MayHaveContent(change))
+                {
+                    _usedSpaces.Add(space);
+                }
             }
 
             if (!read.Includes(change) || wanted.NameOf(change) is not { } name)
@@ -68,4 +77,21 @@ internal sealed class KeyCounter(RestoredKeys wanted, DateTimeOffset now, TableS
 
     /// <inheritdoc/>
     public void Dispose() => _changed.Dispose();
+
+    // An empty space has only one item, its head.
+    private static bool MayHaveContent(in ChangeItem change)
+    {
+        int items = 0;
+        for (var log = new EditReader(change.Value); items < 2 && log.TryRead(out EditItem step);)
+        {
+            items += step.Step is EditStep.Clear or EditStep.Enlarge ? 0 : 1;
+        }
+
+        return EditScopes.Of(change) switch
+        {
+            EditScope.Whole => items > 1,
+            EditScope.Untold => false,
+            _ => true,
+        };
+    }
 }

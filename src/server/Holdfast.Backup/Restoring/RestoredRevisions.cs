@@ -17,6 +17,8 @@ internal sealed class RestoredRevisions(ClusterCalls calls, TimeProvider clock, 
 {
     private bool IsOtherCluster => manifests[0].Cluster != calls.Cluster.View.Id;
 
+    private ulong HighestPosition => manifests.SelectMany(static manifest => manifest.To).Max();
+
     /// <summary>Reads the highest revisions that the backups know.</summary>
     public static async Task<RestoredRevisions> ReadAsync(
         ClusterCalls calls, TimeProvider clock, IBackupStore store, RestorePlan plan, CancellationToken cancellation)
@@ -35,7 +37,7 @@ internal sealed class RestoredRevisions(ClusterCalls calls, TimeProvider clock, 
     /// <summary>Raises the revisions of ordinary keys.</summary>
     public Task RaisePartitionsAsync(CancellationToken cancellation)
     {
-        var revision = new Revision(manifests.SelectMany(static manifest => manifest.To).Max() + Revision.MaxLost);
+        var revision = new Revision(HighestPosition + Revision.MaxLost);
         return !IsOtherCluster ? Task.CompletedTask : calls.AskAllAsync(
             partition => new Request { Operation = Operation.RaiseRevision, Partition = partition, Revision = revision },
             static _ => true,
@@ -45,18 +47,29 @@ internal sealed class RestoredRevisions(ClusterCalls calls, TimeProvider clock, 
     /// <summary>The revision after which a space must continue; zero if its own revision is high enough.</summary>
     public async Task<long> FindFloorAsync(SpaceName space, CancellationToken cancellation)
     {
-        long? recorded = manifests.Max(manifest => manifest.SpaceRevisions?.GetValueOrDefault(space.ToString()));
+        long recorded = manifests.Max(manifest => manifest.SpaceRevisions?.GetValueOrDefault(space.ToString())) ?? 0;
         long current = (await calls.CallAsync(SpaceCalls.Size(space), session: default, cancellation)).Header.Revision;
 
+        // The partitions' revisions stand in for a space that the backups don't record, as in a recovery.
+        long floor = Math.Max(recorded, (long)HighestPosition) + (long)Revision.MaxLost;
+
         // The backup's own cluster is behind only if a recovery has lost the space.
-        long floor = recorded + (long)Revision.MaxLost ?? 0;
         return current < (IsOtherCluster ? floor : recorded) ? floor : 0;
     }
 
-    /// <summary>Raises the unused spaces that the restored point lacks, because they were created later.</summary>
+    /// <summary>
+    /// Raises the unused spaces that the restored point lacks. Each space that this cluster serves may have been created even after the
+    /// last backup.
+    /// </summary>
     public async Task RaiseLaterSpacesAsync(IEnumerable<SpaceName> restored, CancellationToken cancellation)
     {
-        foreach (string name in (manifests[^1].SpaceRevisions?.Keys ?? []).Except(restored.Select(static space => space.ToString())))
+        string[] names =
+        [
+            .. manifests[^1].SpaceRevisions?.Keys ?? [],
+            .. calls.Cluster.View.Nodes.SelectMany(static node => node.EtcdPorts).Select(static port => port.Space),
+            SpaceName.Default.ToString(),
+        ];
+        foreach (string name in names.Except(restored.Select(static space => space.ToString())))
         {
             if (SpaceName.TryParse(name, out SpaceName? space) && await FindFloorAsync(space, cancellation) is > 0 and long floor
                 && !(await calls.CallAsync(SpaceCalls.Size(space), session: default, cancellation)).Result.IsInUse)

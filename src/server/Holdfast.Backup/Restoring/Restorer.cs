@@ -74,7 +74,7 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
         }
 
         IReadOnlyList<SpaceName> spaces = options.OnlyMissing ? await FindUnusedAsync(keys.Spaces, cancellation) : keys.Spaces;
-        var protection = new SpaceProtectionPlan(plan.Users, cluster.Users, options, spaces);
+        var protection = new SpaceProtectionPlan(plan.Users, cluster.Users, options, spaces) { Used = keys.UsedSpaces };
         protection.CheckClient();
         await CheckSpacesAsync(spaces, options, cancellation);
         CatalogWriter? indexes = place.HasIndexes && plan.Indexes.Length > 0 ? new(_calls, plan.Indexes, options.OnlyMissing) : null;

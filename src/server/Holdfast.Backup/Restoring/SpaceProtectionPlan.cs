@@ -13,6 +13,9 @@ internal sealed class SpaceProtectionPlan(BackupUsers? saved, BackupUsers? curre
 {
     private static readonly string[] OpenRules = ["on", "nopass", "~*", "+@all"];
 
+    /// <summary>The spaces that may have content. An empty one exposes nothing, and each restored cluster has one.</summary>
+    public required IReadOnlySet<SpaceName> Used { get; init; }
+
     /// <summary>Refuses an anonymous restore that would replace a private space, or the users that protect one.</summary>
     /// <exception cref="BackupRefusedException">The client has to log in.</exception>
     public void CheckClient()
@@ -31,7 +34,10 @@ internal sealed class SpaceProtectionPlan(BackupUsers? saved, BackupUsers? curre
     {
         // Shared spaces that only the backup's 'default' user kept from anonymous clients.
         string[] exposed =
-            [.. spaces.Select(static space => space.ToString()).Where(name => !IsPrivateIn(current, name) && WidensAnonymousAccess())];
+        [
+            .. spaces.Where(Used.Contains).Select(static space => space.ToString())
+                .Where(name => !IsPrivateIn(current, name) && WidensAnonymousAccess()),
+        ];
         string[] names =
         [
             .. (saved?.Spaces ?? []).Where(static access => access.IsPrivate).Select(static access => access.Keyspace)

@@ -180,8 +180,8 @@ internal sealed class ChangeStream(ClusterCalls calls, IBackupStore store, TimeP
     }
 
     /// <summary>The node's view lags, so the last manifest may lack a space that was just created, or a jump of its revision.</summary>
-    private bool HasUnrecordedSpace() => calls.Cluster.View.Partitions.SelectMany(static partition => partition.Spaces).Any(space =>
-        !_spaceRevisions.TryGetValue(space.Name, out long recorded) || space.Revision - recorded >= SpaceAdminCalls.RevisionBump);
+    private bool HasUnrecordedSpace() => ManifestFiles.SpaceRevisionsIn(calls.Cluster.View).Any(space =>
+        !_spaceRevisions.TryGetValue(space.Key, out long recorded) || space.Value - recorded >= SpaceAdminCalls.RevisionBump);
 
     private bool HasNewIndexes(IndexCatalog? now, IReadOnlyList<Sample> samples) =>
         now is not null && (now.Id != _indexesId || samples.Any(sample => sample.Indexes?.Id != now.Id));

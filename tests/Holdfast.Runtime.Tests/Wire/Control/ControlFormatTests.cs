@@ -89,6 +89,7 @@ public class ControlFormatTests
         GroupReport.bytes=5 Int64
         GroupReport.commit=3 UInt64
         GroupReport.databases=50 Message DatabaseReport repeated
+        GroupReport.empty_spaces=56 Message SpaceReport repeated
         GroupReport.expired_fields=53 Int64
         GroupReport.expired_keys=51 Int64
         GroupReport.group=1 UInt32

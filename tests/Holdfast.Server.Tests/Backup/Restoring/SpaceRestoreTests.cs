@@ -114,6 +114,62 @@ public sealed class SpaceRestoreTests : IDisposable
     }
 
     [Fact]
+    public async Task A_later_keyspace_that_is_empty_in_the_newest_backup_continues_above_its_revision()
+    {
+        Assert.True(SpaceName.TryParse("later", out SpaceName? later));
+        await using var work = new BackupWork(_cluster, _store, _clock);
+        await work.CopyAsync(progress: null, default);
+        DateTimeOffset early = work.Until!.Value;
+        const long High = 5 * (long)Revision.MaxLost;
+        var draft = new SpaceDraft(later, 1);
+        _cluster.Run(SpaceAdminCalls.Import(draft, isFirst: true, [], []));
+        _cluster.Run(SpaceAdminCalls.Publish(draft, replaces: true, High));
+        await work.StepAsync(default);
+        _cluster.Pass(TimeSpan.FromSeconds(2));
+        await work.StepAsync(default);
+
+        using var other = new StoredCluster(2, id: "ab");
+        await RestoreAsync(other, new() { Cluster = Id, At = early });
+
+        Assert.InRange(other.Run(SpaceCalls.Size(later)).Header.Revision, High + Bump, long.MaxValue);
+    }
+
+    [Fact]
+    public async Task The_served_keyspaces_that_no_backup_has_seen_do_not_start_at_low_revisions()
+    {
+        Assert.True(SpaceName.TryParse("events", out SpaceName? events));
+        await BackUpAsync();
+        using var other = new StoredCluster(2, id: "ab");
+        other.ChangeView = static view => view with { Nodes = [view.Nodes[0] with { EtcdPorts = [("events", 2479)] }] };
+
+        await RestoreAsync(other, new() { Cluster = Id });
+        await RestoreAsync(_cluster, new());
+
+        Assert.All([Space, events], space =>
+            Assert.InRange(other.Run(SpaceCalls.Size(space)).Header.Revision, (long)Revision.MaxLost, long.MaxValue));
+        Assert.False(_cluster.Run(SpaceCalls.Size(Space)).Result.Exists);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_keyspace_of_a_cluster_with_logins_needs_protection_only_if_it_has_content(bool hasContent)
+    {
+        _cluster.Users = new BackupUsers(1, [new UserChange { Kind = UserChangeKind.Set, Name = "default", Rules = ["reset", "off"] }]);
+        await using var work = new BackupWork(_cluster, _store, _clock);
+        await work.CopyAsync(progress: null, default);
+        var draft = new SpaceDraft(Space, 1);
+        _cluster.Run(SpaceAdminCalls.Import(draft, isFirst: true, hasContent ? [new SpaceLease(7, 600)] : [], []));
+        _cluster.Run(SpaceAdminCalls.Publish(draft, replaces: false, Bump));
+        await work.StepAsync(default);
+        using var open = new StoredCluster(2, id: "ab") { Refusal = static asked => asked == Operation.SetUser ? FaultCode.Forbidden : 0 };
+
+        Exception? failure = await Record.ExceptionAsync(() => RestoreAsync(open, new() { Cluster = Id }));
+
+        Assert.Equal(hasContent, failure is not null);
+    }
+
+    [Fact]
     public async Task A_keyspace_that_its_cluster_has_lost_continues_above_its_newest_backup()
     {
         Put("a", "1");

@@ -65,8 +65,8 @@ public static class SpaceLookup
         return names;
     }
 
-    /// <summary>The spaces of a partition, without those that have nothing but a revision.</summary>
-    public static IReadOnlyList<SpaceTally> TallySpaces(this KeyspaceState state)
+    /// <summary>The spaces of a partition: either those that have nothing but a revision, or all others.</summary>
+    public static IReadOnlyList<SpaceTally> TallySpaces(this KeyspaceState state, bool empty = false)
     {
         if (!state.HasSpaces())
         {
@@ -77,7 +77,7 @@ public static class SpaceLookup
         TreeCursor cursor = state.Table.Seek(SpaceName.Prefix, exclusive: false);
         for (; cursor.Current is { IsNone: false } record && SpaceName.IsReserved(record.Key); cursor.MoveNext())
         {
-            if (record is { Type: KeyType.Space, Collection.Count: > 1 } && SpaceName.OfKey(record.Key) is { } name)
+            if (record.Type == KeyType.Space && (record.Collection.Count > 1) != empty && SpaceName.OfKey(record.Key) is { } name)
             {
                 var view = SpaceView.Of(record);
                 (long bytes, long history) = SpaceUsage.Of(record);

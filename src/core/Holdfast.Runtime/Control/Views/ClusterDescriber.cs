@@ -229,6 +229,7 @@ internal sealed class ClusterDescriber(
             KeysWithDeadline = sound?.KeysWithDeadline ?? report?.KeysWithDeadline ?? 0,
             Databases = sound?.Databases ?? GroupReports.DatabasesOf(report),
             Spaces = sound?.Spaces ?? GroupReports.SpacesOf(report),
+            EmptySpaces = sound?.EmptySpaces ?? GroupReports.EmptySpacesOf(report),
             Expired = sound?.Expired ?? GroupReports.ExpiredOf(report),
             Bytes = sound?.Bytes ?? report?.Bytes ?? 0,
             Transactions = report?.Transactions ?? 0,

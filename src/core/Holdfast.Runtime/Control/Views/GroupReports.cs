@@ -32,6 +32,7 @@ internal static class GroupReports
             KeysWithDeadline = (replica as PartitionReplica)?.Machine.State.CountWithDeadline ?? 0,
             Databases = { ((replica as PartitionReplica)?.Machine.State.Databases ?? []).Select(ToReport) },
             Spaces = { (replica is PartitionReplica led ? led.SpaceMemory.Tally(led.Machine.State) : []).Select(ToReport) },
+            EmptySpaces = { ((replica as PartitionReplica)?.Machine.State.TallySpaces(empty: true) ?? []).Select(ToReport) },
             ExpiredKeys = expired.Keys,
             SweptKeys = expired.SweptKeys,
             ExpiredFields = expired.Fields,
@@ -64,6 +65,9 @@ internal static class GroupReports
 
     /// <summary>The spaces in a report.</summary>
     public static SpaceTally[] SpacesOf(GroupReport? report) => report is null ? [] : [.. report.Spaces.Select(ToTally)];
+
+    /// <summary>The spaces in a report that have nothing but a revision.</summary>
+    public static SpaceTally[] EmptySpacesOf(GroupReport? report) => report is null ? [] : [.. report.EmptySpaces.Select(ToTally)];
 
     /// <summary>The expired keys and fields in a report.</summary>
     public static ExpiryTally ExpiredOf(GroupReport? report) =>

@@ -59,6 +59,8 @@ internal readonly struct ReplicaFacts(PartitionReplica replica)
 
     public IReadOnlyList<SpaceTally> Spaces { get; } = replica.SpaceMemory.Tally(replica.Machine.State);
 
+    public IReadOnlyList<SpaceTally> EmptySpaces { get; } = replica.Machine.State.TallySpaces(empty: true);
+
     public ExpiryTally Expired { get; } = replica.Machine.State.Expired.Tally;
 
     public long Bytes { get; } = replica.StateBytes;
