@@ -72,7 +72,7 @@ internal sealed class KeyCounter(RestoredKeys wanted, DateTimeOffset now, TableS
             }
         }
 
-        return missing?.LookUpAsync(cancellation) ?? Task.CompletedTask;
+        return missing?.LookUpAsync(read.IsCopy, cancellation) ?? Task.CompletedTask;
     }
 
     /// <inheritdoc/>

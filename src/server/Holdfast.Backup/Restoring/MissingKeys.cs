@@ -9,6 +9,10 @@ internal sealed class MissingKeys(ClusterCalls calls, TableStorage storage) : ID
 {
     private readonly KeyTable<Wanted> _missing = new(storage);
     private readonly Dictionary<byte[], Revision> _unchecked = new(BytesComparer.Instance);
+    private byte[]? _lastAdded;
+
+    /// <summary>Whether only <see cref="Count"/> is needed, so that the keys of the full backup needn't be remembered.</summary>
+    public bool OnlyCounts { get; init; }
 
     /// <summary>The number of missing keys.</summary>
     public long Count { get; private set; }
@@ -19,6 +23,7 @@ internal sealed class MissingKeys(ClusterCalls calls, TableStorage storage) : ID
     /// <param name="exists">Whether the backup has the key after the change.</param>
     public void Add(byte[] name, Revision revision, bool exists)
     {
+        _lastAdded = name;
         if (_missing.TryGet(name, out Wanted former))
         {
             Count += (exists ? 1 : 0) - (former.IsDue ? 1 : 0);
@@ -35,7 +40,9 @@ internal sealed class MissingKeys(ClusterCalls calls, TableStorage storage) : ID
     }
 
     /// <summary>Looks up the added keys in the cluster.</summary>
-    public async Task LookUpAsync(CancellationToken cancellation)
+    /// <param name="isCopy">Whether they are of the full backup. Then only the last one can come again, with its next part.</param>
+    /// <param name="cancellation">Cancels it.</param>
+    public async Task LookUpAsync(bool isCopy, CancellationToken cancellation)
     {
         byte[][][] batches =
         [
@@ -44,8 +51,11 @@ internal sealed class MissingKeys(ClusterCalls calls, TableStorage storage) : ID
         List<bool>[] found = await Task.WhenAll(batches.Select(names => calls.FindAsync(names, cancellation)));
         foreach (byte[] name in batches.SelectMany((names, batch) => names.Where((_, i) => !found[batch][i])))
         {
-            _missing.Set(name, new Wanted(_unchecked[name], IsDue: true));
             Count++;
+            if (!(OnlyCounts && isCopy) || name.AsSpan().SequenceEqual(_lastAdded))
+            {
+                _missing.Set(name, new Wanted(_unchecked[name], IsDue: true));
+            }
         }
 
         _unchecked.Clear();

@@ -7,12 +7,18 @@ namespace Holdfast.Backup.Restoring;
 /// <param name="Cluster">The cluster that the backup is of.</param>
 /// <param name="Time">The moment: all that was acknowledged before is there.</param>
 /// <param name="Keys">The number of keys restored.</param>
-/// <param name="Deleted">The number of keys deleted to make room.</param>
+/// <param name="Deleted">The number of keys deleted because the backup lacks them.</param>
 /// <param name="Users">The names of the users restored.</param>
 public sealed record RestoreResult(string Cluster, DateTimeOffset Time, long Keys, long Deleted, IReadOnlyList<string> Users)
 {
     /// <summary>The number of puts and deletions that were replayed.</summary>
     public long Written { get; init; }
+
+    /// <summary>How many of the restored keys existed.</summary>
+    public long Overwritten { get; init; }
+
+    /// <summary>Whether any key is overwritten or deleted.</summary>
+    public bool ReplacesKeys => Overwritten + Deleted > 0;
 
     /// <summary>In a restore of missing keys, the number of selected keys that exist and stay as they are.</summary>
     public long Kept { get; init; }
@@ -55,7 +61,7 @@ public sealed record RestoreResult(string Cluster, DateTimeOffset Time, long Key
             new RestoredKeys(options).Describe(),
             options.OnlyMissing ? "only missing keys" : null,
             options.Into.IsEmpty ? null : $"into '{Encoding.UTF8.GetString(options.Into.Span)}'",
-            string.Create(CultureInfo.InvariantCulture, $"keys restored: {Keys}, deleted: {Deleted}"),
+            string.Create(CultureInfo.InvariantCulture, $"keys restored: {Keys}, overwritten: {Overwritten}, deleted: {Deleted}"),
             Evicted == 0 ? null : string.Create(CultureInfo.InvariantCulture, $"keys evicted: {Evicted}"),
             IsExact ? null : "later writes are missing from the backup",
             Spaces.Count == 0 ? null : $"etcd keyspaces: {string.Join(", ", Spaces)}",

@@ -52,8 +52,9 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
         string source = await BackupList.FindClusterAsync(store, options.Cluster, cancellation);
         var place = new RestoredKeys(options);
         using var edited = new EditedKeys(Storage);
-        using MissingKeys? missing = options.OnlyMissing ? new MissingKeys(_calls, Storage) : null;
-        (_edited, _missing) = (edited, missing);
+        using MissingKeys? missing =
+            options.OnlyMissing || options.Replaces ? new MissingKeys(_calls, Storage) { OnlyCounts = !options.OnlyMissing } : null;
+        (_edited, _missing) = (edited, options.OnlyMissing ? missing : null);
         using var keys = new KeyCounter(place, clock.GetUtcNow(), Storage, missing) { Names = options.Replaces ? _names : null };
         RestorePlan plan = await SoundPlans.FindAsync(store, source, options, keys, _edited, progress, cancellation);
         if (plan.Point is { } newest && options.Point is { } name && name != newest && source == cluster.View.Id
@@ -84,8 +85,12 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
         _stagesSteps = keepsOthers || inTheWay > 0;
         IReadOnlyList<UserChange> users = (options.WithSettings ? plan.Users?.Users : null) ?? [];
         long restored = _missing?.Count ?? keys.Count;
-        var result = new RestoreResult(source, plan.Time, restored, inTheWay, [.. users.Select(static user => user.Name)])
+
+        // Clients may have deleted keys between the two counts.
+        long overwritten = Math.Min(inTheWay, keys.Count - (missing?.Count ?? keys.Count));
+        var result = new RestoreResult(source, plan.Time, restored, inTheWay - overwritten, [.. users.Select(static user => user.Name)])
         {
+            Overwritten = overwritten,
             Kept = keys.Count - restored,
             Spaces = [.. spaces.Select(static space => space.ToString())],
             Point = plan.Point,
@@ -136,10 +141,10 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
     {
         await (place.HasKeys ? revisions.RaisePartitionsAsync(cancellation) : Task.CompletedTask);
         ulong[] before = await _calls.ReadPositionsAsync(cancellation);
-        await MakeRoomAsync(place, replaces: result.Deleted > 0, before, cancellation);
+        await MakeRoomAsync(place, result.ReplacesKeys, before, cancellation);
         var evictions = new EvictionCounter(cluster, clock);
         (long written, long kept) = await WriteAsync(plan, place, evictions, cancellation);
-        if (result.Deleted > 0)
+        if (result.ReplacesKeys)
         {
             await new PresentKeys(_calls, place).DeleteAsync(before, cancellation);
         }

@@ -102,7 +102,7 @@ internal sealed class UnfinishedRestores(ClusterCalls calls, TimeProvider clock)
         string moment = expected.Point is { } point ? $"--point {point}" : $"--at {expected.Time.UtcDateTime:O}";
         string remedy = _own is not null ? "finish it with 'holdfast restore --resume'"
             : $"repeat it with {(options.OnlyMissing ? "--missing" : "--replace")} {moment}";
-        string advice = failure is BackupRefusedException { Fault.Code: FaultCode.MemoryFull } && expected.Deleted > 0
+        string advice = failure is BackupRefusedException { Fault.Code: FaultCode.MemoryFull } && expected.ReplacesKeys
             ? "; a key's old value stays until the restored one is complete, so first raise --max-memory or delete the largest keys"
             : "";
         return $"the restore is incomplete ({remedy}): {failure.Message}{advice}";

@@ -97,7 +97,7 @@ internal sealed class BackupCalls(BackupService backups, PlacementChanges change
                 done.Cluster, done.Time, done.Written, done.Users.Count, done.Keys, done.Deleted, done.Users, isDryRun, done.Point,
                 done.IsExact, done.UndoPoint, done.UndoProblem, done.Spaces.Count > 0 ? done.Spaces : null,
                 done.Evicted > 0 ? done.Evicted : null, options.OnlyMissing ? done.Kept : null,
-                done.IsOwnCluster ? settings : null, done.IsOwnCluster ? null : settings);
+                done.IsOwnCluster ? settings : null, done.IsOwnCluster ? null : settings, done.Overwritten > 0 ? done.Overwritten : null);
         });
     }
 

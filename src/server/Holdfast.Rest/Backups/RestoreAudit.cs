@@ -52,9 +52,10 @@ internal sealed class RestoreAudit(AccessControl access, Login login, RestoreOpt
 
     private void RecordSuccess(RestoreResult result)
     {
+        string restored = $"{Plural.Grouped(result.Keys, "key")} restored"
+            + (result.Overwritten > 0 ? string.Create(CultureInfo.InvariantCulture, $" ({result.Overwritten:N0} overwritten)") : "");
         string sentence = string.Create(
-            CultureInfo.InvariantCulture,
-            $"The backup of {result.Source} was restored: {Plural.Grouped(result.Keys, "key")} restored, {result.Deleted:N0} deleted");
+            CultureInfo.InvariantCulture, $"The backup of {result.Source} was restored: {restored}, {result.Deleted:N0} deleted");
         access.Note(new Deed(Event, result.Describe(options), sentence), login, AccessEvent.IsDone);
         if (result.Users.Count > 0)
         {

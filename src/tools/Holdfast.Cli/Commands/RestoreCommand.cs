@@ -215,7 +215,8 @@ internal sealed class RestoreCommand : BackupCommand
         }
         else if (result is { Keys: { } keys, Deleted: { } deleted })
         {
-            call.Say($"{Plural.Of(deleted, "key")} {be}deleted, {Plural.Of(keys, "key")} {be}restored");
+            string overwritten = result.Overwritten is { } count ? $" ({Plural.Of(count, "existing key")} overwritten)" : "";
+            call.Say($"{Plural.Of(deleted, "key")} {be}deleted, {Plural.Of(keys, "key")} {be}restored{overwritten}");
         }
 
         if (result.Evicted is { } evicted)

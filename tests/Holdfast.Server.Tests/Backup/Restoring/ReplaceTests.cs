@@ -70,6 +70,23 @@ public sealed class ReplaceTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    public async Task Only_the_keys_that_the_backup_lacks_count_as_deleted()
+    {
+        _cluster.PutAll("1", "same", "changed", "lost", "recreated");
+        _cluster.PutAll(new string('x', 3 << 20), "large", "large-lost");
+        await _work.CopyAsync(progress: null, default);
+        _cluster.Delete("recreated");
+        _cluster.PutAll("2", "changed", "later-lost");
+        await _work.StepAsync(default);
+        Array.ForEach(["lost", "large-lost", "later-lost"], _cluster.Delete);
+        _cluster.PutAll("3", "recreated", "new");
+
+        RestoreResult result = await RestoreAsync(Replace);
+
+        Assert.Equal((6, 3, 2), (result.Keys, result.Overwritten, result.Deleted));
+    }
+
+    [Fact]
     public async Task Old_keys_free_their_memory_before_the_end()
     {
         string large = new('x', 2 << 20);

@@ -297,8 +297,8 @@ public sealed class RestorePointTests : IAsyncLifetime, IDisposable
         }
 
         RestoreResult result = await RestoreAsync(new RestoreOptions { Replaces = true });
-        Assert.Equal((1, 2), (result.Keys, result.Deleted));
-        Assert.Contains($"keys restored: 1, deleted: 2; undo with {result.UndoPoint}", _log[^1], StringComparison.Ordinal);
+        Assert.Equal((1, 1, 1), (result.Keys, result.Overwritten, result.Deleted));
+        Assert.Contains($"keys restored: 1, overwritten: 1, deleted: 1; undo with {result.UndoPoint}", _log[^1], StringComparison.Ordinal);
         await RestoreAsync(new RestoreOptions { Replaces = true });
         Assert.Equal(["a=1"], _cluster.All());
         await RestoreAsync(new RestoreOptions { Replaces = true, Point = result.UndoPoint });
@@ -422,9 +422,9 @@ public sealed class RestorePointTests : IAsyncLifetime, IDisposable
         var options = new RestoreOptions { Prefix = "shop/"u8.ToArray(), Replaces = true };
         RestoreResult preview = await RestoreAsync(options with { IsDryRun = true });
         Assert.Equal(before, _cluster.All());
-        Assert.Equal((3, 5, files, 0), (preview.Keys, preview.Deleted, _store.Files.Count, _log.Count));
+        Assert.Equal((3, 3, 2, files, 0), (preview.Keys, preview.Overwritten, preview.Deleted, _store.Files.Count, _log.Count));
         RestoreResult result = await RestoreAsync(options);
-        Assert.Equal((3, 5), (result.Keys, result.Deleted));
+        Assert.Equal((3, 3, 2), (result.Keys, result.Overwritten, result.Deleted));
     }
 
     [Fact]

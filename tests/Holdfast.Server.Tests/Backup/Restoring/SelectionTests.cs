@@ -51,7 +51,7 @@ public sealed class SelectionTests : IDisposable
         _cluster.PutAllIn(3, "2", "b:cart");
         var options = new RestoreOptions { Pattern = Bytes("*:cart"), Replaces = true };
 
-        Assert.Equal(2, (await RestoreAsync(options with { IsDryRun = true })).Deleted);
+        Assert.Equal(1, (await RestoreAsync(options with { IsDryRun = true })).Deleted);
         await RestoreAsync(options);
 
         Assert.Equal(["0:a:cart=1", "0:b:name=2", "3:b:cart=2"], Keys());
@@ -81,7 +81,7 @@ public sealed class SelectionTests : IDisposable
         await RestoreAsync(options);
 
         Assert.Equal(["0:old/=1", "0:old/a=1", "2:old/a=1"], Keys().Where(static key => key.Contains("old/", StringComparison.Ordinal)));
-        Assert.Equal(3, (await RestoreAsync(options with { Replaces = true, IsDryRun = true })).Deleted);
+        Assert.Equal(3, (await RestoreAsync(options with { Replaces = true, IsDryRun = true })).Overwritten);
         await Assert.ThrowsAsync<BackupRefusedException>(() => RestoreAsync(options with { Database = 2 }));
     }
 

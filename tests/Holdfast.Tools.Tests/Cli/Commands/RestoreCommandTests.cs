@@ -41,11 +41,12 @@ public sealed class RestoreCommandTests : IDisposable
     [Fact]
     public async Task Scripts_and_yes_are_not_asked()
     {
-        _server.Answer(Restore, Result + ""","keys":1,"deleted":2,"undo_point":"before-restore-x"}""");
+        _server.Answer(Restore, Result + ""","keys":1,"deleted":2,"overwritten":1,"undo_point":"before-restore-x"}""");
         await RunAsync(0, new FakeTerminal(), "--yes");
         CliRun cli = await RunAsync(0, terminal: null);
-        Assert.EndsWith("2 keys deleted, 1 key restored\nthe previous state is saved as restore point before-restore-x\n", cli.Output,
-            StringComparison.Ordinal);
+        Assert.EndsWith(
+            "2 keys deleted, 1 key restored (1 existing key overwritten)\nthe previous state is saved as restore point before-restore-x\n",
+            cli.Output, StringComparison.Ordinal);
         Assert.Equal([Restore, Restore], Calls());
     }
 

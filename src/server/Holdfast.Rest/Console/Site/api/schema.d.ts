@@ -1,6 +1,6 @@
 // Generated from the OpenAPI document. To update it, run:
 // HOLDFAST_REWRITE=1 dotnet test tests/Holdfast.Server.Tests --filter ConsoleTypes
-// Checksum: 5db09e30b470aaa2b70d0afa5336b43991faecf53054efef6a3d6c1e83d614fd
+// Checksum: c5b9ec83e79681f8fba0263e2de53ba93af1b464fdee6eb69027c3851546b9e9
 
 export type paths = Record<string, never>;
 export type webhooks = Record<string, never>;
@@ -765,6 +765,8 @@ export interface components {
             readonly kept_settings?: readonly string[];
             /** @default null */
             readonly lost_settings?: readonly string[];
+            /** @default null */
+            readonly overwritten?: number;
         };
         readonly Session: {
             readonly user: string;

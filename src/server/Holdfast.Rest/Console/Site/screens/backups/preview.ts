@@ -5,13 +5,14 @@ import { acts, dialog, typed } from '../../parts/dialogs.js';
 import { inset } from '../../parts/failures.js';
 import { h, type Child } from '../../view/elements.js';
 import { clock, list, plural } from '../../view/text.js';
+import { describeOverwritten } from './outcome.js';
 import { describe, type Selection } from './selection.js';
 
 export function confirmRestore(wish: Wish & Selection, expected: Restored, start: () => void): void {
-  const { time, keys, deleted, kept = 0, keyspaces, user_names: users, exact } = expected;
+  const { time, keys, deleted, overwritten, kept = 0, keyspaces, user_names: users, exact } = expected;
   const settings = expected.kept_settings ?? expected.lost_settings ?? [];
   const counts = wish.replace
-    ? `${plural(deleted, 'key')} will be deleted and ${plural(keys, 'key')} restored`
+    ? `${plural(deleted, 'key')} will be deleted and ${plural(keys, 'key')} restored${describeOverwritten(overwritten)}`
     : `${plural(keys, 'missing key')} will be restored and ${plural(kept, 'existing key')} left unchanged`;
   const word = confirmationText(wish);
   const buttons = (close: () => void): Child => (word
