@@ -49,6 +49,9 @@ internal sealed class EditedKeys(TableStorage storage) : IDisposable
     /// <summary>Whether a key's last change builds on earlier ones.</summary>
     public bool EndsWithStep(ReadOnlySpan<byte> key) => _stories.TryGet(key, out Story story) && story.Begin < story.Last;
 
+    /// <summary>Whether a later change of the same key follows.</summary>
+    public bool HasLater(in ChangeItem change) => _stories.TryGet(change.Key, out Story story) && change.Revision.Value < story.Last;
+
     /// <summary>Whether the next change is to be made, and with which deadline.</summary>
     /// <param name="change">The change.</param>
     /// <param name="continues">Whether it builds on elements that an earlier change wrote.</param>

@@ -4,18 +4,8 @@ using System.Numerics;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
-using Holdfast.Api;
-using Holdfast.Backup.Cluster;
 
 namespace Holdfast.Backup.Restoring;
-
-/// <summary>Where a <see cref="KeyTable{T}"/> is stored.</summary>
-/// <param name="Directory">The directory for a table that is too large for the heap.</param>
-internal sealed record TableStorage(string Directory)
-{
-    /// <summary>The size up to which a table stays on the heap. A restore has up to three tables.</summary>
-    public long MaxHeapBytes { get; init; } = Math.Min(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 32, 1 << 30);
-}
 
 /// <summary>
 /// A value for each key, by a 128-bit hash of the key. Far more keys may have changed since a full backup than fit in memory, so a large
@@ -51,7 +41,7 @@ internal sealed class KeyTable<T>(TableStorage storage) : IDisposable
     }
 
     /// <summary>Adds or replaces the value of a key.</summary>
-    /// <exception cref="BackupRefusedException">The temporary file can't be created.</exception>
+    /// <exception cref="Cluster.BackupRefusedException">The temporary file can't be created.</exception>
     public void Set(ReadOnlySpan<byte> key, T value)
     {
         Digest digest = DigestOf(key);
@@ -125,7 +115,7 @@ internal sealed class KeyTable<T>(TableStorage storage) : IDisposable
             Length = length;
             long bytes = length * Unsafe.SizeOf<Entry>();
             _array = bytes <= storage.MaxHeapBytes ? new Entry[length] : null;
-            _view = _array is null ? Map(storage.Directory, bytes) : null;
+            _view = _array is null ? Map(storage, bytes) : null;
         }
 
         public long Length { get; }
@@ -147,29 +137,19 @@ internal sealed class KeyTable<T>(TableStorage storage) : IDisposable
             _view?.Dispose();
         }
 
-        private static MemoryMappedViewAccessor Map(string directory, long bytes)
+        private static MemoryMappedViewAccessor Map(TableStorage storage, long bytes)
         {
-            string path = Path.Combine(directory, $"restore-{Guid.NewGuid():N}.tmp");
             try
             {
                 // Without preallocation, a full disk would end the process at a later write.
-                using var file = new FileStream(path, new FileStreamOptions
-                {
-                    Mode = FileMode.CreateNew,
-                    Access = FileAccess.ReadWrite,
-                    Share = FileShare.Delete,
-                    PreallocationSize = bytes,
-                });
-                File.Delete(path);
+                using FileStream file = storage.CreateFile(preallocatedBytes: bytes);
                 using var map = MemoryMappedFile.CreateFromFile(
                     file, mapName: null, bytes, MemoryMappedFileAccess.ReadWrite, HandleInheritability.None, leaveOpen: true);
                 return map.CreateViewAccessor();
             }
             catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
             {
-                throw new BackupRefusedException(new Fault(
-                    FaultCode.DiskFull, Outcome.NotApplied,
-                    $"reading the backup needs a temporary file of {bytes} bytes in {directory}: {failure.Message}"));
+                throw storage.Refusal(bytes, failure);
             }
         }
     }

@@ -30,6 +30,7 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
     private readonly UnfinishedRestores _unfinished = new(new ClusterCalls(cluster, clock), clock);
     private Dictionary<SpaceName, SpaceWriter> _spaces = [];
     private EditedKeys _edited = null!;
+    private DeferredChanges _deferred = null!;
 
     // Null unless only missing keys are restored.
     private MissingKeys? _missing;
@@ -52,9 +53,10 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
         string source = await BackupList.FindClusterAsync(store, options.Cluster, cancellation);
         var place = new RestoredKeys(options);
         using var edited = new EditedKeys(Storage);
+        using var deferred = new DeferredChanges(Storage);
         using MissingKeys? missing =
             options.OnlyMissing || options.Replaces ? new MissingKeys(_calls, Storage) { OnlyCounts = !options.OnlyMissing } : null;
-        (_edited, _missing) = (edited, options.OnlyMissing ? missing : null);
+        (_edited, _deferred, _missing) = (edited, deferred, options.OnlyMissing ? missing : null);
         using var keys = new KeyCounter(place, clock.GetUtcNow(), Storage, missing) { Names = options.Replaces ? _names : null };
         RestorePlan plan = await SoundPlans.FindAsync(store, source, options, keys, _edited, progress, cancellation);
         if (plan.Point is { } newest && options.Point is { } name && name != newest && source == cluster.View.Id
@@ -336,9 +338,12 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
                 && _missing?.Contains(name) != false && _edited.Counts(ref change, out bool continues))
             {
                 bool isStaged = _edited.IsInParts(change.Key) || (_stagesSteps && _edited.EndsWithStep(change.Key));
-                if (isStaged || _missing is null)
+                if (isStaged)
                 {
-                    name = isStaged ? _staged.NameOf(name, change, _edited) : name;
+                    full = Stage(name, change, continues, writers);
+                }
+                else if (_missing is null)
+                {
                     PartitionWriter writer = writers[cluster.PartitionOf(name)];
                     full = writer.Add(name, change, continues) ? writer : null;
                 }
@@ -355,6 +360,27 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
         }
 
         return changes.Length;
+    }
+
+    /// <summary>Adds a change of a key that is built under a staging key. Returns the writer if it is full.</summary>
+    private PartitionWriter? Stage(byte[] name, in ChangeItem change, bool continues, PartitionWriter[] writers)
+    {
+        if (!_staged.Contains(name) && !_edited.IsInParts(change.Key) && _edited.HasLater(change) && _deferred.TryAdd(change, continues))
+        {
+            return null;
+        }
+
+        PartitionWriter? full = null;
+        void Write(in ChangeItem next, bool buildsOnPrevious)
+        {
+            byte[] staging = _staged.NameOf(name, next, _edited);
+            PartitionWriter writer = writers[cluster.PartitionOf(staging)];
+            full = writer.Add(staging, next, buildsOnPrevious) ? writer : null;
+        }
+
+        _deferred.Take(change.Key, Write);
+        Write(change, continues);
+        return full;
     }
 
     private async Task RestoreNameAsync(BackupManifest newest, CancellationToken cancellation)

@@ -15,6 +15,9 @@ internal sealed class StagedKeys(ClusterCalls calls)
     /// <summary>A key's old value takes memory until the key is published, so that can't wait for the end.</summary>
     private const int PublishBytes = 4 << 20;
 
+    /// <summary>A staging key's longer name takes memory too, which adds up for small keys.</summary>
+    private const int MinBytesPerKey = 1 << 10;
+
     // The backup may have been taken during another restore, and contain its staging keys.
     private readonly string _writer = $"restore-{Random.Shared.Next():x8}";
     private readonly HashSet<byte[]> _staged = new(BytesComparer.Instance);
@@ -27,6 +30,9 @@ internal sealed class StagedKeys(ClusterCalls calls)
     /// <summary>Whether a key is the staging key of any restore.</summary>
     public static bool IsStaging(ReadOnlySpan<byte> key) => key.IndexOf(":staging-restore-"u8) >= 0;
 
+    /// <summary>Whether a key is being built.</summary>
+    public bool Contains(byte[] key) => _staged.Contains(key);
+
     /// <summary>Whether it is time to <see cref="PublishAsync"/> after the block at a position.</summary>
     public bool IsDue(long position) => _bytes >= PublishBytes && _byLastPosition.TryPeek(out _, out long last) && last <= position;
 
@@ -36,6 +42,7 @@ internal sealed class StagedKeys(ClusterCalls calls)
         _bytes += key.Length + change.Value.Length;
         if (_staged.Add(key))
         {
+            _bytes += MinBytesPerKey;
             _byLastPosition.Enqueue((key, edited.IsInParts(change.Key)), edited.LastPositionOf(change.Key));
         }
 

@@ -157,6 +157,35 @@ public sealed class SelectionTests : IDisposable
         Assert.Equal(isCreated ? (0L, 5L) : (5L, 0L), (result.Keys, result.Kept));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Few_of_many_edited_keys_have_a_staging_key_at_any_time(bool onlyMissing)
+    {
+        const int Batch = 1_000;
+        string[] names = [.. Enumerable.Range(0, 12 * Batch).Select(static i => $"user:{i}")];
+        await using var work = new BackupWork(_cluster, _store, _clock);
+        Array.ForEach(names, name => _cluster.Call(Function.HSet, 1, name, "a", name));
+        await work.CopyAsync(progress: null, default);
+        foreach (string[] some in names.Chunk(Batch))
+        {
+            Array.ForEach(some, name => _cluster.Call(Function.HSet, 1, name, "b", name));
+            Array.ForEach(some, _ => _cluster.Call(Function.RPush, 1, "busy", some[0]));
+            await work.StepAsync(default);
+        }
+
+        IReadOnlyList<string> before = _cluster.All();
+        Array.ForEach(onlyMissing ? names : [], _cluster.Delete);
+        int mostStaged = 0;
+        var progress = new ImmediateProgress(() => mostStaged =
+            Math.Max(mostStaged, _cluster.All().Count(static pair => pair.Contains(":staging-", StringComparison.Ordinal))));
+
+        await new Restorer(_cluster, _store, _clock, progress).RunAsync(onlyMissing ? Missing : new() { Replaces = true }, default);
+
+        Assert.Equal(before, _cluster.All());
+        Assert.InRange(mostStaged, 1, names.Length / 2);
+    }
+
     [Fact]
     public async Task Missing_indexes_libraries_and_keyspaces_return_and_existing_ones_stay()
     {
@@ -209,4 +238,9 @@ public sealed class SelectionTests : IDisposable
 
     private Task<RestoreResult> RestoreAsync(RestoreOptions options) =>
         new Restorer(_cluster, _store, _clock, new Progress<BackupProgress>()).RunAsync(options, default);
+
+    private sealed class ImmediateProgress(Action onRestoring) : IProgress<BackupProgress>
+    {
+        public void Report(BackupProgress value) => (value.Doing == "restoring" ? onRestoring : null)?.Invoke();
+    }
 }
