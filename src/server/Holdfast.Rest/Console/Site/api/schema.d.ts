@@ -1,6 +1,6 @@
 // Generated from the OpenAPI document. To update it, run:
 // HOLDFAST_REWRITE=1 dotnet test tests/Holdfast.Server.Tests --filter ConsoleTypes
-// Checksum: c5b9ec83e79681f8fba0263e2de53ba93af1b464fdee6eb69027c3851546b9e9
+// Checksum: d2a8370878b6ea14ebb3264837e068ce24136c46197e4dbbe3f792671194282c
 
 export type paths = Record<string, never>;
 export type webhooks = Record<string, never>;
