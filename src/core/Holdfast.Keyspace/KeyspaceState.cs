@@ -327,7 +327,7 @@ public sealed class KeyspaceState : IDisposable
     public void SetHistoryCeiling(long bytes) => Store.History.SetCeiling(bytes);
 
     /// <summary>Leaves the keys of an empty keyspace unsorted until their order is needed. That speeds up the start of a node.</summary>
-    public void PostponeOrder() => Table.PostponeOrder();
+    public void PostponeOrder(LoadWorkers? workers = null) => Table.PostponeOrder(workers);
 
     /// <summary>Sorts the keys in one long step, if that was postponed.</summary>
     public void BuildOrder() => Table.BuildOrder();

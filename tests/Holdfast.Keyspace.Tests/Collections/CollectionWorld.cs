@@ -47,10 +47,10 @@ internal sealed class CollectionWorld : IDisposable
     }
 
     /// <summary>Puts what a snapshot gives in the place of the second keyspace.</summary>
-    public void Reload(ReadOnlySpan<byte> snapshot)
+    public void Reload(ReadOnlySpan<byte> snapshot, LoadWorkers? workers = null)
     {
         Twin.Dispose();
-        Twin = Collect.Load(Arena, snapshot);
+        Twin = Collect.Load(Arena, snapshot, workers: workers);
     }
 
     public void Step()

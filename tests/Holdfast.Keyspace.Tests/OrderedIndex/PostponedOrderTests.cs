@@ -52,6 +52,23 @@ public sealed class PostponedOrderTests : IDisposable
         Assert.Equal(0, _table.Heap.Bytes);
     }
 
+    [Theory]
+    [InlineData(2, 3, 0)]
+    [InlineData(2, 300, 4_000)]
+    [InlineData(3, 3_121, 7)]
+    [InlineData(16, 10_000, 20)]
+    public void Several_threads_sort_as_one_does(int threads, int count, int prefixBytes)
+    {
+        _table.PostponeOrder(new LoadWorkers(new SeededWorkers(threads, seed: 1), threads, jobBytes: 64));
+        for (int i = 0; i < count; i++)
+        {
+            Add(NewKey(_random.Chance(0.9) ? prefixBytes : 0));
+        }
+
+        _table.BuildOrder();
+        Check();
+    }
+
     [Fact]
     public void Whoever_reads_the_order_finds_what_was_added_replaced_and_removed_while_it_was_postponed()
     {

@@ -72,9 +72,10 @@ internal static class Collect
         return output.WrittenSpan.ToArray();
     }
 
-    public static KeyspaceState Load(KeyspaceArena arena, ReadOnlySpan<byte> snapshot, KeyspaceOptions? options = null)
+    public static KeyspaceState Load(
+        KeyspaceArena arena, ReadOnlySpan<byte> snapshot, KeyspaceOptions? options = null, LoadWorkers? workers = null)
     {
-        using var loader = new KeyspaceLoader(arena, options ?? Options);
+        using var loader = new KeyspaceLoader(arena, options ?? Options, workers);
         loader.Feed(snapshot);
         return loader.Complete();
     }

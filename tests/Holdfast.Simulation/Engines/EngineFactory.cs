@@ -38,6 +38,7 @@ public sealed class EngineFactory : ISimNodeFactory
             MaxFeatureLevel = environment.MaxFeatureLevel,
             SnapshotLogBytes = 32 * 1024,
             LoadedFirstBytes = environment.LoadsSlowly ? 0 : long.MaxValue,
+            LoadJobBytes = 128,
             MaxLogBytes = 128 * 1024,
 
             // One node runs the commands of large collections in slices. Its state is compared with the others'.

@@ -1,6 +1,6 @@
 namespace Holdfast.Primitives;
 
-/// <summary>Threads that a pure room borrows while a node starts. It uses them through <see cref="SharedSteps{T}"/>.</summary>
+/// <summary>Threads that the core borrows to read and load its files. It uses them through <see cref="SharedSteps{T}"/>.</summary>
 public interface IWorkers
 {
     /// <summary>How many jobs can run at once.</summary>

@@ -24,6 +24,9 @@ internal sealed unsafe class ArenaMemory
     /// <summary>The bytes taken from the operating system.</summary>
     public long AllocatedBytes { get; private set; }
 
+    /// <inheritdoc cref="KeyspaceArena.BorrowedBytes"/>
+    public long BorrowedBytes { get; private set; }
+
     /// <inheritdoc cref="KeyspaceArena.IsRestoring"/>
     public bool IsRestoring { get; init; }
 
@@ -40,10 +43,10 @@ internal sealed unsafe class ArenaMemory
         }
     }
 
-    /// <summary>Lends free pages to a branch, until <see cref="TakeOver"/>.</summary>
+    /// <summary>Lends free pages to a branch, until <see cref="TakeOver"/>. A branch lends only what it has borrowed.</summary>
     public void Lend(ArenaMemory branch, long maxBytes)
     {
-        for (long bytes = Page.Size; bytes <= maxBytes && _withFreePages != null; bytes += Page.Size)
+        while (branch.BorrowedBytes + Page.Size <= maxBytes && (IsRestoring ? _borrowed != null : _withFreePages != null))
         {
             Page* page = TakePage();
             page->IsBorrowed = true;
@@ -90,6 +93,7 @@ internal sealed unsafe class ArenaMemory
         {
             Page* borrowed = _borrowed;
             _borrowed = borrowed->NextOfHeap;
+            BorrowedBytes -= Page.Size;
             return borrowed;
         }
 
@@ -128,6 +132,7 @@ internal sealed unsafe class ArenaMemory
         {
             page->NextOfHeap = _borrowed;
             _borrowed = page;
+            BorrowedBytes += Page.Size;
             return;
         }
 

@@ -29,6 +29,9 @@ public sealed unsafe class KeyspaceArena : IDisposable
     /// </summary>
     internal bool IsRestoring => _memory.IsRestoring;
 
+    /// <summary>The free pages that a branch has borrowed.</summary>
+    internal long BorrowedBytes => _memory.BorrowedBytes;
+
     /// <summary>The memory that is ready for the command that is applied next.</summary>
     internal PrefaultedMemory? Prefaulted { get; set; }
 

@@ -61,6 +61,15 @@ internal sealed unsafe class LargeBlocks(KeyspaceArena arena)
         to.Add(HeadOf(piece));
     }
 
+    /// <summary>Takes all pieces of others of the same arena.</summary>
+    public void TakeOver(LargeBlocks other)
+    {
+        while (other._first != null)
+        {
+            other.Give((byte*)(other._first + 1), this);
+        }
+    }
+
     /// <summary>Frees blocks until the budget is used up; returns whether none is left.</summary>
     public bool Release(ref long budget)
     {

@@ -98,6 +98,19 @@ internal sealed unsafe class SlabHeap(KeyspaceArena arena)
     /// <summary>Gives a large piece to another heap of the same arena; it stays where it is.</summary>
     public void GiveLarge(byte* piece, SlabHeap to) => _large.Give(piece, to._large);
 
+    /// <summary>Takes all memory of another heap of the same arena, which is not used again. The pieces stay where they are.</summary>
+    public void TakeOver(SlabHeap other)
+    {
+        for (Page* page; (page = other._pages) != null;)
+        {
+            other._pages = page->NextOfHeap;
+            Link(page);
+        }
+
+        _pieceBytes += other._pieceBytes;
+        _large.TakeOver(other._large);
+    }
+
     /// <summary>Makes a large piece larger or smaller; it may move.</summary>
     public byte* ResizeLarge(byte* piece, int size) => _large.Resize(piece, size);
 
@@ -120,6 +133,13 @@ internal sealed unsafe class SlabHeap(KeyspaceArena arena)
     {
         Page* page = arena.TakePage();
         page->Format(sizeClass);
+        Link(page);
+        return page;
+    }
+
+    private void Link(Page* page)
+    {
+        page->PreviousOfHeap = null;
         page->NextOfHeap = _pages;
         if (_pages != null)
         {
@@ -128,8 +148,10 @@ internal sealed unsafe class SlabHeap(KeyspaceArena arena)
 
         _pages = page;
         _pageCount++;
-        LinkRoom(page);
-        return page;
+        if (!page->IsFull)
+        {
+            LinkRoom(page);
+        }
     }
 
     private void FreePage(Page* page)

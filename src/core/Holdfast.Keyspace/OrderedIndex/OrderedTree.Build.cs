@@ -12,15 +12,16 @@ internal sealed unsafe partial class OrderedTree<TOrder>
 
     // While the tree only counts its records: where they are.
     private HashTrie? _postponed;
+    private LoadWorkers? _sorters;
 
     /// <summary>
     /// From now on the empty tree only counts, until it is read or <see cref="Build()"/> is called. By then its records must be those in
     /// <paramref name="records"/> that have a place in its order.
     /// </summary>
-    public void Postpone(HashTrie records)
+    public void Postpone(HashTrie records, LoadWorkers? sorters)
     {
         Invariant.Require(Count == 0, "a tree is postponed while it is empty");
-        _postponed = records;
+        (_postponed, _sorters) = (records, sorters);
     }
 
     /// <summary>Builds a tree that was postponed. Meanwhile it takes 16 more bytes for each record.</summary>
@@ -31,7 +32,7 @@ internal sealed unsafe partial class OrderedTree<TOrder>
             Build(source, checked((int)Count));
         }
 
-        _postponed = null;
+        (_postponed, _sorters) = (null, null);
     }
 
     private void Build(HashTrie source, int count)
@@ -41,7 +42,15 @@ internal sealed unsafe partial class OrderedTree<TOrder>
         {
             var records = new Span<ulong>(memory, count);
             Invariant.Require(source.CopyTo<TOrder>(records) == count, "a postponed tree has counted its records");
-            RecordSort<TOrder>.Sort(records, new Span<ulong>(memory + count, count));
+            if (_sorters is { } workers && count > workers.JobKeys)
+            {
+                new ParallelRecordSort<TOrder>(memory, memory + count, count, workers).Sort();
+            }
+            else
+            {
+                RecordSort<TOrder>.Sort(records, new Span<ulong>(memory + count, count));
+            }
+
             int level = 0;
             while (CapacityAt(level) < count)
             {

@@ -16,12 +16,23 @@ internal static unsafe class RecordSort<TOrder>
     /// <summary>Sorts the addresses of records whose keys share their first <paramref name="depth"/> bytes; <paramref name="words"/> is as much room.</summary>
     public static void Sort(Span<ulong> records, Span<ulong> words, int depth = 0)
     {
-        depth = CommonPrefix(records, depth);
+        depth = CommonPrefix(KeyAt(records, 0), records[1..], depth);
+        FillWords(records, words, depth);
+        SortByWords(records, words, depth);
+    }
+
+    /// <summary>Writes the word that each record's key has at a depth.</summary>
+    public static void FillWords(ReadOnlySpan<ulong> records, Span<ulong> words, int depth)
+    {
         for (int i = 0; i < records.Length; i++)
         {
             words[i] = WordOf(KeyAt(records, i)[depth..]);
         }
+    }
 
+    /// <summary>As <see cref="Sort"/>, after <see cref="FillWords"/>.</summary>
+    public static void SortByWords(Span<ulong> records, Span<ulong> words, int depth)
+    {
         words.Sort(records);
         for (int start = 0, end; start < records.Length; start = end)
         {
@@ -32,10 +43,16 @@ internal static unsafe class RecordSort<TOrder>
 
             if (end - start > 1)
             {
-                Invariant.Require((byte)words[start] > WordBytes, "no key is in the ordered index twice");
-                Sort(records[start..end], words[start..end], depth + WordBytes);
+                Sort(records[start..end], words[start..end], DepthAfter(words[start], depth));
             }
         }
+    }
+
+    /// <summary>How many bytes several keys share that have the same word at a depth.</summary>
+    public static int DepthAfter(ulong word, int depth)
+    {
+        Invariant.Require((byte)word > WordBytes, "no key is in the ordered index twice");
+        return depth + WordBytes;
     }
 
     /// <summary>The key of a record, for those who go through them in turn: a later one is fetched meanwhile.</summary>
@@ -50,10 +67,11 @@ internal static unsafe class RecordSort<TOrder>
         return TOrder.KeyOf(new Record((byte*)records[index]));
     }
 
-    private static int CommonPrefix(ReadOnlySpan<ulong> records, int known)
+    /// <summary>How many bytes all records share with a key, given that they share <paramref name="known"/>.</summary>
+    public static int CommonPrefix(ReadOnlySpan<byte> key, ReadOnlySpan<ulong> records, int known)
     {
-        ReadOnlySpan<byte> common = KeyAt(records, 0)[known..];
-        for (int i = 1; i < records.Length && !common.IsEmpty; i++)
+        ReadOnlySpan<byte> common = key[known..];
+        for (int i = 0; i < records.Length && !common.IsEmpty; i++)
         {
             common = common[..common.CommonPrefixLength(KeyAt(records, i)[known..])];
         }

@@ -6,6 +6,8 @@ namespace Holdfast.Keyspace;
 /// <summary>Builds a large collection from the items of a snapshot, which come in chunks that are split anywhere.</summary>
 internal sealed class CollectionLoader(ElementHasher hasher, BlockHeap blocks)
 {
+    private const int MaxLengthBits = 35;
+
     private readonly EditPool _edits = new();
     private CollectionEdit _edit = null!;
     private byte[] _item = [];
@@ -24,6 +26,29 @@ internal sealed class CollectionLoader(ElementHasher hasher, BlockHeap blocks)
     /// <summary>What follows the head, if the collection is a hash with field deadlines.</summary>
     public FieldTimes FieldTimes => _edit.FieldTimes;
 
+    /// <summary>Where so many items end that start at an offset; beyond the bytes if those don't hold them all.</summary>
+    public static long FindEnd(ReadOnlySpan<byte> bytes, long offset, long items)
+    {
+        for (; items > 0; items--)
+        {
+            long length = 0;
+            for (int shift = 0, next = 0x80; next >= 0x80; shift += 7)
+            {
+                if (offset >= bytes.Length || shift >= MaxLengthBits)
+                {
+                    return long.MaxValue;
+                }
+
+                next = bytes[(int)offset++];
+                length |= (long)(next & 0x7F) << shift;
+            }
+
+            offset += length;
+        }
+
+        return offset;
+    }
+
     /// <summary>Begins with a collection.</summary>
     public void Begin(in SnapshotRecordHead head)
     {
@@ -40,7 +65,7 @@ internal sealed class CollectionLoader(ElementHasher hasher, BlockHeap blocks)
     }
 
     /// <summary>Takes bytes of the items and moves past them. True at the end of the last.</summary>
-    public bool Feed(ref ReadOnlySpan<byte> chunk, out ReadOnlySpan<byte> taken)
+    public bool Feed(ref ReadOnlySpan<byte> chunk)
     {
         ReadOnlySpan<byte> rest = chunk;
         while (!rest.IsEmpty && _itemsLeft > 0)
@@ -64,7 +89,6 @@ internal sealed class CollectionLoader(ElementHasher hasher, BlockHeap blocks)
             }
         }
 
-        taken = chunk[..^rest.Length];
         chunk = rest;
         return _itemsLeft == 0;
     }
@@ -86,7 +110,7 @@ internal sealed class CollectionLoader(ElementHasher hasher, BlockHeap blocks)
         }
         else
         {
-            SnapshotFormatException.Require(_shift < 35, "it contains an item with an invalid length");
+            SnapshotFormatException.Require(_shift < MaxLengthBits, "it contains an item with an invalid length");
         }
     }
 

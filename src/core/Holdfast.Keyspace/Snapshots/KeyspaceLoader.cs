@@ -1,10 +1,9 @@
 using System.Buffers.Binary;
-using Holdfast.Api;
 using Holdfast.Primitives;
 
 namespace Holdfast.Keyspace;
 
-/// <summary>Builds a keyspace from a snapshot that comes in chunks, split anywhere. One thread.</summary>
+/// <summary>Builds a keyspace from a snapshot that comes in chunks, split anywhere. One thread calls it.</summary>
 public sealed class KeyspaceLoader : IDisposable
 {
     private readonly KeyspaceArena _arena;
@@ -14,7 +13,10 @@ public sealed class KeyspaceLoader : IDisposable
     private readonly RecordTable _sessionRecords;
     private readonly ChangeHistory _history;
     private readonly HistoryLoader _changes;
-    private readonly CollectionLoader _collections;
+    private readonly RecordLoader _keyLoader;
+    private readonly RecordLoader _sessionLoader;
+    private readonly LoadWorkers? _workers;
+    private ParallelKeyLoader? _parallel;
     private SessionTable? _sessions;
     private bool _isOwner = true;
 
@@ -22,7 +24,6 @@ public sealed class KeyspaceLoader : IDisposable
     private Stage _stage = Stage.Header;
     private int _partSize = SnapshotFormat.HeaderSize;
     private int _partRead;
-    private int _valueRead;
     private uint _crc;
     private SnapshotBeginning _header;
     private SnapshotSums _sessionsHead;
@@ -30,11 +31,10 @@ public sealed class KeyspaceLoader : IDisposable
     // Of the record being read: what it belongs to.
     private bool _ofSessions;
     private SnapshotRecordHead _head;
-    private Record _record;
     private SnapshotChangeHead _changeHead;
 
-    /// <summary>A loader into an empty keyspace of its own.</summary>
-    public KeyspaceLoader(KeyspaceArena arena, KeyspaceOptions options)
+    /// <summary>A loader into an empty keyspace of its own. With workers, large chunks are loaded on several threads.</summary>
+    public KeyspaceLoader(KeyspaceArena arena, KeyspaceOptions options, LoadWorkers? workers = null)
     {
         options.Validate();
         _arena = arena;
@@ -43,7 +43,9 @@ public sealed class KeyspaceLoader : IDisposable
         _changes = new HistoryLoader(_history, options.MaxHistoryBytes);
         _keys = new RecordTable(arena, options.Hasher, _history.Chains);
         _sessionRecords = new RecordTable(arena, options.Hasher, ofSessions: true);
-        _collections = new CollectionLoader(new ElementHasher(options.Hasher), _keys.Records.Blocks);
+        _keyLoader = new RecordLoader(options.Hasher, _keys.Records);
+        _sessionLoader = new RecordLoader(options.Hasher, _sessionRecords.Records);
+        _workers = workers;
     }
 
     private enum Stage
@@ -59,7 +61,6 @@ public sealed class KeyspaceLoader : IDisposable
         RecordHead,
         Key,
         Value,
-        Items,
         Footer,
         Done,
         Failed,
@@ -69,7 +70,7 @@ public sealed class KeyspaceLoader : IDisposable
     public bool IsComplete => _stage == Stage.Done;
 
     /// <summary>Before the first bytes: see <see cref="KeyspaceState.PostponeOrder"/>.</summary>
-    public void PostponeOrder() => _keys.PostponeOrder();
+    public void PostponeOrder() => _keys.PostponeOrder(_workers);
 
     /// <summary>Takes the next bytes.</summary>
     /// <exception cref="SnapshotFormatException">They don't go on as a snapshot does. The loader can only be disposed.</exception>
@@ -85,7 +86,7 @@ public sealed class KeyspaceLoader : IDisposable
             {
                 Stage.Value => FeedValue(chunk, ref reached),
                 Stage.ChangeValue => FeedChangeValue(chunk, ref reached),
-                Stage.Items => FeedItems(chunk, ref reached),
+                Stage.Kind when _workers is { } workers => FeedKeys(workers, chunk, ref reached),
                 _ => FeedPart(chunk, ref reached),
             };
         }
@@ -119,6 +120,7 @@ public sealed class KeyspaceLoader : IDisposable
         long budget = long.MaxValue;
         if (_isOwner)
         {
+            EndParallel();
             _keys.Heap.Release(ref budget);
             _sessionRecords.Heap.Release(ref budget);
             _history.Dispose();
@@ -198,14 +200,8 @@ public sealed class KeyspaceLoader : IDisposable
     // The kind stays the first byte of the part that it begins.
     private Stage ReadKind(byte kind) => kind switch
     {
-        SnapshotFormat.RecordKind or SnapshotFormat.SessionRecordKind =>
-            BeginPart(Stage.RecordHead, SnapshotFormat.RecordHeadSize, read: 1),
-        SnapshotFormat.CollectionKind when _header.Rules.HasCollections =>
-            BeginPart(Stage.RecordHead, SnapshotFormat.RecordHeadSize + SnapshotFormat.AddedByCollection, read: 1),
-        SnapshotFormat.LargeCollectionKind when _header.Rules.HasCollections =>
-            BeginPart(Stage.RecordHead, SnapshotFormat.RecordHeadSize + SnapshotFormat.AddedByLargeCollection, read: 1),
-        SnapshotFormat.ExpiringHashKind when _header.Rules.HasFieldExpiry =>
-            BeginPart(Stage.RecordHead, SnapshotFormat.RecordHeadSize + SnapshotFormat.AddedByExpiringHash, read: 1),
+        _ when RecordLoader.HeadSizeOf(kind, _header.Rules) is > 0 and int size => BeginPart(Stage.RecordHead, size, read: 1),
+        SnapshotFormat.SessionRecordKind => BeginPart(Stage.RecordHead, SnapshotFormat.RecordHeadSize, read: 1),
         SnapshotFormat.SessionsHeadKind => BeginPart(Stage.SessionsHead, SnapshotFormat.SessionsHeadSize, read: 1),
         SnapshotFormat.HistoryHeadKind => BeginPart(Stage.HistoryHead, SnapshotFormat.HistoryHeadSize, read: 1),
         SnapshotFormat.ChangeItemKind => BeginPart(Stage.ChangeHead, SnapshotFormat.ChangeHeadSize, read: 1),
@@ -255,97 +251,80 @@ public sealed class KeyspaceLoader : IDisposable
     private void ReadRecordHead(ReadOnlySpan<byte> part)
     {
         _ofSessions = part[0] == SnapshotFormat.SessionRecordKind;
-        _head = SnapshotFormat.ReadRecordHead(part);
-        SnapshotFormatException.Require(_head.Slot < Slot.Count, "it contains a key with an invalid slot");
-        SnapshotFormatException.Require(
-            _head.KeyLength is >= 1 and <= KeyspaceOptions.MaxKeyBytesLimit, "it contains a key with an invalid length");
-        SnapshotFormatException.Require(
-            _head.ValueLength <= KeyspaceOptions.MaxValueBytesLimit
-                && Math.Max(_head.ValueLength, _head.ItemBytes) + _head.KeyLength <= Announced.LogicalBytes - State.LogicalBytes,
-            "it contains a value that exceeds the declared total size");
-        SnapshotFormatException.Require(
-            _head.Revision > Revision.None && _head.Revision <= Announced.Revision, "it contains a key with an invalid revision");
+        _head = RecordLoader.ReadHead(part, Announced, State.LogicalBytes);
     }
 
     private Stage BeginRecord(ReadOnlySpan<byte> key)
     {
-        bool isLarge = _head.Items > 0;
-        int treeSize = CollectionHead.Size + (_head.DeadlineItems > 0 ? FieldTimes.Size : 0);
-        _record = State.Records.Create(new Slot(_head.Slot), key, isLarge ? treeSize : (int)_head.ValueLength);
-        _record.Revision = _head.Revision;
-        _record.DeadlineMs = _head.DeadlineMs;
-        _valueRead = 0;
-        if (isLarge)
-        {
-            _collections.Begin(_head);
-            return Stage.Items;
-        }
+        Stage stage = Stage.Value;
+        Records.Begin(_head, key);
 
-        return _head.ValueLength == 0 ? EndRecord() : Stage.Value;
-    }
-
-    private ReadOnlySpan<byte> FeedItems(ReadOnlySpan<byte> chunk, scoped ref Stage stage)
-    {
-        bool isDone = _collections.Feed(ref chunk, out ReadOnlySpan<byte> taken);
-        _crc = Crc32C.Compute(taken, _crc);
-        if (isDone)
-        {
-            _record.Become(_head.Type, isTree: true);
-            _record.Collection = _collections.Head;
-            if (_record.HasFieldDeadlines)
-            {
-                _record.FieldTimes = _collections.FieldTimes;
-            }
-
-            stage = EndRecord();
-        }
-
-        return chunk;
+        // An empty value is complete already.
+        FeedValue([], ref stage);
+        return stage;
     }
 
     private ReadOnlySpan<byte> FeedValue(ReadOnlySpan<byte> chunk, scoped ref Stage stage)
     {
-        int length = _record.ValueLength;
-        ReadOnlySpan<byte> taken = chunk[..Math.Min(chunk.Length, length - _valueRead)];
-        taken.CopyTo(_record.Resize(length)[_valueRead..]);
-        _crc = Crc32C.Compute(taken, _crc);
-        _valueRead += taken.Length;
-        if (_valueRead == length)
+        ReadOnlySpan<byte> rest = chunk;
+        Record record = Records.Feed(ref rest);
+        _crc = Crc32C.Compute(chunk[..^rest.Length], _crc);
+        if (!record.IsNone)
         {
-            stage = EndRecord();
+            Add(State.PlaceOf(record), record);
+            stage = BeginPart(Stage.Kind, 1);
         }
 
-        return chunk[taken.Length..];
+        return rest;
     }
 
-    private Stage EndRecord()
+    private void Add(KeyPlace place, Record record)
     {
-        if (_head.Type != KeyType.String && !_record.IsTree)
-        {
-            SnapshotFormatException.Require(StoredTypes.Find(_head.Type) is { MayBeSmall: true } && Block.IsEmbeddedLeaf(_record.Value),
-                "it contains a malformed collection");
-            _record.Become(_head.Type, isTree: false);
-        }
-
-        KeyPlace place = State.PlaceOf(_record);
-        SnapshotFormatException.RequireState(State.Find(place, _record.Slot, _record.Key).IsNone, "it contains a duplicate key");
         if (_ofSessions)
         {
-            SnapshotFormatException.Require(SessionTable.IsWellFormed(_record),
+            SnapshotFormatException.RequireState(State.Find(place, record.Slot, record.Key).IsNone, "it contains a duplicate key");
+            SnapshotFormatException.Require(SessionTable.IsWellFormed(record),
                 "it contains a malformed session, result or idempotency key");
-            Sessions.Load(place, _record);
+            Sessions.Load(place, record);
+            return;
+        }
+
+        record.Sum = StateSum.Of(place.Hash, record);
+        if (_parallel is null)
+        {
+            ParallelKeyLoader.Index(_keys, place, record);
         }
         else
         {
-            State.Add(place, _record);
+            _parallel.Add(place, record);
+        }
+    }
+
+    /// <summary>Gives whole records of keys to the workers. Any other item takes the usual way.</summary>
+    private ReadOnlySpan<byte> FeedKeys(LoadWorkers workers, ReadOnlySpan<byte> chunk, scoped ref Stage stage)
+    {
+        if (RecordLoader.HeadSizeOf(chunk[0], _header.Rules) > 0)
+        {
+            _parallel ??= new ParallelKeyLoader(_keys, _options.Hasher, _header, workers);
+            if (_parallel.Feed(chunk, ref _crc) is > 0 and int size)
+            {
+                return chunk[size..];
+            }
         }
 
-        _record = Record.None;
-        return BeginPart(Stage.Kind, 1);
+        return FeedPart(chunk, ref stage);
+    }
+
+    private void EndParallel()
+    {
+        _parallel?.Join();
+        _parallel = null;
     }
 
     private void ReadFooter(ReadOnlySpan<byte> part)
     {
+        _parallel?.IndexLoaded();
+        EndParallel();
         _crc = Crc32C.Compute(part[..SnapshotFormat.FooterCrcAt], _crc);
         SnapshotFormatException.Require(
             BinaryPrimitives.ReadUInt32LittleEndian(part[SnapshotFormat.FooterCrcAt..]) == _crc, "it is corrupt: the CRC does not match");
@@ -360,6 +339,8 @@ public sealed class KeyspaceLoader : IDisposable
 
     // Of the records being read: where they go, and what was said of them in advance.
     private RecordTable State => _ofSessions ? _sessionRecords : _keys;
+
+    private RecordLoader Records => _ofSessions ? _sessionLoader : _keyLoader;
 
     private SnapshotSums Announced => _ofSessions ? _sessionsHead : _header.Keys;
 

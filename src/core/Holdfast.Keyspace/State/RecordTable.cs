@@ -129,10 +129,10 @@ internal sealed class RecordTable
     public TreeCursor Seek(ReadOnlySpan<byte> key, bool exclusive) => _keys.Seek(key, exclusive);
 
     /// <inheritdoc cref="KeyspaceState.PostponeOrder"/>
-    public void PostponeOrder()
+    public void PostponeOrder(LoadWorkers? workers = null)
     {
-        _keys.Postpone(Hashes);
-        _deadlines.Postpone(Hashes);
+        _keys.Postpone(Hashes, workers);
+        _deadlines.Postpone(Hashes, workers);
     }
 
     /// <inheritdoc cref="KeyspaceState.BuildOrder"/>

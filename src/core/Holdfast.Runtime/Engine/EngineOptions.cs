@@ -152,6 +152,9 @@ public sealed record EngineOptions
     /// </summary>
     public long MaxLoadingBytes { get; init; } = long.MaxValue;
 
+    /// <summary>How much of a snapshot one thread parses at a time, when several load a partition together.</summary>
+    public int LoadJobBytes { get; init; } = 512 * 1024;
+
     /// <summary>
     /// Called while the node takes in data that its own limit has not admitted: from its disk, from a snapshot, or far above the limit.
     /// It gets the limit for keys and the bytes that are about to be allocated, on any thread. If they don't fit, it ends the process,

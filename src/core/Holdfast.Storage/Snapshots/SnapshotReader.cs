@@ -43,9 +43,35 @@ public sealed class SnapshotReader
         using IDiskFile file = disk.Open(input.Name);
         for (long block = 0; block < input.Blocks; block++)
         {
-            yield return input.TryReadBlock(file, block, out ReadOnlyMemory<byte> bytes)
-                ? bytes
-                : throw new DiskException(DiskFault.Failed, $"block {block} of {input.Name} changed while it was being read");
+            yield return ReadBlock(input, file, block);
+        }
+    }
+
+    /// <summary>As <see cref="ReadAll(IDisk)"/>, in pieces of about so many bytes, which several threads read and verify.</summary>
+    public IEnumerable<ReadOnlyMemory<byte>> ReadAll(IDisk disk, IWorkers workers, int pieceBytes)
+    {
+        const int BlockBytes = SnapshotFileFormat.BlockBytes;
+        int pieceBlocks = Math.Max(1, pieceBytes / BlockBytes);
+        byte[] piece = GC.AllocateUninitializedArray<byte>(pieceBlocks * BlockBytes);
+        SnapshotInput[] inputs = [.. Enumerable.Range(0, Math.Min(workers.Count, pieceBlocks)).Select(_ => _stored.NewInput())];
+        var steps = new SharedSteps<(SnapshotInput Input, long First, long End)>(workers, share =>
+        {
+            using IDiskFile file = disk.Open(share.Input.Name);
+            for (long block = share.First; block < share.End; block++)
+            {
+                ReadBlock(share.Input, file, block).Span.CopyTo(piece.AsSpan((int)(block % pieceBlocks) * BlockBytes));
+            }
+        });
+        for (long first = 0; first < inputs[0].Blocks; first += pieceBlocks)
+        {
+            long blocks = Math.Min(pieceBlocks, inputs[0].Blocks - first);
+            for (int i = 0; i < inputs.Length; i++)
+            {
+                steps.Add(i, (inputs[i], first + (blocks * i / inputs.Length), first + (blocks * (i + 1) / inputs.Length)));
+            }
+
+            steps.Run();
+            yield return piece.AsMemory(0, (int)Math.Min(piece.Length, Info.PayloadBytes - (first * BlockBytes)));
         }
     }
 
@@ -58,6 +84,11 @@ public sealed class SnapshotReader
             _store.CloseReader(_stored);
         }
     }
+
+    private static ReadOnlyMemory<byte> ReadBlock(SnapshotInput input, IDiskFile file, long block) =>
+        input.TryReadBlock(file, block, out ReadOnlyMemory<byte> bytes)
+            ? bytes
+            : throw new DiskException(DiskFault.Failed, $"block {block} of {input.Name} changed while it was being read");
 }
 
 /// <summary>A piece of a snapshot's payload, read and verified.</summary>

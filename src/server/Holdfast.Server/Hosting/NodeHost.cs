@@ -59,7 +59,7 @@ internal sealed class NodeHost : IHost, IEngineChannel
             RepeatsFirstStart = firstStart.IsRepeated,
             OnDamagedEntry = (partition, index) => log.DamagedEntrySkipped(partition.Value, index.Value),
         };
-        var workers = new PoolWorkers(NodeSettings.RecoveryThreadsOf(Environment.ProcessorCount, budget.Bytes, engineOptions.Engines));
+        var workers = new ThreadWorkers(NodeSettings.RecoveryThreadsOf(Environment.ProcessorCount, budget.Bytes, engineOptions.Engines));
         long segmentBytes = NodeSettings.SegmentBytesFor(_disk.FreeBytes / engineOptions.Engines);
         RecoveredNode recovered = NodeRecovery.Open(disk, engineOptions, arena, segmentBytes, options.Fsync, random, workers);
         RecoveryReport = recovered.Report;

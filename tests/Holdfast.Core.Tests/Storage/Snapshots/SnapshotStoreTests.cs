@@ -49,6 +49,7 @@ public sealed class SnapshotStoreTests
         Reopen();
 
         Assert.Equal(payload, ReadAll());
+        Assert.Equal(payload, ReadAllWithWorkers());
         Assert.Equal(size, _store.Newest(Group)!.PayloadBytes);
     }
 
@@ -59,6 +60,7 @@ public sealed class SnapshotStoreTests
         Reopen();
         _disk.Corrupt(_disk.Names.Single(), 100_000, 1);
         Assert.Contains("block 1 of", Assert.Throws<DiskException>(ReadAll).Message, StringComparison.Ordinal);
+        Assert.Contains("block 1 of", Assert.Throws<DiskException>(ReadAllWithWorkers).Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -338,6 +340,9 @@ public sealed class SnapshotStoreTests
     }
 
     private byte[] ReadAll() => [.. _store.OpenNewest(Group)!.ReadAll(_disk).SelectMany(piece => piece.ToArray())];
+
+    private byte[] ReadAllWithWorkers() =>
+        [.. _store.OpenNewest(Group)!.ReadAll(_disk, new SeededWorkers(count: 2, seed: 1), 3 << 16).SelectMany(piece => piece.ToArray())];
 
     private void UntilPowerIsGone(int steps, Action action)
     {

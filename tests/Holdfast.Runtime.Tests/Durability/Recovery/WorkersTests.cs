@@ -48,7 +48,7 @@ public sealed class WorkersTests
     {
         string alone = Open(_disk, workers: null);
         Assert.StartsWith("600 keys", alone, StringComparison.Ordinal);
-        Assert.All([2, 3, 16], count => Assert.Equal(alone, Open(_disk, new Threads(count))));
+        Assert.All([2, 3, 16], count => Assert.Equal(alone, Open(_disk, new RealWorkers(count))));
     }
 
     [Fact]
@@ -92,7 +92,7 @@ public sealed class WorkersTests
     {
         using var arena = new KeyspaceArena();
         RecoveredNode node = NodeRecovery.Open(
-            _disk.Copy(), _options with { Budget = budget }, arena, SegmentBytes, synced: true, new SeededRandom(1), new Threads(workers));
+            _disk.Copy(), _options with { Budget = budget }, arena, SegmentBytes, synced: true, new SeededRandom(1), new RealWorkers(workers));
         (long keys, long keptBytes) = (0, 0);
         foreach (RecoveredGroup group in node.Groups.Values)
         {
@@ -125,18 +125,6 @@ public sealed class WorkersTests
         catch (NodeStoppedException stopped)
         {
             return stopped.Message;
-        }
-    }
-
-    private sealed class Threads(int count) : IWorkers
-    {
-        public int Count => count;
-
-        public void Run(int jobs, Action<int> job)
-        {
-            Thread[] threads = [.. Enumerable.Range(0, jobs).Select(number => new Thread(() => job(number)))];
-            Array.ForEach(threads, thread => thread.Start());
-            Array.ForEach(threads, thread => thread.Join());
         }
     }
 }

@@ -123,6 +123,7 @@ internal sealed class StateLoader(
         if (_waiting.Find(MayStart) is { } next)
         {
             _waiting.Remove(next);
+            next.Workers = LoadWorkers.For(recovered.Workers, recovered.Workers?.Count ?? 1, node.Options.LoadJobBytes, next.Bytes);
             KeyspaceArena branch = recovered.Arena.BranchOff(MemoryPerStoredByte * next.Bytes);
             var load = new StateLoad(recovered.Disk, node.EngineIndex, NewShape(), branch, records: null, [next]);
             _running.Add(load);

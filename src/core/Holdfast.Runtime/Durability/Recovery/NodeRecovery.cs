@@ -80,7 +80,7 @@ public static class NodeRecovery
             RecoveredNode recovered = NodeOf(engines, hindrance);
             foreach (RecoveredNode part in recovered.Others.Prepend(recovered))
             {
-                (part.IsCounted, part.WasUnwatched, part.Loads) = (isCounted, wasUnwatched, loads);
+                (part.IsCounted, part.WasUnwatched, part.Loads, part.Workers) = (isCounted, wasUnwatched, loads, workers);
             }
 
             recovered.HasDamagedFiles = DamagedFiles.Exist(disk);
@@ -134,7 +134,15 @@ public static class NodeRecovery
         List<StateLoad> first = [.. groups.Except(partitions).Select(system => engines[system.Engine].NewLoad([system.Group]))];
         List<StateLoad> later = [.. LoadPlan.Deal(manifest, partitions, workers?.Count ?? 1, options.MaxLoadingBytes)
             .Select(share => engines[share.Engine].NewLoad(share.Groups))];
-        if (partitions.Sum(static partition => partition.Group.Bytes) <= options.LoadedFirstBytes)
+        long totalBytes = partitions.Sum(static partition => partition.Group.Bytes);
+        foreach ((_, GroupLoad group) in partitions)
+        {
+            // Each gets threads by its share of the data, so that a large one doesn't finish long after the others.
+            int threads = (int)Math.Ceiling((double)(workers?.Count ?? 1) * group.Bytes / Math.Max(1, totalBytes));
+            group.Workers = LoadWorkers.For(workers, threads, options.LoadJobBytes, group.Bytes);
+        }
+
+        if (totalBytes <= options.LoadedFirstBytes)
         {
             first.AddRange(later);
             later.Clear();

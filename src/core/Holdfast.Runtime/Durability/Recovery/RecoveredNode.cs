@@ -51,6 +51,9 @@ public sealed class RecoveredNode
     /// <summary>The directory, for later loads. The engine's own thread never uses it.</summary>
     internal IDisk Disk { get; init; } = null!;
 
+    /// <summary>The threads for later loads; null if there are none.</summary>
+    internal IWorkers? Workers { get; set; }
+
     /// <summary>Where the keyspaces live; the engine's until it is disposed.</summary>
     internal KeyspaceArena Arena { get; }
 

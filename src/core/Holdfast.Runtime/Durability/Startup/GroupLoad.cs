@@ -38,6 +38,9 @@ internal sealed class GroupLoad(GroupId group, RecoveredGroup? recovered, Snapsh
     /// <inheritdoc cref="EngineOptions.OnDamagedEntry"/>
     public Action<PartitionId, LogIndex>? OnDamagedEntry { get; init; }
 
+    /// <summary>The threads that help to read the snapshot and to sort the keys; null if there are none.</summary>
+    public LoadWorkers? Workers { get; set; }
+
     /// <summary>The bytes that it is loaded from.</summary>
     public long Bytes { get; } = recovered?.StoredBytes ?? snapshot!.Info.PayloadBytes;
 
@@ -81,11 +84,13 @@ internal sealed class GroupLoad(GroupId group, RecoveredGroup? recovered, Snapsh
         if (snapshot is null)
         {
             Keyspace = new KeyspaceState(arena, shape.Options);
-            Keyspace.PostponeOrder();
+            Keyspace.PostponeOrder(Workers);
         }
         else
         {
-            Keyspace = ReadKeyspace(snapshot.ReadAll(disk), arena, shape.Options);
+            IEnumerable<ReadOnlyMemory<byte>> pieces =
+                Workers is { } shared ? snapshot.ReadAll(disk, shared.Workers, shared.ChunkBytes) : snapshot.ReadAll(disk);
+            Keyspace = ReadKeyspace(pieces, arena, shape.Options);
         }
 
         PeakBytes = Keyspace?.UsedBytes ?? 0;
@@ -138,7 +143,7 @@ internal sealed class GroupLoad(GroupId group, RecoveredGroup? recovered, Snapsh
 
     private KeyspaceState? ReadKeyspace(IEnumerable<ReadOnlyMemory<byte>> pieces, KeyspaceArena arena, KeyspaceOptions options)
     {
-        using var loader = new KeyspaceLoader(arena, options);
+        using var loader = new KeyspaceLoader(arena, options, Workers);
         loader.PostponeOrder();
         try
         {
