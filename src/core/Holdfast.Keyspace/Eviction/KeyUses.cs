@@ -105,7 +105,8 @@ public sealed class KeyUses
             use = arguments.Next();
         }
 
-        if (use.Length == UseMeasures.RestoredBytes && _arena.Uses.Keeps((UseMeasure)use[0]) && _store.TryGet(restore.Slot, restore.Key, out _))
+        if (use.Length == UseMeasures.RestoredBytes && _arena.Uses.Keeps((UseMeasure)use[0])
+            && _store.TryGet(restore.Slot, restore.Key, out _))
         {
             Record restored = _store.LastFound;
             restored.Use = _arena.Uses.Of(BinaryPrimitives.ReadUInt32LittleEndian(use[1..]));

@@ -53,7 +53,7 @@ internal sealed class StateLoader(
         HasWork = _hasNews = true;
     }
 
-    /// <summary>Frees a part of the dropped states, and then starts the next load. Returns true if other nodes should get a report.</summary>
+    /// <summary>Frees a part of the dropped states, and then starts the next load. Returns true if peers need a report.</summary>
     public bool Continue()
     {
         if (!HasWork)
