@@ -92,7 +92,8 @@ public sealed class WorkersTests
     {
         using var arena = new KeyspaceArena();
         RecoveredNode node = NodeRecovery.Open(
-            _disk.Copy(), _options with { Budget = budget }, arena, SegmentBytes, synced: true, new SeededRandom(1), new RealWorkers(workers));
+            _disk.Copy(), _options with { Budget = budget }, arena, SegmentBytes, synced: true, new SeededRandom(1),
+            new RealWorkers(workers));
         (long keys, long keptBytes) = (0, 0);
         foreach (RecoveredGroup group in node.Groups.Values)
         {

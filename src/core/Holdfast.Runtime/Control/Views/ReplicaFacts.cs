@@ -44,7 +44,7 @@ internal readonly struct ReplicaFacts(PartitionReplica replica)
     /// <inheritdoc cref="PartitionReplica.IsLoadingAtStart"/>
     public bool IsLoadingAtStart { get; } = replica.IsLoadingAtStart;
 
-    /// <summary>Whether it has yet to catch up. A quarantined replica doesn't count: it votes, and its requests go to other nodes.</summary>
+    /// <summary>Whether it has yet to catch up. A quarantined one doesn't count: it votes, and other nodes serve for it.</summary>
     public bool IsCatchingUp => (IsSound || IsLoading) && !IsCurrent;
 
     public bool IsLeftOut { get; } = replica.IsLeftOut;
