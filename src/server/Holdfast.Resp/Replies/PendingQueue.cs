@@ -9,7 +9,8 @@ internal sealed class PendingQueue
 {
     private readonly PendingCommand[] _own = new PendingCommand[4];
     private PendingCommand[] _items;
-    private int _lastBorrowedLength;
+    private int _expectedLength;
+    private ulong _lastTrimmed;
     private ulong _head;
     private ulong _tail;
 
@@ -60,7 +61,8 @@ internal sealed class PendingQueue
     {
         if (Count == 0 && _items != _own)
         {
-            _lastBorrowedLength = _items.Length;
+            _expectedLength = (int)Math.Min((ulong)_items.Length, _tail - _lastTrimmed);
+            _lastTrimmed = _tail;
             Replace(_own);
         }
     }
@@ -68,7 +70,7 @@ internal sealed class PendingQueue
     private void Grow()
     {
         // The next pipeline is probably about as long as the last one. The pool's lengths are powers of two.
-        PendingCommand[] larger = ArrayPool<PendingCommand>.Shared.Rent(Math.Max(_items.Length * 2, _lastBorrowedLength / 2));
+        PendingCommand[] larger = ArrayPool<PendingCommand>.Shared.Rent(Math.Max(_items.Length * 2, _expectedLength));
         for (ulong number = _head; number != _tail; number++)
         {
             larger[number & (ulong)(larger.Length - 1)] = _items[number & (ulong)(_items.Length - 1)];
