@@ -62,6 +62,9 @@ public sealed class CommandLookahead
     /// <summary>The <see cref="Command.Start"/> that keeps the results valid; null if they don't depend on the time.</summary>
     public CommandStart? RequiredStart => _calls is { UsesTime: true } ? _start : null;
 
+    /// <inheritdoc cref="KeyspaceOptions.SliceSteps"/>
+    public int SliceSteps => _store.Options.SliceSteps;
+
     private int ManyElements => _store.Options.SliceSteps / WorkMeter.TreeSteps;
 
     private long LargeKeyBytes => 2L * _store.Options.SliceSteps * WorkMeter.BytesPerStep;
@@ -79,6 +82,24 @@ public sealed class CommandLookahead
     /// <summary>Whether a call may take long, because of the size of its keys or its number of arguments.</summary>
     public static bool MayBeLong(ReadOnlySpan<byte> body) =>
         WriteEffort.Of(body, CallBody.ArgumentCountOf(body) > ManyArguments ? 0 : int.MaxValue) is not null;
+
+    /// <summary>Whether a call's work depends on what its keys hold, and not only on its arguments.</summary>
+    public static bool GrowsWithKeys(ReadOnlySpan<byte> body) =>
+        CallBody.FunctionOf(body).Row().IsWrite ? WriteEffort.Of(body, int.MaxValue) is not null : CallRunner.GainsFromSlices(body);
+
+    /// <summary>About how many steps a call takes on the current keys. A query is tried, for at most <paramref name="maxSteps"/>.</summary>
+    public long EstimateSteps(ReadOnlySpan<byte> body, ReadOnlySpan<byte> slots, long maxSteps)
+    {
+        var call = Command.Call(body, slots);
+        if (CallBody.FunctionOf(body).Row().IsWrite)
+        {
+            return EstimateOf(call) is { } estimate ? Math.Min(ElementsOf(call, estimate), int.MaxValue) * WorkMeter.TreeSteps : 0;
+        }
+
+        long before = _scope.Meter.Steps;
+        _ = _state.Calls.TryQuery(body, slots, nowMs: 0, out _, out _, maxSteps);
+        return _scope.Meter.Steps - before;
+    }
 
     /// <summary>Starts on a stored command that is to be applied next. True if <see cref="Step"/> has work to do.</summary>
     /// <param name="stored">The command.</param>
@@ -550,13 +571,17 @@ public sealed class CommandLookahead
     // Whether a write is valid and, by its estimate, may take more than a slice.
     private bool MayTakeLong(in Command write, WriteEffort.Estimate estimate)
     {
+        // A few large elements gain from slices only if the call needs no copy of them.
+        long elements = ElementsOf(write, estimate) + (_lasting.IsEmpty ? 0 : write.Value.Length / BytesPerElement);
+        return elements > ManyElements && _store.ValuesFit(CallBody.Read(write.Value), write.Slots);
+    }
+
+    private long ElementsOf(in Command write, WriteEffort.Estimate estimate)
+    {
         var body = CallBody.Read(write.Value);
         long elements = body.HasRequiredArguments ? estimate(new CallContext(_scope, body, write.Slots, _scope.Frame.Result)) : 0;
         _scope.EndEdits(ApplyStatus.Applied);
-
-        // A few large elements gain from slices only if the call needs no copy of them.
-        elements += _lasting.IsEmpty ? 0 : write.Value.Length / BytesPerElement;
-        return elements > ManyElements && _store.ValuesFit(body, write.Slots);
+        return elements;
     }
 
     // Tries a call on the stored keys. SORT has an exact estimate, and could allocate memory for a key that the batch removes first.

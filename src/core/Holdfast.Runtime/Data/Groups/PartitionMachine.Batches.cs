@@ -33,6 +33,22 @@ internal sealed partial class PartitionMachine
         _ => false,
     };
 
+    /// <summary>Whether the calls among some operations together take about a slice at most, on the current keys.</summary>
+    public bool FitIntoSlice(ReadOnlySpan<byte> operations)
+    {
+        long steps = State.Lookahead.SliceSteps;
+        while (steps >= 0 && Request.TryRead(operations, out Request operation, out int consumed) == OperationStatus.Done)
+        {
+            operations = operations[consumed..];
+            if (operation.Operation is Operation.Call or Operation.Query && CommandLookahead.GrowsWithKeys(operation.Value))
+            {
+                steps -= State.Lookahead.EstimateSteps(operation.Value, _slots.Of(operation.Value, PartitionBy), maxSteps: steps);
+            }
+        }
+
+        return steps >= 0;
+    }
+
     private bool MayAnyTakeLong(ReadOnlySpan<byte> rest)
     {
         for (; Request.TryRead(rest, out Request operation, out int consumed) == OperationStatus.Done; rest = rest[consumed..])

@@ -65,7 +65,7 @@ internal sealed class BatchDispatcher(
         {
             case RequestStrategy.Direct when BatchCheck.OnlyReads(batch):
                 // It stays in the client's session, which keeps it in order with the client's other requests to the partition.
-                Request read = ReadOnlyTransactions.RequestFor(home, batch.Value, batch.Flags) with { Id = batch.Id };
+                Request read = ReadOnlyTransactions.RequestFor(home, batch.Value, batch) with { Id = batch.Id };
                 route(PendingRequest.Of(session, read, deadlineMicros));
                 return true;
             case RequestStrategy.Read:
@@ -83,16 +83,15 @@ internal sealed class BatchDispatcher(
     /// <summary>Moves a batch that can be merged to the home that it shares with others. A pack that can't be merged is refused.</summary>
     private bool TryShareHome(EngineSession session, in Request batch, RequestStrategy strategy, PartitionId home, long deadlineMicros)
     {
-        // The reply must have no revisions, because those belong to the batch's own home.
-        if ((batch.Flags & RequestFlags.WithoutRevisions) == RequestFlags.None && !BatchCheck.OnlyReads(batch))
+        // The revision of the whole reply belongs to the batch's own home. A pack's requests use only those of their operations.
+        bool isPack = PipelinePack.IsPack(batch);
+        if ((batch.Flags & RequestFlags.WithoutRevisions) == RequestFlags.None && !isPack && !BatchCheck.OnlyReads(batch))
         {
             return false;
         }
 
-        bool isPack = PipelinePack.IsPack(batch);
-        bool canMerge = strategy == RequestStrategy.Independent
-            ? MergeRules.CanMerge(batch)
-            : strategy == RequestStrategy.Computed && isPack && BatchPlan.CanPlanPack(batch, table);
+        bool canMerge = (strategy == RequestStrategy.Independent || (strategy == RequestStrategy.Computed && isPack))
+            && MergeRules.CanMerge(batch);
         if (!canMerge)
         {
             if (isPack)

@@ -320,7 +320,8 @@ internal sealed partial class Coordinator
         MergedRound round = transaction.Round!;
         List<(Transaction Member, SpreadBatch.Part Own, int Index)> failed =
             reply.Fault == FaultCode.ConditionFailed ? round.FindFailedChecks(part, reply.Number) : [];
-        Dissolve(transaction, round.SuspectsOf(part, reply.Fault), reply.Fault.Row().IsPassing ? EndOfRest(reply.RetryAfterMs) : null);
+        long? retryMicros = reply.Fault.Row().IsPassing ? EndOfRest(reply.RetryAfterMs) : null;
+        Dissolve(transaction, round.SuspectsOf(part, reply.Fault), retryMicros, isTooLarge: reply.Fault == FaultCode.ValueTooLarge);
         foreach ((Transaction member, SpreadBatch.Part own, int index) in failed.Where(static check => !check.Member.IsAnswered))
         {
             reply.Number = index;
@@ -378,7 +379,7 @@ internal sealed partial class Coordinator
         }
         else if (transaction.Round?.FindOversized() is { } oversized)
         {
-            Dissolve(transaction, oversized, retryMicros: null);
+            Dissolve(transaction, oversized, retryMicros: null, isTooLarge: true);
         }
         else if (RefuseReply(transaction, transaction.OtherResultBytes) is var refusal && refusal.Fault == FaultCode.None)
         {

@@ -238,10 +238,10 @@ internal sealed partial class Coordinator : IReplySink
     }
 
     /// <summary>Aborts a merged round, and lets its members wait for another or run alone (<see cref="MergedRound.Split"/>).</summary>
-    private void Dissolve(Transaction transaction, HashSet<Transaction> suspects, long? retryMicros)
+    private void Dissolve(Transaction transaction, HashSet<Transaction> suspects, long? retryMicros, bool isTooLarge = false)
     {
         Abort(transaction);
-        transaction.Round!.Split(suspects, retryMicros, cohort: _lastCohort += 2);
+        transaction.Round!.Split(suspects, retryMicros, isTooLarge, ref _lastCohort);
         foreach (Transaction member in transaction.Round.Members)
         {
             if (member.IsAnswered)

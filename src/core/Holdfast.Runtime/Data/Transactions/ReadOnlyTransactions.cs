@@ -67,13 +67,14 @@ internal sealed class ReadOnlyTransactions : IReplySink
     /// <summary>Whether <see cref="BeginTurn"/> has something to do.</summary>
     public bool HasWork => _joining is not null || (_overdrawn is null && _waiting.Count > 0);
 
-    /// <summary>The request that reads one partition's operations of a batch with these flags.</summary>
-    public static Request RequestFor(PartitionId partition, ReadOnlySpan<byte> operations, RequestFlags flags) => new()
+    /// <summary>The request that reads one partition's operations of a batch.</summary>
+    public static Request RequestFor(PartitionId partition, ReadOnlySpan<byte> operations, scoped in Request batch) => new()
     {
         Operation = Operation.ReadBatch,
         Partition = partition,
         Value = operations,
-        Flags = flags & (RequestFlags.Sequential | UseMeasures.NoTouch),
+        Flags = batch.Flags & (RequestFlags.Sequential | UseMeasures.NoTouch),
+        Argument = PipelinePack.IsPack(batch) ? batch.Argument : 0,
     };
 
     /// <summary>Splits a valid batch by partition; null if one of its operations has keys in several.</summary>
@@ -138,7 +139,7 @@ internal sealed class ReadOnlyTransactions : IReplySink
             if (i != read.Kept && part.HasOperations)
             {
                 read.WriteOperations(part, batch.Value, _operations);
-                Request request = RequestFor(part.Partition, _operations.Written, batch.Flags);
+                Request request = RequestFor(part.Partition, _operations.Written, batch);
                 request.Id = ++_lastNumber;
                 long deadlineMicros = _table.Deadlines.Extend(pending.DeadlineMicros, part.Partition);
                 request.TimeoutMs = (uint)Math.Max(1, (deadlineMicros - nowMicros) / 1_000);

@@ -100,6 +100,7 @@ internal sealed class WritePath(
         return KeepClientOrder(write)
             ?? Admit(write)
             ?? WaitForKeys(write, nowMicros)
+            ?? CheckWork(write)
             ?? Precompute(write, nowMicros)
             ?? ProposePieces(write, nowMicros)
             ?? WaitForTime(write)
@@ -240,6 +241,18 @@ internal sealed class WritePath(
 
     [MethodImpl(MethodImplOptions.NoInlining)]
     private bool IsOutcomeWithheld(in Request resolve) => transactions.WithholdsOutcome(StepRequest.BodyOf(resolve).Id);
+
+    private Disposition? CheckWork(in LeaderRequest write) =>
+        write.Request.Operation is Operation.Prepare or Operation.Decide && IsSharedAndLong(write)
+            ? Refuse(write, FaultCode.ValueTooLarge, "these requests take too long to be committed together")
+            : null;
+
+    /// <summary>
+    /// The step of a merged round or a pack holds the keys of several requests, so it must be short. Its coordinator separates them.
+    /// </summary>
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private static bool IsSharedAndLong(in LeaderRequest step) =>
+        StepRequest.BodyOf(step.Request) is { Members.IsEmpty: false } body && !step.Replica.Machine.FitIntoSlice(body.Operations);
 
     private Disposition? Precompute(in LeaderRequest write, long nowMicros) => !EarlyRuns.MayBeLong(write.Request, write.Replica) ? null
         : proposer.IsApplied(write) ? Propose(write, nowMicros, isApplied: true)

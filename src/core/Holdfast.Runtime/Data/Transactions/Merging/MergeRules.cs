@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Buffers.Text;
 using Holdfast.Api;
 using Holdfast.Keyspace;
 
@@ -10,8 +9,6 @@ internal static class MergeRules
 {
     /// <summary>A larger batch gains nothing from sharing its entries.</summary>
     private const int MaxBytes = PipelinePack.MaxBytes;
-
-    private const int MaxPopped = 128;
 
     private const RequestFlags Conditions = RequestFlags.IfAbsent | RequestFlags.IfPresent | RequestFlags.IfRevision;
 
@@ -25,7 +22,7 @@ internal static class MergeRules
         Payload = "these requests can't be committed together; send them separately"u8,
     };
 
-    /// <summary>Whether a batch may be a member, provided that each of its operations stays in one partition.</summary>
+    /// <summary>Whether a batch may be a member or a planned pack. A partition refuses the step if its work is too much.</summary>
     public static bool CanMerge(in Request batch)
     {
         if (batch.Operation != Operation.Batch || batch.Value.Length + batch.Messages.Length > MaxBytes)
@@ -35,7 +32,7 @@ internal static class MergeRules
 
         for (ReadOnlySpan<byte> rest = batch.Value; TryTake(ref rest, out Request operation);)
         {
-            if (!CanMergeOperation(operation))
+            if (operation.Operation > Operation.Query || !operation.Operation.HasKey())
             {
                 return false;
             }
@@ -43,10 +40,6 @@ internal static class MergeRules
 
         return true;
     }
-
-    /// <summary>Whether an operation may share a step. A long write may not: it runs in slices only on keys that are unchanged.</summary>
-    public static bool CanMergeOperation(in Request operation) => operation.Operation <= Operation.Query && operation.Operation.HasKey()
-        && !(operation.Operation == Operation.Call && MayBeLong(operation.Value));
 
     /// <summary>Whether a batch can fail as a whole because of what its keys hold.</summary>
     public static bool MayFail(in Request batch)
@@ -89,24 +82,5 @@ internal static class MergeRules
         bool isRead = Request.TryRead(operations, out operation, out int consumed) == OperationStatus.Done;
         operations = operations[consumed..];
         return isRead;
-    }
-
-    private static bool MayBeLong(ReadOnlySpan<byte> body)
-    {
-        _ = CallBody.TryRead(body, out CallBody call);
-        if (call.Function is not (Function.LPop or Function.RPop or Function.LMPop or Function.SPop or Function.ZPopMin or Function.ZPopMax
-            or Function.ZMPop))
-        {
-            return CommandLookahead.IsUnbounded(call.Function) && CommandLookahead.MayBeLong(body);
-        }
-
-        // The count is the last argument, where there is one.
-        ReadOnlySpan<byte> last = default;
-        for (ArgumentReader arguments = call.Arguments; arguments.Left > 0;)
-        {
-            last = arguments.Next();
-        }
-
-        return call.ArgumentCount > call.KeyCount && Utf8Parser.TryParse(last, out long count, out _) && count > MaxPopped;
     }
 }

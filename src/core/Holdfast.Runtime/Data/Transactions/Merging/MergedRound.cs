@@ -178,14 +178,18 @@ internal sealed class MergedRound
     /// </summary>
     /// <param name="suspects">The members that may have caused it. If there are none, all may have.</param>
     /// <param name="retryMicros">When the suspects try again together, if the cause is temporary. Otherwise each runs alone.</param>
-    /// <param name="cohort">The first of two unused cohort numbers.</param>
-    public void Split(HashSet<Transaction> suspects, long? retryMicros, long cohort)
+    /// <param name="isTooLarge">Whether its size or work caused it. A pack that runs alone is refused, so it first gets a round.</param>
+    /// <param name="lastCohort">The highest cohort number in use.</param>
+    public void Split(HashSet<Transaction> suspects, long? retryMicros, bool isTooLarge, ref long lastCohort)
     {
+        long cohort = (lastCohort += 2) - 1;
         foreach (Transaction member in Members)
         {
             bool isSuspect = suspects.Count == 0 || suspects.Contains(member);
             bool runsAlone = ++member.FailedRounds >= MaxFailures || (isSuspect && retryMicros is null);
-            member.Cohort = runsAlone ? null : cohort + (isSuspect ? 1 : 0);
+            member.Cohort = !runsAlone ? cohort + (isSuspect ? 1 : 0)
+                : isTooLarge && member.IsPack && Members.Count > 1 ? ++lastCohort
+                : null;
             member.NotBeforeMicros = isSuspect ? retryMicros ?? 0 : 0;
         }
     }

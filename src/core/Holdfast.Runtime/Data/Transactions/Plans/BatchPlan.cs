@@ -60,7 +60,7 @@ internal sealed class BatchPlan
         RoutingTable table = services.Table;
         bool isPack = PipelinePack.IsPack(batch);
         bool isSequential = batch.Operation == Operation.Batch && (batch.Flags & RequestFlags.Sequential) != RequestFlags.None;
-        if (!isSequential || !(isPack ? CanPlanPack(batch, table) : CanPlan(batch.Value)))
+        if (!isSequential || !(isPack ? MergeRules.CanMerge(batch) : CanPlan(batch.Value)))
         {
             return null;
         }
@@ -93,19 +93,6 @@ internal sealed class BatchPlan
         }
 
         return plan;
-    }
-
-    /// <summary>Whether a validated pack can run as a plan: each of its operations spans partitions, or could be merged.</summary>
-    public static bool CanPlanPack(in Request pack, RoutingTable table)
-    {
-        bool canPlan = pack.Value.Length <= PipelinePack.MaxBytes;
-        for (ReadOnlySpan<byte> rest = pack.Value; canPlan && MergeRules.TryTake(ref rest, out Request operation);)
-        {
-            canPlan = MergeRules.CanMergeOperation(operation)
-                || (operation.Operation == Operation.Call && KeysPlace.Of(operation, table.Ranges!, table.PartitionBy) is null);
-        }
-
-        return canPlan;
     }
 
     /// <summary>Whether another round is worth trying, after this many revised rounds and attempts.</summary>
