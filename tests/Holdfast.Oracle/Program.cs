@@ -11,7 +11,7 @@ const string Usage = """
       --seeds SEEDS           one round for each seed, such as 7,7,20-30; 1-100 by default
       --seconds N             continue from the first seed for this long
       --partitions N          the cluster's number of partitions; 16 by default
-      --pipeline-order ORDER  the cluster's setting: partition (the default) or strict
+      --pipeline-order ORDER  the cluster's setting: strict (the default) or partition
       --listings yes          compare DBSIZE too; needs empty databases
       --fault PROGRAM         run now and then with a rising number; it must inject a fault, repair it and exit
 
@@ -30,7 +30,7 @@ if (!args.Chunk(2).All(pair => pair.Length == 2 && names.Contains(pair[0]) && op
 }
 
 var order = new RequiredOrder(
-    int.Parse(options.GetValueOrDefault("--partitions", "16")), isStrict: options.GetValueOrDefault("--pipeline-order") == "strict");
+    int.Parse(options.GetValueOrDefault("--partitions", "16")), isStrict: options.GetValueOrDefault("--pipeline-order") != "partition");
 IPEndPoint[] addresses = [.. nodes.Split(',').Select(address => IPEndPoint.Parse(address))];
 var run = new OracleRun(addresses, () => RespConnection.Connect(IPEndPoint.Parse(redis)), order, Console.WriteLine)
 {

@@ -14,7 +14,7 @@ public sealed class RequestAllocationTests
         // The steps are short, so that a node's periodic tasks don't count as the cost of requests.
         using var cluster = new MemoryCluster(nodes: 1, partitions: 1, stepMicros: 20);
         cluster.Form();
-        using var client = new MemoryClient(cluster, node: 0);
+        using var client = new MemoryClient(cluster, node: 0, hasRoutes: true);
 
         AllocationBudget.Require(0, client.SetAll, MemoryClient.Keys);
         AllocationBudget.Require(0, client.GetAll, MemoryClient.Keys);

@@ -19,9 +19,9 @@ public sealed class OracleTests(ITestOutputHelper output)
     private const int Partitions = 16;
 
     [NewerRedisTheory]
-    [InlineData(1, 1, "partition", "1-32")]
+    [InlineData(1, 1, "strict", "1-32")]
     [InlineData(3, 1, "strict", "101-132")]
-    [InlineData(3, 2, "partition", "201-232")]
+    [InlineData(3, 2, "strict", "201-232")]
     [InlineData(5, 1, "partition", "301-324")]
     public async Task A_cluster_behaves_as_one_Redis_server(int nodes, int engines, string order, string seeds)
     {
@@ -30,8 +30,9 @@ public sealed class OracleTests(ITestOutputHelper output)
     }
 
     [NewerRedisTheory]
-    [InlineData(3, 1, "partition", "401-440")]
+    [InlineData(3, 1, "strict", "401-440")]
     [LongRunData(5, 2, "strict", "501-540")]
+    [LongRunData(3, 1, "partition", "601-640")]
     public async Task A_cluster_behaves_as_one_Redis_server_while_nodes_crash_and_pause(int nodes, int engines, string order, string seeds)
     {
         await using Cluster cluster = await StartAsync(nodes, engines, order);
@@ -55,8 +56,12 @@ public sealed class OracleTests(ITestOutputHelper output)
         await cluster.ReadyAsync();
     }
 
-    private Task<Cluster> StartAsync(int nodes, int engines, string order) =>
-        Cluster.StartAsync(output, nodes, $"--partitions={Partitions}", $"--engines={engines}", $"--pipeline-order={order}");
+    // Strict order is the default, so it is checked without a setting.
+    private Task<Cluster> StartAsync(int nodes, int engines, string order)
+    {
+        string[] setting = order == "strict" ? [] : [$"--pipeline-order={order}"];
+        return Cluster.StartAsync(output, nodes, [$"--partitions={Partitions}", $"--engines={engines}", .. setting]);
+    }
 
     private async Task CompareAsync(Cluster cluster, string order, string defaultSeeds, Func<int, Task>? injectFault)
     {

@@ -188,7 +188,8 @@ public sealed class MultiKeyCommandTests : IDisposable
     public void Held_reads_are_not_sent_until_the_client_reads_its_replies()
     {
         using FakeConnection client = _node.Connect(new RespOptions { MaxUnsentBytes = 1_000_000 });
-        client.Feed($"MGET {_one} {_two}\r\nLRANGE list 0 -1\r\n");
+        client.Feed($"MGET {_one} {_two}\r\n");
+        client.Feed("LRANGE list 0 -1\r\n");
         client.UnsentBytes = 1_000_000;
         _node.Gate.DeliverAll();
         Assert.Single(_node.Gate.Log);

@@ -3,7 +3,10 @@ using System.Buffers.Binary;
 using System.Text;
 using Holdfast.Api;
 using Holdfast.Buffers;
+using Holdfast.Placement;
 using Holdfast.Primitives;
+using Holdfast.Runtime.Data.Ordering;
+using Holdfast.Runtime.Data.Requests;
 using Holdfast.TestKit.Nodes;
 
 namespace Holdfast.Resp.Tests.Fakes;
@@ -113,7 +116,11 @@ public sealed class FakeGate(int partitions = 4) : IRequestGate
     {
         FakeSession session = new(this, sink);
         _sessions.Add(session);
-        return session;
+        return !sink.IsPipelined ? session : new PipelinedSession(sink, ordered =>
+        {
+            session.ReplySink = ordered;
+            return session;
+        });
     }
 
     /// <summary>Replies that wait to be delivered.</summary>
@@ -146,7 +153,7 @@ public sealed class FakeGate(int partitions = 4) : IRequestGate
             delivered += batch.Length;
             if (batch.Length > 0)
             {
-                session.Sink.OnReplies([.. batch.SelectMany(reply => reply)]);
+                session.ReplySink.OnReplies([.. batch.SelectMany(reply => reply)]);
             }
         }
 
@@ -257,9 +264,15 @@ public sealed class FakeGate(int partitions = 4) : IRequestGate
         return output.WrittenSpan.ToArray();
     }
 
-    private sealed class FakeSession(FakeGate gate, IReplySink sink) : IRequestSession
+    private sealed class FakeSession(FakeGate gate, IReplySink sink) : IPipelineTarget
     {
         public IReplySink Sink { get; } = sink;
+
+        public IReplySink ReplySink { get; set; } = sink;
+
+        public RequestBuffers Buffers { get; } = new();
+
+        public PlantedBugs Bugs => PlantedBugs.None;
 
         private readonly List<(ulong Id, PartitionId Partition, Revision After, RequestFlags Flags, byte[] Value)> _polls = [];
 
@@ -323,6 +336,12 @@ public sealed class FakeGate(int partitions = 4) : IRequestGate
             Replies.Add(gate._store.Run(id, new RelayedProgram(gate.ChangeProgram?.Invoke(program) ?? program, gate.Channels), keys));
             return true;
         }
+
+        public PartitionId? PartitionOf(ReadOnlySpan<byte> key) => new SlotRanges(gate._partitions).PartitionOf(SlotHash.Of(key));
+
+        public long? Admit(in Request request, long heldBytes) => long.MaxValue;
+
+        public uint? TimeoutOf(in Request request, long deadlineMicros) => request.TimeoutMs;
 
         public SlowRequest? FindSlow(ulong id) => gate.Slow;
 

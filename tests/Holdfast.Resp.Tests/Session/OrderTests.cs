@@ -115,6 +115,7 @@ public sealed class OrderTests
     public void After_READONLY_a_command_over_many_keys_sends_them_in_windows_and_keeps_its_place()
     {
         FakeShards shards = new();
+        Array.Fill(shards.Leaders, 1u);
         FakeNode node = new(4, shards, shards);
         using FakeConnection client = node.Connect();
         string[] keys = [.. Enumerable.Range(0, 600).Select(i => $"k{i}")];

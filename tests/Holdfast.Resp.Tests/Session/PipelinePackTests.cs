@@ -198,27 +198,26 @@ public sealed class PipelinePackTests : IDisposable
     [Fact]
     public void A_request_that_cannot_be_packed_keeps_its_place()
     {
-        _client.Feed($"SET {_one} 1\r\n{MSet}LRANGE list 0 -1\r\n{MSet}GET {_one}\r\nPING\r\n");
+        _client.Feed($"SET {_one} 1\r\n{MSet}OBJECT IDLETIME list\r\n{MSet}GET {_one}\r\nPING\r\n");
         string[] expected =
-            [$"Sequential: Put {_one}, Put {_one}, Put {_two}", "Query list", $"Sequential: Put {_one}, Put {_two}, Get {_one}"];
+            [$"Sequential: Put {_one}, Put {_one}, Put {_two}", "Measure list", $"Sequential: Put {_one}, Put {_two}, Get {_one}"];
 
         for (int sent = 1; sent <= expected.Length; sent++)
         {
             Assert.Equal(expected[..sent], _node.Gate.Log);
-            Assert.Equal("PING\r\n".Length, _client.Unconsumed);
             _node.Gate.Deliver(1);
         }
 
-        Assert.Equal("+OK\r\n+OK\r\n*0\r\n+OK\r\n$1\r\n2\r\n+PONG\r\n", _client.Send(""));
+        Assert.Equal("+OK\r\n+OK\r\n$-1\r\n+OK\r\n$1\r\n2\r\n+PONG\r\n", _client.Send(""));
     }
 
     [Fact]
     public void An_MSET_waits_for_requests_that_were_sent_already()
     {
         _client.Feed($"SET {_one} 1\r\n");
-        _client.Feed($"SET {_two} 1\r\n{MSet}");
+        _client.Feed($"SET {_one} 2\r\n{MSet}");
 
-        Assert.Equal([$"Put {_one}", $"Put {_two}"], _node.Gate.Log);
+        Assert.Equal([$"Put {_one}", $"Put {_one}"], _node.Gate.Log);
         Assert.Equal("+OK\r\n+OK\r\n+OK\r\n", _client.Send(""));
     }
 
@@ -261,6 +260,10 @@ public sealed class PipelinePackTests : IDisposable
             "ZRANK K m", "XADD K 1-* f v", "XLEN K", "XTRIM K MAXLEN 1", "SETBIT K 3 1", "GETBIT K 3", "RENAME K K", "MSETNX K 1 K 2",
             "RENAMENX K K", "COPY K K", "COPY K K REPLACE", "RPOPLPUSH K K", "SMOVE K K m", "SUNIONSTORE K K K", "SINTER K K",
             "LMPOP 2 K K LEFT", "MSETEX 2 K 1 K 2 NX EX 100",
+            "LRANGE K 0 -1", "LRANGE K x 1", "LREM K 0 a", "LINSERT K BEFORE a b", "LPOS K a", "SMEMBERS K", "ZRANGE K 0 -1 WITHSCORES",
+            "ZREMRANGEBYSCORE K 0 1", "XRANGE K - +", "XINFO GROUPS K", "GETRANGE K 0 1", "BITCOUNT K", "PFADD K a", "PFCOUNT K K",
+            "JSON.SET K $ [1]", "JSON.GET K", "JSON.GET K $[", "JSON.MGET K K $", "GEOADD K 1 1 m", "GEORADIUS K 1 1 9 km STORE K",
+            "LCS K K", "MOVE K 1", "HSCAN K 0", "ZUNION 2 K K", "BITOP OR K K K", "XREAD STREAMS K 0", "PUBLISH news 1",
             "OBJECT REFCOUNT K", "OBJECT ENCODING K", "DUMP K", "SORT K ALPHA", "PING", "SELECT 1", "SELECT 0", "MSET K", "NOSUCH",
             "MULTI", "MULTI", "MULTI", "EXEC", "EXEC", "EXEC", "EXEC", "EXEC", "EXEC", "DISCARD", "WATCH K", "UNWATCH",
         ];

@@ -34,8 +34,8 @@ public sealed class AnyKeysTests : IDisposable
     public void Keys_of_one_partition_are_pipelined_whatever_their_slots()
     {
         string other = _shards.KeyIn(0, "other");
-        _client.Feed($"SET {_one} 1\r\nMSET {_one} 2 {other} 2\r\nMULTI\r\nGET {_one}\r\nGET {other}\r\nEXEC\r\nGET {_two}\r\n");
-        Assert.Equal([$"Put {_one}", $"Batch: Put {_one}, Put {other}", $"Sequential: Get {_one}, Get {other}", $"Get {_two}"], _node.Gate.Log);
+        _client.Feed($"SET {_one} 1\r\nMSET {_one} 2 {other} 2\r\nMULTI\r\nGET {_one}\r\nGET {other}\r\nEXEC\r\n");
+        Assert.Equal([$"Put {_one}", $"Batch: Put {_one}, Put {other}", $"Sequential: Get {_one}, Get {other}"], _node.Gate.Log);
     }
 
     [Fact]

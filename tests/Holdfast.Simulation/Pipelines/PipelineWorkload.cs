@@ -31,6 +31,7 @@ internal sealed class PipelineWorkload(SeededRandom random)
         6 => PushAndBlock(),
         9 => [.. Enumerable.Range(0, 1 + random.Next(3)).SelectMany(_ => SetAndRename())],
         10 => random.Chance(0.5) ? PushAndMove() : SetTwiceIfAbsent(),
+        11 => PushTrimRead(),
         20 => [new(["MGET", .. TwoKeys()]) { MayBeSpread = true }],
         21 or 22 => [OnPair()],
         _ => [StringCommand()],
@@ -177,6 +178,16 @@ internal sealed class PipelineWorkload(SeededRandom random)
         string list = $"pipe-list-{element}";
         PipelinedCommand push = new("RPUSH", list, element);
         return [push, new("LRANGE", list, "0", "-1") { Expected = element, Given = [push] }, new("DEL", list) { Expected = "1", Given = [push] }];
+    }
+
+    /// <summary>Trimming the longer list exceeds the work budget of a pack on a node with short slices.</summary>
+    private PipelinedCommand[] PushTrimRead()
+    {
+        string last = NextValue();
+        string list = $"pipe-list-{last}";
+        PipelinedCommand push = new(["RPUSH", list, .. Enumerable.Repeat("old", random.Chance(0.3) ? 100 : 2), last]);
+        PipelinedCommand trim = new("LTRIM", list, "-1", "-1");
+        return [push, Set(), trim, new("LRANGE", list, "0", "-1") { Expected = last, Given = [push, trim] }];
     }
 
     private PipelinedCommand[] PushAndBlock()

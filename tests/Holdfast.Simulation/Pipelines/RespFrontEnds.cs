@@ -8,13 +8,13 @@ namespace Holdfast.Simulation;
 /// <summary>The Redis front end of each running process, put together as the server does it.</summary>
 internal sealed class RespFrontEnds
 {
-    private static readonly SharedSettings Strict =
-        new(1, new Dictionary<string, string> { [SharedSettings.PipelineOrder] = SharedSettings.StrictOrder });
+    private static readonly SharedSettings PartitionOrder =
+        new(1, new Dictionary<string, string> { [SharedSettings.PipelineOrder] = SharedSettings.PartitionOrder });
 
     private readonly Dictionary<int, (int Boot, RespServer Server)> _servers = [];
 
-    /// <summary>Whether a process runs with <c>--pipeline-order strict</c>. Every other one does, to cover both orders.</summary>
-    public static bool IsStrict(SimHost host) => (host.Index + host.Boot) % 2 == 0;
+    /// <summary>Whether a process has the default order. Every third one runs with <c>--pipeline-order partition</c>.</summary>
+    public static bool IsStrict(SimHost host) => (host.Index + host.Boot) % 3 != 2;
 
     /// <summary>The server of the process's first engine; null if the process did not start.</summary>
     public RespServer? Of(SimHost host, ISimNode node)
@@ -30,7 +30,7 @@ internal sealed class RespFrontEnds
         }
 
         var identity = new RespIdentity { RunId = $"{host.Index:x20}{host.Boot:x20}", Port = 8000 };
-        SharedSettings settings = IsStrict(host) ? Strict : SharedSettings.None;
+        SharedSettings settings = IsStrict(host) ? SharedSettings.None : PartitionOrder;
         var server = new RespServer(new Gate(first, first), first.View, new Clock(host.Clock), identity)
         {
             Budget = host.Budget ?? new BufferBudget(BufferBudget.AmpleBytes),

@@ -4,8 +4,8 @@ namespace Holdfast.Api;
 
 /// <summary>
 /// Builds a <i>pack</i>: consecutive requests of a pipeline as one sequential batch over partitions (docs/adr/0057). It differs from other
-/// batches in two ways. Watchers see its requests as separate changes. And it is refused, not applied, where it would reach a limit that
-/// its requests don't reach one by one.
+/// batches in two ways. Watchers see its requests as separate changes. And it is refused, not applied, where it would take long, or reach
+/// a limit that its requests don't reach one by one.
 /// </summary>
 /// <param name="expectedBytes">The encoded size of its requests. It grows if they need more.</param>
 public sealed class PipelinePack(int expectedBytes = 256)
@@ -31,6 +31,7 @@ public sealed class PipelinePack(int expectedBytes = 256)
         if (request.Operation != Operation.Batch)
         {
             request.Id = 0;
+            request.Flags &= request.Operation.IsWrite() ? request.Flags : ~UseMeasures.NoTouch;
             _batch.Add(request);
             return;
         }
@@ -45,10 +46,10 @@ public sealed class PipelinePack(int expectedBytes = 256)
     }
 
     /// <summary>The pack as a request without an id. <paramref name="key"/> is any of its keys.</summary>
-    public Request ToRequest(ReadOnlySpan<byte> key)
+    public Request ToRequest(ReadOnlySpan<byte> key, bool needsRevisions = false)
     {
         Request request = _batch.ToRequest(key, sequential: true);
-        request.Flags |= RequestFlags.WithoutRevisions;
+        request.Flags |= needsRevisions ? RequestFlags.None : RequestFlags.WithoutRevisions;
         request.Argument = Mark;
         return request;
     }

@@ -14,10 +14,10 @@ public sealed record SharedSettings(ulong Version, IReadOnlyDictionary<string, s
     /// <summary>The name of the setting that says which pipelined commands keep their order.</summary>
     public const string PipelineOrder = "pipeline-order";
 
-    /// <summary>The default <see cref="PipelineOrder"/>: commands in different partitions may overtake each other.</summary>
+    /// <summary>The <see cref="PipelineOrder"/> in which commands in different partitions may overtake each other.</summary>
     public const string PartitionOrder = "partition";
 
-    /// <summary>The <see cref="PipelineOrder"/> in which all commands of a connection take effect in the order sent.</summary>
+    /// <summary>The default <see cref="PipelineOrder"/>: all commands of a connection take effect in the order sent.</summary>
     public const string StrictOrder = "strict";
 
     /// <summary>The maximum length of a value.</summary>

@@ -28,6 +28,7 @@ public interface IRequestSession : IDisposable
     /// <summary>
     /// Hands over one or more whole, encoded requests. They are copied or carried out before this returns, and each gets
     /// exactly one reply, at its deadline at the latest. Never blocks. Ids must be unique among the session's open requests.
+    /// A pipelining caller submits nothing to say that it has room for replies again.
     /// </summary>
     void Submit(ReadOnlySpan<byte> requests);
 
@@ -55,11 +56,14 @@ public interface IReplySink
     /// </summary>
     bool HasRoom => true;
 
-    /// <summary>
-    /// Whether the caller passes a client's pipeline on as it is. The session then also orders batches over several partitions, and
-    /// messages. Other callers do that themselves, by waiting for replies.
-    /// </summary>
+    /// <summary>Whether the caller passes a client's pipeline on, for the session to keep in <see cref="Order"/>. Read once.</summary>
     bool IsPipelined => false;
+
+    /// <summary>The order of the requests that a pipelining caller submits now.</summary>
+    RequestOrder Order => RequestOrder.SharedKeys;
+
+    /// <summary>Whether the replies to writes must have their revisions even if the session commits the writes together.</summary>
+    bool NeedsRevisions => true;
 
     /// <summary>
     /// One or more whole, encoded replies, in any order of requests; the bytes are gone after the return. Called on the

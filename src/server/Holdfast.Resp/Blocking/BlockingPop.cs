@@ -1,10 +1,10 @@
 using Holdfast.Access;
 using Holdfast.Api;
 using Holdfast.Primitives;
+using Holdfast.Redis;
 using Holdfast.Resp.Commands;
 using Holdfast.Resp.Protocol;
 using Holdfast.Resp.Replies;
-using Holdfast.Resp.Transactions;
 
 namespace Holdfast.Resp.Blocking;
 

@@ -31,8 +31,8 @@ internal static class BatchCommands
             return;
         }
 
-        // A failed check would abort the whole transaction or pack.
-        if (session.QueuingInto is not null || (session.JoinsPack && command.Count <= MaxPackedArguments))
+        // A failed check would abort the whole transaction or pack. But only puts report the revisions that tracking needs.
+        if (session.QueuingInto is not null || (session is { JoinsPack: true, Tracking: null } && command.Count <= MaxPackedArguments))
         {
             CallMSetNx(session, command);
             return;

@@ -10,7 +10,6 @@ internal static class BatchRows
     [
         new("copy", -3, CommandTraits.Write | CommandTraits.DenyOom, BatchCommands.Copy)
         {
-            SendsOneRequest = true,
             Arguments = "source:key destination:key [DB destination-db:integer] [REPLACE]",
             HasTargetDatabase = true,
             Keys = KeyPositions.Two("RO access", "OW update"),
@@ -21,7 +20,6 @@ internal static class BatchRows
         },
         new("mset", -3, CommandTraits.Write | CommandTraits.DenyOom, BatchCommands.MSet)
         {
-            SendsOneRequest = true,
             Arguments = "key_value{key value}...",
             Keys = KeyPositions.Pairs("OW update"),
             Group = "string",
@@ -56,7 +54,6 @@ internal static class BatchRows
         },
         new("rename", 3, CommandTraits.Write, BatchCommands.Rename)
         {
-            SendsOneRequest = true,
             Arguments = "key newkey:key",
             Keys = KeyPositions.Two("RW access delete", "OW update"),
             Group = "generic",
@@ -65,7 +62,6 @@ internal static class BatchRows
         },
         new("renamenx", 3, CommandTraits.Write | CommandTraits.Fast, BatchCommands.RenameNx)
         {
-            SendsOneRequest = true,
             Arguments = "key newkey:key",
             Keys = KeyPositions.Two("RW access delete", "OW insert"),
             Group = "generic",

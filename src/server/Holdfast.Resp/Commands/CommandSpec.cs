@@ -102,7 +102,7 @@ internal sealed record CommandSpec(string Name, int Arity, CommandTraits Traits,
     /// <param name="handler">The handler, if the command does more than pass on its arguments and the result.</param>
     public CommandSpec(Function function, CommandTraits traits = CommandTraits.None, string? alias = null, CommandHandler? handler = null)
         : this(alias ?? function.Row().Name.Split(' ')[^1], ArityOf(function), traits | TraitsOf(function.Row()),
-            handler ?? FunctionCommands.Of(function)) => (Function, SendsOneRequest) = (function, true);
+            handler ?? FunctionCommands.Of(function)) => Function = function;
 
     /// <summary>The function that defines it; none if the row states its own name and arity.</summary>
     public Function Function { get; }
@@ -191,9 +191,6 @@ internal sealed record CommandSpec(string Name, int Arity, CommandTraits Traits,
 
     /// <summary>Whether it sends a request for each key where <see cref="RespSession.SplitsKeys"/> says so.</summary>
     public bool MaySplitKeys { get; init; }
-
-    /// <summary>Whether its handler sends a single request for all its keys, so that it can be packed with its neighbors.</summary>
-    public bool SendsOneRequest { get; init; }
 
     /// <summary>What becomes of it between MULTI and EXEC. What works on keys is queued, unless its row says otherwise.</summary>
     public TransactionRule InTransaction

@@ -17,9 +17,6 @@ internal static class JsonRows
         {
             Keys = KeyPositions.AllButLast("RO access"),
             Handler = MultiKeyCommands.JsonMGet,
-
-            // Its work is unbounded, so it must stay out of packs.
-            SendsOneRequest = false,
         },
         Row(Function.JsonSet, "key path value [condition(NX|XX)]", "Set the JSON values at a path"),
         Row(Function.JsonMSet, "triplet{key path value}...", "Set JSON values in several keys atomically") with

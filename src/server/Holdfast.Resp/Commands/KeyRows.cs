@@ -13,7 +13,6 @@ internal static class KeyRows
         {
             Arguments = "key...",
             Keys = KeyPositions.All("RM delete"),
-            SendsOneRequest = true,
             MaySplitKeys = true,
             Group = "generic",
             Since = "1.0.0",
@@ -25,7 +24,6 @@ internal static class KeyRows
         {
             Arguments = "key...",
             Keys = KeyPositions.All("RO"),
-            SendsOneRequest = true,
             MaySplitKeys = true,
             Group = "generic",
             Since = "1.0.0",
@@ -119,7 +117,6 @@ internal static class KeyRows
         {
             Arguments = "key...",
             Keys = KeyPositions.All("RO"),
-            SendsOneRequest = true,
             MaySplitKeys = true,
             Group = "generic",
             Since = "3.2.1",
@@ -139,7 +136,6 @@ internal static class KeyRows
         {
             Arguments = "key...",
             Keys = KeyPositions.All("RM delete"),
-            SendsOneRequest = true,
             MaySplitKeys = true,
             Group = "generic",
             Since = "4.0.0",

@@ -144,7 +144,6 @@ internal static class ListRows
         },
         new("rpoplpush", 3, CommandTraits.Write | CommandTraits.DenyOom, ListCommands.RPopLPush)
         {
-            SendsOneRequest = true,
             Arguments = "source:key destination:key",
             Keys = KeyPositions.Two("RW access delete", "RW insert"),
             Group = "list",

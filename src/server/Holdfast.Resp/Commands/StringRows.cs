@@ -138,7 +138,6 @@ internal static class StringRows
         {
             Arguments = "key...",
             Keys = KeyPositions.All("RO access"),
-            SendsOneRequest = true,
             MaySplitKeys = true,
             Group = "string",
             Since = "1.0.0",

@@ -4,7 +4,6 @@ using Holdfast.Primitives;
 using Holdfast.Redis;
 using Holdfast.Resp.Commands;
 using Holdfast.Resp.Protocol;
-using Holdfast.Resp.Transactions;
 
 namespace Holdfast.Resp.Replies;
 

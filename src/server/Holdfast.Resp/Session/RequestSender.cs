@@ -1,7 +1,6 @@
 using System.Buffers;
 using Holdfast.Api;
 using Holdfast.Buffers;
-using Holdfast.Primitives;
 using Holdfast.Resp.PubSub;
 using Holdfast.Resp.Replies;
 
@@ -15,54 +14,13 @@ internal sealed class RequestSender(IRequestSession gate)
 
     private readonly PooledBuffer _buffer = new(leastBytes: 4096, keptBytes: 0);
     private DeferredMessages? _deferred;
-    private PipelinePacker? _packer;
 
     /// <summary>The session's handle at its engine. The session replaces it when it moves, and disposes it.</summary>
     public IRequestSession Gate { get; set; } = gate;
 
-    /// <summary>The packer while it holds requests back, or waits for their replies; otherwise null.</summary>
-    public PipelinePacker? Packer => _packer is { IsActive: true } ? _packer : null;
-
-    /// <summary>
-    /// The lane of the last request. Requests in one lane need no waiting to be ordered as promised. With strict order each
-    /// partition is a lane, and commands without keys have their own. Otherwise one lane has all requests except batches over partitions.
-    /// </summary>
-    public int Lane { get; private set; }
-
-    /// <summary>The lane of the current command. It becomes <see cref="Lane"/> only if the command sends a request.</summary>
-    public int NextLane { get; set; }
-
-    /// <summary>Whether no request of this command or a later one was submitted yet.</summary>
-    public bool HoldsAllFrom(ulong command) =>
-        Request.TryRead(_buffer.Written, out Request first, out _) == OperationStatus.Done && first.Id == RequestId.Of(command, 0);
-
-    /// <summary>Makes the requests that are not submitted yet, and those that follow them, go through the packer.</summary>
-    public PipelinePacker StartPacking()
-    {
-        _packer ??= new();
-        ReadOnlySpan<byte> rest = _buffer.Written;
-        for (; Request.TryRead(rest, out Request earlier, out int consumed) == OperationStatus.Done; rest = rest[consumed..])
-        {
-            _packer.Add(earlier, Lane);
-        }
-
-        _buffer.Clear();
-        return _packer;
-    }
-
-    /// <summary>Adds a batch over partitions, which the packer keeps in order.</summary>
-    public void SendSpread(in Request batch, IRouteMap routes) => StartPacking().AddSpread(batch, routes);
-
     /// <summary>Adds a request, after submitting the earlier ones if the batch would be too large.</summary>
     public void Send(in Request request)
     {
-        Lane = NextLane;
-        if (Packer is { } packer)
-        {
-            packer.Add(request, Lane);
-            return;
-        }
-
         if (_buffer.Written.Length > 0 && _buffer.Written.Length + request.EncodedBytes > FlushBytes)
         {
             Flush();
@@ -99,7 +57,6 @@ internal sealed class RequestSender(IRequestSession gate)
     /// <summary>Submits the collected requests.</summary>
     public void Flush()
     {
-        _packer?.WriteNext(_buffer);
         if (_buffer.Written.Length > 0)
         {
             Gate.Submit(_buffer.HandOver());
@@ -108,11 +65,7 @@ internal sealed class RequestSender(IRequestSession gate)
     }
 
     /// <summary>Drops the collected requests.</summary>
-    public void Clear()
-    {
-        _buffer.Clear();
-        _packer = null;
-    }
+    public void Clear() => _buffer.Clear();
 
     // A shared value stays where it is, and gets the request's header put before it.
     private bool TrySubmitInPlace(in Request request)

@@ -1,8 +1,6 @@
-using System.Buffers;
 using System.Runtime.CompilerServices;
 using Holdfast.Access;
 using Holdfast.Api;
-using Holdfast.Buffers;
 using Holdfast.Primitives;
 using Holdfast.Resp.Commands;
 using Holdfast.Resp.Databases;
@@ -15,16 +13,18 @@ namespace Holdfast.Resp;
 // How command handlers send requests, and how the engine's replies complete their commands.
 public sealed partial class RespSession
 {
-    // With strict order, the lanes of published messages and of the other commands without keys.
-    private const int MessageLane = -1;
-    private const int ServerLane = -2;
+    // Whether the pending commands do nothing but send requests, which the engine's session keeps in order.
+    private bool _isPlain;
 
-    // The pending commands from this number on do nothing but send requests on keys.
-    private ulong _firstPlain;
-    private bool _wasPlain = true;
+    /// <inheritdoc/>
+    /// <remarks>A script's commands are in order anyway, and the cluster port has Redis Cluster's rules.</remarks>
+    public bool IsPipelined { get; }
 
-    // Whether the current command spans partitions, and the packer keeps it in order.
-    private bool _isPacked;
+    /// <inheritdoc/>
+    public RequestOrder Order => _isPlain ? Context.Order : RequestOrder.None;
+
+    /// <inheritdoc/>
+    public bool NeedsRevisions => Tracking is not null;
 
     /// <summary>Whether only a part of a pipeline has its replies so far. The host may wait briefly, to send them all together.</summary>
     public bool ExpectsMoreReplies => Replies.ExpectsNextSoon;
@@ -32,8 +32,8 @@ public sealed partial class RespSession
     /// <summary>Writes the reply of a command that needs no request. In a transaction, the reply is kept for EXEC.</summary>
     internal RespWriter Writer => QueuingInto is { } transaction ? transaction.Writer(Client.Resp3) : Replies.Writer;
 
-    /// <summary>Whether the current command follows one across partitions, with which it may be packed.</summary>
-    internal bool JoinsPack => _requests.Packer is not null;
+    /// <summary>Whether the current command follows others with which it may be packed.</summary>
+    internal bool JoinsPack => _isPlain && Replies.Count > 0;
 
     /// <inheritdoc cref="ReplyQueue.Next"/>
     internal ulong NextNumber => Replies.Next;
@@ -123,11 +123,9 @@ public sealed partial class RespSession
     /// <param name="request">The request.</param>
     /// <param name="mayBeStale">Whether any replica may serve it, if the client allows stale reads.</param>
     /// <param name="waitMs">How long it may block, in addition to the usual timeout.</param>
-    internal void Send(Request request, bool mayBeStale = true, uint waitMs = 0) =>
-        Send(ref request, mayBeStale, waitMs, isPacked: false);
+    internal void Send(Request request, bool mayBeStale = true, uint waitMs = 0) => Send(ref request, mayBeStale, waitMs);
 
-    // A packed request is a batch over partitions that the packer keeps in order.
-    private void Send(ref Request request, bool mayBeStale, uint waitMs, bool isPacked)
+    private void Send(ref Request request, bool mayBeStale, uint waitMs)
     {
         request.TimeoutMs = Options.RequestTimeoutMs + waitMs;
         if (Tracking is not null)
@@ -147,11 +145,8 @@ public sealed partial class RespSession
         }
 
         Replies.CountRequest(request.EncodedBytes);
-        if (isPacked)
-        {
-            _requests.SendSpread(request, Server.Routes!);
-        }
-        else if (request.Operation != Operation.Publish || Options.Bugs.PublishesEarly || !_requests.TryDefer(request, Replies.First))
+        if (request.Operation != Operation.Publish || Order == RequestOrder.Strict || Options.Bugs.PublishesEarly
+            || !_requests.TryDefer(request, Replies.First))
         {
             HugeCopy?.Share(ref request);
             _requests.Send(request);
@@ -164,90 +159,52 @@ public sealed partial class RespSession
         && Replies.Spec is { Name: not "touch" } spec && (spec.Traits & CommandTraits.ReadOnly) != CommandTraits.None
         && Server.Cluster.Current.FeatureLevel?.Active >= FeatureLevels.NoTouch;
 
-    // The engine keeps order only within a partition. Across partitions, either the packer does or later commands wait.
     private void SendOrdered(ref Request request, bool isOverPartitions)
     {
-        if (isOverPartitions && !_isPacked)
+        if (isOverPartitions && !_isPlain)
         {
             Replies.HoldBackUntil(RequestId.Command(request.Id));
         }
 
-        Send(ref request, mayBeStale: true, waitMs: 0, isOverPartitions && _isPacked);
+        Send(ref request, mayBeStale: true, waitMs: 0);
     }
 
     /// <summary>
-    /// Whether a command must wait for the replies to earlier ones. The engine orders requests only within a partition, so a command that
-    /// leaves the <see cref="RequestSender.Lane"/> of the earlier ones is packed with them or waits (docs/adr/0074).
+    /// Whether a command must wait for the replies to earlier ones. The engine's session orders the requests of plain commands. Any other
+    /// command that other clients can observe runs alone (docs/adr/0074).
     /// </summary>
-    private bool WaitsForEarlier(CommandSpec spec, in RespCommand command)
+    private bool WaitsForEarlier(CommandSpec spec)
     {
-        bool isPlain = IsPlain(spec);
-        _firstPlain = _wasPlain ? _firstPlain : Replies.Next;
-        int? lane = HasKeysOverPartitions ? null : LaneOf(spec, command);
-        bool leavesLane = lane != _requests.Lane;
-
-        // A huge command fits into no pack, and the packer would only copy it. Reads in a pack count as uses of their keys.
-        bool joinsPack = leavesLane && isPlain && !Client.NoTouch && (lane is not null || InTransaction || spec.SendsOneRequest)
-            && command.Bytes < SharedArrays.MinBytes && CanPack();
-        _isPacked = joinsPack && HasKeysOverPartitions;
-        if (Replies.Count > 0 && !joinsPack && (leavesLane || StartsAfterReplies(spec) || (!isPlain && _requests.Packer is not null)))
+        if (!IsPipelined)
         {
-            return true;
+            return Replies.Count > 0 && (HasKeysOverPartitions || StartsAfterReplies(spec));
         }
 
-        if (joinsPack && Replies.Count == 0)
+        if (Replies.Count > 0)
         {
-            // What completed commands have left in the buffer gets no reply that the packer could wait for.
+            return !_isPlain || !(IsPlain(spec) || IsPrivate(spec) || (spec.RunsScript && Options.Bugs.StartsScriptsEarly));
+        }
+
+        if (_isPlain != IsPlain(spec))
+        {
+            // What completed commands have left in the buffer keeps their order.
             _requests.Flush();
-        }
-        else if (joinsPack)
-        {
-            _requests.StartPacking();
+            _isPlain = !_isPlain;
         }
 
-        _requests.NextLane = lane ?? _requests.Lane;
-        _wasPlain = isPlain;
         return false;
     }
 
-    // A pack's reply lacks the revisions that client-side caching needs for the client's own writes.
     private bool IsPlain(CommandSpec spec) => InTransaction
-        ? Tracking is null && _transactions!.IsPlain(spec)
-        : (Tracking is null || (spec.Traits & CommandTraits.ReadOnly) != CommandTraits.None) && (spec is
-        {
-            Keys.First: > 0, Channels: null, MayBlock: false, RunsScript: false, ComesAfterReplies: false, BeginsWatch: false,
-        } || spec.Handler == TransactionCommands.Multi);
+        ? _transactions!.IsPlain(spec)
+        : spec is { MayBlock: false, RunsScript: false, ComesAfterReplies: false, BeginsWatch: false, OverPartitions: false }
+            and ({ Keys.First: > 0, Channels: null } or { Channels.IsFirstAlone: true })
+            || spec.Handler == TransactionCommands.Multi;
 
-    /// <summary>The lane of a command that doesn't span partitions.</summary>
-    private int? LaneOf(CommandSpec spec, in RespCommand command)
-    {
-        if (!Context.OrdersAcrossKeys)
-        {
-            return _requests.Lane;
-        }
-
-        if (InTransaction)
-        {
-            return spec.Handler == TransactionCommands.Exec && !Transaction!.Key.IsEmpty
-                ? (int)Server.Routes!.PartitionOf(Server.Routes.SlotOf(Transaction.Key)).Value
-                : _requests.Lane;
-        }
-
-        if (spec.Keys is not { First: > 0, AreKeys: true })
-        {
-            // Other clients can't see the effect of commands such as PING, SELECT and MULTI.
-            const CommandCategories OfOneClient = CommandCategories.Connection | CommandCategories.Transaction;
-            bool isPrivate = (spec.Word.Categories & OfOneClient) != CommandCategories.None
-                && (spec.Traits & CommandTraits.Admin) == CommandTraits.None;
-            return isPrivate ? _requests.Lane : spec.Channels is { IsFirstAlone: true } ? MessageLane : ServerLane;
-        }
-
-        bool isUnordered = !spec.TakesCount(command.Count) || spec.RunsScript || (MayReadStale && !spec.IsWrite && !spec.BeginsWatch);
-        return isUnordered ? _requests.Lane : (int?)Router.PartitionOf(spec, command)?.Value;
-    }
-
-    private bool CanPack() => Server.Routes is not null
-        && (_requests.Packer is not null || Replies.Count == 0 || (Replies.First >= _firstPlain && _requests.HoldsAllFrom(Replies.First)));
+    // Commands such as PING and SELECT send no request, and other clients can't see their effect.
+    private bool IsPrivate(CommandSpec spec) => !InTransaction && !spec.BeginsWatch && !spec.ComesAfterReplies
+        && (spec.Word.Categories & (CommandCategories.Connection | CommandCategories.Transaction)) != CommandCategories.None
+        && (spec.Traits & CommandTraits.Admin) == CommandTraits.None && spec.Name is not ("wait" or "waitaof" or "tracking");
 
     // A sequential batch reports a failure with the operation's own error text.
     [MethodImpl(MethodImplOptions.NoInlining)]
@@ -269,16 +226,6 @@ public sealed partial class RespSession
     {
         if (reply.Id == RequestId.Unheard)
         {
-            return;
-        }
-
-        if (_requests.Packer is { } packer && packer.TryUnpack(reply, out ReadOnlySpan<byte> unpacked))
-        {
-            for (; Reply.TryRead(unpacked, out Reply own, out int used) == OperationStatus.Done; unpacked = unpacked[used..])
-            {
-                OnReply(own);
-            }
-
             return;
         }
 
@@ -347,6 +294,16 @@ public sealed partial class RespSession
 
         _transactions?.ResumeReply();
         Flush(written);
+        ResumeHeldRequests();
+    }
+
+    // The engine's session holds requests back while there is no room for replies.
+    private void ResumeHeldRequests()
+    {
+        if (_isPlain && Replies.Count > 0)
+        {
+            _requests.Gate.Submit(default);
+        }
     }
 
     /// <summary>Completes a command and writes the replies that are ready, each with the invalidations that waited for it.</summary>

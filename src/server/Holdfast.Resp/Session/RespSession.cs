@@ -8,6 +8,7 @@ using Holdfast.Resp.Commands;
 using Holdfast.Resp.Protocol;
 using Holdfast.Resp.PubSub;
 using Holdfast.Resp.Replies;
+using Holdfast.Resp.Scripts;
 using Holdfast.Resp.Transactions;
 
 namespace Holdfast.Resp;
@@ -40,6 +41,7 @@ public sealed partial class RespSession : IClientSink, IBudgetedSink, IDisposabl
         _output = output;
         _parser = new RespParser { MaxBulkBytes = RespParser.MaxLineBytes, MaxCommandBytes = options.MaxCommandBytes };
         _parser.MaxBufferedBytes = server.Budget.MaxRequestBytes;
+        IsPipelined = server is { Gate: not CopiesGate, Routes: not null } && !options.Cluster;
         _requests = new RequestSender(server.Gate.Open(this));
         _unread = new UnreadReplies(options, server, output);
         Client = server.Clients.Add(caller.Address, localAddress, output, _unread, isCall, server.Clock.MonotonicMs);
@@ -224,11 +226,7 @@ public sealed partial class RespSession : IClientSink, IBudgetedSink, IDisposabl
         _unread.Clear();
         _pushes?.OnDrained();
         Client.Transfer?.Resume(this, _requests);
-        if (_requests.Packer is { IsPaused: true } packer)
-        {
-            packer.IsPaused = false;
-            _requests.Flush();
-        }
+        ResumeHeldRequests();
     }
 
     /// <summary>Starts a script's command. Its earlier commands have their replies, so it never has to wait.</summary>
@@ -274,7 +272,11 @@ public sealed partial class RespSession : IClientSink, IBudgetedSink, IDisposabl
         Context.ReadClock();
         Client.ActiveMs = Context.NowMs;
         Context.ReportsMisses = KeyMisses.AreOn(Server);
-        Context.ReadClusterSettings();
+        if (IsPipelined)
+        {
+            Context.ReadClusterSettings();
+        }
+
         _waitsForPending = false;
     }
 
@@ -302,7 +304,6 @@ public sealed partial class RespSession : IClientSink, IBudgetedSink, IDisposabl
         Server.MonitorFeed.Flush();
         _pushes?.WriteDelayed();
         _scripts?.Submit();
-        _requests.Packer?.IsPaused = !HasRoom;
         _requests.Flush();
         _output.Changed();
     }
@@ -560,7 +561,6 @@ public sealed partial class RespSession : IClientSink, IBudgetedSink, IDisposabl
         spec.Handler(this, command);
     }
 
-    // The engine keeps order only within a partition. So a command that spans several waits for earlier ones, and holds later ones back.
     private bool SpansPartitions(CommandSpec spec, in RespCommand command)
     {
         if (Transaction is { IsOpen: true } transaction)

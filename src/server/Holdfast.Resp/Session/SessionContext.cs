@@ -1,6 +1,5 @@
 using Holdfast.Api;
 using Holdfast.Resp.Clients;
-using Holdfast.Resp.Scripts;
 
 namespace Holdfast.Resp;
 
@@ -37,8 +36,8 @@ internal sealed class SessionContext(RespOptions options, RespServer server, Res
     /// <summary>Whether reads cause <c>keymiss</c> events. Like the clock, the setting is read once for a batch of commands.</summary>
     public bool ReportsMisses { get; set; }
 
-    /// <summary>Whether pipelined commands keep their order across partitions. Read once for a batch of commands.</summary>
-    public bool OrdersAcrossKeys { get; private set; }
+    /// <summary>The setting <c>pipeline-order</c>. Read once for a batch of commands.</summary>
+    public RequestOrder Order { get; private set; }
 
     /// <summary>Set when a command fails because of a limit of Holdfast. A script that has called the command then ends.</summary>
     public bool HasExceededLimit { get; set; }
@@ -62,9 +61,8 @@ internal sealed class SessionContext(RespOptions options, RespServer server, Res
         NowMs = NowMicros / 1000;
     }
 
-    /// <summary>Updates <see cref="OrdersAcrossKeys"/>. A script's commands are in order anyway.</summary>
-    public void ReadClusterSettings() =>
-        OrdersAcrossKeys = Server is { Gate: not CopiesGate, Routes: not null } && !Options.Cluster && Server.PipelineOrder.IsStrict;
+    /// <summary>Updates <see cref="Order"/>.</summary>
+    public void ReadClusterSettings() => Order = Server.PipelineOrder.IsStrict ? RequestOrder.Strict : RequestOrder.Partition;
 
     /// <summary>Whether the session now runs on the thread of <paramref name="engine"/>. Thread-safe.</summary>
     public bool IsServedBy(RespServer engine) => _servedBy == engine;

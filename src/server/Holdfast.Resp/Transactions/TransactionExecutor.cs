@@ -53,12 +53,11 @@ internal sealed class TransactionExecutor(
     }
 
     /// <summary>
-    /// Whether a command of the open transaction can be packed with its neighbors in the pipeline: it is only queued, or it is an EXEC
-    /// that sends an unconditional batch and does nothing else.
+    /// Whether a command of the open transaction needn't wait for its neighbors in the pipeline: it is only queued, or it is an EXEC
+    /// that sends a batch and does nothing else.
     /// </summary>
     public bool IsPlain(CommandSpec spec) => spec.InTransaction != TransactionRule.AtOnce
-        || (spec.Handler == TransactionCommands.Exec && !_hasSelect && !Current.IsWatching && !Current.HasDeliveries
-            && Current.Queue!.IsOnlyBatch);
+        || (spec.Handler == TransactionCommands.Exec && !_hasSelect && !Current.HasDeliveries && Current.Queue!.IsOnlyBatch);
 
     /// <summary>Queues a command and replies QUEUED, or replies with an error and makes EXEC fail.</summary>
     public void Queue(CommandSpec spec, in RespCommand command)

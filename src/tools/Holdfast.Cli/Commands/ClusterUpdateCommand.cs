@@ -29,8 +29,8 @@ internal sealed class ClusterUpdateCommand : ClientCommand
 
     private static readonly Option<string?> PipelineOrder = new Option<string?>("--pipeline-order")
     {
-        Description = "Which pipelined Redis commands keep their order: partition (those in one partition), "
-            + "or strict (all of them, which is slower)",
+        Description = "Which pipelined Redis commands keep their order: strict (all of them), "
+            + "or partition (those in one partition, which is faster)",
         HelpName = "order",
     }.OneOf(SharedSettings.PartitionOrder, SharedSettings.StrictOrder);
 

@@ -17,7 +17,7 @@ internal sealed class ClusterHttp(HoldfastClientOptions options) : IClusterHttp
 {
     /// <summary>
     /// The defaults of the settings of 0.4.0, whose nodes don't say which ones are stored. The text of Lua's numbers also depends on the
-    /// cluster's age.
+    /// cluster's age. The pipeline order of newer nodes has another default.
     /// </summary>
     private static readonly (string Name, string Value)[] Defaults =
     [
@@ -61,8 +61,9 @@ internal sealed class ClusterHttp(HoldfastClientOptions options) : IClusterHttp
     {
         SettingsBody body = await _cluster.GetAsync("/v1/settings", SettingsJson.Default.SettingsBody, cancellationToken);
         var settings = new SortedDictionary<string, string>(body.Shared?.ToDictionary() ?? [], StringComparer.Ordinal);
-        foreach ((string name, string preset) in Defaults)
+        foreach ((string name, string old) in Defaults)
         {
+            string preset = name == SharedSettings.PipelineOrder && body.Shared is not null ? SharedSettings.StrictOrder : old;
             if (body.Runtime.TryGetValue(name, out string? value) && value != preset)
             {
                 settings.TryAdd(name, value);

@@ -34,9 +34,9 @@ internal static class RedisSettings
         SharedSettings.PipelineOrder,
         new(
             Subject.Network, "order",
-            "Which pipelined Redis commands keep their order: partition (those in one partition), or strict (all of them, which is "
-            + "slower). A value set with cluster update or CONFIG SET overrides this one.",
-            SharedSettings.PartitionOrder),
+            "Which pipelined Redis commands keep their order: strict (all of them), or partition (those in one partition, which is "
+            + "faster). A value set with cluster update or CONFIG SET overrides this one.",
+            SharedSettings.StrictOrder),
         null, static (string text, out string? value) => (value = text) is SharedSettings.PartitionOrder or SharedSettings.StrictOrder,
         "partition or strict");
 

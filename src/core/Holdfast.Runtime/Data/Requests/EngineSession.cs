@@ -98,8 +98,11 @@ internal sealed class EngineSession(IRequestRouter router, IReplySink sink, bool
     /// <summary>Whether a read may be answered now: none waits before it, and there is room.</summary>
     public bool MayAnswer => Postponed is null or { Count: 0 } && HasRoom;
 
+    /// <summary>Takes the messages of the caller's channels; null if it can't listen to any.</summary>
+    public IMessageSink? Subscriber { get; init; } = sink as IMessageSink;
+
     /// <summary>Whether the caller can listen to channels.</summary>
-    public bool TakesMessages => sink is IMessageSink;
+    public bool TakesMessages => Subscriber is not null;
 
     /// <summary>Where an exception that fails one of its requests is reported.</summary>
     public Incidents Incidents => router.Counts.Incidents;
@@ -252,7 +255,7 @@ internal sealed class EngineSession(IRequestRouter router, IReplySink sink, bool
     {
         if (!IsClosed)
         {
-            ((IMessageSink)sink).OnMessage(message);
+            Subscriber!.OnMessage(message);
         }
     }
 
@@ -261,7 +264,7 @@ internal sealed class EngineSession(IRequestRouter router, IReplySink sink, bool
     {
         if (!IsClosed)
         {
-            ((IMessageSink)sink).OnMessageLost(isChannelKnown);
+            Subscriber!.OnMessageLost(isChannelKnown);
         }
     }
 
@@ -270,7 +273,7 @@ internal sealed class EngineSession(IRequestRouter router, IReplySink sink, bool
     {
         if (!IsClosed)
         {
-            ((IMessageSink)sink).OnUsersChanged();
+            Subscriber!.OnUsersChanged();
         }
     }
 

@@ -27,6 +27,12 @@ public class GuardedSession : IRequestSession, IReplySink, IBudgetedSink
     public bool IsPipelined => _sink.IsPipelined;
 
     /// <inheritdoc/>
+    public RequestOrder Order => _sink.Order;
+
+    /// <inheritdoc/>
+    public bool NeedsRevisions => _sink.NeedsRevisions;
+
+    /// <inheritdoc/>
     public Reservation? ReplyMemory => _hasFailed ? null : (_sink as IBudgetedSink)?.ReplyMemory;
 
     /// <summary>Opens a guarded session. A sink that is no <see cref="IClientSink"/> has to handle its own exceptions.</summary>

@@ -5,6 +5,7 @@ using Holdfast.Placement;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Control.SystemGroup;
 using Holdfast.Runtime.Data.Groups;
+using Holdfast.Runtime.Data.Ordering;
 using Holdfast.Runtime.Data.PubSub;
 using Holdfast.Runtime.Data.Requests;
 using Holdfast.Runtime.Data.Routing.Leader;
@@ -133,9 +134,16 @@ internal sealed class Router : IRequestRouter
     public RequestBuffers Buffers { get; } = new();
 
     /// <summary>Opens a session for a client.</summary>
-    public IRequestSession Open(IReplySink sink) => sink.IsPipelined
-        ? new PipelinedSession(_options, _table, this, () => _nowMicros, sink)
-        : new EngineSession(this, sink, isForwarder: false) { IsOrdered = true };
+    public IRequestSession Open(IReplySink sink)
+    {
+        return sink.IsPipelined
+            ? new PipelinedSession(
+                sink, ordered => new RoutedTarget(OpenFor(ordered), sink, _options, _table, _availability, () => _nowMicros))
+            : OpenFor(sink);
+
+        EngineSession OpenFor(IReplySink replies) =>
+            new(this, replies, isForwarder: false) { IsOrdered = true, Subscriber = sink as IMessageSink };
+    }
 
     /// <inheritdoc/>
     public void Route(EngineSession session, ReadOnlySpan<byte> requests)

@@ -1,9 +1,9 @@
 using Holdfast.Api;
 
-namespace Holdfast.Resp.Transactions;
+namespace Holdfast.Redis;
 
 /// <summary>An item of a batch as the reply that its operation gets when it is a request of its own.</summary>
-internal static class ItemReply
+public static class ItemReply
 {
     /// <summary>The reply; it shares the item's payload.</summary>
     public static Reply Of(scoped in BatchItem item, Operation operation)

@@ -1,0 +1,120 @@
+using System.Buffers;
+using Holdfast.Api;
+using Holdfast.Buffers;
+
+namespace Holdfast.Runtime.Data.Ordering;
+
+/// <summary>The requests that a <see cref="PipelinedSession"/> holds, in order, and the packs that they make.</summary>
+internal sealed class HeldPipeline(IPipelineTarget target)
+{
+    /// <summary>An idle connection keeps room for no more requests than this.</summary>
+    private const int KeptRequests = 32;
+
+    private readonly Queue<HeldRequest> _requests = new();
+
+    public int Count => _requests.Count;
+
+    public long Bytes { get; private set; }
+
+    public HeldRequest First => _requests.Peek();
+
+    public void Add(ReadOnlySpan<byte> encoded, in Request request, Lane lane, in KeySet keys, long deadlineMicros)
+    {
+        ArraySegment<byte> kept = encoded.Length >= SharedArrays.MinBytes
+            ? SharedArrays.Keep(encoded)
+            : new ArraySegment<byte>(target.Buffers.Keep(encoded), 0, encoded.Length);
+        Packing packing = encoded.Length > PipelinePack.MaxBytes ? Packing.Never : PackRules.Classify(request, lane, target);
+        _requests.Enqueue(new HeldRequest(kept, lane, keys, packing, deadlineMicros));
+        Bytes += encoded.Length;
+    }
+
+    /// <summary>Drops the first requests.</summary>
+    public void Remove(int count)
+    {
+        for (; count > 0; count--)
+        {
+            ArraySegment<byte> encoded = _requests.Dequeue().Encoded;
+            Bytes -= encoded.Count;
+            if (encoded.Count < SharedArrays.MinBytes)
+            {
+                target.Buffers.Return(encoded.Array!);
+            }
+        }
+
+        if (_requests is { Count: 0, Capacity: > KeptRequests })
+        {
+            _requests.TrimExcess();
+        }
+    }
+
+    /// <summary>How many requests, from the first, make a pack. Zero if they can't, or if they are all in one lane and need none.</summary>
+    public int CountPackable(bool needsRevisions)
+    {
+        HeldRequest first = First;
+        (int count, int bytes, int packable, int inLane) = (0, 0, 0, 1);
+        foreach (HeldRequest next in _requests)
+        {
+            // A pack with a plan holds its locks longer and is not merged, so it starts and ends with requests that need the plan. Those
+            // between them would get no revisions.
+            bool fits = next.Packing == first.Packing
+                || (first.Packing == Packing.Planned && next.Packing == Packing.Plain && !needsRevisions);
+            if (!fits || next.Packing == Packing.Never || (bytes += next.Encoded.Count) > PipelinePack.MaxBytes)
+            {
+                break;
+            }
+
+            inLane += count == inLane && next.Lane == first.Lane && next.Lane != Lane.None ? 1 : 0;
+            count++;
+            packable = next.Packing == first.Packing ? count : packable;
+        }
+
+        return packable > inLane ? packable : 0;
+    }
+
+    /// <summary>Sends the first requests as a pack with the id of the first. They stay here until its reply.</summary>
+    public void SubmitPack(int count, uint timeoutMs, bool needsRevisions)
+    {
+        var pack = new PipelinePack((int)Math.Min(Bytes, PipelinePack.MaxBytes));
+        Queue<HeldRequest>.Enumerator requests = _requests.GetEnumerator();
+        for (; count > 0 && requests.MoveNext(); count--)
+        {
+            pack.Add(requests.Current.Decode());
+        }
+
+        Request first = First.Decode();
+        Request request = pack.ToRequest(first.Key, needsRevisions);
+        (request.Id, request.TimeoutMs) = (first.Id, timeoutMs);
+        request.Flags |= First.Packing == Packing.NoTouch ? UseMeasures.NoTouch : RequestFlags.None;
+        var encoded = new PooledBuffer(request.EncodedBytes, keptBytes: 0);
+        request.Write(encoded);
+        target.Submit(encoded.Written);
+        encoded.Clear();
+    }
+
+    /// <summary>Drops the requests of a pack that may have been applied, and encodes the reply to each.</summary>
+    public ReadOnlySpan<byte> TakeReplies(int count, in Reply ofPack)
+    {
+        var replies = new ArrayBufferWriter<byte>(ofPack.Payload.Length + (count * Reply.HeaderBytes));
+        ReadOnlySpan<byte> items = ofPack.Payload;
+        for (; count > 0; count--)
+        {
+            Request request = First.Decode();
+            Reply own = ofPack.Fault == FaultCode.None ? PackRules.TakeReply(request, ref items) : ofPack;
+            own.Id = request.Id;
+            own.Write(replies);
+            Remove(1);
+        }
+
+        return replies.WrittenSpan;
+    }
+}
+
+/// <summary>A request that waits for its place in the order.</summary>
+internal readonly record struct HeldRequest(ArraySegment<byte> Encoded, Lane Lane, KeySet Keys, Packing Packing, long DeadlineMicros)
+{
+    public Request Decode()
+    {
+        _ = Request.TryRead(Encoded.AsSpan(), out Request request, out _);
+        return request;
+    }
+}

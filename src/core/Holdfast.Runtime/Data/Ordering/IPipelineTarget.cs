@@ -1,0 +1,22 @@
+using Holdfast.Api;
+using Holdfast.Primitives;
+using Holdfast.Runtime.Data.Requests;
+
+namespace Holdfast.Runtime.Data.Ordering;
+
+/// <summary>The session to which a <see cref="PipelinedSession"/> sends its requests. A refusal arrives like any other reply.</summary>
+internal interface IPipelineTarget : IRequestSession
+{
+    RequestBuffers Buffers { get; }
+
+    PlantedBugs Bugs { get; }
+
+    /// <summary>The partition of a key; null until the node knows its cluster.</summary>
+    PartitionId? PartitionOf(ReadOnlySpan<byte> key);
+
+    /// <summary>The deadline of a request that is to be held behind so many bytes; null if this has refused it.</summary>
+    long? Admit(in Request request, long heldBytes);
+
+    /// <summary>The timeout with which a held request would be sent now; null if this has refused it as late.</summary>
+    uint? TimeoutOf(in Request request, long deadlineMicros);
+}

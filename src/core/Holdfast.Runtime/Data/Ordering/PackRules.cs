@@ -1,0 +1,126 @@
+using System.Buffers;
+using Holdfast.Api;
+using Holdfast.Primitives;
+using Holdfast.Redis;
+
+namespace Holdfast.Runtime.Data.Ordering;
+
+/// <summary>The kind of <see cref="PipelinePack"/> that a request can be part of.</summary>
+internal enum Packing : byte
+{
+    Never,
+    Plain,
+
+    /// <summary>A read that doesn't count as a use of its keys. Only a whole pack can say so.</summary>
+    NoTouch,
+
+    /// <summary>One of its operations has keys in several partitions, so that its writes depend on remote reads.</summary>
+    Planned,
+}
+
+/// <summary>
+/// Which requests have the same effect in a pack, and how they get their replies. Their cost doesn't matter here: a partition refuses a
+/// pack that would take too long (docs/adr/0057).
+/// </summary>
+internal static class PackRules
+{
+    public static Packing Classify(in Request request, Lane lane, IPipelineTarget target)
+    {
+        bool canPack = request.Operation switch
+        {
+            Operation.Get or Operation.Put or Operation.Append or Operation.Delete or Operation.Increment or Operation.Expire
+                or Operation.Deadline => true,
+            Operation.Measure => request.Argument is (long)UseMeasure.None or (long)UseMeasure.Touch,
+            Operation.Call or Operation.Query => request.Row() is { IsOfBatch: true, IsCheck: false },
+            Operation.Batch => request.Messages.IsEmpty && CanPackBatch(request),
+            _ => false,
+        };
+        bool needsPlan = canPack && lane == Lane.None && NeedsPlan(request, target);
+        return !canPack ? Packing.Never
+            : (request.Flags & UseMeasures.NoTouch) != RequestFlags.None ? (needsPlan ? Packing.Never : Packing.NoTouch)
+            : needsPlan ? Packing.Planned
+            : Packing.Plain;
+    }
+
+    /// <summary>Takes a request's results from those of its pack, as the reply that it would get by itself.</summary>
+    public static Reply TakeReply(scoped in Request request, scoped ref ReadOnlySpan<byte> items)
+    {
+        if (request.Operation != Operation.Batch)
+        {
+            Reply reply = ItemReply.Of(TakeItem(ref items), request.Operation);
+
+            // MGET takes a key of another type for absent.
+            reply.Flags = reply.Fault == FaultCode.WrongType ? ReplyFlags.None : reply.Flags;
+            return reply;
+        }
+
+        if (IsKeyMove(request, out Operation move))
+        {
+            return ItemReply.Of(TakeItem(ref items), move);
+        }
+
+        ReadOnlySpan<byte> start = items;
+        ReadOnlySpan<byte> rest = request.Value;
+        for (; Request.TryRead(rest, out _, out int used) == OperationStatus.Done; rest = rest[used..])
+        {
+            TakeItem(ref items);
+        }
+
+        return new Reply { Number = -1, Payload = start[..^items.Length] };
+    }
+
+    private static BatchItem TakeItem(scoped ref ReadOnlySpan<byte> items)
+    {
+        Invariant.Require(BatchItem.TryRead(ref items, out BatchItem item), "a pack that was applied has an item for each operation");
+        return item;
+    }
+
+    // Whether a batch is a RENAME or COPY: one operation, whose failure is the failure of the batch.
+    private static bool IsKeyMove(in Request batch, out Operation operation)
+    {
+        _ = Request.TryRead(batch.Value, out Request first, out int used);
+        operation = first.Operation;
+        return (batch.Flags & RequestFlags.Sequential) == RequestFlags.None && used == batch.Value.Length
+            && operation is Operation.Rename or Operation.Copy;
+    }
+
+    private static bool NeedsPlan(in Request batch, IPipelineTarget target)
+    {
+        ReadOnlySpan<byte> rest = batch.Value;
+        for (; Request.TryRead(rest, out Request operation, out int used) == OperationStatus.Done; rest = rest[used..])
+        {
+            if (new OtherKeys(operation).MoveNext() && !Lane.HasOtherKeysIn(target.PartitionOf(operation.Key), operation, target))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    // Nothing may fail the batch as a whole, since its operations become part of a sequential one.
+    private static bool CanPackBatch(in Request batch)
+    {
+        bool isSequential = (batch.Flags & RequestFlags.Sequential) != RequestFlags.None;
+        ReadOnlySpan<byte> rest = batch.Value;
+        for (; Request.TryRead(rest, out Request operation, out int used) == OperationStatus.Done; rest = rest[used..])
+        {
+            bool fits = isSequential
+                ? operation.Row() is { HasKey: true, IsCheck: false }
+                : CannotFail(operation);
+            if (!fits)
+            {
+                return IsKeyMove(batch, out _);
+            }
+        }
+
+        return true;
+    }
+
+    private static bool CannotFail(in Request operation) => operation.Operation switch
+    {
+        Operation.Put or Operation.Delete => operation.Flags == RequestFlags.None && !SpaceName.IsReserved(operation.Key),
+        Operation.Query => CallBody.FunctionOf(operation.Value) is Function.MGet or Function.Exists or Function.Touch,
+        _ => false,
+    };
+}
