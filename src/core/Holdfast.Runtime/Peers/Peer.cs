@@ -27,6 +27,7 @@ internal sealed class Peer
     private readonly ITransport _transport;
     private readonly Action<GroupId, Message> _sendSingle;
     private long _excessReplyBytes;
+    private bool _isClosed;
     private MessageReserve? _reserve;
 
     public Peer(ITransport transport, PeerHandle handle, Member member, Func<FrameKind, PeerFrame> header)
@@ -142,7 +143,7 @@ internal sealed class Peer
     public bool HasRoomForRequests => QueuedBytes < Math.Min(RequestsBytes, _transport.PeerBytes) && UnsentPieces < _transport.PeerBytes;
 
     /// <summary>The bytes that wait on the connection of messages and snapshots; the largest number if there is none.</summary>
-    public long UnsentBulkBytes => _transport.Unsent(Handle, TransportLane.Bulk);
+    public long UnsentBulkBytes => _isClosed ? long.MaxValue : _transport.Unsent(Handle, TransportLane.Bulk);
 
     private long MaxQueuedMessageBytes => Math.Min(MessagesBytes, _transport.PeerBytes);
 
@@ -217,6 +218,13 @@ internal sealed class Peer
         _messageReplies.Flush(_messageReplies.IsEmpty ? TransportLane.Requests : MessageReplyLane);
         _bulk.Flush();
         Messages.Flush();
+    }
+
+    /// <summary>Closes its connections. A message that still waits for its reply then finds it disconnected.</summary>
+    public void Close()
+    {
+        _isClosed = true;
+        _transport.Close(Handle);
     }
 
     private void SendSingle(GroupId group, Message message)

@@ -49,9 +49,9 @@ internal sealed class PeerTable(ITransport transport, NodeId self, RaftClock clo
 
         foreach (Peer gone in before.Values.Where(gone => _peers.TrueForAll(peer => peer.Address != gone.Address)))
         {
-            if (_handles.Remove(gone.Address, out PeerHandle handle) && takeOver?.Invoke(gone) != true)
+            if (_handles.Remove(gone.Address) && takeOver?.Invoke(gone) != true)
             {
-                transport.Close(handle);
+                gone.Close();
             }
         }
 

@@ -68,7 +68,7 @@ internal sealed class ProxyTable(ITransport transport, RaftClock clock)
         foreach (Peer silent in _proxies.Where(proxy => clock.Micros - proxy.LastHeardMicros > SilentMicros).ToArray())
         {
             _proxies.Remove(silent);
-            transport.Close(silent.Handle);
+            silent.Close();
             forgotten(silent);
         }
     }
