@@ -4,7 +4,7 @@ setlocal
 
 where /q dotnet
 if errorlevel 1 (
-  echo holdfast: dotnet was not found; install the .NET 10 SDK from https://dot.net/download, or add it to PATH 1>&2
+  echo holdfast: dotnet was not found; install the .NET 11 SDK from https://dot.net/download, or add it to PATH 1>&2
   exit /b 1
 )
 

@@ -106,7 +106,7 @@ step() {
 run_tests() {
   local project assemblies=()
   for project in "${@:3}"; do
-    assemblies+=("tests/$project/bin/Release/net10.0/$project.dll")
+    assemblies+=("tests/$project/bin/Release/net11.0/$project.dll")
   done
   step "$1" dotnet test "${assemblies[@]}" --filter "$2" --results-directory "$results" --logger "trx;LogFileName=$1.trx" \
     --logger 'console;verbosity=minimal' --blame-hang-timeout "${hang_timeout:-8m}" --blame-hang-dump-type none \

@@ -149,7 +149,7 @@ install_extended_tools() {
   if folder=$(conda_install docker-compose); then
     PATH=$folder:$PATH
   fi
-  conda_program npm nodejs=20
+  conda_program npm nodejs=26
   conda_program weed seaweedfs=4.18
   command -v promtool >/dev/null || install_promtool
   install_etcd_tools

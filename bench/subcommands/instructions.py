@@ -70,7 +70,7 @@ def counted_program(path: Path) -> Path:
         raise BenchmarkError(f"{path} is neither a checkout of Holdfast nor a Holdfast.Bench.Micro.dll")
     build = ["dotnet", "build", str(path / PROJECT), "-c", "Release", "-nologo", "-v", "quiet", "-clp:NoSummary", "-p:RunAnalyzers=false"]
     subprocess.run(build, stdout=sys.stderr, check=True)
-    return path / PROJECT / "bin/Release/net10.0/Holdfast.Bench.Micro.dll"
+    return path / PROJECT / "bin/Release/net11.0/Holdfast.Bench.Micro.dll"
 
 
 def count(program: Path) -> dict[str, dict[str, float]]:

@@ -31,7 +31,7 @@ internal static class Repository
     }
 
     private static string OutputOf(string folder, string project, string file) =>
-        Path.Combine(Root, folder, project, "bin", ConfigurationOf(AppContext.BaseDirectory), "net10.0", file);
+        Path.Combine(Root, folder, project, "bin", ConfigurationOf(AppContext.BaseDirectory), "net11.0", file);
 
     private static string FindRoot()
     {

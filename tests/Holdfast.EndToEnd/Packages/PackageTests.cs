@@ -13,7 +13,7 @@ public sealed class PackageTests(PackageFolder packages)
         <Project Sdk="Microsoft.NET.Sdk">
           <PropertyGroup>
             <OutputType>Exe</OutputType>
-            <TargetFramework>net10.0</TargetFramework>
+            <TargetFramework>net11.0</TargetFramework>
             <ImplicitUsings>enable</ImplicitUsings>
             <Nullable>enable</Nullable>
             <TreatWarningsAsErrors>true</TreatWarningsAsErrors>
@@ -67,8 +67,8 @@ public sealed class PackageTests(PackageFolder packages)
 
         foreach (string assembly in new[] { "Holdfast.Api", "Holdfast.Client", "Holdfast.Primitives" })
         {
-            Assert.Contains($"lib/net10.0/{assembly}.dll", names);
-            Assert.Contains($"lib/net10.0/{assembly}.xml", names);
+            Assert.Contains($"lib/net11.0/{assembly}.dll", names);
+            Assert.Contains($"lib/net11.0/{assembly}.xml", names);
         }
 
         Assert.Contains("README.md", names);

@@ -23,11 +23,12 @@ build() {
   fi
   rm -rf "$work"
   mkdir "$work"
-  git -C "$root" archive "$commit" | tar -x -C "$work" --exclude=tests --exclude=docs --exclude=bench
+  git -C "$root" archive "$commit" | tar -x -C "$work" --exclude=tests --exclude=docs --exclude=bench --exclude=global.json
   # The packages come from this clone's sources. Without a runtime identifier, nothing is compiled ahead of time.
+  # An older release is built with today's SDK, and runs on today's runtime.
   # The build's servers keep running, so they must inherit neither the lock nor the caller's pipe.
   dotnet publish "$(find "$work/src" -name Holdfast.Cli.csproj)" \
-    -c Release -o "$work/program" -p:RestoreRootConfigDirectory="$root" \
+    -c Release -o "$work/program" -p:RestoreRootConfigDirectory="$root" -p:RestoreLockedMode=false -p:RollForward=Major \
     -p:RunAnalyzers=false -p:GenerateDocumentationFile=false -p:TreatWarningsAsErrors=false -p:WarningLevel=0 \
     -nologo -v quiet -clp:NoSummary >"$work/log" 2>&1 9>&- || { cat "$work/log" >&2; exit 1; }
   mv "$work/program" "$cache/$commit"
