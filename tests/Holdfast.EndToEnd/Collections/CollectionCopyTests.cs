@@ -39,7 +39,7 @@ public sealed class CollectionCopyTests(ITestOutputHelper output)
 
         Assert.Equal(["large hash", "large list", "large zset", "renamed set", "small hash", "small list", "small set", "small zset", "text"], all.Keys);
         Assert.Equal("""{"list":["a","b","a"],"ttl":true}""", all["small list"]);
-        Assert.Equal(Many, JsonDocument.Parse(all["large list"]).RootElement.GetProperty("list").GetArrayLength());
+        Assert.Equal(Many, JsonElement.Parse(all["large list"]).GetProperty("list").GetArrayLength());
 
         await using Cluster other = await Cluster.StartAsync(output, 1, "--partitions", "5", "--backups", place);
         await LeveledAsync(other);

@@ -118,7 +118,7 @@ public static class DevProgram
     {
         while (!stopped.IsCompleted && hosts.Exists(host => host.View.Current.WaitingFor is not null))
         {
-            await Task.WhenAny(stopped, Task.Delay(ReadyPoll));
+            await stopped.WaitAsync(ReadyPoll).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
         return !stopped.IsCompleted;

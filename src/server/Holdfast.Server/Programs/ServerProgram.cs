@@ -119,7 +119,8 @@ public static class ServerProgram
     }
 
     /// <summary>Prints a line on standard output. If that is a full pipe, the process continues without waiting for it.</summary>
-    internal static Task PrintAsync(string line) => Task.WhenAny(Task.Run(() => Console.WriteLine(line)), Task.Delay(PrintTimeout));
+    internal static async Task PrintAsync(string line) =>
+        await Task.Run(() => Console.WriteLine(line)).WaitAsync(PrintTimeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
     /// <summary>Runs a node or a proxy, and reports its status to the log and the service manager.</summary>
     internal static async Task<int> RunMonitoredAsync(

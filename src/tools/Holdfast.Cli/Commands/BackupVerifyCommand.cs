@@ -46,7 +46,7 @@ internal sealed class BackupVerifyCommand : Command
             line.Clear();
             await _host.Out.WriteLineAsync(string.Create(CultureInfo.InvariantCulture,
                 $"the backup of cluster {cluster} is intact: {BackupCommands.DescribeContents(keys, keyspaces)} "
-                + $"as of {time.UtcDateTime:yyyy-MM-dd'T'HH:mm:ss.fff'Z'}"));
+                + $"as of {time.UtcDateTime:yyyy-MM-dd'T'HH:mm:ss.fff'Z'}"), CancellationToken.None);
             return ExitStatus.Done;
         }
         catch (Exception failure) when (failure is BackupStoreException or DamagedBackupException or NoBackupException)

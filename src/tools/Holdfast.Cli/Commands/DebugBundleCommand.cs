@@ -61,7 +61,8 @@ internal sealed class DebugBundleCommand : Command
         file.Commit();
         int complete = bundle.Reports.Count(static report => report.Missing.Count == 0);
         await _host.Error.WriteLineAsync(
-            $"wrote {path}; nodes: {complete} complete, {answered - complete} incomplete, {bundle.Reports.Count - answered} missing");
+            $"wrote {path}; nodes: {complete} complete, {answered - complete} incomplete, {bundle.Reports.Count - answered} missing",
+            CancellationToken.None);
         return ExitStatus.Done;
     }
 

@@ -108,7 +108,7 @@ internal sealed class EtcdImportCommand : EtcdCommand
             ImportReport report = await ImportAsync(call, keyspaces, space, snapshot, cancellationToken);
             foreach (string warning in snapshot.Warnings)
             {
-                await call.Host.Error.WriteLineAsync($"warning: {warning}");
+                await call.Host.Error.WriteLineAsync($"warning: {warning}", CancellationToken.None);
             }
 
             return report;
@@ -145,7 +145,8 @@ internal sealed class EtcdImportCommand : EtcdCommand
         }
         catch (TransferException failure)
         {
-            await call.Host.Error.WriteLineAsync($"warning: it is not known whether etcd changed during the import: {failure.Message}");
+            await call.Host.Error.WriteLineAsync(
+                $"warning: it is not known whether etcd changed during the import: {failure.Message}", CancellationToken.None);
             return report;
         }
     }

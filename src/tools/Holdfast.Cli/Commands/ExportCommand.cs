@@ -78,7 +78,7 @@ internal sealed class ExportCommand : ClientCommand
         await RetryAsync(call, new Exporter(inventory, losses), path, form, options, cancellationToken);
         if (inventory is not null && !losses.Accepts(InventoryItem.Users) && await HasUsersAsync(inventory, cancellationToken))
         {
-            await call.Host.Error.WriteLineAsync("holdfast: users are not exported; a backup keeps them");
+            await call.Host.Error.WriteLineAsync("holdfast: users are not exported; a backup keeps them", CancellationToken.None);
         }
 
         AcceptLoss.Check(call, losses, "export");
@@ -105,7 +105,7 @@ internal sealed class ExportCommand : ClientCommand
             }
             catch (HoldfastException failure) when (failure.Code == FaultCode.SnapshotGone && (path != "-" || !exporter.HasWritten) && attempt < MostAttempts)
             {
-                await call.Host.Error.WriteLineAsync($"restarting the export: {failure.Fault.Detail}");
+                await call.Host.Error.WriteLineAsync($"restarting the export: {failure.Fault.Detail}", CancellationToken.None);
             }
         }
     }
@@ -163,6 +163,6 @@ internal sealed class ExportCommand : ClientCommand
 
         // Standard output is the data's when it goes there.
         string seconds = progress.Elapsed.TotalSeconds.ToString("0.0", CultureInfo.InvariantCulture);
-        await (path == "-" ? call.Host.Error : call.Host.Out).WriteLineAsync($"{count} exported, {seconds} s");
+        await (path == "-" ? call.Host.Error : call.Host.Out).WriteLineAsync($"{count} exported, {seconds} s", CancellationToken.None);
     }
 }

@@ -71,7 +71,7 @@ internal sealed class HealthCommand : Command
             using HttpResponseMessage answer = await http.GetAsync(new Uri($"http://{node}/health/{probe}"), late.Token);
             if (answer.IsSuccessStatusCode)
             {
-                await _host.Out.WriteLineAsync($"{node} is {state}");
+                await _host.Out.WriteLineAsync($"{node} is {state}", CancellationToken.None);
                 return ExitStatus.Done;
             }
 

@@ -49,7 +49,7 @@ internal sealed class HotKeysCommand : ClientCommand
             cancellationToken);
         foreach (MissingNode missing in found.Missing)
         {
-            await call.Host.Error.WriteLineAsync($"node {missing.Node} is not included: {missing.Reason}");
+            await call.Host.Error.WriteLineAsync($"node {missing.Node} is not included: {missing.Reason}", CancellationToken.None);
         }
 
         if (call.Json)

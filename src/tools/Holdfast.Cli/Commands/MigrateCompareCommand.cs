@@ -147,7 +147,8 @@ internal sealed class MigrateCompareCommand : ClientCommand
         if (record.State == MigrationState.Copying)
         {
             await call.Host.Error.WriteLineAsync(
-                "the initial copy is still in progress: keys that are not copied yet will show as missing in the cluster");
+                "the initial copy is still in progress: keys that are not copied yet will show as missing in the cluster",
+                CancellationToken.None);
         }
 
         return record;

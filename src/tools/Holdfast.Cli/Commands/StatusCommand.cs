@@ -60,14 +60,14 @@ internal sealed class StatusCommand : ClientCommand
             failure = FailureText.Of(exception);
         }
 
-        await SafeWriter.Unwrap(call.Host.Out).WriteAsync(call.Host.OutputIsTerminal ? HomeAndClear : string.Empty);
+        await SafeWriter.Unwrap(call.Host.Out).WriteAsync(call.Host.OutputIsTerminal ? HomeAndClear : string.Empty, CancellationToken.None);
         if (report is not null)
         {
             Print(call, report);
         }
         else
         {
-            await call.Host.Error.WriteLineAsync($"holdfast: {failure}");
+            await call.Host.Error.WriteLineAsync($"holdfast: {failure}", CancellationToken.None);
             await call.Host.Error.FlushAsync(cancellationToken);
         }
 

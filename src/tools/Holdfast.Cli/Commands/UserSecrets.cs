@@ -36,6 +36,6 @@ internal static class UserSecrets
             what += "; the secret is shown only once. To log in with it, set HOLDFAST_SECRET or use --secret-file";
         }
 
-        await call.Host.Error.WriteLineAsync(what);
+        await call.Host.Error.WriteLineAsync(what, CancellationToken.None);
     }
 }

@@ -28,7 +28,7 @@ internal sealed class BenchProgress(BenchRun run, TextWriter output, bool isTerm
 
         if (isTerminal)
         {
-            await SafeWriter.Unwrap(output).WriteAsync("\r\u001b[K");
+            await SafeWriter.Unwrap(output).WriteAsync("\r\u001b[K", CancellationToken.None);
         }
 
         await output.FlushAsync(CancellationToken.None);

@@ -82,7 +82,8 @@ internal sealed class LineRunner(CliHost host, HoldfastCommands commands, RedisS
                 throw new UsageException(
                     $"'{words[0]}' ignores SELECT; use a Redis command in database {state.Database}, or run 'SELECT 0' first");
             case "watch" when words.Skip(1).All(word => !word.StartsWith('-')):
-                await host.Error.WriteLineAsync("Printing changes until Ctrl-C. For the Redis command, type WATCH in upper case.");
+                await host.Error.WriteLineAsync(
+                    "Printing changes until Ctrl-C. For the Redis command, type WATCH in upper case.", CancellationToken.None);
                 break;
             default:
                 break;
@@ -108,11 +109,11 @@ internal sealed class LineRunner(CliHost host, HoldfastCommands commands, RedisS
         int status = await commands.RunAsync(["help", .. topic.SkipWhile(word => word == LineRouting.Prefix)], cancellationToken);
         if (topic.Count == 0)
         {
-            await host.Out.WriteAsync($"\n{LineRouting.Rule}\n");
+            await host.Out.WriteAsync($"\n{LineRouting.Rule}\n", CancellationToken.None);
         }
         else if (RedisSyntax.Find(topic[0]) is { } namesake)
         {
-            await host.Out.WriteAsync($"\nFor the Redis command, type {namesake.Name} in upper case.\n");
+            await host.Out.WriteAsync($"\nFor the Redis command, type {namesake.Name} in upper case.\n", CancellationToken.None);
         }
 
         return status;

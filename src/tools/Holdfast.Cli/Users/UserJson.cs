@@ -17,7 +17,7 @@ namespace Holdfast.Cli.Users;
 internal sealed partial class UserAnswerJson : JsonSerializerContext
 {
     /// <summary>Serializes users for <c>--json</c>, without escaping the characters of rules that only HTML needs escaped.</summary>
-    public static string Print<T>(T value) => JsonSerializer.Serialize(value, (JsonTypeInfo<T>)PrintOptions.GetTypeInfo(typeof(T)));
+    public static string Print<T>(T value) => JsonSerializer.Serialize(value, PrintOptions.GetTypeInfo<T>());
 
     private static JsonSerializerOptions PrintOptions => field ??= new(Default.Options)
     {

@@ -127,7 +127,7 @@ public sealed class FaultyDiskTests : IDisposable
         using IDiskFile file = disk.Create("a");
         Become("hang");
         var write = Task.Run(() => file.Write(0, "abc"u8));
-        Assert.NotSame(write, await Task.WhenAny(write, Task.Delay(100)));
+        await Assert.ThrowsAsync<TimeoutException>(() => write.WaitAsync(TimeSpan.FromMilliseconds(100)));
         Assert.NotEqual(0, disk.FreeBytes);
         Become("");
         await write.WaitAsync(Patience);

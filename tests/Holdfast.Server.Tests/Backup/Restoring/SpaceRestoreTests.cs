@@ -162,7 +162,10 @@ public sealed class SpaceRestoreTests : IDisposable
         _cluster.Run(SpaceAdminCalls.Import(draft, isFirst: true, hasContent ? [new SpaceLease(7, 600)] : [], []));
         _cluster.Run(SpaceAdminCalls.Publish(draft, replaces: false, Bump));
         await work.StepAsync(default);
-        using var open = new StoredCluster(2, id: "ab") { Refusal = static asked => asked == Operation.SetUser ? FaultCode.Forbidden : 0 };
+        using var open = new StoredCluster(2, id: "ab")
+        {
+            Refusal = static operation => operation == Operation.SetUser ? FaultCode.Forbidden : FaultCode.None,
+        };
 
         Exception? failure = await Record.ExceptionAsync(() => RestoreAsync(open, new() { Cluster = Id }));
 

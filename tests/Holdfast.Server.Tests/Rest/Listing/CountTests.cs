@@ -121,7 +121,7 @@ public sealed class CountTests : HostedTest
     {
         Answer answer = await Host.SendAsync("GET", "/v1/kv?" + query, headers);
         Assert.Equal(200, answer.Status);
-        JsonElement count = JsonDocument.Parse(answer.Text).RootElement;
+        JsonElement count = JsonElement.Parse(answer.Text);
         return new Counted(
             count.GetProperty("keys").GetInt64(),
             count.GetProperty("bytes").GetInt64(),

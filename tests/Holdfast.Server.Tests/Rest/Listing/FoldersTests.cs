@@ -90,7 +90,7 @@ public sealed class FoldersTests : HostedTest
     {
         Answer answer = await Host.SendAsync("GET", "/v1/kv?" + query, headers);
         Assert.Equal(200, answer.Status);
-        JsonElement page = JsonDocument.Parse(answer.Text).RootElement;
+        JsonElement page = JsonElement.Parse(answer.Text);
         string[] items = [.. page.GetProperty("items").EnumerateArray().Select(static item =>
             item.TryGetProperty("prefix", out JsonElement folder) ? folder.GetString() + "*" : item.GetProperty("key").GetString()!)];
         return (items, page.GetProperty("next").GetString());

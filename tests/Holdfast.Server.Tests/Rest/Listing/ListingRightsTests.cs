@@ -43,7 +43,7 @@ public sealed class ListingRightsTests : HostedTest
         while (next is not null)
         {
             Answer answer = await Host.SendAsync("GET", "/v1/kv?limit=7&after=" + next, FakeUsers.As("ada"));
-            JsonElement page = JsonDocument.Parse(answer.Text).RootElement;
+            JsonElement page = JsonElement.Parse(answer.Text);
             seen.AddRange(page.GetProperty("items").EnumerateArray().Select(item => item.GetProperty("key").GetString()!));
             next = page.GetProperty("next").GetString();
         }
@@ -86,6 +86,6 @@ public sealed class ListingRightsTests : HostedTest
     {
         Answer answer = await Host.SendAsync("GET", "/v1/kv" + query, FakeUsers.As("ada"));
         Assert.Equal(200, answer.Status);
-        return [.. JsonDocument.Parse(answer.Text).RootElement.GetProperty("items").EnumerateArray().Select(item => item.GetProperty("key").GetString()!)];
+        return [.. JsonElement.Parse(answer.Text).GetProperty("items").EnumerateArray().Select(item => item.GetProperty("key").GetString()!)];
     }
 }

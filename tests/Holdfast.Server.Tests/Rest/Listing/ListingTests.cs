@@ -143,7 +143,7 @@ public sealed class ListingTests : HostedTest
         do
         {
             string after = next is null ? "" : $"&after={Uri.EscapeDataString(next)}";
-            JsonElement page = JsonDocument.Parse((await Host.SendAsync("GET", $"/v1/kv?limit=1{encoding}{after}")).Text).RootElement;
+            JsonElement page = JsonElement.Parse((await Host.SendAsync("GET", $"/v1/kv?limit=1{encoding}{after}")).Text);
             seen.AddRange(page.GetProperty("items").EnumerateArray().Select(Key));
             next = page.GetProperty("next").GetString();
         }
@@ -157,7 +157,7 @@ public sealed class ListingTests : HostedTest
     {
         Gate.Seed([0xFE], []);
         Gate.Seed([0xFF], []);
-        string next = JsonDocument.Parse((await Host.SendAsync("GET", "/v1/kv?limit=1")).Text).RootElement.GetProperty("next").GetString()!;
+        string next = JsonElement.Parse((await Host.SendAsync("GET", "/v1/kv?limit=1")).Text).GetProperty("next").GetString()!;
 
         Assert.Equal("_g".PadRight(Limits.MaxShortKeyBytes + 1, '.'), next);
         Assert.EndsWith("\"next\":null}", (await Host.SendAsync("GET", "/v1/kv?limit=1&after=%FE")).Text);
@@ -234,14 +234,14 @@ public sealed class ListingTests : HostedTest
     }
 
     private static IEnumerable<JsonElement> Items(string json) =>
-        JsonDocument.Parse(json).RootElement.GetProperty("items").EnumerateArray();
+        JsonElement.Parse(json).GetProperty("items").EnumerateArray();
 
     private static byte[] Key(JsonElement item) => item.TryGetProperty("key_encoding", out _)
         ? item.GetProperty("key").GetBytesFromBase64()
         : Encoding.UTF8.GetBytes(item.GetProperty("key").GetString()!);
 
     private static string After(string json) =>
-        JsonDocument.Parse(json).RootElement.GetProperty("next").GetString() is { } next ? $"&after={Uri.EscapeDataString(next)}" : "";
+        JsonElement.Parse(json).GetProperty("next").GetString() is { } next ? $"&after={Uri.EscapeDataString(next)}" : "";
 
     /// <summary>Random keys of one to four bytes, of which many are no text and many begin alike.</summary>
     private byte[][] Seed(int count, int pageItems)

@@ -92,6 +92,6 @@ public sealed class PreviewTests : HostedTest
     {
         Answer answer = await Host.SendAsync("GET", target, headers);
         Assert.Equal(200, answer.Status);
-        return [.. JsonDocument.Parse(answer.Text).RootElement.GetProperty("items").EnumerateArray()];
+        return [.. JsonElement.Parse(answer.Text).GetProperty("items").EnumerateArray()];
     }
 }

@@ -39,7 +39,7 @@ public sealed class SnapshotTests : HostedTest
     public async Task A_snapshot_that_can_not_be_had_says_why(string query, string detail)
     {
         Answer answer = await Host.SendAsync("GET", "/v1/kv?" + query);
-        Assert.Equal((400, detail), (answer.Status, JsonDocument.Parse(answer.Text).RootElement.GetProperty("detail").GetString()));
+        Assert.Equal((400, detail), (answer.Status, JsonElement.Parse(answer.Text).GetProperty("detail").GetString()));
     }
 
     [Fact]

@@ -57,6 +57,6 @@ public sealed class TypeTests : HostedTest
         Seed();
         Answer answer = await Host.SendAsync("GET", "/v1/kv" + query);
         Assert.Equal(200, answer.Status);
-        return [.. JsonDocument.Parse(answer.Text).RootElement.GetProperty("items").EnumerateArray()];
+        return [.. JsonElement.Parse(answer.Text).GetProperty("items").EnumerateArray()];
     }
 }

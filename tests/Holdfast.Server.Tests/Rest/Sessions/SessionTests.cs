@@ -252,7 +252,7 @@ public sealed class SessionTests : HostedTest
 
     private static string CookieOf(Answer answer) => "Cookie: " + answer.Header("Set-Cookie")!.Split(';')[0];
 
-    private static string BearerOf(Answer answer) => $"Authorization: Bearer {JsonDocument.Parse(answer.Text).RootElement.GetProperty("token").GetString()}";
+    private static string BearerOf(Answer answer) => $"Authorization: Bearer {JsonElement.Parse(answer.Text).GetProperty("token").GetString()}";
 
     private void AddAda() => Users.Set("ada", "on ~* +@read", static user => user with { Password = Hash });
 

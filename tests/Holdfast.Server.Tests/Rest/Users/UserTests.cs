@@ -176,7 +176,7 @@ public sealed class UserTests : HostedTest
         Assert.False(Json(await SendAsync("PATCH", "/ada", """{"password":""}""")).GetProperty("has_password").GetBoolean());
     }
 
-    private static JsonElement Json(Answer answer) => JsonDocument.Parse(answer.Text).RootElement;
+    private static JsonElement Json(Answer answer) => JsonElement.Parse(answer.Text);
 
     private static IEnumerable<string?> Strings(JsonElement array) => array.EnumerateArray().Select(item => item.GetString());
 

@@ -29,7 +29,7 @@ public sealed record Told(string Name, string? Id, string Data)
 
     public ulong Revision => Field("revision").GetUInt64();
 
-    public JsonElement Field(string name) => JsonDocument.Parse(Data).RootElement.GetProperty(name);
+    public JsonElement Field(string name) => JsonElement.Parse(Data).GetProperty(name);
 }
 
 /// <summary>A client of server-sent events that reads one at a time.</summary>

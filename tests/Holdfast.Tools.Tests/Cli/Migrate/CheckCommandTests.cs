@@ -77,7 +77,7 @@ public sealed class CheckCommandTests : IDisposable
         var run = new CliRun();
         Assert.Equal(0, await run.RunAsync("migrate", "check", $"localhost:{_port}", "--json", "--sample", "700"));
 
-        JsonElement report = JsonDocument.Parse(run.Output).RootElement;
+        JsonElement report = JsonElement.Parse(run.Output);
         Assert.Equal((true, 1201), (report.GetProperty("complete").GetBoolean(), report.GetProperty("keys").GetInt64()));
         Assert.InRange(report.GetProperty("sampled_keys").GetInt64(), 700, 1200);
         Assert.Contains(report.GetProperty("commands").EnumerateArray(), command => command.GetProperty("name").GetString() == "SET" && command.GetProperty("calls").GetInt64() == 1200);

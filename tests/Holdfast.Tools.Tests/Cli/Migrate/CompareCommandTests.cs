@@ -117,7 +117,7 @@ public sealed class CompareCommandTests : IAsyncLifetime, IDisposable
             Assert.Contains(line, Plain(run), StringComparison.Ordinal);
         }
 
-        JsonElement report = JsonDocument.Parse((await CompareAsync(1, () => Task.CompletedTask, "--json", "--limit", "2")).Output).RootElement;
+        JsonElement report = JsonElement.Parse((await CompareAsync(1, () => Task.CompletedTask, "--json", "--limit", "2")).Output);
         Assert.Equal((13, 2, false), (report.GetProperty("different").GetInt32(), report.GetProperty("differences").GetArrayLength(), report.GetProperty("same").GetBoolean()));
     }
 

@@ -51,7 +51,7 @@ public sealed class RelayTests : IAsyncDisposable
         _link.IsCut = true;
         await sender.GetStream().WriteAsync("late"u8.ToArray());
         Task<byte[]> late = ReadAsync(receiver, 4);
-        Assert.NotSame(late, await Task.WhenAny(late, Task.Delay(200)));
+        await Assert.ThrowsAsync<TimeoutException>(() => late.WaitAsync(TimeSpan.FromMilliseconds(200)));
         _link.IsCut = false;
         Assert.Equal("late"u8.ToArray(), await late.WaitAsync(Patience));
     }

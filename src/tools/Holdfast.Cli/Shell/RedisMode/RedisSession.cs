@@ -147,7 +147,7 @@ internal sealed class RedisSession(CliHost host, Func<HoldfastClientOptions> opt
     {
         if (host.Terminal is not null)
         {
-            await host.Out.WriteLineAsync("Reading messages... (press Ctrl-C to stop)");
+            await host.Out.WriteLineAsync("Reading messages... (press Ctrl-C to stop)", CancellationToken.None);
         }
 
         try

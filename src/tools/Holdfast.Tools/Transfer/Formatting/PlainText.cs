@@ -20,7 +20,7 @@ internal static class PlainText
             bool valid = Rune.DecodeFromUtf8(bytes, out Rune rune, out int length) == System.Buffers.OperationStatus.Done;
             if (valid && ((!SafeText.IsUnsafe(rune.Value) && rune.Value != '\\') || (rune.IsAscii && keep.Contains((char)rune.Value))))
             {
-                text.Append(rune.ToString());
+                text.Append(rune);
             }
             else
             {
