@@ -63,4 +63,7 @@ public static class FeatureLevels
 
     /// <summary>The first level at which the shared settings may hold the default dialect of queries.</summary>
     public const uint SearchDialect = 19;
+
+    /// <summary>The first level at which every leader of group 0 keeps the partitions' leaders on the node that clients use.</summary>
+    public const uint FollowedClients = 19;
 }

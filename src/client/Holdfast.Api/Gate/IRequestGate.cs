@@ -65,6 +65,9 @@ public interface IReplySink
     /// <summary>Whether the replies to writes must have their revisions even if the session commits the writes together.</summary>
     bool NeedsRevisions => true;
 
+    /// <summary>Whether the cluster tells the client which node to use. Leaders don't follow such a client, which follows them.</summary>
+    bool IsDirected => false;
+
     /// <summary>
     /// One or more whole, encoded replies, in any order of requests; the bytes are gone after the return. Called on the
     /// engine's thread, never from within <see cref="IRequestSession.Submit"/>: it must be quick and must not block.

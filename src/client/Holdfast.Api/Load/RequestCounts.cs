@@ -21,7 +21,7 @@ public sealed class RequestCounts
     private readonly LatencyCounts _writes = new();
     private RequestCounts[] _parts = [];
     private long _spanning;
-    private long _forwardedWrites;
+    private long _directed;
 
     /// <summary>How long reads of keys took, from when they came until they were answered.</summary>
     public LatencyCounts Reads => _parts.Length == 0 ? _reads : LatencyCounts.Sum([_reads, .. _parts.Select(static part => part._reads)]);
@@ -32,8 +32,8 @@ public sealed class RequestCounts
     /// <summary>How many transactions and scripts with keys in several partitions started here.</summary>
     public long Spanning => _spanning + _parts.Sum(static part => part._spanning);
 
-    /// <summary>How many writes and scripts that started here were executed by another node.</summary>
-    public long ForwardedWrites => _forwardedWrites + _parts.Sum(static part => part._forwardedWrites);
+    /// <summary>How many reads and writes came from proxies, or from clients that are <see cref="IReplySink.IsDirected"/>.</summary>
+    public long Directed => _directed + _parts.Sum(static part => part._directed);
 
     /// <summary>The last that took long.</summary>
     public SlowRequests Slow { get; private init; } = new();
@@ -83,8 +83,8 @@ public sealed class RequestCounts
     /// <summary>Adds to <see cref="Spanning"/>.</summary>
     public void AddSpanning(int requests = 1) => _spanning += requests;
 
-    /// <summary>Adds a request to <see cref="ForwardedWrites"/> if it is a write.</summary>
-    public void AddForwarded(Operation operation) => _forwardedWrites += Kinds[(int)operation] == RequestKind.Write ? 1 : 0;
+    /// <summary>Adds a request to <see cref="Directed"/> if it is a read or a write.</summary>
+    public void AddDirected(Operation operation) => _directed += IsTimed(operation) ? 1 : 0;
 
     /// <summary>Whether it is a read or write of keys, whose time tells how the cluster does.</summary>
     public static bool IsTimed(Operation operation) => Kinds[(int)operation] != RequestKind.Other;

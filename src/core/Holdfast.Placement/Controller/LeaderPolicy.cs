@@ -1,76 +1,72 @@
+using Holdfast.Primitives;
+
 namespace Holdfast.Placement;
 
-/// <summary>One second of a cluster's traffic. Rates are per second, and summed over all nodes.</summary>
+/// <summary>One second of a node's traffic, in requests per second.</summary>
 /// <param name="Total">All reads and writes.</param>
 /// <param name="Spanning">The requests that span partitions.</param>
-/// <param name="Writes">All writes.</param>
-/// <param name="ForwardedWrites">The writes that a node forwarded to a leader on another node.</param>
-/// <param name="CpuPercent">The CPU use of the node that leads all partitions, or of the busiest node while leaders are spread.</param>
-public readonly record struct TrafficSample(double Total, double Spanning, double Writes, double ForwardedWrites, uint CpuPercent);
+/// <param name="Directed">The requests of clients that the cluster has sent to this node, and would send elsewhere.</param>
+public readonly record struct TrafficSample(double Total, double Spanning, double Directed);
 
-/// <summary>The decisions of <see cref="LeaderPolicy"/>, which the cluster map stores.</summary>
-/// <param name="IsGathered">Whether the leaders are on one node.</param>
-/// <param name="SaturatedRate">The requests per second that saturated that node, or zero. While set, writes don't gather leaders.</param>
-public readonly record struct LeaderState(bool IsGathered, uint SaturatedRate);
+/// <summary>What <see cref="LeaderPolicy"/> decides.</summary>
+/// <param name="IsGathered">Whether the leaders are to be on one node.</param>
+/// <param name="Followed">That node, if the clients have chosen it.</param>
+public readonly record struct LeaderChoice(bool IsGathered, NodeId? Followed = null);
 
 /// <summary>
-/// Decides from one sample per second whether the traffic is cheaper with all leaders on one node (docs/adr/0058). It gathers
-/// quickly, and spreads slowly unless that node is saturated, so that bursts and pauses don't move leaders back and forth.
+/// Decides from one sample per second whether all leaders belong on one node (docs/adr/0058). It gathers quickly and spreads slowly, so
+/// that bursts and pauses don't move leaders back and forth.
 /// </summary>
 public sealed class LeaderPolicy
 {
     private const int GatherAfterSeconds = 2;
+    private const int FollowAfterSeconds = 10;
+    private const int MinStaySeconds = 30;
     private const int SpreadAfterSeconds = 60;
-    private const int ForgetSaturationAfterSeconds = 600;
-    private const uint SaturatedPercent = 85;
 
-    // A saturated node limits the whole cluster, so this is short. One script at the default CPU time limit doesn't reach it.
-    private const int SaturatedAfterSeconds = 3;
+    // Fewer requests per second say nothing about the clients. A tenth as many across partitions keep the leaders gathered.
+    private const double MinRate = 20;
 
-    // The rates that gather leaders. A tenth of them keeps leaders gathered.
-    private const double SpanningRate = 20;
-    private const double WriteRate = 2_000;
-
-    // These requests cost several times as much as a plain read, so a small share is already much of the work.
+    // Requests across partitions cost several times as much as a plain read, so a small share is already much of the work.
     private const double GatherShare = 0.05;
     private const double KeepShare = 0.01;
 
+    // The shares of all requests with which a node gets the leaders, and keeps them.
+    private const double FollowShare = 2.0 / 3;
+    private const double StayShare = 0.5;
+
+    private (NodeId? Node, int Seconds) _dominant;
+    private int _seconds;
     private int _secondsAgainst;
-    private int _secondsSaturated;
-    private int _secondsCalm;
 
-    /// <summary>Adds a sample, and returns the next state.</summary>
-    /// <param name="state">The current state.</param>
-    /// <param name="traffic">The last second.</param>
-    /// <param name="mayGatherForWrites">Whether writes within partitions can be cheaper on one node in this cluster.</param>
-    public LeaderState Sample(LeaderState state, TrafficSample traffic, bool mayGatherForWrites)
+    /// <summary>Adds a sample, and decides.</summary>
+    /// <param name="gatheredAt">The node on which the leaders are gathered; null while they are spread.</param>
+    /// <param name="traffic">The last second of each running node.</param>
+    /// <param name="mayFollow">Whether any node can lead all partitions.</param>
+    public LeaderChoice Sample(NodeId? gatheredAt, IReadOnlyDictionary<NodeId, TrafficSample> traffic, bool mayFollow)
     {
-        bool IsSubstantial(double rate, double gatherRate) => state.IsGathered
-            ? rate >= Math.Max(gatherRate / 10, traffic.Total * KeepShare)
-            : rate >= Math.Max(gatherRate, traffic.Total * GatherShare);
+        double total = traffic.Values.Sum(static one => one.Total);
+        double spanning = traffic.Values.Sum(static one => one.Spanning);
 
-        bool spans = IsSubstantial(traffic.Spanning, SpanningRate);
-        bool countsWrites = mayGatherForWrites && state.SaturatedRate == 0;
-        bool isSaturated = traffic.CpuPercent >= SaturatedPercent;
+        // Directed requests would follow the leaders, and then keep them there forever.
+        bool Receives(NodeId node, double share) => mayFollow && total >= MinRate && traffic.TryGetValue(node, out TrafficSample one)
+            && one.Total - one.Directed >= total * share;
 
-        // Gathering ends the forwarding if all clients use one node. So all writes count from then on.
-        double writes = state.IsGathered ? traffic.Writes : traffic.ForwardedWrites;
-        bool gains = spans || (countsWrites && !isSaturated && IsSubstantial(writes, WriteRate));
-
-        _secondsAgainst = gains == state.IsGathered ? 0 : _secondsAgainst + 1;
-        bool spansEnoughToGather = traffic.Spanning >= Math.Max(SpanningRate, traffic.Total * GatherShare);
-        _secondsSaturated = state.IsGathered && countsWrites && isSaturated && !spansEnoughToGather ? _secondsSaturated + 1 : 0;
-        _secondsCalm = 2 * traffic.Total < state.SaturatedRate ? _secondsCalm + 1 : 0;
-        if (_secondsSaturated >= SaturatedAfterSeconds)
+        NodeId? dominant = traffic.Keys.Where(node => Receives(node, FollowShare)).Select(static node => (NodeId?)node).FirstOrDefault();
+        _dominant = (dominant, dominant is null ? 0 : dominant == _dominant.Node ? _dominant.Seconds + 1 : 1);
+        _seconds++;
+        NodeId? followed = _dominant.Seconds >= FollowAfterSeconds ? dominant : null;
+        if (gatheredAt is not { } leading)
         {
-            return new LeaderState(IsGathered: false, (uint)Math.Max(traffic.Total, 1));
+            _secondsAgainst = spanning >= Math.Max(MinRate, total * GatherShare) ? _secondsAgainst + 1 : 0;
+            return new LeaderChoice(followed is not null || _secondsAgainst >= GatherAfterSeconds, followed);
         }
 
-        return new LeaderState(
-            _secondsAgainst >= (state.IsGathered ? SpreadAfterSeconds : GatherAfterSeconds) ? gains : state.IsGathered,
-            _secondsCalm >= ForgetSaturationAfterSeconds ? 0 : state.SaturatedRate);
+        bool gains = spanning >= Math.Max(MinRate / 10, total * KeepShare) || dominant is not null || Receives(leading, StayShare);
+        _secondsAgainst = gains ? 0 : _secondsAgainst + (total >= MinRate ? 1 : 0);
+        return new LeaderChoice(_secondsAgainst < SpreadAfterSeconds, _seconds >= MinStaySeconds ? followed : null);
     }
 
-    /// <summary>Forgets the samples, after the state, the mode or the deciding node has changed.</summary>
-    public void Reset() => (_secondsAgainst, _secondsSaturated, _secondsCalm) = (0, 0, 0);
+    /// <summary>Forgets the samples, after the leaders' node, the mode or the deciding node has changed.</summary>
+    public void Reset() => (_dominant, _seconds, _secondsAgainst) = (default, 0, 0);
 }

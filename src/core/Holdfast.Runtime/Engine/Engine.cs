@@ -161,13 +161,6 @@ public sealed partial class Engine : IEngine, IMemoryControl
         set => _parts.Host.StartLoad = value;
     }
 
-    /// <summary>Returns the engine's CPU use since the last call, in percent of what it can get. Called once a second.</summary>
-    public Func<uint>? MeasureCpu
-    {
-        get => _parts.Host.MeasureCpu;
-        set => _parts.Host.MeasureCpu = value;
-    }
-
     /// <summary>The port that the node advertises for cluster-aware Redis clients; zero if there is none.</summary>
     public int RespClusterPort
     {

@@ -27,9 +27,6 @@ internal sealed class HostBindings
     /// <inheritdoc cref="Engine.StartLoad"/>
     public Action<StateLoad>? StartLoad { get; set; }
 
-    /// <inheritdoc cref="Engine.MeasureCpu"/>
-    public Func<uint>? MeasureCpu { get; set; }
-
     /// <inheritdoc cref="Engine.RespClusterPort"/>
     public int RespClusterPort { get; set; }
 

@@ -221,7 +221,6 @@ internal sealed class PeriodicTasks(
     private void EverySecond()
     {
         parts.Timing.EverySecond();
-        parts.Requests.Load.SampleCpu(parts.Host.MeasureCpu?.Invoke() ?? 0);
         parts.PeerTracker.ForgetMemoryOfDownPeers();
         parts.Memory.TrimIdle();
         parts.Memory.Measure();

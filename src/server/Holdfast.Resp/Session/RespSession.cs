@@ -39,6 +39,7 @@ public sealed partial class RespSession : IClientSink, IBudgetedSink, IDisposabl
     {
         bool isCall = login is not null;
         _output = output;
+        IsDirected = options.Cluster || options.Replica;
         _parser = new RespParser { MaxBulkBytes = RespParser.MaxLineBytes, MaxCommandBytes = options.MaxCommandBytes };
         _parser.MaxBufferedBytes = server.Budget.MaxRequestBytes;
         IsPipelined = server is { Gate: not CopiesGate, Routes: not null } && !options.Cluster;
@@ -58,6 +59,9 @@ public sealed partial class RespSession : IClientSink, IBudgetedSink, IDisposabl
     /// keeps what was not consumed, and offers that again when it turns true.
     /// </summary>
     public bool WantsInput => AcceptsCommand && !WaitsToDispatch && !(_waitsForPending && Replies.Count > 0);
+
+    /// <inheritdoc/>
+    public bool IsDirected { get; }
 
     /// <summary>Whether the connection closes once the output is sent (QUIT, protocol error). Nothing more is read or written.</summary>
     public bool CloseAfterFlush => Context.IsClosing && Replies.Count == 0;

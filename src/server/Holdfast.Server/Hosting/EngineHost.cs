@@ -50,7 +50,6 @@ internal sealed class EngineHost : IDisposable
         Engine = new Engine(node.Engine, recovered, _transport, _lanes, random, _loop.NowMicros, siblings) { WhenRemoved = node.Fail };
         Letters = new Inbox<EngineMessage>(_loop, Engine.Receive);
         Loaded = new Inbox<StateLoad>(_loop, Engine.Complete);
-        Engine.MeasureCpu = new CpuMeter(CpuMeter.FindCores()).Measure;
         reporter.Attach(Engine.Requests.Incidents);
         reporter.OnOtherSecret = peer =>
         {

@@ -25,7 +25,7 @@ public sealed class LeaderGatheringTests : IDisposable
     public void Dispose() => _cluster.Dispose();
 
     [Fact]
-    public void Leaders_gather_where_the_clients_are_while_transactions_span_partitions_and_spread_afterwards()
+    public void Leaders_gather_where_the_clients_are_while_transactions_span_partitions_and_spread_under_other_traffic()
     {
         for (int sent = 0; LeadingNodes is not [not null]; sent++)
         {
@@ -36,51 +36,72 @@ public sealed class LeaderGatheringTests : IDisposable
         Assert.Equal([2], LeadingNodes);
         Assert.Equal(new LeadersView(LeaderMode.Auto, 2), Shown);
 
-        _cluster.StepMicros = 10_000;
-        _cluster.Steps(5_000);
+        Write(_cluster, [0, 1, 2], seconds: 50);
         Assert.Equal([2], LeadingNodes);
-        _cluster.Steps(1_000);
-        _cluster.Until(() => LeadingNodes.OfType<uint>().Count() == 3);
+        WriteUntil(_cluster, [0, 1, 2], () => LeadingNodes.OfType<uint>().Count() == 3, seconds: 20);
         Assert.Equal(new LeadersView(LeaderMode.Auto, null), Shown);
     }
 
-    [Fact]
-    [Trait("Tier", "Extended")]
-    public void Forwarded_writes_gather_the_leaders_until_they_saturate_that_node_and_no_later_controller_gathers_them_again()
+    [Theory]
+    [InlineData(1)]
+    [InlineData(Partitions)]
+    public void Leaders_follow_the_clients_from_node_to_node_and_group_0_stays(int partitions)
     {
-        uint cpuPercent = 60;
-        _cluster[2].Engine.MeasureCpu = () => cpuPercent;
-        WriteUntil(_cluster, () => LeadingNodes is [2], seconds: 5);
-        Write(_cluster, seconds: 12);
-        Assert.Equal(new LeadersView(LeaderMode.Auto, 2), Shown);
-
-        cpuPercent = 95;
-        WriteUntil(_cluster, () => Shown.GatheredAt is null, seconds: 7);
-        WriteUntil(_cluster, () => LeadingNodes.OfType<uint>().Count() == 3, seconds: 1);
-        cpuPercent = 60;
-        foreach (uint node in (uint[])[0, 1, 2])
+        using var cluster = TestCluster.Formed(nodes: 3, partitions);
+        uint? system = SystemLeaderOf(cluster);
+        uint first = (cluster.LeaderOf(0)!.Value + 1) % 3;
+        foreach (uint node in (uint[])[first, (first + 1) % 3])
         {
-            _cluster.Crash(node);
-            _cluster.Restart(node);
+            WriteUntil(cluster, [node], () => Enumerable.Range(0, partitions).All(each => cluster.LeaderOf(each) == node), seconds: 15);
+            Write(cluster, [node], seconds: 35);
+            Assert.Equal(new LeadersView(LeaderMode.Auto, node), cluster[0].Engine.BuildView().Leaders);
+            Assert.Equal(system, SystemLeaderOf(cluster));
         }
+    }
 
-        _cluster.Until(() => LeadingNodes.OfType<uint>().Count() == 3 && _cluster.HasLeaders(Partitions));
-        long before = _cluster[2].Engine.Requests.ForwardedWrites;
-        Write(_cluster, seconds: 5);
-        Assert.InRange(_cluster[2].Engine.Requests.ForwardedWrites - before, 5 * 2_000, long.MaxValue);
-        Assert.Equal(new LeadersView(LeaderMode.Auto, null), Shown);
+    [Theory]
+    [InlineData(FeatureLevels.Oldest, false)]
+    [InlineData(FeatureLevels.FollowedClients, true)]
+    public void The_master_of_Sentinel_clients_follows_too_once_no_older_node_would_spread_the_leaders_again(uint level, bool follows)
+    {
+        using var cluster = TestCluster.Formed(
+            nodes: 3, partitions: 1, change: options => options with { SentinelPort = 26379, MaxFeatureLevel = level });
+        uint? before = SystemLeaderOf(cluster);
+        uint node = Enumerable.Range(0, 3).Select(static id => (uint)id).First(id => id != before && id != cluster.LeaderOf(0));
+
+        Write(cluster, [node], seconds: 50);
+
+        Assert.Equal((node, follows ? node : before), (cluster.LeaderOf(0), SystemLeaderOf(cluster)));
+        Assert.Equal(node, cluster[0].Engine.BuildView().Leaders.GatheredAt);
     }
 
     [Fact]
-    public void Forwarded_writes_do_not_gather_the_leaders_of_more_nodes_than_replicas()
+    public void Leaders_do_not_follow_the_clients_of_more_nodes_than_replicas()
     {
         using var cluster = TestCluster.Formed(nodes: 4, Partitions);
-        cluster.Until(() => cluster.Nodes.All(node => node.Engine.BuildView().FeatureLevel?.Active == FeatureLevels.Newest));
 
-        Write(cluster, seconds: 5);
+        Write(cluster, [2], seconds: 15);
 
-        Assert.InRange(cluster[2].Engine.Requests.ForwardedWrites, 5 * 2_000, long.MaxValue);
         Assert.Null(cluster[2].Engine.BuildView().Leaders.GatheredAt);
+    }
+
+    [Fact]
+    public void Leaders_do_not_follow_clients_that_follow_them()
+    {
+        WriteUntil(_cluster, [2], () => _cluster[2].Engine.Requests.Directed > 1_500, seconds: 20, new DirectedSink());
+
+        Assert.Null(Shown.GatheredAt);
+    }
+
+    [Fact]
+    public void Leaders_do_not_follow_the_clients_once_an_operator_has_chosen_one()
+    {
+        uint chosen = _cluster.LeaderOf(0)!.Value;
+        Assert.True(Send(new Request { Id = 1, Operation = Operation.Move, Revision = new Revision(chosen), Argument = chosen }).IsDone);
+
+        Write(_cluster, [(chosen + 1) % 3], seconds: 15);
+
+        Assert.Equal((chosen, new LeadersView(LeaderMode.Spread, null)), (_cluster.LeaderOf(0), Shown));
     }
 
     [Fact]
@@ -125,23 +146,25 @@ public sealed class LeaderGatheringTests : IDisposable
         _cluster.Until(() => _cluster.LeaderOf(0) == other && Shown == new LeadersView(LeaderMode.Spread, null));
     }
 
-    private static void Write(TestCluster cluster, int seconds)
+    private static uint? SystemLeaderOf(TestCluster cluster) => cluster[0].Engine.BuildView().System.Leader;
+
+    private static void Write(TestCluster cluster, uint[] nodes, int seconds)
     {
         long endMs = cluster.NowMs + (seconds * 1_000);
-        WriteUntil(cluster, () => cluster.NowMs >= endMs, seconds + 1);
+        WriteUntil(cluster, nodes, () => cluster.NowMs >= endMs, seconds + 1);
     }
 
-    /// <summary>Sends 5,000 writes per second to node 2.</summary>
-    private static void WriteUntil(TestCluster cluster, Func<bool> condition, int seconds)
+    /// <summary>Sends 100 writes per second to each of the nodes.</summary>
+    private static void WriteUntil(TestCluster cluster, uint[] nodes, Func<bool> condition, int seconds, IReplySink? sink = null)
     {
-        byte[] writes = [.. Enumerable.Range(1, 100).SelectMany(static id => Fakes.Requests.Put((ulong)id, $"key{id}", "value"))];
-        IRequestSession session = cluster[2].Engine.Open(new RecordingSink());
-        cluster.StepMicros = 2_000;
-        for (long endMs = cluster.NowMs + (seconds * 1_000); !condition();)
+        IRequestSession[] sessions = [.. nodes.Select(node => cluster[node].Engine.Open(sink ?? new RecordingSink()))];
+        cluster.StepMicros = 10_000;
+        ulong id = 0;
+        for (long endMs = cluster.NowMs + (seconds * 1_000); !condition(); id++)
         {
             Assert.True(cluster.NowMs < endMs, "the leaders did not move");
-            session.Submit(writes);
-            cluster.Steps(10);
+            Array.ForEach(sessions, session => session.Submit(Fakes.Requests.Put(id, $"key{id % 100}", "value")));
+            cluster.Steps(1);
         }
     }
 
@@ -164,5 +187,14 @@ public sealed class LeaderGatheringTests : IDisposable
         _cluster[1].Engine.Open(sink).Submit(Fakes.Requests.Encode(request));
         _cluster.Until(() => sink.Replies.Count > 0);
         return sink.Replies[0];
+    }
+
+    private sealed class DirectedSink : IReplySink
+    {
+        public bool IsDirected => true;
+
+        public void OnReplies(ReadOnlySpan<byte> replies)
+        {
+        }
     }
 }

@@ -15,18 +15,6 @@ public sealed class LoadGaugeTests
         Assert.True(_load.IsLight);
     }
 
-    [Fact]
-    public void The_CPU_time_of_polling_for_a_lone_client_is_not_reported()
-    {
-        Sample(requests: 1, turns: 100, moved: 50);
-        _load.SampleCpu(100);
-        Assert.Equal(0u, _load.CpuPercent);
-
-        Sample(requests: 50, turns: 100, moved: 500);
-        _load.SampleCpu(100);
-        Assert.Equal(100u, _load.CpuPercent);
-    }
-
     [Theory]
     [InlineData(0)]
     [InlineData(12)]

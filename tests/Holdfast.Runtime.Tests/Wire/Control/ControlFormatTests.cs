@@ -39,7 +39,6 @@ public class ControlFormatTests
         ClusterMap.partitions=2 Message PartitionPlacement repeated
         ClusterMap.replicas=7 UInt32
         ClusterMap.restores=21 Message RestoreRecord repeated
-        ClusterMap.saturated_rate=20 UInt32
         ClusterMap.setbacks=11 Message PartitionSetback repeated
         ClusterMap.system_voters=6 UInt64 repeated
         ClusterMap.version=3 UInt64
@@ -169,8 +168,7 @@ public class ControlFormatTests
         NodeLevel.prepared=3 UInt32
         NodeLevel.supported=2 UInt32
         NodeLoad.began_us=1 UInt64
-        NodeLoad.cpu_percent=7 UInt32
-        NodeLoad.forwarded_writes=6 UInt64
+        NodeLoad.directed=8 UInt64
         NodeLoad.reads=3 UInt64 repeated
         NodeLoad.spanning=5 UInt64
         NodeLoad.told_us=2 UInt64

@@ -40,13 +40,11 @@ internal sealed class MapEvents
                     $"Node {dead.Id} has been down for too long, so its replicas are being rebuilt on other nodes", EventLevel.Bad));
         }
 
-        if ((after.GatherOrder.Count > 0) != (before.GatherOrder.Count > 0))
+        if (!after.GatherOrder.Take(1).SequenceEqual(before.GatherOrder.Take(1)))
         {
             news.Add(new Occurrence(
                 Text($"leaders/{after.Version}"),
                 after.GatherOrder.Count > 0 ? $"All partition leaders are being moved to node {after.GatherOrder[0]}"
-                    : after.SaturatedRate > before.SaturatedRate
-                    ? $"One node was saturated at {after.SaturatedRate} requests per second, so partition leaders are spread again"
                     : "Partition leaders are spread over all nodes again")
             {
                 Code = after.GatherOrder.Count > 0 ? "leaders-gathered" : "leaders-spread",

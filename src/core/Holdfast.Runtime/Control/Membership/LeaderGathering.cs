@@ -14,7 +14,10 @@ namespace Holdfast.Runtime.Control.Membership;
 internal sealed class LeaderGathering(LoadHistory loads, Predicate<NodeId> isUp)
 {
     private readonly LeaderPolicy _policy = new();
-    private (uint Mode, LeaderState State) _sampled;
+    private (uint Mode, NodeId? GatheredAt) _sampled;
+
+    /// <summary>The node that the clients use, as of the last <see cref="Decide"/>; null if the leaders follow none.</summary>
+    public NodeId? Followed { get; private set; }
 
     /// <summary>The mode that a map records. One of a newer version counts as automatic.</summary>
     public static LeaderMode ModeOf(ClusterMap map) =>
@@ -28,7 +31,7 @@ internal sealed class LeaderGathering(LoadHistory loads, Predicate<NodeId> isUp)
             return WishResult.Done;
         }
 
-        (next.LeaderMode, next.SaturatedRate) = ((uint)mode, 0);
+        next.LeaderMode = (uint)mode;
         if (mode == LeaderMode.Spread)
         {
             next.GatherOrder.Clear();
@@ -43,19 +46,19 @@ internal sealed class LeaderGathering(LoadHistory loads, Predicate<NodeId> isUp)
     /// <summary>Called once a second. Returns the next map, or null if nothing changes.</summary>
     public ClusterMap? Decide(ClusterMap map, Formation formation)
     {
-        var state = new LeaderState(map.GatherOrder.Count > 0, map.SaturatedRate);
-        if ((map.LeaderMode, state) != _sampled)
+        NodeId? gatheredAt = map.GatherOrder.Count > 0 ? new NodeId(map.GatherOrder[0]) : null;
+        if ((map.LeaderMode, gatheredAt) != _sampled)
         {
-            _sampled = (map.LeaderMode, state);
+            _sampled = (map.LeaderMode, gatheredAt);
             _policy.Reset();
         }
 
         uint[] nodes = [.. ClusterNodes.Of(map, formation).Where(Stays).Select(static node => node.Member.Id)];
-        LeaderState decided = ModeOf(map) == LeaderMode.Auto
-            ? _policy.Sample(state, Measure(map, nodes), IsFullyReplicated(map, nodes))
-            : state with { IsGathered = ModeOf(map) == LeaderMode.Together };
-        IReadOnlyList<uint> order = decided.IsGathered && nodes.Length > 1 && map.Partitions.Count > 1 ? Rank(map, nodes) : [];
-        if (order.SequenceEqual(map.GatherOrder) && decided.SaturatedRate == map.SaturatedRate)
+        (bool isGathered, Followed) = ModeOf(map) == LeaderMode.Auto
+            ? _policy.Sample(gatheredAt, Measure(nodes), IsFullyReplicated(map, nodes))
+            : new LeaderChoice(ModeOf(map) == LeaderMode.Together);
+        IReadOnlyList<uint> order = isGathered && nodes.Length > 1 ? Rank(map, nodes) : [];
+        if (order.SequenceEqual(map.GatherOrder))
         {
             return null;
         }
@@ -63,31 +66,17 @@ internal sealed class LeaderGathering(LoadHistory loads, Predicate<NodeId> isUp)
         ClusterMap next = ClusterMaps.After(map, formation);
         next.GatherOrder.Clear();
         next.GatherOrder.Add(order);
-        next.SaturatedRate = decided.SaturatedRate;
         return next;
     }
 
     private static bool Stays(NodeRecord node) => ClusterNodes.TakesPart(node) && node.Standing == NodeStanding.Stays;
 
-    /// <summary>
-    /// Whether every node applies every write anyway. With more nodes than replicas, several nodes would still lead, so most frames and
-    /// forwarding would remain, and the first of those nodes would limit the others.
-    /// </summary>
+    /// <summary>With more nodes than replicas, several nodes would still lead, and the first of them would limit the others.</summary>
     private static bool IsFullyReplicated(ClusterMap map, uint[] nodes) =>
         map.Partitions.All(partition => partition.Replicas.Count >= nodes.Length);
 
-    private TrafficSample Measure(ClusterMap map, uint[] nodes)
-    {
-        uint[] up = [.. nodes.Where(node => isUp(new NodeId(node)))];
-        TrafficSample[] samples = [.. up.Select(loads.TrafficOf)];
-        IEnumerable<uint> leading = map.GatherOrder.Count > 0 ? map.GatherOrder.Where(node => up.Contains(node)).Take(1) : up;
-        return new TrafficSample(
-            samples.Sum(static one => one.Total),
-            samples.Sum(static one => one.Spanning),
-            samples.Sum(static one => one.Writes),
-            samples.Sum(static one => one.ForwardedWrites),
-            leading.Select(node => loads.TrafficOf(node).CpuPercent).DefaultIfEmpty().Max());
-    }
+    private Dictionary<NodeId, TrafficSample> Measure(uint[] nodes) =>
+        nodes.Where(node => isUp(new NodeId(node))).ToDictionary(static node => new NodeId(node), loads.TrafficOf);
 
     private uint[] Rank(ClusterMap map, uint[] nodes)
     {
@@ -104,9 +93,11 @@ internal sealed class LeaderGathering(LoadHistory loads, Predicate<NodeId> isUp)
             return [];
         }
 
-        // Ties keep the current order. A first order favors the node with the most clients, which saves them a hop.
+        // Among equals, the followed node comes first, and then the current order holds.
+        // A first order favors the node with the most clients, which saves them a hop.
         IEnumerable<NodeId> candidates = nodes
-            .OrderBy(node => (uint)map.GatherOrder.IndexOf(node))
+            .OrderBy(node => node != Followed?.Value)
+            .ThenBy(node => (uint)map.GatherOrder.IndexOf(node))
             .ThenByDescending(node => isUp(new NodeId(node)) ? loads.RateOf(node) ?? 0 : -1)
             .Select(static node => new NodeId(node));
         return [.. GatherOrder.Of(candidates, placement).Select(static node => node.Value)];

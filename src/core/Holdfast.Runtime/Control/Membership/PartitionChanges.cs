@@ -40,7 +40,7 @@ internal static class PartitionChanges
                 : LeaderGathering.ModeOf(map) == LeaderMode.Together
                     ? WishResult.Refused(FaultCode.BadRequest,
                         $"the leader mode is 'together', which keeps all leaders on one node; first change the mode to 'auto' or 'spread'")
-                : wish[0] == to && map.GatherOrder.Count == 0 ? WishResult.Done
+                : wish[0] == to && LeaderGathering.ModeOf(map) == LeaderMode.Spread ? WishResult.Done
                 : Record(record.Preferring(partition, to));
         }
 
@@ -55,9 +55,9 @@ internal static class PartitionChanges
         {
             ClusterMap next = ClusterMaps.After(map, formation);
             PlacementRecords.Write(wished, next);
-            if (from == to && map.GatherOrder.Count > 0)
+            if (from == to)
             {
-                // The operator's choice of a leader would otherwise have no effect.
+                // The traffic would otherwise override the operator's choice of a leader.
                 LeaderGathering.Pin(LeaderMode.Spread, next);
             }
 

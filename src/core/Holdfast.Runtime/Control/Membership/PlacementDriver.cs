@@ -64,9 +64,9 @@ internal sealed class PlacementDriver(
             _isMoving = RunRound(system);
         }
 
-        if (isSecond && gathering.Decide(map, node.Manifest.Formation) is { } next)
+        if (isSecond)
         {
-            proposer.Propose(new SystemCommand { Map = next });
+            PlaceLeaders(system, map);
         }
     }
 
@@ -90,6 +90,20 @@ internal sealed class PlacementDriver(
 
     private bool IsDue((ulong MapVersion, long Micros) last, ClusterMap map, long intervalMicros = IdleIntervalMicros) =>
         map.Version != last.MapVersion || map.Moves.Count > 0 || clock.Micros - last.Micros >= intervalMicros;
+
+    private void PlaceLeaders(SystemReplica system, ClusterMap map)
+    {
+        if (gathering.Decide(map, node.Manifest.Formation) is { } next)
+        {
+            proposer.Propose(new SystemCommand { Map = next });
+        }
+        else if (gathering.Followed is { } followed && node.FeatureLevel >= FeatureLevels.FollowedClients
+            && peers.Find(followed)?.Report?.SentinelPort > 0)
+        {
+            // Sentinel clients use the leader of group 0. Nobody else gains from this transfer, which interrupts a backup.
+            leadership.Transfer(system, followed);
+        }
+    }
 
     private void ChangeSystemMembers(SystemReplica system, ClusterMap map)
     {

@@ -36,7 +36,7 @@ internal sealed class ReportedLoad
             BeganUs = (ulong)beganMicros,
             ToldUs = (ulong)nowMicros,
             Spanning = (ulong)counts.Spanning,
-            ForwardedWrites = (ulong)counts.ForwardedWrites,
+            Directed = (ulong)counts.Directed,
         };
         Write(counts.Reads.Counts, load.Reads);
         Write(counts.Writes.Counts, load.Writes);
@@ -51,11 +51,7 @@ internal sealed class ReportedLoad
         Reads = Read(load.Reads, before?.Reads);
         Writes = Read(load.Writes, before?.Writes);
         Traffic = new TrafficSample(
-            Rate,
-            PerSecond(load.Spanning - (before?.Spanning ?? 0)),
-            PerSecond(Writes),
-            PerSecond(load.ForwardedWrites - (before?.ForwardedWrites ?? 0)),
-            load.CpuPercent);
+            Rate, PerSecond(load.Spanning - (before?.Spanning ?? 0)), PerSecond(load.Directed - (before?.Directed ?? 0)));
     }
 
     private double PerSecond(double count) => count * 1e6 / Micros;

@@ -150,8 +150,6 @@ internal sealed class NodeReporter(EngineParts parts, DirectoryMarks marks, Leve
             ClientPort = (uint)parts.Options.ClientPort,
             Engines = (uint)_node.EngineIndex.Count,
         };
-        report.Load.CpuPercent =
-            others.Statuses.Aggregate(parts.Requests.Load.CpuPercent, static (max, one) => Math.Max(max, one.CpuPercent));
         report.WorkCount = others.Statuses.Aggregate(parts.Groups.LongWork.Progress.OwnCount, static (sum, one) => sum + one.WorkCount);
         if (options.Zone is { } zone)
         {

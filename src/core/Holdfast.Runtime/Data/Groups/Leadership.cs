@@ -11,21 +11,19 @@ internal sealed class Leadership(GroupSet groups, PeerTable peers, RaftClock clo
     /// <summary>How long a leader must have led, and the preferred one have kept up, before leadership is handed over.</summary>
     private const long SettleMicros = 3_000_000;
 
-    /// <summary>How many groups an engine hands over per second while leaders gather, or leave a saturated node.</summary>
+    /// <summary>How many groups an engine hands over per second while leaders gather.</summary>
     private const int MaxUrgentPerSecond = 32;
 
     private bool _wasGathered;
 
     /// <summary>
     /// Hands leadership to the replica that the map prefers, once it keeps up. Each transfer delays clients for a moment, so spreading
-    /// moves one group per second unless a node was saturated. Groups that were never written to move immediately, so a new cluster is
-    /// balanced before its first use.
+    /// moves one group per second. Groups that were never written to move immediately, so a new cluster is balanced before its first use.
     /// </summary>
     public void Balance(ClusterMap map, bool isSecond)
     {
         bool isGathered = map.GatherOrder.Count > 0;
-        bool isUrgent = isGathered || map.SaturatedRate > 0;
-        int allowed = isUrgent && (isSecond || isGathered != _wasGathered) ? MaxUrgentPerSecond : isSecond ? 1 : 0;
+        int allowed = isGathered && (isSecond || !_wasGathered) ? MaxUrgentPerSecond : isSecond ? 1 : 0;
         _wasGathered = isGathered;
         foreach (PartitionReplica replica in groups.Partitions)
         {
@@ -43,6 +41,10 @@ internal sealed class Leadership(GroupSet groups, PeerTable peers, RaftClock clo
             }
         }
     }
+
+    /// <summary>Hands a group that is led here to a node, if that node's replica is ready for it.</summary>
+    public void Transfer(Replica replica, NodeId to) => HandOver(
+        [replica], node => node == to && replica.Raft.Configuration.Voters.Any(voter => voter.Node == to && CanTakeOver(replica, voter)));
 
     /// <summary>Hands over those of these groups that are led here: to the replica that is furthest, and can serve.</summary>
     public void HandOver(IEnumerable<Replica> replicas) => HandOver(replicas, _ => true);

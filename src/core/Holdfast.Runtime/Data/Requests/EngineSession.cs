@@ -44,6 +44,9 @@ internal sealed class EngineSession(IRequestRouter router, IReplySink sink, bool
     /// <summary>Whether this node counts what is asked: it does for clients and proxies, while other nodes count what they forward.</summary>
     public bool IsCounted { get; init; } = !isForwarder;
 
+    /// <inheritdoc cref="IReplySink.IsDirected"/>
+    public bool IsDirected { get; init; } = sink.IsDirected;
+
     /// <summary>Whether the cluster itself uses it: another node, a proxy or a part of the engine, and no client.</summary>
     public bool IsOfCluster => isForwarder || !IsCounted;
 

@@ -33,6 +33,9 @@ public class GuardedSession : IRequestSession, IReplySink, IBudgetedSink
     public bool NeedsRevisions => _sink.NeedsRevisions;
 
     /// <inheritdoc/>
+    public bool IsDirected => _sink.IsDirected;
+
+    /// <inheritdoc/>
     public Reservation? ReplyMemory => _hasFailed ? null : (_sink as IBudgetedSink)?.ReplyMemory;
 
     /// <summary>Opens a guarded session. A sink that is no <see cref="IClientSink"/> has to handle its own exceptions.</summary>

@@ -25,12 +25,6 @@ internal sealed class LoadGauge
     /// <summary>Whether a recent sample showed more than a light load.</summary>
     public bool IsHeavy => _crowded > 0;
 
-    /// <summary>The engine's CPU use in the last second; zero unless its load is heavy.</summary>
-    public uint CpuPercent { get; private set; }
-
-    /// <summary>Takes the host's measurement. Under a light load, that may be the time spent polling.</summary>
-    public void SampleCpu(uint percent) => CpuPercent = IsHeavy ? percent : 0;
-
     /// <summary>So many entries were appended, or sessions answered, in this turn of the engine.</summary>
     public void Move(int count) => _moved += count;
 

@@ -23,9 +23,9 @@ internal sealed class RequestMetrics(EngineOptions options, RequestCounts counts
 
         long micros = clock.Micros - request.AskedMicros;
         counts.Add(request.Operation, reply.Fault, reply.Outcome, micros);
-        if (reply.ServedBy != options.Self && reply.Fault == FaultCode.None)
+        if (session.IsForwarder || session.IsDirected)
         {
-            counts.AddForwarded(request.Operation);
+            counts.AddDirected(request.Operation);
         }
 
         if (counts.Slow.Keeps(micros) && RequestCounts.IsTimed(request.Operation))

@@ -73,8 +73,6 @@ internal sealed class EngineStatus : EngineMessage
 
     public long AppliedWrites { get; init; }
 
-    public uint CpuPercent { get; init; }
-
     /// <inheritdoc cref="Data.Groups.WorkProgress.OwnCount"/>
     public ulong WorkCount { get; init; }
 

@@ -62,7 +62,6 @@ internal sealed class EngineStatusExchange(
         MemoryBytes = _sentMemoryBytes,
         SpareHistoryBytes = memory.Budget.OwnSpareBytes,
         AppliedWrites = totals.OwnAppliedWrites,
-        CpuPercent = requests.Load.CpuPercent,
         WorkCount = requests.Table.Deadlines.Progress.OwnCount,
         EvictedKeys = memory.Evictor.EvictedKeys,
         EvictedMicros = memory.Evictor.EvictedMicros,

@@ -14,6 +14,7 @@ internal enum SessionTraits : byte
     IsOfTransactions = 4,
     IsOrdered = 8,
     PublishesCommits = 16,
+    IsDirected = 32,
 }
 
 /// <summary>
@@ -137,6 +138,7 @@ internal sealed class ProxySessions(EngineOutbox outbox, IRequestRouter router, 
 
         public SessionTraits Traits { get; } = (session.IsForwarder ? SessionTraits.IsForwarder : SessionTraits.None)
             | (session.IsCounted ? SessionTraits.IsCounted : SessionTraits.None)
+            | (session.IsDirected ? SessionTraits.IsDirected : SessionTraits.None)
             | (session.IsOfTransactions ? SessionTraits.IsOfTransactions : SessionTraits.None)
             | (session.IsOrdered ? SessionTraits.IsOrdered : SessionTraits.None)
             | (session.PublishesCommits ? SessionTraits.PublishesCommits : SessionTraits.None);
@@ -172,6 +174,7 @@ internal sealed class ProxySessions(EngineOutbox outbox, IRequestRouter router, 
             Session = new EngineSession(router, this, first.Traits.HasFlag(SessionTraits.IsForwarder))
             {
                 IsCounted = first.Traits.HasFlag(SessionTraits.IsCounted),
+                IsDirected = first.Traits.HasFlag(SessionTraits.IsDirected),
                 IsOfTransactions = first.Traits.HasFlag(SessionTraits.IsOfTransactions),
                 IsOrdered = first.Traits.HasFlag(SessionTraits.IsOrdered),
                 PublishesCommits = first.Traits.HasFlag(SessionTraits.PublishesCommits),
