@@ -66,4 +66,7 @@ public static class FeatureLevels
 
     /// <summary>The first level at which every leader of group 0 keeps the partitions' leaders on the node that clients use.</summary>
     public const uint FollowedClients = 19;
+
+    /// <summary>The first level at which a partition's limits for stored results and absence marks grow with its slots.</summary>
+    public const uint ScaledLimits = 19;
 }

@@ -115,8 +115,22 @@ public sealed class KeyspaceState : IDisposable
     /// <summary>The earliest deadline of a key, hash field, session or token; 0 if there is none. An advance is due then.</summary>
     public ulong NextDeadlineMs => _expiry.NextDeadlineMs;
 
+    /// <inheritdoc cref="ExpirySweep.IsBehind"/>
+    public bool HasExpiryBacklog => _expiry.IsBehind;
+
     /// <summary>The level that gates commands and snapshot formats (<see cref="FeatureLevels"/>). It starts at 0.</summary>
-    public uint FeatureLevel { get => Store.FeatureLevel; internal set => (Store.FeatureLevel, Sessions.Rules) = (value, new(value)); }
+    public uint FeatureLevel
+    {
+        get => Store.FeatureLevel;
+        internal set
+        {
+            Store.FeatureLevel = value;
+            Sessions.Rules = Store.Rules;
+        }
+    }
+
+    /// <inheritdoc cref="KeyspaceOptions.LimitShares"/>
+    public int LimitShares => Store.Options.LimitShares;
 
     /// <summary>The longest value: that of the options, unless a <see cref="CommandKind.ValueLimit"/> has raised it.</summary>
     public int MaxValueBytes => Store.MaxValueBytes;

@@ -8,6 +8,8 @@ public sealed class HistoryShareTests
     private const long MiB = 1 << 20;
 
     [Theory]
+    [InlineData(1, 1024 * MiB)]
+    [InlineData(3, 320 * MiB)]
     [InlineData(16, 64 * MiB)]
     [InlineData(256, 8 * MiB)]
     [InlineData(100_000, MiB)]

@@ -10,8 +10,8 @@ namespace Holdfast.Keyspace;
 /// </summary>
 internal sealed class ListingRunner(RecordStore store, KeyReader reader, CommandLookahead lookahead)
 {
-    /// <summary>The steps (<see cref="WorkMeter"/>) that the listings of one batch may take in slices.</summary>
-    public const long MaxSlicedSteps = 1 << 28;
+    /// <summary>The steps (<see cref="WorkMeter"/>) that the listings of one batch may take in slices, for each limit share.</summary>
+    private const long SlicedStepsPerShare = 1 << 28;
 
     /// <summary>The steps that they may take without a pause.</summary>
     private const long MaxSteps = 1 << 25;
@@ -30,6 +30,9 @@ internal sealed class ListingRunner(RecordStore store, KeyReader reader, Command
         "KEYS or SCAN would examine too many keys in one partition; start the pattern with a longer literal prefix"u8;
 
     private KeyView View => new(store.Clock.Revision, store.Clock.ActingMs);
+
+    /// <summary>The steps that the listings of one batch may take in slices.</summary>
+    public static long MaxSlicedSteps(KeyspaceOptions options) => SlicedStepsPerShare * options.LimitShares;
 
     /// <summary>Starts a batch whose results may have this many bytes.</summary>
     public void Begin(int resultLimit) => (_steps, _room, _resultLimit) = (0, resultLimit, resultLimit);
@@ -103,7 +106,7 @@ internal sealed class ListingRunner(RecordStore store, KeyReader reader, Command
         }
 
         // Each match is looked up again without a pause, so too many are refused before that.
-        _steps += (walk.Steps / (MaxSlicedSteps / MaxSteps)) + filter.Steps + store.Undo.Images.Length
+        _steps += (walk.Steps / (MaxSlicedSteps(store.Options) / MaxSteps)) + filter.Steps + store.Undo.Images.Length
             + ((long)walk.Keys.Count * WorkMeter.TreeSteps);
         ReadOnlySpan<byte> rest = walk.Keys.Payload;
         while (!IsOverLimit(names, steps: 0) && ListedNames.TryRead(ref rest, out ReadOnlySpan<byte> key))

@@ -8,7 +8,7 @@ namespace Holdfast.Keyspace;
 /// </summary>
 /// <param name="keyspace">The replica's keyspace.</param>
 /// <param name="request">The request.</param>
-/// <param name="maxBytes">The longest result.</param>
+/// <param name="maxBytes">The longest result for each of the partition's limit shares.</param>
 public sealed class IndexRead(KeyspaceState keyspace, IndexRequest request, long maxBytes) : IDisposable
 {
     private const int MaxSlicesBehindWrites = 32;
@@ -16,7 +16,7 @@ public sealed class IndexRead(KeyspaceState keyspace, IndexRequest request, long
     // Some keys take seconds to index. The write that deletes them must not wait for that.
     private const int MaxStarvedSlices = 512;
 
-    // The memory of an engine's running queries, in results of the longest size: at which further ones wait, and at which they fail.
+    // The memory of an engine's running queries, in multiples of maxBytes: at which further ones wait, and at which they fail.
     private const int ResultsToWait = 4;
     private const int ResultsToFail = 8;
 
@@ -42,6 +42,10 @@ public sealed class IndexRead(KeyspaceState keyspace, IndexRequest request, long
     /// <summary>Whether it needs slices, and other queries must free their memory first.</summary>
     public bool WaitsForMemory => _isLong && _sliced is null && _resources.RunningQueryOf(request) is null
         && (_resources.QueryBytes + Math.Min(_parsedBytes, (ResultsToWait - 1) * maxBytes)) / ResultsToWait > maxBytes;
+
+    // At most what the front end accepts from all partitions together.
+    private long MaxResultBytes =>
+        Math.Min(Math.Min(maxBytes, int.MaxValue) * Math.Min(keyspace.LimitShares, ResultsToWait), Api.Limits.MaxReplyBytes);
 
     /// <summary>Works for about one slice; true once it is done.</summary>
     /// <exception cref="FormatException">The request is invalid or exceeds a limit, or the index has failed.</exception>
@@ -97,7 +101,7 @@ public sealed class IndexRead(KeyspaceState keyspace, IndexRequest request, long
     {
         SearchQuery query = _resources.RunningQueryOf(request) ?? _resources.Requests.Parse(request, index.Definition);
         (IndexHost host, IndexTree tree) = (new(keyspace.Store, index.Definition), _isLong ? index.Tree.Snapshot() : index.Tree);
-        var search = new PartitionSearch(request, query, tree, index.Totals, host, maxBytes);
+        var search = new PartitionSearch(request, query, tree, index.Totals, host, MaxResultBytes);
         if (_isLong)
         {
             _sliced = (host, tree, search);

@@ -7,8 +7,12 @@ namespace Holdfast.Keyspace;
 /// if it only failed, so these never change. Below <see cref="FeatureLevels.Oldest"/>, they only serve to replay stored logs.
 /// </summary>
 /// <param name="Level">The partition's feature level.</param>
-internal readonly record struct ReplayRules(uint Level)
+/// <param name="Shares">Its <see cref="KeyspaceOptions.LimitShares"/>.</param>
+internal readonly record struct ReplayRules(uint Level, int Shares = 1)
 {
+    /// <summary>How many times the partition gets the limits for stored results and absence marks.</summary>
+    public int LimitShares => Level >= FeatureLevels.ScaledLimits ? Shares : 1;
+
     /// <summary>Changes name the transaction that they belong to.</summary>
     public bool NamesTransactions => Level >= 5;
 

@@ -1,4 +1,6 @@
 using System.Buffers.Binary;
+using System.Globalization;
+using System.Text;
 using Holdfast.Primitives;
 
 namespace Holdfast.Keyspace;
@@ -14,8 +16,8 @@ namespace Holdfast.Keyspace;
 /// </remarks>
 public sealed class AbsenceMarks
 {
-    /// <summary>Twice as many as one transaction can watch.</summary>
-    internal const int MaxCount = 500_000;
+    /// <summary>Twice as many as one transaction can watch. This and the next are multiplied by the partition's limit shares.</summary>
+    public const int MaxCount = 500_000;
 
     /// <summary>From this many marks on, a WATCH is good for <see cref="ShortLifeMs"/> instead of <see cref="LongLifeMs"/>.</summary>
     internal const int MaxLongLived = 4_096;
@@ -34,11 +36,11 @@ public sealed class AbsenceMarks
     /// <summary>How many marks are stored.</summary>
     public long Count => Table.AbsenceCount;
 
-    private static ReadOnlySpan<byte> TooMany => "a partition already tracks 500000 watched keys that don't exist; retry later"u8;
+    private int Shares => Table.Rules.LimitShares;
 
     private SessionTable Table { get; }
 
-    private ulong LifeMs => Count < MaxLongLived ? LongLifeMs : ShortLifeMs;
+    private ulong LifeMs => Count < MaxLongLived * Shares ? LongLifeMs : ShortLifeMs;
 
     /// <summary>A key's mark; none if it has none.</summary>
     public Revision Of(ReadOnlySpan<byte> key) => MarkIn(Find(HashOf(key)));
@@ -61,10 +63,11 @@ public sealed class AbsenceMarks
 
         ulong hash = HashOf(key);
         Record old = Find(hash);
-        if (old.IsNone && Count >= MaxCount)
+        if (old.IsNone && Count >= MaxCount * Shares)
         {
             result.Status = ApplyStatus.InvalidArgument;
-            result.Payload = TooMany;
+            result.Payload = Encoding.UTF8.GetBytes(string.Create(CultureInfo.InvariantCulture,
+                $"a partition already tracks {MaxCount * Shares} watched keys that don't exist; retry later"));
             return;
         }
 

@@ -15,7 +15,7 @@ namespace Holdfast.Keyspace;
 /// </remarks>
 internal sealed partial class SessionTable(RecordTable state, Revision changes)
 {
-    /// <summary>The most that <see cref="Bytes"/> may be, apart from large records.</summary>
+    /// <summary>The limit of <see cref="Bytes"/> without large records, for each of the <see cref="ReplayRules.LimitShares"/>.</summary>
     public const long MaxBytes = 64 << 20;
 
     /// <summary>From level 18 on, larger results and transactions have a limit of their own.</summary>
@@ -294,8 +294,8 @@ internal sealed partial class SessionTable(RecordTable state, Revision changes)
 
     private bool HasRoom(long usedBytes, long largeBytes, long addedBytes) =>
         !Rules.HasHigherLimits ? usedBytes + Reserve + addedBytes <= MaxBytes
-        : addedBytes <= LargeRecordBytes ? usedBytes - largeBytes + Reserve + addedBytes <= MaxBytes
-        : usedBytes - largeBytes + Reserve <= MaxBytes && largeBytes + addedBytes <= MaxLargeBytes;
+        : addedBytes <= LargeRecordBytes ? usedBytes - largeBytes + Reserve + addedBytes <= MaxBytes * Rules.LimitShares
+        : usedBytes - largeBytes + Reserve <= MaxBytes * Rules.LimitShares && largeBytes + addedBytes <= MaxLargeBytes * Rules.LimitShares;
 
     private static void Put(scoped ReadOnlySpan<byte> bytes, ref Span<byte> output)
     {

@@ -63,7 +63,7 @@ internal sealed class RecordStore
     }
 
     /// <summary>The rules of the current feature level.</summary>
-    public ReplayRules Rules => new(FeatureLevel);
+    public ReplayRules Rules => new(FeatureLevel, Options.LimitShares);
 
     /// <inheritdoc cref="KeyspaceState.MaxValueBytes"/>
     public int MaxValueBytes { get; set; }

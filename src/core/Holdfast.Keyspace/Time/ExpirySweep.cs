@@ -22,6 +22,9 @@ internal sealed class ExpirySweep(RecordStore store, CallScope scope, SessionTab
     public ulong NextDeadlineMs =>
         Earlier(Earlier(FirstKey is { IsNone: false } key ? key.DeadlineMs : 0, FirstFieldMs), sessions.NextDeadlineMs);
 
+    /// <summary>Whether the last advance reached its limit before it had removed everything. Not replicated.</summary>
+    public bool IsBehind { get; private set; }
+
     private ulong TimeMs => store.Clock.TimeMs;
 
     private RecordTable Table => store.Table;
@@ -77,7 +80,7 @@ internal sealed class ExpirySweep(RecordStore store, CallScope scope, SessionTab
         }
 
         result.Revision = store.Clock.Revision;
-        result.More = HasDueKey || HasDueField || sessions.HasExpired(TimeMs);
+        result.More = IsBehind = HasDueKey || HasDueField || sessions.HasExpired(TimeMs);
     }
 
     private static ulong Earlier(ulong first, ulong second) => first == 0 || second == 0 ? first | second : Math.Min(first, second);

@@ -3,6 +3,7 @@ using Holdfast.Api;
 using Holdfast.Buffers;
 using Holdfast.Consensus;
 using Holdfast.Keyspace;
+using Holdfast.Placement;
 using Holdfast.Primitives;
 using Holdfast.Wire.Control;
 
@@ -90,13 +91,14 @@ public sealed record EngineOptions
     public int EvictionSamples { get; init; } = MemorySettings.DefaultSamples;
 
     /// <summary>The most memory that a partition may take to show earlier moments, in bytes: all together an eighth of what keyspaces may take.</summary>
-    public long MaxCutBytesOf(int partitions) => Math.Min(256L * 1024 * 1024, MaxMemoryBytes == 0 ? long.MaxValue : MaxMemoryBytes / 8 / partitions);
+    public long MaxCutBytesOf(int partitions) =>
+        Math.Min((256L << 20) * LimitShares.Of(partitions), MaxMemoryBytes == 0 ? long.MaxValue : MaxMemoryBytes / 8 / partitions);
 
-    /// <summary>How much of its changes each partition keeps for watches, in bytes; the oldest go first.</summary>
+    /// <summary>The bytes of changes that a partition keeps for watches, for each of its <see cref="LimitShares"/>.</summary>
     public long MaxHistoryBytes { get; init; } = 64L * 1024 * 1024;
 
-    /// <summary>The most bytes of the histories of all partitions: where there are many, each keeps its share, if that is less.</summary>
-    public long MaxHistoryBytesOfAll { get; init; } = long.MaxValue;
+    /// <summary>The most bytes of the histories of all partitions. Without it, each keeps <see cref="MaxHistoryBytes"/> only once.</summary>
+    public long? MaxHistoryBytesOfAll { get; init; }
 
     /// <summary>The most bytes of history in the snapshots of all partitions. It limits what one partition borrows from others.</summary>
     public long MaxStoredHistoryBytes { get; init; } = long.MaxValue;
@@ -295,6 +297,10 @@ public sealed record EngineOptions
     /// </summary>
     internal long MaxLogBytesOfState(long stateBytes) => stateBytes < LargeStateBytes ? 0 : stateBytes / 16;
 
+    /// <summary>The longest history of a partition with so many <see cref="LimitShares"/>.</summary>
+    internal long MaxHistoryBytesOf(int shares) =>
+        MaxHistoryBytesOfAll is null ? MaxHistoryBytes : long.CreateSaturating((Int128)MaxHistoryBytes * shares);
+
     /// <summary>What the states of all partitions are built with.</summary>
     internal KeyspaceOptions KeyspaceOptions(ClusterMap map, int maxValueBytes) => new()
     {
@@ -302,12 +308,15 @@ public sealed record EngineOptions
         Bugs = Bugs,
 #endif
         HashSeed = map.HashSeed,
+        LimitShares = LimitShares.Of(map.Partitions.Count),
         SliceSteps = SliceSteps,
         MaxValueBytes = maxValueBytes,
         MaxReplyBytes = MaxReplyBytes,
         ReadResultLimit = ResultLimit,
         MaxBatchWorkBytes = MaxBatchWorkBytes,
-        MaxHistoryBytes = Math.Min(MaxHistoryBytes, Math.Max(MinHistoryBytes, MaxHistoryBytesOfAll / map.Partitions.Count)),
+        MaxHistoryBytes = MaxHistoryBytesOfAll is { } all
+            ? Math.Min(MaxHistoryBytesOf(LimitShares.Of(map.Partitions.Count)), Math.Max(MinHistoryBytes, all / map.Partitions.Count))
+            : MaxHistoryBytes,
         HistoryMs = HistoryMs,
     };
 

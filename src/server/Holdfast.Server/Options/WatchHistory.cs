@@ -5,7 +5,7 @@ namespace Holdfast.Server;
 /// <param name="Time">How long a change is kept at most, in the partition's own time.</param>
 public sealed record WatchHistory(long Bytes, TimeSpan Time)
 {
-    /// <summary>The most bytes of a partition unless the operator says otherwise.</summary>
+    /// <summary>The most bytes for each 1,024 slots, unless the operator says otherwise.</summary>
     public const long DefaultBytes = 64L * 1024 * 1024;
 
     /// <summary>The fewest bytes that a partition keeps.</summary>
@@ -20,6 +20,6 @@ public sealed record WatchHistory(long Bytes, TimeSpan Time)
     // The same of the disk, where snapshots hold them.
     private const long ShareOfDisk = 16;
 
-    /// <summary>The most bytes that the histories of all partitions take together where the operator says nothing.</summary>
+    /// <summary>The most bytes that the histories of all partitions take together, unless the operator grants each of them more.</summary>
     public static long BytesOfAll(long memoryBytes, long diskBytes) => Math.Min(memoryBytes / ShareOfMemory, diskBytes / ShareOfDisk);
 }

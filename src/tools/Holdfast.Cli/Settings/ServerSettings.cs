@@ -209,7 +209,7 @@ internal static class ServerSettings
         "watch-history",
         new(
             Subject.Memory, "size[,time]",
-            "Maximum size and age of the change history that each partition keeps so that watches can resume",
+            "Maximum size and age of the change history that is kept for each 1,024 slots, so that watches can resume",
             "64MiB,10m, or less if memory or disk is small"),
         null, Parsers.WatchHistory!, "a size of at least 64KiB with an optional duration, such as 64MiB or 64MiB,10m");
 

@@ -13,14 +13,17 @@ namespace Holdfast.Runtime.Data.Groups;
 /// </summary>
 internal sealed class ElementWaiters(PartitionMachine machine, NodeId self, ClusterClock clock) : IKeyObserver
 {
-    /// <summary>How many may wait for a partition's keys.</summary>
-    private const int Most = 10_000;
+    /// <summary>The limit for each of a partition's <see cref="LimitShares"/>, and for one key, whose queue is searched linearly.</summary>
+    private const int MaxPerShare = 10_000;
 
     private readonly Dictionary<byte[], WaitQueue> _lines = new(BytesComparer.Instance);
     private readonly List<WaitQueue> _changed = [];
     private readonly List<ElementWaiter> _taken = [];
     private int _count;
     private ulong _lastArrival;
+
+    /// <summary>The partition's part of the node's limit for pending requests. Its first share is granted regardless.</summary>
+    public int MaxPendingRequests { get; set; }
 
     public bool IsEmpty => _lines.Count == 0;
 
@@ -47,10 +50,11 @@ internal sealed class ElementWaiters(PartitionMachine machine, NodeId self, Clus
         {
             session.Reply(ReplyTo(request.Id, wait, until > nowMicros ? ReplyFlags.Found : ReplyFlags.None));
         }
-        else if (_count >= Most)
+        else if (line.Count >= MaxPerShare
+            || _count >= Math.Clamp(MaxPendingRequests, MaxPerShare, MaxPerShare * machine.State.LimitShares))
         {
             session.Refuse(self, request.Id, FaultCode.Overloaded, Outcome.NotApplied,
-                "the partition has reached its limit of blocked clients; retry later", 1_000);
+                "the key or its partition has reached its limit of blocked clients; retry later", 1_000);
         }
         else
         {

@@ -7,8 +7,9 @@ using Holdfast.Runtime.Data.Groups;
 namespace Holdfast.Runtime.Data.Replication;
 
 /// <summary>
-/// Expires keys in the partitions that are led here, by proposing entries that advance group time: at most one per tick, and one
-/// at a time. The same entries delete the keys that a flush has left. A partition with nothing to remove writes nothing.
+/// Expires keys in the partitions that are led here, by proposing entries that advance group time: at most once per tick, and only
+/// after the previous ones were applied. The same entries delete the keys that a flush has left. A partition with nothing to remove writes
+/// nothing.
 /// </summary>
 internal sealed class KeyExpirer(GroupSet groups, ClusterClock clock, SpaceUpkeep spaces, int waveKeys)
 {
@@ -66,7 +67,8 @@ internal sealed class KeyExpirer(GroupSet groups, ClusterClock clock, SpaceUpkee
             IsDueSoon |= deadlineMs <= nowMs + MaxSleepMs;
             if (deadlineMs <= nowMs)
             {
-                Propose(replica, replica.Expiry.NextAdvance(MaxKeysPerEntry));
+                KeyspaceState state = replica.Machine.State;
+                Propose(replica, replica.Expiry.NextAdvance(MaxKeysPerEntry), state.HasExpiryBacklog ? state.LimitShares : 1);
             }
         }
     }
@@ -77,19 +79,25 @@ internal sealed class KeyExpirer(GroupSet groups, ClusterClock clock, SpaceUpkee
 
     private void ContinueFlush(PartitionReplica replica, ulong stampMs, uint keys)
     {
-        EntryId previous = replica.LastAdvance;
-        Propose(replica, Command.Advance(stampMs, keys));
-        if (replica.LastAdvance != previous)
+        if (Propose(replica, Command.Advance(stampMs, keys), entries: 1))
         {
             // Requests for the flushed keys must not time out meanwhile.
             groups.LongWork.Progress.Note();
         }
     }
 
-    private void Propose(PartitionReplica replica, in Command advance)
+    private bool Propose(PartitionReplica replica, in Command advance, int entries)
     {
         _command.ResetWrittenCount();
         CommandCodec.Encode(advance, _command);
-        replica.LastAdvance = groups.ProposeOnce(replica, replica.LastAdvance, _command.WrittenSpan);
+        EntryId previous = replica.LastAdvance;
+        replica.LastAdvance = groups.ProposeOnce(replica, previous, _command.WrittenSpan);
+        bool isProposed = replica.LastAdvance != previous;
+        while (isProposed && --entries > 0 && replica.Propose(_command.WrittenSpan, out EntryId entry) == ProposeResult.Accepted)
+        {
+            replica.LastAdvance = entry;
+        }
+
+        return isProposed;
     }
 }

@@ -58,6 +58,7 @@ internal sealed class GroupStarter(
             Machine = { Bugs = options.Bugs, MaxReadBytes = options.Budget.Replies.MaxClientBytes },
             HasRoomForPieces = HasRoomForPieces,
             OnDamagedEntry = options.OnDamagedEntry,
+            Elements = { MaxPendingRequests = options.MaxPendingRequests / table.Ranges!.Partitions },
             Cuts = { MaxBytes = options.MaxCutBytesOf(table.Ranges!.Partitions) },
         };
         GoOn(replica, group);

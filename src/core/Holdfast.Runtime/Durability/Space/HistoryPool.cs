@@ -19,7 +19,8 @@ internal sealed class HistoryPool(EngineOptions options)
     public void Balance(IReadOnlyList<PartitionReplica> replicas, long limit, ref long budget)
     {
         long share = replicas.Count == 0 ? 0 : replicas[0].Machine.State.HistoryUse.ShareBytes;
-        long ceiling = share is > 0 && share < options.MaxHistoryBytes ? CeilingOf(share, replicas.Count) : share;
+        long max = replicas.Count == 0 ? 0 : options.MaxHistoryBytesOf(replicas[0].Machine.State.LimitShares);
+        long ceiling = share is > 0 && share < max ? Math.Min(max, CeilingOf(share, replicas.Count)) : share;
         long bytes = 0;
         for (int i = 0; i < replicas.Count; i++)
         {
@@ -62,6 +63,6 @@ internal sealed class HistoryPool(EngineOptions options)
 
     /// <summary>Snapshots are written at different times, so each of them may hold a history of this size.</summary>
     private long CeilingOf(long share, int replicas) => Math.Min(
-        Math.Min(options.MaxHistoryBytes, options.MaxStoredHistoryBytes / replicas / options.Engines),
+        options.MaxStoredHistoryBytes / replicas / options.Engines,
         (share * replicas) - (share / ShareParts * (replicas - 1)));
 }

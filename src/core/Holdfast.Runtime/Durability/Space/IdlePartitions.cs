@@ -31,7 +31,7 @@ internal sealed class IdlePartitions
 
             DropEntries(replica);
             KeyspaceState state = replica.Machine.State;
-            if (historyLimit == WatchInterest.UnwatchedBytes && state.HistoryBytes > HistoryBytes)
+            if (historyLimit < long.MaxValue && state.HistoryBytes > HistoryBytes)
             {
                 // The lower limit must not outlast this call: the next write may be the first of a watch.
                 state.KeepHistory(HistoryBytes);

@@ -116,7 +116,7 @@ internal sealed class MemoryManager
     public void Reclaim()
     {
         long budget = ReclaimBytes;
-        _histories.Balance(_groups.Partitions, Watches.KeptBytes(_clock.Micros), ref budget);
+        _histories.Balance(_groups.Partitions, KeptHistoryBytes(), ref budget);
         foreach (PartitionReplica replica in _groups.Partitions)
         {
             replica.Machine.State.Reclaim(ref budget);
@@ -129,7 +129,7 @@ internal sealed class MemoryManager
     /// <summary>Shrinks idle partitions, and returns most of the free memory that <see cref="Reclaim"/> keeps for reuse.</summary>
     public void TrimIdle()
     {
-        _idle.Shrink(_groups.Partitions, Watches.KeptBytes(_clock.Micros), _clock.Micros);
+        _idle.Shrink(_groups.Partitions, KeptHistoryBytes(), _clock.Micros);
         _arena.Trim(ReclaimBytes / 2);
     }
 
@@ -203,4 +203,7 @@ internal sealed class MemoryManager
             _options.CheckMemory?.Invoke(Budget.MaxBytes, comingBytes);
         }
     }
+
+    private long KeptHistoryBytes() =>
+        Watches.KeptBytes(_clock.Micros, _groups.Partitions.Count == 0 ? 1 : _groups.Partitions[0].Machine.State.LimitShares);
 }

@@ -7,7 +7,7 @@ namespace Holdfast.Runtime.Durability.Space;
 /// <param name="keptMs">How long changes are kept, in ms.</param>
 internal sealed class WatchInterest(long keptMs)
 {
-    /// <summary>What a partition keeps all the same, in bytes: the other nodes hear of a first watch a moment after it began.</summary>
+    /// <summary>The bytes that are kept anyway, for each limit share: other nodes hear of a first watch only after it has begun.</summary>
     public const long UnwatchedBytes = 4 << 20;
 
     /// <summary>Nodes tell each other, and what they say grows older on its way: so little is no news.</summary>
@@ -20,7 +20,8 @@ internal sealed class WatchInterest(long keptMs)
     public bool IsWanted(long nowMicros) => _lastMicros is { } last && (nowMicros - last) / 1000 < keptMs;
 
     /// <summary>The most that a partition is to keep now, in bytes.</summary>
-    public long KeptBytes(long nowMicros) => IsWanted(nowMicros) || nowMicros < _inDoubtUntilMicros ? long.MaxValue : UnwatchedBytes;
+    public long KeptBytes(long nowMicros, int shares) =>
+        IsWanted(nowMicros) || nowMicros < _inDoubtUntilMicros ? long.MaxValue : UnwatchedBytes * shares;
 
     /// <summary>How long ago somebody watched, in ms; the largest number when nobody did.</summary>
     public ulong AgoMs(long nowMicros) => _lastMicros is { } last ? (ulong)(nowMicros - last) / 1000 : ulong.MaxValue;

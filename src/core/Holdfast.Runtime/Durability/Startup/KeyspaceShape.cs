@@ -1,4 +1,5 @@
 using Holdfast.Keyspace;
+using Holdfast.Placement;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Durability.Recovery;
 using Holdfast.Runtime.Durability.Space;
@@ -15,7 +16,9 @@ internal sealed class KeyspaceShape(Manifest manifest, EngineOptions options)
     public KeyspaceOptions Options => _options ?? throw Invariant.Unreachable("a partition has data only once the map is on record");
 
     /// <summary>How much of their histories they keep, in bytes.</summary>
-    public long HistoryBytes { get; init; } = UnwatchedMark.IsIn(manifest) ? WatchInterest.UnwatchedBytes : long.MaxValue;
+    public long HistoryBytes { get; init; } = manifest.Map is not null && UnwatchedMark.IsIn(manifest)
+        ? WatchInterest.UnwatchedBytes * LimitShares.Of(manifest.Map.Partitions.Count)
+        : long.MaxValue;
 
     /// <summary>The node's limit for keys; zero if it has none.</summary>
     public long MaxMemoryBytes { get; init; } = manifest.Map is null ? options.MaxMemoryBytes : options.MaxMemoryBytesIn(manifest.Map);

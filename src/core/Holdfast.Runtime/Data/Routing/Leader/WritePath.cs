@@ -157,14 +157,13 @@ internal sealed class WritePath(
 
     private Disposition? CheckToken(in LeaderRequest write)
     {
-        if (setup.Admission.Tokens?.Refuses(write.Replica, write.Request) != true)
+        if (setup.Admission.Tokens?.Refuse(write.Replica, write.Request) is not { } detail)
         {
             return null;
         }
 
         // The flag makes a coordinator abort its transaction, instead of retrying it with the locks held.
-        write.Session.Refuse(
-            _options.Self, write.Request.Id, FaultCode.Overloaded, Outcome.NotApplied, TokenLimit.Detail, 1_000, ReplyFlags.NotKept);
+        write.Session.Refuse(_options.Self, write.Request.Id, FaultCode.Overloaded, Outcome.NotApplied, detail, 1_000, ReplyFlags.NotKept);
         return Disposition.Taken;
     }
 
