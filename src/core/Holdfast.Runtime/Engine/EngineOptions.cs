@@ -249,8 +249,14 @@ public sealed record EngineOptions
     /// <summary>The budget that other nodes must respect; 0 if the fixed limits come first.</summary>
     internal long ReportedBudgetBytes => ResultLimit == 0 ? 0 : Budget.Bytes;
 
+    /// <summary>Returns the cluster's number of partitions, or zero while that is unknown. A running engine sets it.</summary>
+    internal Func<int>? CountPartitions { get; init; }
+
+    /// <summary>The engines that own partitions, and so share what replicas need. The others only serve connections.</summary>
+    internal int PartitionEngines => Engines > 1 && CountPartitions?.Invoke() is > 0 and int count ? Math.Min(Engines, count) : Engines;
+
     /// <summary>One engine's share of the budget for replication.</summary>
-    internal long ReplicationBytes => Budget.Replication.LimitBytes / Engines;
+    internal long ReplicationBytes => Budget.Replication.LimitBytes / PartitionEngines;
 
     /// <summary>The unit in which the memory of log entries is allocated and counted. Only a budget below 3 MiB makes it smaller.</summary>
     internal int LogBlockBytes =>

@@ -35,6 +35,11 @@ internal sealed class EngineParts : IDisposable
     {
         EngineIndex index = recovered.EngineIndex;
         Invariant.Require(ports is null == (index.Count == 1), "an engine has a channel exactly if its node has other engines");
+        options = options with
+        {
+            Engines = index.Count,
+            CountPartitions = () => (int)((Manifest?.Current ?? recovered.Manifest).Formation?.Settings.Partitions ?? 0),
+        };
         (Options, Recovered, Random, Clock) = (options, recovered, random, clock);
         WallClock = new ClusterClock { Bugs = options.Bugs };
         Groups.LongWork.SliceSteps = options.SliceSteps;
@@ -57,11 +62,11 @@ internal sealed class EngineParts : IDisposable
 
         var admission = new Admission(options.Self, Memory.Budget, Memory.Evictor)
         {
-            Engines = index.Count,
+            CountEngines = () => options.PartitionEngines,
             Buffers = Memory.Buffers,
             Tokens = new TokenLimit(Groups.Partitions, Memory.Buffers, options),
         };
-        Capacity = new CapacityMonitor(admission, Storage.Space, Totals, OtherEngines, Peers);
+        Capacity = new CapacityMonitor(admission, Storage.Space, Totals, OtherEngines, Peers, options);
         Requests = new RequestPath(new RequestPathSetup
         {
             Options = options,

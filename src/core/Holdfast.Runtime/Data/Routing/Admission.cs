@@ -18,8 +18,8 @@ internal sealed class Admission(NodeId self, MemoryBudget memory, Evictor evicto
 
     private long _takenWhileLoading;
 
-    /// <summary>How many engines share the node's memory.</summary>
-    public int Engines { get; init; } = 1;
+    /// <summary>Returns how many engines share the node's memory for keys.</summary>
+    public Func<int> CountEngines { get; init; } = static () => 1;
 
     /// <summary>The nodes' budgets for data in flight.</summary>
     public ReplicaBudgets Buffers { get; init; } = new(self, ownBytes: 0);
@@ -49,7 +49,8 @@ internal sealed class Admission(NodeId self, MemoryBudget memory, Evictor evicto
             return tooLarge;
         }
 
-        if (IsLoading && memory.MaxBytes > 0 && _takenWhileLoading >= memory.MaxBytes / PartsWhileLoading / Engines && WriteNeeds.Of(request) == WriteNeed.Value)
+        if (IsLoading && memory.MaxBytes > 0 && _takenWhileLoading >= memory.MaxBytes / PartsWhileLoading / CountEngines()
+            && WriteNeeds.Of(request) == WriteNeed.Value)
         {
             return new Fault(FaultCode.Overloaded, Outcome.NotApplied,
                 "partitions are still loading from disk and may need all the remaining memory; retry later", default, 200);
@@ -103,7 +104,7 @@ internal sealed class Admission(NodeId self, MemoryBudget memory, Evictor evicto
 
         if (!evictor.MakeRoom(replica))
         {
-            return claim.ReserveBytes is { } growth && memory.TryTakeReserve(replica, growth, Engines)
+            return claim.ReserveBytes is { } growth && memory.TryTakeReserve(replica, growth, CountEngines())
                 ? null
                 : Full(FaultCode.MemoryFull, DescribeMemory(replica));
         }

@@ -12,8 +12,9 @@ internal sealed class ReplyRoom(EngineOptions options, RoutingTable table)
     private const long MaxPacedShareBytes = 128 << 20;
 
     private readonly bool _isPaced = options.Budget.Replies.LimitBytes <= MaxPacedShareBytes;
-    private readonly long _limitBytes = options.Budget.Replies.LimitBytes / options.Engines;
     private readonly Queue<PartitionId> _waiting = new();
+
+    private long LimitBytes => options.Budget.Replies.LimitBytes / options.PartitionEngines;
 
     /// <summary>
     /// Whether a write may be proposed now. One of any size may while there is some room. Local writes use only half of it, because they
@@ -25,7 +26,7 @@ internal sealed class ReplyRoom(EngineOptions options, RoutingTable table)
 
         // These would fail instead of waiting, or keep their locks meanwhile. They still count.
         if (estimate.Bytes == 0 || session.IsOfTransactions || (session.IsForwarder && write is { IsInOrder: false, Follows: null })
-            || CountBytes() <= (session.IsForwarder ? _limitBytes : _limitBytes / 2))
+            || CountBytes() <= (session.IsForwarder ? LimitBytes : LimitBytes / 2))
         {
             return true;
         }
@@ -43,7 +44,7 @@ internal sealed class ReplyRoom(EngineOptions options, RoutingTable table)
     public bool TryTakeWaiting(out PartitionId partition)
     {
         partition = default;
-        return _waiting.Count > 0 && CountBytes() <= _limitBytes / 2 && _waiting.TryDequeue(out partition);
+        return _waiting.Count > 0 && CountBytes() <= LimitBytes / 2 && _waiting.TryDequeue(out partition);
     }
 
     // A leader without a quorum steps down, so its writes don't stop those of other partitions for long.

@@ -72,7 +72,7 @@ internal sealed class GroupStarter(
 
     private bool HasRoomForPieces(int commandBytes) =>
         table.LocalReplicas.Sum(static replica => replica.Machine.State.Pieces.AssembledBytes) + commandBytes
-        <= options.Budget.Replication.LimitBytes / options.Engines;
+        <= options.ReplicationBytes;
 
     private RaftNode NewNode(GroupId id, RecoveredGroup? group)
     {

@@ -63,6 +63,6 @@ internal sealed class HistoryPool(EngineOptions options)
 
     /// <summary>Snapshots are written at different times, so each of them may hold a history of this size.</summary>
     private long CeilingOf(long share, int replicas) => Math.Min(
-        options.MaxStoredHistoryBytes / replicas / options.Engines,
+        options.MaxStoredHistoryBytes / replicas / options.PartitionEngines,
         (share * replicas) - (share / ShareParts * (replicas - 1)));
 }

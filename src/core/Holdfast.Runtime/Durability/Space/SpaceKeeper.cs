@@ -61,7 +61,7 @@ internal sealed class SpaceKeeper(
     /// <summary>The disk was looked at. Of what is free each engine of the node gets what its snapshots need, and an equal part of the rest.</summary>
     /// <param name="health">What was found.</param>
     /// <param name="reservedByOthers">What the other engines' snapshots need, in bytes.</param>
-    /// <param name="engines">How many engines there are.</param>
+    /// <param name="engines">How many engines own partitions.</param>
     public void Measured(DiskHealth health, long reservedByOthers, int engines)
     {
         Health = health;

@@ -53,5 +53,6 @@ internal sealed class TokenLimit(IReadOnlyList<PartitionReplica> replicas, Repli
     private bool HasTooManyMarks(PartitionReplica replica) => replica.Machine.State.Marks.Count > AbsenceMarks.MaxCount
         && replicas.Sum(static each => each.Machine.State.Marks.Count) * BytesPerMark >= BudgetOf(replica) / 2;
 
-    private long BudgetOf(PartitionReplica replica) => (budgets.SmallestBytesOf(replica) ?? options.Budget.Bytes) / options.Engines;
+    private long BudgetOf(PartitionReplica replica) =>
+        (budgets.SmallestBytesOf(replica) ?? options.Budget.Bytes) / options.PartitionEngines;
 }

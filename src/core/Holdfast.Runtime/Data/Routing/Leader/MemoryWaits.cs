@@ -23,14 +23,14 @@ internal sealed class MemoryWaits(
 
     private readonly EngineOptions _options = setup.Options;
     private readonly Room _forPieces = new(
-        setup.Options.Budget.Requests.LimitBytes / setup.Options.Engines,
+        () => setup.Options.Budget.Requests.LimitBytes / setup.Options.PartitionEngines,
 
         // Writes that never wait for this room don't count, or a stream of them would starve the others.
         () => setup.Table.LocalReplicas.Sum(static replica => replica.LongWork.Large.ForwardedBytes));
 
     // A leader copies a transaction or script several times before it reaches the log.
     private readonly Room _forCoordination = new(
-        setup.Options.Budget.Requests.LimitBytes / 2, () => transactions.ForwardedBytes + scripts.CountForwardedBytes());
+        () => setup.Options.Budget.Requests.LimitBytes / 2, () => transactions.ForwardedBytes + scripts.CountForwardedBytes());
 
     /// <summary>Whether a write is so large that it may have to wait.</summary>
     public bool Counts(in Request write) => write.IsInOrder && write.Value.Length > _options.Budget.Requests.UncountedBytes;
@@ -95,13 +95,13 @@ internal sealed class MemoryWaits(
         setup.Table.Deadlines.Extend(deadlineMicros, partition) - nowMicros < ReturnBeforeDeadlineMicros;
 
     /// <summary>One limit. Room is reserved for a write that is sent back, or writes that arrive meanwhile could starve it.</summary>
-    private sealed class Room(long limitBytes, Func<long> countUsedBytes)
+    private sealed class Room(Func<long> limitBytes, Func<long> countUsedBytes)
     {
         private readonly Dictionary<(ulong Session, ulong Sequence), (long Bytes, long UntilMicros)> _reserved = [];
         private (long Micros, long Bytes) _lastCount = (long.MinValue, 0);
 
         public bool Admits(in SessionNumber write, long nowMicros) =>
-            _reserved.Remove((write.Session, write.Sequence)) || Count(nowMicros) < limitBytes;
+            _reserved.Remove((write.Session, write.Sequence)) || Count(nowMicros) < limitBytes();
 
         public bool TryReserve(in SessionNumber write, long bytes, long nowMicros)
         {
@@ -112,7 +112,7 @@ internal sealed class MemoryWaits(
             }
 
             // Thousands of placeholders can wait, and each count visits all open transactions.
-            if ((_lastCount.Micros == nowMicros ? _lastCount.Bytes : Count(nowMicros)) >= limitBytes)
+            if ((_lastCount.Micros == nowMicros ? _lastCount.Bytes : Count(nowMicros)) >= limitBytes())
             {
                 return false;
             }

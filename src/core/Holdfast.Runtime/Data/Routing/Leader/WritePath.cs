@@ -275,7 +275,7 @@ internal sealed class WritePath(
     private Disposition QueueForLog(in LeaderRequest write)
     {
         if (proposer.Room.IsLarge(write.Encoded.Length) && setup.Table.LocalReplicas.Sum(static replica => replica.Locks.BytesWaitingForLog)
-            >= _options.Budget.Bytes / ForwardLane.BudgetDivisor / _options.Engines)
+            >= _options.Budget.Bytes / ForwardLane.BudgetDivisor / _options.PartitionEngines)
         {
             return Defer(write);
         }

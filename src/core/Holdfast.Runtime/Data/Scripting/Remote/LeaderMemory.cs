@@ -22,7 +22,7 @@ internal sealed class LeaderMemory(EngineOptions options) : IDisposable
             return new Fault(FaultCode.ValueTooLarge, Outcome.NotApplied, detail);
         }
 
-        if (bytes <= Share.UncountedBytes || _held.Bytes < Share.LimitBytes / 2 / options.Engines)
+        if (bytes <= Share.UncountedBytes || _held.Bytes < Share.LimitBytes / 2 / options.PartitionEngines)
         {
             return null;
         }
