@@ -61,6 +61,32 @@ public sealed class EnginesTests(ITestOutputHelper output)
         }
     }
 
+    [Fact]
+    public async Task A_single_partition_has_the_whole_budget_and_all_engines_serve_its_clients()
+    {
+        await using Cluster cluster = await Cluster.StartAsync(
+            output, nodes: 1, "--engines", $"{Engines}", "--partitions", "1", "--max-buffer-memory", "64MiB");
+        for (int i = 1; i <= Engines; i++)
+        {
+            using RawConnection client = await RawConnection.OpenAsync(cluster.PortOf(0));
+            Assert.Equal($":{i}\r\n:500001", await AskAsync(client, "INCR count\r\nSETRANGE large 500000 x"));
+        }
+
+        // The results of idempotency keys may take half of the budget. These 20 MB would exceed one engine's part of that.
+        using var http = new HttpClient();
+        for (int i = 0; i < 40; i++)
+        {
+            using var request = new HttpRequestMessage(HttpMethod.Post, $"http://127.0.0.1:{cluster.PortOf(0)}/v1/batch")
+            {
+                Headers = { { "Idempotency-Key", $"token{i}" } },
+                Content = new StringContent(
+                    """{"ops":[{"op":"increment","key":"count"},{"op":"get","key":"large"}]}""", null, "application/json"),
+            };
+            using HttpResponseMessage response = await http.SendAsync(request);
+            Assert.True(response.IsSuccessStatusCode, $"request {i}: {response.StatusCode}");
+        }
+    }
+
     private static async Task CountsAreOfAllAsync(RawConnection[] clients)
     {
         foreach (RawConnection client in clients)

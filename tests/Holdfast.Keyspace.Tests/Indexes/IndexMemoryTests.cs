@@ -78,6 +78,24 @@ public sealed class IndexMemoryTests
         Assert.Equal(0, keyspace.States[0].Indexes.Resources.BacklogBytes);
     }
 
+    [Theory]
+    [InlineData(1, 15, false)]
+    [InlineData(2, 15, true)]
+    [InlineData(16, 45, false)]
+    public void A_result_may_take_up_to_four_limit_shares(int shares, int keys, bool fits)
+    {
+        using var keyspace = new IndexedPartitions("SCHEMA f TAG", limitShares: shares);
+        for (int key = 0; key < keys; key++)
+        {
+            keyspace.ApplyToAll(Call(Function.HSet, $"k{key}", "f", "x", "large", new string('v', 100_000)));
+        }
+
+        Exception? failure = Xunit.Record.Exception(() => keyspace.Search(["*", "LIMIT", "0", "100"]));
+
+        Assert.Equal(fits, failure is null);
+        Assert.True(fits || failure!.Message.Contains("the result of one partition", StringComparison.Ordinal));
+    }
+
     [Fact]
     public void A_long_query_waits_while_others_hold_the_memory()
     {

@@ -139,6 +139,26 @@ public sealed class AbsenceMarkTests : IDisposable
         Assert.True(Holds(mark));
     }
 
+    [Theory]
+    [Trait("Tier", "Extended")]
+    [InlineData(FeatureLevels.ScaledLimits - 1, 1)]
+    [InlineData(FeatureLevels.ScaledLimits, 2)]
+    public void Further_limit_shares_count_only_from_their_feature_level_on(uint level, int shares)
+    {
+        _keyspace.Dispose();
+        _keyspace = new KeyspaceState(_arena, Collect.NoHistory with { LimitShares = 2 });
+        ApplyResult result = default;
+        _keyspace.Apply(Command.Level(level), ref result);
+        for (int i = 0; i <= 2 * AbsenceMarks.MaxCount; i++)
+        {
+            Apply(Command.MarkAbsent(Slot, BitConverter.GetBytes(i)));
+        }
+
+        Assert.Equal(shares * AbsenceMarks.MaxCount, _keyspace.Marks.Count);
+        Pass(2 * AbsenceMarks.ShortLifeMs);
+        Assert.Equal(shares * AbsenceMarks.MaxLongLived, _keyspace.Marks.Count);
+    }
+
     /// <summary>Disks hold these bytes: never change the expectations.</summary>
     [Fact]
     public void The_bytes_of_the_commands_and_of_a_mark_are_frozen()

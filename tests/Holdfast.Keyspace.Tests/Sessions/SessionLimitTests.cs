@@ -10,7 +10,7 @@ public sealed class SessionLimitTests : IDisposable
     private static readonly Slot Slot = new(5);
     private static readonly byte[] BigValue = new byte[Big];
     private readonly KeyspaceArena _arena = new();
-    private readonly KeyspaceState _keyspace;
+    private KeyspaceState _keyspace;
 
     public SessionLimitTests()
     {
@@ -100,6 +100,22 @@ public sealed class SessionLimitTests : IDisposable
         (Outcome outcome, _) = InSession(builder.ToCommand(), last + 1, 5);
         Assert.Equal(ApplyStatus.Applied, outcome.Status);
         Assert.Equal((outcome, true), InSession(builder.ToCommand(), last + 1, 5));
+    }
+
+    [Fact]
+    [Trait("Tier", "Extended")]
+    public void Further_limit_shares_count_only_from_their_feature_level_on()
+    {
+        _keyspace.Dispose();
+        _keyspace = new KeyspaceState(_arena, Collect.Options with { LimitShares = 2 });
+        Outcome.Apply(_keyspace, Command.Level(FeatureLevels.ScaledLimits - 1));
+        _keyspace.Put(Slot, "k"u8, BigValue);
+        Fill();
+        Assert.InRange(_keyspace.Sessions.Bytes, SessionTable.MaxBytes - Big - 2048, SessionTable.MaxBytes);
+
+        Outcome.Apply(_keyspace, Command.Level(FeatureLevels.ScaledLimits));
+        Fill();
+        Assert.InRange(_keyspace.Sessions.Bytes, (2 * SessionTable.MaxBytes) - Big - 2048, 2 * SessionTable.MaxBytes);
     }
 
     // Keeps large results until no more fit; gives the number of the last.

@@ -74,6 +74,16 @@ public sealed class SentinelTests
         Assert.Matches("^name db0:8000 .* name db2:8002 ", Words(client.Call("SENTINEL", "REPLICAS", "m")));
     }
 
+    [Theory]
+    [InlineData(false, false, false)]
+    [InlineData(true, false, true)]
+    [InlineData(false, true, true)]
+    public void Leaders_do_not_follow_the_clients_of_the_replica_port_or_the_cluster_port(bool isReplica, bool isCluster, bool isDirected)
+    {
+        using FakeConnection client = _node.Connect(new RespOptions { Replica = isReplica, Cluster = isCluster });
+        Assert.Equal(isDirected, client.Session.IsDirected);
+    }
+
     [Fact]
     public void Only_the_replica_port_reports_the_role_of_a_replica()
     {

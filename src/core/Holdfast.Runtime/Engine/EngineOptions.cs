@@ -97,7 +97,7 @@ public sealed record EngineOptions
     /// <summary>The bytes of changes that a partition keeps for watches, for each of its <see cref="LimitShares"/>.</summary>
     public long MaxHistoryBytes { get; init; } = 64L * 1024 * 1024;
 
-    /// <summary>The most bytes of the histories of all partitions. Without it, each keeps <see cref="MaxHistoryBytes"/> only once.</summary>
+    /// <summary>The limit for the histories of all partitions. Without one, each keeps <see cref="MaxHistoryBytes"/> once.</summary>
     public long? MaxHistoryBytesOfAll { get; init; }
 
     /// <summary>The most bytes of history in the snapshots of all partitions. It limits what one partition borrows from others.</summary>

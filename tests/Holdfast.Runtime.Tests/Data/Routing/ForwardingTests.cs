@@ -240,6 +240,9 @@ public sealed class ForwardingTests : IDisposable
     [Fact]
     public void Writes_are_done_when_no_more_results_can_be_kept()
     {
+        // At this level the partition has a single limit share, which is quick to fill.
+        _cluster.Dispose();
+        _cluster = TestCluster.Formed(nodes: 3, partitions: 1, static options => options with { MaxFeatureLevel = FeatureLevels.Oldest });
         IRequestSession session = Open(Follower);
         Increment(session);
         session.Submit(Fakes.Requests.Put(++_id, "large", new string('x', 4 << 20)));

@@ -9,6 +9,7 @@ namespace Holdfast.Runtime.Tests.Durability.Space;
 public class WatchInterestTests
 {
     private const long Second = 1_000_000;
+    private const string InFirstPartition = "{06S}";
 
     [Fact]
     public void Histories_are_wanted_for_as_long_as_they_are_kept_after_somebody_watched()
@@ -51,7 +52,7 @@ public class WatchInterestTests
     [Fact]
     public void Nodes_keep_whole_histories_once_somebody_watches_any_of_them()
     {
-        using TestCluster cluster = TestCluster.Formed(nodes: 3, partitions: 1);
+        using TestCluster cluster = TestCluster.Formed(nodes: 3, partitions: 16);
         var sink = new RecordingSink();
         using IRequestSession session = cluster[0].Engine.Open(sink);
         ulong id = 0;
@@ -59,7 +60,7 @@ public class WatchInterestTests
         {
             for (int i = 0; i < count; i++)
             {
-                session.Submit(Fakes.Requests.Put(++id, $"{id}", new string('x', 1_000_000)));
+                session.Submit(Fakes.Requests.Put(++id, $"{InFirstPartition}{id}", new string('x', 1_000_000)));
                 cluster.Until(() => sink.Find(id) is not null);
             }
         }
@@ -83,7 +84,7 @@ public class WatchInterestTests
     [InlineData(false, true)]
     public void A_node_that_restarts_keeps_whole_histories_only_if_somebody_may_have_watched(bool watches, bool startsUnmarked)
     {
-        using TestCluster cluster = TestCluster.Formed(nodes: 1, partitions: 1);
+        using TestCluster cluster = TestCluster.Formed(nodes: 1, partitions: 16);
         var sink = new RecordingSink();
         ulong id = 0;
         void Ask(byte[] request)
@@ -96,7 +97,7 @@ public class WatchInterestTests
         {
             for (int i = 0; i < count; i++)
             {
-                Ask(Fakes.Requests.Put(++id, "key", new string('x', 1_000_000)));
+                Ask(Fakes.Requests.Put(++id, InFirstPartition, new string('x', 1_000_000)));
             }
 
             cluster.Steps(200);
@@ -124,6 +125,21 @@ public class WatchInterestTests
         cluster.Steps(6_000);
         Change(7);
         Assert.Equal(watches || startsUnmarked, StateOf(cluster, 0).HistoryFloor.Value <= 10);
+    }
+
+    [Fact]
+    public void The_history_that_is_kept_without_watches_grows_with_the_slots_of_a_partition()
+    {
+        using TestCluster cluster = TestCluster.Formed(nodes: 1, partitions: 8);
+        var sink = new RecordingSink();
+        for (ulong id = 1; id <= 12; id++)
+        {
+            cluster[0].Engine.Open(sink).Submit(Fakes.Requests.Put(id, InFirstPartition, new string('x', 1_000_000)));
+            cluster.Until(() => sink.Find(id) is not null);
+        }
+
+        cluster.Steps(200);
+        Assert.InRange(StateOf(cluster, 0).HistoryBytes, WatchInterest.UnwatchedBytes + 1, 2 * WatchInterest.UnwatchedBytes);
     }
 
     private static KeyspaceState StateOf(TestCluster cluster, uint node) =>

@@ -103,7 +103,8 @@ public sealed class MirrorTests : IDisposable
     [RedisFact]
     public async Task What_the_cluster_does_not_tell_any_more_is_compared_and_put_right()
     {
-        await using var node = new HostedNode(options => options with { Partitions = 3, WatchHistory = new WatchHistory(64 << 10, TimeSpan.FromMinutes(10)) });
+        await using var node = new HostedNode(options =>
+            options with { Partitions = 3, WatchHistory = new WatchHistory(13 << 10, TimeSpan.FromMinutes(10)) });
         await using ServerKeys cluster = await ServerKeys.OpenAsync(node.Endpoint);
         await using ServerKeys old = await StartRedisAsync();
         string[] both = [.. Enumerable.Range(0, 600).Select(i => $"SET key{i} {i}"), "SELECT 3", "RPUSH list a b", "SELECT 0"];
