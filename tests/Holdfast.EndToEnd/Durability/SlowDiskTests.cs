@@ -19,6 +19,9 @@ public sealed class SlowDiskTests(ITestOutputHelper output)
         }
 
         await cluster.SettledAsync();
+
+        // The leaders would otherwise follow the writes to node 1, and never return to node 0.
+        (await cluster.HoldfastAsync(1, ["cluster", "update", "--leaders", "spread"])).Succeeded();
         await File.WriteAllTextAsync(folder["0"], "hang");
         await WriteUntilAsync(cluster, "the others lead", async () => !(await cluster.Clients[1].LeadersAsync()).Contains(0));
         await WriteUntilAsync(cluster, "status says so", async () =>

@@ -29,6 +29,8 @@ internal sealed class RecordingSink : IReplySink
 
     public bool IsPipelined { get; set; }
 
+    public bool IsDirected { get; init; }
+
     public RequestOrder Order { get; init; } = RequestOrder.SharedKeys;
 
     public Action<KeptReply>? Then { get; set; }

@@ -43,6 +43,28 @@ public sealed class LeaderGatheringTests : IDisposable
     }
 
     [Theory]
+    [InlineData(RequestOrder.Strict, Operation.Put, true)]
+    [InlineData(RequestOrder.Strict, Operation.Get, true)]
+    [InlineData(RequestOrder.Partition, Operation.Put, false)]
+    public void Pipelines_count_as_traffic_across_partitions_if_they_are_packed(RequestOrder order, Operation operation, bool gathers)
+    {
+        var sink = new RecordingSink { IsPipelined = true, Order = order };
+        IRequestSession[] sessions = [.. _cluster.Nodes.Select(node => node.Engine.Open(sink))];
+        byte[] pipeline = [.. Enumerable.Range(1, 30).SelectMany(id =>
+            Fakes.Requests.Encode(new Request { Id = (ulong)id, Operation = operation, Key = BitConverter.GetBytes(id) }))];
+        _cluster.StepMicros = 2_000;
+
+        for (long endMs = _cluster.NowMs + 5_000; _cluster.NowMs < endMs; sink.Replies.Clear())
+        {
+            Array.ForEach(sessions, session => session.Submit(pipeline));
+            _cluster.Steps(20);
+            _cluster.Until(() => sink.Replies.Count == 30 * sessions.Length);
+        }
+
+        Assert.Equal(gathers, Shown.GatheredAt is not null);
+    }
+
+    [Theory]
     [InlineData(1)]
     [InlineData(Partitions)]
     public void Leaders_follow_the_clients_from_node_to_node_and_group_0_stays(int partitions)
@@ -85,10 +107,14 @@ public sealed class LeaderGatheringTests : IDisposable
         Assert.Null(cluster[2].Engine.BuildView().Leaders.GatheredAt);
     }
 
-    [Fact]
-    public void Leaders_do_not_follow_clients_that_follow_them()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Leaders_do_not_follow_clients_that_follow_them(bool isPipelined)
     {
-        WriteUntil(_cluster, [2], () => _cluster[2].Engine.Requests.Directed > 1_500, seconds: 20, new DirectedSink());
+        var sink = new RecordingSink { IsDirected = true, IsPipelined = isPipelined };
+
+        WriteUntil(_cluster, [2], () => _cluster[2].Engine.Requests.Directed > 1_500, seconds: 20, sink);
 
         Assert.Null(Shown.GatheredAt);
     }
@@ -187,14 +213,5 @@ public sealed class LeaderGatheringTests : IDisposable
         _cluster[1].Engine.Open(sink).Submit(Fakes.Requests.Encode(request));
         _cluster.Until(() => sink.Replies.Count > 0);
         return sink.Replies[0];
-    }
-
-    private sealed class DirectedSink : IReplySink
-    {
-        public bool IsDirected => true;
-
-        public void OnReplies(ReadOnlySpan<byte> replies)
-        {
-        }
     }
 }

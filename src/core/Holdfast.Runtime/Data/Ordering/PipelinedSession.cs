@@ -44,6 +44,9 @@ internal sealed class PipelinedSession : IRequestSession, IReplySink, IBudgetedS
     public bool HasRoom => _sink.HasRoom;
 
     /// <inheritdoc/>
+    public bool IsDirected => _sink.IsDirected;
+
+    /// <inheritdoc/>
     public Reservation? ReplyMemory => (_sink as IBudgetedSink)?.ReplyMemory;
 
     /// <inheritdoc/>
