@@ -41,12 +41,6 @@ public sealed record RaftOptions
     /// </summary>
     public long MaxLogBytes { get; init; } = 16 * 1024 * 1024;
 
-    /// <summary>The same while a learner or an outrun voter copies the state. It needs the whole log after its snapshot.</summary>
-    public long MaxLogBytesForCopies { get; init; } = 256 * 1024 * 1024;
-
-    /// <summary>How long such a replica may be silent before that log is dropped. A short pause must not restart its copy.</summary>
-    public int CopySilenceTicks { get; init; } = 500;
-
     /// <summary>How much of the log is kept in memory though all replicas hold it, in bytes; less is not worth forgetting.</summary>
     public long MinLogBytes { get; init; } = 512 * 1024;
 

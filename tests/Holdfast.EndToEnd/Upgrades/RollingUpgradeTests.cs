@@ -76,15 +76,16 @@ public sealed class RollingUpgradeTests(ITestOutputHelper output)
         {
             await StopAsync(cluster, id);
 
-            // While the first node is away, both others run the version that it leaves: one of them sends it a snapshot.
+            // While the first node is away, both others run the version that it leaves: the release sends it a snapshot, and
+            // this version sends it the entries from its disk.
             string[] snapshots = SnapshotsOf(cluster, id);
-            string? missed = hasToCatchUp && id == 0 ? await OutrunAsync(cluster, through: 1) : null;
+            string? missed = hasToCatchUp && id == 0 ? await WriteLargeAsync(cluster, through: 1) : null;
             cluster.Start(id, program, flags);
             await cluster.ReadyAsync();
             if (missed is not null)
             {
                 await cluster.UntilAsync($"node {id} has what it missed", async () => await cluster.Clients[id].GetStaleAsync(LargeKey) == missed);
-                Assert.NotEqual(snapshots, SnapshotsOf(cluster, id));
+                Assert.Equal(program != Repository.Program, snapshots.SequenceEqual(SnapshotsOf(cluster, id)));
             }
 
             await traffic.GoOnAsync();
@@ -97,8 +98,8 @@ public sealed class RollingUpgradeTests(ITestOutputHelper output)
         Assert.Equal(0, await cluster[id].ExitAsync());
     }
 
-    /// <summary>Writes more than the log keeps for a node that is away; gives the last value.</summary>
-    private static async Task<string> OutrunAsync(Cluster cluster, int through)
+    /// <summary>Writes more than the log keeps in memory for a node that is away; gives the last value.</summary>
+    private static async Task<string> WriteLargeAsync(Cluster cluster, int through)
     {
         string value = "";
         for (int i = 0; i < LargeWrites; i++)

@@ -37,8 +37,6 @@ internal sealed class RecordingRouter : IRequestRouter
     {
     }
 
-    public void ReplyLater(EngineSession session, in Reply reply, uint delayMs) => session.Reply(reply);
-
     public void Run(EngineSession session, ulong id, IKeyProgram program, IReadOnlyList<byte[]> keys, uint timeoutMs)
     {
     }

@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using Holdfast.Consensus;
 using Holdfast.Primitives;
 using Holdfast.Storage;
 using Holdfast.Wire.Control;
@@ -126,6 +127,16 @@ internal sealed class TestCluster : IDisposable
         manifest.Map.FoundingLevel = level;
         manifest.NewestMap?.FoundingLevel = level;
         ManifestStore.Write(manifest.ToByteArray()).Execute(_disks[id]);
+    }
+
+    /// <summary>The nodes that are up give up their applied entries, so that a replica that lacks one needs a snapshot.</summary>
+    public void DropLogs()
+    {
+        foreach (RaftNode raft in Nodes.SelectMany(static node => node.Engine.Replicas).Select(static replica => replica.Raft))
+        {
+            raft.Compact(raft.Applied);
+            raft.ForgetStored(raft.Applied);
+        }
     }
 
     public long DiskBytes(uint id) => _disks[id].Names.Sum(name => (long)_disks[id].Bytes(name).Length);

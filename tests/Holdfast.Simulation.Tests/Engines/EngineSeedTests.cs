@@ -48,6 +48,24 @@ public class EngineSeedTests(ITestOutputHelper output)
 
     [Fact]
     [Trait("Tier", "Extended")]
+    public void Leaders_that_keep_no_applied_entry_in_memory_serve_followers_from_the_disk_under_faults()
+    {
+        var factory = new EngineFactory { Configure = static options => options with { Raft = options.Raft with { MaxLogBytes = 1 } } };
+        WorkCounts work = new();
+        for (ulong seed = FirstSeed; seed <= MostSeeds && (LongRun.IsOn || Missing().Any()); seed++)
+        {
+            SeedResult result = SeedRunner.Run(seed, new SimulationOptions(), factory);
+            Assert.True(result.Violation is null, result.Report);
+            work.Add(result.Work);
+        }
+
+        Assert.Empty(Missing());
+
+        IEnumerable<WorkKind> Missing() => work.Missing(WorkKind.LogRead, WorkKind.LogReadOfReplaced);
+    }
+
+    [Fact]
+    [Trait("Tier", "Extended")]
     public void Clients_of_proxies_see_what_those_of_nodes_see()
     {
         var options = new SimulationOptions { World = new WorldOptions { Proxies = 3 } };

@@ -35,10 +35,7 @@ public class LimitSeedTests(ITestOutputHelper output)
     {
         var options = new SimulationOptions { World = new WorldOptions { Proxies = 1, MostEngines = 2 } };
 
-        SeedResult result = SeedRunner.Run(4, options.Pipelining().WithSmallLimits(), new EngineFactory());
-
-        Assert.True(result.Violation is null, result.Report);
-        Assert.Empty(result.Work.Missing(WorkKind.ReadRepeated, WorkKind.ProposalDelayed));
+        SeedSeries.AssertCovers(options.Pipelining().WithSmallLimits(), WorkKind.ReadRepeated, WorkKind.ProposalDelayed, maxSeeds: 12);
     }
 
     [Fact]

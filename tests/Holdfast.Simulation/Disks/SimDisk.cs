@@ -193,6 +193,9 @@ public sealed class SimDisk : IDisk
         _crashPoint = CrashPoint.None;
     }
 
+    /// <summary>While set, it draws which reads fail, and which bit is wrong in the result of the others.</summary>
+    internal SeededRandom? ReadFaults { get; set; }
+
     /// <summary>Whether bits were flipped since it lost everything, or began anew.</summary>
     internal bool IsDamaged { get; private set; }
 

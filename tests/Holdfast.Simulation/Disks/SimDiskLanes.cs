@@ -1,4 +1,5 @@
 using Holdfast.Primitives;
+using Holdfast.Storage;
 
 namespace Holdfast.Simulation;
 
@@ -16,6 +17,11 @@ internal sealed class SimDiskLanes(World world, SimHost host, SeededRandom rando
     public void Submit(DiskLane lane, DiskWork work)
     {
         Queue<DiskWork> queue = _queues[(int)lane];
+        if (work is LogUpkeep && queue.Any(static earlier => earlier is LogRead))
+        {
+            world.LogReads.NoteUpkeepDuringRead();
+        }
+
         queue.Enqueue(work);
         if (queue.Count == 1)
         {
@@ -26,6 +32,7 @@ internal sealed class SimDiskLanes(World world, SimHost host, SeededRandom rando
     private void Begin(DiskLane lane)
     {
         long latency = (50 + random.LongTailed(TypicalMicros)) * host.Disk.Slowness;
+        latency += _queues[(int)lane].Peek() is LogRead ? LogReadFaults.DrawDelay(random) : 0;
         world.After(latency, () => Run(lane));
     }
 
@@ -46,7 +53,14 @@ internal sealed class SimDiskLanes(World world, SimHost host, SeededRandom rando
         ulong before = host.Disk.Operations;
         try
         {
-            work.Execute(host.Disk);
+            if (work is LogRead read)
+            {
+                world.LogReads.Execute(read, world, host, random);
+            }
+            else
+            {
+                work.Execute(host.Disk);
+            }
         }
         catch (DiskException e)
         {

@@ -14,7 +14,18 @@ internal sealed class SimFileHandle(SimDisk disk, string name, SimFile file) : I
 
     public void WriteAround(long offset, ReadOnlySpan<byte> data) => Write(offset, AlignedWrite.Pad(offset, data, Length));
 
-    public int Read(long offset, Span<byte> buffer) => Checked().Contents.Read(offset, buffer);
+    public int Read(long offset, Span<byte> buffer)
+    {
+        int read = Checked().Contents.Read(offset, buffer);
+        if (read > 0 && disk.ReadFaults is { } random && random.Chance(0.5))
+        {
+            buffer[random.Next(read)] ^= random.Chance(0.8)
+                ? (byte)(1 << random.Next(8))
+                : throw new DiskException(DiskFault.Failed, $"can't read {name}");
+        }
+
+        return read;
+    }
 
     public void SetLength(long length) => disk.SetLength(name, Checked(), length);
 

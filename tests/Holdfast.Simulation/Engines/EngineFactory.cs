@@ -65,9 +65,14 @@ public sealed class EngineFactory : ISimNodeFactory
             EvictionSamples = environment.Memory.Samples,
             Bugs = BugsOf(environment.Bug) with { FailurePoint = environment.Exceptions is { } thrown ? thrown.PassPoint : null },
             AdaptsTiming = false,
+
+            // Only a fault of the disk, which names its file, may keep a leader from reading its log.
+            OnUnreadableLog = (group, reason) => Invariant.Require(
+                environment.Bug != PlantedBug.None || reason.Contains(".segment", StringComparison.Ordinal), $"group {group}: {reason}"),
             Raft = new RaftOptions
             {
-                MaxLogBytes = 16 * 1024,
+                // One node serves every follower from its disk that is more than a few entries behind.
+                MaxLogBytes = environment.Id.Value == 0 ? 1024 : 16 * 1024,
                 MinLogBytes = environment.Random.Chance(0.5) ? 1024 : 16 * 1024,
                 SnapshotChunkBytes = 4 * 1024,
                 MaxBytesPerAppend = MaxBytesPerAppend ?? (environment.Random.Chance(0.3) ? 1 : 8 * 1024),

@@ -31,6 +31,7 @@ public sealed class SeedRunner : IDisposable
         _plan = new FaultPlan(_world, faults, _world.Random.Fork());
         WatchAll(_world);
         _world.Invariants.Add(_rounds);
+        _world.Invariants.Add(_world.LogReads);
     }
 
     /// <summary>Runs a seed. The result is a function of the arguments alone.</summary>
@@ -327,7 +328,7 @@ public sealed class SeedRunner : IDisposable
         NotApplied = _history.Count(OperationOutcome.NotApplied),
         Unknown = _history.Count(OperationOutcome.Unknown),
         Faults = _world.Faults,
-        Work = WorkCounts.Of(_history.Operations, _watches, _sides, _rounds),
+        Work = WorkCounts.Of(_history.Operations, _watches, _sides, _rounds, _world.LogReads),
         Ended = order.Ended,
         Undecided = order.Undecided,
         VirtualMicros = _world.Now,

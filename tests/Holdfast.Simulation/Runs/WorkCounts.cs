@@ -184,6 +184,18 @@ public enum WorkKind
 
     /// <summary>A write waited because the log had used up its budget.</summary>
     ProposalDelayed,
+
+    /// <summary>A leader read entries for a follower from its disk.</summary>
+    LogRead,
+
+    /// <summary>Such a read found damage, or the disk failed it.</summary>
+    LogReadFailed,
+
+    /// <summary>A segment was to be freed or prepared while such a read waited.</summary>
+    UpkeepDuringLogRead,
+
+    /// <summary>Such a read got an entry that had replaced one of a deposed leader on the same disk.</summary>
+    LogReadOfReplaced,
 }
 
 /// <summary>How often each kind of work occurred.</summary>
@@ -207,10 +219,12 @@ public sealed class WorkCounts
 
     /// <summary>Counts the operations of a history, what watches were told, and what further clients did.</summary>
     internal static WorkCounts Of(
-        IEnumerable<ClientOperation> history, IEnumerable<PartitionWatch> watches, IEnumerable<ISideWork> sides, MergedRounds rounds)
+        IEnumerable<ClientOperation> history, IEnumerable<PartitionWatch> watches, IEnumerable<ISideWork> sides, MergedRounds rounds,
+        LogReadFaults logReads)
     {
         WorkCounts counts = new();
         rounds.Count(counts);
+        logReads.Count(counts);
         foreach (ClientOperation operation in history)
         {
             counts.CountAttempts(operation);

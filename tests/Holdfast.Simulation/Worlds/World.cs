@@ -94,6 +94,8 @@ public sealed class World : IDisposable
     /// <summary>How often each fault occurred.</summary>
     public FaultCounts Faults { get; } = new();
 
+    internal LogReadFaults LogReads { get; } = new();
+
     /// <summary>The rules that are checked after every step.</summary>
     public IList<IWorldInvariant> Invariants => _invariants;
 

@@ -46,6 +46,25 @@ public readonly record struct Entry(EntryId Id, EntryKind Kind, ReadOnlyMemory<b
     /// <summary>What this entry counts for in every limit that is given in bytes.</summary>
     public int Size => Data.Length + Overhead;
 
+    /// <summary>How many of the first entries fit into <paramref name="maxBytes"/>; at least one, if there is one.</summary>
+    internal static int CountFitting(ReadOnlySpan<Entry> entries, int maxBytes, out int bytes)
+    {
+        (int count, int total) = (0, 0);
+        foreach (ref readonly Entry entry in entries)
+        {
+            int size = entry.Size;
+            if (count > 0 && total + size > maxBytes)
+            {
+                break;
+            }
+
+            (count, total) = (count + 1, total + size);
+        }
+
+        bytes = total;
+        return count;
+    }
+
     /// <summary>One line: <c>3/17 Command "x=1"</c>.</summary>
     public override string ToString() => Kind switch
     {

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 using Holdfast.Primitives;
 
@@ -16,15 +17,23 @@ internal sealed class RaftLog
     private int _head;
     private int _count;
 
+    // The entries up to this one can't be read from the disk.
+    private LogIndex _unreadable;
+
     /// <summary>A log whose entries begin after <paramref name="start"/>, all of which is committed and applied.</summary>
-    public RaftLog(EntryId start, EntryBlockPool? pool = null)
+    public RaftLog(EntryId start, EntryBlockPool? pool = null, StoredTerms? stored = null)
     {
+        Invariant.Require(stored is null || stored.Last == start, "the log in memory continues the stored one");
         _blocks = new EntryBlocks(pool);
         Restart(start);
+        (Stored, _unreadable) = (stored ?? Stored, new LogIndex(stored is null ? ulong.MaxValue : 0));
     }
 
     /// <summary>The entry before the first in memory.</summary>
     public EntryId Base { get; private set; }
+
+    /// <summary>The entries up to <see cref="Base"/> that can still be read from the disk.</summary>
+    public StoredTerms Stored { get; private set; }
 
     /// <summary>The first entry in memory, when there is one.</summary>
     public LogIndex First
@@ -163,19 +172,7 @@ internal sealed class RaftLog
         }
 
         int start = _head + (int)(from - First);
-        (int count, int total) = (0, 0);
-        foreach (ref readonly Entry entry in _entries.AsSpan(start, (int)(to - from) + 1))
-        {
-            int size = entry.Size;
-            if (count > 0 && total + size > maxBytes)
-            {
-                break;
-            }
-
-            (count, total) = (count + 1, total + size);
-        }
-
-        bytes = total;
+        int count = Entry.CountFitting(_entries.AsSpan(start, (int)(to - from) + 1), maxBytes, out bytes);
         return new ReadOnlyMemory<Entry>(_entries, start, count);
     }
 
@@ -195,6 +192,8 @@ internal sealed class RaftLog
             Bytes -= entry.Size;
         }
 
+        Stored.Add(_entries.AsSpan(_head, gone));
+        Stored.Forget(_unreadable);
         Array.Clear(_entries, _head, gone);
         _head += gone;
         _count -= gone;
@@ -203,27 +202,30 @@ internal sealed class RaftLog
         Shrink();
     }
 
+    /// <summary>The entries up to <paramref name="upTo"/> can't be read from the disk any more.</summary>
+    public void ForgetStored(LogIndex upTo)
+    {
+        _unreadable = LogIndex.Max(_unreadable, upTo);
+        Stored.Forget(_unreadable);
+    }
+
     /// <summary>
-    /// Up to where to forget what is applied: so that no more than <paramref name="maxBytes"/> are left, of what
-    /// all replicas hold no more than <paramref name="minBytes"/>, and of what copies lack, if there are some, <paramref name="maxBytesForCopies"/>.
+    /// Up to where to forget what is applied, so that at most <paramref name="maxBytes"/> are left, and at most <paramref name="minBytes"/>
+    /// if all replicas hold the first of them.
     /// </summary>
-    public LogIndex IndexToForget(LogIndex heldByAll, long minBytes, long maxBytes, LogIndex? heldByCopies = null, long maxBytesForCopies = 0)
+    public LogIndex IndexToForget(LogIndex heldByAll, long minBytes, long maxBytes)
     {
         LogIndex upTo = Base.Index;
-        for (long bytes = Bytes; upTo < Applied && bytes > MostFrom(upTo); upTo = upTo.Next)
+        for (long bytes = Bytes; upTo < Applied && bytes > (upTo < heldByAll ? Math.Min(minBytes, maxBytes) : maxBytes); upTo = upTo.Next)
         {
             bytes -= this[upTo.Next].Size;
         }
 
         return upTo;
-
-        long MostFrom(LogIndex index) =>
-            index < heldByAll ? Math.Min(minBytes, maxBytes)
-            : index >= heldByCopies ? maxBytesForCopies
-            : maxBytes;
     }
 
     /// <summary>Begins anew after <paramref name="start"/>, where a snapshot stands.</summary>
+    [MemberNotNull(nameof(Stored))]
     public void Restart(EntryId start)
     {
         Invariant.Require(start.Index >= Commit, "a snapshot does not take the log back");
@@ -233,6 +235,7 @@ internal sealed class RaftLog
         Bytes = 0;
         UncommittedBytes = 0;
         Base = Last = start;
+        Stored = new StoredTerms(start);
         Commit = Delivered = Applied = start.Index;
         ReleaseMemory();
     }

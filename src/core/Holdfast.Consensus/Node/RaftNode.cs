@@ -60,6 +60,9 @@ public sealed class RaftNode
     /// <summary>The first entry in memory, or the one after <see cref="LastIndex"/> when there is none.</summary>
     public LogIndex FirstIndex => _replica.Log.First;
 
+    /// <summary>The first entry that a follower can get, from memory or from the disk.</summary>
+    public LogIndex FirstStoredIndex => _replica.Log.Stored.Base.Index.Next;
+
     /// <summary>The last entry of the log.</summary>
     public LogIndex LastIndex => _replica.Log.Last.Index;
 
@@ -76,20 +79,7 @@ public sealed class RaftNode
     public LogIndex Durable => _replica.Writes.Durable;
 
     /// <summary>The last entry that is applied here, and that all replicas are known to have stored.</summary>
-    public LogIndex HeldByAll => LogIndex.Min(_replica.HeldByAll, UnneededByCopies);
-
-    /// <summary>The last entry that is applied here, and that no learner or served outrun voter needs to finish its copy.</summary>
-    public LogIndex UnneededByCopies => LogIndex.Min(_replica.HeldByCopies ?? Applied, Applied);
-
-    /// <summary>Whether this is the leader of a voter that replies, and needs one snapshot after another.</summary>
-    public bool HasOutrunVoter => _replica.Role is Leader { HasOutrunVoter: true };
-
-    /// <summary>Whether the log is kept for such voters. Otherwise they get no snapshot while entries are committed.</summary>
-    public bool ServesOutrunVoters
-    {
-        get => _replica.ServesOutrunVoters;
-        set => _replica.ServesOutrunVoters = value;
-    }
+    public LogIndex HeldByAll => LogIndex.Min(_replica.HeldByAll, Applied);
 
     /// <summary>How much the entries in memory count for, in bytes.</summary>
     public long LogBytes => _replica.Log.Bytes;
@@ -236,17 +226,13 @@ public sealed class RaftNode
     public void Persisted(PersistToken token) => _replica.Persisted(token);
 
     /// <summary>The state machine is at <paramref name="index"/>.</summary>
-    /// <param name="index">The last entry that was applied.</param>
-    /// <param name="maxBytesForVoters">Raises <see cref="RaftOptions.MaxLogBytes"/>, unless the log is kept for a copy.</param>
-    /// <param name="keepAfter">The entries after this one stay, whatever their size. The caller must then limit its proposals.</param>
-    public void AppliedTo(LogIndex index, long maxBytesForVoters = 0, LogIndex? keepAfter = null) =>
-        _replica.AppliedTo(index, maxBytesForVoters, keepAfter);
+    public void AppliedTo(LogIndex index) => _replica.AppliedTo(index);
 
-    /// <summary>
-    /// Forgets the entries in memory up to <paramref name="upTo"/>, which must be applied. A follower that needs them gets a
-    /// snapshot.
-    /// </summary>
+    /// <summary>Forgets the entries in memory up to <paramref name="upTo"/>, which must be applied.</summary>
     public void Compact(LogIndex upTo) => _replica.Compact(upTo);
+
+    /// <summary>The disk no longer has the entries up to <paramref name="upTo"/>. A follower that needs them gets a snapshot.</summary>
+    public void ForgetStored(LogIndex upTo) => _replica.Log.ForgetStored(upTo);
 
     /// <summary>Returns the memory of all entries to the pool. The replica must not be used afterwards.</summary>
     public void ReleaseMemory() => _replica.Log.ReleaseMemory();
@@ -294,6 +280,19 @@ public sealed class RaftNode
 
     /// <summary>The connection to <paramref name="peer"/> was lost, and with it perhaps messages.</summary>
     public void ReportUnreachable(ReplicaId peer) => (_replica.Role as Leader)?.OnUnreachable(peer);
+
+    /// <summary>
+    /// Replies to a <see cref="LogReadRequest"/> with consecutive entries, which must stay valid until the next <see cref="TakeReady"/> was
+    /// handled. Without entries, the request is repeated later. Returns false, and sends nothing, if they are not those of this log.
+    /// </summary>
+    public bool LogRead(ReplicaId to, ReadOnlyMemory<Entry> entries) => (_replica.Role as Leader)?.OnLogRead(to, entries) ?? true;
+
+    /// <summary>Replies to a <see cref="LogReadRequest"/> that failed. Followers that need stored entries get a snapshot instead.</summary>
+    public void LogUnreadable(ReplicaId to)
+    {
+        ForgetStored(_replica.Log.Base.Index);
+        LogRead(to, default);
+    }
 
     /// <summary>
     /// Answers a <see cref="SnapshotReadRequest"/>. The data must stay valid until the next <see cref="TakeReady"/> was handled.

@@ -32,7 +32,7 @@ internal sealed class RaftReplica
         bool outrun = state.Snapshot.Id.Term > state.HardState.Term;
         (Term, Vote) = outrun ? (state.Snapshot.Id.Term, null) : (state.HardState.Term, state.HardState.Vote);
         Membership = new MembershipHistory(state.Snapshot);
-        Log = new RaftLog(state.Snapshot.Id, pool);
+        Log = new RaftLog(state.Snapshot.Id, pool, state.Stored);
         foreach (Entry entry in state.Entries)
         {
             AppendToLog(entry.Id, entry.Kind, entry.Data.Span);
@@ -82,12 +82,6 @@ internal sealed class RaftReplica
     /// does not depend on it: who needs what was forgotten gets a snapshot.
     /// </summary>
     public LogIndex HeldByAll { get; set; }
-
-    /// <summary>On a leader, the last entry that no learner or served outrun voter needs. Null if there is none of them.</summary>
-    public LogIndex? HeldByCopies { get; set; }
-
-    /// <summary>See <see cref="RaftNode.ServesOutrunVoters"/>.</summary>
-    public bool ServesOutrunVoters { get; set; } = true;
 
     /// <summary>What was last said that can't be; null while nothing was.</summary>
     public Contradiction? Contradiction { get; private set; }
@@ -292,14 +286,10 @@ internal sealed class RaftReplica
     }
 
     /// <summary>The state machine is at <paramref name="index"/>; the log in memory stays within its bounds.</summary>
-    public void AppliedTo(LogIndex index, long maxBytesForVoters, LogIndex? keepAfter)
+    public void AppliedTo(LogIndex index)
     {
         Log.AppliedTo(index);
-
-        // The size of the log decides whether writers are throttled for a copy, so a voter that is down must not add to it then.
-        long maxBytes = Math.Max(Options.MaxLogBytes, HeldByCopies is null ? maxBytesForVoters : 0);
-        LogIndex upTo = Log.IndexToForget(HeldByAll, Options.MinLogBytes, maxBytes, HeldByCopies, Options.MaxLogBytesForCopies);
-        Compact(LogIndex.Min(upTo, keepAfter ?? upTo));
+        Compact(Log.IndexToForget(HeldByAll, Options.MinLogBytes, Options.MaxLogBytes));
     }
 
     /// <summary>Forgets entries in memory.</summary>

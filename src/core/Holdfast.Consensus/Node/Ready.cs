@@ -16,6 +16,8 @@ public sealed class Ready
 
     internal List<ulong> RejectedList { get; } = [];
 
+    internal List<LogReadRequest> LogReadList { get; } = [];
+
     internal List<SnapshotReadRequest> SnapshotReadList { get; } = [];
 
     internal List<SnapshotWriteRequest> SnapshotWriteList { get; } = [];
@@ -61,6 +63,9 @@ public sealed class Ready
     /// <summary>Contexts of reads that this replica can't confirm, since it no longer leads.</summary>
     public ReadOnlySpan<ulong> RejectedReads => CollectionsMarshal.AsSpan(RejectedList);
 
+    /// <summary>Entries that the leader needs from its disk.</summary>
+    public ReadOnlySpan<LogReadRequest> LogReads => CollectionsMarshal.AsSpan(LogReadList);
+
     /// <summary>Snapshot bytes that the leader needs to send.</summary>
     public ReadOnlySpan<SnapshotReadRequest> SnapshotReads => CollectionsMarshal.AsSpan(SnapshotReadList);
 
@@ -76,13 +81,14 @@ public sealed class Ready
     /// <summary>Whether there is nothing to do.</summary>
     public bool IsEmpty =>
         MessageList.Count == 0 && Token is null && InstallSnapshot is null && Committed.IsEmpty && GrantList.Count == 0 && RejectedList.Count == 0
-        && SnapshotReadList.Count == 0 && SnapshotWriteList.Count == 0 && !RoleChanged && !ConfigurationChanged;
+        && LogReadList.Count == 0 && SnapshotReadList.Count == 0 && SnapshotWriteList.Count == 0 && !RoleChanged && !ConfigurationChanged;
 
     internal void Clear()
     {
         MessageList.Clear();
         GrantList.Clear();
         RejectedList.Clear();
+        LogReadList.Clear();
         SnapshotReadList.Clear();
         SnapshotWriteList.Clear();
         Token = null;

@@ -15,6 +15,12 @@ namespace Holdfast.Consensus;
 /// <param name="Applied">How far the state machine is; between the snapshot and the last entry, and committed.</param>
 public sealed record RestoredState(HardState HardState, SnapshotMeta Snapshot, IReadOnlyList<Entry> Entries, LogIndex Applied)
 {
+    /// <summary>
+    /// The entries up to <see cref="Snapshot"/> that are still on disk. Null if the caller never reads entries back: a follower that needs
+    /// more than the log in memory then gets a snapshot.
+    /// </summary>
+    public StoredTerms? Stored { get; init; }
+
     /// <summary>The state of a replica that is added to a group: it knows nothing, not even the other members.</summary>
     public static RestoredState Joining { get; } = Bootstrap(Configuration.None);
 

@@ -21,6 +21,9 @@ internal sealed class InflightWindow(int maxBytes, RaftClock clock)
     /// <summary>Whether the follower must answer before more is sent.</summary>
     public bool IsFull => Bytes >= (long)maxBytes * clock.Timing.WindowScale || _appends.Count >= MaxCount * clock.Timing.WindowScale;
 
+    /// <summary>Half of the window: one read from the disk is in flight to the follower while the next one runs.</summary>
+    public int HalfBytes => (int)Math.Min(int.MaxValue, (long)maxBytes * clock.Timing.WindowScale / 2);
+
     /// <summary>An append that ends at <paramref name="last"/> was sent.</summary>
     public void Add(LogIndex last, int bytes)
     {

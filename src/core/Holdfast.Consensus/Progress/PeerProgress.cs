@@ -8,16 +8,12 @@ namespace Holdfast.Consensus;
 /// </summary>
 internal sealed class PeerProgress
 {
-    /// <summary>The first snapshot may have become outdated while the replica was down, so only the second failure counts.</summary>
-    private const int OutrunAttempts = 3;
-
     private readonly InflightWindow _inflight;
     private LogIndex _sentCommit;
-    private LogIndex _postponedAtCommit;
     private bool _mustSend;
     private bool _answered;
     private bool _probedInVain;
-    private int _snapshotAttempts;
+    private bool _isReading;
 
     /// <summary>A replica of which nothing is known; it is probed at <paramref name="next"/>.</summary>
     public PeerProgress(ReplicaId id, LogIndex next, RaftOptions options, RaftClock clock)
@@ -53,15 +49,8 @@ internal sealed class PeerProgress
     /// <summary>The snapshot that it gets: in that state, or beside the log when its state machine begins anew.</summary>
     public SnapshotSend? Snapshot { get; private set; }
 
-    /// <summary>Where the log begins that it lacks: after what it holds, or after the snapshot that it gets.</summary>
-    public LogIndex NeedsLogAfter =>
-        State == ProgressState.Snapshot && Snapshot?.Meta is { } meta ? LogIndex.Max(Match, meta.Id.Index) : Match;
-
     /// <summary>Whether it has a vote in the configuration in force.</summary>
     public bool IsVoter { get; set; }
-
-    /// <summary>Whether it needs one snapshot after another, because the log moves on during each.</summary>
-    public bool IsOutrun => _snapshotAttempts >= OutrunAttempts;
 
     /// <summary>Whether it is sent to at once (<see cref="PromptPeers"/>).</summary>
     public bool IsPrompt { get; set; }
@@ -126,39 +115,28 @@ internal sealed class PeerProgress
         }
 
         // The log may have been dropped beyond the snapshot while the replica installed it. Then it needs another.
-        if (State == ProgressState.Snapshot && Snapshot!.Overtaken(Match))
+        if (State == ProgressState.Snapshot)
         {
-            CountSnapshotAttempt();
+            Snapshot!.RestartIfOvertaken(Match);
         }
 
         return progressed;
     }
 
-    /// <summary>The log after its snapshot was dropped, so it needs a newer one.</summary>
-    public void RestartSnapshot(long now)
+    /// <summary>Starts to read its next entries from the disk, up to <paramref name="last"/>, unless it has enough in flight.</summary>
+    public LogReadRequest? TryStartRead(LogIndex last)
     {
-        Snapshot!.OnUnavailable(now);
-        if (State == ProgressState.Snapshot)
+        if (_isReading || State != ProgressState.Replicate || Next > last || _inflight.IsFull || _inflight.Bytes > _inflight.HalfBytes)
         {
-            CountSnapshotAttempt();
-        }
-    }
-
-    /// <summary>Puts off its snapshot, and returns true, unless nothing was committed since the last call.</summary>
-    public bool TryPostponeSnapshot(LogIndex commit, long now)
-    {
-        if (commit == _postponedAtCommit)
-        {
-            return false;
+            return null;
         }
 
-        _postponedAtCommit = commit;
-        Snapshot!.OnUnavailable(now);
-        return true;
+        _isReading = true;
+        return new LogReadRequest(Id, Next, last, _inflight.HalfBytes);
     }
 
-    /// <summary>It has been sent the whole log. A learner's copy isn't finished until it votes.</summary>
-    public void CaughtUp() => _snapshotAttempts = IsVoter ? 0 : _snapshotAttempts;
+    /// <summary>That read has ended.</summary>
+    public void EndRead() => _isReading = false;
 
     /// <summary>
     /// It refused an append after <paramref name="refused"/>; the logs could meet at <paramref name="meeting"/>. Late answers to
@@ -186,12 +164,11 @@ internal sealed class PeerProgress
         }
     }
 
-    /// <summary>It needs entries that the leader no longer has in memory.</summary>
+    /// <summary>It needs entries that the leader no longer has.</summary>
     public void BecomeSnapshot(int chunkBytes, int retryTicks)
     {
         State = ProgressState.Snapshot;
         Snapshot = new SnapshotSend(Id, chunkBytes, retryTicks);
-        CountSnapshotAttempt();
         Forget();
     }
 
@@ -239,8 +216,6 @@ internal sealed class PeerProgress
         _mustSend |= _inflight.IsEmpty;
         return _mustSend;
     }
-
-    private void CountSnapshotAttempt() => _snapshotAttempts = Math.Min(_snapshotAttempts + 1, OutrunAttempts);
 
     private void BecomeProbe(LogIndex next)
     {

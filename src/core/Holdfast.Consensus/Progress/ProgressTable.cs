@@ -66,35 +66,6 @@ internal sealed class ProgressTable
         return lowest;
     }
 
-    /// <summary>Whether an outrun voter was heard from after a tick.</summary>
-    public bool HasOutrunVoter(long heardAfter)
-    {
-        foreach (PeerProgress peer in _peers)
-        {
-            if (peer is { IsVoter: true, IsOutrun: true } && peer.HeardAt > heardAfter)
-            {
-                return true;
-            }
-        }
-
-        return false;
-    }
-
-    /// <summary>The last entry that no learner, and optionally no outrun voter, needs. Null if none was heard from after a tick.</summary>
-    public LogIndex? HeldByCopies(long heardAfter, bool countsOutrunVoters)
-    {
-        LogIndex? lowest = null;
-        foreach (PeerProgress peer in _peers)
-        {
-            if ((!peer.IsVoter || (countsOutrunVoters && peer.IsOutrun)) && peer.HeardAt > heardAfter)
-            {
-                lowest = LogIndex.Min(lowest ?? peer.NeedsLogAfter, peer.NeedsLogAfter);
-            }
-        }
-
-        return lowest;
-    }
-
     /// <summary>The last index that is durable at a quorum (Ongaro §3.6.2).</summary>
     public LogIndex QuorumMatch(Configuration configuration) => new(Quorum.Reached(configuration, new Matches(this)));
 

@@ -11,7 +11,7 @@ public enum ProgressState : byte
     /// <summary>It does: appends are pipelined, a window of bytes ahead of the answers.</summary>
     Replicate,
 
-    /// <summary>The follower needs entries that are no longer in memory: it gets a snapshot, and no appends.</summary>
+    /// <summary>The follower needs entries that the leader no longer has: it gets a snapshot, and no appends.</summary>
     Snapshot,
 }
 
@@ -25,7 +25,6 @@ public enum ProgressState : byte
 /// <param name="IsVoter">Whether it has a vote.</param>
 /// <param name="RecentlyActive">Whether it was heard from within the longest election timeout.</param>
 /// <param name="SnapshotOffset">While it gets a snapshot: how many bytes of it are there.</param>
-/// <param name="IsOutrun">Whether it needs one snapshot after another, because the log moves on during each.</param>
 /// <param name="SnapshotIndex">The last entry of the snapshot that it gets; null until one is chosen.</param>
 public readonly record struct ReplicaProgress(
     ReplicaId Replica,
@@ -37,7 +36,6 @@ public readonly record struct ReplicaProgress(
     bool IsVoter,
     bool RecentlyActive,
     ulong SnapshotOffset,
-    bool IsOutrun = false,
     LogIndex? SnapshotIndex = null)
 {
     /// <summary>One line: <c>2 Replicate match=7 next=8 commit=6 inflight=0</c>, then what is out of the ordinary.</summary>

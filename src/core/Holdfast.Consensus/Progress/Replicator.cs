@@ -12,41 +12,59 @@ internal sealed class Replicator(RaftReplica replica)
     public void Send(PeerProgress peer, Ready ready)
     {
         RaftLog log = replica.Log;
-        while (IsDue(peer))
+        if (peer.State != ProgressState.Snapshot && peer.Next <= log.Stored.Base.Index && IsDue(peer))
         {
-            LogIndex previous = peer.Next.Previous;
-            if (!log.TryTerm(previous, out Term previousTerm))
-            {
-                peer.BecomeSnapshot(replica.SnapshotChunkBytes, replica.ElectionTicksMin);
-                break;
-            }
-
-            int bytes = 0;
-            ReadOnlyMemory<Entry> entries = peer.MaySendEntries
-                ? log.Slice(peer.Next, LastFor(peer), replica.Options.MaxBytesPerAppend, out bytes)
-                : default;
-            ready.MessageList.Add(Message.Append(
-                replica.Id, peer.Id, replica.Term, new EntryId(previousTerm, previous), log.Commit, entries, replica.HeldByAll));
-            peer.Sent(previous + (ulong)entries.Length, bytes, log.Commit);
+            peer.BecomeSnapshot(replica.SnapshotChunkBytes, replica.ElectionTicksMin);
         }
 
-        if (peer.State == ProgressState.Replicate && peer.Next > LastFor(peer))
+        if (peer.Next >= log.First)
         {
-            peer.CaughtUp();
+            SendFromMemory(peer, ready);
+        }
+        else if (peer.Next > log.Stored.Base.Index)
+        {
+            RequestStored(peer, ready);
         }
 
-        if (peer.Snapshot?.TakeRequest() is not { } request)
-        {
-            return;
-        }
-
-        // Without the log after it, another snapshot would be sent in vain, unless the group is idle or needs this voter for its quorum.
-        bool lacksLog = request.Meta is null && !replica.ServesOutrunVoters
-            && peer is { IsVoter: true, IsOutrun: true, State: ProgressState.Snapshot };
-        if (!lacksLog || !peer.TryPostponeSnapshot(log.Commit, replica.Now))
+        if (peer.Snapshot?.TakeRequest() is { } request)
         {
             ready.SnapshotReadList.Add(request);
         }
+    }
+
+    /// <summary>
+    /// Sends entries that were read from the disk, if the follower still needs them. An index and a term identify an entry, so comparing
+    /// those rules out one that a later leader has replaced. Returns false if there is such an entry.
+    /// </summary>
+    public bool SendStored(PeerProgress peer, ReadOnlyMemory<Entry> entries, Ready ready)
+    {
+        StoredTerms stored = replica.Log.Stored;
+        if (peer.State != ProgressState.Replicate || entries.Span[0].Id.Index != peer.Next
+            || !stored.TryTerm(peer.Next.Previous, out Term previousTerm))
+        {
+            return true;
+        }
+
+        LogIndex index = peer.Next;
+        foreach (ref readonly Entry entry in entries.Span)
+        {
+            if (!stored.TryTerm(index, out Term term) || entry.Id != new EntryId(term, index))
+            {
+                return false;
+            }
+
+            index = index.Next;
+        }
+
+        while (!entries.IsEmpty && peer.MaySendEntries)
+        {
+            int count = Entry.CountFitting(entries.Span, replica.Options.MaxBytesPerAppend, out int bytes);
+            Append(peer, previousTerm, entries[..count], bytes, ready);
+            previousTerm = entries.Span[count - 1].Id.Term;
+            entries = entries[count..];
+        }
+
+        return true;
     }
 
     /// <summary>
@@ -57,6 +75,40 @@ internal sealed class Replicator(RaftReplica replica)
     /// </summary>
     public LogIndex LastFor(PeerProgress peer) =>
         peer.IsVoter || replica.Options.Bugs.SendsUncommittedToLearners ? replica.Log.Last.Index : replica.Log.Commit;
+
+    private void SendFromMemory(PeerProgress peer, Ready ready)
+    {
+        while (IsDue(peer))
+        {
+            int bytes = 0;
+            ReadOnlyMemory<Entry> entries = peer.MaySendEntries
+                ? replica.Log.Slice(peer.Next, LastFor(peer), replica.Options.MaxBytesPerAppend, out bytes)
+                : default;
+            Append(peer, replica.Log.IdAt(peer.Next.Previous).Term, entries, bytes, ready);
+        }
+    }
+
+    /// <summary>A probe goes without entries, so nothing is read for a follower that is down.</summary>
+    private void RequestStored(PeerProgress peer, Ready ready)
+    {
+        if (peer.MustSend && replica.Log.Stored.TryTerm(peer.Next.Previous, out Term previousTerm))
+        {
+            Append(peer, previousTerm, entries: default, bytes: 0, ready);
+        }
+
+        // Followers can commit an entry before it is durable here. Until then, the disk may have an older one in its place.
+        if (peer.TryStartRead(LogIndex.Min(replica.Log.Base.Index, replica.Writes.Durable)) is { } request)
+        {
+            ready.LogReadList.Add(request);
+        }
+    }
+
+    private void Append(PeerProgress peer, Term previousTerm, ReadOnlyMemory<Entry> entries, int bytes, Ready ready)
+    {
+        var previous = new EntryId(previousTerm, peer.Next.Previous);
+        ready.MessageList.Add(Message.Append(replica.Id, peer.Id, replica.Term, previous, replica.Log.Commit, entries, replica.HeldByAll));
+        peer.Sent(previous.Index + (ulong)entries.Length, bytes, replica.Log.Commit);
+    }
 
     private bool IsDue(PeerProgress peer) =>
         peer.MustSend || (peer.State == ProgressState.Replicate && peer.MaySendEntries && peer.Next <= LastFor(peer));

@@ -49,7 +49,6 @@ internal sealed class Follower(RaftReplica replica) : Role(replica, RoleKind.Fol
         }
 
         Replica.HeldByAll = message.HeldByAll;
-        Replica.HeldByCopies = null;
         ReadOnlySpan<Entry> entries = message.Entries.Span;
         EntryId previous = message.LogPosition;
         LogIndex match = previous.Index + (ulong)entries.Length;

@@ -31,18 +31,31 @@ internal sealed partial class Leader
         return _reads.Request(context, Replica.Log.Commit, Replica.Clock.Micros, isWitnessed, Replica.Effects);
     }
 
+    /// <summary>See <see cref="RaftNode.LogRead"/>.</summary>
+    public bool OnLogRead(ReplicaId to, ReadOnlyMemory<Entry> entries)
+    {
+        if (Peers.Find(to) is not { } peer)
+        {
+            return true;
+        }
+
+        peer.EndRead();
+        _hasWork |= !entries.IsEmpty;
+        return entries.IsEmpty || _replicator.SendStored(peer, entries, Replica.Effects);
+    }
+
     /// <summary>Bytes of a snapshot that was asked for.</summary>
     public void OnSnapshotRead(ReplicaId to, SnapshotMeta meta, ulong offset, ReadOnlyMemory<byte> data, bool last)
     {
-        if (Peers.Find(to) is not { Snapshot: { } snapshot } peer)
+        if (Peers.Find(to) is not { Snapshot: { } snapshot })
         {
             return;
         }
 
-        if (snapshot.Meta is null && meta.Id.Index < (snapshot.AtLeast ?? Replica.Log.Base.Index))
+        if (snapshot.Meta is null && meta.Id.Index < (snapshot.AtLeast ?? Replica.Log.Stored.Base.Index))
         {
             // The entries after it were dropped while it was taken or read.
-            peer.RestartSnapshot(Replica.Now);
+            snapshot.OnUnavailable(Replica.Now);
         }
         else if (snapshot.OnRead(meta, offset, data.Length, last, Replica.Now))
         {
@@ -88,9 +101,5 @@ internal sealed partial class Leader
         peer.IsVoter,
         IsActive(peer),
         peer.Snapshot?.Offset ?? 0,
-        peer.IsOutrun,
         peer.Snapshot?.Meta?.Id.Index))];
-
-    /// <summary>Whether a voter that replies is outrun.</summary>
-    public bool HasOutrunVoter => Peers.HasOutrunVoter(heardAfter: Replica.Now - Replica.Options.CopySilenceTicks);
 }

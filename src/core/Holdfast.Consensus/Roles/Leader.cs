@@ -109,7 +109,8 @@ internal sealed partial class Leader(RaftReplica replica) : Role(replica, RoleKi
         LogIndex index = message.LogPosition.Index;
         if (message.Reject)
         {
-            peer.Refused(index, Replica.Log.LastNotAbove(message.Hint).Index);
+            EntryId meeting = Replica.Log.LastNotAbove(message.Hint);
+            peer.Refused(index, (meeting == default ? Replica.Log.Stored.LastNotAbove(message.Hint) : meeting).Index);
             return;
         }
 
@@ -120,7 +121,7 @@ internal sealed partial class Leader(RaftReplica replica) : Role(replica, RoleKi
             return;
         }
 
-        bool progressed = peer.Accepted(index, message.Commit, Replica.Log.Base.Index);
+        bool progressed = peer.Accepted(index, message.Commit, Replica.Log.Stored.Base.Index);
         _commitIsNews |= peer.Commit < Replica.Log.Commit;
         if (progressed)
         {
@@ -150,9 +151,10 @@ internal sealed partial class Leader(RaftReplica replica) : Role(replica, RoleKi
             return;
         }
 
-        if (peer.State == ProgressState.Snapshot && snapshot.Meta?.Id.Index < Replica.Log.Base.Index)
+        if (peer.State == ProgressState.Snapshot && snapshot.Meta?.Id.Index < Replica.Log.Stored.Base.Index)
         {
-            peer.RestartSnapshot(Replica.Now);
+            // The log after this snapshot is gone, so the follower needs a newer one.
+            snapshot.OnUnavailable(Replica.Now);
         }
         else
         {
@@ -206,11 +208,7 @@ internal sealed partial class Leader(RaftReplica replica) : Role(replica, RoleKi
         OnConfigurationCommitted();
     }
 
-    private void NoteHeldByAll()
-    {
-        Replica.HeldByAll = Peers.LowestMatch(heardAfter: Replica.Now - Replica.ElectionTicksMax);
-        Replica.HeldByCopies = Peers.HeldByCopies(Replica.Now - Replica.Options.CopySilenceTicks, Replica.ServesOutrunVoters);
-    }
+    private void NoteHeldByAll() => Replica.HeldByAll = Peers.LowestMatch(heardAfter: Replica.Now - Replica.ElectionTicksMax);
 
     /// <summary>All leaders that share a clock beat at the same ticks, whenever each was elected: so their heartbeats share frames.</summary>
     private void ScheduleHeartbeat()
@@ -227,12 +225,6 @@ internal sealed partial class Leader(RaftReplica replica) : Role(replica, RoleKi
             // Check-quorum (Ongaro §6.2): clients must not wait for a leader that can't commit.
             Replica.BecomeFollower(Replica.Term, leader: null);
             return;
-        }
-
-        if (Replica.HeldByCopies is not null)
-        {
-            // A copy can end without a commit.
-            NoteHeldByAll();
         }
 
         if (_reads.IsGathering)

@@ -9,7 +9,7 @@ namespace Holdfast.Consensus;
 /// <param name="To">The follower that they are for.</param>
 /// <param name="Meta">
 /// The snapshot, which must be read byte for byte as before; null for the latest, from offset 0, which must reach at least the
-/// entry before <see cref="RaftNode.FirstIndex"/>.
+/// entry before <see cref="RaftNode.FirstStoredIndex"/>.
 /// </param>
 /// <param name="Offset">The first byte wanted.</param>
 /// <param name="MaxBytes">How many bytes at most.</param>

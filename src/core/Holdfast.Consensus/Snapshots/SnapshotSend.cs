@@ -75,18 +75,15 @@ internal sealed class SnapshotSend(ReplicaId to, int chunkBytes, int retryTicks,
         Offset = 0;
     }
 
-    /// <summary>Starts over with the latest snapshot, and returns true, if this one doesn't reach beyond the follower's log.</summary>
-    public bool Overtaken(LogIndex match)
+    /// <summary>Starts over with the latest snapshot if this one doesn't reach beyond the follower's log.</summary>
+    public void RestartIfOvertaken(LogIndex match)
     {
-        if (Meta is null || Meta.Id.Index > match)
+        if (Meta?.Id.Index <= match)
         {
-            return false;
+            _phase = Phase.Wanted;
+            Meta = null;
+            Offset = 0;
         }
-
-        _phase = Phase.Wanted;
-        Meta = null;
-        Offset = 0;
-        return true;
     }
 
     /// <summary>

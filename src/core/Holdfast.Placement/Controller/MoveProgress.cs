@@ -5,8 +5,6 @@ namespace Holdfast.Placement;
 /// <summary>Looks at a move that was ordered, and ends or gives it up. The leader of the partition's group does the rest.</summary>
 internal sealed class MoveProgress(PlacementRecord record, ClusterFacts facts, PlacementLimits limits, long nowMillis)
 {
-    private const string SlowsWriters = "; writes are throttled so that the new replica can catch up";
-
     private static readonly MoveState Done = MoveState.Running(100);
     private static readonly MoveState NoLeader = MoveState.Waiting("for a leader");
 
@@ -43,7 +41,7 @@ internal sealed class MoveProgress(PlacementRecord record, ClusterFacts facts, P
 
         int percent = learners.Length < move.Copies.Count ? 0 : learners.Min(learner => learner.Percent);
         return group.Leader is null ? (NoLeader, null)
-            : percent < 100 ? (MoveState.Running(percent, learners.Any(learner => learner.SlowsWriters) ? SlowsWriters : ""), null)
+            : percent < 100 ? (MoveState.Running(percent), null)
             : BeforeSwap(move);
     }
 

@@ -20,8 +20,8 @@ public sealed record MoveState(string Stage, string Text)
     /// <summary>The unreachable node that it waits for.</summary>
     public NodeId? WaitsFor { get; private init; }
 
-    internal static MoveState Running(int percent, string note = "") =>
-        new(RunningStage, string.Create(CultureInfo.InvariantCulture, $"running {percent} %{note}")) { Percent = percent };
+    internal static MoveState Running(int percent) =>
+        new(RunningStage, string.Create(CultureInfo.InvariantCulture, $"running {percent} %")) { Percent = percent };
 
     internal static MoveState Waiting(string what) => new("waiting", $"waiting {what}");
 

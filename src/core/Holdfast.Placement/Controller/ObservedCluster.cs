@@ -12,8 +12,7 @@ public sealed record ObservedNode(NodeId Node, long SilentMillis, bool Heard = t
 /// <param name="Replica">The learner.</param>
 /// <param name="Percent">How much of the partition it has; 100 once it keeps up with the log.</param>
 /// <param name="StillMillis">How long it has made no progress.</param>
-/// <param name="SlowsWriters">Whether the partition's writers are slowed so that it can catch up.</param>
-public sealed record ObservedLearner(ReplicaId Replica, int Percent, long StillMillis, bool SlowsWriters = false);
+public sealed record ObservedLearner(ReplicaId Replica, int Percent, long StillMillis);
 
 /// <summary>The newest that is known of a partition's group.</summary>
 /// <param name="Partition">The partition.</param>

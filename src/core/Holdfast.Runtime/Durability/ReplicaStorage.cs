@@ -15,6 +15,7 @@ internal sealed class ReplicaStorage : IDisposable
     private readonly GroupSet _groups;
     private readonly SnapshotStore _store;
     private readonly RaftClock _clock;
+    private readonly Action<GroupId, string>? _reportUnreadable;
 
     public ReplicaStorage(EngineOptions options, RecoveredNode recovered, IDiskLanes lanes, GroupSet groups, RaftClock clock)
     {
@@ -23,16 +24,23 @@ internal sealed class ReplicaStorage : IDisposable
         Log = new LogPipeline(recovered.Log, lanes, clock, options.MaxCommitDelayMicros, groups.MarkDirty);
         var space = new DiskSpace(recovered.Log.SegmentBytes, recovered.Log.SmallSegmentBytes, SnapshotReserveBytes);
         recovered.Log.Space = space;
-        Snapshots = new SnapshotTaker(_store, Bulk, Log, space, options.ReplicationBytes, OnSnapshotTaken, OnSnapshotFailed);
+        Snapshots = new SnapshotTaker(_store, Bulk, space, options.ReplicationBytes, OnSnapshotTaken, OnSnapshotFailed);
         Sender = new SnapshotSender(_store, Bulk, Snapshots, () => options.MaxSnapshotPieceBytesOf(groups.All.Count), groups.MarkDirty);
         Receiver = new SnapshotReceiver(_store, Bulk, space, options.ReplicationBytes, clock, groups.MarkDirty);
+        LogSender = new LogSender(recovered.Log, Bulk, (int)Math.Min(options.ReplicationBytes / 4, int.MaxValue), OnLogUnreadable);
+        Retention = new LogRetention(groups, Log, space, Sender, options.MaxLogBytes);
         Space = new SpaceKeeper(groups, space, Log, _store, Snapshots, Sender, Receiver, Bulk, options.SnapshotLogBytes);
+        _reportUnreadable = options.OnUnreadableLog;
     }
 
     /// <summary>Runs all disk work other than the log's.</summary>
     public BulkWork Bulk { get; }
 
     public LogPipeline Log { get; }
+
+    public LogSender LogSender { get; }
+
+    public LogRetention Retention { get; }
 
     public SnapshotTaker Snapshots { get; }
 
@@ -86,8 +94,19 @@ internal sealed class ReplicaStorage : IDisposable
 
     private void OnSnapshotTaken(Replica replica)
     {
-        Sender.Taken(replica);
+        // The replaced file must count as free at once: before the room for followers is judged, or after its last reader was closed.
         Space.DeleteUnneeded();
+        Retention.Update(replica);
+        Space.DeleteUnneeded();
+        Sender.Taken(replica);
         _groups.MarkDirty(replica);
+    }
+
+    /// <summary>The follower needs a snapshot now, and so does this node's next start, which would find the damage too.</summary>
+    private void OnLogUnreadable(Replica replica, string problem)
+    {
+        _reportUnreadable?.Invoke(replica.Group, problem);
+        Retention.Update(replica);
+        Snapshots.Want(replica);
     }
 }

@@ -13,6 +13,9 @@ public sealed partial class Engine
     /// <summary>The memory of the log entries of all groups.</summary>
     internal long LogBytesInMemory => _parts.Memory.EntryBlocks.RentedBytes;
 
+    /// <inheritdoc cref="Durability.Wal.LogSender.EntriesRead"/>
+    internal long EntriesReadFromDisk => _parts.Storage.LogSender.EntriesRead;
+
     /// <summary>The groups that are receiving a snapshot.</summary>
     internal IEnumerable<GroupId> ReceivingGroups => _parts.Storage.Receiver.Groups;
 
@@ -78,10 +81,13 @@ public sealed partial class Engine
         return started;
     }
 
-    /// <summary>Takes a snapshot of a group and compacts its log.</summary>
+    internal void TakeSnapshot(Replica replica) => _parts.Storage.Snapshots.Want(replica);
+
+    /// <summary>Takes a snapshot of a group and gives up its applied entries, so that a lagging follower needs the snapshot.</summary>
     internal void ForceSnapshot(Replica replica)
     {
-        _parts.Storage.Snapshots.Want(replica);
+        TakeSnapshot(replica);
         replica.Raft.Compact(replica.Raft.Applied);
+        replica.Raft.ForgetStored(replica.Raft.Applied);
     }
 }

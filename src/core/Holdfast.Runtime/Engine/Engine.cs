@@ -435,7 +435,6 @@ public sealed partial class Engine : IEngine, IMemoryControl
     {
         _tasks.IsStopping = true;
         _clock.NoteActivity();
-        _requests.Router.Slowed.End();
         _parts.Leadership.HandOver(_groups.All);
         _controller?.PrepareStop();
         _requests.Messages.Announce(LinkState.Stopping);

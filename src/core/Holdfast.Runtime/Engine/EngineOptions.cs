@@ -136,13 +136,10 @@ public sealed record EngineOptions
     /// <summary>The node's memory for data in flight. All its engines and front ends share it.</summary>
     public BufferBudget Budget { get; init; } = new(BufferBudget.AmpleBytes);
 
-    /// <summary>How much memory the logs of all groups may keep for followers that are behind, in bytes.</summary>
+    /// <summary>The log that all groups may keep in memory for followers. On disk, they may keep this much more than their data.</summary>
     public long MaxLogBytes { get; init; } = 256L * 1024 * 1024;
 
-    /// <summary>A partition of at least this many bytes keeps a longer log: see <see cref="MaxLogBytesOfState"/>.</summary>
-    public long LargeStateBytes { get; init; } = 64L * 1024 * 1024;
-
-    /// <summary>How much a group's log grows, in bytes, before a snapshot is taken, unless its state is larger.</summary>
+    /// <summary>How much a group's log grows, in bytes, before a snapshot is taken. A large state allows more.</summary>
     public long SnapshotLogBytes { get; init; } = 64L * 1024 * 1024;
 
     /// <summary>Partitions with no more bytes than this on the disk, all together, are loaded before the engine runs: that takes less time than an election.</summary>
@@ -215,6 +212,9 @@ public sealed record EngineOptions
     /// <summary>Called on any thread when a replica skips a damaged entry of 0.4.0.</summary>
     public Action<PartitionId, LogIndex>? OnDamagedEntry { get; init; }
 
+    /// <summary>Called with the reason when a leader can't read entries for a follower from its disk.</summary>
+    public Action<GroupId, string>? OnUnreadableLog { get; init; }
+
     /// <inheritdoc cref="Api.NodeView.SentinelPort"/>
     public int SentinelPort { get; init; }
 
@@ -266,9 +266,6 @@ public sealed record EngineOptions
     internal long MaxMemoryBytesIn(ClusterMap map) =>
         map.FoundingLevel == 0 ? OlderClusterMaxMemoryBytes ?? MaxMemoryBytes : MaxMemoryBytes;
 
-    /// <summary>How much log a partition may keep for a replica that is copying it.</summary>
-    internal long MaxLogBytesForCopies => Math.Min(MaxLogBytes, LogBudgetOf(groups: 4) / 2);
-
     /// <summary>Requests of this size wait for room apart from smaller ones (docs/adr/0016).</summary>
     internal int LargeRequestBytes => Math.Min(64 << 10, MaxEntryBytes / 4);
 
@@ -290,18 +287,10 @@ public sealed record EngineOptions
 #endif
             MaxLogBytes = Math.Min(Raft.MaxLogBytes, MaxLogBytes / groups),
             MinLogBytes = Math.Min(Raft.MinLogBytes, LogBudgetOf((int)groups) / 4 / groups),
-            MaxLogBytesForCopies = MaxLogBytesForCopies,
             LeaseReads = ReadsByLease,
             LeaseMarginTicks = Raft.ElectionTicksMin - lease,
         };
     }
-
-    /// <summary>
-    /// How much log a partition may keep for lagging voters, whatever its share of <see cref="MaxLogBytes"/>. The log must hold the writes
-    /// that arrive while a voter loads or receives the state, or that voter needs one snapshot after another. That time grows with
-    /// the state.
-    /// </summary>
-    internal long MaxLogBytesOfState(long stateBytes) => stateBytes < LargeStateBytes ? 0 : stateBytes / 16;
 
     /// <summary>The longest history of a partition with so many <see cref="LimitShares"/>.</summary>
     internal long MaxHistoryBytesOf(int shares) =>

@@ -29,7 +29,7 @@ internal sealed class PeriodicTasks(
         new SpaceUpkeep(parts.Groups, parts.WallClock, clock, parts.Memory.Budget, parts.Options.SpaceHistoryMs),
         parts.Options.WaveKeys);
 
-    private readonly PartitionUpkeep _upkeep = new(parts.Node, parts.Groups, parts.Storage.Snapshots, parts.Clock);
+    private readonly PartitionUpkeep _upkeep = new(parts.Node, parts.Groups, parts.Clock);
     private long _previousTick;
     private long _tick;
 
@@ -44,7 +44,7 @@ internal sealed class PeriodicTasks(
             bool needsEveryTick = controller is { IsForming: true } || _log.WaitsForTick || _expirer.IsDueSoon
                 || _router.Transactions.IsBusy || _router.Scripts.IsBusy || _router.Waiters.NeedsTick || parts.OtherEngines.IsStatusDue;
             long limit = needsEveryTick ? _time.Ticks + 1 : ((_time.Ticks / RetryTicks) + 1) * RetryTicks;
-            return Math.Min(Math.Min(clock.MicrosOf(parts.Groups.NextDue(limit)), _log.SubmitDueMicros), _router.Slowed.DueMicros);
+            return Math.Min(clock.MicrosOf(parts.Groups.NextDue(limit)), _log.SubmitDueMicros);
         }
     }
 
@@ -200,9 +200,11 @@ internal sealed class PeriodicTasks(
         controller?.AdvanceNode();
         _upkeep.RaiseLevels();
         controller?.AdvanceCluster(isSecond);
+        if (parts.Storage.Retention.Update())
+        {
+            parts.Storage.Space.LetLogGo();
+        }
 
-        // Pacing comes right before membership changes: a learner that has caught up may fall behind as soon as writers stop waiting.
-        _upkeep.PaceWriters();
         ReportIf(_upkeep.DetectNewMembers());
         parts.Requests.SystemRequests.Placement!.Process();
         parts.Replicas.ChangeMembers();

@@ -36,7 +36,7 @@ public sealed class LogBatch : DiskWork
     internal int Records => _notes.Count;
 
     /// <summary>Whether it lets go of what stands in the log before it: that is needed until it is durable.</summary>
-    internal bool Forgets => _notes.Exists(static note => note.Kind is RecordKind.Forget or RecordKind.Reset);
+    internal bool Forgets => _notes.Exists(static note => note.Header.Kind is RecordKind.Forget or RecordKind.Reset);
 
     internal BatchHeader Header { get; private set; }
 
@@ -52,12 +52,12 @@ public sealed class LogBatch : DiskWork
         EnsureRoom(start + (long)RecordHeader.Size + header.PayloadBytes);
         header.Write(_buffer.AsSpan(start));
         _length = start + RecordHeader.Size + header.PayloadBytes;
-        _notes.Add(new RecordNote(use, header.Kind, header.First, header.Last));
+        _notes.Add(new RecordNote(use, header, start));
         return _buffer.AsSpan(start + RecordHeader.Size, header.PayloadBytes);
     }
 
     /// <summary>Fixes where the batch goes. From here on it belongs to the lane, until it comes back.</summary>
-    internal void Aim(Segment target, bool creates, Segment? closing)
+    internal void Aim(Segment target, long offset, bool creates, Segment? closing)
     {
         Target = target;
         _creates = creates;
@@ -65,13 +65,13 @@ public sealed class LogBatch : DiskWork
         Granted = creates ? target.Bytes : 0;
         foreach (RecordNote note in _notes)
         {
-            if (note.Kind == RecordKind.State)
+            if (note.Header.Kind == RecordKind.State)
             {
                 note.Use?.StateWritten(target);
             }
-            else if (note.Kind == RecordKind.Entries)
+            else if (note.Header.Kind == RecordKind.Entries)
             {
-                note.Use?.EntriesWritten(target, note.First, note.Last);
+                note.Use?.EntriesWritten(EntryRun.Of(target, offset, offset + note.Start, note.Header));
             }
         }
     }
@@ -156,5 +156,5 @@ public sealed class LogBatch : DiskWork
 
     private static string Folder(string path) => path[..path.LastIndexOf('/')];
 
-    private readonly record struct RecordNote(GroupUse? Use, RecordKind Kind, LogIndex First, LogIndex Last);
+    private readonly record struct RecordNote(GroupUse? Use, RecordHeader Header, int Start);
 }

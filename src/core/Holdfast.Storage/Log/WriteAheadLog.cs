@@ -8,6 +8,9 @@ namespace Holdfast.Storage;
 /// </summary>
 public sealed class WriteAheadLog : IDisposable
 {
+    /// <summary>One read passes over at most this much of the log, because other disk work waits behind it.</summary>
+    private const int MaxScannedBytes = 4 << 20;
+
     private readonly LogOptions _options;
     private readonly GroupTable _groups;
     private readonly SegmentChain _segments;
@@ -80,6 +83,42 @@ public sealed class WriteAheadLog : IDisposable
 
     /// <summary>A durable snapshot covers the group's entries up to and including <paramref name="upTo"/>: the log lets go of them.</summary>
     public void ReleaseEntries(GroupId group, LogIndex upTo) => _groups.Release(group, upTo);
+
+    /// <summary>Whether the log has an entry of a group, or is writing it.</summary>
+    public bool HasEntry(GroupId group, LogIndex index) => _groups.RunsFrom(group, index) is [var run, ..] && run.First <= index;
+
+    /// <summary>
+    /// Prepares to read about <paramref name="maxBytes"/> of a group's records, from or before <paramref name="first"/>.
+    /// Only completed batches are read, so that entry may be left out. Null if there is nothing to read.
+    /// </summary>
+    public LogRead? ReadEntries(GroupId group, LogIndex first, int maxBytes)
+    {
+        List<EntryRun> runs = [];
+        (int kept, int scanned, int bufferBytes) = (0, 0, 0);
+        foreach (EntryRun run in _groups.RunsFrom(group, first))
+        {
+            bool fits = runs.Count == 0
+                ? run.First <= first
+                : run.First == runs[^1].Last.Next && kept + run.Bytes <= maxBytes && scanned + run.Bytes <= MaxScannedBytes;
+            if (!fits || new LogPosition(run.Segment.Sequence, run.Start) >= _end)
+            {
+                break;
+            }
+
+            runs.Add(run.Segment.Sequence == _end.Segment ? run with { End = (int)Math.Min(run.End, _end.Offset) } : run);
+            bufferBytes = Math.Max(bufferBytes, kept + run.Bytes);
+            (kept, scanned) = (kept + run.PayloadBytes, scanned + run.Bytes);
+        }
+
+        return runs.Count == 0 ? null : new LogRead(group, runs, bufferBytes);
+    }
+
+    /// <summary>The size of the segments that a group's entries from <paramref name="first"/> on keep on the disk.</summary>
+    public long BytesKeptBy(GroupId group, LogIndex first)
+    {
+        ulong oldest = _groups.RunsFrom(group, first) is [var run, ..] ? run.Segment.Sequence : ulong.MaxValue;
+        return _segments.Live.Sum(segment => segment.Sequence >= oldest ? segment.Bytes : 0);
+    }
 
     /// <summary>Where the log's files come from; without bound at first.</summary>
     public ISegmentSpace Space
@@ -273,7 +312,7 @@ public sealed class WriteAheadLog : IDisposable
             return false;
         }
 
-        batch.Aim(place.Segment, place.Creates, place.Closing);
+        batch.Aim(place.Segment, place.Offset, place.Creates, place.Closing);
         batch.Describe(new BatchHeader
         {
             At = new LogPosition(place.Segment.Sequence, place.Offset),

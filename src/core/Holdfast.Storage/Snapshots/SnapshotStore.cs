@@ -152,7 +152,7 @@ public sealed class SnapshotStore
     {
         if (stored is { Superseded: true, Readers: 0 } && _superseded.Remove(stored))
         {
-            Delete(stored.Name);
+            _upkeep.Enqueue(new SnapshotDeletion(stored.Name) { Bytes = stored.FileBytes });
         }
     }
 

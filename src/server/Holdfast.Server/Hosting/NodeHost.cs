@@ -58,6 +58,7 @@ internal sealed class NodeHost : IHost, IEngineChannel
             CheckMemory = guard is null ? null : guard.Check,
             RepeatsFirstStart = firstStart.IsRepeated,
             OnDamagedEntry = (partition, index) => log.DamagedEntrySkipped(partition.Value, index.Value),
+            OnUnreadableLog = (group, reason) => log.LogUnreadable(group.Value, reason),
         };
         var workers = new ThreadWorkers(NodeSettings.RecoveryThreadsOf(Environment.ProcessorCount, budget.Bytes, engineOptions.Engines));
         long segmentBytes = NodeSettings.SegmentBytesFor(_disk.FreeBytes / engineOptions.Engines);

@@ -22,6 +22,8 @@ internal sealed class LoneNode
     /// <summary>All that was sent, in order.</summary>
     public List<Message> Sent { get; } = [];
 
+    public List<LogReadRequest> LogReads { get; } = [];
+
     public List<ReadGrant> Grants { get; } = [];
 
     public List<ulong> Rejected { get; } = [];
@@ -37,9 +39,9 @@ internal sealed class LoneNode
     public static Entry Command(ulong term, ulong index) => new(At(term, index), EntryKind.Command, "x"u8.ToArray());
 
     /// <summary>A node that leads a term: it timed out, and its peers voted for it. Its first entry is durable.</summary>
-    public static LoneNode Leading(int voters = 3, ulong[]? log = null, RaftOptions? options = null)
+    public static LoneNode Leading(int voters = 3, ulong[]? log = null, RaftOptions? options = null, RestoredState? state = null)
     {
-        var lone = new LoneNode(voters, term: log?.LastOrDefault() ?? 0, log, options);
+        var lone = new LoneNode(voters, term: log?.LastOrDefault() ?? 0, log, options, state);
         lone.TickUntil(RoleKind.PreCandidate);
         for (int voter = 2; voter <= voters && lone.Node.Role == RoleKind.PreCandidate; voter++)
         {
@@ -111,6 +113,7 @@ internal sealed class LoneNode
         Ready ready = Node.TakeReady();
         Sent.AddRange(ready.Messages.ToArray().Select(message => Copies.Of(message)));
         Grants.AddRange(ready.ReadGrants);
+        LogReads.AddRange(ready.LogReads);
         Rejected.AddRange(ready.RejectedReads);
         Written = ready.HardState ?? Written;
         if (ready.Token is { } token)

@@ -128,7 +128,7 @@ internal sealed class SafetyChecker
         }
     }
 
-    private static void RequireDurable(SimulatedReplica replica, in Message confirmation)
+    private void RequireDurable(SimulatedReplica replica, in Message confirmation)
     {
         Assert.True(replica.Disk.HardState.Term >= confirmation.Term, $"{confirmation} speaks for a term that is not durable");
         if (confirmation.Term < replica.Node.Term)
@@ -137,8 +137,8 @@ internal sealed class SafetyChecker
             return;
         }
 
-        LogIndex index = LogIndex.Max(confirmation.LogPosition.Index, replica.Node.FirstIndex.Previous);
-        EntryId confirmed = replica.Node.DescribeSnapshot(index).Id;
+        LogIndex index = confirmation.LogPosition.Index;
+        EntryId confirmed = index < replica.Node.FirstIndex ? _applied[(int)index.Value].Id : replica.Node.DescribeSnapshot(index).Id;
         Assert.True(replica.Disk.Holds(confirmed), $"{confirmation} confirms {confirmed}, which is not durable at {replica}");
     }
 

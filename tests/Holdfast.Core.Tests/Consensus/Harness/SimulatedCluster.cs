@@ -13,9 +13,11 @@ internal sealed class SimulatedCluster
     private readonly SortedDictionary<ReplicaId, SimulatedReplica> _replicas = [];
     private readonly SeededRandom _random;
     private readonly RaftOptions _options;
+    private readonly bool _readsLog;
 
-    public SimulatedCluster(int voters, RaftOptions? options = null, ulong seed = 1)
+    public SimulatedCluster(int voters, RaftOptions? options = null, ulong seed = 1, bool readsLog = false)
     {
+        _readsLog = readsLog;
         _options = options ?? new RaftOptions();
         _random = new SeededRandom(seed);
         Checker.Watch(id => _replicas.GetValueOrDefault(id));
@@ -47,7 +49,7 @@ internal sealed class SimulatedCluster
 
     public SimulatedReplica Add(ReplicaId id, Configuration initial)
     {
-        var replica = new SimulatedReplica(id, initial, _options, Checker, _random);
+        var replica = new SimulatedReplica(id, initial, _options, Checker, _random, _readsLog);
         _replicas.Add(id, replica);
         return replica;
     }
@@ -165,7 +167,7 @@ internal sealed class SimulatedCluster
         bool any = false;
         foreach (SimulatedReplica replica in Up.ToArray())
         {
-            replica.AnswerSnapshotReads();
+            replica.AnswerDiskReads();
             if (replica.Node.HasReady)
             {
                 HandleReady(replica);

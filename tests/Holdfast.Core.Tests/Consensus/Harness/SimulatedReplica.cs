@@ -12,9 +12,13 @@ internal sealed class SimulatedReplica
     private readonly RaftClock _clock = new();
     private readonly List<byte> _incoming = [];
     private readonly List<SnapshotReadRequest> _reads = [];
+    private readonly List<LogReadRequest> _logReads = [];
+    private readonly bool _readsLog;
 
-    public SimulatedReplica(ReplicaId id, Configuration initial, RaftOptions options, SafetyChecker checker, SeededRandom random)
+    public SimulatedReplica(
+        ReplicaId id, Configuration initial, RaftOptions options, SafetyChecker checker, SeededRandom random, bool readsLog)
     {
+        _readsLog = readsLog;
         Id = id;
         _checker = checker;
         _options = options;
@@ -38,6 +42,8 @@ internal sealed class SimulatedReplica
     public List<ReadGrant> Grants { get; } = [];
 
     public List<ulong> RejectedReads { get; } = [];
+
+    public int EntriesRead { get; private set; }
 
     public int SnapshotsInstalled { get; private set; }
 
@@ -72,6 +78,7 @@ internal sealed class SimulatedReplica
         List<Message> sent = [.. ready.Messages.ToArray().Select(message => Copies.Of(message))];
         Grants.AddRange(ready.ReadGrants);
         RejectedReads.AddRange(ready.RejectedReads);
+        _logReads.AddRange(ready.LogReads);
         foreach (SnapshotReadRequest read in ready.SnapshotReads)
         {
             _reads.Add(read);
@@ -87,9 +94,18 @@ internal sealed class SimulatedReplica
         return sent;
     }
 
-    /// <summary>Answers the snapshot reads that were asked for.</summary>
-    public void AnswerSnapshotReads()
+    /// <summary>Replies to the requests for entries and snapshots on its disk.</summary>
+    public void AnswerDiskReads()
     {
+        foreach (LogReadRequest read in _logReads)
+        {
+            Entry[] entries = [.. Disk.Log.Where(entry => entry.Id.Index >= read.First && entry.Id.Index <= read.Last).Take(5)];
+            Assert.True(entries.Length > 0 || read.First < Node.FirstStoredIndex, "requested entries are on the disk");
+            Assert.True(Node.LogRead(read.To, entries), "requested entries are the committed ones");
+            EntriesRead += entries.Length;
+        }
+
+        _logReads.Clear();
         foreach (SnapshotReadRequest read in _reads)
         {
             (ReplicaId to, SnapshotMeta? meta, ulong offset, int maxBytes) = read;
@@ -126,6 +142,7 @@ internal sealed class SimulatedReplica
         if (!Node.AwaitsState)
         {
             Node.Compact(Node.Applied);
+            Node.ForgetStored(_readsLog && _random.Chance(0.5) ? LogIndex.Zero : Node.Applied);
         }
     }
 
@@ -151,6 +168,7 @@ internal sealed class SimulatedReplica
         Restarts++;
         _incoming.Clear();
         _reads.Clear();
+        _logReads.Clear();
         Node = Start(Disk.Crash(0));
     }
 
@@ -159,6 +177,7 @@ internal sealed class SimulatedReplica
     private RaftNode Start(RestoredState state)
     {
         State = BinaryPrimitives.ReadUInt64LittleEndian(Disk.Snapshot.Bytes);
+        state = state with { Stored = _readsLog ? new StoredTerms(state.Snapshot.Id) : null };
         return new RaftNode(_options, Id, state, _random.Fork(), _clock);
     }
 

@@ -116,20 +116,6 @@ public sealed class RaftLogTests
         Assert.Equal(new LogIndex(forgotten), log.IndexToForget(new(heldByAll), least * size, most * size));
     }
 
-    [Theory]
-    [InlineData(0, 1)]
-    [InlineData(3, 3)]
-    [InlineData(4, 4)]
-    [InlineData(5, 4)]
-    public void What_learners_lack_is_kept_up_to_a_bound_of_its_own(ulong heldByCopies, ulong forgotten)
-    {
-        RaftLog log = Filled(1, 1, 1, 1, 1);
-        log.CommitTo(new(5));
-        Apply(log);
-        int size = log[new(1)].Size;
-        Assert.Equal(new LogIndex(forgotten), log.IndexToForget(LogIndex.Zero, 0, size, new(heldByCopies), 4 * size));
-    }
-
     /// <summary>The twin walks back entry by entry.</summary>
     [Fact]
     public void The_place_where_logs_could_meet_is_the_last_whose_term_is_not_above()

@@ -21,6 +21,7 @@ internal sealed class RandomRun
     {
         _random = new SeededRandom(seed);
         _nextReplica = 1 + _random.Next(1, 6);
+        bool readsLog = seed % 2 == 0;
         var options = new RaftOptions
         {
             ElectionTicksMin = 10,
@@ -30,13 +31,13 @@ internal sealed class RandomRun
             MaxBytesPerAppend = 120,
             MaxInflightBytes = 400,
             MaxTrailingBytes = _random.Chance(0.5) ? 0 : 200,
-            MaxLogBytes = _random.Chance(0.3) ? 600 : 1 << 20,
+            MaxLogBytes = _random.Chance(0.3) ? 600 : readsLog ? 60 : 1 << 20,
             MinLogBytes = _random.Chance(0.5) ? 100 : 1 << 20,
             MaxBytesPerApply = 200,
             MaxUncommittedBytes = 2_000,
             SnapshotChunkBytes = 10,
         };
-        Cluster = new SimulatedCluster(_nextReplica - 1, options, seed);
+        Cluster = new SimulatedCluster(_nextReplica - 1, options, seed, readsLog);
         _actions =
         [
             (340, Deliver), (260, Tick), (200, CompleteWrite), (30, Propose), (60, Read), (10, Drop),
@@ -330,7 +331,7 @@ internal sealed class RandomRun
         }
     }
 
-    private void AnswerReads() => Any()?.AnswerSnapshotReads();
+    private void AnswerReads() => Any()?.AnswerDiskReads();
 
     private void Unreachable()
     {

@@ -48,6 +48,7 @@ public sealed class RandomizedClusterTests
         var runs = Enumerable.Range(1, 40).Select(seed => new RandomRun((ulong)seed)).ToList();
         runs.ForEach(run => run.Play());
         Assert.True(runs.Sum(run => run.Cluster.All.Sum(replica => replica.SnapshotsInstalled)) > 20);
+        Assert.True(runs.Sum(run => run.Cluster.All.Sum(replica => replica.EntriesRead)) > 200);
         Assert.True(runs.Sum(run => run.Cluster.Checker.Elections) > 80);
         Assert.True(runs.Sum(run => run.ReadsGranted) > 400);
         Assert.True(runs.Sum(run => run.ChangesAccepted) > 80);

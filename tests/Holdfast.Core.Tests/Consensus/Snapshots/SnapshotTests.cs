@@ -212,9 +212,9 @@ public sealed class SnapshotTests
     }
 
     [Fact]
-    public void A_learner_that_answers_is_waited_for_with_more_of_the_log()
+    public void A_learner_gets_the_entries_that_have_left_memory_from_the_disk()
     {
-        var cluster = new SimulatedCluster(3, new RaftOptions { MaxLogBytes = 1_000 });
+        var cluster = new SimulatedCluster(3, new RaftOptions { MaxLogBytes = 1_000 }, readsLog: true);
         RaftNode leader = cluster.Elect(1).Node;
         cluster.Add(Id(4), Configuration.None);
         cluster.Loses = message => message.Kind == MessageKind.Append && message.To == Id(4);
@@ -225,7 +225,7 @@ public sealed class SnapshotTests
             cluster.Tick();
         }
 
-        Assert.True(leader.LogBytes > 2_000);
+        Assert.True(leader.LogBytes <= 1_000);
         cluster.Heal();
         cluster.TickUntil(() => cluster[4].Node.Applied == leader.LastIndex);
         Assert.Equal(0, cluster[4].SnapshotsInstalled);

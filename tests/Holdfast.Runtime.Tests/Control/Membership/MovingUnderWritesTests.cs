@@ -1,31 +1,26 @@
-using System.Text;
 using Holdfast.Api;
-using Holdfast.Consensus;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Groups;
-using Holdfast.Runtime.Tests.Data.Scripting;
 using Holdfast.Runtime.Tests.Fakes;
 
 namespace Holdfast.Runtime.Tests.Control.Membership;
 
-/// <summary>A replica moves while clients of all nodes and of a proxy write much faster than it is copied, and the log that is kept for it holds a fraction of that.</summary>
+/// <summary>A replica moves while clients of all nodes and of a proxy write far more than the log in memory holds.</summary>
 public sealed class MovingUnderWritesTests : IDisposable
 {
     private const int Nodes = 4;
     private const int Writers = 16;
     private const int KeysOfOne = 40;
     private const int LogBytes = 512 * 1024;
-    private const int LargeBytes = 4096;
+    private const int ValueBytes = 400;
     private const int StepsASecond = 1000;
 
     // The first of the two partitions has the lower half of the slots.
     private static readonly string Tag = SpreadScene.KeyIn(0);
-    private static readonly string OtherKey = SpreadScene.KeyIn(SpreadScene.Partitions - 1);
 
     private readonly TestCluster _cluster = TestCluster.Formed(Nodes, partitions: 2, options => options with
     {
         MaxLogBytes = LogBytes,
-        MaxEntryBytes = 4 * LargeBytes,
         SnapshotLogBytes = LogBytes,
         MaxHistoryBytes = LogBytes / 8,
         Raft = options.Raft with { MaxLogBytes = LogBytes / 8, SnapshotChunkBytes = 512 },
@@ -37,7 +32,6 @@ public sealed class MovingUnderWritesTests : IDisposable
     private readonly Dictionary<ulong, (ulong Number, int Since)> _open = [];
     private readonly Dictionary<string, string> _acknowledged = [];
     private readonly uint _outside;
-    private int _valueBytes = 400;
     private int _now;
     private int _longestWrite;
     private int _longestRead;
@@ -60,142 +54,36 @@ public sealed class MovingUnderWritesTests : IDisposable
     }
 
     [Fact]
-    public void A_move_ends_though_clients_write_faster_than_it_copies()
+    public void The_move_finishes_and_no_client_waits_for_it()
     {
         (_longestWrite, _longestRead) = (0, 0);
-        bool isTold = false;
         Move();
-        Until(() =>
-        {
-            isTold |= _now % 100 == 0 && IsTold();
-            return HasMoved();
-        });
-        Assert.True(isTold, "people are told why writes are slow");
-        Assert.InRange(_longestWrite, 20, 3 * StepsASecond);
+        Until(HasMoved);
+        Assert.InRange(_longestWrite, 1, 200);
         Assert.InRange(_longestRead, 1, 200);
+        Assert.True(_cluster.Nodes.Sum(static node => node.Engine.EntriesReadFromDisk) > 0);
         CheckAll();
     }
 
     [Fact]
     [Trait("Tier", "Extended")]
-    public void Writers_do_not_wait_for_a_copy_that_stands_still_which_begins_again_later()
+    public void Writers_do_not_wait_for_a_copy_that_stalls_and_it_finishes_later()
     {
         int before = CountWrites(seconds: 1);
         Move();
-        Until(() => Leader().Pace.SlowsWriters);
+        Until(() => Leader().Raft.Progress.Any(static follower => follower.SnapshotOffset > 0));
         _cluster[_outside].DiskHangs = true;
-        Until(() => !Leader().Pace.SlowsWriters);
-        Assert.InRange(CountWrites(seconds: 1), before / 2, before * 2);
-        Assert.InRange(_longestWrite, 1, 4 * StepsASecond);
+        Assert.InRange(CountWrites(seconds: 1), before * 9 / 10, before * 2);
         _cluster[_outside].DiskHangs = false;
         Until(HasMoved);
         CheckAll();
-    }
-
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void A_throttled_transaction_or_script_delays_only_its_own_reply(bool isScript)
-    {
-        var loader = new CountingLoader();
-        foreach (TestNode node in _cluster.Nodes)
-        {
-            node.Engine.ScriptLoader = loader;
-        }
-
-        Move();
-        Until(() => Leader().Pace.SlowsWriters);
-        _valueBytes *= 5;
-        Until(() => _longestWrite > 100);
-
-        for (uint node = 0; node < Nodes; node++)
-        {
-            RecordingSink throttled = Begin(node, Tag, OtherKey);
-            int start = _now;
-            Until(() => _now == start + 20);
-            RecordingSink other = Begin(node, OtherKey, SpreadScene.KeyIn(SpreadScene.Partitions - 2));
-            Until(() => other.Replies.Count > 0);
-
-            Assert.Empty(throttled.Replies);
-            Until(() => throttled.Replies.Count > 0);
-            Assert.True(other.Replies[0].IsDone && throttled.Replies[0].IsDone);
-        }
-
-        RecordingSink Begin(uint node, params string[] keys)
-        {
-            var sink = new RecordingSink();
-            IRequestSession session = _cluster[node].Engine.Open(sink);
-            if (isScript)
-            {
-                var script = CountingScript.Parse(loader, [string.Join(' ', keys.Select(key => $"+{key}"))]);
-                Assert.True(session.TryRun(1, script, [.. script.Keys], timeoutMs: 0));
-                return sink;
-            }
-
-            var batch = new BatchBuilder();
-            Array.ForEach(keys, key => batch.Add(new Request { Operation = Operation.Put, Key = Encoding.UTF8.GetBytes(key) }));
-            session.Submit(Fakes.Requests.Encode(batch.ToRequest(Encoding.UTF8.GetBytes(keys[0]))));
-            return sink;
-        }
-    }
-
-    [Fact]
-    public void Small_writes_do_not_wait_for_throttled_large_ones()
-    {
-        Move();
-        Until(() => Leader().Pace.SlowsWriters);
-        _valueBytes = 2 * LargeBytes;
-        Until(() => _longestWrite > StepsASecond / 2);
-
-        for (uint node = 0; node < Nodes; node++)
-        {
-            var sink = new RecordingSink();
-            int start = _now;
-            _cluster[node].Engine.Open(sink).Submit(Fakes.Requests.Put(1, $"{{{Tag}}}small", "value"));
-            Until(() => sink.Replies.Count > 0);
-
-            Assert.True(sink.Replies[0].IsDone && Leader().Pace.SlowsWriters);
-            Assert.InRange(_now - start, 0, 100);
-        }
-    }
-
-    [Fact]
-    public void Busy_small_writers_leave_part_of_the_rate_to_large_ones()
-    {
-        _cluster[_outside].StepsPerDiskWork = 20;
-        Move();
-        Until(() => Leader().Pace.SlowsWriters);
-        int steady = _now + StepsASecond;
-        Until(() => _now == steady);
-
-        int burstSteps = WriteLarge(count: 2);
-        int repaid = _now + (3 * burstSteps);
-        Until(() => _now == repaid);
-
-        // The lower bound shows that the throttle still applies.
-        Assert.InRange(WriteLarge(count: 1), burstSteps / 4, burstSteps);
-
-        int WriteLarge(ulong count)
-        {
-            var sink = new RecordingSink();
-            using IRequestSession session = _cluster[Leader().Raft.Id.Node.Value].Engine.Open(sink);
-            int start = _now;
-            for (ulong id = 1; id <= count; id++)
-            {
-                session.Submit(Fakes.Requests.Put(id, $"{{{Tag}}}large", new string('v', 3 * LargeBytes)));
-            }
-
-            Until(() => sink.Replies.Count == (int)count);
-            Assert.All(sink.Replies, static reply => Assert.True(reply.IsDone, $"{reply}"));
-            return _now - start;
-        }
     }
 
     public void Dispose() => _cluster.Dispose();
 
     private static string KeyOf(ulong writer, ulong number) => $"{{{Tag}}}{writer}/{number % KeysOfOne}";
 
-    private string ValueOf(ulong number) => $"{number} {new string('v', _valueBytes)}";
+    private static string ValueOf(ulong number) => $"{number} {new string('v', ValueBytes)}";
 
     /// <summary>Partition 0 goes from one of its followers to the node outside.</summary>
     private void Move()
@@ -207,13 +95,6 @@ public sealed class MovingUnderWritesTests : IDisposable
     }
 
     private bool HasMoved() => ReplicaOn(_outside) is { } replica && replica.Raft.Configuration is { IsJoint: false } members && members.IsVoter(replica.Raft.Id);
-
-    private bool IsTold()
-    {
-        ClusterView view = _cluster[0].Engine.BuildView();
-        return view.Problems.Any(problem => problem.Code == "writes-slowed")
-            && view.Placement!.Moves.Any(move => move.State.Contains("writes are throttled", StringComparison.Ordinal));
-    }
 
     private int CountWrites(int seconds)
     {

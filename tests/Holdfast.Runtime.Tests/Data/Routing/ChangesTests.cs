@@ -141,6 +141,7 @@ public sealed class ChangesTests : IDisposable
             Put("key", value + i, through: (behind + 1) % 3);
         }
 
+        _cluster.DropLogs();
         _cluster.Restart(behind);
         for (uint node = 0; node < 3; node++)
         {

@@ -58,11 +58,11 @@ public class StateGuardTests
     }
 
     [Theory]
-    [InlineData(16 * 1024 * 1024)]
-    [InlineData(8 * 1024)]
-    public void One_that_was_behind_is_compared_once_it_has_caught_up_by_the_log_or_by_a_snapshot(int maxLogBytes)
+    [InlineData(false)]
+    [InlineData(true)]
+    public void One_that_was_behind_is_compared_once_it_has_caught_up_by_the_log_or_by_a_snapshot(bool needsSnapshot)
     {
-        using var scene = new ComparingScene(change: options => options with { SnapshotLogBytes = 8 * 1024, Raft = options.Raft with { MaxLogBytes = maxLogBytes } });
+        using var scene = new ComparingScene(change: options => options with { SnapshotLogBytes = 8 * 1024 });
         uint odd = scene.Nodes.First(node => !scene.Of(node).IsLeader);
         uint asked = scene.Nodes.First(node => node != odd);
         scene.SpoilAndCutOff(odd, "before", "wrong");
@@ -70,6 +70,11 @@ public class StateGuardTests
         {
             scene.Put($"meanwhile {i}", new string('x', 2_000), asked);
             scene.Cluster.Steps(1_100);
+        }
+
+        if (needsSnapshot)
+        {
+            scene.Cluster.DropLogs();
         }
 
         Assert.All(scene.Nodes, node => Assert.True(scene.Of(node).IsSound));
@@ -97,6 +102,7 @@ public class StateGuardTests
             scene.Put($"meanwhile {i}", new string('x', 2_000), asked);
         }
 
+        scene.Cluster.DropLogs();
         scene.Spoil(odd.Raft.Id.Node.Value, "before", "wrong");
         scene.Cluster.Network.Reconnect(scene.Cluster[behind].Address);
         scene.Cluster.Until(() => odd.Raft.Progress.Any(progress => progress.SnapshotOffset > 0));

@@ -92,6 +92,7 @@ public sealed class RecoveryTests : IDisposable
         }
 
         _cluster.Until(() => _sink.Replies.Count == (int)_lastId);
+        _cluster.DropLogs();
         _cluster.Restart(2);
         _cluster.Until(() => StaleOf(node: 2, "key19").TrimEnd() == "199");
         _cluster.Crash(2);

@@ -99,6 +99,7 @@ public sealed class ReceptionBudgetTests : IDisposable
         _cluster.Crash(Follower);
         _cluster.Until(() => _cluster.HasLeaders(Partitions));
         PutAll('b');
+        _cluster.DropLogs();
         _cluster.Steps(downMs);
         _cluster.Start(Follower, _cluster.Options(Follower, nodes: 3, Partitions) with { Budget = new BufferBudget(budgetBytes) }).Load();
     }

@@ -111,6 +111,7 @@ public class FullDiskTests
             cluster.Insist(() => cluster.Put(0, $"key-{i}"));
         }
 
+        cluster.DropLogs();
         cluster[2].Disk.Plant("ballast", new byte[cluster[2].Disk.FreeBytes - (100 * 1024)]);
         cluster[2].IsPaused = false;
         cluster.Steps(10_000);
@@ -132,6 +133,7 @@ public class FullDiskTests
             cluster.Insist(() => cluster.Put(0, $"key-{i}"));
         }
 
+        cluster.DropLogs();
         cluster[2].Disk.Plant("ballast", new byte[cluster[2].Disk.FreeBytes - (100 * 1024)]);
         cluster[2].IsPaused = false;
         cluster.Steps(2000);
@@ -152,6 +154,7 @@ public class FullDiskTests
             cluster.Insist(() => cluster.Put(0, $"key-{i}"));
         }
 
+        cluster.DropLogs();
         cluster.Restart(2);
         cluster[2].Disk.Plant("ballast", new byte[cluster[2].Disk.FreeBytes - (600 * 1024)]);
         cluster[2].ReportDisk();

@@ -61,6 +61,9 @@ internal sealed class SmallDiskCluster : IDisposable
     /// <summary>How a node's disk is, as it tells others.</summary>
     public DiskState DiskStateOf(int node) => this[node].Engine.BuildView().Nodes[node].Disk.State;
 
+    /// <inheritdoc cref="TestCluster.DropLogs"/>
+    public void DropLogs() => _cluster.DropLogs();
+
     public void SnapshotAll(int node)
     {
         foreach (Holdfast.Runtime.Data.Groups.Replica replica in this[node].Engine.Replicas)

@@ -51,6 +51,7 @@ public sealed class ClusterLoadingTests
         scene.Cluster.Steps(2_000);
         Assert.All(Enumerable.Range(0, 10), i => Assert.True(scene.Put(leader, $"meanwhile{i}", new string('x', 10_000)).IsDone));
         LogIndex written = scene.Of(leader).Raft.Commit;
+        scene.Cluster.DropLogs();
         scene.Cluster.Steps(200);
 
         scene.Cluster[loading].Load();

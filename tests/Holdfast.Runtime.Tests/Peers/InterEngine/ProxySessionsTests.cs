@@ -184,8 +184,6 @@ public sealed class ProxySessionsTests : IEngineChannel, IReplySink, IDisposable
         {
         }
 
-        public void ReplyLater(EngineSession session, in Reply reply, uint delayMs) => throw new NotSupportedException();
-
         public void Run(EngineSession session, ulong id, IKeyProgram program, IReadOnlyList<byte[]> keys, uint timeoutMs) => throw new NotSupportedException();
     }
 }

@@ -98,7 +98,6 @@ public class ControlFormatTests
         GroupReport.leader=10 UInt64
         GroupReport.replicas=6 Message ReplicaReport repeated
         GroupReport.settled_at=8 UInt64
-        GroupReport.slows_writers=11 Bool
         GroupReport.spaces=55 Message SpaceReport repeated
         GroupReport.swept_fields=54 Int64
         GroupReport.swept_keys=52 Int64

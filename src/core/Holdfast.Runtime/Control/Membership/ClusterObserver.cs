@@ -66,7 +66,7 @@ internal sealed class ClusterObserver(RaftClock clock, Func<PartitionId, GroupRe
         bool keepsUp = learner.Match > 0 && learner.Match + KeepsUpWithin >= report.Commit;
         bool hasSnapshot = learner is { Match: > 0, CopiedBytes: 0 };
         int percent = keepsUp ? 100 : hasSnapshot ? AllButDone : (int)Math.Min(AllButDone, 100 * learner.CopiedBytes / (ulong)Math.Max(1, report.Bytes));
-        return new ObservedLearner(replica, percent, (clock.Micros - now.SinceMicros) / 1_000, report.SlowsWriters);
+        return new ObservedLearner(replica, percent, (clock.Micros - now.SinceMicros) / 1_000);
     }
 
     private readonly record struct Progress(ulong Match, ulong CopiedBytes, long SinceMicros);

@@ -67,10 +67,10 @@ internal static class MemberPlan
             : null;
     }
 
-    /// <summary>Whether a learner is far enough to get its vote. One that was outrun may lack a few entries that are huge.</summary>
-    public static bool HasCaughtUp(in ReplicaProgress learner, LogIndex commit) =>
-        learner is { RecentlyActive: true, State: ProgressState.Replicate } && learner.Match.Value + CaughtUpWithin >= commit.Value
-        && (!learner.IsOutrun || learner.Next > commit);
+    /// <summary>Whether a learner is far enough to get its vote. One that is served from the disk may lack a few huge entries.</summary>
+    private static bool HasCaughtUp(in ReplicaProgress learner, RaftNode raft) =>
+        learner is { RecentlyActive: true, State: ProgressState.Replicate } && learner.Match.Value + CaughtUpWithin >= raft.Commit.Value
+        && learner.Next >= raft.FirstIndex;
 
     /// <summary>Replicas are numbered in the order in which they are placed: an earlier one that is no member has left the group, and never returns.</summary>
     private static bool IsNew(Configuration now, ReplicaId replica) => now.Members.All(member => member.Generation <= replica.Generation);
@@ -95,7 +95,7 @@ internal static class MemberPlan
             }
             else if (learning.Contains(progress.Replica))
             {
-                if (!HasCaughtUp(progress, raft.Commit))
+                if (!HasCaughtUp(progress, raft))
                 {
                     return false;
                 }

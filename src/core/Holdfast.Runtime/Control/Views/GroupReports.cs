@@ -41,7 +41,6 @@ internal static class GroupReports
             SettledAt = isSettled ? replica.Raft.ConfigurationIndex.Value : 0,
             IsSettled = isSettled,
             Leader = replica.Raft.Id.Value,
-            SlowsWriters = replica is PartitionReplica { Pace.SlowsWriters: true },
             Transactions = (uint)((replica as PartitionReplica)?.Machine.State.OpenTransactions.Count ?? 0),
             Waiting = (uint)((replica as PartitionReplica)?.Locks.Waiting ?? 0),
         };

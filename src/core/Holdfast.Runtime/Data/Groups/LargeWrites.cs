@@ -56,8 +56,8 @@ internal sealed class LargeWrites(PartitionReplica replica)
 
     // Every second piece is for the write that has the least left. A step may hold locks elsewhere, and must not wait for a huge write.
     private Write? Next => _isTurnOfShortest
-        ? _writes.Where(CanAdvance).MinBy(static write => write.ExpectedBytes - write.SentBytes)
-        : _writes.Find(CanAdvance);
+        ? _writes.Where(static write => write.HasWork).MinBy(static write => write.ExpectedBytes - write.SentBytes)
+        : _writes.Find(static write => write.HasWork);
 
     private bool IsLeading => replica.Serves && replica.Raft.Term == _term;
 
@@ -76,7 +76,7 @@ internal sealed class LargeWrites(PartitionReplica replica)
         && (write.NeedsSlices || replica.LongWork.Early.MustWaitInPlace(write.RunKey, write.Command, key.DeadlineMicros));
 
     /// <summary>Starts to prepare the memory for a command of about this size.</summary>
-    public void Add(WriteKey key, RunKey runKey, int commandBytes, EngineOptions options, bool isInOrder, bool isPaced)
+    public void Add(WriteKey key, RunKey runKey, int commandBytes, EngineOptions options, bool isInOrder)
     {
         Update();
         if (_term != replica.Raft.Term)
@@ -93,7 +93,6 @@ internal sealed class LargeWrites(PartitionReplica replica)
         {
             RunKey = runKey,
             IsInOrder = isInOrder,
-            IsPaced = isPaced,
         });
         replica.LongWork.Scheduler.Add(replica.LongWork);
     }
@@ -247,8 +246,6 @@ internal sealed class LargeWrites(PartitionReplica replica)
         return Math.Max(Math.Min(write.PieceBytes, MinPieceBytes), write.PieceBytes / Math.Min(others + 1, MaxPieceDivisor));
     }
 
-    private bool CanAdvance(Write write) => write.HasWork && !(write.IsPaced && replica.Pace.StopsWrites);
-
     // After the last piece, the write's records are built in the memory of the keys, and must not count twice.
     private long PendingBytesOf(Write write) => write.IsAbandoned ? 0
         : !write.IsSent ? write.ExpectedBytes
@@ -293,9 +290,6 @@ internal sealed class LargeWrites(PartitionReplica replica)
         public RunKey RunKey { get; init; }
 
         public bool IsInOrder { get; init; }
-
-        /// <summary>Whether it waits while writes are stopped for a replica's copy.</summary>
-        public bool IsPaced { get; init; }
 
         public PooledBuffer Buffer { get; } = new(leastBytes: 0, keptBytes: 0);
 

@@ -5,7 +5,6 @@ using Holdfast.Keyspace;
 using Holdfast.Placement;
 using Holdfast.Primitives;
 using Holdfast.Redis;
-using Holdfast.Runtime.Control.Membership;
 using Holdfast.Runtime.Control.Time;
 using Holdfast.Runtime.Data.PubSub;
 using Holdfast.Runtime.Data.Requests;
@@ -89,9 +88,6 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
 
     /// <summary>The keys that are about to be evicted.</summary>
     public PendingEvictions Evictions { get; } = new();
-
-    /// <summary>How fast it may be written to while new replicas copy it.</summary>
-    public required CopyPace Pace { get; init; }
 
     /// <summary>The last entry proposed to move group time; another follows once it is applied, or lost with its term.</summary>
     public EntryId LastAdvance { get; set; }
@@ -304,8 +300,6 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
 
         bool isDone = reply.Fault == FaultCode.None;
         ReplyEstimates.Applied(entry.Id, isDone ? reply.Payload.Length : null);
-        uint delayMs = Pace.Charge(entry.Size, write.DeadlineMicros);
-        reply.RetryAfterMs = reply.Fault == FaultCode.None ? delayMs : reply.RetryAfterMs;
         write.Session.Handover = new Handover(write.ProposedMicros, write.Operation);
         ReplyToWrite(entry, write, reply);
         return isDone;
@@ -344,7 +338,7 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
         }
         else if (Messages?.TryDelay(write.Session, reply) != true)
         {
-            write.Session.ReplyToWrite(reply);
+            write.Session.Reply(reply);
         }
     }
 

@@ -1,6 +1,7 @@
 using Holdfast.Consensus;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Control.Membership;
+using Holdfast.Runtime.Durability.Space;
 
 namespace Holdfast.Runtime.Data.Groups;
 
@@ -29,6 +30,9 @@ internal abstract class Replica(GroupId group, RaftNode raft)
 
     /// <summary>Where the newest durable snapshot is; zero when there is none.</summary>
     public LogIndex SnapshotIndex { get; set; }
+
+    /// <summary>The followers that the log on disk is kept for, even if that snapshot covers it.</summary>
+    public LaggingFollower[] LaggingFollowers { get; set; } = [];
 
     /// <summary>How much was written to the log since that snapshot, in bytes.</summary>
     public long LoggedBytes { get; set; }

@@ -133,7 +133,7 @@ internal sealed class MessageBarrier(RaftNode raft, CommitPublisher publisher, P
 
             byte[]? receivers = next.Skipped is null ? next.Receivers : publisher.ReceiversOfRetry(Receivers, next.Retried, next.Skipped);
             next.Session.Handover = next.Handover;
-            next.Session.ReplyToWrite(receivers is null ? reply : BatchMessages.WithReceivers(reply, receivers));
+            next.Session.Reply(receivers is null ? reply : BatchMessages.WithReceivers(reply, receivers));
         }
 
         AllowTransferIfIdle();

@@ -20,7 +20,7 @@ internal sealed class GroupProblems(NodeId self, GroupSet groups, StateGuard gua
 
     public NodeProblem[] Find() =>
     [
-        .. FindContradictions(), .. guard.FindProblems(self), .. FindSlowedWriters(), .. transactions.Recovery.FindUndecided(),
+        .. FindContradictions(), .. guard.FindProblems(self), .. transactions.Recovery.FindUndecided(),
         .. FindFailedIndexes(),
     ];
 
@@ -37,15 +37,6 @@ internal sealed class GroupProblems(NodeId self, GroupSet groups, StateGuard gua
                 + $"which {replica.Raft.Contradiction.What}; "
                 + "this contradiction means that a node is running on an outdated copy of its data directory",
             Remedy = "find the node that runs on an outdated copy, and restart it with its latest data directory",
-        });
-
-    private IEnumerable<NodeProblem> FindSlowedWriters() => groups.Partitions
-        .Where(replica => replica.Pace.SlowsWriters)
-        .Select(replica => new NodeProblem
-        {
-            Code = "writes-slowed",
-            What = $"writes to partition {replica.Group.Partition} are throttled so that one of its replicas can catch up",
-            Remedy = "wait until the replica has caught up; for a move, 'holdfast partition moves' shows the progress",
         });
 
     /// <summary>One partition per index is enough: a lack of memory affects many at once.</summary>

@@ -2,20 +2,17 @@ using System.Buffers;
 using Holdfast.Consensus;
 using Holdfast.Keyspace;
 using Holdfast.Primitives;
-using Holdfast.Runtime.Control.Membership;
 using Holdfast.Runtime.Data.Groups;
-using Holdfast.Runtime.Durability.Snapshots;
 
 namespace Holdfast.Runtime.Data.Replication;
 
 /// <summary>Small periodic passes over an engine's replicas.</summary>
-internal sealed class PartitionUpkeep(LocalNode node, GroupSet groups, SnapshotTaker snapshots, RaftClock clock)
+internal sealed class PartitionUpkeep(LocalNode node, GroupSet groups, RaftClock clock)
 {
     /// <summary>How long a partition refuses prepares at a time, while its feature level waits for prepared transactions.</summary>
     private const long DrainMicros = 500_000;
 
     private readonly ArrayBufferWriter<byte> _command = new(32);
-    private readonly CatchUpTurns _turns = new(groups, clock);
 
     /// <summary>Records which groups have a leader now.</summary>
     public void NoteLeaders()
@@ -62,16 +59,6 @@ internal sealed class PartitionUpkeep(LocalNode node, GroupSet groups, SnapshotT
                 CommandCodec.Encode(Command.ValueLimit(maxValueBytes), _command);
                 replica.LastValueLimit = groups.ProposeOnce(replica, replica.LastValueLimit, _command.WrittenSpan);
             }
-        }
-    }
-
-    /// <summary>Slows the writers of partitions whose copy to a replica can't keep up (docs/adr/0031).</summary>
-    public void PaceWriters()
-    {
-        _turns.Update();
-        foreach (PartitionReplica replica in groups.Partitions)
-        {
-            replica.Pace.Look(replica, snapshots);
         }
     }
 

@@ -192,11 +192,11 @@ internal sealed class ReplicaDriver(
         // The next call on the Raft node invalidates the Ready, so the rest of it is copied first.
         SnapshotWriteRequest[] writes = ready.SnapshotWrites.ToArray();
         SnapshotReadRequest[] reads = ready.SnapshotReads.ToArray();
+        LogReadRequest[] logReads = ready.LogReads.ToArray();
         bool hasRejectedReads = !ready.RejectedReads.IsEmpty;
         if (applied > LogIndex.Zero)
         {
-            partition?.Pace.LookIfLogIsFull(partition, storage.Snapshots);
-            replica.Raft.AppliedTo(applied, node.Options.MaxLogBytesOfState(replica.StateBytes), partition?.Pace.KeepsLogAfter);
+            replica.Raft.AppliedTo(applied);
         }
         else if (ready.InstallSnapshot is { } installed)
         {
@@ -209,6 +209,11 @@ internal sealed class ReplicaDriver(
         }
 
         TransferSnapshots(replica, writes, reads);
+        foreach (LogReadRequest read in logReads)
+        {
+            storage.LogSender.Read(replica, read, Drain);
+        }
+
         if (roleChanged)
         {
             OnRoleChanged(replica);

@@ -342,24 +342,6 @@ internal sealed class EngineSession(IRequestRouter router, IReplySink sink, bool
         }
     }
 
-    /// <summary>
-    /// Adds the reply to a write. If a successful reply names a delay, only a client waits for it (docs/adr/0031). Other nodes,
-    /// transactions and scripts pass the delay on to their clients, so that they hold no keys meanwhile.
-    /// </summary>
-    public void ReplyToWrite(in Reply reply)
-    {
-        if (reply.RetryAfterMs == 0 || IsOfCluster || reply.Fault != FaultCode.None)
-        {
-            Reply(reply);
-            return;
-        }
-
-        Handover = default;
-        Reply later = reply;
-        later.RetryAfterMs = 0;
-        router.ReplyLater(this, later, reply.RetryAfterMs);
-    }
-
     /// <summary>A read took work besides copying its reply, in bytes that it went through.</summary>
     public void CountWork(long bytes) => _postponedReads.CountWork(bytes);
 
@@ -485,7 +467,4 @@ internal interface IRequestRouter
 
     /// <summary>A session replies to another node, or to a step of a transaction. If it was slow, the session is notified.</summary>
     void AnsweredNode(EngineSession session, in Handover handover, in Reply reply);
-
-    /// <summary>Gives a session a reply after so many ms.</summary>
-    void ReplyLater(EngineSession session, in Reply reply, uint delayMs);
 }

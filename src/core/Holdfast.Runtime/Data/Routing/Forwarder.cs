@@ -225,14 +225,7 @@ internal sealed partial class Forwarder(
             reply.Flags &= ~(ReplyFlags.Found | ReplyFlags.More);
         }
 
-        if (request.Request.Operation.IsWrite())
-        {
-            request.Request.Session.ReplyToWrite(reply);
-        }
-        else
-        {
-            request.Request.Session.Reply(reply);
-        }
+        request.Request.Session.Reply(reply);
 
         // Batches and functions may make several changes, and report only the revision of the last.
         bool isOneChange = request.Request.Operation is Operation.Put or Operation.Append or Operation.Increment;

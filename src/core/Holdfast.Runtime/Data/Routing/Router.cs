@@ -110,14 +110,11 @@ internal sealed class Router : IRequestRouter
     /// <summary>Resumes the requests that wait at this engine's replicas.</summary>
     public ReplicaWaiters Waiters { get; }
 
-    /// <summary>Replies to writes that are held back.</summary>
-    public SlowedReplies Slowed { get; } = new();
-
     /// <summary>Null if the node has no other engines.</summary>
     public ProxySessions? ProxySessions => _otherEngines?.Sessions;
 
     /// <summary>How many requests are under way: here as of the last count, and to other nodes.</summary>
-    public int RequestCount => _table.PendingCount + _held.Count + Forwarder.Count + Postponed.Count + Slowed.Count + Transactions.Count
+    public int RequestCount => _table.PendingCount + _held.Count + Forwarder.Count + Postponed.Count + Transactions.Count
         + Scripts.Count + _spreadReads.Count + Pacers.Count + _publisher.Count;
 
     /// <summary>Whether sessions have replies that <see cref="Deliver"/> has not given out, or reads that wait for the next turn alone.</summary>
@@ -208,10 +205,6 @@ internal sealed class Router : IRequestRouter
     }
 
     /// <inheritdoc/>
-    public void ReplyLater(EngineSession session, in Reply reply, uint delayMs) =>
-        Slowed.Add(session, reply, _nowMicros + (delayMs * 1000L));
-
-    /// <inheritdoc/>
     public void HasReplies(EngineSession session) => _withReplies.Add(session);
 
     /// <inheritdoc/>
@@ -253,7 +246,6 @@ internal sealed class Router : IRequestRouter
     public int Deliver()
     {
         _replicaReads.ServeWaiting();
-        Slowed.Release(_nowMicros);
 
         // A sink may submit again, which may gather more replies: those go out with the next call.
         _delivering.AddRange(_withReplies);

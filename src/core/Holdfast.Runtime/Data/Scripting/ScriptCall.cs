@@ -194,12 +194,11 @@ internal sealed class ScriptCall(EngineSession? session, ulong id, IKeyProgram? 
     }
 
     /// <summary>Replies with the results of the last run. A program that runs at its caller lacks only those of its listings.</summary>
-    public void Complete(NodeId self, ReadOnlySpan<byte> listings, uint delayMs) => Finish(new Reply
+    public void Complete(NodeId self, ReadOnlySpan<byte> listings) => Finish(new Reply
     {
         Number = _completed,
         ServedBy = self,
         Partition = Home,
-        RetryAfterMs = delayMs,
         Payload = Forwarded is null ? listings : Payload,
     });
 
@@ -215,7 +214,7 @@ internal sealed class ScriptCall(EngineSession? session, ulong id, IKeyProgram? 
     {
         reply.Id = id;
         IsFinished = true;
-        session?.ReplyToWrite(reply);
+        session?.Reply(reply);
         Job?.End(reply);
         Forwarded?.Release();
     }

@@ -72,7 +72,7 @@ internal sealed class ScriptForwarder(ScriptServices services, Action<ScriptCall
         if (status == ScriptStatus.Done)
         {
             int count = ReadResults(call.Program, reply.Payload[1..]);
-            call.Finish(new Reply { Number = count, ServedBy = reply.ServedBy, Partition = home, RetryAfterMs = reply.RetryAfterMs });
+            call.Finish(new Reply { Number = count, ServedBy = reply.ServedBy, Partition = home });
         }
         else if (status != ScriptStatus.NotLoaded || hadSource || !TrySend(call, home, withSource: true))
         {

@@ -678,9 +678,7 @@ internal sealed class ScriptRound(
         else if (reply.Outcome == Outcome.Done)
         {
             sent.Messages.ReportReceivers(reply.Payload);
-            Complete(
-                sent.OnDatabases is null ? default : sent.OnDatabases.ReadResults(reply.Payload, services.Table.Ranges!),
-                reply.RetryAfterMs);
+            Complete(sent.OnDatabases is null ? default : sent.OnDatabases.ReadResults(reply.Payload, services.Table.Ranges!));
             Settle(sent.WrittenKeys);
         }
         else if (reply.Outcome == Outcome.Unknown)
@@ -830,12 +828,12 @@ internal sealed class ScriptRound(
 
     private void UpdateDeadline() => _deadlineMicros = calls.Count > 0 ? calls.Min(static call => call.DeadlineMicros) : _deadlineMicros;
 
-    private void Complete(ReadOnlySpan<byte> listings = default, uint delayMs = 0)
+    private void Complete(ReadOnlySpan<byte> listings = default)
     {
         services.Counts.AddSpanning(_spanning);
         foreach (ScriptCall call in calls)
         {
-            call.Complete(services.Self, listings, delayMs);
+            call.Complete(services.Self, listings);
         }
 
         End();

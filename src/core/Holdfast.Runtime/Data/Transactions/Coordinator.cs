@@ -5,7 +5,6 @@ using Holdfast.Buffers;
 using Holdfast.Consensus;
 using Holdfast.Keyspace;
 using Holdfast.Primitives;
-using Holdfast.Runtime.Control.Membership;
 using Holdfast.Runtime.Control.Time;
 using Holdfast.Runtime.Data.Groups;
 using Holdfast.Runtime.Data.PubSub;
@@ -260,15 +259,6 @@ internal sealed partial class Coordinator : IReplySink
 
     private void Take(Transaction transaction, in Asked asked, in Reply reply)
     {
-        if (reply is { Fault: FaultCode.None, RetryAfterMs: > 0 })
-        {
-            foreach (Transaction client in transaction.Clients)
-            {
-                // A merged round has the latest deadline of its members.
-                client.DelayMs = Math.Max(client.DelayMs, CopyPace.LimitDelay(reply.RetryAfterMs, DeadlineOf(client) - _nowMicros));
-            }
-        }
-
         switch (asked.Operation)
         {
             case Operation.ReadIndex when transaction.Phase == TransactionPhase.Prepares && reply.Fault == FaultCode.None:

@@ -113,9 +113,6 @@ internal sealed class Transaction(PendingRequest request, PartitionReplica home,
     /// <summary>The items that report the receivers of its messages, once the decision has published them; else null.</summary>
     public byte[]? Receivers { get; set; }
 
-    /// <summary>How long its reply is delayed, because a partition throttles its writers.</summary>
-    public uint DelayMs { get; set; }
-
     /// <summary>How many keys it has removed with all others.</summary>
     public long Removed { get; set; }
 

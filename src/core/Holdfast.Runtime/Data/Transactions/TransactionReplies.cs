@@ -194,12 +194,11 @@ internal sealed class TransactionReplies(NodeId self, CommitPublisher publisher)
         });
     }
 
-    private void Send(Transaction transaction, Reply reply)
+    private void Send(Transaction transaction, in Reply reply)
     {
         if (TryClose(transaction))
         {
-            reply.RetryAfterMs = reply.Fault == FaultCode.None ? transaction.DelayMs : reply.RetryAfterMs;
-            transaction.Request.Session.ReplyToWrite(DecisionMessages.AddReceivers(transaction, reply, publisher));
+            transaction.Request.Session.Reply(DecisionMessages.AddReceivers(transaction, reply, publisher));
         }
     }
 }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Runtime.InteropServices;
 using Holdfast.Consensus;
 using Holdfast.Keyspace;
 using Holdfast.Primitives;
@@ -20,9 +21,6 @@ internal sealed class GroupReplay(Manifest manifest, EngineOptions options)
 {
     /// <summary>The applied entries that a group keeps if the budget allows. They cover what was in flight to a follower.</summary>
     private const long TailBytes = 2 << 20;
-
-    /// <summary>A follower that is further behind is sent a snapshot. So a large state has a longer tail, at little cost beside its own memory.</summary>
-    private const long StateBytesOfTailByte = 32;
 
     private readonly List<Entry> _decoded = [];
     private readonly EntryBlockPool _blocks = new(Math.Min(TailBytes, MaxTailBytesOf(manifest, options)));
@@ -312,7 +310,7 @@ internal sealed class GroupReplay(Manifest manifest, EngineOptions options)
     private void Trim(RecoveredGroup recovered)
     {
         long kept = recovered.KeptBytes;
-        long most = Math.Min(Math.Max(TailBytes, recovered.StoredBytes / StateBytesOfTailByte), _maxTailBytes);
+        long most = Math.Min(TailBytes, _maxTailBytes);
         if (kept <= most)
         {
             return;
@@ -333,6 +331,8 @@ internal sealed class GroupReplay(Manifest manifest, EngineOptions options)
 
         if (drop > 0)
         {
+            recovered.Dropped ??= new StoredTerms(recovered.Base.Id);
+            recovered.Dropped.Add(CollectionsMarshal.AsSpan(recovered.Entries)[..drop]);
             recovered.Base = new SnapshotMeta(recovered.Entries[drop - 1].Id, configuration);
             recovered.Entries.RemoveRange(0, drop);
             recovered.Blocks.Release(recovered.Base.Id.Index);

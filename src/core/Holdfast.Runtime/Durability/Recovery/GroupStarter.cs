@@ -54,7 +54,6 @@ internal sealed class GroupStarter(
         {
             PartitionBy = table.PartitionBy,
             SpaceMemory = { IsCompactionOff = options.SpaceHistoryMs == 0, Quotas = options.SpaceQuotas },
-            Pace = new CopyPace(clock, options.MaxLogBytesForCopies, options.LargeRequestBytes),
             Machine = { Bugs = options.Bugs, MaxReadBytes = options.Budget.Replies.MaxClientBytes },
             HasRoomForPieces = HasRoomForPieces,
             OnDamagedEntry = options.OnDamagedEntry,
@@ -79,6 +78,7 @@ internal sealed class GroupStarter(
         RestoredState state = group is null
             ? RestoredState.Bootstrap(HostedReplicas.FirstConfiguration(manifest.Current, id))
             : new RestoredState(group.HardState, group.Base, group.Entries, group.Applied);
+        state = state with { Stored = group?.Dropped ?? new StoredTerms(state.Snapshot.Id) };
         RaftOptions raft = options.RaftOptionsOfOne(groups: manifest.Current.Formation.Settings.Partitions + 1);
         ReplicaId self = HostedReplicas.Find(manifest.Current, id) ?? throw Invariant.Unreachable("a replica begins where it is on record");
         return new RaftNode(raft, self, state, random.Fork(), clock, EntryBlocks, _followerRanks);

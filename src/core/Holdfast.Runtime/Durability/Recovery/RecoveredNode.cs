@@ -85,6 +85,9 @@ internal sealed class RecoveredGroup
     /// <summary>Where the entries kept in memory begin.</summary>
     public required SnapshotMeta Base { get; set; }
 
+    /// <summary>The entries from the snapshot to <see cref="Base"/>; null if there are none.</summary>
+    public StoredTerms? Dropped { get; set; }
+
     /// <summary>The entries after it.</summary>
     public List<Entry> Entries { get; } = [];
 

@@ -15,7 +15,7 @@ internal sealed class SnapshotSender(
     private readonly Dictionary<(GroupId Group, ReplicaId To), Outgoing> _outgoing = [];
     private readonly Dictionary<GroupId, List<SnapshotReadRequest>> _waiting = [];
 
-    /// <summary>A leader wants bytes of a snapshot.</summary>
+    /// <summary>A leader wants bytes of a snapshot. A transfer starts with a recent one, so that little log is replayed.</summary>
     public void Read(Replica replica, in SnapshotReadRequest request) =>
         Read(replica, request, minIndex: request.AtLeast ?? replica.Raft.FirstIndex.Previous);
 
@@ -73,7 +73,7 @@ internal sealed class SnapshotSender(
         {
             foreach (SnapshotReadRequest request in requests)
             {
-                // If the log has moved beyond this snapshot too, consensus must see that, or it would never keep the log for the next.
+                // The entries that were written meanwhile may have left memory, but they are on the disk.
                 Read(replica, request, minIndex: request.AtLeast ?? LogIndex.Zero);
             }
         }
@@ -99,6 +99,36 @@ internal sealed class SnapshotSender(
         foreach (((GroupId, ReplicaId) key, Outgoing outgoing) in _outgoing.ToArray())
         {
             if (outgoing is { IsReading: false, Reader.IsSuperseded: true } && ++outgoing.QuietLooks > QuietLooks)
+            {
+                Close(key);
+            }
+        }
+    }
+
+    /// <summary>Whether a snapshot of a replica is open for a follower.</summary>
+    public bool IsSending(Replica replica)
+    {
+        foreach ((GroupId group, _) in _outgoing.Keys)
+        {
+            if (group == replica.Group)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    /// <summary>Closes the snapshots whose transfer has ended or can't succeed, so that replaced files are deleted.</summary>
+    public void CloseUnneeded(Replica replica)
+    {
+        foreach ((GroupId Group, ReplicaId To) key in _outgoing.Keys.Where(key => key.Group == replica.Group).ToArray())
+        {
+            Outgoing outgoing = _outgoing[key];
+            LogIndex index = outgoing.Meta.Id.Index;
+            bool isNeeded = replica.Raft.Progress.Any(follower => follower.Replica == key.To && follower.SnapshotIndex == index
+                && (follower.State != ProgressState.Snapshot || index.Next >= replica.Raft.FirstStoredIndex));
+            if (!isNeeded && !outgoing.IsReading)
             {
                 Close(key);
             }

@@ -4,7 +4,6 @@ using Holdfast.Consensus;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Groups;
 using Holdfast.Runtime.Durability.Space;
-using Holdfast.Runtime.Durability.Wal;
 using Holdfast.Storage;
 using Holdfast.Wire.Control;
 
@@ -15,7 +14,7 @@ namespace Holdfast.Runtime.Durability.Snapshots;
 /// one group after the other. A durable snapshot lets the log go.
 /// </summary>
 internal sealed class SnapshotTaker(
-    SnapshotStore store, BulkWork bulk, LogPipeline log, DiskSpace space, long budgetBytes,
+    SnapshotStore store, BulkWork bulk, DiskSpace space, long budgetBytes,
     Action<Replica> finished, Action<Replica> failed) : IDisposable
 {
     private const uint HeaderFormat = 1;
@@ -39,12 +38,6 @@ internal sealed class SnapshotTaker(
 
     /// <summary>The bytes of the snapshots under way that are written, or on their way to the disk.</summary>
     public long WrittenBytes => _taking.Values.Sum(taking => taking.Writer.Length);
-
-    /// <summary>The snapshot of a group that is being taken: its last entry, the bytes written, and those logged since it began.</summary>
-    public (LogIndex Index, long Written, long Logged)? FindProgress(Replica replica) =>
-        _taking.TryGetValue(replica.Group, out Taking? taking)
-            ? (taking.Index, taking.Writer.Length, Math.Max(0, replica.LoggedBytes - taking.LoggedBytes))
-            : null;
 
     /// <summary>Wants a snapshot of a group, soon; nothing happens when one is under way or there is nothing new.</summary>
     public void Want(Replica replica)
@@ -180,7 +173,6 @@ internal sealed class SnapshotTaker(
                 replica.SnapshotIndex = taking.Index;
                 replica.LoggedBytes = Math.Max(0, replica.LoggedBytes - taking.LoggedBytes);
                 replica.PeakMemoryBytes = taking.MemoryBytes;
-                log.Release(replica);
             }
 
             finished(replica);

@@ -21,6 +21,10 @@ internal sealed class DiskSpace : ISegmentSpace
     private long _reserve;
     private bool _mayDip;
 
+    // Snapshot files that the last measurement may not show as free.
+    private long _deleting;
+    private long _deleted;
+
     /// <param name="segmentBytes">The size of a segment in bytes.</param>
     /// <param name="smallSegmentBytes">Its size where there is no room for a whole one.</param>
     /// <param name="snapshotBytes">What must be free for the snapshot of each group to be taken, one after the other, in bytes.</param>
@@ -40,11 +44,17 @@ internal sealed class DiskSpace : ISegmentSpace
     /// <summary>The bytes free, at least.</summary>
     public long Free => _free - _taken;
 
-    /// <summary>The bytes that are kept for snapshots at this moment.</summary>
-    public long Reserve => _snapshotBytes();
+    /// <summary>The bytes that are kept for snapshots now. Deletions count, because the next snapshot is written after them.</summary>
+    public long Reserve => Math.Max(0, _snapshotBytes() - _deleting - _deleted);
 
-    /// <summary>Whether so little is free that writes are to be refused.</summary>
-    public bool IsLow => Lacking > 0;
+    /// <summary>
+    /// Whether log may be kept for lagging followers. That ends well before <see cref="IsLow"/>, because freeing the log can take a
+    /// snapshot, during which writes go on.
+    /// </summary>
+    public bool HasRoomForFollowers => Free >= Reserve + (_snapshotBytes() / 4) + (2 * SegmentsForDeletes * _segmentBytes);
+
+    /// <summary>Whether writes are to be refused. A snapshot may have used some of the reserve since that was last computed.</summary>
+    public bool IsLow => Lacking > 0 && Lacking > _reserve - Reserve;
 
     /// <summary>How many bytes more would have to be free for writes to be taken; none when it is not above zero.</summary>
     public long Lacking => _reserve + (SegmentsForDeletes * _segmentBytes) - Free;
@@ -53,8 +63,15 @@ internal sealed class DiskSpace : ISegmentSpace
     public void Measured(long freeBytes, long settled)
     {
         _free = freeBytes > long.MaxValue - settled ? long.MaxValue : freeBytes + settled;
-        _reserve = _snapshotBytes();
+        _deleted = 0;
+        _reserve = Reserve;
     }
+
+    /// <summary>The file of a replaced snapshot is about to be deleted.</summary>
+    public void BeginDeletion(long bytes) => _deleting += bytes;
+
+    /// <summary>That has ended.</summary>
+    public void EndDeletion(long bytes) => (_deleting, _deleted) = (_deleting - bytes, _deleted + bytes);
 
     /// <summary>
     /// Whether the log may, once, take of what is kept for snapshots what the batch that waits needs: it waits, and no snapshot can be taken that would
@@ -74,7 +91,7 @@ internal sealed class DiskSpace : ISegmentSpace
     /// <inheritdoc/>
     public long Grant(long wanted, long least, bool isAwaited)
     {
-        _reserve = _snapshotBytes();
+        _reserve = Reserve;
         long granted = HasRoomFor(wanted, _segmentBytes) ? wanted : HasRoomFor(least, _smallSegmentBytes) ? least : 0;
         if (granted == 0 && isAwaited && _mayDip && least <= Free)
         {

@@ -7,15 +7,12 @@ using Holdfast.Runtime.Durability.Wal;
 namespace Holdfast.Runtime.Durability.Space;
 
 /// <summary>
-/// Keeps the log entries of an engine's groups within the node's budget (docs/adr/0072). It first drops entries that no replica needs
-/// soon, and then delays new writes. It never affects an entry that is committed.
+/// Keeps the log entries of an engine's groups within the node's budget (docs/adr/0072). It first drops applied entries, which followers
+/// can get from the disk, and then delays new writes. It never affects an entry that is committed.
 /// </summary>
-internal sealed class LogMemory(EngineOptions options, GroupSet groups, EntryBlockPool blocks, LogPipeline log, RaftClock clock)
-    : IDisposable
+internal sealed class LogMemory(
+    EngineOptions options, GroupSet groups, EntryBlockPool blocks, LogPipeline log, LogSender sender, RaftClock clock) : IDisposable
 {
-    /// <summary>How long writes wait for a follower that frees no memory, before that follower has to take a snapshot instead.</summary>
-    private const long FollowerTimeoutMicros = 500_000;
-
     /// <summary>Forwarded writes may use more memory than local ones. Once a local write has waited this long, they yield.</summary>
     private const long YieldMicros = 50_000;
 
@@ -24,12 +21,11 @@ internal sealed class LogMemory(EngineOptions options, GroupSet groups, EntryBlo
     private readonly HashSet<PartitionId> _isWaiting = [];
     private PartitionId? _released;
     private long _leaderlessBytes;
-    private long? _fullSinceMicros;
 
     private long LimitBytes => options.LogBudgetOf(groups.All.Count);
 
     /// <summary>The entries of a partition without a quorum stay, so they must not stop the writes to other partitions.</summary>
-    private long UsedBytes => Math.Max(blocks.RentedBytes - _leaderlessBytes, log.PendingBytes);
+    private long UsedBytes => Math.Max(blocks.RentedBytes - _leaderlessBytes, log.PendingBytes) + sender.BufferBytes;
 
     /// <summary>Whether a write may be proposed now. A local one that may not gets its turn in <see cref="Trim"/>.</summary>
     public bool Admits(PartitionReplica replica, int bytes, bool isForwarded)
@@ -85,13 +81,9 @@ internal sealed class LogMemory(EngineOptions options, GroupSet groups, EntryBlo
     {
         long limit = LimitBytes;
         _leaderlessBytes = 0;
-        if (blocks.RentedBytes >= limit - (limit / 4))
+        if (blocks.RentedBytes + sender.BufferBytes >= limit - (limit / 4))
         {
             DropEntries(limit);
-        }
-        else
-        {
-            _fullSinceMicros = null;
         }
 
         for (int left = _waiting.Count; left > 0 && UsedBytes < limit; left--)
@@ -105,18 +97,10 @@ internal sealed class LogMemory(EngineOptions options, GroupSet groups, EntryBlo
     }
 
     /// <summary>Updates the metrics.</summary>
-    public void Report() => _reported.Add(blocks.RentedBytes - _reported.Bytes);
+    public void Report() => _reported.Add(blocks.RentedBytes + sender.BufferBytes - _reported.Bytes);
 
     /// <inheritdoc/>
     public void Dispose() => _reported.Dispose();
-
-    /// <summary>The last entry that none of the leader's followers needs, of those that <paramref name="counts"/> selects.</summary>
-    private static LogIndex UnneededBy(Replica replica, Func<ReplicaProgress, bool> counts) => replica.Raft.Progress
-        .Where(follower => follower.Replica != replica.Raft.Id && counts(follower))
-        .Aggregate(replica.Raft.UnneededByCopies, static (index, follower) => LogIndex.Min(index, follower.Match));
-
-    private static bool IsCatchingUp(ReplicaProgress follower) =>
-        follower is { IsVoter: true, RecentlyActive: true } and ({ State: not ProgressState.Snapshot } or { SnapshotOffset: > 0 });
 
     private void DropEntries(long limit)
     {
@@ -127,19 +111,11 @@ internal sealed class LogMemory(EngineOptions options, GroupSet groups, EntryBlo
         }
 
         _leaderlessBytes = Math.Min(_leaderlessBytes, limit);
-
-        // A follower keeps applied entries only in case it is elected.
-        DropLargest(limit / 2, static replica => replica.IsLeader ? UnneededBy(replica, IsCatchingUp) : replica.Raft.Applied);
-        _fullSinceMicros = UsedBytes >= limit ? _fullSinceMicros ?? clock.Micros : null;
-        if (clock.Micros - _fullSinceMicros >= FollowerTimeoutMicros)
-        {
-            DropLargest(limit / 2, static replica =>
-                replica is PartitionReplica { Pace.HasAdvancingCopy: true } ? replica.Raft.UnneededByCopies : replica.Raft.Applied);
-            _fullSinceMicros = null;
-        }
+        DropLargest(limit / 2);
     }
 
-    private void DropLargest(long targetBytes, Func<Replica, LogIndex> upTo)
+    /// <summary>Followers go first: they keep applied entries only in case they are elected.</summary>
+    private void DropLargest(long targetBytes)
     {
         if (UsedBytes <= targetBytes)
         {
@@ -149,7 +125,7 @@ internal sealed class LogMemory(EngineOptions options, GroupSet groups, EntryBlo
         IEnumerable<Replica> retaining = groups.All.Where(static replica => replica.Raft.FirstIndex <= replica.Raft.Applied);
         foreach (Replica replica in retaining.OrderBy(static replica => (replica.IsLeader, -replica.Raft.LogBytes)))
         {
-            replica.Raft.Compact(upTo(replica));
+            replica.Raft.Compact(replica.Raft.Applied);
             if (UsedBytes <= targetBytes)
             {
                 return;

@@ -77,7 +77,7 @@ internal sealed class SpaceKeeper(
         space.LetDip(log.HeldBytes > 0 && snapshots.IsIdle && !receiver.IsReceiving);
     }
 
-    /// <summary>What is due each second, however much is free.</summary>
+    /// <summary>What is due each second, however much is free, and when the log for a follower was given up.</summary>
     public void LetLogGo()
     {
         foreach (Replica replica in groups.All)
@@ -89,16 +89,19 @@ internal sealed class SpaceKeeper(
 
             // Short entries such as SORT can take long to replay. A step takes about as long as a byte of ordinary entries.
             CallRunner? calls = (replica as PartitionReplica)?.Machine.State.Calls;
-            if (hasShrunk || Math.Max(replica.LoggedBytes, calls?.AppliedSteps ?? 0) > Math.Max(snapshotLogBytes, replica.SnapshotBytes))
+            bool isLogLong = Math.Max(replica.LoggedBytes, calls?.AppliedSteps ?? 0) > MaxLogBytesOf(replica);
+            if (hasShrunk || (isLogLong && !LogRetention.DefersSnapshot(replica)))
             {
                 snapshots.Want(replica);
                 calls?.AppliedSteps = 0;
             }
         }
 
-        if (log.RetainedBytes > Math.Max(SegmentsAtEase * log.SegmentBytes, store.TotalBytes))
+        long allowed = groups.All.Sum(replica => Math.Min(store.StoredBytes(replica.StoredAs), MaxLogBytesOf(replica)));
+        long excess = log.RetainedBytes - Math.Max(SegmentsAtEase * log.SegmentBytes, allowed);
+        if (excess > 0)
         {
-            FreeSegments(bytes: 0, RewriteBytes * groups.All.Count);
+            FreeSegments(excess, RewriteBytes * groups.All.Count);
         }
 
         DeleteUnneeded();
@@ -109,9 +112,18 @@ internal sealed class SpaceKeeper(
     {
         while (store.TakeUpkeep() is { } upkeep)
         {
-            bulk.Submit(upkeep, static _ => { });
+            long bytes = (upkeep as SnapshotDeletion)?.Bytes ?? 0;
+            space.BeginDeletion(bytes);
+            bulk.Submit(upkeep, _ => space.EndDeletion(bytes));
         }
     }
+
+    /// <summary>
+    /// The log that triggers a snapshot. The manual's disk size leaves the log as much as the data, and 1 GiB. Half of that stays free for
+    /// the writes during the snapshot, and for a follower that catches up.
+    /// </summary>
+    private long MaxLogBytesOf(Replica replica) =>
+        Math.Max(snapshotLogBytes, Math.Min(replica.SnapshotBytes, (replica.SnapshotBytes / 2) + (8 * snapshotLogBytes)));
 
     /// <summary>
     /// Little is free: gives back what can be had, by snapshots sooner than usual. The smallest come first: they fit where others don't,
@@ -152,7 +164,7 @@ internal sealed class SpaceKeeper(
                 log.RewriteState(replica);
             }
 
-            if (pin.ByEntries && pin.LastEntry > log.Release(replica))
+            if (pin.ByEntries && pin.LastEntry > log.Release(replica) && !LogRetention.DefersSnapshot(replica))
             {
                 FreeEntries(replica, ref maxRewritten);
             }

@@ -185,15 +185,20 @@ internal sealed class LogPipeline(WriteAheadLog log, IDiskLanes lanes, RaftClock
     /// <summary>
     /// Lets go of entries that a durable snapshot covers; returns the last of them. Not of what lies on the disk beyond the durable log: that is
     /// void, and a start sees it by the entry that the snapshot has at its place (<see cref="Durability.Recovery.GroupReplay"/>). Nor of anything while the log is
-    /// to restart at a snapshot that came in, until that is durable.
+    /// to restart at a snapshot that came in, until that is durable. Entries that lagging followers need stay, but count as covered.
     /// </summary>
     public LogIndex Release(Replica replica)
     {
         bool restarts = replica.LogRestarts > 0 || replica.StateIndex < replica.SnapshotIndex;
         LogIndex upTo = restarts ? LogIndex.Zero : LogIndex.Min(replica.SnapshotIndex, replica.Raft.Durable);
-        log.ReleaseEntries(replica.StoredAs, upTo);
+        LogIndex unneeded = replica.LaggingFollowers.Aggregate(upTo, static (least, each) => LogIndex.Min(least, each.NeedsLogAfter));
+        log.ReleaseEntries(replica.StoredAs, unneeded);
+        replica.Raft.ForgetStored(unneeded);
         return upTo;
     }
+
+    /// <summary>The size of the segments that a replica's entries after an index keep on the disk.</summary>
+    public long BytesKeptAfter(Replica replica, LogIndex index) => log.BytesKeptBy(replica.StoredAs, index.Next);
 
     /// <summary>Lets go of all that the log has under a number (<see cref="Control.Membership.StoredGroup"/>).</summary>
     public void Forget(GroupId stored) => log.Forget(stored);

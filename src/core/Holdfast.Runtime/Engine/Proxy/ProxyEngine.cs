@@ -147,7 +147,7 @@ public sealed class ProxyEngine : IEngine
 
     /// <inheritdoc/>
     public long NextTickMicros => Math.Min(
-        Math.Min(_nextTickMicros, _requests.Router.Slowed.DueMicros),
+        _nextTickMicros,
         _requests.Router.Scripts.IsBusy ? _clock.Micros + EngineOptions.TickMicros : long.MaxValue);
 
     /// <inheritdoc/>
@@ -287,11 +287,7 @@ public sealed class ProxyEngine : IEngine
     }
 
     /// <inheritdoc/>
-    public void PrepareStop()
-    {
-        _isStopping = true;
-        _requests.Router.Slowed.End();
-    }
+    public void PrepareStop() => _isStopping = true;
 
     /// <inheritdoc/>
     public void FinishStop()

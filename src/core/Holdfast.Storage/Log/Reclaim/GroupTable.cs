@@ -26,6 +26,9 @@ internal sealed class GroupTable
         }
     }
 
+    public ReadOnlySpan<EntryRun> RunsFrom(GroupId group, LogIndex index) =>
+        _groups.TryGetValue(group, out GroupUse? use) ? use.RunsFrom(index) : [];
+
     public void Forget(GroupId group)
     {
         if (_groups.Remove(group, out GroupUse? use))

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Holdfast.Primitives;
 
 namespace Holdfast.Storage;
@@ -5,11 +6,14 @@ namespace Holdfast.Storage;
 /// <summary>What one group still needs of the log: the segment of its latest hard state, and where its entries stand.</summary>
 internal sealed class GroupUse(GroupId group)
 {
-    private readonly List<EntryRange> _entries = [];
+    private readonly List<EntryRun> _entries = [];
     private Segment? _state;
     private LogIndex _released;
     private bool _stateWaits;
     private bool _forgotten;
+
+    // Whether the last run ends with the group's latest record of entries. Otherwise it would grow over records that were replaced.
+    private bool _isLastRunOpen;
 
     public GroupId Group { get; } = group;
 
@@ -30,39 +34,56 @@ internal sealed class GroupUse(GroupId group)
         _stateWaits = false;
     }
 
-    /// <summary>Entries were written to a segment, and replace those from <paramref name="first"/> on.</summary>
-    public void EntriesWritten(Segment segment, LogIndex first, LogIndex last)
+    /// <summary>A record of entries was written. They replace those from its first one on.</summary>
+    public void EntriesWritten(in EntryRun record)
     {
         if (_forgotten)
         {
             return;
         }
 
-        RemoveFrom(first);
-        if (last < first || last <= _released)
+        bool continues = _isLastRunOpen && _entries.Count > 0 && _entries[^1].Last.Next == record.First;
+        RemoveFrom(record.First);
+        _isLastRunOpen = record.Last >= record.First && record.Last > _released;
+        if (!_isLastRunOpen)
         {
             return;
         }
 
-        if (_entries.Count > 0 && _entries[^1].Segment == segment && _entries[^1].Last.Next == first)
+        if (continues && _entries[^1] is var run && run.Segment == record.Segment && record.End - run.Start <= EntryRun.MaxBytes)
         {
-            _entries[^1] = _entries[^1] with { Last = last };
+            _entries[^1] = run with { Last = record.Last, End = record.End, PayloadBytes = run.PayloadBytes + record.PayloadBytes };
             return;
         }
 
-        segment.Pins++;
-        _entries.Add(new EntryRange(segment, first, last));
+        record.Segment.Pins++;
+        _entries.Add(record);
     }
 
     /// <summary>Entries up to and including <paramref name="upTo"/> are not needed any more.</summary>
     public void Release(LogIndex upTo)
     {
         _released = LogIndex.Max(_released, upTo);
-        while (_entries.Count > 0 && _entries[0].Last <= _released)
+        int count = 0;
+        for (; count < _entries.Count && _entries[count].Last <= _released; count++)
         {
-            Unpin(_entries[0].Segment);
-            _entries.RemoveAt(0);
+            Unpin(_entries[count].Segment);
         }
+
+        _entries.RemoveRange(0, count);
+    }
+
+    /// <summary>The runs that end at or after an entry, in order. Valid until the next change.</summary>
+    public ReadOnlySpan<EntryRun> RunsFrom(LogIndex index)
+    {
+        (int low, int high) = (0, _entries.Count);
+        while (low < high)
+        {
+            int middle = (low + high) / 2;
+            (low, high) = _entries[middle].Last < index ? (middle + 1, high) : (low, middle);
+        }
+
+        return CollectionsMarshal.AsSpan(_entries)[low..];
     }
 
     /// <summary>Nothing of the group is needed any more, not even what is appended but not yet written.</summary>
@@ -93,7 +114,7 @@ internal sealed class GroupUse(GroupId group)
     {
         while (_entries.Count > 0 && _entries[^1].Last >= first)
         {
-            EntryRange range = _entries[^1];
+            EntryRun range = _entries[^1];
             if (range.First < first)
             {
                 _entries[^1] = range with { Last = first.Previous };
@@ -113,6 +134,4 @@ internal sealed class GroupUse(GroupId group)
             Invariant.Require(segment.Pins >= 0, "a segment is let go of as often as it was kept");
         }
     }
-
-    private readonly record struct EntryRange(Segment Segment, LogIndex First, LogIndex Last);
 }

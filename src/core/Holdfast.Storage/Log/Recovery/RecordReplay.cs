@@ -32,7 +32,7 @@ internal sealed class RecordReplay(IRecordVisitor visitor, GroupTable groups, Se
 
             int size = RecordHeader.Size + record.PayloadBytes;
             ReadOnlyMemory<byte> bytes = Read(segment, start, size);
-            Note(record, segment);
+            Note(record, segment, header.At.Offset, start);
             if (record.PayloadVerifies(bytes.Span, segment.Seed))
             {
                 Take(record, bytes[RecordHeader.Size..], new RecordPlace(segment.Sequence, checked((int)start), size));
@@ -61,7 +61,7 @@ internal sealed class RecordReplay(IRecordVisitor visitor, GroupTable groups, Se
         return content.Of(segment, offset, length);
     }
 
-    private void Note(in RecordHeader record, Segment segment)
+    private void Note(in RecordHeader record, Segment segment, long batch, long start)
     {
         switch (record.Kind)
         {
@@ -69,7 +69,7 @@ internal sealed class RecordReplay(IRecordVisitor visitor, GroupTable groups, Se
                 groups.Use(record.Group).StateWritten(segment);
                 break;
             case RecordKind.Entries:
-                groups.Use(record.Group).EntriesWritten(segment, record.First, record.Last);
+                groups.Use(record.Group).EntriesWritten(EntryRun.Of(segment, batch, start, record));
                 break;
             case RecordKind.Forget:
                 groups.Forget(record.Group);

@@ -56,4 +56,7 @@ internal static partial class ProcessEvents
     [LoggerMessage(1023, LogLevel.Warning,
         "skipped entry {Index} in the log of partition {Partition}, which an older version damaged; its write was never acknowledged")]
     public static partial void DamagedEntrySkipped(this ILogger log, uint partition, ulong index);
+
+    [LoggerMessage(1024, LogLevel.Warning, "can't read the log of group {Group} for a follower, which gets a snapshot instead: {Reason}")]
+    public static partial void LogUnreadable(this ILogger log, uint group, string reason);
 }

@@ -194,30 +194,7 @@ internal sealed class WritePath(
     {
         // A timestamp can't be taken back. Most nodes have just elected this one, so their clocks are about to be known.
         bool needsClock = !setup.WallClock.IsSettled && CommandTranslator.SpeaksOfTime(write.Request);
-        return write.Replica.Pace.StopsWrites && WriteProposer.IsPaced(write) ? WaitForCopy(write)
-            : needsClock ? Defer(write)
-            : proposer.HasRoomFor(write) ? null
-            : CanWaitForThrottle(write) ? QueueForLog(write)
-            : Defer(write);
-    }
-
-    /// <summary>Sending a large write back would also stop its node's small writes, which the throttle lets pass.</summary>
-    private bool CanWaitForThrottle(in LeaderRequest write) =>
-        write.Session.IsForwarder && proposer.Room.IsLarge(write.Encoded.Length) && write.KeepsOrderAtReplica
-        && !write.Request.Row().IsStep;
-
-    /// <summary>A write waits at the replica, where it delays no other client, if that can help. A step would hold locks.</summary>
-    private Disposition WaitForCopy(in LeaderRequest write)
-    {
-        const string Detail = "the partition takes no writes until one of its replicas has caught up; retry later";
-        if (!write.Replica.Pace.HasStoppedLong || write.Replica.Machine.IsRetry(write.Request))
-        {
-            return OnNotProposed(write, ProposeResult.TooMuchUncommitted);
-        }
-
-        return write.Replica.Pace.ExpectedEndMicros < write.DeadlineMicros && !write.Request.Row().IsStep && write.KeepsOrderAtReplica
-            ? WaitForRoom(write)
-            : Refuse(write, FaultCode.Overloaded, Detail, 100);
+        return needsClock || !proposer.HasRoomFor(write) ? Defer(write) : null;
     }
 
     private Disposition? WaitForKeys(in LeaderRequest write, long nowMicros)

@@ -26,20 +26,10 @@ internal sealed class WriteProposer(RequestPathSetup setup, ReplyRoom replyRoom,
     public LogRoom Room { get; } = new(setup.Options);
 
     /// <summary>Whether a small write of this node's own clients may be proposed.</summary>
-    public bool HasRoomForLocal(PartitionReplica replica) => !replica.Pace.IsFullFor(bytes: 0) && IsBelowLocalLimits(replica, bytes: 0);
+    public bool HasRoomForLocal(PartitionReplica replica) => IsBelowLocalLimits(replica, bytes: 0);
 
-    /// <summary>Whether a write may go on now. A forwarded write that can't be retried in its old order always may.</summary>
-    public bool HasRoomFor(in LeaderRequest write) =>
-        write.Session.IsForwarder
-            ? !(IsThrottled(write) && write.Request.IsInOrder)
-            : !IsThrottled(write) && IsBelowLocalLimits(write.Replica, EntryBytesOf(write));
-
-    /// <summary>
-    /// Whether a write waits for a replica's copy. A transaction's last steps don't, or its keys would stay locked. A fence doesn't, or
-    /// the outcome of its write would stay unknown.
-    /// </summary>
-    public static bool IsPaced(in LeaderRequest write) =>
-        write.Request.Operation is not (Operation.Decide or Operation.Finish or Operation.Resolve) && !WriteFence.Is(write.Request);
+    /// <summary>Whether a write may go on now. A forwarded write always may, and waits for room later.</summary>
+    public bool HasRoomFor(in LeaderRequest write) => write.Session.IsForwarder || IsBelowLocalLimits(write.Replica, EntryBytesOf(write));
 
     /// <summary>
     /// Whether a long write is a retry that needs only its stored result. If it were replicated or computed again, each copy could take
@@ -88,7 +78,7 @@ internal sealed class WriteProposer(RequestPathSetup setup, ReplyRoom replyRoom,
         LargeWrites large = replica.LongWork.Large;
         if (!large.Has(write.Key))
         {
-            large.Add(write.Key, write.RunKey, CommandBytesOf(write), setup.Options, write.Request.IsInOrder, IsPaced(write));
+            large.Add(write.Key, write.RunKey, CommandBytesOf(write), setup.Options, write.Request.IsInOrder);
         }
         else if (large.BufferToFill(write.Key) is { } buffer)
         {
@@ -157,8 +147,6 @@ internal sealed class WriteProposer(RequestPathSetup setup, ReplyRoom replyRoom,
 
         return result;
     }
-
-    private static bool IsThrottled(in LeaderRequest write) => write.Replica.Pace.IsFullFor(write.Encoded.Length) && IsPaced(write);
 
     private bool TryAddRun(in LeaderRequest write)
     {

@@ -123,11 +123,6 @@ const TELL: Readonly<Record<string, Tell>> = {
     itself: 'The missing replicas are rebuilt from the remaining replicas unless moves are paused.',
     acts: [['Show the partitions', '#/partitions']],
   }),
-  'writes-slowed': () => ({
-    title: 'Writes to a partition are throttled so that one of its replicas can catch up',
-    standsAlone: true,
-    itself: 'Throttling ends when the replica has caught up. Reads and other partitions are not affected.',
-  }),
   'keys-locked': () => ({
     level: 'bad',
     title: 'Keys are locked by transactions that are waiting for their coordinating partition',
