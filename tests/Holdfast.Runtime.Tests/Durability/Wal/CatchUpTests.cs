@@ -13,6 +13,7 @@ public sealed class CatchUpTests : IDisposable
     private const int ValueBytes = 2_000;
     private const int DataBytes = Keys * ValueBytes;
     private const int SegmentBytes = 16 * 1024;
+    private const int RecommendedDiskBytes = (3 * DataBytes) + (32 * SegmentBytes);
 
     private readonly List<string> _unreadable = [];
     private readonly HashSet<LogIndex> _sentSnapshots = [];
@@ -97,7 +98,7 @@ public sealed class CatchUpTests : IDisposable
     {
         _cluster.Crash(_lagging);
         Write(10 * Keys);
-        Assert.InRange(_mostDiskBytes, 0, (3 * DataBytes) + (32 * SegmentBytes));
+        Assert.InRange(_mostDiskBytes, 0, RecommendedDiskBytes);
 
         _cluster.Restart(_lagging);
         AssertCatchesUp(snapshots: 1);
@@ -124,7 +125,7 @@ public sealed class CatchUpTests : IDisposable
         StartSlowTransfer();
         _cluster[_lagging].DiskHangs = true;
         Write(15 * Keys);
-        Assert.InRange(_mostDiskBytes, 0, 6 * DataBytes);
+        Assert.InRange(_mostDiskBytes, 0, RecommendedDiskBytes);
 
         _cluster[_lagging].DiskHangs = false;
         _cluster.Until(() => HasCaughtUp);
@@ -133,7 +134,7 @@ public sealed class CatchUpTests : IDisposable
     [Fact]
     public void If_its_log_would_fill_the_disk_the_transfer_restarts_and_no_write_is_refused()
     {
-        _cluster[_leader].Disk.Capacity = (3 * DataBytes) + (32 * SegmentBytes);
+        _cluster[_leader].Disk.Capacity = RecommendedDiskBytes;
         _cluster[_leader].StepsALook = 100;
         StartSlowTransfer();
         Write(until: () => _sentSnapshots.Count > 2);

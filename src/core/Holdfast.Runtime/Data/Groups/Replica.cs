@@ -31,7 +31,7 @@ internal abstract class Replica(GroupId group, RaftNode raft)
     /// <summary>Where the newest durable snapshot is; zero when there is none.</summary>
     public LogIndex SnapshotIndex { get; set; }
 
-    /// <summary>The followers that the log on disk is kept for, even if that snapshot covers it.</summary>
+    /// <summary>The followers that the log on disk may be kept for, even if that snapshot covers it.</summary>
     public LaggingFollower[] LaggingFollowers { get; set; } = [];
 
     /// <summary>How much was written to the log since that snapshot, in bytes.</summary>

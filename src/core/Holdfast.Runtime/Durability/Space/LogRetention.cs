@@ -6,12 +6,14 @@ using Holdfast.Runtime.Durability.Wal;
 
 namespace Holdfast.Runtime.Durability.Space;
 
-/// <summary>A follower that a leader keeps its log on disk for.</summary>
+/// <summary>A follower that needs entries from its leader's disk.</summary>
 /// <param name="Progress">Its last known progress.</param>
 /// <param name="NeedsLogAfter">It needs the entries after this one.</param>
 /// <param name="CopiedBytes">The most that it has had of the snapshot that it is getting.</param>
 /// <param name="CreditBytes">The size of the log that it needed when its snapshot last advanced. That much more is kept for it.</param>
-internal readonly record struct LaggingFollower(ReplicaProgress Progress, LogIndex NeedsLogAfter, ulong CopiedBytes, long CreditBytes);
+/// <param name="KeepsLog">False if it needs too much. It stays listed, so that a stalled transfer doesn't get credit again.</param>
+internal readonly record struct LaggingFollower(
+    ReplicaProgress Progress, LogIndex NeedsLogAfter, ulong CopiedBytes, long CreditBytes, bool KeepsLog);
 
 /// <summary>
 /// Decides how much log the leaders of an engine keep for lagging followers, although their own snapshots cover it (docs/adr/0002). The
@@ -21,7 +23,7 @@ internal sealed class LogRetention(GroupSet groups, LogPipeline log, DiskSpace s
 {
     /// <summary>Whether a follower is getting the newest snapshot. Another one would free no log, and the old file would stay.</summary>
     public static bool DefersSnapshot(Replica replica) =>
-        Array.Exists(replica.LaggingFollowers, follower => follower.Progress.SnapshotIndex == replica.SnapshotIndex);
+        Array.Exists(replica.LaggingFollowers, follower => follower.KeepsLog && follower.Progress.SnapshotIndex == replica.SnapshotIndex);
 
     /// <summary>Frees what followers no longer need, or can't have. Returns true if a snapshot is no longer deferred.</summary>
     public bool Update()
@@ -44,25 +46,25 @@ internal sealed class LogRetention(GroupSet groups, LogPipeline log, DiskSpace s
     /// <summary>Updates one replica. Call it when that has a new snapshot.</summary>
     public void Update(Replica replica)
     {
-        List<LaggingFollower> kept = [];
+        List<LaggingFollower> lagging = [];
         if (replica.IsLeader && space.HasRoomForFollowers && !log.LacksRoom)
         {
             long maxBytes = extraBytes + groups.All.Sum(static each => each.SnapshotBytes);
             foreach (ReplicaProgress progress in replica.Raft.Progress)
             {
-                if (progress.Replica != replica.Raft.Id && Keep(replica, progress, maxBytes) is { } follower)
+                if (progress.Replica != replica.Raft.Id && FindLag(replica, progress, maxBytes) is { } follower)
                 {
-                    kept.Add(follower);
+                    lagging.Add(follower);
                 }
             }
         }
 
-        replica.LaggingFollowers = [.. kept];
+        replica.LaggingFollowers = [.. lagging];
         log.Release(replica);
         sender.CloseUnneeded(replica);
     }
 
-    private LaggingFollower? Keep(Replica replica, ReplicaProgress progress, long maxBytes)
+    private LaggingFollower? FindLag(Replica replica, ReplicaProgress progress, long maxBytes)
     {
         // A follower that hasn't replied to this leader yet may need any entry.
         LogIndex oldest = replica.Raft.FirstStoredIndex.Previous;
@@ -80,6 +82,6 @@ internal sealed class LogRetention(GroupSet groups, LogPipeline log, DiskSpace s
         ulong copied = before.Progress.SnapshotIndex == progress.SnapshotIndex ? before.CopiedBytes : 0;
         long bytes = log.BytesKeptAfter(replica, after);
         long credit = progress.SnapshotOffset > copied ? bytes : before.CreditBytes;
-        return bytes <= maxBytes + credit ? new LaggingFollower(progress, after, Math.Max(copied, progress.SnapshotOffset), credit) : null;
+        return new LaggingFollower(progress, after, Math.Max(copied, progress.SnapshotOffset), credit, KeepsLog: bytes <= maxBytes + credit);
     }
 }

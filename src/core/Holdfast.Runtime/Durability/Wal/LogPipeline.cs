@@ -191,7 +191,8 @@ internal sealed class LogPipeline(WriteAheadLog log, IDiskLanes lanes, RaftClock
     {
         bool restarts = replica.LogRestarts > 0 || replica.StateIndex < replica.SnapshotIndex;
         LogIndex upTo = restarts ? LogIndex.Zero : LogIndex.Min(replica.SnapshotIndex, replica.Raft.Durable);
-        LogIndex unneeded = replica.LaggingFollowers.Aggregate(upTo, static (least, each) => LogIndex.Min(least, each.NeedsLogAfter));
+        LogIndex unneeded = replica.LaggingFollowers.Aggregate(
+            upTo, static (least, each) => each.KeepsLog ? LogIndex.Min(least, each.NeedsLogAfter) : least);
         log.ReleaseEntries(replica.StoredAs, unneeded);
         replica.Raft.ForgetStored(unneeded);
         return upTo;
