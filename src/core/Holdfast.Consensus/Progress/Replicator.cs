@@ -38,9 +38,8 @@ internal sealed class Replicator(RaftReplica replica)
     /// </summary>
     public bool SendStored(PeerProgress peer, ReadOnlyMemory<Entry> entries, Ready ready)
     {
-        StoredTerms stored = replica.Log.Stored;
         if (peer.State != ProgressState.Replicate || entries.Span[0].Id.Index != peer.Next
-            || !stored.TryTerm(peer.Next.Previous, out Term previousTerm))
+            || !TryTerm(peer.Next.Previous, out Term previousTerm))
         {
             return true;
         }
@@ -48,7 +47,7 @@ internal sealed class Replicator(RaftReplica replica)
         LogIndex index = peer.Next;
         foreach (ref readonly Entry entry in entries.Span)
         {
-            if (!stored.TryTerm(index, out Term term) || entry.Id != new EntryId(term, index))
+            if (!TryTerm(index, out Term term) || entry.Id != new EntryId(term, index))
             {
                 return false;
             }
@@ -91,17 +90,21 @@ internal sealed class Replicator(RaftReplica replica)
     /// <summary>A probe goes without entries, so nothing is read for a follower that is down.</summary>
     private void RequestStored(PeerProgress peer, Ready ready)
     {
-        if (peer.MustSend && replica.Log.Stored.TryTerm(peer.Next.Previous, out Term previousTerm))
+        if (peer.MustSend && TryTerm(peer.Next.Previous, out Term previousTerm))
         {
             Append(peer, previousTerm, entries: default, bytes: 0, ready);
         }
 
         // Followers can commit an entry before it is durable here. Until then, the disk may have an older one in its place.
-        if (peer.TryStartRead(LogIndex.Min(replica.Log.Base.Index, replica.Writes.Durable)) is { } request)
+        // The read goes on into the log in memory, whose start moves meanwhile. Otherwise the follower would never reach it.
+        if (peer.TryStartRead(LogIndex.Min(replica.Log.Commit, replica.Writes.Durable)) is { } request)
         {
             ready.LogReadList.Add(request);
         }
     }
+
+    private bool TryTerm(LogIndex index, out Term term) =>
+        replica.Log.TryTerm(index, out term) || replica.Log.Stored.TryTerm(index, out term);
 
     private void Append(PeerProgress peer, Term previousTerm, ReadOnlyMemory<Entry> entries, int bytes, Ready ready)
     {

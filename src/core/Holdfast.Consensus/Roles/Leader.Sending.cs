@@ -101,7 +101,8 @@ internal sealed partial class Leader
         }
     }
 
-    /// <summary>Only who keeps up can wait: a probe, a snapshot and what was asked for go at once.</summary>
+    /// <summary>Only a follower that keeps up can wait. Probes, snapshots and entries from the disk go at once.</summary>
     private bool MayWait(PeerProgress peer) =>
-        !_sendsToAll && !peer.IsPrompt && !peer.MustSend && peer is { State: ProgressState.Replicate, Snapshot: null } && _transfer is null;
+        !_sendsToAll && !peer.IsPrompt && !peer.MustSend && peer is { State: ProgressState.Replicate, Snapshot: null } && _transfer is null
+        && peer.Next >= Replica.Log.First;
 }

@@ -38,12 +38,25 @@ public sealed class StoredEntriesTests
     public void It_sends_the_entries_that_it_has_read_and_then_those_in_memory()
     {
         LogReadRequest read = StartRead();
-        Assert.Equal((3UL, 6UL), (read.First.Value, read.Last.Value));
+        Assert.Equal((3UL, 7UL), (read.First.Value, read.Last.Value));
 
         Assert.True(_leader.Node.LogRead(Id(3), Stored.AsMemory(2)));
         _leader.Run();
         Assert.Equal([At(1, 2), At(4, 6)], _leader.SentOf(MessageKind.Append).Select(static append => append.LogPosition));
         Assert.Equal([4, 1], _leader.SentOf(MessageKind.Append).Select(static append => append.Entries.Length));
+    }
+
+    [Fact]
+    public void One_read_reaches_the_log_in_memory_although_entries_leave_it_meanwhile()
+    {
+        LogReadRequest read = StartRead();
+        Entry[] onDisk = [.. Stored, .. _leader.Node.EntriesFrom(new(7)).Span];
+        _leader.Node.Compact(new(7));
+
+        Assert.True(_leader.Node.LogRead(Id(3), onDisk.AsMemory(2..(int)read.Last.Value)));
+        _leader.Run();
+        Assert.Equal(_leader.Node.FirstIndex, _leader.Node.Progress[2].Next);
+        Assert.Single(_leader.LogReads);
     }
 
     [Fact]
