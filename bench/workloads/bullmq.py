@@ -14,7 +14,8 @@ from harness.protocol import BenchmarkError, expect
 
 from workloads.workload import Workload
 
-VERSION = "5.81.6"
+VERSION = "6.9.14"
+IOREDIS_VERSION = "6.2.0"
 
 
 class Driver:
@@ -43,10 +44,11 @@ class Driver:
 
     @staticmethod
     def _start() -> "subprocess.Popen[str]":
-        folder = ROOT / ".build" / f"bullmq-{VERSION}"
+        folder = ROOT / ".build" / f"bullmq-{VERSION}-ioredis-{IOREDIS_VERSION}"
         if not (folder / "node_modules" / "bullmq" / "package.json").exists():
             folder.mkdir(parents=True, exist_ok=True)
-            install = ["npm", "install", "--prefix", str(folder), "--no-audit", "--no-fund", "--omit=optional", f"bullmq@{VERSION}"]
+            packages = [f"bullmq@{VERSION}", f"ioredis@{IOREDIS_VERSION}"]
+            install = ["npm", "install", "--prefix", str(folder), "--no-audit", "--no-fund", "--omit=optional", *packages]
             if subprocess.run(install, stdout=subprocess.DEVNULL).returncode != 0:
                 raise BenchmarkError("npm could not install BullMQ")
         return subprocess.Popen(

@@ -65,7 +65,7 @@ public sealed class NodeLibraryTests(SteadyCluster steady)
         await AssertAsync("""
             const http = require('http');
             const session = require('express-session');
-            const { RedisStore } = require('connect-redis');
+            const { RedisStore } = await import('connect-redis');
             const stores = [];
             const hosts = await Promise.all(ports.map(async port => {
               const client = require('redis').createClient({ url: `redis://localhost:${port}` });

@@ -17,7 +17,8 @@ internal sealed class FactNeedingNodeClientsAttribute : FactAttribute
 internal static class NodeClients
 {
     private const string Versions =
-        "ioredis@5.4.1 redis@5.12.1 connect-redis@9.0.0 express-session@1.19.0 redlock@4.2.0 rate-limiter-flexible@11.6.2 bull@4.16.5 bullmq@6.9.0";
+        "ioredis@6.2.0 redis@6.4.0 connect-redis@11.0.0 express-session@1.19.0 redlock@4.2.0 rate-limiter-flexible@11.10.0 "
+        + "bull@4.16.5 bullmq@6.9.14";
 
     private const string Script = """
         const [client, keys, ...ports] = process.argv.slice(2);
