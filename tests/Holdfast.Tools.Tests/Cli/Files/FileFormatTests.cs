@@ -39,6 +39,7 @@ public sealed class FileFormatTests : IDisposable
         { "csv with semicolons", Csv.Replace(',', ';') },
         { "csv with tabs", Csv.Replace(',', '\t') },
         { "csv that names its separator", "sep=|\n" + Csv.Replace(',', '|') },
+        { "csv with a separator outside ASCII", "sep=§\n" + Csv.Replace(',', '§') },
         { "csv in other letter case and order", "Value, KEY\né, a\n2, b\n" },
         { "csv with a title and empty rows", "My pairs,\n,\nkey,value\n\na,é\n,\nb,2\n,\n" },
         { "csv with another name for the value", "key,Data\na,é\nb,2\n" },
@@ -77,7 +78,7 @@ public sealed class FileFormatTests : IDisposable
     [Fact]
     public async Task Csv_fields_keep_their_text()
     {
-        await ImportAsync("key,value\nquoted,\"a, \"\"b\"\"\nc\"\ninches,5\" disk\nblanks, x \nempty,\n");
+        await ImportAsync("key,value\nquoted,\"a, \"\"b\"\"\nc\"\ninches,5\" disk\nblanks, x \nempty,\n3\",\"a,\"\"\"\n");
 
         Assert.Equal(
             new Dictionary<string, string>(StringComparer.Ordinal)
@@ -86,6 +87,7 @@ public sealed class FileFormatTests : IDisposable
                 ["inches"] = "5\" disk",
                 ["blanks"] = " x ",
                 ["empty"] = string.Empty,
+                ["3\""] = "a,\"",
             },
             _cli.Client.Text());
     }
@@ -136,6 +138,10 @@ public sealed class FileFormatTests : IDisposable
     [InlineData("key,value\na\n", "line 2: the \"value\" is missing")]
     [InlineData("key,value\n,1\n", "line 2: the key has 0 bytes")]
     [InlineData("key,value\na,1\nb,\"2\nc,3\n", "line 3: a quoted field is not closed; inside a quoted field, write a quote")]
+    [InlineData("key,value\n\n5\" disk,\"2\nc,3\n", "line 3: a quoted field is not closed")]
+    [InlineData("key,value\n5\" disk,\"a\"b\n", "line 2: a quoted field is not closed")]
+    [InlineData("key,value\na,\"b\"\"", "line 2: a quoted field is not closed")]
+    [InlineData("sep=\"\nkey\"value\n", "line 1: the file is neither JSON nor CSV")]
     [InlineData("key,value,ttl\na,1,30.000\n", "line 2: the \"ttl\" is '30.000'")]
     [InlineData("{\"key\":\"a\",\n\"value\":oops}\n", "line 1: invalid JSON at byte 9 of line 2")]
     [InlineData("{\"key\":\"a\",\"value\":\"\\ud83d\"}", "line 1: an escape such as \\ud83d is half of a surrogate pair")]

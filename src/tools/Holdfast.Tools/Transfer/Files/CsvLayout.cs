@@ -1,3 +1,4 @@
+using System.Text;
 using Holdfast.Transfer.Formatting;
 using Holdfast.Transfer.Input;
 
@@ -82,8 +83,9 @@ internal sealed record CsvLayout(char Separator, bool IsSpaced, IReadOnlyList<Cs
 
     private static char[] SeparatorsOf(string head)
     {
-        string first = head.Split('\n', 2)[0].TrimEnd('\r');
+        string first = head.Split(['\r', '\n'], 2)[0];
         return first.StartsWith(SeparatorLine, StringComparison.OrdinalIgnoreCase) && first.Length == SeparatorLine.Length + 1
+            && first[^1] is not ('"' or '\0')
             ? [first[^1]]
             : Separators;
     }
@@ -92,8 +94,7 @@ internal sealed record CsvLayout(char Separator, bool IsSpaced, IReadOnlyList<Cs
     private static async Task<List<CsvRow>> RowsAsync(string head, char separator)
     {
         var found = new List<CsvRow>();
-        using var text = new StringReader(head);
-        using var rows = new CsvRows(text, separator, isSpaced: false);
+        using var rows = new CsvRows(new MemoryStream(Encoding.UTF8.GetBytes(head)), separator, isSpaced: false);
         try
         {
             while (await rows.ReadAsync() is { } row)

@@ -1,6 +1,7 @@
 using System.IO.Pipelines;
 using System.Runtime.CompilerServices;
 using System.Text;
+using Holdfast.Primitives;
 using Holdfast.Transfer.Input;
 
 namespace Holdfast.Transfer.Files;
@@ -11,8 +12,7 @@ internal sealed class CsvRecordReader(CsvLayout layout, UnknownFields unknown)
     /// <exception cref="BadLineException">A row is no record.</exception>
     public async IAsyncEnumerable<KeyRecord> ReadAsync(PipeReader text, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        using StreamReader reader = TextInput.StrictReader(text);
-        using var rows = new CsvRows(reader, layout.Separator, layout.IsSpaced);
+        using var rows = new CsvRows(new DecodedStream(text.AsStream(), StrictEncoding.Utf8), layout.Separator, layout.IsSpaced);
         while (await rows.ReadAsync() is { } row)
         {
             cancellationToken.ThrowIfCancellationRequested();

@@ -1,12 +1,10 @@
-using System.Globalization;
 using CsvHelper;
-using CsvHelper.Configuration;
 using Holdfast.Transfer.Input;
 
 namespace Holdfast.Transfer.Files;
 
 /// <summary>A row of a CSV text.</summary>
-/// <param name="Fields">What it has, without the quotes around.</param>
+/// <param name="Fields">Its fields, without their enclosing quotes.</param>
 /// <param name="Line">The line that it begins on, from 1.</param>
 internal readonly record struct CsvRow(string[] Fields, long Line)
 {
@@ -14,65 +12,81 @@ internal readonly record struct CsvRow(string[] Fields, long Line)
     public int Filled => Fields.Count(text => !string.IsNullOrWhiteSpace(text));
 }
 
-/// <summary>Reads rows as they come. A quote that begins a field is one around it; another is text. Not thread-safe.</summary>
+/// <summary>Reads rows as they arrive. A quote at the start of a field encloses it; any other is text. Not thread-safe.</summary>
 internal sealed class CsvRows : IDisposable
 {
-    /// <summary>The longest value in base64, and some; a field that isn't closed is not read to the end of the file.</summary>
-    private const int MaxFieldCharacters = 128 * 1024 * 1024;
+    /// <summary>Fits the longest value in base64, and keeps an unclosed field from being read to the end of the file.</summary>
+    private const int MaxRowBytes = 128 * 1024 * 1024;
 
-    private readonly CsvParser _parser;
-    private long _lastLine;
+    private readonly CsvReader _reader;
+    private readonly bool _isSpaced;
+    private string? _malformedRow;
 
-    /// <param name="text">The text, which stays open.</param>
-    /// <param name="separator">What parts the fields.</param>
-    /// <param name="isSpaced">Whether blanks around fields belong to none.</param>
-    public CsvRows(TextReader text, char separator, bool isSpaced)
+    /// <param name="utf8">The text, which must be valid UTF-8.</param>
+    /// <param name="separator">The character between fields.</param>
+    /// <param name="isSpaced">Whether spaces around fields are removed.</param>
+    public CsvRows(Stream utf8, char separator, bool isSpaced)
     {
-        var configuration = new CsvConfiguration(CultureInfo.InvariantCulture)
+        _isSpaced = isSpaced;
+        var options = new CsvReaderOptions
         {
-            Delimiter = separator.ToString(),
-            TrimOptions = isSpaced ? TrimOptions.Trim : TrimOptions.None,
-            MaxFieldSize = MaxFieldCharacters,
-            BadDataFound = bad => RefuseOpenQuote(bad.Field),
+            HasHeader = false,
+            DetectSeparatorHint = false,
+            TrimWhitespace = isSpaced,
+            WhitespaceCharacters = " ",
+            MaxRecordSize = MaxRowBytes,
+            TrackLineNumbers = true,
+            OnMalformedRecord = row => _malformedRow = row.RawRecord,
         };
-        _parser = new CsvParser(text, configuration, leaveOpen: true);
+        _reader = char.IsAscii(separator)
+            ? CsvReader.Create(utf8, options with { Separator = separator })
+            : CsvReader.Create(new CsvSeparatorStream(utf8, separator.ToString()), options);
     }
 
-    /// <summary>The next row that is no empty line; null at the end.</summary>
-    /// <exception cref="BadLineException">A quote is not closed.</exception>
+    /// <summary>The next row that is not an empty line; null at the end.</summary>
+    /// <exception cref="BadLineException">A quote is not closed, or a row is too long.</exception>
     public async ValueTask<CsvRow?> ReadAsync()
     {
+        _malformedRow = null;
         try
         {
-            if (!await _parser.ReadAsync())
+            if (!await _reader.ReadAsync())
             {
                 return null;
             }
         }
-        catch (MaxFieldSizeException)
+        catch (CsvFormatException failure)
         {
-            throw OpenQuote();
+            // A row above the size limit comes with its line; an error of the separator stream doesn't.
+            throw failure.LineNumber > 0 ? OpenQuote(failure.LineNumber) : new BadLineException(_reader.LineNumber + 1, failure.Message);
         }
 
-        string[] fields = _parser.Record!;
-        var row = new CsvRow(fields, _parser.RawRow - fields.Sum(LineEnds));
-        _lastLine = _parser.RawRow;
-        return row;
+        var row = new CsvRow(_reader.Current.ToArray(), _reader.LineNumber);
+        return _malformedRow is null || AreQuotesClosed(_malformedRow, row.Fields) ? row : throw OpenQuote(row.Line);
     }
 
-    public void Dispose() => _parser.Dispose();
+    public void Dispose() => _reader.Dispose();
 
-    private void RefuseOpenQuote(string field)
+    private static BadLineException OpenQuote(long line) =>
+        new(line, "a quoted field is not closed; inside a quoted field, write a quote as two quotes");
+
+    // CsvHelper reports only a row's first problem, so the harmless quote of 5" would hide an unclosed field after it.
+    private bool AreQuotesClosed(ReadOnlySpan<char> rest, string[] fields)
     {
-        if (field.TrimStart().StartsWith('"'))
+        foreach (string field in fields)
         {
-            throw OpenQuote();
+            rest = _isSpaced ? rest.TrimStart(' ') : rest;
+            bool isQuoted = rest.StartsWith('"') || field.AsSpan().TrimStart().StartsWith('"');
+            string written = isQuoted ? $"\"{field.Replace("\"", "\"\"", StringComparison.Ordinal)}\"" : field;
+            if (!rest.StartsWith(written, StringComparison.Ordinal))
+            {
+                return false;
+            }
+
+            rest = rest[written.Length..];
+            rest = rest[(rest.IndexOf(_reader.Separator) + 1)..];
         }
+
+        return true;
     }
-
-    private BadLineException OpenQuote() => new(
-        _lastLine + 1, "a quoted field is not closed; inside a quoted field, write a quote as two quotes");
-
-    private static int LineEnds(string field) =>
-        field.AsSpan().Count('\n') + field.AsSpan().Count('\r') - field.AsSpan().Count("\r\n");
 }
