@@ -14,6 +14,9 @@ internal static class CborDocument
 {
     private const int MaxTextBytes = 1 << 30;
 
+    // The reader's default of 64 levels is less than a document may have. The JSON writer and parser limit the depth.
+    private static readonly CborReaderOptions ReaderOptions = new() { ConformanceMode = CborConformanceMode.Lax, MaxDepth = int.MaxValue };
+
     /// <summary>The tags of the little-endian typed arrays. The last one is private to RedisJSON.</summary>
     private enum ArrayTag : ulong
     {
@@ -36,7 +39,7 @@ internal static class CborDocument
     public static ArrayBufferWriter<byte>? ToJson(ReadOnlySpan<byte> cbor, int maxBytes, Action<long>? meter)
     {
         var text = new ArrayBufferWriter<byte>();
-        var reader = new CborReader(cbor.ToArray(), CborConformanceMode.Lax);
+        var reader = new CborReader(cbor.ToArray(), ReaderOptions);
         using var writer = new Utf8JsonWriter(
             meter is null ? text : new MeteredWriter(text, meter),
             new JsonWriterOptions { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping });

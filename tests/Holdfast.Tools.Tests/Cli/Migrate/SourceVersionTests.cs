@@ -30,6 +30,7 @@ public sealed class SourceVersionTests : IDisposable
             ("84 D840 42 01FF D848 42 01FF D845 42 FFFF D84D 42 FEFF", "[[1,255],[1,-1],[65535],[-2]]"),
             ("83 D846 44 FFFFFFFF D84E 44 FDFFFFFF D84F 48 FCFFFFFFFFFFFFFF", "[[4294967295],[-3],[-4]]"),
             ("84 D854 44 CD340040 DA00010000 42 CD3D D855 44 CDCCCC3D D856 48 9A9999999999B93F", "[[0.3,2.0],[0.1],[0.1],[0.1]]"),
+            (string.Concat(Enumerable.Repeat("81", 128)) + "7F 6161 FF", new string('[', 128) + "\"a\"" + new string(']', 128)),
         ];
         foreach ((string cbor, string json) in documents)
         {
@@ -168,7 +169,7 @@ public sealed class SourceVersionTests : IDisposable
 
     private static byte[] Bytes(string hex) => Convert.FromHexString(hex.Replace(" ", "", StringComparison.Ordinal));
 
-    private static string Document(string cbor) => $"8145E25238DF912C04 05 {Bytes(cbor).Length:X2} {cbor} 00";
+    private static string Document(string cbor) => $"8145E25238DF912C04 05 {0x4000 | Bytes(cbor).Length:X4} {cbor} 00";
 
     /// <summary>A DUMP payload of Redis 8.10 without a checksum.</summary>
     private static byte[] Payload(string value) => Bytes($"{value} 0F00 0000000000000000");
