@@ -6,7 +6,7 @@ namespace Holdfast.Disk;
 
 /// <summary>
 /// Makes files and their names survive a power failure. Use it instead of <see cref="RandomAccess.FlushToDisk"/> and
-/// <see cref="FileStream.Flush(bool)"/>: on Unix, .NET 10 reports no failure of those.
+/// <see cref="FileStream.Flush(bool)"/>, which hide a failure of <c>F_FULLFSYNC</c> on macOS.
 /// </summary>
 public static class Durability
 {

@@ -29,7 +29,7 @@ internal sealed class SelectPoller : Poller
     private readonly Dictionary<Socket, SelectWatch> _bySocket = new(ReferenceEqualityComparer.Instance);
     private readonly List<SelectWatch> _active = [];
     private readonly List<SelectWatch> _ready = [];
-    private readonly SelectLists _lists = SelectLists.ForThisSystem();
+    private readonly SelectLists _lists = new();
     private long _coverAllMicros;
     private long _probeMicros;
     private bool _hasUnread;
