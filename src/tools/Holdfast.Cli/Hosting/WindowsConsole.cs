@@ -1,6 +1,5 @@
 using System.Runtime.InteropServices;
 using System.Text;
-using Microsoft.Win32.SafeHandles;
 
 namespace Holdfast.Cli.Hosting;
 
@@ -44,10 +43,6 @@ internal sealed partial class WindowsConsole : IDisposable
         Console.SetError(new StreamWriter(Console.OpenStandardError()) { AutoFlush = true });
         return null;
     }
-
-    /// <summary>The handle of standard output, on any system.</summary>
-    public static SafeFileHandle OpenOutputHandle() =>
-        new(OperatingSystem.IsWindows() ? GetStdHandle(StandardOutput) : 1, ownsHandle: false);
 
     public void Dispose()
     {

@@ -1,4 +1,3 @@
-using Holdfast.Cli.Hosting;
 using Microsoft.Win32.SafeHandles;
 
 namespace Holdfast.Cli.Output;
@@ -36,7 +35,7 @@ internal sealed class PipedOutput(Stream pipe) : Stream
     /// <summary>Standard output, by this stream when it is a pipe.</summary>
     public static Stream OfProgram()
     {
-        SafeFileHandle handle = WindowsConsole.OpenOutputHandle();
+        SafeFileHandle handle = Console.OpenStandardOutputHandle();
         if (handle.IsInvalid || !Console.IsOutputRedirected)
         {
             return Console.OpenStandardOutput();
