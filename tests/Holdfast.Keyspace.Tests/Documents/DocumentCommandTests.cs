@@ -20,6 +20,7 @@ public sealed class DocumentCommandTests : IDisposable
     [InlineData("""["\u00e9\/\u000A\u001F\ud83d\ude00\""]""", """["é/\n\u001f😀\""]""")]
     [InlineData("[1.0,2.50,1e3,0.00001,0.000001,1e15,1e16,-0,0e0]", "[1.0,2.5,1000.0,0.00001,1e-6,1000000000000000.0,1e16,-0.0,0.0]")]
     [InlineData("[18446744073709551615,18446744073709551616,5e-324]", "[18446744073709551615,1.8446744073709552e19,5e-324]")]
+    [InlineData("[2.98023223876953125e-8,4.1045368012983762e-289]", "[2.9802322387695312e-8,4.1045368012983762e-289]")]
     [InlineData("[0.10000000000000001,-9223372036854775808,1e23]", "[0.1,-9223372036854775808,1e23]")]
     [InlineData("[1,\n]", "- invalid JSON: expected value at line 2 column 1")]
     [InlineData("1e999", "- invalid JSON: number out of range at line 1 column 6")]
