@@ -82,6 +82,6 @@ internal sealed class LogRetention(GroupSet groups, LogPipeline log, DiskSpace s
         ulong copied = before.Progress.SnapshotIndex == progress.SnapshotIndex ? before.CopiedBytes : 0;
         long bytes = log.BytesKeptAfter(replica, after);
         long credit = progress.SnapshotOffset > copied ? bytes : before.CreditBytes;
-        return new LaggingFollower(progress, after, Math.Max(copied, progress.SnapshotOffset), credit, KeepsLog: bytes <= maxBytes + credit);
+        return new LaggingFollower(progress, after, Math.Max(copied, progress.SnapshotOffset), credit, bytes <= maxBytes + credit);
     }
 }
