@@ -274,6 +274,8 @@ public sealed class FakeGate(int partitions = 4) : IRequestGate
 
         public PlantedBugs Bugs => PlantedBugs.None;
 
+        public uint FeatureLevel => FeatureLevels.Newest;
+
         private readonly List<(ulong Id, PartitionId Partition, Revision After, RequestFlags Flags, byte[] Value)> _polls = [];
 
         public List<byte[]> Replies { get; } = [];

@@ -17,6 +17,7 @@ public sealed class PipelinePack(int expectedBytes = 256)
     private const long Mark = 0x6b636170;
 
     private readonly BatchBuilder _batch = new(expectedBytes);
+    private ArrayBufferWriter<byte>? _messages;
     private ulong _batches;
 
     /// <summary>
@@ -25,9 +26,15 @@ public sealed class PipelinePack(int expectedBytes = 256)
     /// </summary>
     public static bool IsPack(in Request batch) => batch.Argument == Mark && (batch.Flags & RequestFlags.Sequential) != RequestFlags.None;
 
-    /// <summary>Adds a request on a key, or a batch that can't fail as a whole.</summary>
+    /// <summary>Adds a request on a key, a message, or a batch that can't fail as a whole.</summary>
     public void Add(Request request)
     {
+        if (request.Operation == Operation.Publish)
+        {
+            request.Write(_messages ??= new());
+            return;
+        }
+
         if (request.Operation != Operation.Batch)
         {
             request.Id = 0;
@@ -51,6 +58,7 @@ public sealed class PipelinePack(int expectedBytes = 256)
         Request request = _batch.ToRequest(key, sequential: true);
         request.Flags |= needsRevisions ? RequestFlags.None : RequestFlags.WithoutRevisions;
         request.Argument = Mark;
+        request.Messages = _messages is null ? default : _messages.WrittenSpan;
         return request;
     }
 }

@@ -55,8 +55,9 @@ internal sealed class HeldPipeline(IPipelineTarget target)
         foreach (HeldRequest next in _requests)
         {
             // A pack with a plan holds its locks longer and is not merged, so it starts and ends with requests that need the plan. Those
-            // between them would get no revisions.
+            // between them would get no revisions. Messages delay the partition's other replies, so they too are packed only in between.
             bool fits = next.Packing == first.Packing
+                || (first.Packing == Packing.Plain && next.Packing == Packing.Message)
                 || (first.Packing == Packing.Planned && next.Packing == Packing.Plain && !needsRevisions);
             if (!fits || next.Packing == Packing.Never || (bytes += next.Encoded.Count) > PipelinePack.MaxBytes)
             {
@@ -96,10 +97,11 @@ internal sealed class HeldPipeline(IPipelineTarget target)
     {
         var replies = new ArrayBufferWriter<byte>(ofPack.Payload.Length + (count * Reply.HeaderBytes));
         ReadOnlySpan<byte> items = ofPack.Payload;
+        ReadOnlySpan<byte> receivers = ofPack.Fault == FaultCode.None ? items[^(CountMessages(count) * BatchItem.HeaderBytes)..] : default;
         for (; count > 0; count--)
         {
             Request request = First.Decode();
-            Reply own = ofPack.Fault == FaultCode.None ? PackRules.TakeReply(request, ref items) : ofPack;
+            Reply own = ofPack.Fault == FaultCode.None ? PackRules.TakeReply(request, ref items, ref receivers) : ofPack;
             own.Id = request.Id;
             own.Write(replies);
             Remove(1);
@@ -107,6 +109,8 @@ internal sealed class HeldPipeline(IPipelineTarget target)
 
         return replies.WrittenSpan;
     }
+
+    private int CountMessages(int count) => _requests.Take(count).Count(static request => request.Packing == Packing.Message);
 }
 
 /// <summary>A request that waits for its place in the order.</summary>

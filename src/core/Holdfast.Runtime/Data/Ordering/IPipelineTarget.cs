@@ -11,6 +11,9 @@ internal interface IPipelineTarget : IRequestSession
 
     PlantedBugs Bugs { get; }
 
+    /// <summary>The cluster's feature level.</summary>
+    uint FeatureLevel { get; }
+
     /// <summary>The partition of a key; null until the node knows its cluster.</summary>
     PartitionId? PartitionOf(ReadOnlySpan<byte> key);
 

@@ -16,6 +16,9 @@ internal enum Packing : byte
 
     /// <summary>One of its operations has keys in several partitions, so that its writes depend on remote reads.</summary>
     Planned,
+
+    /// <summary>A message, which the commit of the plain requests around it publishes (docs/adr/0075).</summary>
+    Message,
 }
 
 /// <summary>
@@ -26,6 +29,11 @@ internal static class PackRules
 {
     public static Packing Classify(in Request request, Lane lane, IPipelineTarget target)
     {
+        if (lane == Lane.Messages)
+        {
+            return target.FeatureLevel >= FeatureLevels.PackedMessages ? Packing.Message : Packing.Never;
+        }
+
         bool canPack = request.Operation switch
         {
             Operation.Get or Operation.Put or Operation.Append or Operation.Delete or Operation.Increment or Operation.Expire
@@ -43,8 +51,16 @@ internal static class PackRules
     }
 
     /// <summary>Takes a request's results from those of its pack, as the reply that it would get by itself.</summary>
-    public static Reply TakeReply(scoped in Request request, scoped ref ReadOnlySpan<byte> items)
+    /// <param name="request">The next request of the pack.</param>
+    /// <param name="items">The remaining results of the pack's operations.</param>
+    /// <param name="receivers">The remaining results of its messages.</param>
+    public static Reply TakeReply(scoped in Request request, scoped ref ReadOnlySpan<byte> items, scoped ref ReadOnlySpan<byte> receivers)
     {
+        if (request.Operation == Operation.Publish)
+        {
+            return new Reply { Outcome = Outcome.Done, Number = TakeItem(ref receivers).Number };
+        }
+
         if (request.Operation != Operation.Batch)
         {
             Reply reply = ItemReply.Of(TakeItem(ref items), request.Operation);

@@ -1,6 +1,7 @@
 using Holdfast.Api;
 using Holdfast.Placement;
 using Holdfast.Primitives;
+using Holdfast.Runtime.Control.SystemGroup;
 using Holdfast.Runtime.Data.Requests;
 using Holdfast.Runtime.Data.Routing;
 
@@ -9,11 +10,13 @@ namespace Holdfast.Runtime.Data.Ordering;
 /// <summary>Routes the requests of a <see cref="PipelinedSession"/>, and limits how many it holds and for how long.</summary>
 internal sealed class RoutedTarget(
     EngineSession session, IReplySink client, EngineOptions options, RoutingTable table, PartitionAvailability availability,
-    Func<long> nowMicros) : IPipelineTarget
+    ISystemGroup systemGroup, Func<long> nowMicros) : IPipelineTarget
 {
     public RequestBuffers Buffers => session.Buffers;
 
     public PlantedBugs Bugs => options.Bugs;
+
+    public uint FeatureLevel => systemGroup.FeatureLevel;
 
     // The Redis front end limits its pending commands itself, and its clients set no deadlines.
     private bool IsNative => client.Order == RequestOrder.SharedKeys;

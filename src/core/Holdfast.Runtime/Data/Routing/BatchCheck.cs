@@ -9,7 +9,7 @@ namespace Holdfast.Runtime.Data.Routing;
 /// <summary>Whether a batch is whole and within its bounds.</summary>
 internal static class BatchCheck
 {
-    /// <summary>Why the batch is refused; null when it is not. Also tells whether its keys are in several partitions.</summary>
+    /// <summary>Why the batch is refused; null when it is not. Also tells whether it needs a coordinator, as across partitions.</summary>
     public static Fault? Refuse(in Request batch, SlotRanges ranges, PartitionBy partitionBy, int maxValueBytes, out bool isSpread)
     {
         isSpread = false;
@@ -27,7 +27,11 @@ internal static class BatchCheck
         }
 
         PartitionId home = ranges.PartitionOf(SlotHash.Of(batch.Key, partitionBy));
-        return RefuseOperations(batch, home, ranges, partitionBy, maxValueBytes, out isSpread);
+        Fault? fault = RefuseOperations(batch, home, ranges, partitionBy, maxValueBytes, out isSpread);
+
+        // Messages make packs within one partition too. Only a coordinator keeps a pack's requests apart, and limits their work.
+        isSpread |= !batch.Messages.IsEmpty && PipelinePack.IsPack(batch);
+        return fault;
     }
 
     /// <summary>Why a <see cref="Operation.ReadBatch"/> is refused; null when it is not.</summary>

@@ -33,6 +33,7 @@ internal sealed class Router : IRequestRouter
     private readonly EngineOptions _options;
     private readonly RoutingTable _table;
     private readonly Admission _admission;
+    private readonly ISystemGroup _systemGroup;
     private readonly SystemRequests _systemRequests;
     private readonly MessageHub _messages;
     private readonly CommitPublisher _publisher;
@@ -64,7 +65,7 @@ internal sealed class Router : IRequestRouter
     public Router(RequestPathSetup setup, MessageHub messages, SystemRequests systemRequests)
     {
         (_options, _table, _admission, Counts) = (setup.Options, setup.Table, setup.Admission, setup.Counts);
-        (_systemRequests, _messages) = (systemRequests, messages);
+        (_systemGroup, _systemRequests, _messages) = (setup.SystemGroup, systemRequests, messages);
         _held = new HeldRequests(_options.LargeRequestBytes);
         Postponed = new PostponedReads(_options.Budget.Replies.LimitBytes / _options.Engines);
         Pacers = new ReplyPacers(_options.Budget.Replies, _table, this);
@@ -135,7 +136,7 @@ internal sealed class Router : IRequestRouter
     {
         return sink.IsPipelined
             ? new PipelinedSession(
-                sink, ordered => new RoutedTarget(OpenFor(ordered), sink, _options, _table, _availability, () => _nowMicros))
+                sink, ordered => new RoutedTarget(OpenFor(ordered), sink, _options, _table, _availability, _systemGroup, () => _nowMicros))
             : OpenFor(sink);
 
         EngineSession OpenFor(IReplySink replies) =>

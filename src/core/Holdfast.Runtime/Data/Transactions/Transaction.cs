@@ -157,9 +157,10 @@ internal sealed class Transaction(PendingRequest request, PartitionReplica home,
 
     /// <summary>
     /// Whether the client is answered at the commit, and not when all partitions have applied it. A pack is not: its connection's next
-    /// write could enter a partition's log before the pack's own writes, and watchers would see them out of order.
+    /// write could enter a partition's log before the pack's own writes, and watchers would see them out of order. But the commit applies
+    /// a pack that uses only the home partition.
     /// </summary>
-    public bool IsAnsweredAtCommit => !IsPack && (Request.Operation == Operation.Cut || !NeedsRevisions);
+    public bool IsAnsweredAtCommit => IsPack ? !Others.Any() : Request.Operation == Operation.Cut || !NeedsRevisions;
 
     /// <summary>Whether its client wants the revisions that only the finishes can report.</summary>
     public bool NeedsRevisions { get; } = (request.Decode().Flags & RequestFlags.WithoutRevisions) == RequestFlags.None;
