@@ -8,8 +8,12 @@ namespace Holdfast.Simulation.Tests;
 [Trait("Tier", "Extended")]
 public class MassExpiryTests
 {
-    private const int Keys = 20_000;
+    private const int Keys = 80_000;
     private const long KeysInEntry = 1_000;
+
+    /// <summary>A partition with all slots removes as much per tick as sixteen partitions do together.</summary>
+    private const long KeysInTick = 16 * KeysInEntry;
+
     private const long LongestWrite = 50 * VirtualTime.Millisecond;
 
     [Fact]
@@ -37,14 +41,14 @@ public class MassExpiryTests
         }
 
         Assert.Equal(Keys, removal.Removed);
-        Assert.Equal(Keys / KeysInEntry, removal.Entries);
+        Assert.InRange(removal.Ticks, 1, 2 * Keys / KeysInTick);
         Assert.True(slowest < LongestWrite, $"a write took {slowest} µs");
         scene.Until(() => scene.World.Hosts.All(host => scene.Of(host) is { Keys: 1 }));
     }
 
     /// <summary>
-    /// Watches the leader's keys go: at most a thousand for each entry, and an entry a tick, of which one may take longer to be committed than
-    /// those after it.
+    /// Checks that the leader removes at most a thousand keys per entry, and limits the keys per tick. The first entries may take longer to
+    /// commit than the later ones.
     /// </summary>
     private sealed class Removal(ExpiryScene scene, SimHost leader) : IWorldInvariant
     {
@@ -53,7 +57,7 @@ public class MassExpiryTests
 
         public long Removed { get; private set; }
 
-        public int Entries { get; private set; }
+        public long Ticks { get; private set; }
 
         public string? Check(World world, SimHost host, ReadOnlySpan<GroupFacts> groups)
         {
@@ -63,18 +67,18 @@ public class MassExpiryTests
             }
 
             long removed = _before.Keys - facts.Keys;
+            long entries = (long)(facts.Applied.Value - _before.Applied.Value);
             _before = facts;
             if (removed <= 0)
             {
                 return null;
             }
 
-            _firstAt = Entries == 0 ? world.Now : _firstAt;
-            long ticks = (world.Now - _firstAt) / EngineOptions.TickMicros;
+            _firstAt = Removed == 0 ? world.Now : _firstAt;
+            Ticks = (world.Now - _firstAt) / EngineOptions.TickMicros;
             Removed += removed;
-            Entries++;
-            return removed > KeysInEntry ? $"one entry removed {removed} keys"
-                : Entries > ticks + 2 ? $"{Entries} entries removed keys within {ticks} ticks"
+            return removed > entries * KeysInEntry ? $"{entries} entries removed {removed} keys"
+                : Removed > (Ticks + 2) * KeysInTick ? $"{Removed} keys were removed within {Ticks} ticks"
                 : null;
         }
     }
