@@ -1,6 +1,6 @@
 // Generated from the OpenAPI document. To update it, run:
 // HOLDFAST_REWRITE=1 dotnet test tests/Holdfast.Server.Tests --filter ConsoleTypes
-// Checksum: d2a8370878b6ea14ebb3264837e068ce24136c46197e4dbbe3f792671194282c
+// Checksum: 07d1fa768129f3f71203fc5293b07b71ee7cf8a0979f00461e3b2aa98ceec548
 
 export type paths = Record<string, never>;
 export type webhooks = Record<string, never>;
