@@ -84,7 +84,14 @@ public sealed class CollectionCopyTests(ITestOutputHelper output)
         foreach (string line in (await cluster.HoldfastAsync(0, ["export", "-", "--timeout", "60s"])).Succeeded().Lines)
         {
             using JsonDocument pair = JsonDocument.Parse(line);
-            string key = pair.RootElement.GetProperty("key").GetString()!;
+            if (!pair.RootElement.TryGetProperty("key", out JsonElement name))
+            {
+                // A restore into another cluster raises the revision of the empty default keyspace.
+                Assert.Equal("etcd", pair.RootElement.GetProperty("$holdfast").GetProperty("item").GetString());
+                continue;
+            }
+
+            string key = name.GetString()!;
             bool expires = pair.RootElement.TryGetProperty("ttl", out _);
             JsonProperty content = pair.RootElement.EnumerateObject().First(static member => member.Name != "key");
             List<string> found = elements.TryGetValue(key, out List<string>? before) ? before : elements[key] = [];

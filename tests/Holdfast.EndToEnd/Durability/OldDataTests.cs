@@ -117,7 +117,11 @@ public sealed class OldDataTests(ITestOutputHelper output)
             JsonElement cluster = await node.JsonAsync("/v1/cluster");
             Assert.Equal(("shop", "staging"), (cluster.GetProperty("name").GetString(), cluster.GetProperty("label").GetString()));
             string events = (await node.JsonAsync("/v1/events")).ToString();
-            Assert.Contains("\"time\":\"2026-12-23T21:02:40.939Z\",\"kind\":\"cluster\",\"level\":\"info\",\"what\":\"The cluster was named 'shop'\",\"user\":\"default\"", events, StringComparison.Ordinal);
+            const string Named = """
+                "time":"2026-12-23T21:02:40.939Z","kind":"cluster","level":"info","code":null,"node":null,
+                "what":"The cluster was named 'shop'","user":"default"
+                """;
+            Assert.Contains(Named.ReplaceLineEndings(""), events, StringComparison.Ordinal);
         }
 
         if (level >= 2)

@@ -73,12 +73,7 @@ public sealed class PackageTests(PackageFolder packages)
 
         Assert.Contains("README.md", names);
         Assert.Empty(await DependenciesAsync("Holdfast.Client"));
-        Assert.Equal(
-            [
-                "Holdfast.Client", "Microsoft.Extensions.Caching.Abstractions", "Microsoft.Extensions.Configuration.Abstractions",
-                "Microsoft.Extensions.DependencyInjection.Abstractions", "Microsoft.Extensions.Diagnostics.HealthChecks", "Microsoft.Extensions.Hosting.Abstractions",
-            ],
-            await DependenciesAsync("Holdfast.Extensions"));
+        Assert.Equal(["Holdfast.Client", "Microsoft.Extensions.Diagnostics.HealthChecks"], await DependenciesAsync("Holdfast.Extensions"));
         Assert.Equal(["Aspire.Hosting"], await DependenciesAsync("Holdfast.Aspire"));
     }
 
