@@ -67,6 +67,50 @@ public sealed class PackedMessageTests : IDisposable
         Assert.Equal(["m"], _listener.Heard);
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(4)]
+    public void A_leader_that_hung_delivers_no_message_after_those_of_its_successor(int partitions)
+    {
+        int retries = 0;
+
+        // Some of these pauses begin between the followers' acknowledgments and the leader's commit.
+        for (int run = 0; run < 16 * partitions; run++)
+        {
+            if (run > 0)
+            {
+                _cluster.Dispose();
+            }
+
+            Form(partitions, FeatureLevels.Newest);
+            uint leader = _cluster.LeaderOf(run % partitions)!.Value;
+            uint follower = (leader + 1) % 3;
+            Await(Submit(follower, "warm"));
+            foreach (TestNode node in _cluster.Nodes)
+            {
+                node.TakesOneTurn = true;
+            }
+
+            RecordingSink first = Submit(follower, "first");
+            _cluster.Steps(1 + (run / partitions));
+            _cluster[leader].IsPaused = true;
+            Await(first);
+            var listener = new ListeningSink(_cluster[follower].Engine, "news");
+            Await(Submit(follower, "second"));
+
+            _cluster[leader].IsPaused = false;
+            _cluster.Steps(1_000);
+
+            Assert.NotEmpty(listener.Heard);
+            Assert.All(listener.Heard, static text => Assert.StartsWith("second/", text, StringComparison.Ordinal));
+            retries += first.Replies.Any(static reply => reply.Id == 1 && reply.Number == 0) ? 1 : 0;
+        }
+
+        Assert.NotEqual(0, retries);
+
+        void Await(RecordingSink sink) => _cluster.Until(() => sink.Replies.Count == 2 * Pairs);
+    }
+
     private static byte[] Publish(int id, string channel, string text) => Fakes.Requests.Encode(new Request
     {
         Id = (ulong)id,

@@ -327,13 +327,14 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
         {
             // A decision that finds its transaction ended has no effect.
             bool hasEnded = write.Operation == Operation.Decide && (reply.Flags & ReplyFlags.Found) != ReplyFlags.None;
+            var origin = new MessageOrigin(Group.Partition, entry.Id.Term);
             if (Machine.WasRepeated || hasEnded)
             {
-                Messages!.Skip(messages, write.Session, reply, Machine.WasRepeated ? SessionNumberOf(entry.Data.Span) : default);
+                Messages!.Skip(messages, write.Session, reply, Machine.WasRepeated ? SessionNumberOf(entry.Data.Span) : default, origin);
             }
             else
             {
-                Messages!.Publish(messages, write.Session, reply, SessionNumberOf(entry.Data.Span));
+                Messages!.Publish(messages, write.Session, reply, SessionNumberOf(entry.Data.Span), origin);
             }
         }
         else if (Messages?.TryDelay(write.Session, reply) != true)

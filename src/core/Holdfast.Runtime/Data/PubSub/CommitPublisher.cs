@@ -34,18 +34,21 @@ internal sealed class CommitPublisher : IReplySink
     /// Takes the items with their receivers, once all nodes and proxies have the messages or the timeout has passed, and whether none
     /// failed, which happens only at a proxy. It is never called during this call.
     /// </param>
-    public void Publish(ReadOnlySpan<byte> messages, Action<byte[], bool> onAcknowledged) => Add(messages, isLost: false, onAcknowledged);
+    /// <param name="origin">The commit, if there is one.</param>
+    public void Publish(ReadOnlySpan<byte> messages, Action<byte[], bool> onAcknowledged, MessageOrigin origin = default) =>
+        Add(messages, isLost: false, onAcknowledged, origin);
 
     /// <summary>Disconnects the subscribers of messages whose delivery can't be proved.</summary>
-    public void ReportLost(ReadOnlySpan<byte> messages) => Add(messages, isLost: true, static (_, _) => { });
+    public void ReportLost(ReadOnlySpan<byte> messages, MessageOrigin origin = default) =>
+        Add(messages, isLost: true, static (_, _) => { }, origin);
 
     /// <summary>Returns the receivers of a retry's first attempt. If they are unknown, so is whether they got its messages.</summary>
-    public byte[] ReceiversOfRetry(StoredReceivers? stored, in SessionNumber number, ReadOnlySpan<byte> messages)
+    public byte[] ReceiversOfRetry(StoredReceivers? stored, in SessionNumber number, ReadOnlySpan<byte> messages, MessageOrigin origin)
     {
         byte[]? receivers = stored?.Find(number, BatchMessages.ReceiverBytes(messages));
         if (receivers is null && !number.IsNone)
         {
-            ReportLost(messages);
+            ReportLost(messages, origin);
         }
 
         return receivers ?? BatchMessages.UnknownReceivers(messages);
@@ -75,7 +78,7 @@ internal sealed class CommitPublisher : IReplySink
         SendWaiting();
     }
 
-    private void Add(ReadOnlySpan<byte> messages, bool isLost, Action<byte[], bool> onAcknowledged)
+    private void Add(ReadOnlySpan<byte> messages, bool isLost, Action<byte[], bool> onAcknowledged, MessageOrigin origin)
     {
         var commit = new Commit(_lastId + 1, new long[BatchMessages.ReceiverBytes(messages) / BatchItem.HeaderBytes], onAcknowledged);
         var requests = new ArrayBufferWriter<byte>(messages.Length);
@@ -83,6 +86,7 @@ internal sealed class CommitPublisher : IReplySink
         {
             var request = new Request { Id = ++_lastId, Operation = Operation.Publish, Argument = message.Argument };
             request.Flags = isLost ? LossNotice.Flag : RequestFlags.None;
+            origin.Stamp(ref request);
             (request with { Key = message.Key, Value = isLost ? default : message.Value }).Write(requests);
         }
 

@@ -73,23 +73,25 @@ internal sealed class MessageBarrier(RaftNode raft, CommitPublisher publisher, P
     }
 
     /// <summary>Publishes the messages of an entry that has just committed, and replies once they are acknowledged.</summary>
-    public void Publish(ReadOnlySpan<byte> messages, EngineSession session, in Reply reply, SessionNumber number)
+    public void Publish(ReadOnlySpan<byte> messages, EngineSession session, in Reply reply, SessionNumber number, MessageOrigin origin)
     {
         DelayedReply delayed = Delay(session, reply);
         delayed.IsPublishing = true;
-        publisher.Publish(messages, (receivers, _) =>
+        publisher.Publish(messages, OnAcknowledged, origin);
+
+        void OnAcknowledged(byte[] receivers, bool isDelivered)
         {
             (delayed.Receivers, delayed.IsPublishing) = (receivers, false);
             Receivers.Add(number, receivers);
             Release();
-        });
+        }
     }
 
     /// <summary>Replies to an entry that publishes nothing. A retry gets the receivers of its first attempt, once they are known.</summary>
-    public void Skip(byte[] messages, EngineSession session, in Reply reply, SessionNumber retried)
+    public void Skip(byte[] messages, EngineSession session, in Reply reply, SessionNumber retried, MessageOrigin origin)
     {
         DelayedReply delayed = Delay(session, reply);
-        (delayed.Skipped, delayed.Retried) = (messages, retried);
+        (delayed.Skipped, delayed.Retried, delayed.Origin) = (messages, retried, origin);
         Release();
     }
 
@@ -131,7 +133,8 @@ internal sealed class MessageBarrier(RaftNode raft, CommitPublisher publisher, P
                 SharedArrays.ReleaseHeader(reply.Payload, Reply.HeaderBytes);
             }
 
-            byte[]? receivers = next.Skipped is null ? next.Receivers : publisher.ReceiversOfRetry(Receivers, next.Retried, next.Skipped);
+            byte[]? receivers = next.Skipped is null ? next.Receivers
+                : publisher.ReceiversOfRetry(Receivers, next.Retried, next.Skipped, next.Origin);
             next.Session.Handover = next.Handover;
             next.Session.Reply(receivers is null ? reply : BatchMessages.WithReceivers(reply, receivers));
         }
@@ -160,5 +163,7 @@ internal sealed class MessageBarrier(RaftNode raft, CommitPublisher publisher, P
         public byte[]? Skipped { get; set; }
 
         public SessionNumber Retried { get; set; }
+
+        public MessageOrigin Origin { get; set; }
     }
 }

@@ -225,11 +225,13 @@ internal sealed class MessageHub
     private void CarryOwn(EngineSession session, Request request)
     {
         var asker = new Asker(session, null, request.Id);
+        MessageOrigin origin = session.PublishesCommits ? MessageOrigin.Of(request) : default;
         if (session.PublishesCommits && (request.Flags & LossNotice.Flag) != RequestFlags.None)
         {
             request = LossNotice.For((ChannelKind)request.Argument, request.Key);
         }
 
+        origin.Stamp(ref request);
         _usedRelay = _relay is [var relay] && _open.IsEmpty ? relay : _usedRelay;
         request.Session = _sender.NextNumber();
         Carry(asker, request, toOthers: true);
@@ -282,8 +284,9 @@ internal sealed class MessageHub
                 Service?.Handle(request.Value, replies);
             }
         }
-        else if (request.Operation == LossNotice.Operation)
+        else if (_order.IsOvertaken(MessageOrigin.Of(request), _clock.Micros) || request.Operation == LossNotice.Operation)
         {
+            // A leader that hung may still publish its last commits. They count as lost, since they would arrive out of order.
             long lostMicros = LossNotice.LatestMicros(request.TimeoutMs, _clock.Micros);
             question.Add(AddLoss((ChannelKind)request.Argument, request.Key, lostMicros));
         }

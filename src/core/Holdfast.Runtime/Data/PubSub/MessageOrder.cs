@@ -1,5 +1,7 @@
 using System.Runtime.InteropServices;
 using Holdfast.Api;
+using Holdfast.Consensus;
+using Holdfast.Primitives;
 
 namespace Holdfast.Runtime.Data.PubSub;
 
@@ -13,6 +15,7 @@ internal sealed class MessageOrder
     private const long SilentMicros = 60_000_000;
 
     private readonly Dictionary<ulong, (ulong Last, long HeardMicros)> _senders = [];
+    private readonly Dictionary<PartitionId, (Term Term, long HeardMicros)> _terms = [];
     private long _nextLookMicros;
 
     /// <summary>Whether a message is newer than all that came from its sender.</summary>
@@ -26,6 +29,25 @@ internal sealed class MessageOrder
 
         sender = (number.Sequence, nowMicros);
         return true;
+    }
+
+    /// <summary>Records a commit's message or notice. Returns whether a later leader of its partition has already sent one.</summary>
+    public bool IsOvertaken(MessageOrigin origin, long nowMicros)
+    {
+        if (origin.IsNone)
+        {
+            return false;
+        }
+
+        // A term is forgotten, because a proxy can outlive the cluster that had it.
+        ref (Term Term, long HeardMicros) last = ref CollectionsMarshal.GetValueRefOrAddDefault(_terms, origin.Partition, out _);
+        if (origin.Term < last.Term && nowMicros - last.HeardMicros <= SilentMicros)
+        {
+            return true;
+        }
+
+        last = (origin.Term, nowMicros);
+        return false;
     }
 
     /// <summary>Forgets who was silent for long.</summary>

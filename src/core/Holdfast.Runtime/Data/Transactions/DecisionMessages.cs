@@ -68,8 +68,10 @@ internal static class DecisionMessages
         }
 
         Request request = client.Request.Decode();
-        return BatchMessages.WithReceivers(
-            reply, client.Receivers ?? publisher.ReceiversOfRetry(client.Home.Messages?.Receivers, request.Session, request.Messages));
+        var origin = new MessageOrigin(client.Home.Group.Partition, client.Home.AppliedTerm);
+        byte[] receivers = client.Receivers
+            ?? publisher.ReceiversOfRetry(client.Home.Messages?.Receivers, request.Session, request.Messages, origin);
+        return BatchMessages.WithReceivers(reply, receivers);
     }
 
     // A run on copies that fails is committed too, without changes.
