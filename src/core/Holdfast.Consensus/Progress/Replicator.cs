@@ -96,7 +96,7 @@ internal sealed class Replicator(RaftReplica replica)
         }
 
         // Followers can commit an entry before it is durable here. Until then, the disk may have an older one in its place.
-        // The read goes on into the log in memory, whose start moves meanwhile. Otherwise the follower would never reach it.
+        // The read continues into the log in memory, whose start moves meanwhile. Otherwise the follower would never reach it.
         if (peer.TryStartRead(LogIndex.Min(replica.Log.Commit, replica.Writes.Durable)) is { } request)
         {
             ready.LogReadList.Add(request);

@@ -8,7 +8,7 @@ namespace Holdfast.Placement;
 /// <param name="Directed">The requests of clients that the cluster has sent to this node, and would send elsewhere.</param>
 public readonly record struct TrafficSample(double Total, double Spanning, double Directed);
 
-/// <summary>What <see cref="LeaderPolicy"/> decides.</summary>
+/// <summary>The decision of <see cref="LeaderPolicy"/>.</summary>
 /// <param name="IsGathered">Whether the leaders are to be on one node.</param>
 /// <param name="Followed">That node, if the clients have chosen it.</param>
 public readonly record struct LeaderChoice(bool IsGathered, NodeId? Followed = null);

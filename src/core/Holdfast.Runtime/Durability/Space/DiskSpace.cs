@@ -49,7 +49,7 @@ internal sealed class DiskSpace : ISegmentSpace
 
     /// <summary>
     /// Whether log may be kept for lagging followers. That ends well before <see cref="IsLow"/>, because freeing the log can take a
-    /// snapshot, during which writes go on.
+    /// snapshot, during which writes continue.
     /// </summary>
     public bool HasRoomForFollowers => Free >= Reserve + (_snapshotBytes() / 4) + (2 * SegmentsForDeletes * _segmentBytes);
 

@@ -77,7 +77,7 @@ internal sealed class SpaceKeeper(
         space.LetDip(log.HeldBytes > 0 && snapshots.IsIdle && !receiver.IsReceiving);
     }
 
-    /// <summary>What is due each second, however much is free, and when the log for a follower was given up.</summary>
+    /// <summary>Runs each second, regardless of the free space, and when a follower's log is no longer kept.</summary>
     public void LetLogGo()
     {
         foreach (Replica replica in groups.All)

@@ -28,7 +28,7 @@ internal sealed class WriteProposer(RequestPathSetup setup, ReplyRoom replyRoom,
     /// <summary>Whether a small write of this node's own clients may be proposed.</summary>
     public bool HasRoomForLocal(PartitionReplica replica) => IsBelowLocalLimits(replica, bytes: 0);
 
-    /// <summary>Whether a write may go on now. A forwarded write always may, and waits for room later.</summary>
+    /// <summary>Whether a write may proceed now. A forwarded write always may, and waits for room later.</summary>
     public bool HasRoomFor(in LeaderRequest write) => write.Session.IsForwarder || IsBelowLocalLimits(write.Replica, EntryBytesOf(write));
 
     /// <summary>
