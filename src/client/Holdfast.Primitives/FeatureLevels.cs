@@ -31,6 +31,9 @@ public static class FeatureLevels
     /// <summary>The first level at which keys may hold JSON documents.</summary>
     public const uint Documents = 18;
 
+    /// <summary>The first level at which slots can move between partitions, and partitions can be added.</summary>
+    public const uint Resizing = 19;
+
     /// <summary>The first level at which every leader checks that a command decodes before it proposes it.</summary>
     public const uint CheckedCommands = 19;
 

@@ -109,6 +109,12 @@ public sealed class KeyspaceState : IDisposable
     /// <summary>The number of changes so far. A flush is one change, and a write over an expired key is two.</summary>
     public Revision Revision => Store.Clock.Revision;
 
+    /// <summary>The slots that it owns since its last hand-over; null before the first.</summary>
+    public SlotSet? Slots { get; internal set; }
+
+    /// <summary>The id of the last move that it took part in (<see cref="SlotLayout.VersionOf"/>).</summary>
+    public uint SlotVersion { get; internal set; }
+
     /// <summary>Group time in Unix ms: the highest timestamp applied. A key is absent from its deadline on, even if still stored.</summary>
     public ulong TimeMs => Store.Clock.TimeMs;
 

@@ -10,7 +10,7 @@ namespace Holdfast.Oracle.Checking;
 /// <param name="isStrict">Whether <c>pipeline-order</c> is strict.</param>
 internal sealed class RequiredOrder(int partitions, bool isStrict)
 {
-    private readonly SlotRanges _ranges = new(partitions);
+    private readonly SlotLayout _ranges = new(partitions);
 
     /// <summary>Whether the operation at the first index of the history must take effect before the one at the second.</summary>
     public bool Precedes(History history, int first, int second)

@@ -339,7 +339,7 @@ public sealed class FakeGate(int partitions = 4) : IRequestGate
             return true;
         }
 
-        public PartitionId? PartitionOf(ReadOnlySpan<byte> key) => new SlotRanges(gate._partitions).PartitionOf(SlotHash.Of(key));
+        public PartitionId? PartitionOf(ReadOnlySpan<byte> key) => new SlotLayout(gate._partitions).PartitionOf(SlotHash.Of(key));
 
         public long? Admit(in Request request, long heldBytes) => long.MaxValue;
 

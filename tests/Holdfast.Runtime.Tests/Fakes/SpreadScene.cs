@@ -9,7 +9,7 @@ internal sealed class SpreadScene : IDisposable
 {
     public const int Partitions = 16;
 
-    private static readonly SlotRanges Ranges = new(Partitions);
+    private static readonly SlotLayout Ranges = new(Partitions);
 
     public SpreadScene(int nodes = 3, uint level = FeatureLevels.Newest, int sliceSteps = Keyspace.KeyspaceOptions.DefaultSliceSteps)
     {

@@ -52,6 +52,8 @@ internal sealed class RespFrontEnds
     {
         public int PartitionCount => first.PartitionCount;
 
+        public SlotLayout? Layout => PartitionCount > 0 ? own.Layout : null;
+
         public int MaxValueBytes => first.MaxValueBytes;
 
         public IRequestSession Open(IReplySink sink) => own.Open(sink);

@@ -316,7 +316,7 @@ public sealed class SeedRunner : IDisposable
             ? DeadlineBound.Apply(history, _world.ClocksLostAt, _world.Hosts.Min(host => host.Clock.EarliestReading))
             : [];
 
-    private int PartitionOf(string key) => (int)new SlotRanges(_options.World.Partitions)
+    private int PartitionOf(string key) => (int)new SlotLayout(_options.World.Partitions)
         .PartitionOf(SlotHash.Of(Encoding.Latin1.GetBytes(key), PartitionBy.Key)).Value;
 
     private SeedResult Result(LinearizabilityResult order) => new()

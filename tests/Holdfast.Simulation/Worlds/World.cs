@@ -170,7 +170,7 @@ public sealed class World : IDisposable
 
     /// <summary>The partition that a key lies in.</summary>
     internal PartitionId PartitionOf(string key) =>
-        new SlotRanges(Options.Partitions).PartitionOf(SlotHash.Of(Encoding.Latin1.GetBytes(key)));
+        new SlotLayout(Options.Partitions).PartitionOf(SlotHash.Of(Encoding.Latin1.GetBytes(key)));
 
     internal void Record(TraceKind kind, int node, long detail = 0, ulong content = 0, object? note = null) =>
         Trace.Record(Now, kind, node, detail, content, note);

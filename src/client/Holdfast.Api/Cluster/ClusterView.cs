@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Holdfast.Primitives;
 
 namespace Holdfast.Api;
 
@@ -100,6 +101,10 @@ public sealed record ClusterView
 
     /// <summary>The partitions by id.</summary>
     public required IReadOnlyList<PartitionView> Partitions { get; init; }
+
+    /// <summary>The owners of the slots; null until the node knows its cluster.</summary>
+    [JsonIgnore]
+    public SlotLayout? Layout { get; init; }
 
     /// <summary>Where replicas go; null until the node knows its cluster.</summary>
     public PlacementView? Placement { get; init; }

@@ -104,6 +104,9 @@ public enum FaultCode : byte
 
     /// <summary>The key holds another type than the operation works with.</summary>
     WrongType = 27,
+
+    /// <summary>The request is for slots that are moving, or have moved, to another partition.</summary>
+    Moved = 28,
 }
 
 /// <summary>A failed request: why, whether it took effect, and what to do.</summary>

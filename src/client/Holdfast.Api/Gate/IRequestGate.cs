@@ -1,3 +1,5 @@
+using Holdfast.Primitives;
+
 namespace Holdfast.Api;
 
 /// <summary>
@@ -8,6 +10,9 @@ public interface IRequestGate
 {
     /// <summary>The number of partitions; zero until the node knows its cluster.</summary>
     int PartitionCount { get; }
+
+    /// <summary>The owners of the slots, as this gate's engine knows them; null while <see cref="PartitionCount"/> is zero.</summary>
+    SlotLayout? Layout => PartitionCount is > 0 and int partitions ? new SlotLayout(partitions) : null;
 
     /// <summary>The largest value that the cluster takes, in bytes.</summary>
     int MaxValueBytes { get; }

@@ -20,6 +20,7 @@ public ref struct Request
     public const int HeaderBytes = 48;
 
     private const byte FormatVersion = 1;
+    private const int BindingShift = 30;
 
     /// <summary>What is asked.</summary>
     public Operation Operation;
@@ -35,6 +36,16 @@ public ref struct Request
 
     /// <summary>The partition, for operations without a key.</summary>
     public PartitionId Partition;
+
+    /// <summary>For an operation with a key: whether it is tied to <see cref="Partition"/>. The two highest bits of that field.</summary>
+    public Binding Binding;
+
+    /// <summary>
+    /// For an operation on all keys of a partition: the partition's <see cref="SlotLayout.VersionOf"/> in the sender's layout. If the
+    /// partition has another, the request fails with <see cref="FaultCode.Moved"/>. Null if the sender doesn't know that slots can move,
+    /// which only a partition of version zero accepts.
+    /// </summary>
+    public uint? SlotVersion;
 
     /// <summary>The revision of a condition, the bound of a <see cref="Operation.Clear"/> (zero: now), or how much a listing shows of each value (zero: all).</summary>
     public Revision Revision;
@@ -122,7 +133,7 @@ public ref struct Request
         BinaryPrimitives.WriteUInt16LittleEndian(header[6..], (ushort)Flags);
         BinaryPrimitives.WriteUInt64LittleEndian(header[8..], Id);
         BinaryPrimitives.WriteUInt32LittleEndian(header[16..], TimeoutMs);
-        BinaryPrimitives.WriteUInt32LittleEndian(header[20..], Partition.Value);
+        BinaryPrimitives.WriteUInt32LittleEndian(header[20..], Partition.Value | ((uint)Binding << BindingShift));
         BinaryPrimitives.WriteUInt64LittleEndian(header[24..], Revision.Value);
         BinaryPrimitives.WriteInt64LittleEndian(header[32..], Argument);
         BinaryPrimitives.WriteUInt16LittleEndian(header[40..], (ushort)Key.Length);
@@ -184,6 +195,10 @@ public ref struct Request
 
     /// <summary>Changes the argument of an encoded request.</summary>
     public static void SetArgument(Span<byte> encoded, long argument) => BinaryPrimitives.WriteInt64LittleEndian(encoded[32..], argument);
+
+    /// <summary>Ties an encoded request on keys to a partition.</summary>
+    public static void Bind(Span<byte> encoded, PartitionId partition, Binding binding) =>
+        BinaryPrimitives.WriteUInt32LittleEndian(encoded[20..], partition.Value | ((uint)binding << BindingShift));
 
     /// <summary>Changes the timeout of an encoded request.</summary>
     public static void SetTimeout(Span<byte> encoded, uint timeoutMs) => BinaryPrimitives.WriteUInt32LittleEndian(encoded[16..], timeoutMs);
@@ -262,7 +277,9 @@ public ref struct Request
         request.Flags = (RequestFlags)BinaryPrimitives.ReadUInt16LittleEndian(header[6..]);
         request.Id = BinaryPrimitives.ReadUInt64LittleEndian(header[8..]);
         request.TimeoutMs = BinaryPrimitives.ReadUInt32LittleEndian(header[16..]);
-        request.Partition = new PartitionId(BinaryPrimitives.ReadUInt32LittleEndian(header[20..]));
+        uint partition = BinaryPrimitives.ReadUInt32LittleEndian(header[20..]);
+        request.Partition = new PartitionId(partition & ((1 << BindingShift) - 1));
+        (request.Binding, request.SlotVersion) = ((Binding)(partition >> BindingShift), null);
         request.Revision = new Revision(BinaryPrimitives.ReadUInt64LittleEndian(header[24..]));
         request.Argument = BinaryPrimitives.ReadInt64LittleEndian(header[32..]);
         request.Key = frame.Slice(HeaderBytes + extensionLength, keyLength);

@@ -19,6 +19,7 @@ namespace Holdfast.Api;
 /// 131 the limit for the reply to a write: bytes u32
 /// 132 the forwarded write that this one follows: sequence u64
 /// 133 the time of a write or listing: ms since the Unix epoch u64
+/// 134 the version of the partition's slots: u32
 /// </code>
 /// A field of an unknown type is skipped when the type is 128 or above. Below, it could change what the request means: the request is
 /// then one for an operation that this version does not know.
@@ -56,6 +57,9 @@ internal static class RequestExtension
     /// <summary>Versions that skip it log the write at once. Its checks still hold.</summary>
     private const byte TimeType = 133;
 
+    /// <summary>Versions that skip it never move slots.</summary>
+    private const byte SlotVersionType = 134;
+
     /// <summary>Commands don't check results that are always short, so a limit must leave room for those.</summary>
     private const int MinReplyLimit = 64 << 10;
 
@@ -78,6 +82,7 @@ internal static class RequestExtension
         + (request.Collections is null ? 0 : FieldHeaderBytes + CollectionsBytes)
         + (request.ReplyLimit == 0 ? 0 : FieldHeaderBytes + sizeof(uint))
         + (request.TimeMs == 0 ? 0 : FieldHeaderBytes + sizeof(ulong))
+        + (request.SlotVersion is null ? 0 : FieldHeaderBytes + sizeof(uint))
         + (request.Follows is null ? 0 : FollowsFieldBytes);
 
     /// <summary>Writes the fields into a span of exactly <see cref="SizeOf"/> bytes.</summary>
@@ -140,6 +145,11 @@ internal static class RequestExtension
         if (request.TimeMs != 0)
         {
             BinaryPrimitives.WriteUInt64LittleEndian(Field(ref output, TimeType, sizeof(ulong)), request.TimeMs);
+        }
+
+        if (request.SlotVersion is { } version)
+        {
+            BinaryPrimitives.WriteUInt32LittleEndian(Field(ref output, SlotVersionType, sizeof(uint)), version);
         }
 
         if (request.Follows is { } follows)
@@ -224,6 +234,9 @@ internal static class RequestExtension
             case TimeType:
                 request.TimeMs = field.Length == sizeof(ulong) ? BinaryPrimitives.ReadUInt64LittleEndian(field) : 0;
                 return request.TimeMs != 0;
+            case SlotVersionType:
+                request.SlotVersion = field.Length == sizeof(uint) ? BinaryPrimitives.ReadUInt32LittleEndian(field) : null;
+                return request.SlotVersion is not null;
             default:
                 request.Operation = type < FirstSkippableType ? default : request.Operation;
                 return true;

@@ -262,6 +262,15 @@ public enum Operation : byte
 
     /// <summary>Between nodes: frees the results of the session numbers that <see cref="Request.Value"/> lists as closed.</summary>
     ReleaseResults = 57,
+
+    /// <summary>Between nodes: the first step of a hand-over of slots (docs/adr/0085). The source packs their keys into a parcel.</summary>
+    GiveSlots = 58,
+
+    /// <summary>Between nodes: the target of a hand-over inserts the parcel in <see cref="Request.Value"/>.</summary>
+    TakeSlots = 59,
+
+    /// <summary>Between nodes: the source frees the parcel of the move that <see cref="Request.Argument"/> names.</summary>
+    DropParcel = 60,
 }
 
 /// <summary>How an operation is to be done. The numbers are on the wire: never change or reuse one.</summary>

@@ -69,6 +69,9 @@ public sealed record OperationRow(string Name, OperationPlace Place, KeyUse Keys
     /// <summary>Whether it is a step of a transaction over several partitions, which only nodes ask for.</summary>
     public bool IsStep { get; init; }
 
+    /// <summary>Whether it is a step of a hand-over of slots, which only nodes request.</summary>
+    public bool IsHandOver { get; init; }
+
     /// <summary>Whether it is for operators.</summary>
     public bool IsAdmin { get; init; }
 

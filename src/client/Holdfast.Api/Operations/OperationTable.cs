@@ -1,3 +1,5 @@
+using Holdfast.Primitives;
+
 using System.Runtime.CompilerServices;
 
 namespace Holdfast.Api;
@@ -97,7 +99,15 @@ public static class OperationTable
         {
             IsAdmin = true, IsWrite = true, Refuses = ~RequestFlags.None,
         },
+        OfHandOver("give-slots"),
+        OfHandOver("take-slots"),
+        OfHandOver("drop-parcel"),
     }];
+
+    private static OperationRow OfHandOver(string name) => new(name, OperationPlace.Request, KeyUse.None)
+    {
+        IsHandOver = true, IsWrite = true, IsAdmin = true, NeedsTime = true, Level = FeatureLevels.Resizing, Refuses = ~RequestFlags.None,
+    };
 
     private static OperationRow OfScripts(string name, OperationPlace place, KeyUse keys) =>
         new(name, place, keys) { Command = "eval", IsWrite = true, Refuses = ~RequestFlags.None };

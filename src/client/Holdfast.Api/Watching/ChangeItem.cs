@@ -34,6 +34,9 @@ public enum ChangeKind : byte
     /// The value can also be a <see cref="ChangeItem.FinalEdit"/>.
     /// </summary>
     Events = 7,
+
+    /// <summary>No change of a key, but the marker of a hand-over. Its value is a <see cref="SlotMarker"/>, and it has no key.</summary>
+    Slots = 8,
 }
 
 /// <summary>
@@ -172,7 +175,7 @@ public ref struct ChangeItem
         bool hasCause = (page[1] & CauseMark) != 0;
         long size = end + ((page[1] & TransactionMark) * TransactionId.Size) + (hasCause ? ChangeCause.Size : 0);
         bool hasUnknownMarks = page[1] > (TransactionMark | EvictedMark | LacksValueMark | CauseMark);
-        bool hasUnknownKind = (ChangeKind)page[0] is < ChangeKind.Put or ChangeKind.Evict or > ChangeKind.Events;
+        bool hasUnknownKind = (ChangeKind)page[0] is < ChangeKind.Put or ChangeKind.Evict or > ChangeKind.Slots;
         if (hasUnknownKind || hasUnknownMarks || size > page.Length
             || (hasCause && ChangeCause.Read(page[(int)(size - ChangeCause.Size)..]) == default))
         {

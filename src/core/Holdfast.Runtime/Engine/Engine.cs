@@ -95,6 +95,9 @@ public sealed partial class Engine : IEngine, IMemoryControl
     public int PartitionCount => _parts.Node.PartitionCount;
 
     /// <inheritdoc/>
+    public SlotLayout? Layout => _parts.Requests.Table.Layout;
+
+    /// <inheritdoc/>
     public int MaxValueBytes => _parts.Node.MaxValueBytes;
 
     /// <inheritdoc/>

@@ -10,6 +10,9 @@ public interface IEngine : IDisposable
     /// <summary>The number of partitions; zero until the cluster is known. Any thread may ask.</summary>
     int PartitionCount { get; }
 
+    /// <summary>The owners of the slots, by this engine's map; null until it has one. Thread-safe.</summary>
+    SlotLayout? Layout { get; }
+
     /// <summary>The longest value, in bytes. Any thread may ask.</summary>
     int MaxValueBytes { get; }
 

@@ -22,6 +22,9 @@ internal sealed class LoopGate(IReadOnlyList<RunningEngine> engines, int own = 0
     public int PartitionCount => heldBy is { IsPending: true } ? 0 : _first.PartitionCount;
 
     /// <inheritdoc/>
+    public SlotLayout? Layout => PartitionCount > 0 ? engines[own].Engine.Layout : null;
+
+    /// <inheritdoc/>
     public int MaxValueBytes => _first.MaxValueBytes;
 
     /// <inheritdoc/>

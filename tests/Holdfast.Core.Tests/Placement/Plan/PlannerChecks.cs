@@ -77,7 +77,7 @@ internal static class PlannerChecks
 
     private static double LevelAt(Func<double, double> taken, double wanted)
     {
-        (double low, double high) = (0, SlotRanges.MaxPartitions + 1);
+        (double low, double high) = (0, SlotLayout.MaxPartitions + 1);
         for (int i = 0; i < 80; i++)
         {
             double middle = (low + high) / 2;

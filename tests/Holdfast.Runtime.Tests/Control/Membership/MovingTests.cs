@@ -63,7 +63,7 @@ public sealed class MovingTests : IDisposable
     public void While_a_replica_is_copied_no_stale_read_finds_a_key_missing()
     {
         Write(60);
-        string key = _written.Keys.First(key => new SlotRanges(Partitions).PartitionOf(SlotHash.Of(Encoding.UTF8.GetBytes(key))).Value == 0);
+        string key = _written.Keys.First(key => new SlotLayout(Partitions).PartitionOf(SlotHash.Of(Encoding.UTF8.GetBytes(key))).Value == 0);
         (_, uint to) = Move();
         var stale = new RecordingSink();
         _cluster.Until(() =>

@@ -346,7 +346,7 @@ public sealed class RescueTests : IDisposable
         Request put = SpaceCalls.Txn(space, SpaceTxn.Of(new SpacePut("key"u8.ToArray(), "value"u8.ToArray()))).ToRequest();
         Assert.True(Ask(Fakes.Requests.Encode(put with { Id = ++_id, TimeoutMs = 30_000 })).IsDone);
         Slot slot = SlotHash.Of(space.Key.Span);
-        GroupId group = new SlotRanges(Partitions).PartitionOf(slot).Group;
+        GroupId group = new SlotLayout(Partitions).PartitionOf(slot).Group;
         return _cluster.Nodes.Max(node =>
             ((PartitionReplica)node.Engine.FindReplica(group)!).Machine.State.SpaceHeaderOf(slot, space.Key.Span).Revision);
     }
@@ -354,7 +354,7 @@ public sealed class RescueTests : IDisposable
     /// <summary>All keys can be read but those of groups of which nothing was left.</summary>
     private void CheckAllBut(IEnumerable<GroupOutlook> gone)
     {
-        var ranges = new SlotRanges(Partitions);
+        var ranges = new SlotLayout(Partitions);
         HashSet<GroupId> groups = [.. gone.Select(group => group.Group)];
         foreach ((string key, string value) in _written.ToArray())
         {

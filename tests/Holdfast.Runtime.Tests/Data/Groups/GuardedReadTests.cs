@@ -18,7 +18,7 @@ public sealed class GuardedReadTests : IDisposable, IIncidentLog
     public void An_exception_in_a_read_fails_that_request_and_is_logged()
     {
         // The missing clock stands for any bug that a read reaches.
-        var broken = new PartitionMachine(Machine.State, default, default, default, clock: null!);
+        var broken = new PartitionMachine(Machine.State, default, Machine.Slots, default, clock: null!);
         Reply reply = GuardedRead.Run(broken, new Request { Id = 7, Operation = Operation.Deadline }, default, new() { Log = this }, out _);
 
         Assert.Equal((7UL, FaultCode.InvalidArgument, Outcome.NotApplied), (reply.Id, reply.Fault, reply.Outcome));

@@ -35,7 +35,7 @@ public sealed class IndexBuildOrderTests
         cluster.Until(() => replicas.All(IsBuilt));
     }
 
-    private static uint PartitionOf(byte[] key) => new SlotRanges(Partitions).PartitionOf(SlotHash.Of(key)).Value;
+    private static uint PartitionOf(byte[] key) => new SlotLayout(Partitions).PartitionOf(SlotHash.Of(key)).Value;
 
     private static bool IsBuilt(PartitionReplica replica) => replica.Machine.State.Indexes is { IsBuilding: false, UsedBytes: > 0 };
 }

@@ -77,7 +77,7 @@ public sealed class BatchTests : IDisposable
     [Fact]
     public void Keys_of_several_slots_of_one_partition_are_one_change()
     {
-        var ranges = new SlotRanges(4);
+        var ranges = new SlotLayout(4);
         string[] keys = [.. Enumerable.Range(0, 100).Select(i => $"k{i}")];
         PartitionId PartitionOf(string key) => ranges.PartitionOf(SlotHash.Of(Encoding.UTF8.GetBytes(key)));
         string[] together = [.. keys.Where(key => PartitionOf(key) == PartitionOf(keys[0]))];

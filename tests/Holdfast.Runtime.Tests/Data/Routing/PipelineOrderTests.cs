@@ -383,7 +383,7 @@ public sealed class PipelineOrderTests : IDisposable
     }
 
     private static string KeyIn(uint partition, int skip = 0) => Enumerable.Range(0, 1000).Select(i => $"k{i}")
-        .Where(key => new SlotRanges(Partitions).PartitionOf(SlotHash.Of(Encoding.UTF8.GetBytes(key))).Value == partition).ElementAt(skip);
+        .Where(key => new SlotLayout(Partitions).PartitionOf(SlotHash.Of(Encoding.UTF8.GetBytes(key))).Value == partition).ElementAt(skip);
 
     private static PartitionReplica ReplicaOf(TestNode node) => (PartitionReplica)node.Engine.FindReplica(new PartitionId(0).Group)!;
 

@@ -196,7 +196,7 @@ public sealed class BlockedKeyTests : IDisposable
     }
 
     private static string TagOf(int partition) => Enumerable.Range(0, 1_000).Select(static i => $"{{k{i}}}")
-        .First(key => new SlotRanges(Partitions).PartitionOf(SlotHash.Of(Encoding.UTF8.GetBytes(key))).Value == partition);
+        .First(key => new SlotLayout(Partitions).PartitionOf(SlotHash.Of(Encoding.UTF8.GetBytes(key))).Value == partition);
 
     /// <summary>Partition 0 is lost while it decides a transaction that writes A and reads R.</summary>
     private void LeaveLocks()

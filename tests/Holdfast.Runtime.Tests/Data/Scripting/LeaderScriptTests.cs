@@ -20,7 +20,7 @@ public sealed class LeaderScriptTests : IDisposable
     private readonly RecordingSink _sink = new();
     private TestCluster _cluster = null!;
     private TestProxy _proxy = null!;
-    private SlotRanges _ranges = null!;
+    private SlotLayout _ranges = null!;
     private ulong _lastId;
 
     private int Runs => _loaders.Values.Sum(loader => loader.Runs);
@@ -406,7 +406,7 @@ public sealed class LeaderScriptTests : IDisposable
 
     private void Start(int nodes = 3, int partitions = Partitions)
     {
-        _ranges = new SlotRanges(partitions);
+        _ranges = new SlotLayout(partitions);
         _cluster = TestCluster.Formed(nodes, partitions);
         _proxy = _cluster.StartProxy("proxy:1", join: 0);
         _cluster.Until(() => _proxy.WaitingFor is null);

@@ -216,7 +216,7 @@ public sealed class LostPartitionTests : IDisposable
 
     private static string KeyIn(int partition)
     {
-        var ranges = new SlotRanges(Partitions);
+        var ranges = new SlotLayout(Partitions);
         return Enumerable.Range(0, 1_000).Select(static i => $"{{k{i}}}")
             .First(key => ranges.PartitionOf(SlotHash.Of(Encoding.UTF8.GetBytes(key))).Value == partition);
     }

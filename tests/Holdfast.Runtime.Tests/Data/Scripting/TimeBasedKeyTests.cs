@@ -21,7 +21,7 @@ public sealed class TimeBasedKeyTests
         TestProxy proxy = cluster.StartProxy("proxy:1", join: 0);
         cluster.Until(() => proxy.WaitingFor is null);
         cluster.Network.DelayMs = static (_, _) => DelayMs;
-        uint leader = cluster.LeaderOf((int)new SlotRanges(Partitions).PartitionOf(SlotHash.Of("{a}"u8)).Value)!.Value;
+        uint leader = cluster.LeaderOf((int)new SlotLayout(Partitions).PartitionOf(SlotHash.Of("{a}"u8)).Value)!.Value;
         var client = new CommandClient(cluster);
         var script = new TimeBasedScript(cluster);
         var sink = new RecordingSink();

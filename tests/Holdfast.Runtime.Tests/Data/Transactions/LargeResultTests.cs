@@ -21,7 +21,7 @@ public sealed class LargeResultTests
 
         Request request = batch.ToRequest("k0"u8);
         request.Value = SharedArrays.Keep(request.Value);
-        var ranges = new SlotRanges(4);
+        var ranges = new SlotLayout(4);
 
         long before = GC.GetAllocatedBytesForCurrentThread();
         SpreadBatch split = SpreadBatch.TrySplit(request, default, ranges, default)!;

@@ -56,7 +56,7 @@ public sealed class LostHomeTests : IDisposable
 
     private static string KeyIn(uint partition)
     {
-        var ranges = new SlotRanges(Partitions);
+        var ranges = new SlotLayout(Partitions);
         return Enumerable.Range(0, 1000).Select(i => $"k{i}").First(key => ranges.PartitionOf(SlotHash.Of(Encoding.UTF8.GetBytes(key))).Value == partition);
     }
 }

@@ -277,7 +277,7 @@ public sealed partial class MoveTests : IDisposable
 
     private static string TagIn(int partition)
     {
-        var ranges = new SlotRanges(Partitions);
+        var ranges = new SlotLayout(Partitions);
         return Enumerable.Range(0, 1000)
             .Select(i => $"{{k{i}}}")
             .First(key => ranges.PartitionOf(SlotHash.Of(Encoding.UTF8.GetBytes(key))).Value == partition);

@@ -408,7 +408,7 @@ public sealed class TransactionTests : IDisposable
 
     private static string KeyIn(int partition)
     {
-        var ranges = new SlotRanges(Partitions);
+        var ranges = new SlotLayout(Partitions);
         return Enumerable.Range(0, 1000).Select(i => $"k{i}").First(key => ranges.PartitionOf(SlotHash.Of(Encoding.UTF8.GetBytes(key))).Value == partition);
     }
 }

@@ -58,7 +58,7 @@ public sealed class RecoveryTests : IDisposable
     {
         // At the leader: what other nodes pass on is in sessions, and would count once in any case.
         const int Increments = 1000;
-        uint leader = _cluster.LeaderOf((int)new SlotRanges(2).PartitionOf(SlotHash.Of("n"u8)).Value)!.Value;
+        uint leader = _cluster.LeaderOf((int)new SlotLayout(2).PartitionOf(SlotHash.Of("n"u8)).Value)!.Value;
         IRequestSession session = _cluster[leader].Engine.Open(_sink);
         for (int i = 0; i < Increments; i++)
         {

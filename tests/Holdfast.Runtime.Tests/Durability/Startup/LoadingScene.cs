@@ -41,7 +41,7 @@ internal sealed class LoadingScene : IDisposable
 
     public string KeyOf(int partition, string name) => Enumerable.Range(0, int.MaxValue)
         .Select(i => $"{name}{i}")
-        .First(key => new SlotRanges(_partitions).PartitionOf(SlotHash.Of(Encoding.UTF8.GetBytes(key))).Value == partition);
+        .First(key => new SlotLayout(_partitions).PartitionOf(SlotHash.Of(Encoding.UTF8.GetBytes(key))).Value == partition);
 
     /// <summary>Some nodes lose their power together, and start again.</summary>
     public void Restart(params uint[] nodes)

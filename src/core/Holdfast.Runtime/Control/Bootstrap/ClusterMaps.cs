@@ -60,6 +60,12 @@ internal static class ClusterMaps
     /// <summary>The newest map that a node has written down; null before the first.</summary>
     public static ClusterMap? NewestOf(Manifest manifest) => manifest.NewestMap ?? manifest.Map;
 
+    /// <summary>The owners of the slots.</summary>
+    public static SlotLayout LayoutOf(ClusterMap map) =>
+        map.Layout.IsEmpty ? new SlotLayout(map.Partitions.Count)
+        : SlotLayout.TryRead(map.Layout.Span, out SlotLayout? layout) ? layout
+        : throw Invariant.Unreachable("a map has a valid layout");
+
     /// <summary>What decides a key's slot.</summary>
     public static PartitionBy PartitionByOf(ClusterSettings settings) => settings.PartitionByFirstLevel ? PartitionBy.FirstLevel : PartitionBy.Key;
 

@@ -36,7 +36,7 @@ internal static class RaisedRevisions
     {
         PendingRescue rescue = manifest.PendingRescue;
         List<byte[]> commands = rescue.Revision > 0 ? [Encode(Command.Skip(new Revision(rescue.Revision)))] : [];
-        var ranges = new SlotRanges(manifest.Map.Partitions.Count);
+        var ranges = new SlotLayout(manifest.Map.Partitions.Count);
         PartitionBy partitionBy = manifest.Formation.Settings.PartitionByFirstLevel ? PartitionBy.FirstLevel : PartitionBy.Key;
         foreach (string name in rescue.Spaces.Count == 0 ? [] : rescue.Spaces.Union(servedSpaces))
         {

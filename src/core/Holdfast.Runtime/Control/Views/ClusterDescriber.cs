@@ -45,7 +45,7 @@ internal sealed class ClusterDescriber(
         }
 
         var missing = new MissingReplicas(Partitions: 0, EffectiveReplicas(), ClusterMaps.NewestOf(manifest())?.IsPaused ?? false);
-        if (ClusterMaps.NewestOf(manifest()) is { } map && table.Ranges is { } ranges)
+        if (ClusterMaps.NewestOf(manifest()) is { } map && table.Layout is { } ranges)
         {
             for (int i = 0; i < map.Partitions.Count; i++)
             {
@@ -83,6 +83,7 @@ internal sealed class ClusterDescriber(
             Problems = [.. problems, .. RestoreRecords.ProblemsOf(restores)],
             Nodes = nodes,
             Partitions = partitions,
+            Layout = table.Layout,
             Load = load,
         };
     }
@@ -203,9 +204,9 @@ internal sealed class ClusterDescriber(
     private static DiskState DiskStateOf(NodeReport? report) =>
         report is { DiskState: <= (uint)DiskState.Full } ? (DiskState)report.DiskState : DiskState.Ok;
 
-    private PartitionView DescribePartition(PartitionId partition, PartitionPlacement placement, SlotRanges ranges)
+    private PartitionView DescribePartition(PartitionId partition, PartitionPlacement placement, SlotLayout ranges)
     {
-        SlotRange slots = ranges.RangeOf(partition);
+        SlotRange slots = ranges.SlotsOf(partition).Ranges[0];
         ReplicaFacts? local = table.FactsOf(partition);
         ReplicaFacts? sound = local is { IsSound: true } ? local : null;
         NodeId? leader = table.LeaderOf(partition);

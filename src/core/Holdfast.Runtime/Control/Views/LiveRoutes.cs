@@ -13,16 +13,16 @@ internal sealed class LiveRoutes(NodeId self, RoutingTable table, Func<long> now
     /// <inheritdoc/>
     public NodeId Self => self;
 
-    private SlotRanges Ranges => table.Ranges ?? throw Invariant.Unreachable("routes are asked for once the partitions are known");
+    private SlotLayout Layout => table.Layout ?? throw Invariant.Unreachable("routes are asked for once the partitions are known");
 
     /// <inheritdoc/>
     public int SlotOf(ReadOnlySpan<byte> key) => SlotHash.Of(key, table.PartitionBy).Value;
 
     /// <inheritdoc/>
-    public PartitionId PartitionOf(int slot) => Ranges.PartitionOf(new Slot((ushort)slot));
+    public PartitionId PartitionOf(int slot) => Layout.PartitionOf(new Slot((ushort)slot));
 
     /// <inheritdoc/>
-    public int EngineOf(PartitionId partition) => seat.EngineOf(partition.Group, Ranges.Partitions);
+    public int EngineOf(PartitionId partition) => seat.EngineOf(partition.Group, Layout.Partitions);
 
     /// <inheritdoc/>
     public NodeId? LeaderOf(PartitionId partition) => table.LeaderOf(partition);

@@ -136,7 +136,7 @@ internal sealed partial class PartitionMachine
 
     /// <summary>Whether a request to list or scan keys doesn't continue an earlier page of this partition.</summary>
     public bool IsFirstPage(in Request request) => request.Operation == Operation.Scan
-        ? (ulong)Math.Max(request.Argument, 0) <= ScanCursor.AtSlot(slots.First).Value
+        ? (ulong)Math.Max(request.Argument, 0) <= ScanCursor.AtSlot(Slots.Ranges[0].First).Value
         : (request.Flags & RequestFlags.AfterStart) == RequestFlags.None && request.Collections is not { From: > 0 };
 
     private void Scan(in Request request, ref Reply reply)
@@ -144,6 +144,7 @@ internal sealed partial class PartitionMachine
         PageWork = 0;
         reply.Revision = RevisionOfRead(request);
         _page.ResetWrittenCount();
+        SlotRange slots = Slots.Ranges[0];
         ScanCursor first = ScanCursor.AtSlot(slots.First);
         var from = new ScanCursor(Math.Max((ulong)Math.Max(request.Argument, 0), first.Value));
         ScanCursor end = ScanCursor.AfterSlot(slots.Last);

@@ -14,7 +14,7 @@ namespace Holdfast.Runtime.Data.Groups;
 
 /// <summary>One replica's state of a partition, and how requests are answered from it.</summary>
 internal sealed partial class PartitionMachine(
-    KeyspaceState state, PartitionId partition, SlotRange slots, NodeId self, ClusterClock clock)
+    KeyspaceState state, PartitionId partition, SlotSet firstSlots, NodeId self, ClusterClock clock)
 {
     private ArrayBufferWriter<byte> _page = new();
     private ArrayBufferWriter<byte> _results = new();
@@ -29,6 +29,9 @@ internal sealed partial class PartitionMachine(
 
     /// <summary>Which partition it is.</summary>
     public PartitionId Partition => partition;
+
+    /// <summary>The slots that this state owns. They can be ahead of the map or behind it.</summary>
+    public SlotSet Slots => State.Slots ?? firstSlots;
 
     /// <summary>What decides a key's slot.</summary>
     public PartitionBy PartitionBy { get; set; }

@@ -25,11 +25,11 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
     private readonly NodeId _self;
     private readonly ClusterClock _clock;
 
-    public PartitionReplica(GroupId group, RaftNode raft, KeyspaceState state, SlotRange slots, ClusterClock clock)
+    public PartitionReplica(GroupId group, RaftNode raft, KeyspaceState state, SlotSet firstSlots, ClusterClock clock)
         : base(group, raft)
     {
         _self = raft.Id.Node;
-        Machine = new PartitionMachine(state, group.Partition, slots, _self, clock);
+        Machine = new PartitionMachine(state, group.Partition, firstSlots, _self, clock);
         ReplyEstimates = new ReplyEstimates(Machine);
         Retries = new WriteRetries(Writes, Reads);
         Locks = new PartitionLocks(this);

@@ -21,7 +21,7 @@ internal sealed class RoutedTarget(
     // The Redis front end limits its pending commands itself, and its clients set no deadlines.
     private bool IsNative => client.Order == RequestOrder.SharedKeys;
 
-    public PartitionId? PartitionOf(ReadOnlySpan<byte> key) => table.Ranges is not { } ranges ? null
+    public PartitionId? PartitionOf(ReadOnlySpan<byte> key) => table.Layout is not { } ranges ? null
         : ranges.Partitions == 1 ? default(PartitionId)
         : ranges.PartitionOf(SlotHash.Of(key, table.PartitionBy));
 

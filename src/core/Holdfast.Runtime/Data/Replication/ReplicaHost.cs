@@ -40,7 +40,7 @@ internal sealed class ReplicaHost(
     /// <summary>The replicas that the map wants, by partition.</summary>
     private ReplicaId[][] _desired = [];
 
-    public bool HasStartedPartitions => _table.Ranges is not null;
+    public bool HasStartedPartitions => _table.Layout is not null;
 
     public void StartSystem() => groups.Add(starter.StartSystem());
 

@@ -58,6 +58,6 @@ internal sealed class ReplyPacers
     /// <summary>The partition that serves a read; null if it may use several.</summary>
     public PartitionId? PartitionOf(in Request read) =>
         read.Operation == Operation.Batch ? null
-        : read.Operation.HasKey() ? _table.Ranges?.PartitionOf(SlotHash.Of(read.Key, _table.PartitionBy))
+        : read.Operation.HasKey() ? _table.Layout?.PartitionOf(SlotHash.Of(read.Key, _table.PartitionBy))
         : read.Partition;
 }

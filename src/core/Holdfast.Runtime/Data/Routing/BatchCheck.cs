@@ -10,7 +10,7 @@ namespace Holdfast.Runtime.Data.Routing;
 internal static class BatchCheck
 {
     /// <summary>Why the batch is refused; null when it is not. Also tells whether it needs a coordinator, as across partitions.</summary>
-    public static Fault? Refuse(in Request batch, SlotRanges ranges, PartitionBy partitionBy, int maxValueBytes, out bool isSpread)
+    public static Fault? Refuse(in Request batch, SlotLayout ranges, PartitionBy partitionBy, int maxValueBytes, out bool isSpread)
     {
         isSpread = false;
         int bytes = batch.Value.Length + batch.Messages.Length;
@@ -35,7 +35,7 @@ internal static class BatchCheck
     }
 
     /// <summary>Why a <see cref="Operation.ReadBatch"/> is refused; null when it is not.</summary>
-    public static Fault? RefuseRead(in Request batch, SlotRanges ranges, PartitionBy partitionBy, int maxValueBytes) =>
+    public static Fault? RefuseRead(in Request batch, SlotLayout ranges, PartitionBy partitionBy, int maxValueBytes) =>
         RefuseOperations(batch, batch.Partition, ranges, partitionBy, maxValueBytes, out bool isSpread)
         ?? (isSpread || !OnlyReads(batch)
             ? RequestCheck.Fault(FaultCode.BadRequest, "a read batch must contain only reads, all in one partition")
@@ -59,7 +59,7 @@ internal static class BatchCheck
 
     /// <summary>The same, of the operations alone. In a prepare, a listing is about one partition's share.</summary>
     public static Fault? RefuseOperations(
-        in Request batch, PartitionId home, SlotRanges ranges, PartitionBy partitionBy, int maxValueBytes, out bool isSpread,
+        in Request batch, PartitionId home, SlotLayout ranges, PartitionBy partitionBy, int maxValueBytes, out bool isSpread,
         bool isPrepare = false)
     {
         isSpread = false;
@@ -125,7 +125,7 @@ internal static class BatchCheck
         return false;
     }
 
-    private static Fault? RefuseEffects(in Request request, SlotRanges ranges, PartitionBy partitionBy, int maxValueBytes)
+    private static Fault? RefuseEffects(in Request request, SlotLayout ranges, PartitionBy partitionBy, int maxValueBytes)
     {
         bool isValid = ScriptEffects.TryRead(request.Value, out ScriptEffects effects);
         PartitionId? partition = KeysPlace.Of(request, ranges, partitionBy);

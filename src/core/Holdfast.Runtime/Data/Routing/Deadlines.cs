@@ -29,7 +29,7 @@ internal sealed class Deadlines(RoutingTable table, WorkProgress progress)
     {
         NoteTransfers(peers.All);
         NoteTransfers(proxies);
-        for (uint i = 0; i < (table.Ranges?.Partitions ?? 0); i++)
+        for (uint i = 0; i < (table.Layout?.Partitions ?? 0); i++)
         {
             var partition = new PartitionId(i);
             if (table.LeaderOf(partition) is { } leader && peers.IsUp(leader))

@@ -39,7 +39,7 @@ internal sealed class EngineDispatcher(
     }
 
     /// <summary>Whether a partition's requests belong to this engine.</summary>
-    public bool Owns(PartitionId partition) => _self.EngineOf(partition.Group, table.Ranges!.Partitions) == _self.Number;
+    public bool Owns(PartitionId partition) => _self.EngineOf(partition.Group, table.Layout!.Partitions) == _self.Number;
 
     private int EngineOf(in Request request)
     {
@@ -49,7 +49,7 @@ internal sealed class EngineDispatcher(
             return 0;
         }
 
-        if (table.Ranges is not { } ranges)
+        if (table.Layout is not { } ranges)
         {
             return _self.Number;
         }

@@ -193,7 +193,7 @@ internal sealed partial class Forwarder(
     {
         if (partition.Value >= (uint)_lanes.Length)
         {
-            Array.Resize(ref _lanes, Math.Max((int)partition.Value + 1, table.Ranges?.Partitions ?? 0));
+            Array.Resize(ref _lanes, Math.Max((int)partition.Value + 1, table.Layout?.Partitions ?? 0));
         }
 
         return _lanes[partition.Value] ??= new ForwardLane(partition, new(random, options.ReleaseBytes), clock, options.LargeRequestBytes);

@@ -8,7 +8,7 @@ namespace Holdfast.Runtime.Data.Routing;
 internal static class KeysPlace
 {
     /// <summary>The partition of all keys of a valid operation; null when they are in several, or it is about all keys.</summary>
-    public static PartitionId? Of(in Request operation, SlotRanges ranges, PartitionBy partitionBy)
+    public static PartitionId? Of(in Request operation, SlotLayout ranges, PartitionBy partitionBy)
     {
         if (!operation.Operation.HasKey())
         {
@@ -40,5 +40,5 @@ internal static class KeysPlace
         return first;
     }
 
-    private static PartitionId Of(ReadOnlySpan<byte> key, SlotRanges ranges, PartitionBy partitionBy) => ranges.PartitionOf(SlotHash.Of(key, partitionBy));
+    private static PartitionId Of(ReadOnlySpan<byte> key, SlotLayout ranges, PartitionBy partitionBy) => ranges.PartitionOf(SlotHash.Of(key, partitionBy));
 }

@@ -39,7 +39,7 @@ internal sealed class PartitionAvailability(NodeId self, RoutingTable table, Pee
     /// <summary>Looks for partitions that have lost or found a leader, and sends the probes. Called every 100 ms.</summary>
     public void Update()
     {
-        for (uint i = 0; i < (table.Ranges?.Partitions ?? 0); i++)
+        for (uint i = 0; i < (table.Layout?.Partitions ?? 0); i++)
         {
             var partition = new PartitionId(i);
             if (HasLeader(partition))

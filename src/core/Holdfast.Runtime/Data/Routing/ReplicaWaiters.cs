@@ -179,6 +179,6 @@ internal sealed class ReplicaWaiters(
         (EngineSession session, PartitionId partition) = (waiting.Session, replica.Group.Partition);
         Request request = waiting.Decode();
         return replica.Locks.IsBehindWaiter(session, request)
-            && (!session.IsForwarder || session.OrderOf(partition, table.Ranges!.Partitions).IsTurnOf(request, replica.Raft.Term));
+            && (!session.IsForwarder || session.OrderOf(partition, table.Layout!.Partitions).IsTurnOf(request, replica.Raft.Term));
     }
 }

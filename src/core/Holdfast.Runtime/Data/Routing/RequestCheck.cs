@@ -19,7 +19,7 @@ internal static class RequestCheck
     /// <param name="partitionBy">What decides a key's slot.</param>
     /// <param name="maxValueBytes">The longest value.</param>
     /// <param name="isSpread">Whether its keys are in several partitions.</param>
-    public static Fault? Refuse(in Request request, SlotRanges ranges, PartitionBy partitionBy, int maxValueBytes, out bool isSpread)
+    public static Fault? Refuse(in Request request, SlotLayout ranges, PartitionBy partitionBy, int maxValueBytes, out bool isSpread)
     {
         isSpread = false;
         OperationRow row = request.Row();

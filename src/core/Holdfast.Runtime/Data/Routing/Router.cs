@@ -178,7 +178,7 @@ internal sealed class Router : IRequestRouter
     {
         _wasUsed = true;
         session.Asked(new Request { Id = id, Operation = Operation.Batch }, _nowMicros);
-        if (_table.Ranges is null)
+        if (_table.Layout is null)
         {
             RefuseUnformed(session, id);
             return;
@@ -474,7 +474,7 @@ internal sealed class Router : IRequestRouter
     /// <summary>A request that is too large for a smaller node is refused where it enters, so that node never has to receive it.</summary>
     private Fault? RefuseForSmallerNode(EngineSession session, in Request request)
     {
-        if (_table.Ranges is not { } ranges || session.IsForwarder)
+        if (_table.Layout is not { } ranges || session.IsForwarder)
         {
             return null;
         }
@@ -517,7 +517,7 @@ internal sealed class Router : IRequestRouter
         partition = request.Partition;
         slot = default;
         isSpread = false;
-        if (_table.Ranges is not { } ranges)
+        if (_table.Layout is not { } ranges)
         {
             RefuseUnformed(session, request.Id);
             return false;

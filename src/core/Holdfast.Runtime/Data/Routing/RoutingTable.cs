@@ -4,6 +4,7 @@ using Holdfast.Api;
 using Holdfast.Consensus;
 using Holdfast.Placement;
 using Holdfast.Primitives;
+using Holdfast.Runtime.Control.Bootstrap;
 using Holdfast.Runtime.Control.Views;
 using Holdfast.Runtime.Data.Groups;
 using Holdfast.Wire.Control;
@@ -25,8 +26,14 @@ internal sealed class RoutingTable(GroupSet groups)
     /// <summary>This node; null on a proxy.</summary>
     public LocalNode? Node { get; init; }
 
-    /// <summary>The slots of each partition; null until the map is known.</summary>
-    public SlotRanges? Ranges { get; private set; }
+    /// <summary>The slots of each partition; null until the map is known. It is a new object only if it has changed. Thread-safe.</summary>
+    public SlotLayout? Layout { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); }
+
+    /// <summary>The slots that each partition had when the cluster was formed.</summary>
+    public SlotLayout? FirstLayout { get; private set; }
+
+    /// <summary>The id of the newest move for which this engine has no client request in flight that it routed before it knew the move.</summary>
+    public uint DrainedMove => Layout?.Move?.Id ?? 0;
 
     /// <summary>What decides a key's slot.</summary>
     public PartitionBy PartitionBy { get; private set; }
@@ -54,7 +61,7 @@ internal sealed class RoutingTable(GroupSet groups)
         PartitionBy = partitionBy;
         _someKeys.Clear();
         _directions = [.. Enumerable.Range(0, partitions).Select(_ => new Direction())];
-        Ranges = new SlotRanges(partitions);
+        Layout = FirstLayout = new SlotLayout(partitions);
     }
 
     /// <summary>Some key of a partition, for a batch that has none of its own there.</summary>
@@ -63,7 +70,7 @@ internal sealed class RoutingTable(GroupSet groups)
         for (int i = 0; !_someKeys.ContainsKey(partition); i++)
         {
             byte[] key = Encoding.ASCII.GetBytes(i.ToString(CultureInfo.InvariantCulture));
-            _someKeys.TryAdd(Ranges!.PartitionOf(SlotHash.Of(key, PartitionBy)), key);
+            _someKeys.TryAdd(Layout!.PartitionOf(SlotHash.Of(key, PartitionBy)), key);
         }
 
         return _someKeys[partition];
@@ -75,6 +82,13 @@ internal sealed class RoutingTable(GroupSet groups)
     /// <summary>Takes a map over.</summary>
     public void Place(ClusterMap map)
     {
+        _directions = [.. _directions, .. Enumerable.Range(0, map.Partitions.Count - _directions.Length).Select(_ => new Direction())];
+        if (!map.Layout.IsEmpty && !map.Layout.Span.SequenceEqual(Layout!.ToBytes()))
+        {
+            _someKeys.Clear();
+            Layout = ClusterMaps.LayoutOf(map);
+        }
+
         for (int i = 0; i < map.Partitions.Count; i++)
         {
             Place(new PartitionId((uint)i), [.. map.Partitions[i].Replicas.Select(replica => new ReplicaId(replica).Node)]);

@@ -10,7 +10,7 @@ namespace Holdfast.Runtime.Data.Routing;
 internal static class StepCheck
 {
     /// <summary>Why the step is refused; null when it is not.</summary>
-    public static Fault? Refuse(in Request step, SlotRanges ranges, PartitionBy partitionBy, int maxValueBytes)
+    public static Fault? Refuse(in Request step, SlotLayout ranges, PartitionBy partitionBy, int maxValueBytes)
     {
         if (step.Partition.Value >= ranges.Partitions || !TransactionBody.TryRead(step.Value, out TransactionBody body))
         {

@@ -17,7 +17,7 @@ internal static class StrategyClassifier
     public static RequestStrategy? Classify(in Request batch, RoutingTable table, ReadOnlyTransactions reads, out SpreadRead? read)
     {
         read = null;
-        if (table.Ranges is not { } ranges
+        if (table.Layout is not { } ranges
             || RequestCheck.Refuse(batch, ranges, table.PartitionBy, table.MaxValueBytes, out bool isSpread) is not null)
         {
             return null;
@@ -36,7 +36,7 @@ internal static class StrategyClassifier
     }
 
     // Whether a single operation needs several partitions. A snapshot doesn't, because each partition takes its own.
-    private static bool HasDataFlow(ReadOnlySpan<byte> rest, SlotRanges ranges, PartitionBy partitionBy)
+    private static bool HasDataFlow(ReadOnlySpan<byte> rest, SlotLayout ranges, PartitionBy partitionBy)
     {
         for (; Request.TryRead(rest, out Request operation, out int consumed) == OperationStatus.Done; rest = rest[consumed..])
         {

@@ -678,7 +678,7 @@ internal sealed class ScriptRound(
         else if (reply.Outcome == Outcome.Done)
         {
             sent.Messages.ReportReceivers(reply.Payload);
-            Complete(sent.OnDatabases is null ? default : sent.OnDatabases.ReadResults(reply.Payload, services.Table.Ranges!));
+            Complete(sent.OnDatabases is null ? default : sent.OnDatabases.ReadResults(reply.Payload, services.Table.Layout!));
             Settle(sent.WrittenKeys);
         }
         else if (reply.Outcome == Outcome.Unknown)

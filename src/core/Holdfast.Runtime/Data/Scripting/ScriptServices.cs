@@ -111,7 +111,7 @@ internal sealed class ScriptServices
 
     public Slot SlotOf(ReadOnlySpan<byte> key) => SlotHash.Of(key, Table.PartitionBy);
 
-    public PartitionId PartitionOf(Slot slot) => Table.Ranges!.PartitionOf(slot);
+    public PartitionId PartitionOf(Slot slot) => Table.Layout!.PartitionOf(slot);
 
     /// <summary>Has a partition's leader confirm that it still has a quorum.</summary>
     public void ConfirmQuorum(PartitionId partition, long deadlineMicros, ReplyHandler onReply) =>

@@ -29,7 +29,7 @@ internal sealed class SlicedRun : IDisposable
         (_services, Workspace, Run) = (services, workspace, new RoundRun(services, workspace, maxScripts: 1));
         _coroutine = new Coroutine(() => Run.Execute(calls));
         workspace.Slices = this;
-        for (uint i = 0; i < services.Table.Ranges!.Partitions; i++)
+        for (uint i = 0; i < services.Table.Layout!.Partitions; i++)
         {
             if (services.Table.LocalReplica(new PartitionId(i)) is { } replica)
             {

@@ -60,7 +60,7 @@ internal sealed class BatchDispatcher(
             return false;
         }
 
-        PartitionId home = table.Ranges!.PartitionOf(SlotHash.Of(batch.Key, table.PartitionBy));
+        PartitionId home = table.Layout!.PartitionOf(SlotHash.Of(batch.Key, table.PartitionBy));
         switch (strategy)
         {
             case RequestStrategy.Direct when BatchCheck.OnlyReads(batch):

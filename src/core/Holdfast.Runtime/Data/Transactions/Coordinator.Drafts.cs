@@ -16,7 +16,7 @@ internal sealed partial class Coordinator
         transaction.Phase = TransactionPhase.Computes;
         if (transaction.Request.Operation == Operation.Cut)
         {
-            var everywhere = SpreadBatch.Everywhere(transaction.Home.Group.Partition, _table.Ranges!.Partitions);
+            var everywhere = SpreadBatch.Everywhere(transaction.Home.Group.Partition, _table.Layout!.Partitions);
             transaction.Compute(everywhere, TransactionFlags.Cuts, _replies.NameOf(transaction));
             Prepare(transaction);
             return;
@@ -72,10 +72,10 @@ internal sealed partial class Coordinator
         }
 
         int maxOperations = Limits.MaxBatchOperations - job.Listings.Count;
-        var operations = SpreadBatch.Of(home, job.Listings, commit.ToParts(maxOperations), _table.Ranges!);
+        var operations = SpreadBatch.Of(home, job.Listings, commit.ToParts(maxOperations), _table.Layout!);
         if (job.Scope != TransactionFlags.None)
         {
-            operations.ReachAll(_table.Ranges!.Partitions);
+            operations.ReachAll(_table.Layout!.Partitions);
         }
 
         transaction.NextMicros = Math.Min(_nowMicros + transaction.AttemptMicros, DeadlineOf(transaction));

@@ -364,7 +364,7 @@ internal sealed partial class Coordinator
 
         transaction.WasPrepared = true;
         transaction.Round?.Members.ForEach(static member => member.WasPrepared = true);
-        if (transaction.Batch.MergeListings(_table.Ranges!) is { } limit)
+        if (transaction.Batch.MergeListings(_table.Layout!) is { } limit)
         {
             Fail(transaction, FailureOf(transaction, transaction.Batch.Parts[0], TransactionReplies.ReplyTooLong with { Payload = limit }));
         }

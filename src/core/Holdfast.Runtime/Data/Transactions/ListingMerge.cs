@@ -28,8 +28,8 @@ internal sealed class ListingMerge(ListingQuery query, int index, DraftChanges d
     public ReadOnlyMemory<byte> Result { get; private set; }
 
     /// <summary>Whether a partition has a share.</summary>
-    public bool Needs(PartitionId partition, SlotRanges ranges) => !draft.IsFlushed && query.Covers(partition)
-        && (query.Kind != ListingKind.Scan || (ulong)query.Position < ScanCursor.AfterSlot(ranges.RangeOf(partition).Last).Value);
+    public bool Needs(PartitionId partition, SlotLayout ranges) => !draft.IsFlushed && query.Covers(partition)
+        && (query.Kind != ListingKind.Scan || (ulong)query.Position < ScanCursor.AfterSlot(ranges.SlotsOf(partition).Ranges[0].Last).Value);
 
     /// <summary>The encoded operation for the partitions. Its limits leave room for the names that the draft replaces.</summary>
     public ReadOnlySpan<byte> EncodeStep()
@@ -45,7 +45,7 @@ internal sealed class ListingMerge(ListingQuery query, int index, DraftChanges d
     }
 
     /// <summary>Computes <see cref="Result"/>. Returns the error if the listing exceeds a limit, and otherwise null.</summary>
-    public byte[]? Merge(SlotRanges ranges)
+    public byte[]? Merge(SlotLayout ranges)
     {
         foreach ((_, ReadOnlyMemory<byte> share) in Shares)
         {
@@ -78,7 +78,7 @@ internal sealed class ListingMerge(ListingQuery query, int index, DraftChanges d
     /// Returns the encoded item if the draft is not the coordinator's. It takes the coordinator's result for <see cref="EncodeStep"/>
     /// from the items of the commit. Nothing may fail any more, so the keys that the draft has added don't count toward the limits.
     /// </summary>
-    public ReadOnlySpan<byte> MergeCommitted(scoped ref ReadOnlySpan<byte> items, SlotRanges ranges)
+    public ReadOnlySpan<byte> MergeCommitted(scoped ref ReadOnlySpan<byte> items, SlotLayout ranges)
     {
         ListingQuery unlimited = query.Kind == ListingKind.Keys ? query with { MaxKeys = int.MaxValue, MaxBytes = long.MaxValue } : query;
         var last = new ListingMerge(unlimited, index, draft);
@@ -124,7 +124,7 @@ internal sealed class ListingMerge(ListingQuery query, int index, DraftChanges d
     }
 
     // A page continues into the next partitions until it has examined COUNT keys.
-    private long MergeScan(ListedNames names, SlotRanges ranges)
+    private long MergeScan(ListedNames names, SlotLayout ranges)
     {
         (long next, long examined) = (0, 0);
         for (int i = 0; i < Shares.Count && next == 0; i++)
@@ -134,7 +134,7 @@ internal sealed class ListingMerge(ListingQuery query, int index, DraftChanges d
             examined += share.Length;
             bool endsHere = i + 1 < Shares.Count && (examined >= query.MaxKeys || names.Bytes >= Limits.PageBytes);
             next = share.Number == 0 && endsHere
-                ? (long)ScanCursor.AtSlot(ranges.RangeOf(Shares[i + 1].Partition).First).Value
+                ? (long)ScanCursor.AtSlot(ranges.SlotsOf(Shares[i + 1].Partition).Ranges[0].First).Value
                 : share.Number;
         }
 

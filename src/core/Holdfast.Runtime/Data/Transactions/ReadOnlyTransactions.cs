@@ -78,7 +78,7 @@ internal sealed class ReadOnlyTransactions : IReplySink
     };
 
     /// <summary>Splits a valid batch by partition; null if one of its operations has keys in several.</summary>
-    public SpreadRead? TrySplit(in Request batch, SlotRanges ranges)
+    public SpreadRead? TrySplit(in Request batch, SlotLayout ranges)
     {
         SpreadRead read = _spare.TryPop(out SpreadRead? spare) ? spare : new SpreadRead(Session.Buffers);
         return read.TrySplit(batch, ranges, _table.PartitionBy) ? read : null;

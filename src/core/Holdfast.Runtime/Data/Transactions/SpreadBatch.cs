@@ -77,7 +77,7 @@ internal sealed class SpreadBatch
     public void DropItems() => _parts.ForEach(static part => part.Items = default);
 
     /// <summary>Takes a batch apart that was checked before; null when one operation has keys in several partitions.</summary>
-    public static SpreadBatch? TrySplit(in Request batch, PartitionId home, SlotRanges ranges, PartitionBy partitionBy)
+    public static SpreadBatch? TrySplit(in Request batch, PartitionId home, SlotLayout ranges, PartitionBy partitionBy)
     {
         var spread = new SpreadBatch { IsSequential = (batch.Flags & RequestFlags.Sequential) != RequestFlags.None };
 
@@ -133,7 +133,7 @@ internal sealed class SpreadBatch
     /// <summary>A batch of listings, followed by operations that are split already. It keeps their memory.</summary>
     public static SpreadBatch Of(
         PartitionId home, List<ListingMerge> listings, IEnumerable<(PartitionId Partition, ReadOnlyMemory<byte> Operations)> parts,
-        SlotRanges ranges)
+        SlotLayout ranges)
     {
         var spread = new SpreadBatch();
         spread.PartOf(home);
@@ -180,7 +180,7 @@ internal sealed class SpreadBatch
     }
 
     /// <summary>Computes the listings' results, once each part has its items. Returns the error if one exceeds a limit.</summary>
-    public byte[]? MergeListings(SlotRanges ranges)
+    public byte[]? MergeListings(SlotLayout ranges)
     {
         if (_listings is null)
         {
@@ -337,7 +337,7 @@ internal sealed class SpreadBatch
         return new ItemJoin(items);
     }
 
-    private void Add(ListingMerge listing, SlotRanges ranges)
+    private void Add(ListingMerge listing, SlotLayout ranges)
     {
         ReadOnlySpan<byte> step = listing.EncodeStep();
         for (uint partition = 0; partition < ranges.Partitions; partition++)

@@ -54,7 +54,7 @@ internal sealed class SpreadRead(RequestBuffers buffers)
     public bool IsReusable => IsOver && Outstanding == 0 && _operations.Count <= MaxReusedOperations;
 
     /// <summary>Assigns the operations of a valid batch to their partitions. False if one has keys in several.</summary>
-    public bool TrySplit(in Request batch, SlotRanges ranges, PartitionBy partitionBy)
+    public bool TrySplit(in Request batch, SlotLayout ranges, PartitionBy partitionBy)
     {
         _parts.Clear();
         _operations.Clear();

@@ -49,7 +49,7 @@ internal sealed class GroupStarter(
             partition.Group,
             NewNode(partition.Group, group),
             group?.Keyspace ?? new KeyspaceState(arena, keyspaceOptions),
-            table.Ranges!.RangeOf(partition),
+            partition.Value < table.FirstLayout!.Partitions ? table.FirstLayout.SlotsOf(partition) : new SlotSet(),
             wallClock)
         {
             PartitionBy = table.PartitionBy,
@@ -57,8 +57,8 @@ internal sealed class GroupStarter(
             Machine = { Bugs = options.Bugs, MaxReadBytes = options.Budget.Replies.MaxClientBytes },
             HasRoomForPieces = HasRoomForPieces,
             OnDamagedEntry = options.OnDamagedEntry,
-            Elements = { MaxPendingRequests = options.MaxPendingRequests / table.Ranges!.Partitions },
-            Cuts = { MaxBytes = options.MaxCutBytesOf(table.Ranges!.Partitions) },
+            Elements = { MaxPendingRequests = options.MaxPendingRequests / table.Layout!.Partitions },
+            Cuts = { MaxBytes = options.MaxCutBytesOf(table.Layout!.Partitions) },
         };
         GoOn(replica, group);
         if (group?.Load is { } load)

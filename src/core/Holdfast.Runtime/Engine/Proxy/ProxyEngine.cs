@@ -95,6 +95,9 @@ public sealed class ProxyEngine : IEngine
     public int PartitionCount => _partitionCount;
 
     /// <inheritdoc/>
+    public SlotLayout? Layout => _requests.Table.Layout;
+
+    /// <inheritdoc/>
     public int MaxValueBytes => ValueLimits.Of(_manifest) ?? _options.MaxValueBytes;
 
     /// <inheritdoc/>
@@ -356,7 +359,7 @@ public sealed class ProxyEngine : IEngine
         _manifest = new Manifest { Formation = formation, Map = map };
         _cluster.AdoptNodes(ClusterNodes.MembersOf(_manifest));
         _wallClock.Others = _peers.All.Count;
-        if (_requests.Table.Ranges is null)
+        if (_requests.Table.Layout is null)
         {
             _requests.Table.Begin(
                 map.Partitions.Count, ClusterMaps.PartitionByOf(formation.Settings), () => MaxValueBytes);

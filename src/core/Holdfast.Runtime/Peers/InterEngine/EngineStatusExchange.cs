@@ -35,7 +35,7 @@ internal sealed class EngineStatusExchange(
     {
         EngineStatus previous = others.Replace(status);
         requests.Table.Deadlines.Progress.Compare(previous.WorkCount, status.WorkCount);
-        if (requests.Table.Ranges is not null)
+        if (requests.Table.Layout is not null)
         {
             requests.Table.HearSibling(previous.Replicas, status.Replicas, status.Groups.Led, clock.Micros);
         }

@@ -77,7 +77,7 @@ internal sealed class MemoryWaits(
     {
         Request header = placeholder.Decode();
         Room room = placeholder.Awaits == AwaitedMemory.Pieces ? _forPieces : _forCoordination;
-        ref ForwarderOrder order = ref placeholder.Session.OrderOf(header.Partition, setup.Table.Ranges!.Partitions);
+        ref ForwarderOrder order = ref placeholder.Session.OrderOf(header.Partition, setup.Table.Layout!.Partitions);
         if (setup.Table.LocalReplica(header.Partition) is { Serves: true, HasLeftovers: false } replica
             && order.IsTurnOf(header, replica.Raft.Term) && !IsNearDeadline(placeholder.DeadlineMicros, header.Partition, nowMicros)
             && !room.TryReserve(header.Session, header.Argument, nowMicros))

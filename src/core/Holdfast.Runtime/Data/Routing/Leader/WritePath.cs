@@ -316,7 +316,7 @@ internal sealed class WritePath(
     {
         bool isCut = batch.Request.Operation == Operation.Cut;
         SpreadBatch? parts =
-            isCut ? null : SpreadBatch.TrySplit(batch.Request, batch.Partition, setup.Table.Ranges!, setup.Table.PartitionBy);
+            isCut ? null : SpreadBatch.TrySplit(batch.Request, batch.Partition, setup.Table.Layout!, setup.Table.PartitionBy);
         batch.Session.BeginSteps(batch.Request.Id, nowMicros);
 
         // The runner counts scripts one by one.
@@ -359,7 +359,7 @@ internal sealed class WritePath(
     private ref ForwarderOrder OrderOf(scoped in LeaderRequest write)
     {
         EngineSession session = write.Session;
-        return ref session.OrderOf(write.Partition, setup.Table.Ranges!.Partitions);
+        return ref session.OrderOf(write.Partition, setup.Table.Layout!.Partitions);
     }
 
     /// <summary>

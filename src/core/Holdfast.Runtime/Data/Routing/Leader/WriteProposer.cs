@@ -127,7 +127,7 @@ internal sealed class WriteProposer(RequestPathSetup setup, ReplyRoom replyRoom,
             int forwardedBytes = request.IsInOrder && !isApplied ? EntryBytesOf(write) : 0;
             replica.Forwarded.Add(id.Index, forwardedBytes, Room.IsLarge(forwardedBytes));
             setup.Admission.Proposed(request);
-            session.Proposed(write.Partition, id, setup.Table.Ranges!.Partitions);
+            session.Proposed(write.Partition, id, setup.Table.Layout!.Partitions);
             replica.LongWork.Early.Proposed(session, request, id);
             bool isOnSpace = request.IsOnSpace();
             replica.Writes.Add(new PendingWrite(id, session, request.Id, request.Operation, request.Flags, write.DeadlineMicros, nowMicros)

@@ -1,6 +1,7 @@
 using System.Buffers;
 using Holdfast.Api;
 using Holdfast.Placement;
+using Holdfast.Primitives;
 using Holdfast.Redis;
 using Holdfast.Runtime.Data.Transactions;
 
@@ -39,7 +40,7 @@ internal sealed class DatabaseOperations(Workspace workspace)
     }
 
     /// <summary>Returns an item for each listing, from the items of that commit.</summary>
-    public ReadOnlySpan<byte> ReadResults(ReadOnlySpan<byte> items, SlotRanges ranges)
+    public ReadOnlySpan<byte> ReadResults(ReadOnlySpan<byte> items, SlotLayout ranges)
     {
         var results = new ArrayBufferWriter<byte>();
         foreach (ListingMerge listing in Listings)

@@ -91,7 +91,7 @@ internal sealed class KeyListings(ScriptServices services, KeySources sources, W
         int earlierRanges = Ranges.Count;
 
         // A listing is for the database in which it starts. After a flush, the stored names of that database don't matter.
-        for (uint i = 0; i < services.Table.Ranges!.Partitions && !workspace.IsFlushed(start); i++)
+        for (uint i = 0; i < services.Table.Layout!.Partitions && !workspace.IsFlushed(start); i++)
         {
             var range = new ListedRange(new PartitionId(i), sources.ReplicaOf(new PartitionId(i))) { Start = start, End = end };
             if (range.Replica is { } replica)
@@ -146,7 +146,7 @@ internal sealed class KeyListings(ScriptServices services, KeySources sources, W
     {
         var from = new ScanCursor((ulong)request.Argument);
         PartitionId partition = services.PartitionOf(from.Slot);
-        ScanCursor end = ScanCursor.AfterSlot(services.Table.Ranges!.RangeOf(partition).Last);
+        ScanCursor end = ScanCursor.AfterSlot(services.Table.Layout!.SlotsOf(partition).Ranges[0].Last);
         var range = new ListedRange(partition, sources.ReplicaOf(partition)) { From = from };
         ScanCursor next;
         if (range.Replica is { } replica)

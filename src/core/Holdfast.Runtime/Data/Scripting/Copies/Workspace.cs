@@ -368,7 +368,7 @@ internal sealed class Workspace : IKeyCopies, IDisposable
     public Reply ExecuteOnDatabases(scoped Request operation, int index)
     {
         NeedsCommit = true;
-        for (uint i = 0; i < _services.Table.Ranges!.Partitions; i++)
+        for (uint i = 0; i < _services.Table.Layout!.Partitions; i++)
         {
             _ = TryReach(new PartitionId(i));
         }

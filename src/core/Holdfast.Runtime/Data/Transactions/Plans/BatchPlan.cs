@@ -70,7 +70,7 @@ internal sealed class BatchPlan
         for (; Request.TryRead(rest, out Request operation, out int consumed) == OperationStatus.Done; rest = rest[consumed..])
         {
             if (operation.Operation is Operation.Cut or Operation.Listing
-                || KeysPlace.Of(operation, table.Ranges!, table.PartitionBy) is not null)
+                || KeysPlace.Of(operation, table.Layout!, table.PartitionBy) is not null)
             {
                 plan._operations.Add((rest[..consumed].ToArray(), null, operation.Id));
                 continue;
@@ -122,7 +122,7 @@ internal sealed class BatchPlan
 
         steps.Write(_lockingReads.WrittenSpan);
         var batch = new Request { Operation = Operation.Batch, Flags = RequestFlags.Sequential, Value = steps.WrittenSpan };
-        return SpreadBatch.TrySplit(batch, home, _table.Ranges!, _table.PartitionBy)
+        return SpreadBatch.TrySplit(batch, home, _table.Layout!, _table.PartitionBy)
             ?? throw Invariant.Unreachable("a step has one partition");
     }
 

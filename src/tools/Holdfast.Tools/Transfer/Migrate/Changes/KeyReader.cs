@@ -115,7 +115,7 @@ internal sealed class KeyReader(IHoldfastClient client, RedisLink link) : IAsync
     public async Task<Func<byte[], uint>> GetPartitioningAsync(CancellationToken cancellationToken)
     {
         ClusterInfo cluster = await client.GetClusterAsync(cancellationToken);
-        var ranges = new SlotRanges(cluster.Partitions > 0 ? cluster.Partitions : throw new IOException("the node is still starting"));
+        var ranges = new SlotLayout(cluster.Partitions > 0 ? cluster.Partitions : throw new IOException("the node is still starting"));
         PartitionBy by = cluster.PartitionBy == "first-level" ? PartitionBy.FirstLevel : PartitionBy.Key;
         return key => ranges.PartitionOf(SlotHash.Of(key, by)).Value;
     }
