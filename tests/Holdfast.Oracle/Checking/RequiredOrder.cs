@@ -2,6 +2,7 @@ using System.Text;
 using Holdfast.Oracle.Recording;
 using Holdfast.Oracle.Workload;
 using Holdfast.Placement;
+using Holdfast.Primitives;
 
 namespace Holdfast.Oracle.Checking;
 

@@ -1,6 +1,7 @@
 using Holdfast.Api;
 using Holdfast.Buffers;
 using Holdfast.Resp;
+using Holdfast.Primitives;
 using Holdfast.Runtime;
 
 namespace Holdfast.Simulation;

@@ -15,6 +15,9 @@ public sealed class SlotSet
         }
     }
 
+    /// <summary>The set of all slots.</summary>
+    public static SlotSet All { get; } = new(SlotRange.Of(0, Slot.Count));
+
     /// <summary>Its ranges, in order. An idle partition has none.</summary>
     public IReadOnlyList<SlotRange> Ranges => _ranges;
 

@@ -2,6 +2,7 @@ using System.Text;
 using Holdfast.Api;
 using Holdfast.Buffers;
 using Holdfast.Placement;
+using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Transactions;
 using Holdfast.Runtime.Tests.Fakes;
 

@@ -22,7 +22,7 @@ internal sealed class ScratchSpace(ScriptServices services) : IDisposable
     private readonly CommandTranslator _translator = new(PlantedBugs.None);
     private readonly PooledBuffer _command = new(leastBytes: 256, keptBytes: int.MaxValue);
 
-    private readonly PartitionMachine _machine = new(services.NewScratch(), default, default, services.Self, services.Clock)
+    private readonly PartitionMachine _machine = new(services.NewScratch(), default, SlotSet.All, services.Self, services.Clock)
     {
         PartitionBy = services.Table.PartitionBy,
         MaxReadBytes = services.Options.Budget.Replies.MaxClientBytes,
