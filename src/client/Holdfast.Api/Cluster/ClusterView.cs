@@ -106,6 +106,10 @@ public sealed record ClusterView
     [JsonIgnore]
     public SlotLayout? Layout { get; init; }
 
+    /// <summary>The resize in progress, or else the last one; null if there never was one.</summary>
+    [JsonIgnore]
+    public ResizeView? Resize { get; init; }
+
     /// <summary>Where replicas go; null until the node knows its cluster.</summary>
     public PlacementView? Placement { get; init; }
 

@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Holdfast.Primitives;
 
 namespace Holdfast.Api;
 
@@ -8,11 +9,23 @@ public sealed record PartitionView
     /// <summary>Its id.</summary>
     public required uint Id { get; init; }
 
-    /// <summary>Its first slot.</summary>
+    /// <summary>The first slot of its first range; 0 if it is idle.</summary>
     public required int FirstSlot { get; init; }
 
-    /// <summary>Its last slot.</summary>
+    /// <summary>The last slot of its first range; -1 if it is idle.</summary>
     public required int LastSlot { get; init; }
+
+    /// <summary>All its slots. Only a resize leaves a partition with several ranges, or none.</summary>
+    [JsonIgnore]
+    public IReadOnlyList<SlotRange> Ranges
+    {
+        get => field ?? (IsIdle ? [] : [SlotRange.Of(FirstSlot, LastSlot - FirstSlot + 1)]);
+        init;
+    }
+
+    /// <summary>Whether it owns no slots. Its group stays, for a later split.</summary>
+    [JsonIgnore]
+    public bool IsIdle => LastSlot < FirstSlot;
 
     /// <summary>The node that leads it, when known.</summary>
     public uint? Leader { get; init; }

@@ -46,6 +46,9 @@ public enum PlacementChangeKind
 
     /// <summary>A restore has finished or is abandoned.</summary>
     EndRestore,
+
+    /// <summary>Changes the number of partitions. It replaces a resize in progress.</summary>
+    Resize,
 }
 
 /// <summary>A wish of an operator: the value of <see cref="Operation.Place"/>, as JSON.</summary>
@@ -88,6 +91,14 @@ public sealed record PlacementChange
     /// <summary>The restore that begins or ends. Null ends all.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public UnfinishedRestore? Restore { get; init; }
+
+    /// <summary>The wanted number of partitions for <see cref="PlacementChangeKind.Resize"/>, 1 to 1024.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? Partitions { get; init; }
+
+    /// <summary>With a resize: a slot with more bytes stays where it is. Null is 32 MiB. The nodes' buffers may allow less.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? MaxSlotBytes { get; init; }
 
     /// <summary>Whether only the plan is wanted, and nothing is to change.</summary>
     public bool IsDryRun { get; init; }

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Holdfast.Api;
 
 /// <summary>Where replicas go, and why.</summary>
@@ -66,6 +68,10 @@ public sealed record OperationView
 
     /// <summary>The moves that are left.</summary>
     public IReadOnlyList<MoveView> Plan { get; init; } = [];
+
+    /// <summary>The details of a resize, whose <see cref="Done"/> and <see cref="Total"/> count slots.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ResizeView? Resize { get; init; }
 
     /// <summary>Why it failed, or what it waits for.</summary>
     public string? Error { get; init; }

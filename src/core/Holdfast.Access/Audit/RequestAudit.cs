@@ -100,6 +100,7 @@ public static class RequestAudit
         { Kind: PlacementChangeKind.BeginRestore or PlacementChangeKind.EndRestore } => "The list of unfinished restores was changed",
         { Kind: PlacementChangeKind.PlaceLeaders } => $"The leader mode was set to {change.Leaders?.ToString().ToLowerInvariant()}",
         { Kind: PlacementChangeKind.RaiseValueLimit } => $"The limit for values was raised to {change.MaxValueBytes} bytes",
+        { Kind: PlacementChangeKind.Resize } => $"The wanted number of partitions was set to {change.Partitions}",
         { Name.Length: > 0 } => $"The cluster was named {Deed.Quote(change.Name)}",
         { Label.Length: > 0 } => $"The cluster was labelled {Deed.Quote(change.Label)}",
         _ => "The cluster's name or label was removed",

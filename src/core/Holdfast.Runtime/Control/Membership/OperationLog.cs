@@ -107,6 +107,7 @@ internal static class OperationLog
         PlacementChangeKind.RaiseValueLimit => "raise-value-limit",
         PlacementChangeKind.BeginRestore => "begin-restore",
         PlacementChangeKind.EndRestore => "end-restore",
+        PlacementChangeKind.Resize => "resize",
         _ => throw Invariant.Unreachable("each kind has a name"),
     };
 

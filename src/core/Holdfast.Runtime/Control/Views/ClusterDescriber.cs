@@ -206,7 +206,7 @@ internal sealed class ClusterDescriber(
 
     private PartitionView DescribePartition(PartitionId partition, PartitionPlacement placement, SlotLayout ranges)
     {
-        SlotRange slots = ranges.SlotsOf(partition).Ranges[0];
+        IReadOnlyList<SlotRange> slots = ranges.SlotsOf(partition).Ranges;
         ReplicaFacts? local = table.FactsOf(partition);
         ReplicaFacts? sound = local is { IsSound: true } ? local : null;
         NodeId? leader = table.LeaderOf(partition);
@@ -221,8 +221,9 @@ internal sealed class ClusterDescriber(
         return new PartitionView
         {
             Id = partition.Value,
-            FirstSlot = slots.First.Value,
-            LastSlot = slots.Last.Value,
+            FirstSlot = slots.Count > 0 ? slots[0].First.Value : 0,
+            LastSlot = slots.Count > 0 ? slots[0].Last.Value : -1,
+            Ranges = slots,
             Leader = leader?.Value,
             Term = Math.Max(report?.Term ?? 0, local?.Term.Value ?? 0),
             Commit = commit,
