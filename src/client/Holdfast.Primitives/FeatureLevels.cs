@@ -75,4 +75,7 @@ public static class FeatureLevels
 
     /// <summary>The first level at which every leader coordinates a pack with messages, even if it uses only one partition.</summary>
     public const uint PackedMessages = 19;
+
+    /// <summary>The first level at which a pack may begin with checks, or read the idle time or frequency of keys.</summary>
+    public const uint PackedChecksAndUses = 19;
 }

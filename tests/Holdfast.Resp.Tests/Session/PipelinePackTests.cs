@@ -145,11 +145,15 @@ public sealed class PipelinePackTests : IDisposable
     [InlineData("SET ONE N|RENAME ONE TWO")]
     [InlineData("SET ONE N|COPY ONE TWO REPLACE")]
     [InlineData("RENAMENX ONE TWO")]
+    [InlineData("SET ONE N|MOVE ONE 1|SET TWO N|MOVE TWO 1")]
     [InlineData("MSETNX ONE N TWO N")]
     [InlineData("LPUSH ONE N|RPOPLPUSH ONE TWO")]
     [InlineData("SADD ONE N|SMOVE ONE TWO N")]
     [InlineData("SADD ONE N|SUNIONSTORE TWO ONE TWO|SINTERCARD 2 ONE TWO")]
     [InlineData("MULTI|SET ONE N|RENAME ONE TWO|EXEC")]
+    [InlineData("LPUSH ONE N|SORT ONE STORE TWO")]
+    [InlineData("XADD ONE 1-* f N|XADD TWO 1-* f N|XREAD COUNT 2 STREAMS ONE TWO 1-2 0")]
+    [InlineData("XGROUP CREATE ONE g 0 MKSTREAM|XGROUP CREATE TWO g 0 MKSTREAM|XADD TWO 1-* f N|XREADGROUP GROUP g c STREAMS ONE TWO > >")]
     public void A_pipeline_of_commands_that_read_one_partition_to_write_another_takes_two_rounds(string form)
     {
         string[] commands = [.. Enumerable.Range(0, 15).SelectMany(n => form.Split('|').Select(command =>
@@ -169,12 +173,50 @@ public sealed class PipelinePackTests : IDisposable
     }
 
     [Fact]
-    public void A_transaction_with_a_watch_is_sent_alone_and_fails_alone()
+    public void A_transaction_with_a_watch_begins_a_pack()
     {
-        string replies = _client.Send($"WATCH {_one}\r\n{MSet}MULTI\r\nINCR {_one}\r\nINCR {_two}\r\nEXEC\r\n{MSet}GET {_two}\r\n");
+        _client.Send($"WATCH {_one}\r\n");
+        _node.Gate.Log.Clear();
 
-        Assert.EndsWith("*-1\r\n+OK\r\n$1\r\n2\r\n", replies, StringComparison.Ordinal);
-        Assert.Contains($"Sequential: Check {_one}, Increment {_one}, Increment {_two}", _node.Gate.Log);
+        string replies = _client.Send($"MULTI\r\nINCR {_one}\r\nEXEC\r\nINCR {_two}\r\nINCR {_one}\r\n");
+
+        Assert.EndsWith("*1\r\n:1\r\n:1\r\n:2\r\n", replies, StringComparison.Ordinal);
+        Assert.Equal([$"Sequential: Check {_one}, Increment {_one}, Increment {_two}, Increment {_one}"], _node.Gate.Log);
+    }
+
+    [Theory]
+    [InlineData("INCR TWO")]
+    [InlineData("RENAME ONE TWO")]
+    public void A_watch_sees_the_writes_before_its_transaction_and_aborts_nothing_else(string form)
+    {
+        string command = form.Replace("ONE", _one, StringComparison.Ordinal).Replace("TWO", _two, StringComparison.Ordinal);
+
+        string replies = _client.Send(
+            $"WATCH {_one}\r\n{MSet}MULTI\r\n{command}\r\nEXEC\r\nINCR {_one}\r\nINCR {_two}\r\nRENAME {_one} {_two}\r\n");
+
+        Assert.EndsWith("*-1\r\n:3\r\n:3\r\n+OK\r\n", replies, StringComparison.Ordinal);
+        Assert.Contains($"Sequential: Increment {_one}, Increment {_two}", _node.Gate.Log);
+    }
+
+    [Fact]
+    public void A_stream_read_that_is_retried_with_a_limit_keeps_its_place()
+    {
+        _node.Gate.MaxReplyBytes = 64 << 10;
+        _shards.Current = _shards.Current with
+        {
+            ReplyLimit = _node.Gate.MaxReplyBytes,
+            FeatureLevel = new FeatureLevelView(FeatureLevels.Newest, FeatureLevels.Newest, []),
+        };
+        for (int i = 0; i < 20; i++)
+        {
+            _client.Call("XADD", i % 2 == 0 ? _one : _two, "1-*", "f", new string('v', 5_000));
+        }
+
+        string read = $"XREAD STREAMS {_one} {_two} 0 0\r\n";
+        string alone = _client.Send(read);
+
+        Assert.InRange(alone.Length, 10_000, _node.Gate.MaxReplyBytes);
+        Assert.Equal(alone + ":2\r\n", _client.Send($"{read}DEL {_one} {_two}\r\n"));
     }
 
     [Fact]
@@ -265,6 +307,8 @@ public sealed class PipelinePackTests : IDisposable
             "JSON.SET K $ [1]", "JSON.GET K", "JSON.GET K $[", "JSON.MGET K K $", "GEOADD K 1 1 m", "GEORADIUS K 1 1 9 km STORE K",
             "LCS K K", "MOVE K 1", "HSCAN K 0", "ZUNION 2 K K", "BITOP OR K K K", "XREAD STREAMS K 0", "PUBLISH news 1",
             "OBJECT REFCOUNT K", "OBJECT ENCODING K", "DUMP K", "SORT K ALPHA", "PING", "SELECT 1", "SELECT 0", "MSET K", "NOSUCH",
+            "SORT K", "SORT_RO K BY nosort GET #", "SORT K ALPHA STORE K", "SORT K BY k* ALPHA", "OBJECT FREQ K", "XREAD STREAMS K K 0 0",
+            "XGROUP CREATE K g 0 MKSTREAM", "XREADGROUP GROUP g c STREAMS K >", "XREADGROUP GROUP g c COUNT 1 STREAMS K K > >",
             "MULTI", "MULTI", "MULTI", "EXEC", "EXEC", "EXEC", "EXEC", "EXEC", "EXEC", "DISCARD", "WATCH K", "UNWATCH",
         ];
         var random = new SeededRandom(1);

@@ -155,13 +155,14 @@ public sealed class StrictOrderTests : IDisposable
     [Fact]
     public void Commands_that_cannot_be_packed_are_sent_one_partition_at_a_time()
     {
-        _client.Feed($"OBJECT IDLETIME {_one}\r\nOBJECT FREQ {_one}\r\nOBJECT IDLETIME {_two}\r\n");
-        Assert.Equal([$"Measure {_one}", $"Measure {_one}"], _node.Gate.Log);
+        string value = new('v', PipelinePack.MaxBytes);
+        _client.Feed(string.Concat(new[] { _one, _one, _two }.Select(key => FakeConnection.Encode("SET", key, value))));
+        Assert.Equal([$"Put {_one}", $"Put {_one}"], _node.Gate.Log);
 
         _node.Gate.Deliver(1);
         Assert.Equal(2, _node.Gate.Log.Count);
         _node.Gate.Deliver(1);
-        Assert.Equal($"Measure {_two}", _node.Gate.Log[^1]);
+        Assert.Equal($"Put {_two}", _node.Gate.Log[^1]);
     }
 
     [Fact]

@@ -26,7 +26,7 @@ public sealed class PipelinePack(int expectedBytes = 256)
     /// </summary>
     public static bool IsPack(in Request batch) => batch.Argument == Mark && (batch.Flags & RequestFlags.Sequential) != RequestFlags.None;
 
-    /// <summary>Adds a request on a key, a message, or a batch that can't fail as a whole.</summary>
+    /// <summary>Adds a request on a key, a message, or a batch that can't fail as a whole. The first may have checks.</summary>
     public void Add(Request request)
     {
         if (request.Operation == Operation.Publish)

@@ -8,6 +8,9 @@ namespace Holdfast.Resp.Commands;
 /// <summary>Carries out a command whose number of arguments fits.</summary>
 internal delegate void CommandHandler(RespSession session, in RespCommand command);
 
+/// <summary>Tests the arguments of a command, whose number fits.</summary>
+internal delegate bool CommandTest(RespSession session, in RespCommand command);
+
 /// <summary>What a command is, in the words and the order of COMMAND INFO.</summary>
 [Flags]
 internal enum CommandTraits
@@ -146,6 +149,9 @@ internal sealed record CommandSpec(string Name, int Arity, CommandTraits Traits,
 
     /// <summary>Whether it begins once all earlier commands of its connection are answered: what it leads to comes unasked, and must not come before their replies, or it reads keys that it only finds out by then.</summary>
     public bool ComesAfterReplies { get; init; }
+
+    /// <summary>Which of its forms only send a request on keys, and can be packed, although its other traits make it run alone.</summary>
+    public CommandTest? IsPlainIf { get; init; }
 
     /// <summary>Whether it runs a script or a function.</summary>
     public bool RunsScript { get; init; }

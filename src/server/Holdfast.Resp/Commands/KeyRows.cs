@@ -151,6 +151,7 @@ internal static class KeyRows
             Since = "1.0.0",
             Summary = "Move a key to another database",
             OverPartitions = true,
+            IsPlainIf = static (_, in _) => true,
             InTransaction = TransactionRule.Queued,
         },
         new("swapdb", 3, CommandTraits.Write | CommandTraits.Fast, KeyCommands.SwapDatabases)

@@ -24,14 +24,15 @@ internal static class SortCommands
     /// <summary>SORT_RO, which has no STORE.</summary>
     public static void SortReadOnly(RespSession session, in RespCommand command) => Sort(session, command, mayStore: false);
 
+    /// <summary>Whether a valid SORT needs no program.</summary>
+    public static bool IsOneCall(RespSession _, in RespCommand command) =>
+        SortOptions.Read(command.Copy(FirstOption, command.Count), mayStore: true, out string _) is { } options && IsOneCall(options);
+
+    private static bool IsOneCall(SortOptions options) => !options.HasPatterns && options.Gets.Count <= MaxDirectGets;
+
     private static void Sort(RespSession session, in RespCommand command, bool mayStore)
     {
-        byte[][] arguments = new byte[command.Count - FirstOption][];
-        for (int i = 0; i < arguments.Length; i++)
-        {
-            arguments[i] = command[i + FirstOption].ToArray();
-        }
-
+        byte[][] arguments = command.Copy(FirstOption, command.Count);
         if (SortOptions.Read(arguments, mayStore, out string error) is not { } options)
         {
             session.Writer.Error($"ERR {error}");
@@ -47,7 +48,7 @@ internal static class SortCommands
             options = SortOptions.Read(arguments, mayStore, out _)!;
         }
 
-        if (!options.HasPatterns && options.Gets.Count <= MaxDirectGets)
+        if (IsOneCall(options))
         {
             if (options.Destination is { } destination)
             {

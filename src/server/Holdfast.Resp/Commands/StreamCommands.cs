@@ -29,6 +29,27 @@ internal static class StreamCommands
     /// <summary>XREADGROUP GROUP group consumer [COUNT count] [BLOCK ms] [CLAIM ms] [NOACK] STREAMS key... id...</summary>
     public static void ReadGroup(RespSession session, in RespCommand command) => Read(session, command, hasGroup: true);
 
+    /// <summary>Whether an XREAD can be one request: it doesn't block, and doesn't read each stream separately.</summary>
+    public static bool IsPlainRead(RespSession session, in RespCommand command) => IsPlain(session, command, hasGroup: false);
+
+    /// <summary>The same for XREADGROUP.</summary>
+    public static bool IsPlainGroupRead(RespSession session, in RespCommand command) => IsPlain(session, command, hasGroup: true);
+
+    private static bool IsPlain(RespSession session, in RespCommand command, bool hasGroup)
+    {
+        for (int at = 1; at < command.Count && !IsOption(command, at, "streams"u8, arguments: 1); at++)
+        {
+            if (IsOption(command, at, "block"u8, arguments: 1))
+            {
+                return false;
+            }
+
+            at += IsOption(command, at, "group"u8, arguments: 2) ? 2 : 0;
+        }
+
+        return command.Bytes <= MaxNameBytesOfCall && !(session.HasKeysOverPartitions && session.SplitsKeys(isWrite: hasGroup));
+    }
+
     private static void Read(RespSession session, in RespCommand command, bool hasGroup)
     {
         var query = new StreamQuery([], [], Group: null, Consumer: [], Count: 0, StreamReadOptions.None);

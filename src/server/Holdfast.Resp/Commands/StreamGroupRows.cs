@@ -74,6 +74,7 @@ internal static class StreamGroupRows
             Arguments = "GROUP group_consumer{group consumer} [COUNT count:integer] [BLOCK milliseconds:integer] "
                 + "[CLAIM min-idle-time:integer] [NOACK] STREAMS streams{key... id...}",
             Keys = KeyPositions.OfStreams(4, "RO access"),
+            IsPlainIf = StreamCommands.IsPlainGroupRead,
             Group = "stream",
             Since = "5.0.0",
             Summary = "Read stream entries as a consumer of a group, optionally blocking until entries arrive",

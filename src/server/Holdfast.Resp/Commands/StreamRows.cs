@@ -106,6 +106,7 @@ internal static class StreamRows
         {
             Arguments = "[COUNT count:integer] [BLOCK milliseconds:integer] STREAMS streams{key... id...}",
             Keys = KeyPositions.OfStreams(1, "RO access"),
+            IsPlainIf = StreamCommands.IsPlainRead,
             Group = "stream",
             Since = "5.0.0",
             Summary = "Read entries after the given IDs from streams, optionally blocking until entries arrive",

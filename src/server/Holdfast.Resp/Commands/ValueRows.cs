@@ -35,6 +35,7 @@ internal static class ValueRows
             Limits = "with patterns, it has the limits of a script",
             Complexity = "O(N+M*log(M)) where N is the number of elements in the list or set to sort, and M the number of returned elements. When the elements are not sorted, complexity is O(N).",
             ComesAfterReplies = true,
+            IsPlainIf = SortCommands.IsOneCall,
         },
         new("sort_ro", -2, CommandTraits.ReadOnly, SortCommands.SortReadOnly)
         {
@@ -46,6 +47,7 @@ internal static class ValueRows
             Limits = "with patterns, it has the limits of a script",
             Complexity = "O(N+M*log(M)) where N is the number of elements in the list or set to sort, and M the number of returned elements. When the elements are not sorted, complexity is O(N).",
             ComesAfterReplies = true,
+            IsPlainIf = SortCommands.IsOneCall,
         },
     ];
 }

@@ -54,8 +54,14 @@ public sealed partial class RespSession
             return;
         }
 
-        StreamReading reading = new(query, Login.User) { Number = NextNumber, IsWrite = query.Group is not null, IsBatch = isBatch };
-        Gather(reading, exclusive: true);
+        StreamReading reading = new(query, Login.User)
+        {
+            Number = NextNumber,
+            IsWrite = query.Group is not null,
+            IsBatch = isBatch,
+            MayBePacked = JoinsPack || (_isPlain && _hasMoreInput),
+        };
+        Gather(reading, exclusive: !reading.MayBePacked);
         reading.Start(this, milliseconds);
     }
 }

@@ -148,7 +148,7 @@ public sealed partial class RespSession : IMessageSink, ICommandHost, IPushHost
 
     private bool WaitsForReplies(CommandSpec? spec, in RespCommand command) => _scripts is { IsCollecting: true }
         ? !_scripts.CanAppend(spec, command)
-        : spec is not null && WaitsForEarlier(spec);
+        : spec is not null && WaitsForEarlier(spec, command);
 
     // Scripts run outside the session, and may use any partition. SWAPDB must list the keys of the earlier commands.
     private bool StartsAfterReplies(CommandSpec spec) => Transaction is { Queue: { } queue }

@@ -16,6 +16,9 @@ public sealed partial class RespSession
     // Whether the pending commands do nothing but send requests, which the engine's session keeps in order.
     private bool _isPlain;
 
+    // Whether the input continues after the current command.
+    private bool _hasMoreInput;
+
     /// <inheritdoc/>
     /// <remarks>A script's commands are in order anyway, and the cluster port has Redis Cluster's rules.</remarks>
     public bool IsPipelined { get; }
@@ -173,19 +176,20 @@ public sealed partial class RespSession
     /// Whether a command must wait for the replies to earlier ones. The engine's session orders the requests of plain commands. Any other
     /// command that other clients can observe runs alone (docs/adr/0074).
     /// </summary>
-    private bool WaitsForEarlier(CommandSpec spec)
+    private bool WaitsForEarlier(CommandSpec spec, in RespCommand command)
     {
         if (!IsPipelined)
         {
             return Replies.Count > 0 && (HasKeysOverPartitions || StartsAfterReplies(spec));
         }
 
+        bool isPlain = IsPlain(spec, command);
         if (Replies.Count > 0)
         {
-            return !_isPlain || !(IsPlain(spec) || IsPrivate(spec) || (spec.RunsScript && Options.Bugs.StartsScriptsEarly));
+            return !_isPlain || !(isPlain || IsPrivate(spec) || (spec.RunsScript && Options.Bugs.StartsScriptsEarly));
         }
 
-        if (_isPlain != IsPlain(spec))
+        if (_isPlain != isPlain)
         {
             // What completed commands have left in the buffer keeps their order.
             _requests.Flush();
@@ -195,8 +199,8 @@ public sealed partial class RespSession
         return false;
     }
 
-    private bool IsPlain(CommandSpec spec) => InTransaction
-        ? _transactions!.IsPlain(spec)
+    private bool IsPlain(CommandSpec spec, in RespCommand command) => InTransaction ? _transactions!.IsPlain(spec)
+        : spec.IsPlainIf is { } test ? spec.TakesCount(command.Count) && test(this, command)
         : spec is { MayBlock: false, RunsScript: false, ComesAfterReplies: false, BeginsWatch: false, OverPartitions: false }
             and ({ Keys.First: > 0, Channels: null } or { Channels.IsFirstAlone: true })
             || spec.Handler == TransactionCommands.Multi;

@@ -185,6 +185,7 @@ public sealed partial class RespSession : IClientSink, IBudgetedSink, IDisposabl
                 break;
             }
 
+            _hasMoreInput = used < rest.Length;
             if (!(used < RestoreDecoder.MinBytes ? TryDispatch(status, rest) : TryDispatchLarge(status, rest, used)))
             {
                 break;

@@ -45,6 +45,12 @@ internal sealed class StreamReading : WaitingReply
     /// <summary>Whether each request is an atomic batch on all streams. Otherwise each stream is read separately.</summary>
     public required bool IsBatch { get; init; }
 
+    /// <summary>
+    /// Whether later commands start before its reply. It then doesn't peek, because a pack must contain its delivery. A retry with a
+    /// byte limit keeps the place of the refused request (docs/adr/0074).
+    /// </summary>
+    public required bool MayBePacked { get; init; }
+
     /// <inheritdoc/>
     public override bool EndsOnDeletion => _query.Group is not null;
 
@@ -63,7 +69,7 @@ internal sealed class StreamReading : WaitingReply
     {
         _mayBlock = milliseconds is not null;
         Arrive(session, milliseconds ?? 0);
-        if (IsBatch && _query.Group is null)
+        if (IsBatch && (_query.Group is null || MayBePacked))
         {
             ReadAll(session);
         }

@@ -1,6 +1,9 @@
+using System.Buffers;
 using Holdfast.Api;
 using Holdfast.Keyspace;
+using Holdfast.Placement;
 using Holdfast.Primitives;
+using Holdfast.Runtime.Data.Requests;
 using Holdfast.Runtime.Data.Transactions.Merging;
 
 namespace Holdfast.Runtime.Data.Groups;
@@ -27,7 +30,42 @@ internal sealed class PartitionBatchReader(PartitionMachine machine)
             reply.Flags |= ReplyFlags.More;
         }
 
+        if (reply.Fault == FaultCode.None && (request.Flags & UseMeasures.NoTouch) != RequestFlags.None && PipelinePack.IsPack(request))
+        {
+            reply.Payload = AddUses(request.Value, reply.Payload);
+        }
+
         rest = reply.Fault == FaultCode.None && _longQueries.Count > 0 ? new SlicedBatch(machine, request, _longQueries) : null;
         return reply;
+    }
+
+    /// <summary>Gives the items of <see cref="UseReads"/> the results that these have as requests of their own.</summary>
+    private ReadOnlySpan<byte> AddUses(scoped ReadOnlySpan<byte> operations, ReadOnlySpan<byte> items)
+    {
+        ArrayBufferWriter<byte>? output = null;
+        ReadOnlySpan<byte> rest = items;
+        while (MergeRules.TryTake(ref operations, out Request operation) && BatchItem.TryRead(ref rest, out BatchItem item))
+        {
+            if (UseReads.IsOne(operation))
+            {
+                if (output is null)
+                {
+                    output = new ArrayBufferWriter<byte>(items.Length);
+                    output.Write(items[..^(rest.Length + BatchItem.HeaderBytes + item.Payload.Length)]);
+                }
+
+                Reply own = machine.Read(operation, SlotHash.Of(operation.Key, machine.PartitionBy));
+                machine.NoteUses(operation, ref own);
+                item.Length = own.Number;
+                item.Payload = own.Payload.ToArray();
+            }
+
+            if (output is not null)
+            {
+                item.Write(output);
+            }
+        }
+
+        return output is null ? items : output.WrittenSpan;
     }
 }

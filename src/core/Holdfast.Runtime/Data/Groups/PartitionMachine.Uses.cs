@@ -1,5 +1,6 @@
 using Holdfast.Api;
 using Holdfast.Primitives;
+using Holdfast.Runtime.Data.Requests;
 using Holdfast.Runtime.Data.Transactions;
 
 namespace Holdfast.Runtime.Data.Groups;
@@ -21,7 +22,7 @@ internal sealed partial class PartitionMachine
     /// </summary>
     public void NoteUses(scoped in Request read, ref Reply reply)
     {
-        bool asksForUses = read is { Operation: Operation.Measure, Argument: (long)UseMeasure.IdleTime or (long)UseMeasure.Frequency };
+        bool asksForUses = UseReads.IsOne(read);
         if (reply.Flags != ReplyFlags.Found)
         {
             // A draft that has created the key needs to know the policy.

@@ -1,6 +1,7 @@
 using System.Buffers;
 using Holdfast.Api;
 using Holdfast.Buffers;
+using Holdfast.Runtime.Data.Requests;
 
 namespace Holdfast.Runtime.Data.Ordering;
 
@@ -24,7 +25,7 @@ internal sealed class HeldPipeline(IPipelineTarget target)
             ? SharedArrays.Keep(encoded)
             : new ArraySegment<byte>(target.Buffers.Keep(encoded), 0, encoded.Length);
         Packing packing = encoded.Length > PipelinePack.MaxBytes ? Packing.Never : PackRules.Classify(request, lane, target);
-        _requests.Enqueue(new HeldRequest(kept, lane, keys, packing, deadlineMicros));
+        _requests.Enqueue(new HeldRequest(kept, lane, keys, packing, PackRules.HasChecks(request), deadlineMicros));
         Bytes += encoded.Length;
     }
 
@@ -52,21 +53,27 @@ internal sealed class HeldPipeline(IPipelineTarget target)
     {
         HeldRequest first = First;
         (int count, int bytes, int packable, int inLane) = (0, 0, 0, 1);
+        Packing kind = first.Packing;
         foreach (HeldRequest next in _requests)
         {
+            kind = kind == Packing.Neutral && next.Packing is not (Packing.Neutral or Packing.NoTouch) ? Packing.Plain
+                : kind == Packing.Neutral ? next.Packing
+                : kind;
+            Packing packing = next.Packing != Packing.Neutral ? next.Packing : kind == Packing.Planned ? Packing.Plain : kind;
+
             // A pack with a plan holds its locks longer and is not merged, so it starts and ends with requests that need the plan. Those
             // between them would get no revisions. Messages delay the partition's other replies, so they too are packed only in between.
-            bool fits = next.Packing == first.Packing
-                || (first.Packing == Packing.Plain && next.Packing == Packing.Message)
-                || (first.Packing == Packing.Planned && next.Packing == Packing.Plain && !needsRevisions);
-            if (!fits || next.Packing == Packing.Never || (bytes += next.Encoded.Count) > PipelinePack.MaxBytes)
+            bool fits = packing == kind
+                || (kind == Packing.Plain && packing == Packing.Message)
+                || (kind == Packing.Planned && packing == Packing.Plain && !needsRevisions);
+            if (!fits || packing == Packing.Never || (next.HasChecks && count > 0) || (bytes += next.Encoded.Count) > PipelinePack.MaxBytes)
             {
                 break;
             }
 
             inLane += count == inLane && next.Lane == first.Lane && next.Lane != Lane.None ? 1 : 0;
             count++;
-            packable = next.Packing == first.Packing ? count : packable;
+            packable = packing == kind ? count : packable;
         }
 
         return packable > inLane ? packable : 0;
@@ -77,19 +84,43 @@ internal sealed class HeldPipeline(IPipelineTarget target)
     {
         var pack = new PipelinePack((int)Math.Min(Bytes, PipelinePack.MaxBytes));
         Queue<HeldRequest>.Enumerator requests = _requests.GetEnumerator();
+        bool isNoTouch = false;
         for (; count > 0 && requests.MoveNext(); count--)
         {
+            isNoTouch |= requests.Current.Packing == Packing.NoTouch;
             pack.Add(requests.Current.Decode());
         }
 
         Request first = First.Decode();
         Request request = pack.ToRequest(first.Key, needsRevisions);
         (request.Id, request.TimeoutMs) = (first.Id, timeoutMs);
-        request.Flags |= First.Packing == Packing.NoTouch ? UseMeasures.NoTouch : RequestFlags.None;
+        request.Flags |= isNoTouch ? UseMeasures.NoTouch : RequestFlags.None;
         var encoded = new PooledBuffer(request.EncodedBytes, keptBytes: 0);
         request.Write(encoded);
         target.Submit(encoded.Written);
         encoded.Clear();
+    }
+
+    /// <summary>Whether a pack's results lack an idle time or frequency, because its keys kept changing and it took the log.</summary>
+    public bool LacksUses(int count, ReadOnlySpan<byte> items)
+    {
+        ReadOnlySpan<byte> receivers = default;
+        foreach (HeldRequest next in _requests)
+        {
+            if (count-- == 0 || next.Packing is not (Packing.NoTouch or Packing.Neutral))
+            {
+                break;
+            }
+
+            Request request = next.Decode();
+            Reply own = PackRules.TakeReply(request, ref items, ref receivers);
+            if (UseReads.IsOne(request) && UseReads.LacksResult(own))
+            {
+                return true;
+            }
+        }
+
+        return false;
     }
 
     /// <summary>Drops the requests of a pack that may have been applied, and encodes the reply to each.</summary>
@@ -114,7 +145,8 @@ internal sealed class HeldPipeline(IPipelineTarget target)
 }
 
 /// <summary>A request that waits for its place in the order.</summary>
-internal readonly record struct HeldRequest(ArraySegment<byte> Encoded, Lane Lane, KeySet Keys, Packing Packing, long DeadlineMicros)
+internal readonly record struct HeldRequest(
+    ArraySegment<byte> Encoded, Lane Lane, KeySet Keys, Packing Packing, bool HasChecks, long DeadlineMicros)
 {
     public Request Decode()
     {

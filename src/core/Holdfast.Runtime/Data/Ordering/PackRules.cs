@@ -1,7 +1,9 @@
 using System.Buffers;
 using Holdfast.Api;
+using Holdfast.Keyspace;
 using Holdfast.Primitives;
 using Holdfast.Redis;
+using Holdfast.Runtime.Data.Requests;
 
 namespace Holdfast.Runtime.Data.Ordering;
 
@@ -11,8 +13,14 @@ internal enum Packing : byte
     Never,
     Plain,
 
-    /// <summary>A read that doesn't count as a use of its keys. Only a whole pack can say so.</summary>
+    /// <summary>
+    /// A read after CLIENT NO-TOUCH ON, which only a whole pack can say. Or a read of a key's uses: a pack may be tried several times, so
+    /// none of its requests may count as a use.
+    /// </summary>
     NoTouch,
+
+    /// <summary>A read that never counts as a use, such as TYPE, so it fits both kinds above.</summary>
+    Neutral,
 
     /// <summary>One of its operations has keys in several partitions, so that its writes depend on remote reads.</summary>
     Planned,
@@ -34,21 +42,32 @@ internal static class PackRules
             return target.FeatureLevel >= FeatureLevels.PackedMessages ? Packing.Message : Packing.Never;
         }
 
+        if (UseReads.IsOne(request))
+        {
+            return target.FeatureLevel >= FeatureLevels.PackedChecksAndUses ? Packing.NoTouch : Packing.Never;
+        }
+
         bool canPack = request.Operation switch
         {
             Operation.Get or Operation.Put or Operation.Append or Operation.Delete or Operation.Increment or Operation.Expire
                 or Operation.Deadline => true,
             Operation.Measure => request.Argument is (long)UseMeasure.None or (long)UseMeasure.Touch,
             Operation.Call or Operation.Query => request.Row() is { IsOfBatch: true, IsCheck: false },
-            Operation.Batch => request.Messages.IsEmpty && CanPackBatch(request),
+            Operation.Batch => request.Messages.IsEmpty
+                && CanPackBatch(request, mayCheck: target.FeatureLevel >= FeatureLevels.PackedChecksAndUses),
             _ => false,
         };
         bool needsPlan = canPack && lane == Lane.None && NeedsPlan(request, target);
         return !canPack ? Packing.Never
+            : IsNeutral(request) && !needsPlan ? Packing.Neutral
             : (request.Flags & UseMeasures.NoTouch) != RequestFlags.None ? (needsPlan ? Packing.Never : Packing.NoTouch)
             : needsPlan ? Packing.Planned
             : Packing.Plain;
     }
+
+    /// <summary>Whether a request is an EXEC after WATCH. It can only begin a pack, because a batch runs its checks first.</summary>
+    public static bool HasChecks(in Request request) => request.Operation == Operation.Batch
+        && Request.TryRead(request.Value, out Request first, out _) == OperationStatus.Done && first.Operation == Operation.Check;
 
     /// <summary>Takes a request's results from those of its pack, as the reply that it would get by itself.</summary>
     /// <param name="request">The next request of the pack.</param>
@@ -91,6 +110,14 @@ internal static class PackRules
         return item;
     }
 
+    private static bool IsNeutral(in Request request) => request.Operation switch
+    {
+        Operation.Deadline => true,
+        Operation.Measure => request.Argument == (long)UseMeasure.None,
+        Operation.Query => !KeyUses.IsUse(CallBody.FunctionOf(request.Value)),
+        _ => false,
+    };
+
     // Whether a batch is a RENAME or COPY: one operation, whose failure is the failure of the batch.
     private static bool IsKeyMove(in Request batch, out Operation operation)
     {
@@ -114,15 +141,16 @@ internal static class PackRules
         return false;
     }
 
-    // Nothing may fail the batch as a whole, since its operations become part of a sequential one.
-    private static bool CanPackBatch(in Request batch)
+    // Only its checks may fail the batch as a whole, since its operations become part of a sequential one.
+    private static bool CanPackBatch(in Request batch, bool mayCheck)
     {
         bool isSequential = (batch.Flags & RequestFlags.Sequential) != RequestFlags.None;
         ReadOnlySpan<byte> rest = batch.Value;
         for (; Request.TryRead(rest, out Request operation, out int used) == OperationStatus.Done; rest = rest[used..])
         {
+            mayCheck &= operation.Operation == Operation.Check;
             bool fits = isSequential
-                ? operation.Row() is { HasKey: true, IsCheck: false }
+                ? mayCheck || operation.Row() is { HasKey: true, IsCheck: false }
                 : CannotFail(operation);
             if (!fits)
             {

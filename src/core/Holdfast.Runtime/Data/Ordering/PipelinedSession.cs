@@ -32,6 +32,9 @@ internal sealed class PipelinedSession : IRequestSession, IReplySink, IBudgetedS
     private int _pause;
     private bool _isDisposed;
 
+    // The request that ran alone, while its reply is delivered. If the front end retries it at once, the retry keeps its place.
+    private ulong? _retryableId;
+
     /// <summary>Creates the session. <paramref name="open"/> opens the one that routes its requests.</summary>
     public PipelinedSession(IReplySink sink, Func<IReplySink, IPipelineTarget> open)
     {
@@ -68,7 +71,7 @@ internal sealed class PipelinedSession : IRequestSession, IReplySink, IBudgetedS
             }
 
             KeySet keys = order == RequestOrder.SharedKeys ? KeySet.Of(requests.Slice(end, length), request) : default;
-            if (_held.Count > 0 || !TryStart(request.Id, lane, keys, order))
+            if ((_held.Count > 0 && request.Id != _retryableId) || !TryStart(request.Id, lane, keys, order))
             {
                 if (mayRecall)
                 {
@@ -115,9 +118,14 @@ internal sealed class PipelinedSession : IRequestSession, IReplySink, IBudgetedS
                 Deliver(unpacked);
                 delivered = end + length;
             }
+            else if (_lane == Lane.None && _sink.Order != RequestOrder.SharedKeys)
+            {
+                _retryableId = reply.Id;
+            }
         }
 
         Deliver(replies[delivered..]);
+        _retryableId = null;
         SendHeld();
     }
 
@@ -170,7 +178,7 @@ internal sealed class PipelinedSession : IRequestSession, IReplySink, IBudgetedS
     private void SendHeld()
     {
         // Nothing can postpone the reply to a pack, so the client must first read the replies that it has.
-        while (_held.Count > 0 && _packed == 0 && (_sink.Order == RequestOrder.SharedKeys || HasRoom))
+        while (_held.Count > 0 && _packed == 0 && _retryableId is null && (_sink.Order == RequestOrder.SharedKeys || HasRoom))
         {
             HeldRequest next = _held.First;
             Request request = next.Decode();
@@ -209,7 +217,13 @@ internal sealed class PipelinedSession : IRequestSession, IReplySink, IBudgetedS
     private ReadOnlySpan<byte> Unpack(in Reply reply)
     {
         (int count, _packed) = (_packed, 0);
-        if (reply.Fault != FaultCode.None && reply.Outcome == Outcome.NotApplied)
+        if (reply.Fault == FaultCode.ConditionFailed && _held.First.HasChecks)
+        {
+            // The checks belong to the first request. The others make the next pack.
+            return _held.TakeReplies(count: 1, reply);
+        }
+
+        if (reply.Fault == FaultCode.None ? _held.LacksUses(count, reply.Payload) : reply.Outcome == Outcome.NotApplied)
         {
             _pause = count + PauseAfterRefusal;
             return default;
