@@ -172,7 +172,7 @@ public sealed class LockTests : IDisposable
     }
 
     private static int PartitionOf(string key) =>
-        (int)new Placement.SlotLayout(2).PartitionOf(Placement.SlotHash.Of(Encoding.UTF8.GetBytes(key))).Value;
+        (int)new SlotLayout(2).PartitionOf(Placement.SlotHash.Of(Encoding.UTF8.GetBytes(key))).Value;
 
     private FaultCode Write(string key, string value, Revision token)
     {

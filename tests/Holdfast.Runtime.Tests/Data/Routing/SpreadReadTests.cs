@@ -83,7 +83,7 @@ public sealed class SpreadReadTests : IDisposable
         Assert.All(_sink.Replies, reply => Assert.Equal(FaultCode.None, reply.Fault));
     }
 
-    private static string Key => Enumerable.Range(0, 1000).Select(i => $"key{i}").First(candidate => new Placement.SlotLayout(Partitions)
+    private static string Key => Enumerable.Range(0, 1000).Select(i => $"key{i}").First(candidate => new SlotLayout(Partitions)
         .PartitionOf(Placement.SlotHash.Of(System.Text.Encoding.UTF8.GetBytes(candidate), PartitionBy.Key)).Value == 0);
 
     /// <summary>Reads some times at once; the nodes that answered.</summary>

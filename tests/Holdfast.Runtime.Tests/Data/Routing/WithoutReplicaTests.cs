@@ -93,7 +93,7 @@ public sealed class WithoutReplicaTests : IDisposable
         return steps;
     }
 
-    private static int PartitionOf(string key) => (int)new Placement.SlotLayout(4).PartitionOf(
+    private static int PartitionOf(string key) => (int)new SlotLayout(4).PartitionOf(
         Placement.SlotHash.Of(System.Text.Encoding.UTF8.GetBytes(key), PartitionBy.Key)).Value;
 
     private Replica Leader() => Enumerable.Range(0, 4).Select(id => ReplicaOn((uint)id)).First(replica => replica is { IsLeader: true })!;
