@@ -163,7 +163,10 @@ public enum ReplyFlags : byte
     /// <summary>Changes that were asked for are not kept any more.</summary>
     Gap = 1 << 3,
 
-    /// <summary>The write was not carried out since its result, which its session or token asks for, can't be kept.</summary>
+    /// <summary>
+    /// The write was not applied, because its result can't be stored for its session or token. With <see cref="Gap"/>: the lost entries
+    /// may include a <see cref="SlotMarker"/>.
+    /// </summary>
     NotKept = 1 << 4,
 
     /// <summary>A batch was refused as a whole: <see cref="Reply.Number"/> names no operation.</summary>

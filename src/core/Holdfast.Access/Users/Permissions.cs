@@ -74,7 +74,7 @@ public sealed class Permissions
         ListedAt(listing, storedKey).Allows(storedKey, KeyAccess.Read);
 
     /// <summary>Whether a watch may show a change. An edit reveals elements, so it needs the command that reads their type.</summary>
-    public bool MayWatch(in ChangeItem change) => change.Kind == ChangeKind.Flush || MayList(
+    public bool MayWatch(in ChangeItem change) => change.Kind is ChangeKind.Flush or ChangeKind.Slots || MayList(
         RequestCommands.Watch(
             change is { Kind: ChangeKind.Edit, Value: [var type, ..] } ? (KeyType)type
             : change.FinalEdit.IsEmpty ? KeyType.String

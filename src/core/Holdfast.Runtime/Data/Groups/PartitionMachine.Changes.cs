@@ -75,6 +75,7 @@ internal sealed partial class PartitionMachine
             NeedsLongStrings = filter.MaxValueBytes > MaxReadBytes,
         };
         ChangesResult result = State.ReadChanges(query, ref page);
+        bool mayLackMarkers = result.HasGap && State.SlotVersion > 0;
         if (page.TooLong != Revision.None)
         {
             // The page ends before that change, and the next request gets a gap that covers it.
@@ -84,6 +85,7 @@ internal sealed partial class PartitionMachine
 
         reply.Number = (long)result.Through.Value;
         reply.Flags = (result.More ? ReplyFlags.More : ReplyFlags.None) | (result.HasGap ? ReplyFlags.Gap : ReplyFlags.None);
+        reply.Flags |= mayLackMarkers ? ReplyFlags.NotKept : ReplyFlags.None;
         reply.Payload = page.TooLong == Revision.None ? _page.WrittenSpan : _page.WrittenSpan[..page.EarlierBytes];
     }
 
