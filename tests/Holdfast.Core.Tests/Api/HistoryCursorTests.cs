@@ -18,7 +18,7 @@ public class HistoryCursorTests
         Assert.True(cursor.IsWaiting(1));
         Assert.Empty(Read(cursor, 0, through: 12, Slots(marker, 12)));
         Assert.False(cursor.IsWaiting(1));
-        Assert.Equal([new(12), new(4)], cursor.Positions.ToArray());
+        Assert.Equal([new(12), new(12)], cursor.Positions.ToArray());
 
         Assert.Equal(["moved"], Read(cursor, 1, through: 15, Slots(marker, 13), Put("moved", 14)));
         Assert.Equal([new(12), new(15)], cursor.Positions.ToArray());
@@ -32,7 +32,7 @@ public class HistoryCursorTests
         Assert.Empty(Read(cursor, 0, through: 11, Slots(Marker(source: 0, target: 1, givenAt: 11), 11)));
         Assert.Empty(Read(cursor, 0, through: 30, Slots(Marker(source: 2, target: 0, givenAt: 29), 30)));
 
-        Assert.Equal([new(11), default, default], cursor.Positions.ToArray());
+        Assert.Equal([new(29), default, default], cursor.Positions.ToArray());
         Assert.True(cursor.IsWaiting(0));
     }
 

@@ -51,6 +51,15 @@ public sealed class HistoryCursor(ReadOnlySpan<Revision> start)
         }
     }
 
+    /// <summary>Advances the positions in all partitions, where they are not already further.</summary>
+    public void Advance(ReadOnlySpan<Revision> positions)
+    {
+        for (int partition = 0; partition < positions.Length; partition++)
+        {
+            Advance(partition, positions[partition]);
+        }
+    }
+
     /// <summary>Whether a partition has stopped at a marker that the source has not been read up to.</summary>
     public bool IsWaiting(int partition) =>
         partition < _blockedAt.Length && _blockedAt[partition] is { } marker && this[(int)marker.Move.Source.Value] < marker.GivenAt;
@@ -82,6 +91,7 @@ public sealed class HistoryCursor(ReadOnlySpan<Revision> start)
         {
             if (change.Kind == ChangeKind.Slots && !(SlotMarker.Read(change.Value) is { } marker && MayPass(partition, marker)))
             {
+                Advance(partition, IsWaiting(partition) ? new Revision(change.Revision.Value - 1) : Revision.None);
                 return false;
             }
 
