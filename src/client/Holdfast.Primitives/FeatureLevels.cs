@@ -61,6 +61,9 @@ public static class FeatureLevels
     /// <summary>The cluster map lists the restores that have not finished.</summary>
     public const uint UnfinishedRestores = 19;
 
+    /// <summary>The first level at which a new space starts at its partition's revision, rounded down to whole trillions.</summary>
+    public const uint SpaceFloor = 19;
+
     /// <summary>A selector may name a category that only Redis has, such as <c>@bloom</c>.</summary>
     public const uint UnsupportedCategories = 19;
 

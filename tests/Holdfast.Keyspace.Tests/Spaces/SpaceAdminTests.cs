@@ -7,6 +7,7 @@ namespace Holdfast.Keyspace.Tests.Spaces;
 public sealed class SpaceAdminTests : IDisposable
 {
     private const long Bump = SpaceAdminCalls.RevisionBump;
+    private const long Floor = 2 * (long)Revision.MaxLost;
 
     private readonly SpaceKeyspace _space = new();
 
@@ -115,6 +116,42 @@ public sealed class SpaceAdminTests : IDisposable
         Assert.Equal((0, 0, 0), (_space.Size.Keys, _space.Size.Versions, _space.Size.Leases));
         Assert.Empty(_space.State.TallySpaces());
         Assert.Equal(new SpaceHeader(3 + Bump, 2 + Bump, 1), _space.Run(Txn(Put("a"))).Header);
+    }
+
+    [Theory]
+    [InlineData(FeatureLevels.SpaceFloor - 1, Floor + 5, 1, 0)]
+    [InlineData(FeatureLevels.SpaceFloor, (long)Revision.MaxLost - 5, 1, 0)]
+    [InlineData(FeatureLevels.SpaceFloor, Floor + 5, Floor, Floor)]
+    public void A_new_space_starts_at_the_whole_trillions_of_its_partition(uint level, long raised, long first, long compacted)
+    {
+        using SpaceKeyspace space = RaisedTo(raised, level);
+        Assert.Equal((new SpaceHeader(first, compacted, 0), false), (space.Header, space.Size.Exists));
+        Assert.Equal(space.Header, space.State.SpaceHeaderOf(default, Name.Key.Span));
+
+        space.Run(Txn(Put("a"), new SpaceRange(SpaceKeys.All)));
+        space.Reload();
+
+        Assert.Equal(new SpaceHeader(first + 1, compacted, 0), space.Header);
+        Assert.Equal(first + 1, Assert.Single(space.Range(new SpaceRange(SpaceKeys.All)).Items).CreateRevision);
+    }
+
+    [Theory]
+    [InlineData(20, Floor + Bump)]
+    [InlineData(Floor + 20, Floor + 21)]
+    public void An_import_into_a_new_space_skips_revisions_only_if_its_source_is_below_the_floor(long source, long expected)
+    {
+        using SpaceKeyspace space = RaisedTo(Floor + 5, FeatureLevels.SpaceFloor);
+        space.Run(SpaceAdminCalls.Import(Draft, isFirst: true, [], [Item("a", 9, 9, 1)]));
+
+        Assert.Equal(expected, space.Run(SpaceAdminCalls.Publish(Draft, replaces: false, source)).Header.Revision);
+    }
+
+    private static SpaceKeyspace RaisedTo(long revision, uint level)
+    {
+        var space = new SpaceKeyspace(level: level);
+        ApplyResult result = default;
+        space.State.Apply(Command.Skip(new Revision((ulong)revision)), ref result);
+        return space;
     }
 
     private static SpaceKeyValue Item(string key, long created, long modified, long version, long lease = 0) =>

@@ -7,7 +7,10 @@ namespace Holdfast.Primitives;
 [JsonConverter(typeof(RevisionJsonConverter))]
 public readonly record struct Revision(ulong Value) : IComparable<Revision>
 {
-    /// <summary>More revisions than a partition can lose with its replicas. A restore or recovery skips this many.</summary>
+    /// <summary>
+    /// More revisions than a partition can lose with its replicas. A restore or recovery skips this many. New etcd keyspaces start at a
+    /// multiple of it, so it never changes.
+    /// </summary>
     public const ulong MaxLost = 1_000_000_000_000;
 
     /// <inheritdoc/>

@@ -36,7 +36,6 @@ internal abstract class CollectionEdit
     private bool _isUntold;
     private bool _mayBeCompact;
     private bool _hasHashLimits;
-    private CallScope? _scope;
 
     /// <summary>What the key holds, or is to hold.</summary>
     public KeyType Type { get; private set; }
@@ -93,10 +92,13 @@ internal abstract class CollectionEdit
     /// <summary>Whether the log is full, so that further steps need not be added.</summary>
     protected bool IsUntold => _isUntold;
 
+    /// <summary>The call that has it open; null while it is loaded from a snapshot.</summary>
+    protected CallScope? Scope { get; private set; }
+
     protected ElementHasher Hasher { get; private set; } = null!;
 
     /// <summary>Where the keyspace counts expired fields.</summary>
-    protected ExpiryCounter Expired => _scope!.Store.Expired;
+    protected ExpiryCounter Expired => Scope!.Store.Expired;
 
     protected BlockHeap Blocks { get; private set; } = null!;
 
@@ -115,7 +117,7 @@ internal abstract class CollectionEdit
     /// <param name="replaces">Whether it is to be replaced.</param>
     public unsafe void Begin(CallScope scope, BlockHeap blocks, KeyType type, in CallKey key, Record record, bool replaces)
     {
-        (_scope, Blocks, Hasher, Type, Slot, Replaces) = (scope, blocks, scope.Store.Elements, type, key.Slot, replaces);
+        (Scope, Blocks, Hasher, Type, Slot, Replaces) = (scope, blocks, scope.Store.Elements, type, key.Slot, replaces);
         if (_key.Length < key.Key.Length)
         {
             _key = new byte[key.Key.Length];
@@ -154,7 +156,7 @@ internal abstract class CollectionEdit
     /// <summary>Begins to build a large collection of its items (<see cref="Load"/>), as a snapshot has them.</summary>
     public void BeginLoading(ElementHasher hasher, BlockHeap blocks, KeyType type)
     {
-        (_scope, Blocks, Hasher, Type, IsLarge, IsChanged) = (null, blocks, hasher, type, true, true);
+        (Scope, Blocks, Hasher, Type, IsLarge, IsChanged) = (null, blocks, hasher, type, true, true);
         (Bytes, Sum, Meter) = (0, 0, new WorkMeter());
         Items.Open(blocks, Block.None, 0);
         OpenMembers(default);
@@ -256,10 +258,10 @@ internal abstract class CollectionEdit
     }
 
     /// <summary>The group time of the call, on which its result then depends.</summary>
-    protected ulong ReadGroupTime() => _scope!.DeadlineOf(Lifetime.After(0));
+    protected ulong ReadGroupTime() => Scope!.DeadlineOf(Lifetime.After(0));
 
     /// <summary>Whether the log becomes a script's commit.</summary>
-    protected bool IsCommit => _scope!.Store.Options.IsScratch;
+    protected bool IsCommit => Scope!.Store.Options.IsScratch;
 
     /// <summary>Called before each change.</summary>
     protected void Touch()
@@ -269,7 +271,7 @@ internal abstract class CollectionEdit
             IsChanged = true;
             if (IsLarge)
             {
-                _scope!.BeginEdit(this);
+                Scope!.BeginEdit(this);
             }
         }
     }

@@ -19,6 +19,7 @@ public sealed class LongCall : IDisposable
     private readonly Dictionary<byte[], Input> _inputs = new(BytesComparer.Instance);
     private readonly uint _featureLevel;
     private readonly int _maxValueBytes;
+    private readonly long _spaceFloor;
     private Coroutine _coroutine;
     private long _blockBytes;
     private bool _isAborted;
@@ -29,7 +30,7 @@ public sealed class LongCall : IDisposable
     {
         (_scope, Table, ActingMs) = (scope, scope.Store.Tables.Acquire(), actingMs);
         scope.CopyHolders.Add(this);
-        (_featureLevel, _maxValueBytes) = (scope.Store.FeatureLevel, scope.Store.MaxValueBytes);
+        (_featureLevel, _maxValueBytes, _spaceFloor) = (scope.Store.FeatureLevel, scope.Store.MaxValueBytes, scope.Store.SpaceFloor);
         Body = body;
         _slots = slots.ToArray();
         _coroutine = new Coroutine(Run);
@@ -158,7 +159,7 @@ public sealed class LongCall : IDisposable
     internal bool StandsFor(ReadOnlySpan<byte> body, ulong actingMs, int resultLimit, PredictedKeys? keys) =>
         IsDone && !NeedsKeyspace && Table == _scope.Store.Table && (!UsesTime || actingMs == ActingMs) && resultLimit == Frame.ResultLimit
         && body.SequenceEqual(Body.Span) && _featureLevel == _scope.Store.FeatureLevel && _maxValueBytes == _scope.Store.MaxValueBytes
-        && actingMs < ValidBeforeMs && _inputs.All(input => !input.Value.IsRead
+        && _spaceFloor == _scope.Store.SpaceFloor && actingMs < ValidBeforeMs && _inputs.All(input => !input.Value.IsRead
             || PredictedKeys.Matches(input.Value.Copy, FindLive(new CallKey(input.Value.Slot, input.Key), actingMs, keys)));
 
     /// <summary>Makes the result that of a call at this time. <see cref="StandsFor"/> must hold.</summary>

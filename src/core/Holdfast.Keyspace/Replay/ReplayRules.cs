@@ -90,4 +90,7 @@ internal readonly record struct ReplayRules(uint Level, int Shares = 1)
 
     /// <summary>The history lists the fields of an expired hash, or says that the list is incomplete.</summary>
     public bool ListsExpiredFields => Level >= FeatureLevels.ListedExpiredFields;
+
+    /// <summary>An absent space starts at the <see cref="RecordStore.SpaceFloor"/>.</summary>
+    public bool HasSpaceFloor => Level >= FeatureLevels.SpaceFloor;
 }

@@ -65,6 +65,12 @@ internal sealed class RecordStore
     /// <summary>The rules of the current feature level.</summary>
     public ReplayRules Rules => new(FeatureLevel, Options.LimitShares);
 
+    /// <summary>
+    /// The revision at which an absent space starts; zero until the partition's revision reaches <see cref="Revision.MaxLost"/>. A restore
+    /// or recovery skips that many, so a lost space continues above its old revisions although its name is not known.
+    /// </summary>
+    public long SpaceFloor => Rules.HasSpaceFloor ? (long)(Clock.Revision.Value / Revision.MaxLost * Revision.MaxLost) : 0;
+
     /// <inheritdoc cref="KeyspaceState.MaxValueBytes"/>
     public int MaxValueBytes { get; set; }
 

@@ -34,7 +34,7 @@ internal sealed class RestoredRevisions(ClusterCalls calls, TimeProvider clock, 
         return new RestoredRevisions(calls, clock, [restored, newest ?? restored]);
     }
 
-    /// <summary>Raises the revisions of ordinary keys.</summary>
+    /// <summary>Raises the revisions of ordinary keys, and with them those of all spaces that don't exist yet.</summary>
     public Task RaisePartitionsAsync(CancellationToken cancellation)
     {
         var revision = new Revision(HighestPosition + Revision.MaxLost);
@@ -58,17 +58,12 @@ internal sealed class RestoredRevisions(ClusterCalls calls, TimeProvider clock, 
     }
 
     /// <summary>
-    /// Raises the unused spaces that the restored point lacks. Each space that this cluster serves may have been created even after the
-    /// last backup.
+    /// Raises the unused spaces that the restored point lacks, where raising the partitions may not suffice: those that exist here, and
+    /// those of the newest backup, which an import may have raised far above their partitions.
     /// </summary>
     public async Task RaiseLaterSpacesAsync(IEnumerable<SpaceName> restored, CancellationToken cancellation)
     {
-        string[] names =
-        [
-            .. manifests[^1].SpaceRevisions?.Keys ?? [],
-            .. calls.Cluster.View.Nodes.SelectMany(static node => node.EtcdPorts).Select(static port => port.Space),
-            SpaceName.Default.ToString(),
-        ];
+        string[] names = [.. manifests[^1].SpaceRevisions?.Keys ?? [], .. ManifestFiles.SpaceRevisionsIn(calls.Cluster.View).Keys];
         foreach (string name in names.Except(restored.Select(static space => space.ToString())))
         {
             if (SpaceName.TryParse(name, out SpaceName? space) && await FindFloorAsync(space, cancellation) is > 0 and long floor

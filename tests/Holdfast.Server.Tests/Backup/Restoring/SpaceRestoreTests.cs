@@ -135,19 +135,39 @@ public sealed class SpaceRestoreTests : IDisposable
     }
 
     [Fact]
-    public async Task The_served_keyspaces_that_no_backup_has_seen_do_not_start_at_low_revisions()
+    public async Task A_keyspace_that_no_backup_has_seen_continues_above_its_revisions_in_each_new_cluster()
     {
         Assert.True(SpaceName.TryParse("events", out SpaceName? events));
+        SpaceCall<SpaceTxnResult> put = SpaceCalls.Txn(events, SpaceTxn.Of(new SpacePut("k"u8.ToArray(), "v"u8.ToArray())));
+        await BackUpAsync();
+        long first = _cluster.Run(put).Header.Revision;
+
+        using var second = new StoredCluster(2, id: "ab");
+        await RestoreAsync(second, new() { Cluster = Id });
+        Assert.All([Space, events], space => Assert.False(second.Run(SpaceCalls.Size(space)).Result.Exists));
+        await using var work = new BackupWork(second, _store, _clock);
+        await work.CopyAsync(progress: null, default);
+        Assert.InRange(second.Run(put).Header.Revision, first + Bump, long.MaxValue);
+        long bumped = second.Run(SpaceAdminCalls.Bump(events)).Header.Revision;
+
+        using var third = new StoredCluster(4, id: "cd");
+        await RestoreAsync(third, new() { Cluster = "ab" });
+        Assert.InRange(third.Run(SpaceCalls.Size(events)).Header.Revision, bumped + Bump, long.MaxValue);
+    }
+
+    [Fact]
+    public async Task An_emptied_keyspace_of_the_new_cluster_rises_although_no_backup_has_seen_it()
+    {
         await BackUpAsync();
         using var other = new StoredCluster(2, id: "ab");
-        other.ChangeView = static view => view with { Nodes = [view.Nodes[0] with { EtcdPorts = [("events", 2479)] }] };
+        other.Run(SpaceAdminCalls.Remove(Space));
+        _ = other.View;
+        other.Pass(TimeSpan.FromSeconds(2));
+        other.Count();
 
         await RestoreAsync(other, new() { Cluster = Id });
-        await RestoreAsync(_cluster, new());
 
-        Assert.All([Space, events], space =>
-            Assert.InRange(other.Run(SpaceCalls.Size(space)).Header.Revision, (long)Revision.MaxLost, long.MaxValue));
-        Assert.False(_cluster.Run(SpaceCalls.Size(Space)).Result.Exists);
+        Assert.InRange(other.Run(SpaceCalls.Size(Space)).Header.Revision, (long)Revision.MaxLost, long.MaxValue);
     }
 
     [Theory]

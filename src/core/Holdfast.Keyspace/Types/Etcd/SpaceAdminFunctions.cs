@@ -112,9 +112,9 @@ internal static class SpaceAdminFunctions
 
         // An import loses no revision, so clients of the source can continue where they were.
         (SpaceHeader before, SpaceHeader built) = (former.View.Header, draft.View.Header);
-        long revision = Math.Max(
-            Math.Max(source, built.Revision) + (source > 0 ? 1 : SpaceAdminCalls.RevisionBump),
-            before.Revision > 1 ? before.Revision + SpaceAdminCalls.RevisionBump : 0);
+        long next = Math.Max(source, built.Revision) + (source > 0 ? 1 : SpaceAdminCalls.RevisionBump);
+        bool continues = before.Revision == 1 || (!former.View.Exists && next > before.Revision);
+        long revision = continues ? next : Math.Max(next, before.Revision + SpaceAdminCalls.RevisionBump);
         SpaceEdit space = call.Replace<SpaceEdit>(key, KeyType.Space);
         space.OmitSteps();
         space.Share(draft);

@@ -18,19 +18,20 @@ internal sealed class SpaceEdit : CollectionEdit
     private readonly byte[] _key = new byte[SpaceLimits.MaxKeyBytes];
     private byte[] _version = [];
     private long _historyBytes;
+    private long _floor;
 
     /// <inheritdoc/>
     public override CollectionHead Head => base.Head with { HistoryBytes = _historyBytes };
 
     /// <summary>The space as it is now.</summary>
-    public SpaceView View => new(Items.Root, Count);
+    public SpaceView View => new(Items.Root, Count, _floor);
 
     /// <summary>Makes an empty replacement a copy of another space. The two share their blocks.</summary>
     public void Share(SpaceEdit other)
     {
         BlockHeap.Share(other.Items.Root);
         Items.Open(Blocks, other.Items.Root, other.Count);
-        (IsLarge, Bytes, Sum, _historyBytes) = (true, other.Bytes, other.Sum, other._historyBytes);
+        (IsLarge, Bytes, Sum, _historyBytes, _floor) = (true, other.Bytes, other.Sum, other._historyBytes, other._floor);
     }
 
     /// <summary>Sets the counters, and creates the space if it is absent.</summary>
@@ -210,7 +211,13 @@ internal sealed class SpaceEdit : CollectionEdit
     protected override void Spread() => (Sum, Bytes) = (0, 0);
 
     /// <inheritdoc/>
-    protected override void OpenMembers(in CollectionHead head) => _historyBytes = head.HistoryBytes;
+    protected override void OpenMembers(in CollectionHead head)
+    {
+        _historyBytes = head.HistoryBytes;
+
+        // A draft or another replacement brings its own revisions.
+        _floor = Replaces ? 0 : Scope?.Store.SpaceFloor ?? 0;
+    }
 
     private bool IsReplaced(ReadOnlySpan<byte> item) => SpaceVersion.Read(item) is { IsDeletion: false } version
         && !(View.TryGet(version.Key, out SpaceEntry current) && current.Id == version.Id);
@@ -220,7 +227,7 @@ internal sealed class SpaceEdit : CollectionEdit
         Touch();
         if (Count == 0)
         {
-            SetHead(SpaceHead.Initial);
+            SetHead(View.Head);
         }
     }
 

@@ -63,10 +63,11 @@ internal readonly record struct SpaceHead(long MinRevision, long Compacted, long
 {
     public const int Size = 1 + (3 * sizeof(long)) + VersionId.Size;
 
-    public static SpaceHead Initial => new(MinRevision: 1, Compacted: -1, Restores: 0, Swept: default);
-
     public bool IsValid =>
         MinRevision is > 0 and <= VersionId.MaxRevision && Compacted is >= -1 and <= VersionId.MaxRevision && Swept.IsValid;
+
+    /// <summary>The head of an absent space, given the <see cref="RecordStore.SpaceFloor"/>.</summary>
+    public static SpaceHead Initial(long floor) => new(Math.Max(floor, 1), Compacted: floor > 0 ? floor : -1, Restores: 0, Swept: default);
 
     public static SpaceHead Read(ReadOnlySpan<byte> item) =>
         new(SpaceItems.Number(item, 1), SpaceItems.Number(item, 9), SpaceItems.Number(item, 17), VersionId.Read(item[25..]));

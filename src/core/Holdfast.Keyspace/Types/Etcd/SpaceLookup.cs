@@ -42,7 +42,9 @@ public static class SpaceLookup
 
     /// <summary>The header of a space, which may be absent.</summary>
     public static SpaceHeader SpaceHeaderOf(this KeyspaceState state, Slot slot, ReadOnlySpan<byte> key) =>
-        (state.FindSpace(slot, key) is { IsNone: false } record ? SpaceView.Of(record) : default).Header;
+        state.FindSpace(slot, key) is { IsNone: false } record
+            ? SpaceView.Of(record).Header
+            : new SpaceView(Block.None, count: 0, state.Store.SpaceFloor).Header;
 
     /// <summary>The names of all spaces of a partition.</summary>
     public static IReadOnlyList<string> SpaceNames(this KeyspaceState state)

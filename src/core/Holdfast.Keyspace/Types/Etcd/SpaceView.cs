@@ -4,7 +4,7 @@ using Holdfast.Primitives;
 namespace Holdfast.Keyspace;
 
 /// <summary>Reads a space: one tree of items in byte order (<see cref="SpacePart"/>, docs/adr/0070). Valid until the next change.</summary>
-internal readonly struct SpaceView(Block root, long count)
+internal readonly struct SpaceView(Block root, long count, long floor = 0)
 {
     // Above the first byte of any revision or escaped key that may follow a prefix.
     private static ReadOnlySpan<byte> Beyond => [0xFF];
@@ -17,7 +17,7 @@ internal readonly struct SpaceView(Block root, long count)
     public bool HasAlarm => Seek([(byte)SpacePart.Head, (byte)SpaceNote.Alarm]) is var index && index < count
         && this[index] is [(byte)SpacePart.Head, (byte)SpaceNote.Alarm, ..];
 
-    public SpaceHead Head => Exists ? SpaceHead.Read(this[0]) : SpaceHead.Initial;
+    public SpaceHead Head => Exists ? SpaceHead.Read(this[0]) : SpaceHead.Initial(floor);
 
     /// <summary>The ID of the latest version; zero if there is none.</summary>
     public VersionId LastId => Exists && BlockTree.LastOf(root) is [(byte)SpacePart.Version, .. var id] ? VersionId.Read(id) : default;
