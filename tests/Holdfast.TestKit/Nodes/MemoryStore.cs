@@ -70,6 +70,9 @@ public sealed class MemoryStore : ITransport, IDiskLanes, IReplySink, IDisposabl
     /// <summary>The libraries of functions.</summary>
     public FunctionLibraries Libraries => _engine.Libraries;
 
+    /// <summary>The memory that counts against the limit.</summary>
+    public long UsedMemoryBytes => _engine.UsedMemoryBytes;
+
     private long NowMicros => (_unixMs() * 1_000) + _aheadMicros;
 
     /// <summary>Carries a request out; returns the encoded reply.</summary>

@@ -5,14 +5,11 @@ using Holdfast.Api;
 namespace Holdfast.Backup.Restoring;
 
 /// <summary>
-/// Keeps the early changes of small keys in a temporary file until their last one is read. A key's value and its edits can be a whole
-/// backup apart, and a staging key for that long would take more of the cluster's memory than the restored key. Not thread-safe.
+/// Keeps the early changes of keys in a temporary file until their last one is read. A key's value and its edits can be a whole backup
+/// apart. A staging key for that long would take memory for its longer name, and besides the value that it replaces. Not thread-safe.
 /// </summary>
 internal sealed class DeferredChanges(TableStorage storage) : IDisposable
 {
-    /// <summary>Bounds the file. Beyond this size, the longer name of a staging key hardly matters.</summary>
-    private const int MaxBytesPerKey = 4 << 10;
-
     private const int BufferBytes = 64 << 10;
 
     // A record has the offset and length of the key's previous record, whether the change continues that one, and the change.
@@ -23,19 +20,11 @@ internal sealed class DeferredChanges(TableStorage storage) : IDisposable
     private FileStream? _file;
     private long _written;
 
-    /// <summary>Receives a change, and whether it builds on the previous one.</summary>
-    public delegate void Receiver(in ChangeItem change, bool continues);
-
-    /// <summary>Keeps a change, unless its key has too many. The caller then has to <see cref="Take"/> the earlier ones.</summary>
+    /// <summary>Keeps a change.</summary>
     /// <exception cref="Cluster.BackupRefusedException">The temporary file can't be written.</exception>
-    public bool TryAdd(in ChangeItem change, bool continues)
+    public void Add(in ChangeItem change, bool continues)
     {
         _chains.TryGet(change.Key, out Chain chain);
-        if ((long)chain.TotalBytes + HeaderBytes + ChangeItem.HeaderBytes + change.Key.Length + change.Value.Length > MaxBytesPerKey)
-        {
-            return false;
-        }
-
         int start = _unwritten.WrittenCount;
         Span<byte> header = _unwritten.GetSpan(HeaderBytes);
         BinaryPrimitives.WriteInt64LittleEndian(header, chain.Offset);
@@ -49,35 +38,34 @@ internal sealed class DeferredChanges(TableStorage storage) : IDisposable
         {
             Flush();
         }
-
-        return true;
     }
 
-    /// <summary>Removes the changes of a key, and passes them on in their order.</summary>
+    /// <summary>The size of the changes that are kept of a key, together with its next one.</summary>
+    public long BytesWith(in ChangeItem next) => (_chains.TryGet(next.Key, out Chain chain) ? chain.TotalBytes : 0) + SizeOf(next);
+
+    /// <summary>Removes the changes of a key. Returns them in their order, followed by its next one, and reads them one by one.</summary>
     /// <exception cref="Cluster.BackupRefusedException">The temporary file can't be read.</exception>
-    public void Take(ReadOnlySpan<byte> key, Receiver receive)
+    public IEnumerable<DeferredChange> Take(in ChangeItem next, bool continues)
     {
-        if (!_chains.TryGet(key, out Chain chain) || chain.TotalBytes == 0)
+        var records = new Stack<(long Offset, int Length)>();
+        if (_chains.TryGet(next.Key, out Chain chain))
         {
-            return;
+            _chains.Set(next.Key, default);
         }
 
-        _chains.Set(key, default);
-        var records = new Stack<byte[]>();
         for ((long offset, int length) = (chain.Offset, chain.Length); length > 0;)
         {
-            byte[] record = Read(offset, length);
-            records.Push(record);
-            offset = BinaryPrimitives.ReadInt64LittleEndian(record);
-            length = BinaryPrimitives.ReadInt32LittleEndian(record.AsSpan(sizeof(long)));
+            records.Push((offset, length));
+            byte[] header = Read(offset, HeaderBytes);
+            offset = BinaryPrimitives.ReadInt64LittleEndian(header);
+            length = BinaryPrimitives.ReadInt32LittleEndian(header.AsSpan(sizeof(long)));
         }
 
-        foreach (byte[] record in records)
-        {
-            ReadOnlySpan<byte> encoded = record.AsSpan(HeaderBytes);
-            _ = ChangeItem.TryRead(ref encoded, out ChangeItem change);
-            receive(change, continues: record[HeaderBytes - 1] == 1);
-        }
+        var encoded = new ArrayBufferWriter<byte>(SizeOf(next));
+        next.Write(encoded);
+        return records.Select(record => Read(record.Offset, record.Length))
+            .Select(static record => new DeferredChange(record.AsMemory(HeaderBytes), Continues: record[HeaderBytes - 1] == 1))
+            .Append(new DeferredChange(encoded.WrittenMemory, continues));
     }
 
     /// <inheritdoc/>
@@ -86,6 +74,8 @@ internal sealed class DeferredChanges(TableStorage storage) : IDisposable
         _chains.Dispose();
         _file?.Dispose();
     }
+
+    private static int SizeOf(in ChangeItem change) => HeaderBytes + ChangeItem.HeaderBytes + change.Key.Length + change.Value.Length;
 
     private void Flush()
     {
@@ -126,5 +116,5 @@ internal sealed class DeferredChanges(TableStorage storage) : IDisposable
     }
 
     /// <summary>The last record of a key, and the size of all its records.</summary>
-    private readonly record struct Chain(long Offset, int Length, int TotalBytes);
+    private readonly record struct Chain(long Offset, int Length, long TotalBytes);
 }

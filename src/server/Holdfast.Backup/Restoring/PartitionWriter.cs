@@ -22,6 +22,7 @@ internal sealed class PartitionWriter(ClusterCalls calls, EvictionCounter evicti
     private List<Write> _next = [];
     private long _nextBytes;
     private long _sentBytes;
+    private bool _isInsideKey;
     private Task _sent = Task.CompletedTask;
 
     // The batch in flight owns these.
@@ -61,6 +62,29 @@ internal sealed class PartitionWriter(ClusterCalls calls, EvictionCounter evicti
         {
             Add(new Write(Operation.Call, name, call) { Continues = continues, IsHash = isHash });
             continues = true;
+        }
+
+        return _full.Count > 0;
+    }
+
+    /// <summary>Replaces a key by the result of a few small changes in one atomic batch; true when it is time to send.</summary>
+    public bool Replace(byte[] name, IReadOnlyList<DeferredChange> changes)
+    {
+        if (_next.Count + changes.Count >= MaxOperations)
+        {
+            EndBatch();
+        }
+
+        _isInsideKey = true;
+        if (EditScopes.Of(changes[0].Change) != EditScope.Whole)
+        {
+            Add(new Write(Operation.Delete, name, []));
+        }
+
+        for (int i = 0; i < changes.Count; i++)
+        {
+            _isInsideKey = i < changes.Count - 1;
+            Add(name, changes[i].Change, changes[i].Continues);
         }
 
         return _full.Count > 0;
@@ -135,7 +159,7 @@ internal sealed class PartitionWriter(ClusterCalls calls, EvictionCounter evicti
     {
         _next.Add(write);
         _nextBytes += write.Key.Length + write.Value.Length;
-        if (_next.Count >= MaxOperations || _nextBytes >= MaxBytes)
+        if (!_isInsideKey && (_next.Count >= MaxOperations || _nextBytes >= MaxBytes))
         {
             EndBatch();
         }

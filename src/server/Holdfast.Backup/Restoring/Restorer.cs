@@ -21,6 +21,12 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
     /// <summary>For all partitions together. A request takes about three times its bytes while it is built and sent.</summary>
     private const long MaxBufferedBytes = 4 << 20;
 
+    /// <summary>
+    /// Changes up to this size overwrite their key in one batch. Staging keys would leave the cluster's indexes half empty, which costs
+    /// small keys a tenth more memory for good. A larger key that overwrites nothing is staged at once, to bound the temporary file.
+    /// </summary>
+    private const int MaxSmallKeyBytes = 32 << 10;
+
     private static readonly TimeSpan CleanupTimeout = TimeSpan.FromSeconds(5);
 
     private readonly ClusterCalls _calls = new(cluster, clock);
@@ -277,15 +283,8 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
             await foreach (ReplayedBlock read in Replay.ReadAsync(store, plan, copyLast: false, cancellation))
             {
                 _unfinished.RequireNotSuperseded();
-                await WriteAsync(read, place, writers, cancellation);
-
-                // With eviction, it is known only at the end whether a key is whole.
-                if (_staged.IsDue(read.Position) && !evictions.MayEvict)
-                {
-                    await Task.WhenAll(writers.Select(writer => writer.FlushAsync(cancellation)));
-                    await _staged.PublishAsync(read.Position, keepsExisting: _missing is not null, cancellation);
-                }
-
+                await WriteAsync(read, place, writers, evictions, cancellation);
+                await PublishIfDueAsync(read.Position, writers, evictions, cancellation);
                 await Task.WhenAll(_spaces.Values.Where(static space => space.IsDue).Select(space => space.SendAsync(cancellation)));
                 await (_absent.IsDue ? _absent.SendAsync(cancellation) : Task.CompletedTask);
                 progress.Report(new BackupProgress("restoring", read.Done, all, "files"));
@@ -309,38 +308,73 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
         }
     }
 
-    private async Task WriteAsync(ReplayedBlock read, RestoredKeys place, PartitionWriter[] writers, CancellationToken cancellation)
+    private async Task WriteAsync(
+        ReplayedBlock read, RestoredKeys place, PartitionWriter[] writers, EvictionCounter evictions, CancellationToken cancellation)
     {
         ReadOnlyMemory<byte> changes = read.Block.Changes;
         while (!changes.IsEmpty)
         {
-            // Until a writer has to wait for the cluster.
-            changes = changes[^Take(changes.Span, read, place, writers, out PartitionWriter? full)..];
-            if (full is not null)
+            // Until a writer has to wait for the cluster, or changes have to be staged.
+            changes = changes[^Take(changes.Span, read, place, writers, out PartitionWriter? full, out Staging? staging)..];
+            await SendAsync(full, writers, cancellation);
+            if (staging is null)
             {
-                await full.SendAsync(cancellation);
+                continue;
             }
 
-            if (writers.Sum(static writer => writer.Bytes) > MaxBufferedBytes)
+            foreach (DeferredChange next in staging.Changes)
             {
-                await Task.WhenAll(writers.Select(writer => writer.FlushAsync(cancellation)));
+                byte[] name = _staged.NameOf(staging.Name, next.Change, _edited, staging.IsComplete);
+                PartitionWriter writer = writers[cluster.PartitionOf(name)];
+                await SendAsync(writer.Add(name, next.Change, next.Continues) ? writer : null, writers, cancellation);
             }
+
+            // One block of small edits can complete thousands of large keys.
+            await PublishIfDueAsync(read.Position - 1, writers, evictions, cancellation);
+        }
+    }
+
+    private static async Task SendAsync(PartitionWriter? full, PartitionWriter[] writers, CancellationToken cancellation)
+    {
+        if (full is not null)
+        {
+            await full.SendAsync(cancellation);
+        }
+
+        if (writers.Sum(static writer => writer.Bytes) > MaxBufferedBytes)
+        {
+            await Task.WhenAll(writers.Select(writer => writer.FlushAsync(cancellation)));
+        }
+    }
+
+    private async Task PublishIfDueAsync(
+        long position, PartitionWriter[] writers, EvictionCounter evictions, CancellationToken cancellation)
+    {
+        // With eviction, it is known only at the end whether a key is whole.
+        if (_staged.IsDue(position) && !evictions.MayEvict)
+        {
+            await Task.WhenAll(writers.Select(writer => writer.FlushAsync(cancellation)));
+            await _staged.PublishAsync(position, keepsExisting: _missing is not null, cancellation);
         }
     }
 
     private int Take(
-        ReadOnlySpan<byte> changes, in ReplayedBlock read, RestoredKeys place, PartitionWriter[] writers, out PartitionWriter? full)
+        ReadOnlySpan<byte> changes,
+        in ReplayedBlock read,
+        RestoredKeys place,
+        PartitionWriter[] writers,
+        out PartitionWriter? full,
+        out Staging? staging)
     {
-        full = null;
-        while (full is null && ChangeItem.TryRead(ref changes, out ChangeItem change))
+        (full, staging) = (null, null);
+        while (full is null && staging is null && ChangeItem.TryRead(ref changes, out ChangeItem change))
         {
             if (read.Includes(change) && place.NameOf(change) is { } name
                 && _missing?.Contains(name) != false && _edited.Counts(ref change, out bool continues))
             {
-                bool isStaged = _edited.IsInParts(change.Key) || (_stagesSteps && _edited.EndsWithStep(change.Key));
-                if (isStaged)
+                if (_edited.IsInParts(change.Key) || (_stagesSteps && _edited.EndsWithStep(change.Key)))
                 {
-                    full = Stage(name, change, continues, writers);
+                    (full, staging) = Collect(name, change, continues, writers);
                 }
                 else if (_missing is null)
                 {
@@ -362,25 +396,27 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
         return changes.Length;
     }
 
-    /// <summary>Adds a change of a key that is built under a staging key. Returns the writer if it is full.</summary>
-    private PartitionWriter? Stage(byte[] name, in ChangeItem change, bool continues, PartitionWriter[] writers)
+    /// <summary>Takes a change of a key that needs several writes. Returns a writer that is full, or the changes to stage.</summary>
+    private (PartitionWriter? Full, Staging? Staging) Collect(byte[] name, in ChangeItem change, bool continues, PartitionWriter[] writers)
     {
-        if (!_staged.Contains(name) && !_edited.IsInParts(change.Key) && _edited.HasLater(change) && _deferred.TryAdd(change, continues))
+        bool overwrites = _stagesSteps && _missing is null;
+        bool isLast = !_edited.HasLater(change);
+        long bytes = _deferred.BytesWith(change);
+        if (!isLast && !_staged.Contains(name) && (overwrites || bytes <= MaxSmallKeyBytes))
         {
-            return null;
+            _deferred.Add(change, continues);
+            return default;
         }
 
-        PartitionWriter? full = null;
-        void Write(in ChangeItem next, bool buildsOnPrevious)
+        bool isComplete = isLast && (!_edited.IsInParts(change.Key) || EditScopes.Of(change) == EditScope.Step);
+        IEnumerable<DeferredChange> changes = _deferred.Take(change, continues);
+        if (overwrites && isComplete && bytes <= MaxSmallKeyBytes && !_edited.IsInParts(change.Key))
         {
-            byte[] staging = _staged.NameOf(name, next, _edited);
-            PartitionWriter writer = writers[cluster.PartitionOf(staging)];
-            full = writer.Add(staging, next, buildsOnPrevious) ? writer : null;
+            PartitionWriter writer = writers[cluster.PartitionOf(name)];
+            return (writer.Replace(name, [.. changes]) ? writer : null, null);
         }
 
-        _deferred.Take(change.Key, Write);
-        Write(change, continues);
-        return full;
+        return (null, new Staging(name, changes, isComplete));
     }
 
     private async Task RestoreNameAsync(BackupManifest newest, CancellationToken cancellation)
@@ -410,4 +446,7 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
             await _calls.AskAsync(new Request { Operation = Operation.SetUser, Value = change }, cancellation);
         }
     }
+
+    /// <summary>Changes to write under the staging key of a name, and whether they are its last.</summary>
+    private sealed record Staging(byte[] Name, IEnumerable<DeferredChange> Changes, bool IsComplete);
 }

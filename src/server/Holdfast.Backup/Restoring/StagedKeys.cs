@@ -13,7 +13,7 @@ internal sealed class StagedKeys(ClusterCalls calls)
     private const int MaxInFlight = 64;
 
     /// <summary>A key's old value takes memory until the key is published, so that can't wait for the end.</summary>
-    private const int PublishBytes = 4 << 20;
+    private const int PublishBytes = 1 << 20;
 
     /// <summary>A staging key's longer name takes memory too, which adds up for small keys.</summary>
     private const int MinBytesPerKey = 1 << 10;
@@ -37,13 +37,17 @@ internal sealed class StagedKeys(ClusterCalls calls)
     public bool IsDue(long position) => _bytes >= PublishBytes && _byLastPosition.TryPeek(out _, out long last) && last <= position;
 
     /// <summary>The name under which to write a change of a key.</summary>
-    public byte[] NameOf(byte[] key, in ChangeItem change, EditedKeys edited)
+    /// <param name="key">The key.</param>
+    /// <param name="change">The change.</param>
+    /// <param name="edited">Knows the block that completes the key.</param>
+    /// <param name="isComplete">Whether all changes of the key are written before the next <see cref="PublishAsync"/>.</param>
+    public byte[] NameOf(byte[] key, in ChangeItem change, EditedKeys edited, bool isComplete)
     {
         _bytes += key.Length + change.Value.Length;
         if (_staged.Add(key))
         {
             _bytes += MinBytesPerKey;
-            _byLastPosition.Enqueue((key, edited.IsInParts(change.Key)), edited.LastPositionOf(change.Key));
+            _byLastPosition.Enqueue((key, edited.IsInParts(change.Key)), isComplete ? long.MinValue : edited.LastPositionOf(change.Key));
         }
 
         return StagingKey.Of(key, _writer);

@@ -329,6 +329,14 @@ internal sealed class StoredCluster : IBackupCluster, IDisposable
     public int Count() => Enumerable.Range(0, View.Partitions.Count).Sum(partition =>
         (int)ClusterCalls.ReplyOf(Carry(new Request { Operation = Operation.Count, Partition = new PartitionId((uint)partition) })).Number);
 
+    /// <summary>The memory of the keys, after the node has had time to free replaced collections.</summary>
+    public long MeasureMemory()
+    {
+        Pass(TimeSpan.FromMilliseconds(100));
+        Carry(new Request { Operation = Operation.Count });
+        return _store.UsedMemoryBytes;
+    }
+
     public ulong RevisionOf(string key)
     {
         byte[] answer = Carry(new Request { Operation = Operation.Get, Key = Encoding.UTF8.GetBytes(key) });

@@ -49,12 +49,15 @@ public sealed class ReplaceTests : IAsyncLifetime, IDisposable
             _cluster.Call(Function.HSet, 1, "hash", $"{i}", "1");
         }
 
+        _cluster.Call(Function.RPush, 1, "later", "a");
+        _cluster.Call(Function.RPush, 1, "later", "b");
         _cluster.PutAll("restored", "changed", "recreated");
         _cluster.Delete("deleted");
         await _work.StepAsync(default);
         IReadOnlyList<string> restored = _cluster.All();
         _cluster.PutAll("current", "changed", "recreated", "deleted", "new", "hash");
         _cluster.Call(Function.RPush, 1, "list", "c");
+        _cluster.Call(Function.RPush, 1, "later", "c");
         IReadOnlyList<string> current = _cluster.All();
 
         _cluster.WhenAsked = () =>
@@ -67,6 +70,26 @@ public sealed class ReplaceTests : IAsyncLifetime, IDisposable
 
         Assert.Equal(restored, _cluster.All());
         Assert.Empty(_cluster.View.Restores);
+    }
+
+    [Theory]
+    [InlineData(2_000, 10, 16 << 10)]
+    [InlineData(400, 5_000, 16 << 10)]
+    [InlineData(100, 50_000, 3 << 19)]
+    public async Task Keys_that_were_edited_after_the_full_backup_take_hardly_more_memory_than_before(int keys, int bytes, int extraBytes)
+    {
+        string[] names = [.. Enumerable.Range(0, keys).Select(static i => $"user:{i}")];
+        Array.ForEach(names, name => _cluster.Call(Function.HSet, 1, name, "a", new string('a', bytes)));
+        await _work.CopyAsync(progress: null, default);
+        Array.ForEach(names, name => _cluster.Call(Function.HSet, 1, name, "b", name));
+        await _work.StepAsync(default);
+        (IReadOnlyList<string> restored, long before, long peak) = (_cluster.All(), _cluster.MeasureMemory(), 0);
+
+        _cluster.WhenAsked = () => peak = Math.Max(peak, _cluster.MeasureMemory());
+        await RestoreAsync(Replace);
+
+        Assert.Equal(restored, _cluster.All());
+        Assert.InRange(peak, before / 2, before + extraBytes);
     }
 
     [Fact]

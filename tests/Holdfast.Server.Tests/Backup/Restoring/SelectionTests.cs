@@ -157,13 +157,11 @@ public sealed class SelectionTests : IDisposable
         Assert.Equal(isCreated ? (0L, 5L) : (5L, 0L), (result.Keys, result.Kept));
     }
 
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task Few_of_many_edited_keys_have_a_staging_key_at_any_time(bool onlyMissing)
+    [Fact]
+    public async Task Many_missing_edited_keys_take_hardly_more_memory_than_before()
     {
         const int Batch = 1_000;
-        string[] names = [.. Enumerable.Range(0, 12 * Batch).Select(static i => $"user:{i}")];
+        string[] names = [.. Enumerable.Range(0, 6 * Batch).Select(static i => $"user:{i}")];
         await using var work = new BackupWork(_cluster, _store, _clock);
         Array.ForEach(names, name => _cluster.Call(Function.HSet, 1, name, "a", name));
         await work.CopyAsync(progress: null, default);
@@ -174,16 +172,15 @@ public sealed class SelectionTests : IDisposable
             await work.StepAsync(default);
         }
 
-        IReadOnlyList<string> before = _cluster.All();
-        Array.ForEach(onlyMissing ? names : [], _cluster.Delete);
-        int mostStaged = 0;
-        var progress = new ImmediateProgress(() => mostStaged =
-            Math.Max(mostStaged, _cluster.All().Count(static pair => pair.Contains(":staging-", StringComparison.Ordinal))));
+        (IReadOnlyList<string> before, long bytes, long peak) = (_cluster.All(), _cluster.MeasureMemory(), 0);
+        Array.ForEach(names, _cluster.Delete);
+        int requests = 0;
+        _cluster.WhenAsked = () => peak = Math.Max(peak, ++requests % 100 == 0 ? _cluster.MeasureMemory() : 0);
 
-        await new Restorer(_cluster, _store, _clock, progress).RunAsync(onlyMissing ? Missing : new() { Replaces = true }, default);
+        await RestoreAsync(Missing);
 
         Assert.Equal(before, _cluster.All());
-        Assert.InRange(mostStaged, 1, names.Length / 2);
+        Assert.InRange(peak, bytes / 2, bytes + (bytes / 10));
     }
 
     [Fact]
@@ -238,9 +235,4 @@ public sealed class SelectionTests : IDisposable
 
     private Task<RestoreResult> RestoreAsync(RestoreOptions options) =>
         new Restorer(_cluster, _store, _clock, new Progress<BackupProgress>()).RunAsync(options, default);
-
-    private sealed class ImmediateProgress(Action onRestoring) : IProgress<BackupProgress>
-    {
-        public void Report(BackupProgress value) => (value.Doing == "restoring" ? onRestoring : null)?.Invoke();
-    }
 }
