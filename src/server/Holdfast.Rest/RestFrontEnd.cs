@@ -82,7 +82,7 @@ internal sealed class RestFrontEnd : IDisposable
             new CommandCalls(options.Commands),
             new StreamCalls(options, _isStopping),
             described,
-            new NameCalls(cluster, changes, described),
+            new ClusterUpdateCalls(cluster, changes, described),
             new EventCalls(cluster),
             new SettingsCalls(options.Settings),
             new LoadCalls(cluster),

@@ -118,6 +118,19 @@ public sealed class ConcurrentChangeTests(SteadyCluster steady, Browser browser,
     }
 
     [FactNeeding(Browser.Program)]
+    public async Task The_number_of_replicas_is_raised_after_a_preview()
+    {
+        await using Cluster cluster = await Cluster.StartAsync(output, nodes: 3, "--partitions", "2", "--replicas", "1");
+        IPage page = await browser.OpenAsync(cluster, 0, "nodes");
+        await page.GetByRole(AriaRole.Link, new() { Name = "Change the layout…" }).ClickAsync();
+        await page.GetByLabel("Replicas", new() { Exact = true }).FillAsync("5");
+        await Expect(page.GetByText("The number rises to 5 as nodes are added.")).ToBeVisibleAsync();
+
+        await PressAsync(page, "Change the layout");
+        await Expect(page.GetByText("Each partition has 3 replicas.")).ToBeVisibleAsync();
+    }
+
+    [FactNeeding(Browser.Program)]
     public async Task A_pattern_or_a_list_with_commas_is_refused_as_a_prefix()
     {
         IPage page = await browser.OpenAsync(steady.Nodes, 0, "users");

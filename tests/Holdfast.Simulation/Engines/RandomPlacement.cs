@@ -61,7 +61,7 @@ internal static class RandomPlacement
         }
 
         var change = new PlacementChange { Kind = kind, Node = nodes[random.Next(nodes.Length)].Member.Id };
-        if (NodeChanges.Apply(change, map, formation, engine.ClusterMs).Next is not { } next)
+        if (NodeChanges.Apply(change, map, formation, engine.Node.FeatureLevel, engine.ClusterMs).Next is not { } next)
         {
             return false;
         }

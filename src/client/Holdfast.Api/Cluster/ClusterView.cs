@@ -57,8 +57,17 @@ public sealed record ClusterView
     /// <summary>The node that made this view; null until it has an id.</summary>
     public uint? Self { get; init; }
 
-    /// <summary>The number of replicas of a partition.</summary>
+    /// <summary>The number of replicas that a partition should have: the wanted count, as far as the nodes allow.</summary>
     public required int Replicas { get; init; }
+
+    /// <summary>The number of replicas that the operator wants.</summary>
+    public int WantedReplicas { get; init; }
+
+    /// <summary>The fewest voting replicas that a partition has; null if there are no partitions yet.</summary>
+    public int? FewestReplicas { get; init; }
+
+    /// <summary>How many more nodes may fail now, whichever they are, before a partition or the system group loses its quorum.</summary>
+    public int ToleratedFailures { get; init; }
 
     /// <summary>How keys map to slots: <c>key</c> or <c>first-level</c>.</summary>
     public required string PartitionBy { get; init; }

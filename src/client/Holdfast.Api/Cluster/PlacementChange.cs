@@ -49,6 +49,9 @@ public enum PlacementChangeKind
 
     /// <summary>Changes the number of partitions. It replaces a resize in progress.</summary>
     Resize,
+
+    /// <summary>Changes the wanted number of replicas.</summary>
+    ChangeReplicas,
 }
 
 /// <summary>A wish of an operator: the value of <see cref="Operation.Place"/>, as JSON.</summary>
@@ -69,7 +72,7 @@ public sealed record PlacementChange
     /// <summary>The node's weight, 1 to 1000; null leaves it as it is.</summary>
     public int? Weight { get; init; }
 
-    /// <summary>With a removal: the number of replicas that partitions have from then on, odd; null leaves it as it is.</summary>
+    /// <summary>With a removal or a change of the replicas: the wanted number of replicas, odd; null leaves it as it is.</summary>
     public int? Replicas { get; init; }
 
     /// <summary>The cluster's name; empty is none; null leaves it as it is.</summary>

@@ -48,11 +48,15 @@ public sealed record OperationView
     /// <summary>Its id; of a mere plan, <c>"0"</c>.</summary>
     public required string Id { get; init; }
 
-    /// <summary>What was asked: <c>add-node</c>, <c>remove-node</c>, <c>drain-node</c>, <c>keep-node</c>, <c>replace-node</c>, <c>update-node</c>, <c>pause</c>, <c>resume</c> or <c>name-cluster</c>.</summary>
+    /// <summary>What was requested, such as <c>add-node</c>, <c>remove-node</c> or <c>change-replicas</c>.</summary>
     public required string Kind { get; init; }
 
     /// <summary>The node that it is about.</summary>
     public uint? Node { get; init; }
+
+    /// <summary>In the reply to a drain, a removal or a change of the replicas: the replicas that each partition will have.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? Replicas { get; init; }
 
     /// <summary>How far it is.</summary>
     public required OperationState State { get; init; }

@@ -21,8 +21,14 @@ public sealed record ClusterInfo
     /// <summary>The number of partitions; zero until the node knows its cluster.</summary>
     public int Partitions { get; init; }
 
-    /// <summary>The number of replicas of a partition.</summary>
+    /// <summary>The number of replicas that a partition should have: the wanted count, as far as the nodes allow.</summary>
     public int Replicas { get; init; }
+
+    /// <summary>The number of replicas that the operator wants; null from older servers.</summary>
+    public int? WantedReplicas { get; init; }
+
+    /// <summary>How many more nodes may fail now without an outage; null from older servers.</summary>
+    public int? ToleratedFailures { get; init; }
 
     /// <summary>How keys map to slots: <c>key</c> or <c>first-level</c>.</summary>
     public string? PartitionBy { get; init; }

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Holdfast.Client;
 
 /// <summary>A change of the cluster's nodes that an operator asked for.</summary>
@@ -14,6 +16,10 @@ public sealed record OperationInfo
 
     /// <summary><c>pending</c>, <c>running</c>, <c>done</c>, <c>failed</c> or <c>cancelled</c>.</summary>
     public required string State { get; init; }
+
+    /// <summary>In the reply to a drain, a removal or a change of the replicas: the replicas that each partition will have.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? Replicas { get; init; }
 
     /// <summary>How many replicas have moved.</summary>
     public int Done { get; init; }

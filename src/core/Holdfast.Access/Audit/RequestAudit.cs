@@ -101,6 +101,7 @@ public static class RequestAudit
         { Kind: PlacementChangeKind.PlaceLeaders } => $"The leader mode was set to {change.Leaders?.ToString().ToLowerInvariant()}",
         { Kind: PlacementChangeKind.RaiseValueLimit } => $"The limit for values was raised to {change.MaxValueBytes} bytes",
         { Kind: PlacementChangeKind.Resize } => $"The wanted number of partitions was set to {change.Partitions}",
+        { Kind: PlacementChangeKind.ChangeReplicas } => $"The wanted number of replicas was set to {change.Replicas}",
         { Name.Length: > 0 } => $"The cluster was named {Deed.Quote(change.Name)}",
         { Label.Length: > 0 } => $"The cluster was labelled {Deed.Quote(change.Label)}",
         _ => "The cluster's name or label was removed",

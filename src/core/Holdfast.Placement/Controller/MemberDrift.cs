@@ -20,7 +20,7 @@ internal static class MemberDrift
         // The leader removes voters that aren't on record only if people wish for fewer, and all that stay are live.
         bool HasDrifted(ObservedGroup group, IReadOnlyList<ReplicaId> replicas) =>
             replicas.Except(group.Voters).Any()
-            || replicas.Count < InitialPlacement.EffectiveReplicas(group.Voters.Count, record.Replicas)
+            || replicas.Count < ReplicaCount.Minimum(group.Voters.Count, record.Replicas)
             || (replicas.Count < group.Voters.Count && !replicas.All(facts.Answers));
     }
 }

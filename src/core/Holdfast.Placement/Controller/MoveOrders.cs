@@ -86,10 +86,15 @@ internal sealed class MoveOrders
                 "no-quorum", $"partition {group.Partition} has no quorum (reachable replicas: {answering} of {group.Voters.Count})");
         }
 
-        // Whatever the plan says, only people lower the number of replicas.
-        if (move.Copies % 2 == 0 || move.Copies < InitialPlacement.EffectiveReplicas(move.Replicas.Count, _record.Replicas))
+        // Whatever the plan says, only an operator lowers the number of failures that a partition tolerates.
+        if (move.Copies < ReplicaCount.Minimum(move.Replicas.Count, _record.Replicas))
         {
             return MoveState.TooFewNodes("more nodes");
+        }
+
+        if (!_limits.AllowsEvenCounts && move.Copies % 2 == 0 && move.Copies != move.Replicas.Count)
+        {
+            return MoveState.Waiting("for all nodes to be upgraded");
         }
 
         // No plan does this, but people may wish for it.

@@ -51,14 +51,15 @@ public static class PlacementController
         return new(steps, statuses, stopped);
     }
 
-    // The plan is made anew when the nodes changed, or when a partition has more replicas than planned, which people didn't wish away.
+    // A new plan is needed when the nodes or the wanted count have changed, or when it gives a partition too few replicas.
     private static PlacementWish? NewWish(PlacementRecord record, ClusterFacts facts)
     {
         PlacementWish wish = record.Wish;
         bool isFor = wish.Replicas == record.Replicas && wish.Nodes.SequenceEqual(facts.Nodes);
-        bool hasMore = record.Placement.Zip(wish.Partitions).Any(both =>
-            InitialPlacement.EffectiveReplicas(both.First.Count, record.Replicas) > both.Second.Count);
-        if (isFor && !hasMore)
+        int staying = facts.Nodes.Count(node => node.Stays);
+        bool hasTooFew = record.Placement.Zip(wish.Partitions).Any(both =>
+            both.Second.Count < ReplicaCount.Planned(staying, record.Replicas, both.First.Count));
+        if (isFor && !hasTooFew)
         {
             return null;
         }

@@ -6,6 +6,9 @@ public sealed record PlacementLimits
     /// <summary>Whether no move begins. Those under way end.</summary>
     public bool Paused { get; init; }
 
+    /// <summary>Whether a partition may get an even number of replicas, which depends on the feature level.</summary>
+    public bool AllowsEvenCounts { get; init; } = true;
+
     /// <summary>The copies that a node receives at once.</summary>
     public int CopiesIn { get; init; } = 2;
 

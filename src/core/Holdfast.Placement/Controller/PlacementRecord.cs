@@ -21,7 +21,7 @@ public sealed record PlacementWish(
 /// New replicas of a partition that were ordered, until they vote or are given up. A partition has one move at a time.
 /// </summary>
 /// <param name="Partition">The partition.</param>
-/// <param name="Copies">The new replicas: one, or two where the number of voters grows, so that it stays odd.</param>
+/// <param name="Copies">The new replicas: one, or up to two where the number of voters grows.</param>
 /// <param name="Replaces">The replica that goes in return; null where the number of voters grows.</param>
 /// <param name="Reason">Why it moves.</param>
 /// <param name="OrderedMillis">When it was ordered, in cluster time.</param>

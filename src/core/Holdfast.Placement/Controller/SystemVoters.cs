@@ -29,7 +29,7 @@ public static class SystemVoters
         }
 
         int kept = voters.Count;
-        int most = Math.Max(Math.Min(before.Count, Wanted), InitialPlacement.EffectiveReplicas(staying.Length, Wanted));
+        int most = Math.Max(Math.Min(before.Count, Wanted), ReplicaCount.Odd(Math.Min(staying.Length, Wanted)));
         var others = staying.Except(voters).OrderBy(node => node.Id).ToList();
         while (voters.Count < most && others.Count > 0)
         {

@@ -33,10 +33,11 @@ internal sealed record WantedMove(
             return new(group, replicas, [lost[0].Node], lost[..1], MoveReason.Repair);
         }
 
-        // Their number goes from odd to odd, since an even number of voters survives no more failures than one fewer.
+        // Voters are added in pairs where the plan allows, because an even number tolerates no more failures than one fewer.
         if (wish.Count > replicas.Count)
         {
-            return new(group, replicas, missing[..Math.Min(missing.Length, 1 + (replicas.Count % 2))], [], MoveReason.Repair);
+            int added = Math.Min(wish.Count - replicas.Count, 1 + (replicas.Count % 2));
+            return new(group, replicas, missing[..added], [], MoveReason.Repair);
         }
 
         return new(group, replicas, missing[..1], surplus[..1], ReasonFor(replicas, surplus[0], missing[0], facts));

@@ -26,7 +26,7 @@ public static class PlacementPlanner
             return before;
         }
 
-        int wanted = Copies(staying.Length, replicas, before);
+        int wanted = ReplicaCount.Planned(staying.Length, replicas, before.Max(held => held.Count));
         int copies = Math.Min(wanted, staying.Length);
         var places = new Dictionary<NodeId, int>(staying.Select((node, place) => KeyValuePair.Create(node.Id, place)));
         var zones = new Zones(staying, copies);
@@ -51,17 +51,5 @@ public static class PlacementPlanner
             staying[leaders[partition]].Id,
             .. planned[partition].Where(node => node != leaders[partition]).Select(node => staying[node].Id),
             .. held.Where(others.ContainsKey).OrderBy(node => others[node]).Take(wanted - copies)])];
-    }
-
-    /// <summary>
-    /// The replicas that a partition should have: as many as the staying nodes can carry, and never fewer than it had unless fewer are
-    /// wished for.
-    /// </summary>
-    public static int Copies(int staying, int replicas, IReadOnlyList<IReadOnlyList<NodeId>> before)
-    {
-        int wished = InitialPlacement.EffectiveReplicas(replicas, replicas);
-        int had = Math.Max(1, before.Max(held => held.Count));
-        int possible = InitialPlacement.EffectiveReplicas(staying, replicas);
-        return Math.Min(wished, Math.Max(possible, InitialPlacement.EffectiveReplicas(had, had)));
     }
 }

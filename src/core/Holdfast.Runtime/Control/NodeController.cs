@@ -64,8 +64,9 @@ internal sealed class NodeController : INodeRole, IReplicaListener
 
         var describer = new ClusterDescriber(
             options, () => manifest.Current, groups, requests.Table, peers, _reporter.DescribeSelf, loads, clock);
-        var rounds = new PlacementRounds(options, new ClusterObserver(clock, describer.FindReport, LastHeardMicros));
-        _directory = new DirectoryGuard(_node, groups, manifest, marks, peers, totals, describer, _reporter, parts.Random, clock);
+        var rounds = new PlacementRounds(
+            options, new ClusterObserver(clock, describer.FindReport, LastHeardMicros), () => _node.FeatureLevel);
+        _directory = new DirectoryGuard(_node, groups, manifest, marks, peers, totals, _reporter, parts.Random, clock);
         _events = new EventRecorder(
             _node, groups, peers, parts.Proposer, parts.Host, recovered.Damage, parts.WallClock, parts.Random, clock);
         var gathering = new LeaderGathering(loads, peers.IsUp);

@@ -80,7 +80,9 @@ internal sealed class ReplicaWait : GatheredReply
     /// <inheritdoc/>
     protected override void WriteResult(RespWriter writer) => WriteCount(writer, _counts.Min(), _isAof);
 
-    private static int FollowersInMajority(ClusterView cluster) => Math.Min(cluster.Replicas, cluster.Nodes.Count) / 2;
+    // Replicas that are still being added acknowledge nothing.
+    private static int FollowersInMajority(ClusterView cluster) =>
+        Math.Min(cluster.FewestReplicas ?? cluster.Replicas, cluster.Nodes.Count) / 2;
 
     private static void WriteCount(RespWriter writer, int replicas, bool isAof)
     {

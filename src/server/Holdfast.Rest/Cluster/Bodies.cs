@@ -12,6 +12,8 @@ internal sealed record ClusterBody(
     string Version,
     int Partitions,
     int Replicas,
+    int WantedReplicas,
+    int ToleratedFailures,
     string PartitionBy,
     int MaxValueBytes,
     ClusterHealth Health,
@@ -20,10 +22,11 @@ internal sealed record ClusterBody(
     LeadersView Leaders,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] FeatureLevelView? FeatureLevel,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] JoiningNeeds? Joining,
-    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] BackupView? Backup);
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] BackupView? Backup,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] OperationView? Operation);
 
 /// <summary>The body of <c>PATCH /v1/cluster</c>.</summary>
-internal sealed record ClusterNameBody(string? Name, string? Label, LeaderMode? Leaders, int? MaxValueBytes);
+internal sealed record ClusterUpdateBody(string? Name, string? Label, LeaderMode? Leaders, int? MaxValueBytes, int? Replicas);
 
 /// <summary>The answer of <c>GET /v1/events</c>.</summary>
 /// <param name="Events">The newest first.</param>

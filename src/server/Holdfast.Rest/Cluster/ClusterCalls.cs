@@ -12,7 +12,10 @@ namespace Holdfast.Rest.Cluster;
 internal sealed class ClusterCalls(IClusterViewSource source, Func<JoiningNeeds>? joining, string? backups, CancellationToken stopping)
 {
     /// <summary><c>GET /v1/cluster</c>.</summary>
-    public async ValueTask<Problem?> ClusterAsync(RestCall call)
+    public ValueTask<Problem?> ClusterAsync(RestCall call) => DescribeAsync(call, operation: null);
+
+    /// <summary>Replies with the cluster, and with the operation that the request started or previewed, if any.</summary>
+    public async ValueTask<Problem?> DescribeAsync(RestCall call, OperationView? operation)
     {
         ClusterView view = source.Current;
         var body = new ClusterBody(
@@ -23,6 +26,8 @@ internal sealed class ClusterCalls(IClusterViewSource source, Func<JoiningNeeds>
             view.Version,
             view.Partitions.Count,
             view.Replicas,
+            view.WantedReplicas,
+            view.ToleratedFailures,
             view.PartitionBy,
             view.MaxValueBytes,
             view.Health,
@@ -31,7 +36,8 @@ internal sealed class ClusterCalls(IClusterViewSource source, Func<JoiningNeeds>
             view.Leaders,
             view.FeatureLevel,
             joining is null ? null : joining() with { Flags = JoiningFlags.Of(view, backups, Right.Backup.IsOf(call.Login.User)) },
-            view.Backup);
+            view.Backup,
+            operation);
         await call.Response.WriteJsonAsync(200, body, RestJson.Default.ClusterBody);
         return null;
     }

@@ -14,11 +14,11 @@ internal static class ClusterDocs
     public static readonly CallDoc Cluster = CallDoc.OfView("Shows the status and problems of the cluster", OfCluster);
 
     /// <summary><c>PATCH /v1/cluster</c>.</summary>
-    public static readonly CallDoc Name = new("Changes the name, label, leader mode or value limit of the cluster")
+    public static readonly CallDoc Update = new("Changes the cluster's number of replicas, name, label, leader mode or value limit")
     {
-        Parameters = [Parameters.Timeout],
-        Body = [ContentDoc.Json(Shape.Read(RestJson.Default.ClusterNameBody))],
-        Answers = [AnswerDoc.Json(200, "The updated cluster", OfCluster)],
+        Parameters = [Parameters.DryRun, Parameters.Timeout],
+        Body = [ContentDoc.Json(Shape.Read(RestJson.Default.ClusterUpdateBody))],
+        Answers = [AnswerDoc.Json(200, "The updated cluster; with `replicas`, `operation` has the progress or the plan", OfCluster)],
         Refusals = Refusals.OfChanges,
     };
 

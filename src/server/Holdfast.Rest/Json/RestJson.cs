@@ -47,7 +47,7 @@ namespace Holdfast.Rest.Json;
 [JsonSerializable(typeof(LockBody))]
 [JsonSerializable(typeof(ReleasedLockBody))]
 [JsonSerializable(typeof(ClusterBody))]
-[JsonSerializable(typeof(ClusterNameBody))]
+[JsonSerializable(typeof(ClusterUpdateBody))]
 [JsonSerializable(typeof(SettingsBody))]
 [JsonSerializable(typeof(EventsBody))]
 [JsonSerializable(typeof(SlowBody))]

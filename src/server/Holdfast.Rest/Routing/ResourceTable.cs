@@ -54,7 +54,7 @@ internal sealed partial class ResourceTable
         CommandCalls commands,
         StreamCalls streams,
         ClusterCalls cluster,
-        NameCalls names,
+        ClusterUpdateCalls updates,
         EventCalls events,
         SettingsCalls settings,
         LoadCalls load,
@@ -91,7 +91,7 @@ internal sealed partial class ResourceTable
         AddCommands(commands);
         _fixed["/v1/subscribe"] = new Resource(new Verb(Get, Right.Subscribe, Serving(streams.SubscribeAsync), StreamDocs.Subscribe));
         _fixed["/v1/monitor"] = new Resource(new Verb(Get, Right.Monitor, Serving(streams.MonitorAsync), StreamDocs.Monitor));
-        AddCluster(cluster, names, events);
+        AddCluster(cluster, updates, events);
         _fixed["/v1/settings"] = Readable(Right.Info, settings.ShowAsync, ClusterDocs.Settings);
         _fixed["/v1/cluster/load"] = Readable(Right.Info, load.LoadAsync, ClusterDocs.Load);
         _fixed["/v1/slow"] = Readable(Right.Info, slow.ListAsync, ClusterDocs.Slow);
@@ -171,12 +171,12 @@ internal sealed partial class ResourceTable
         Add("/multi-exec", commands.TransactionAsync, CommandDocs.Transaction);
     }
 
-    private void AddCluster(ClusterCalls cluster, NameCalls names, EventCalls events)
+    private void AddCluster(ClusterCalls cluster, ClusterUpdateCalls updates, EventCalls events)
     {
         _fixed["/v1/cluster"] = new Resource(
             new Verb(Get, Right.Info, cluster.ClusterAsync, ClusterDocs.Cluster),
             new Verb(Head, Right.Info, cluster.ClusterAsync, ClusterDocs.Cluster),
-            new Verb(Patch, Place, Serving(names.NameAsync), ClusterDocs.Name, IsWrite: true));
+            new Verb(Patch, Place, Serving(updates.UpdateAsync), ClusterDocs.Update, IsWrite: true));
         _fixed["/v1/events"] = Readable(Right.Info, events.ListAsync, ClusterDocs.Events);
         _fixed["/v1/cluster/partitions"] = Readable(Right.Info, cluster.PartitionsAsync, ClusterDocs.Partitions);
         _fixed["/health/live"] = Readable(Right.OfAnybody, cluster.LiveAsync, ClusterDocs.Live);

@@ -15,7 +15,7 @@ public static class MinReplicasCheck
         }
 
         // The peers may include this node. If that hides a shortage, the node reports it once the cluster has formed.
-        int replicas = InitialPlacement.EffectiveReplicas(options.Peers.Count + 1, options.Replicas);
+        int replicas = ReplicaCount.Possible(options.Peers.Count + 1, options.Replicas);
         return FindProblems(options, replicas).Select(problem => $"{Explain(replicas)}; {problem.Remedy}").FirstOrDefault();
     }
 

@@ -2,12 +2,16 @@ using System.CommandLine;
 using Holdfast.Api;
 using Holdfast.Cli.Hosting;
 using Holdfast.Cli.Settings;
+using Holdfast.Client;
+using Holdfast.Server;
 
 namespace Holdfast.Cli.Commands;
 
 /// <summary><c>cluster update</c></summary>
 internal sealed class ClusterUpdateCommand : ClientCommand
 {
+    private const string Updated = "cluster updated";
+
     private static readonly Option<string?> ClusterName = new("--name")
     {
         Description = "Display name of the cluster; \"\" removes it",
@@ -38,34 +42,104 @@ internal sealed class ClusterUpdateCommand : ClientCommand
         "--max-value-bytes", "Maximum size of a value; can only be raised, up to 64MiB", "size",
         Parsers.BytesUpTo(Limits.DefaultMaxValueBytes), "a number of bytes up to 64MiB");
 
+    private static readonly Option<int?> Replicas = Switches.Parsed<int>(
+        "--replicas", "Number of replicas per partition, as far as the nodes allow; must be odd", "n",
+        Parsers.Odd, "an odd number from 1 to 99");
+
+    /// <summary>The options that move data, in one operation with a preview and progress.</summary>
+    private static readonly Option[] Layout = [Replicas];
+
+    /// <summary>The options that take effect at once.</summary>
+    private static readonly Option[] Immediate = [ClusterName, Label, Leaders, PipelineOrder, MaxValueBytes];
+
     public ClusterUpdateCommand(CliHost host)
-        : base(host, "update", "Change the cluster's name, label, leader placement, pipeline order or limit for values")
+        : base(host, "update", "Change the cluster's replicas, name, label, leader placement, pipeline order or limit for values")
     {
-        Options.Add(ClusterName);
-        Options.Add(Label);
-        Options.Add(Leaders);
-        Options.Add(PipelineOrder);
-        Options.Add(MaxValueBytes);
+        Option[] ofOperation = [PlacementOperation.DryRun, PlacementOperation.Wait, Switches.Json];
+        foreach (Option option in Layout.Concat(Immediate).Concat(ofOperation))
+        {
+            Options.Add(option);
+        }
+
         Validators.Add(result =>
         {
-            if (new Option[] { ClusterName, Label, Leaders, PipelineOrder, MaxValueBytes }.All(option => result.GetResult(option) is null))
+            if (Given(Layout) is null && Given(Immediate) is null)
             {
-                result.AddError("nothing to change: add --name, --label, --leaders, --pipeline-order or --max-value-bytes");
+                result.AddError("nothing to change: add --replicas, --name, --label, --leaders, --pipeline-order or --max-value-bytes");
             }
+            else if (Given(Layout) is null && Given(ofOperation) is { } unused)
+            {
+                result.AddError($"{unused.Name} needs --replicas");
+            }
+            else if (Given([PlacementOperation.DryRun]) is not null && Given(Immediate) is { } other)
+            {
+                result.AddError($"--dry-run can't be combined with {other.Name}");
+            }
+
+            Option? Given(Option[] options) => Array.Find(options, option => result.GetResult(option) is { Implicit: false });
         });
     }
 
     protected override async Task<int> RunAsync(Invocation call, CancellationToken cancellationToken)
     {
-        var change = new PlacementChange { Kind = PlacementChangeKind.NameCluster, Name = call.Flags.GetValue(ClusterName), Label = call.Flags.GetValue(Label) };
-        if ((change.Name ?? change.Label) is not null)
+        await ChangeSettingsAsync(call, cancellationToken);
+        if (call.Flags.GetValue(Replicas) is { } replicas)
         {
+            var change = new PlacementChange { Kind = PlacementChangeKind.ChangeReplicas, Replicas = replicas };
+            await ChangeLayoutAsync(call, change with { IsDryRun = call.Flags.GetValue(PlacementOperation.DryRun) }, cancellationToken);
+        }
+        else
+        {
+            call.Say(Updated);
+        }
+
+        return ExitStatus.Done;
+    }
+
+    private static async Task ChangeLayoutAsync(Invocation call, PlacementChange change, CancellationToken cancellationToken)
+    {
+        IReadOnlyList<NodeInfo> nodes = await call.Client.GetNodesAsync(cancellationToken);
+        OperationInfo operation = await call.Client.ChangePlacementAsync(change, cancellationToken);
+        string effect = DescribeLayout(change, operation);
+        if (change.IsDryRun)
+        {
+            PlacementOperation.PrintPlan(call, operation, effect);
+            return;
+        }
+
+        if (!call.Json)
+        {
+            call.Say(effect);
+            if (operation.State != PlacementOperation.Done)
+            {
+                call.Say($"replicas to add or drop: {operation.Total - operation.Done}; "
+                    + $"'{ProgramName.Typed} partition moves' shows the progress");
+            }
+        }
+
+        await PlacementOperation.ReportAsync(call, operation, nodes, Updated, cancellationToken);
+    }
+
+    private static string DescribeLayout(PlacementChange change, OperationInfo operation)
+    {
+        int wanted = change.Replicas!.Value;
+        int possible = operation.Replicas ?? wanted;
+        return PlacementOperation.DescribeReplicas(possible)
+            + (possible < wanted ? $"; the number rises to {wanted} as nodes are added" : "");
+    }
+
+    private static async Task ChangeSettingsAsync(Invocation call, CancellationToken cancellationToken)
+    {
+        (string? name, string? label) = (call.Flags.GetValue(ClusterName), call.Flags.GetValue(Label));
+        if ((name ?? label) is not null)
+        {
+            var change = new PlacementChange { Kind = PlacementChangeKind.NameCluster, Name = name, Label = label };
             await call.Client.ChangePlacementAsync(change, cancellationToken);
         }
 
         if (call.Flags.GetValue(Leaders) is { } mode)
         {
-            change = new PlacementChange { Kind = PlacementChangeKind.PlaceLeaders, Leaders = Enum.Parse<LeaderMode>(mode, true) };
+            var change = new PlacementChange { Kind = PlacementChangeKind.PlaceLeaders, Leaders = Enum.Parse<LeaderMode>(mode, true) };
             await call.Client.ChangePlacementAsync(change, cancellationToken);
         }
 
@@ -76,11 +150,8 @@ internal sealed class ClusterUpdateCommand : ClientCommand
 
         if (call.Flags.GetValue(MaxValueBytes) is { } maxBytes)
         {
-            change = new PlacementChange { Kind = PlacementChangeKind.RaiseValueLimit, MaxValueBytes = maxBytes };
+            var change = new PlacementChange { Kind = PlacementChangeKind.RaiseValueLimit, MaxValueBytes = maxBytes };
             await call.Client.ChangePlacementAsync(change, cancellationToken);
         }
-
-        call.Say("cluster updated");
-        return ExitStatus.Done;
     }
 }

@@ -122,11 +122,4 @@ internal static class NodeCommands
             $"moving replicas off node {node}, which will then leave; '{ProgramName.Typed} partition moves' shows the progress",
         _ => $"moving replicas off node {node}; '{ProgramName.Typed} partition moves' shows the progress",
     };
-
-    /// <summary>What a number of copies is good for, so that whoever lowers it knows what is given up.</summary>
-    public static string DescribeCopies(int copies) => copies == 1
-        ? "each partition will have 1 replica: keys are unavailable while their node is down, "
-            + "and are lost permanently if that node's disk fails"
-        : $"each partition will have {copies} replicas: {(copies == 3 ? "one of them" : $"{copies / 2} of them")} can be down or lost, "
-            + "and the partition stays available";
 }

@@ -43,6 +43,11 @@ internal sealed record StatusReport(ClusterInfo Cluster, IReadOnlyList<NodeInfo>
         console.Write(Cell(Cluster.Health ?? "unknown", Colour(Cluster.Health)));
         output.WriteLine($", {Plural.Of(Nodes.Count, "node")}, {Plural.Of(Cluster.Partitions, "partition")}, "
             + $"{Plural.Of(Cluster.Replicas, "replica")}{leader}{DescribeLevel()}");
+        if (Cluster is { Partitions: > 0, ToleratedFailures: { } tolerated })
+        {
+            output.WriteLine($"nodes that may fail without an outage: {tolerated}{DescribeWantedReplicas()}");
+        }
+
         foreach (LevelHoldInfo hold in Cluster.FeatureLevel?.HeldBackBy ?? [])
         {
             output.WriteLine(
@@ -106,6 +111,10 @@ internal sealed record StatusReport(ClusterInfo Cluster, IReadOnlyList<NodeInfo>
         string name = string.Join(", ", new[] { Cluster.Name, Cluster.Label }.OfType<string>());
         return name.Length > 0 ? $"{name}, " : string.Empty;
     }
+
+    private string DescribeWantedReplicas() => Cluster.WantedReplicas is { } wanted && wanted > Cluster.Replicas
+        ? $"; the number of replicas rises to {wanted} as nodes are added"
+        : string.Empty;
 
     private string DescribeLevel() => Cluster.FeatureLevel is { } level ? $", feature level {level.Active}" : string.Empty;
 

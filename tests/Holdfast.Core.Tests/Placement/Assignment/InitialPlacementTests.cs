@@ -6,14 +6,14 @@ public class InitialPlacementTests
 {
     [Theory]
     [InlineData(1, 3, 1)]
-    [InlineData(2, 3, 1)]
+    [InlineData(2, 3, 2)]
     [InlineData(3, 3, 3)]
-    [InlineData(4, 5, 3)]
+    [InlineData(4, 5, 4)]
     [InlineData(9, 5, 5)]
     [InlineData(9, 4, 3)]
-    public void Replicas_are_an_odd_number_that_the_nodes_can_carry(int nodes, int wished, int effective)
+    public void Each_node_gets_a_replica_up_to_the_wanted_count(int nodes, int wished, int effective)
     {
-        Assert.Equal(effective, InitialPlacement.EffectiveReplicas(nodes, wished));
+        Assert.Equal(effective, ReplicaCount.Possible(nodes, wished));
         Assert.All(InitialPlacement.Of(Nodes(nodes), 7, wished), replicas => Assert.Equal(effective, replicas.Count));
     }
 

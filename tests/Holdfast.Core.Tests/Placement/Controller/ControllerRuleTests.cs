@@ -246,12 +246,23 @@ public class ControllerRuleTests
     }
 
     [Fact]
-    public void Voters_grow_from_one_to_three_in_one_step()
+    public void Each_new_node_gets_every_partition_until_the_wanted_count_is_reached()
+    {
+        ModelCluster cluster = Cluster(nodes: 1);
+        foreach (int voters in (int[])[2, 3])
+        {
+            cluster.Join(null);
+            cluster.RunUntil(() => cluster.IsQuiet);
+            Assert.All(cluster.Groups, group => Assert.Equal(voters, group.Voters.Length));
+            Assert.All(cluster.Groups, group => Assert.Contains(new ReplicaId(Node(0), 0), group.Voters));
+        }
+    }
+
+    [Fact]
+    public void Voters_grow_from_one_to_three_in_one_step_if_both_nodes_are_there()
     {
         ModelCluster cluster = Cluster(nodes: 1);
         cluster.Join(null);
-        cluster.RunUntil(() => cluster.IsQuiet);
-        Assert.All(cluster.Groups, group => Assert.Single(group.Voters));
         cluster.Join(null);
         cluster.RunUntil(() =>
         {
@@ -259,6 +270,30 @@ public class ControllerRuleTests
             return cluster.IsQuiet;
         });
         Assert.All(cluster.Groups, group => Assert.Equal(3, group.Voters.Length));
+    }
+
+    [Fact]
+    public void A_single_node_can_leave_while_two_others_join()
+    {
+        ModelCluster cluster = Cluster(nodes: 1);
+        cluster.Join(null);
+        cluster.Join(null);
+        Leave(cluster, 0);
+        cluster.RunUntil(() => cluster.IsQuiet);
+        Assert.All(cluster.Groups, group => Assert.Equal<uint>([1, 2], group.Voters.Select(voter => voter.Node.Value).Order()));
+    }
+
+    [Fact]
+    public void Single_copies_on_two_nodes_are_doubled_once_the_feature_level_allows_it()
+    {
+        ModelCluster cluster = new(2, 4, 1, new SeededRandom(7));
+        cluster.RunUntil(() => cluster.IsQuiet);
+        cluster.Limits = cluster.Limits with { AllowsEvenCounts = false };
+        cluster.Record = cluster.Record with { Replicas = 3, Wish = cluster.Record.Wish with { Replicas = 3 } };
+        Assert.Equal(4, Rounds(cluster, 20).Count(move => move.State.Text == "waiting for all nodes to be upgraded"));
+
+        cluster.Limits = cluster.Limits with { AllowsEvenCounts = true };
+        cluster.RunUntil(() => cluster.Groups.All(group => group.Voters.Length == 2));
     }
 
     [Fact]

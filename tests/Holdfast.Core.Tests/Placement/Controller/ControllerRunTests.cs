@@ -63,12 +63,9 @@ public class ControllerRunTests
             ModelGroup group = cluster.Groups[partition];
             IReadOnlyList<NodeId> wish = cluster.Record.Wish.Partitions[partition];
             Assert.Equal(0, group.Learners);
-            if (wish.Count % 2 == 1)
-            {
-                Assert.Equal(wish.Order(), group.Voters.Select(voter => voter.Node).Order());
-                Assert.All(group.Voters, voter => Assert.True(cluster.IsLive(voter)));
-                Assert.Equal(wish[0], group.Leader?.Node);
-            }
+            Assert.Equal(wish.Order(), group.Voters.Select(voter => voter.Node).Order());
+            Assert.All(group.Voters, voter => Assert.True(cluster.IsLive(voter)));
+            Assert.Equal(wish[0], group.Leader?.Node);
         }
     }
 

@@ -155,14 +155,13 @@ internal sealed class ModelCluster
         foreach ((IReadOnlyList<ReplicaId> replicas, IReadOnlyList<NodeId> wish) in next.Placement.Zip(next.Wish.Partitions))
         {
             Assert.Equal(replicas.Count, replicas.DistinctBy(replica => replica.Node).Count());
-            Assert.Equal(1, replicas.Count % 2);
             Assert.True(replicas[0].Node == wish[0] || replicas.All(replica => replica.Node != wish[0]));
         }
     }
 
     private void CheckVoters(ModelGroup group, ReplicaId[] before)
     {
-        int lowered = before.Length - InitialPlacement.EffectiveReplicas(before.Length, _known.Values.Min(record => record.Replicas));
+        int lowered = before.Length - ReplicaCount.Minimum(before.Length, _known.Values.Min(record => record.Replicas));
         Assert.True(group.Voters.Length >= before.Length - lowered, "the number of voters falls");
         Assert.True(group.Voters.Count(IsLive) >= before.Count(IsLive) - lowered, "the number of live voters falls");
         Assert.True(group.Voters.SequenceEqual(before) || group.HasMajority(IsLive), "a change leaves no majority");

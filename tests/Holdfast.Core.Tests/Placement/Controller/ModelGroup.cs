@@ -116,7 +116,7 @@ internal sealed class ModelGroup(
     private bool MayBecome(IReadOnlyList<ReplicaId> wanted, int replicas)
     {
         bool removesLive = Voters.Except(wanted).Any(replica => isLive(replica));
-        return wanted.Count >= InitialPlacement.EffectiveReplicas(Voters.Length, replicas)
+        return wanted.Count >= ReplicaCount.Minimum(Voters.Length, replicas)
             && wanted.All(replica => isLive(replica) || !(removesLive || _learners.ContainsKey(replica)));
     }
 }

@@ -137,19 +137,18 @@ public class PlacementPlannerTests
 
     [Theory]
     [InlineData(1, 3, 0, 1)]
-    [InlineData(2, 3, 1, 1)]
+    [InlineData(2, 3, 1, 2)]
     [InlineData(3, 3, 1, 3)]
     [InlineData(5, 5, 3, 5)]
-    [InlineData(2, 3, 2, 1)]
+    [InlineData(2, 3, 2, 2)]
+    [InlineData(1, 3, 2, 1)]
+    [InlineData(3, 5, 4, 3)]
+    [InlineData(4, 5, 5, 5)]
     [InlineData(2, 3, 3, 3)]
     [InlineData(2, 1, 3, 1)]
     [InlineData(9, 4, 3, 3)]
-    public void The_copies_of_a_partition_grow_with_the_nodes_and_fall_only_when_fewer_are_wished_for(
-        int staying, int wished, int had, int copies)
-    {
-        Replicas before = [[.. Nodes(had).Select(node => node.Id)]];
-        Assert.Equal(copies, PlacementPlanner.Copies(staying, wished, before));
-    }
+    public void The_copies_of_a_partition_grow_with_the_nodes_and_tolerate_fewer_failures_only_on_request(
+        int staying, int wished, int had, int copies) => Assert.Equal(copies, ReplicaCount.Planned(staying, wished, had));
 
     [Fact]
     public void A_small_zone_takes_one_replica_of_each_partition_and_a_heavy_node_no_partition_twice()

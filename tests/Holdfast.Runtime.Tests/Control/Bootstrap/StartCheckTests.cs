@@ -49,6 +49,33 @@ public class StartCheckTests
     }
 
     [Theory]
+    [InlineData(3, 1 << 24, null)]
+    [InlineData(5, 1 << 25, null)]
+    [InlineData(1, 1 << 26, null)]
+    [InlineData(7, 1 << 26, "remove the flag, or run holdfast cluster update --replicas 7")]
+    [InlineData(1, 1 << 20, "remove the flag; to raise the limit, run holdfast cluster update --max-value-bytes")]
+    public void A_flag_is_reported_only_if_the_cluster_never_had_its_value(int replicas, int maxValueBytes, string? remedy)
+    {
+        var map = new ClusterMap { Replicas = 1, FormerReplicas = { 3, 5 }, MaxValueBytes = 1 << 26 };
+        EngineOptions options =
+            Options("") with { Replicas = replicas, MaxValueBytes = maxValueBytes, Given = ["replicas", "max-value-bytes"] };
+
+        IEnumerable<NodeProblem> problems = StartCheck.IgnoredSettings(options, Self, Formed, ClusterNodes.Of(map, Formed), map);
+        Assert.Equal(remedy, problems.SingleOrDefault()?.Remedy);
+    }
+
+    [Theory]
+    [InlineData("localhost:8000")]
+    [InlineData("localhost:8000,localhost:8002")]
+    public void The_peers_may_or_may_not_name_a_removed_node(string peers)
+    {
+        IReadOnlyList<NodeRecord> nodes = ClusterNodes.Of(null, Formed);
+        nodes[2].Standing = NodeStanding.Left;
+
+        Assert.Empty(StartCheck.IgnoredSettings(Options(peers), Self, Formed, nodes));
+    }
+
+    [Theory]
     [InlineData("localhost:8001", false, false)]
     [InlineData("127.0.0.1:8001", false, false)]
     [InlineData("0.0.0.0:8001", false, false)]

@@ -109,7 +109,92 @@ public sealed class GrowingTests : IDisposable
         Assert.All(View.Nodes, node => Assert.Equal(NodeState.Up, node.State));
     }
 
+    [Fact]
+    public void A_removal_that_names_more_replicas_than_nodes_would_stay_is_refused()
+    {
+        Form(nodes: 5);
+        KeptReply reply = Place(new PlacementChange { Kind = PlacementChangeKind.RemoveNode, Node = 1, Replicas = 5 });
+        Assert.Equal(FaultCode.NotEnoughNodes, reply.Fault);
+        Assert.Contains("needs 1 more node to keep 5 replicas", reply.Payload, StringComparison.Ordinal);
+        Assert.Equal(3, View.WantedReplicas);
+    }
+
+    [Fact]
+    public void The_second_node_gets_a_copy_of_everything_and_can_replace_the_first()
+    {
+        Form(nodes: 1);
+        Write(20);
+        Join(1);
+        _cluster.Until(() => IsSettled(nodes: 2, replicas: 2) && View.Problems.Count == 0);
+        Assert.Equal((2, 3, 0), (View.Replicas, View.WantedReplicas, View.ToleratedFailures));
+
+        Assert.Equal(1, Read(Place(new PlacementChange { Kind = PlacementChangeKind.RemoveNode, Node = 0 })).Replicas);
+        EndRemoved(1);
+        _cluster.Until(() => IsSettled(nodes: 1, replicas: 1));
+        CheckAll();
+    }
+
+    [Fact]
+    public void The_number_of_replicas_is_previewed_raised_and_lowered()
+    {
+        Form(nodes: 5, options => options with { Given = ["replicas"] });
+        _cluster.Until(() => View is { FeatureLevel.Active: FeatureLevels.Newest, ToleratedFailures: 1 });
+        Write(20);
+        OperationView plan = Read(Place(Wanting(5) with { IsDryRun = true }));
+        Assert.Equal((5, 2 * Partitions, 3), (plan.Replicas, plan.Plan.Count, View.WantedReplicas));
+
+        foreach ((int wanted, int replicas, int moves, int tolerated) in new[] { (7, 5, 2, 2), (1, 1, 4, 0) })
+        {
+            OperationView started = Read(Place(Wanting(wanted)));
+            Assert.Equal(("change-replicas", replicas, moves * Partitions), (started.Kind, started.Replicas, started.Total));
+            _cluster.Until(() => StateOf(started) == OperationState.Done && IsSettled(nodes: 5, replicas));
+            _cluster.Until(() => View.ToleratedFailures == tolerated && View.Problems.Count == 0);
+            CheckAll();
+        }
+    }
+
+    [Fact]
+    public void A_paused_change_of_the_replicas_is_cancelled_by_the_next_one()
+    {
+        Form(nodes: 5);
+        _cluster.Until(() => View.FeatureLevel?.Active == FeatureLevels.Newest);
+        Place(new PlacementChange { Kind = PlacementChangeKind.Pause });
+        OperationView raise = Read(Place(Wanting(5)));
+        _cluster.Until(() => View.Problems is [{ Code: "replicas-missing" }] && View.ToleratedFailures == 1);
+        Assert.Equal(3, View.FewestReplicas);
+
+        Assert.Equal(OperationState.Done, Read(Place(Wanting(3))).State);
+        _cluster.Until(() => StateOf(raise) == OperationState.Cancelled && View.Problems.Count == 0);
+    }
+
+    [Fact]
+    public void The_number_of_replicas_is_not_raised_if_a_removal_could_then_not_finish()
+    {
+        Form(nodes: 3);
+        Place(new PlacementChange { Kind = PlacementChangeKind.Pause });
+        Assert.Equal(FaultCode.None, Place(new PlacementChange { Kind = PlacementChangeKind.RemoveNode, Node = 0, Replicas = 1 }).Fault);
+
+        Assert.Equal(FaultCode.NotEnoughNodes, Place(Wanting(3)).Fault);
+        Assert.All((int[])[-1, 0, 2, 101], invalid => Assert.Equal(FaultCode.BadRequest, Place(Wanting(invalid)).Fault));
+    }
+
+    [Fact]
+    public void A_node_that_is_down_counts_against_the_tolerated_failures()
+    {
+        Form(nodes: 3);
+        _cluster.Until(() => View.ToleratedFailures == 1);
+        _cluster.Crash(0);
+        _cluster.Until(() => View.Nodes[0].State == NodeState.Down && View.Partitions.All(partition => partition.Leader > 0));
+        Assert.Equal(0, View.ToleratedFailures);
+    }
+
     public void Dispose() => _cluster.Dispose();
+
+    private static PlacementChange Wanting(int replicas) =>
+        new() { Kind = PlacementChangeKind.ChangeReplicas, Replicas = replicas };
+
+    private OperationState? StateOf(OperationView started) =>
+        View.Placement?.Operations.FirstOrDefault(operation => operation.Id == started.Id)?.State;
 
     private void Form(int nodes, Func<EngineOptions, EngineOptions>? change = null) =>
         _cluster = TestCluster.Formed(nodes, Partitions, options => (change?.Invoke(options) ?? options) with { Replicas = 3 });

@@ -111,5 +111,18 @@ public sealed class EventTests : HostedTest
         Assert.Equal(expected, Assert.Single(Gate.Placed));
     }
 
+    [Fact]
+    public async Task The_number_of_replicas_is_previewed_and_set_with_its_operation()
+    {
+        Answer preview = await Host.SendAsync("PATCH", "/v1/cluster?dry_run=true", Bytes("""{"replicas":5}"""));
+        Host.Cluster.Current = Host.Cluster.Current with { WantedReplicas = 5 };
+        Answer answer = await Host.SendAsync("PATCH", "/v1/cluster", Bytes("""{"replicas":5}"""));
+
+        Assert.Matches("\"wanted_replicas\":3,.*\"operation\":{\"id\":", preview.Text);
+        Assert.Matches("\"wanted_replicas\":5,.*\"operation\":{\"id\":", answer.Text);
+        var expected = new PlacementChange { Kind = PlacementChangeKind.ChangeReplicas, Replicas = 5 };
+        Assert.Equal([expected with { IsDryRun = true }, expected], Gate.Placed);
+    }
+
     private void Show(params ClusterEvent[] events) => Host.Cluster.Current = Host.Cluster.Current with { Events = events };
 }

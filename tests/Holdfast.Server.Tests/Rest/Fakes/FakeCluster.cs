@@ -13,6 +13,7 @@ public sealed class FakeCluster : IClusterViewSource
         Version = "0.1.0",
         Self = 0,
         Replicas = 3,
+        WantedReplicas = 3,
         PartitionBy = "key",
         System = new SystemView(1, 4, [0, 1, 2]),
         Problems = [],

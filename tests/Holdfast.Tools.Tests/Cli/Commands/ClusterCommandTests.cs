@@ -47,6 +47,40 @@ public sealed class ClusterCommandTests
     }
 
     [Fact]
+    public async Task A_change_of_the_replicas_promises_only_what_the_nodes_allow()
+    {
+        _cli.Client.Operations.Enqueue(
+            new OperationInfo { Id = "7", Kind = "change-replicas", State = "running", Total = 32, Replicas = 3 });
+
+        Assert.Equal(0, await _cli.RunAsync("cluster", "update", "--replicas", "5"));
+
+        Assert.Equal(new PlacementChange { Kind = PlacementChangeKind.ChangeReplicas, Replicas = 5 }, Assert.Single(_cli.Client.Changes));
+        Assert.Matches("will have 3 replicas: one of them .* rises to 5 as nodes are added\nreplicas to add or drop: 32", _cli.Output);
+    }
+
+    [Theory]
+    [InlineData(3, "nodes that may fail without an outage: 1\n")]
+    [InlineData(5, "nodes that may fail without an outage: 1; the number of replicas rises to 5 as nodes are added\n")]
+    public async Task The_status_says_how_many_nodes_may_fail(int wanted, string line)
+    {
+        _cli.Client.Redundancy = (wanted, 1);
+
+        Assert.Equal(0, await _cli.RunAsync("status"));
+
+        Assert.Contains(line, _cli.Output, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("--replicas", "2")]
+    [InlineData("--name", "shop", "--dry-run")]
+    [InlineData("--name", "shop", "--replicas", "3", "--dry-run")]
+    public async Task An_invalid_update_changes_nothing(params string[] flags)
+    {
+        Assert.Equal(2, await _cli.RunAsync(["cluster", "update", .. flags]));
+        Assert.Empty(_cli.Client.Changes);
+    }
+
+    [Fact]
     public async Task The_pipeline_order_is_set_for_the_whole_cluster()
     {
         Assert.Equal(0, await _cli.RunAsync("cluster", "update", "--pipeline-order", "strict"));

@@ -245,7 +245,7 @@ public sealed class RedisConfigurationTests : IDisposable
     [InlineData("aclfile /nowhere/users.acl", "can't read the Redis configuration /nowhere/users.acl")]
     [InlineData("replicaof db 6379", "can't be a replica")]
     [InlineData("min-replicas-to-write 1", "redis.conf:1: min-replicas-to-write: the cluster keeps only one copy")]
-    [InlineData("min-replicas-to-write 1", "keeps only one copy", "--peers", "a:1")]
+    [InlineData("min-replicas-to-write 2", "the cluster's 2 replicas", "--peers", "a:1")]
     [InlineData("min-slaves-to-write 2", "at least 5 nodes with --replicas 5", "--peers", "a:1,b:1,c:1,d:1")]
     [InlineData("min-replicas-to-write -1", "expected a whole number")]
     [InlineData("tls-protocols TLSv1.3", "always accepts TLS 1.2")]

@@ -199,6 +199,9 @@ internal sealed class MemoryClient : IHoldfastClient
     /// <summary>What the cluster says of its feature level; null as from older versions.</summary>
     public FeatureLevelInfo? FeatureLevel { get; set; }
 
+    /// <summary>The wanted replicas and the tolerated failures; null as from older versions.</summary>
+    public (int Wanted, int Tolerated)? Redundancy { get; set; }
+
     /// <summary>What a new node needs; null as from older versions.</summary>
     public JoiningInfo? Joining { get; set; }
 
@@ -215,6 +218,8 @@ internal sealed class MemoryClient : IHoldfastClient
             Problems = [new ProblemInfo("node-down", null, "node 1 is down", "start it")],
             FeatureLevel = FeatureLevel,
             Joining = Joining,
+            WantedReplicas = Redundancy?.Wanted,
+            ToleratedFailures = Redundancy?.Tolerated,
         });
     }
 

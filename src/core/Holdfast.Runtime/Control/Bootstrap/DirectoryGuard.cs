@@ -22,7 +22,6 @@ internal sealed class DirectoryGuard(
     DirectoryMarks marks,
     PeerTable peers,
     NodeTotals totals,
-    ClusterDescriber describer,
     NodeReporter reporter,
     SeededRandom random,
     RaftClock clock)
@@ -160,7 +159,12 @@ internal sealed class DirectoryGuard(
         int connected = clock.Micros - _startedMicros < ReportTimeoutMicros
             ? peers.All.Count(peer => peer.Report is not null || peer.IsConnected)
             : 0;
-        return Math.Max(describer.EffectiveReplicas() / 2, connected);
+        ClusterMap? map = ClusterMaps.NewestOf(manifest.Current);
+        int possible = manifest.Current.Formation is { } formation ? ClusterNodes.PossibleReplicas(map, formation) : node.Options.Replicas;
+
+        // A new node that holds no replica yet must not keep the others from starting.
+        int replicas = Math.Min(possible, map?.Partitions.Max(partition => partition.Replicas.Count) ?? possible);
+        return Math.Max(replicas / 2, connected);
     }
 
     /// <summary>The node may make promises once the manifest counts this start.</summary>

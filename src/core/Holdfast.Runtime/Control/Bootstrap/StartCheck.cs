@@ -28,7 +28,6 @@ internal static class StartCheck
         (string Flag, string Given, string Counts)[] given =
         [
             ("partitions", Text(options.Partitions), Text(settings.Partitions)),
-            ("replicas", Text(options.Replicas), Text(settings.Replicas)),
             ("partition-by", Text(options.PartitionBy == PartitionBy.FirstLevel), Text(settings.PartitionByFirstLevel)),
         ];
         foreach ((string flag, string value, string counts) in given.Where(setting => options.Given.Contains(setting.Flag) && setting.Given != setting.Counts))
@@ -36,8 +35,21 @@ internal static class StartCheck
             yield return Ignored(options, flag, $"is {value}, but the cluster was formed with {counts}");
         }
 
+        // A flag that was right once stays right after an operator has changed the cluster's value.
+        int replicas = ClusterNodes.WantedReplicas(map, formation);
+        uint[] knownReplicas = [(uint)replicas, settings.Replicas, .. map?.FormerReplicas ?? []];
+        if (map is not null && options.Given.Contains("replicas") && !knownReplicas.Contains((uint)options.Replicas))
+        {
+            yield return Ignored(
+                options,
+                "replicas",
+                $"is {Text(options.Replicas)}, but the cluster's number is {Text(replicas)}",
+                $"remove the flag, or run holdfast cluster update --replicas {Text(options.Replicas)}");
+        }
+
         int maxValueBytes = ValueLimits.Of(formation, map);
-        if (map is not null && options.Given.Contains("max-value-bytes") && options.MaxValueBytes != maxValueBytes)
+        bool isKnownLimit = options.MaxValueBytes >= settings.MaxValueBytes && options.MaxValueBytes <= maxValueBytes;
+        if (map is not null && options.Given.Contains("max-value-bytes") && !isKnownLimit)
         {
             yield return Ignored(
                 options,
@@ -84,8 +96,10 @@ internal static class StartCheck
         NodeAddress[] given = [.. options.Peers.Select(NodeAddress.Of).Distinct().Where(peer => peer != own && peer != NodeAddress.Of(options.Address))];
         NodeAddress[] others = [.. nodes.Where(node => node.Member.Id != self.Id).Select(node => NodeAddress.Of(node.Member.Address))];
 
-        // A list that was whole once need not name nodes that came later.
-        bool differs = given.Length > 0 && ((isAsFormed && !options.Joins && given.Length < others.Length) || given.Any(peer => others.All(peer.IsSurelyNot)));
+        // A list need not name nodes that came later, and may or may not name those that have left.
+        int remaining = nodes.Count(node => node.Member.Id != self.Id && node.Standing != NodeStanding.Left);
+        bool differs = given.Length > 0
+            && ((isAsFormed && !options.Joins && given.Length < remaining) || given.Any(peer => others.All(peer.IsSurelyNot)));
         return differs
             ? $"is {string.Join(',', options.Peers)}, but the other nodes of the cluster are {DescribeAll(nodes, self)}"
             : null;

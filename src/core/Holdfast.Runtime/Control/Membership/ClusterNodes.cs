@@ -1,3 +1,4 @@
+using Holdfast.Placement;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Control.Bootstrap;
 using Holdfast.Wire.Control;
@@ -15,8 +16,17 @@ internal static class ClusterNodes
         ? map.Nodes
         : [.. formation.Members.Select(member => new NodeRecord { Member = member, Weight = 1, SystemReplica = new ReplicaId(new NodeId(member.Id), 0).Value })];
 
-    /// <summary>How many replicas of each partition are wished for.</summary>
-    public static int ReplicasOf(ClusterMap map, Formation formation) => (int)(map.Replicas > 0 ? map.Replicas : formation.Settings.Replicas);
+    /// <summary>The wanted number of replicas of each partition.</summary>
+    public static int WantedReplicas(ClusterMap? map, Formation formation) =>
+        (int)(map is { Replicas: > 0 } ? map.Replicas : formation.Settings.Replicas);
+
+    /// <summary>The replicas that each partition should have. Nodes that are down count, and those that are leaving don't.</summary>
+    public static int PossibleReplicas(ClusterMap? map, Formation formation) =>
+        PossibleReplicas(Of(map, formation), WantedReplicas(map, formation));
+
+    /// <inheritdoc cref="PossibleReplicas(ClusterMap, Formation)"/>
+    public static int PossibleReplicas(IEnumerable<NodeRecord> nodes, int wanted) =>
+        ReplicaCount.Possible(Math.Max(1, nodes.Count(node => TakesPart(node) && node.Standing == NodeStanding.Stays)), wanted);
 
     /// <summary>The nodes that take part, with the incarnations that are heard.</summary>
     public static Member[] MembersOf(Manifest manifest) => [.. Of(manifest).Where(TakesPart).Select(node => node.Member)];

@@ -47,7 +47,7 @@ internal static class MemberPlan
     /// <param name="raft">The replica here, which leads.</param>
     /// <param name="voters">Who is to vote.</param>
     /// <param name="learners">Who is to follow without a vote; one that votes until now is demoted.</param>
-    /// <param name="replicas">How many voters people wish for. A group never gets fewer by itself, not even where its growth was called off too late.</param>
+    /// <param name="replicas">The wanted number of voters. See <see cref="ReplicaCount.Minimum"/>.</param>
     public static ConfigurationChange? Next(RaftNode raft, IReadOnlyCollection<ReplicaId> voters, IReadOnlyCollection<ReplicaId> learners, int replicas)
     {
         Configuration now = raft.Configuration;
@@ -60,9 +60,11 @@ internal static class MemberPlan
         ReplicaId[] missing = [.. voters.Union(learners).Except(now.Members).Where(replica => IsNew(now, replica))];
         ReplicaId[] learning = [.. now.Learners.Intersect(voters)];
         ReplicaId[] leaving = [.. now.Voters.Except(voters)];
+        int remaining = now.Voters.Count + learning.Length - leaving.Length;
         return unwanted.Length > 0 ? Change(raft, remove: unwanted)
             : missing.Length > 0 ? Change(raft, learners: missing)
-            : learning.Length + leaving.Length > 0 && KeepsEnough(now, learning, leaving, replicas) && CanSwap(raft, learning, leaving)
+            : learning.Length + leaving.Length > 0 && KeepsEnough(now, remaining, voters.Count, replicas)
+                && CanSwap(raft, learning, leaving)
                 ? Change(raft, learning, learners: [.. leaving.Intersect(learners)], remove: [.. leaving.Except(learners)])
             : null;
     }
@@ -78,8 +80,8 @@ internal static class MemberPlan
     /// <summary>
     /// Not so where the map wants a replica that left: a move was called off after the group had carried it out. The map takes over the group's members then.
     /// </summary>
-    private static bool KeepsEnough(Configuration now, ReplicaId[] learning, ReplicaId[] leaving, int replicas) =>
-        now.Voters.Count + learning.Length - leaving.Length >= Math.Min(now.Voters.Count, replicas);
+    private static bool KeepsEnough(Configuration now, int remaining, int mapped, int replicas) =>
+        remaining >= (remaining == mapped ? ReplicaCount.Minimum(now.Voters.Count, replicas) : Math.Min(now.Voters.Count, replicas));
 
     /// <summary>The new voters have caught up, and a replica that answers goes only when all that stay answer too.</summary>
     private static bool CanSwap(RaftNode raft, ReplicaId[] learning, ReplicaId[] leaving)

@@ -29,7 +29,7 @@ internal static class NodeChanges
     private const int MostOfSchedule = 128;
 
     /// <summary>What follows from a wish.</summary>
-    public static WishResult Apply(PlacementChange change, ClusterMap map, Formation formation, long clusterMs)
+    public static WishResult Apply(PlacementChange change, ClusterMap map, Formation formation, uint level, long clusterMs)
     {
         ClusterMap next = ClusterMaps.After(map, formation);
         if (change.Kind is PlacementChangeKind.Pause or PlacementChangeKind.Resume)
@@ -42,6 +42,11 @@ internal static class NodeChanges
         if (change.Kind == PlacementChangeKind.NameCluster)
         {
             return ClusterNames.Apply(change, next);
+        }
+
+        if (change.Kind == PlacementChangeKind.ChangeReplicas)
+        {
+            return ReplicaChanges.Apply(change, next, formation, level, clusterMs);
         }
 
         if (change.Kind == PlacementChangeKind.RaiseValueLimit)
@@ -94,7 +99,7 @@ internal static class NodeChanges
         switch (change.Kind)
         {
             case PlacementChangeKind.RemoveNode or PlacementChangeKind.DrainNode:
-                return Leave(change, next, formation, node, clusterMs);
+                return Leave(change, next, formation, node, level, clusterMs);
             case PlacementChangeKind.KeepNode:
                 bool wasLeaving = node.Standing != NodeStanding.Stays || node.IsReplaced;
                 node.Standing = NodeStanding.Stays;
@@ -181,7 +186,8 @@ internal static class NodeChanges
         return WishResult.Record(next);
     }
 
-    private static WishResult Leave(PlacementChange change, ClusterMap next, Formation formation, NodeRecord node, long clusterMs)
+    private static WishResult Leave(
+        PlacementChange change, ClusterMap next, Formation formation, NodeRecord node, uint level, long clusterMs)
     {
         NodeStanding standing = change.Kind == PlacementChangeKind.RemoveNode ? NodeStanding.Leaves : NodeStanding.Drains;
         if (node.Standing == standing && (change.Replicas is null || change.Replicas == next.Replicas))
@@ -189,17 +195,17 @@ internal static class NodeChanges
             return WishResult.Done;
         }
 
-        if (change.Replicas is < 1 || change.Replicas % 2 == 0)
+        if (change.Replicas is { } wanted && ReplicaChanges.SetReplicas(wanted, next, level, clusterMs) is { } invalid)
         {
-            return WishResult.Refused(FaultCode.BadRequest, $"the number of replicas must be odd and at least 1");
+            return invalid;
         }
 
-        next.Replicas = (uint?)change.Replicas ?? next.Replicas;
-        if (Departure.Refusal(PlacementRecords.Of(next, formation), [new NodeId(node.Member.Id)]) is { } refusal)
+        PlacementRecord record = PlacementRecords.Of(next, formation);
+        if (Departure.Refusal(record, [new NodeId(node.Member.Id)], isExact: change.Replicas is not null) is { } refusal)
         {
             return WishResult.Refused(
                 FaultCode.NotEnoughNodes,
-                    $"without node {node.Member.Id} the cluster {refusal}; add a node first, or lower the replica count with --replicas");
+                $"without node {node.Member.Id} the cluster {refusal}; add a node first, or lower the replica count with --replicas");
         }
 
         // Nobody has joined in its name: there is nothing to move.

@@ -40,18 +40,16 @@ internal static class OperationLog
         }
     }
 
-    /// <summary>Ends the operations on a node that an operator calls off.</summary>
-    public static void CallOff(ClusterMap map, uint node, long clusterMs)
-    {
-        foreach (AskedOperation operation in map.Operations.Where(operation => operation.FinishedMs == 0 && operation.HasNode && operation.Node == node))
-        {
-            End(operation, OperationState.Cancelled, clusterMs);
-        }
-    }
+    /// <summary>Cancels the unfinished operations on a node.</summary>
+    public static void CallOff(ClusterMap map, uint node, long clusterMs) => CallOff(map, each => TargetOf(each) == node, clusterMs);
+
+    /// <summary>Cancels the unfinished operations of a kind.</summary>
+    public static void CallOff(ClusterMap map, PlacementChangeKind kind, long clusterMs) =>
+        CallOff(map, each => each.Kind == (uint)kind, clusterMs);
 
     /// <summary>The last operation of a kind on a node; null when there is none.</summary>
     public static AskedOperation? Find(ClusterMap map, PlacementChangeKind kind, uint? node) =>
-        map.Operations.LastOrDefault(operation => operation.Kind == (uint)kind && (operation.HasNode ? operation.Node : null) == node);
+        map.Operations.LastOrDefault(operation => operation.Kind == (uint)kind && TargetOf(operation) == node);
 
     /// <summary>Describes an operation with the moves that are left.</summary>
     /// <param name="map">The newest map.</param>
@@ -60,8 +58,12 @@ internal static class OperationLog
     /// <param name="bytesOf">How many bytes a partition has.</param>
     public static OperationView Describe(ClusterMap map, AskedOperation operation, IReadOnlyList<MoveView> moves, Func<PartitionId, long> bytesOf)
     {
-        uint? node = operation.HasNode ? operation.Node : null;
-        MoveView[] plan = operation.FinishedMs > 0 || node is null ? [] : [.. moves.Where(move => move.From == node || move.To == node)];
+        uint? node = TargetOf(operation);
+
+        // An operation without a node gets the moves that add or drop a replica, which lack a source or a destination.
+        MoveView[] plan = operation.FinishedMs > 0 ? [] : [.. moves.Where(move => move.From == node || move.To == node)];
+        bool awaitsDeadNodes = operation is { Kind: (uint)PlacementChangeKind.ChangeReplicas, FinishedMs: 0 }
+            && map.Wish?.Nodes.Any(planned => planned.IsDead) == true;
         return new OperationView
         {
             Id = operation.Id.ToString(CultureInfo.InvariantCulture),
@@ -69,12 +71,15 @@ internal static class OperationLog
             Node = node,
             State = (OperationState)operation.State,
             Total = (int)operation.Total,
-            Done = Math.Max(0, (int)operation.Total - ReplicasLeft(map, operation)),
+            Done = operation.State == (uint)OperationState.Done
+                ? (int)operation.Total
+                : Math.Max(0, (int)operation.Total - ReplicasLeft(map, operation)),
             Bytes = plan.Sum(move => bytesOf(new PartitionId(move.Partition))),
             Plan = plan,
 
             // While some replica moves, the others only wait for their turn.
-            Error = Array.Exists(plan, move => move.Stage == MoveState.RunningStage) ? null : plan.FirstOrDefault()?.State,
+            Error = Array.Exists(plan, move => move.Stage == MoveState.RunningStage) ? null
+                : plan.FirstOrDefault()?.State ?? (awaitsDeadNodes ? "waiting for dead nodes to return or to be removed" : null),
             Started = DateTimeOffset.FromUnixTimeMilliseconds(operation.StartedMs),
             Finished = operation.FinishedMs > 0 ? DateTimeOffset.FromUnixTimeMilliseconds(operation.FinishedMs) : null,
         };
@@ -108,6 +113,7 @@ internal static class OperationLog
         PlacementChangeKind.BeginRestore => "begin-restore",
         PlacementChangeKind.EndRestore => "end-restore",
         PlacementChangeKind.Resize => "resize",
+        PlacementChangeKind.ChangeReplicas => "change-replicas",
         _ => throw Invariant.Unreachable("each kind has a name"),
     };
 
@@ -124,10 +130,20 @@ internal static class OperationLog
     {
         PlacementChangeKind.AddNode => NodeOf(map, operation).Member.Incarnation != 0,
         PlacementChangeKind.RemoveNode => NodeOf(map, operation).Standing == NodeStanding.Left,
-        PlacementChangeKind.DrainNode => ReplicasLeft(map, operation) == 0,
+        PlacementChangeKind.DrainNode or PlacementChangeKind.ChangeReplicas => ReplicasLeft(map, operation) == 0,
         PlacementChangeKind.ReplaceNode => !NodeOf(map, operation).IsReplaced && ReplicasLeft(map, operation) == 0,
         _ => true,
     };
+
+    private static void CallOff(ClusterMap map, Predicate<AskedOperation> isCancelled, long clusterMs)
+    {
+        foreach (AskedOperation operation in map.Operations.Where(operation => operation.FinishedMs == 0 && isCancelled(operation)))
+        {
+            End(operation, OperationState.Cancelled, clusterMs);
+        }
+    }
+
+    private static uint? TargetOf(AskedOperation operation) => operation.HasNode ? operation.Node : null;
 
     private static NodeRecord NodeOf(ClusterMap map, AskedOperation operation) => map.Nodes.First(node => node.Member.Id == operation.Node);
 
@@ -142,7 +158,7 @@ internal static class OperationLog
     {
         if (!operation.HasNode)
         {
-            return 0;
+            return operation.Kind == (uint)PlacementChangeKind.ChangeReplicas ? ReplicaChanges.CountPending(map) : 0;
         }
 
         NodeRecord node = NodeOf(map, operation);

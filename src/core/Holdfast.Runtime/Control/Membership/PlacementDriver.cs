@@ -73,7 +73,7 @@ internal sealed class PlacementDriver(
     /// <summary>Describes the moves. That is expensive, so the result is cached while nothing changes.</summary>
     public PlacementView? Describe(bool hasReaders)
     {
-        if (node.Map is { Wish: null } unchanged)
+        if (node.Map is { Wish: null, Operations.Count: 0 } unchanged)
         {
             return new PlacementView(unchanged.IsPaused, Stopped: null, [], []);
         }

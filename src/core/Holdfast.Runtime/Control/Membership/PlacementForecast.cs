@@ -43,7 +43,8 @@ internal static class PlacementForecast
     {
         uint?[] from = [.. held.Except(planned).Select(node => (uint?)node.Value)];
         uint?[] to = [.. planned.Except(held).Select(node => (uint?)node.Value)];
-        string reason = OperationLog.NameOf(kind is PlacementChangeKind.RemoveNode or PlacementChangeKind.DrainNode ? MoveReason.Drain : MoveReason.Balance);
+        string reason = OperationLog.NameOf(planned.Count > held.Length ? MoveReason.Repair
+            : kind is PlacementChangeKind.RemoveNode or PlacementChangeKind.DrainNode ? MoveReason.Drain : MoveReason.Balance);
         return Enumerable.Range(0, Math.Max(from.Length, to.Length))
             .Select(i => new MoveView(partition, from.ElementAtOrDefault(i), to.ElementAtOrDefault(i), reason, Planned, Stage: Planned));
     }

@@ -11,7 +11,7 @@ internal static class PlacementRecords
     /// <summary>What a map has on record of the placement.</summary>
     public static PlacementRecord Of(ClusterMap map, Formation formation)
     {
-        int replicas = ClusterNodes.ReplicasOf(map, formation);
+        int replicas = ClusterNodes.WantedReplicas(map, formation);
         ReplicaId[][] placement = [.. map.Partitions.Select(partition => partition.Replicas.Select(replica => new ReplicaId(replica)).ToArray())];
         return new PlacementRecord(
             replicas,

@@ -37,6 +37,11 @@ internal sealed class PlacementRequests(LocalNode node, ISystemGroup group, Raft
         OperationView? operation = wanted is null ? null
             : wanted.IsDryRun ? PlacementForecast.Of(wanted, result.Next ?? Map, Map, Formation, wallClock.SettledMs)
             : DescribeOperation(wanted);
+        if (wanted?.Kind is PlacementChangeKind.ChangeReplicas or PlacementChangeKind.RemoveNode or PlacementChangeKind.DrainNode)
+        {
+            operation = operation! with { Replicas = ClusterNodes.PossibleReplicas(result.Next ?? Map, Formation) };
+        }
+
         byte[] payload = operation is null ? [] : JsonSerializer.SerializeToUtf8Bytes(operation, PlacementJson.Default.OperationView);
         return Succeed(change, Map.Version, change.Request.Decode().Partition, payload);
     }
@@ -62,7 +67,7 @@ internal sealed class PlacementRequests(LocalNode node, ISystemGroup group, Raft
         }
 
         return wanted is not null
-            ? (NodeChanges.Apply(wanted, Map, Formation, wallClock.SettledMs), wanted)
+            ? (NodeChanges.Apply(wanted, Map, Formation, FeatureLevel, wallClock.SettledMs), wanted)
             : (WishResult.Refused(FaultCode.BadRequest, $"the request to change nodes or replicas is malformed"), null);
     }
 
@@ -70,7 +75,7 @@ internal sealed class PlacementRequests(LocalNode node, ISystemGroup group, Raft
     private OperationView DescribeOperation(PlacementChange wanted)
     {
         uint? target = wanted.Node ?? (wanted.Address is { } address ? NodeChanges.FindByAddress(Map, Formation, address) : null);
-        return OperationLog.Find(Map, wanted.Kind, target) is { } known
+        return OperationLog.Find(Map, wanted.Kind, target) is { State: not (uint)OperationState.Cancelled } known
             ? OperationLog.Describe(Map, known, [], static _ => 0)
             : new OperationView
             {

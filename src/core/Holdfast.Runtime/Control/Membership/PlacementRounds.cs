@@ -11,7 +11,8 @@ namespace Holdfast.Runtime.Control.Membership;
 /// </summary>
 /// <param name="options">What the node was started with.</param>
 /// <param name="observer">What it sees of the cluster.</param>
-internal sealed class PlacementRounds(EngineOptions options, ClusterObserver observer)
+/// <param name="level">The cluster's feature level.</param>
+internal sealed class PlacementRounds(EngineOptions options, ClusterObserver observer, Func<uint> level)
 {
     /// <summary>What the controller decides now.</summary>
     /// <param name="map">The newest map.</param>
@@ -72,6 +73,7 @@ internal sealed class PlacementRounds(EngineOptions options, ClusterObserver obs
     private PlacementLimits LimitsOf(ClusterMap map) => new()
     {
         Paused = map.IsPaused,
+        AllowsEvenCounts = level() >= FeatureLevels.ReplicaChanges,
         DeadMillis = options.DeadAfterMs > 0 ? options.DeadAfterMs : long.MaxValue,
     };
 

@@ -44,20 +44,25 @@ internal sealed class ClusterDescriber(
             nodes.AddRange(_records.Where(node => node.Standing != NodeStanding.Left).Select(DescribeNode));
         }
 
-        var missing = new MissingReplicas(Partitions: 0, EffectiveReplicas(), ClusterMaps.NewestOf(manifest())?.IsPaused ?? false);
+        SystemView system = DescribeSystem();
+        var missing = new MissingReplicas(Partitions: 0, PossibleReplicas(level), ClusterMaps.NewestOf(manifest())?.IsPaused ?? false);
+        (int? fewestReplicas, int toleratedFailures) = (null, 0);
         if (ClusterMaps.NewestOf(manifest()) is { } map && table.Layout is { } ranges)
         {
+            toleratedFailures = Redundancy.Of(system, nodes);
             for (int i = 0; i < map.Partitions.Count; i++)
             {
                 partitions.Add(DescribePartition(new PartitionId((uint)i), map.Partitions[i], ranges));
-                if (CountCopies(new PartitionId((uint)i), map.Partitions[i]) < missing.Wanted)
+                ReplicaId[] voters = VotersOf(new PartitionId((uint)i), map.Partitions[i]);
+                fewestReplicas = Math.Min(fewestReplicas ?? int.MaxValue, voters.Length);
+                toleratedFailures = Math.Min(toleratedFailures, Redundancy.Of(partitions[i], voters));
+                if (voters.Count(HasData) < missing.Wanted)
                 {
                     missing = missing with { Partitions = missing.Partitions + 1 };
                 }
             }
         }
 
-        SystemView system = DescribeSystem();
         IReadOnlyList<LoadSpan> load = loads.Look(clock.Micros);
         IReadOnlyList<ProblemView> problems = _problems.Find(
             nodes, partitions, missing, system.Leader is not null, startProblems, load, (clock.Micros / 1000) + options.UnixOffsetMs);
@@ -75,6 +80,11 @@ internal sealed class ClusterDescriber(
             Version = options.Version,
             Self = options.Self.Value,
             Replicas = missing.Wanted,
+            WantedReplicas = manifest().Formation is { } formation
+                ? ClusterNodes.WantedReplicas(ClusterMaps.NewestOf(manifest()), formation)
+                : options.Replicas,
+            FewestReplicas = fewestReplicas,
+            ToleratedFailures = toleratedFailures,
             PartitionBy = manifest().Formation?.Settings.PartitionByFirstLevel ?? options.PartitionBy == PartitionBy.FirstLevel ? "first-level" : "key",
             WaitingFor = waitingFor,
             FeatureLevel = level,
@@ -102,25 +112,24 @@ internal sealed class ClusterDescriber(
         return false;
     }
 
-    /// <summary>How many replicas each partition has.</summary>
-    public int EffectiveReplicas()
+    /// <summary>What the leader of a partition last said of its group; null where none is known, or its node is down.</summary>
+    public GroupReport? FindReport(PartitionId partition) =>
+        table.ReportOfLed(partition)
+        ?? (table.LeaderOf(partition) is { } leader && peers.IsUp(leader) ? ReportOf(leader, partition.Group) : null);
+
+    private static LeadersView DescribeLeaders(ClusterMap map) =>
+        new(LeaderGathering.ModeOf(map), map.GatherOrder.Count > 0 ? map.GatherOrder[0] : null);
+
+    private int PossibleReplicas(FeatureLevelView? level)
     {
         if (manifest().Formation is not { } formation)
         {
             return options.Replicas;
         }
 
-        ClusterMap? map = ClusterMaps.NewestOf(manifest());
-        int nodes = ClusterNodes.Of(map, formation).Count(node => ClusterNodes.TakesPart(node) && node.Standing == NodeStanding.Stays);
-        return InitialPlacement.EffectiveReplicas(Math.Max(1, nodes), map is null ? (int)formation.Settings.Replicas : ClusterNodes.ReplicasOf(map, formation));
+        int possible = ClusterNodes.PossibleReplicas(ClusterMaps.NewestOf(manifest()), formation);
+        return level?.Active < FeatureLevels.ReplicaChanges ? ReplicaCount.Odd(possible) : possible;
     }
-
-    /// <summary>What the leader of a partition last said of its group; null where none is known, or its node is down.</summary>
-    public GroupReport? FindReport(PartitionId partition) =>
-        table.ReportOfLed(partition) ?? (table.LeaderOf(partition) is { } leader && peers.IsUp(leader) ? ReportOf(leader, partition.Group) : null);
-
-    private static LeadersView DescribeLeaders(ClusterMap map) =>
-        new(LeaderGathering.ModeOf(map), map.GatherOrder.Count > 0 ? map.GatherOrder[0] : null);
 
     private SystemView DescribeSystem()
     {
@@ -244,15 +253,17 @@ internal sealed class ClusterDescriber(
         };
     }
 
-    /// <summary>The voting replicas whose data still exists. Those on nodes that are down count: that is another problem.</summary>
-    private int CountCopies(PartitionId partition, PartitionPlacement placement)
+    private ReplicaId[] VotersOf(PartitionId partition, PartitionPlacement placement)
     {
         IEnumerable<ulong> voters = FindReport(partition) is { Replicas.Count: > 0 } report
             ? report.Replicas.Where(static member => !member.IsLearner).Select(static member => member.Replica)
             : placement.Replicas;
-        return voters.Select(static voter => new ReplicaId(voter)).Count(replica => !_records.Any(node =>
-            node.Member.Id == replica.Node.Value && (node.Standing == NodeStanding.Left || node.FirstGeneration > replica.Generation)));
+        return [.. voters.Select(static voter => new ReplicaId(voter))];
     }
+
+    /// <summary>Whether a replica's data still exists. Those on nodes that are down count: that is another problem.</summary>
+    private bool HasData(ReplicaId replica) => !_records.Any(node =>
+        node.Member.Id == replica.Node.Value && (node.Standing == NodeStanding.Left || node.FirstGeneration > replica.Generation));
 
     /// <summary>Who holds it, and who is to.</summary>
     private static IEnumerable<ulong> MembersOf(PartitionPlacement placement, GroupReport? report) =>

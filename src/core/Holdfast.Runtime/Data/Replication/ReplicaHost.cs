@@ -97,7 +97,7 @@ internal sealed class ReplicaHost(
 
     private void ChangeMembers(PartitionReplica replica, ClusterMap map, ReplicaId[] desired)
     {
-        int replicas = ClusterNodes.ReplicasOf(map, node.Manifest.Formation);
+        int replicas = ClusterNodes.WantedReplicas(map, node.Manifest.Formation);
         groups.ProposeMembers(replica, map, desired, [], replicas, MustWait);
 
         // A learner acknowledges its snapshot before it has loaded it, and can't take over from a voter until then.

@@ -87,7 +87,10 @@ public sealed class ProxyEngine : IEngine
         _events = new ProxyEvents(_wallClock, random);
         _loads = new LoadHistory(options.UnixOffsetMs);
         _describer = new ClusterDescriber(options, () => _manifest, noGroups, _requests.Table, _peers, describeSelf: null, _loads, _clock);
-        _rounds = new PlacementRounds(options, new ClusterObserver(_clock, _describer.FindReport, id => _peers.Find(id)?.LastHeardMicros));
+        _rounds = new PlacementRounds(
+            options,
+            new ClusterObserver(_clock, _describer.FindReport, id => _peers.Find(id)?.LastHeardMicros),
+            () => _cluster.FeatureLevel);
         View = new ClusterViewSource(BuildView);
     }
 

@@ -1,5 +1,5 @@
 // Changes of nodes and of what they hold. All but those of one partition can be asked for their plan, which changes nothing (docs/reference/http-api.md, "Nodes").
-import type { OperationBody } from './cluster.js';
+import type { ClusterBody, OperationBody } from './cluster.js';
 import { ask, sendJson } from './http.js';
 
 export type NodeChange =
@@ -7,7 +7,13 @@ export type NodeChange =
   /** `replicas` lowers the number of copies of every partition. */
   | { readonly kind: 'remove'; readonly node: number; readonly replicas?: number }
   | { readonly kind: 'update'; readonly node: number; readonly zone: string; readonly weight: number }
-  | { readonly kind: 'add'; readonly address: string; readonly zone: string; readonly weight: number };
+  | { readonly kind: 'add'; readonly address: string; readonly zone: string; readonly weight: number }
+  | { readonly kind: 'layout'; readonly layout: Layout };
+
+/** The fields of `PATCH /v1/cluster` that move data. */
+export interface Layout {
+  readonly replicas: number;
+}
 
 const NODES = 'v1/cluster/nodes';
 const PARTITIONS = 'v1/cluster/partitions';
@@ -20,8 +26,14 @@ function send(wish: NodeChange, query: Readonly<Record<string, boolean>>): Promi
     case 'add': return sendJson('POST', NODES, { address: wish.address, weight: wish.weight, ...(wish.zone && { zone: wish.zone }) }, { query });
     case 'update': return sendJson('PATCH', `${NODES}/${wish.node}`, { zone: wish.zone, weight: wish.weight }, { query });
     case 'remove': return sendJson('DELETE', `${NODES}/${wish.node}`, undefined, { query: { ...query, replicas: wish.replicas } });
+    case 'layout': return sendJson<ClusterBody>('PATCH', 'v1/cluster', wish.layout, { query }).then(operationOf);
     default: return sendJson('POST', `${NODES}/${wish.node}/${wish.kind}`, undefined, { query });
   }
+}
+
+function operationOf({ operation }: ClusterBody): OperationBody {
+  if (!operation) throw new Error('The node’s reply has no operation.');
+  return operation;
 }
 
 /** Whether new moves may begin. */

@@ -1,6 +1,6 @@
 // Generated from the OpenAPI document. To update it, run:
 // HOLDFAST_REWRITE=1 dotnet test tests/Holdfast.Server.Tests --filter ConsoleTypes
-// Checksum: 07d1fa768129f3f71203fc5293b07b71ee7cf8a0979f00461e3b2aa98ceec548
+// Checksum: f45cfd4ca6a47a59c6f1a682900fe58a8ca265243695cee3b36d7575aa6a0bbf
 
 export type paths = Record<string, never>;
 export type webhooks = Record<string, never>;
@@ -234,6 +234,8 @@ export interface components {
             readonly version: string;
             readonly partitions: number;
             readonly replicas: number;
+            readonly wanted_replicas: number;
+            readonly tolerated_failures: number;
             readonly partition_by: string;
             readonly max_value_bytes: number;
             /** @enum {unknown} */
@@ -281,13 +283,60 @@ export interface components {
                 /** Format: date-time */
                 readonly gap_since?: string;
             };
+            readonly operation?: {
+                readonly id: string;
+                readonly kind: string;
+                readonly node: number | null;
+                readonly replicas?: number;
+                /** @enum {unknown} */
+                readonly state: "pending" | "running" | "done" | "failed" | "cancelled";
+                readonly done: number;
+                readonly total: number;
+                readonly bytes: number;
+                readonly plan: readonly {
+                    readonly partition: number;
+                    readonly from: number | null;
+                    readonly to: number | null;
+                    readonly reason: string;
+                    readonly state: string;
+                    /** @default waiting */
+                    readonly stage: string;
+                    /** @default 0 */
+                    readonly percent: number;
+                    /** @default null */
+                    readonly obstacle: string | null;
+                    /** @default null */
+                    readonly waits_for: number | null;
+                }[];
+                readonly resize?: {
+                    readonly from: number;
+                    readonly to: number;
+                    readonly slots_moved: number;
+                    readonly slots_left: number;
+                    readonly bytes_left: number;
+                    readonly max_slot_bytes: number;
+                    readonly heavy_slots: readonly {
+                        readonly slot: number;
+                        readonly partition: number;
+                        readonly bytes: number;
+                    }[];
+                    readonly waiting_for?: string;
+                    readonly refusal?: string;
+                };
+                readonly error: string | null;
+                /** Format: date-time */
+                readonly started: string;
+                /** Format: date-time */
+                readonly finished: string | null;
+            };
         };
-        readonly ClusterName: {
+        readonly ClusterUpdate: {
             readonly name?: string | null;
             readonly label?: string | null;
             /** @enum {unknown} */
             readonly leaders?: "auto" | "spread" | "together" | null;
             readonly max_value_bytes?: number | null;
+            readonly replicas?: number | null;
         };
         readonly Load: {
             readonly step_ms: number;
@@ -330,6 +379,7 @@ export interface components {
             readonly id: string;
             readonly kind: string;
             readonly node: number | null;
+            readonly replicas?: number;
             /** @enum {unknown} */
             readonly state: "pending" | "running" | "done" | "failed" | "cancelled";
             readonly done: number;
@@ -350,6 +400,21 @@ export interface components {
                 /** @default null */
                 readonly waits_for: number | null;
             }[];
+            readonly resize?: {
+                readonly from: number;
+                readonly to: number;
+                readonly slots_moved: number;
+                readonly slots_left: number;
+                readonly bytes_left: number;
+                readonly max_slot_bytes: number;
+                readonly heavy_slots: readonly {
+                    readonly slot: number;
+                    readonly partition: number;
+                    readonly bytes: number;
+                }[];
+                readonly waiting_for?: string;
+                readonly refusal?: string;
+            };
             readonly error: string | null;
             /** Format: date-time */
             readonly started: string;
@@ -400,6 +465,7 @@ export interface components {
                 readonly id: string;
                 readonly kind: string;
                 readonly node: number | null;
+                readonly replicas?: number;
                 /** @enum {unknown} */
                 readonly state: "pending" | "running" | "done" | "failed" | "cancelled";
                 readonly done: number;
@@ -420,6 +486,21 @@ export interface components {
                     /** @default null */
                     readonly waits_for: number | null;
                 }[];
+                readonly resize?: {
+                    readonly from: number;
+                    readonly to: number;
+                    readonly slots_moved: number;
+                    readonly slots_left: number;
+                    readonly bytes_left: number;
+                    readonly max_slot_bytes: number;
+                    readonly heavy_slots: readonly {
+                        readonly slot: number;
+                        readonly partition: number;
+                        readonly bytes: number;
+                    }[];
+                    readonly waiting_for?: string;
+                    readonly refusal?: string;
+                };
                 readonly error: string | null;
                 /** Format: date-time */
                 readonly started: string;

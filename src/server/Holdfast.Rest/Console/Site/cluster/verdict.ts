@@ -74,8 +74,7 @@ function fine(cluster: Cluster): Verdict {
 }
 
 function spare(cluster: Cluster): string {
-  const { replicas } = cluster.about;
-  const mayFail = Math.floor((replicas - 1) / 2);
+  const mayFail = cluster.about.tolerated_failures;
   if (cluster.nodes.length === 1) return 'The cluster has one node, so it can’t tolerate a failure. With three nodes, any one can fail.';
   if (mayFail === 0) return 'The cluster can’t tolerate a failure: every node is needed.';
   const some = mayFail === 1 ? 'Any one node' : `Any ${mayFail} nodes`;

@@ -15,7 +15,9 @@ import { attempt, inset } from './failures.js';
 
 const isOpen = (operation: OperationBody): boolean => operation.state === 'running' || operation.state === 'pending';
 
-export const DOING: Readonly<Record<string, string>> = { 'drain-node': 'Draining', 'remove-node': 'Removing', 'replace-node': 'Replacing' };
+const DOING: Readonly<Record<string, string>> = {
+  'drain-node': 'Draining', 'remove-node': 'Removing', 'replace-node': 'Replacing', 'change-replicas': 'Changing the number of replicas',
+};
 
 /** What operators asked for and is not done. A node that was added shows in the table of nodes. */
 export const openOperations = (cluster: Cluster): readonly OperationBody[] => cluster.operations.filter((operation) => isOpen(operation) && operation.kind in DOING);
@@ -51,7 +53,7 @@ function stopped({ placement }: Cluster): Child {
 
 function progress(page: Page, operation: OperationBody, mayChange: boolean): HTMLElement {
   const { node, done, total } = operation;
-  const title = `${DOING[operation.kind]} node ${node}`;
+  const title = `${DOING[operation.kind]}${node === null ? '' : ` node ${node}`}`;
   const isRunning = operation.plan.some((move) => stageOf(move) === 'running');
   return h('div.in.operation', { key: `operation-${operation.id}` }, h('div.why',
     h('span', h('b', title), total > 0 && `: ${num(done)} of ${plural(total, 'replica')} done${operation.bytes > 0 ? `, ${bytes(operation.bytes)} remaining` : ''}`),

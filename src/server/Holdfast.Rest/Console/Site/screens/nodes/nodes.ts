@@ -14,6 +14,7 @@ import { h } from '../../view/elements.js';
 import { plural, sentence } from '../../view/text.js';
 import { nodeDetail } from './detail.js';
 import { history } from './history.js';
+import { layout } from './layout.js';
 import { departure, titleOf } from './plan.js';
 import { nodeTable } from './rows.js';
 import { add, update } from './settings.js';
@@ -32,7 +33,8 @@ export function nodes(page: Page): Screen {
       const { cluster } = page;
       const chosen = cluster.node(chosenIn(page) ?? -1);
       const addOne = isAdmin ? go('Add a node…', link('nodes', { plan: 'add' }), { kind: 'primary', mark: 'plus' }) : locked(page.session, 'change nodes');
-      return h('div.page', head('Nodes', about(cluster), addOne),
+      const changeLayout = isAdmin && go('Change the layout…', link('nodes', { plan: 'layout' }));
+      return h('div.page', head('Nodes', about(cluster), changeLayout, addOne),
         movesPanel(page), nodeTable(cluster, chosen?.id ?? null, isAdmin), chosen && nodeDetail(chosen), history(cluster));
     },
     moved: follow,
@@ -66,6 +68,7 @@ function openPlan(page: Page): Live | null {
   };
   const kind = page.ask.get('plan');
   if (kind === 'add') return liveDialog('Add a node', (live) => add(page, live), { closed, wide: true });
+  if (kind === 'layout') return liveDialog('Layout of the data', (live) => layout(page, live), { closed, wide: true });
   if (node === null) return null;
   if (kind === 'update') return liveDialog(`Zone and weight of node ${node}`, (live) => update(page, node, live), { closed, wide: true });
   if (kind !== 'drain' && kind !== 'remove' && kind !== 'replace' && kind !== 'keep') return null;

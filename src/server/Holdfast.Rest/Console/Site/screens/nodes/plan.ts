@@ -12,7 +12,7 @@ import { attempt, explain, inset } from '../../parts/failures.js';
 import { toast } from '../../parts/toasts.js';
 import { h, type Child } from '../../view/elements.js';
 import { plural, rich } from '../../view/text.js';
-import { forecast, promises, summary } from './forecast.js';
+import { forecast, promises, redundancy, summary } from './forecast.js';
 import { startOf } from '../../cluster/start.js';
 
 export type PlanKind = 'drain' | 'remove' | 'replace' | 'keep' | 'update' | 'add';
@@ -64,7 +64,7 @@ export function departure(page: Page, first: Departure, live: Live): () => Child
   };
 }
 
-function describe(cluster: Cluster, wish: Departure, node: NodeBody, { plan }: OperationBody): Child {
+function describe(cluster: Cluster, wish: Departure, node: NodeBody, { plan, replicas }: OperationBody): Child {
   if (wish.kind === 'replace') return replacement(cluster, node);
   const isEmpty = cluster.heldBy(node.id).length === 0;
   const after = {
@@ -77,17 +77,13 @@ function describe(cluster: Cluster, wish: Departure, node: NodeBody, { plan }: O
   return [
     h('p', h('b', isEmpty && wish.kind !== 'keep' ? `Node ${node.id} holds no replicas.` : summary(cluster, plan)),
       ` ${after} Nothing has started yet.`),
-    wish.kind === 'remove' && wish.replicas !== undefined && inset('warn', fewerReplicas(wish.replicas)),
+    replicas !== undefined && replicas < cluster.about.replicas && inset('warn', redundancy(replicas)),
     forecast(cluster, plan), promises(cluster, plan, wish.kind === 'keep' ? undefined : node),
     wish.kind !== 'keep' && plan.length > 0 && h('p', wish.kind === 'remove' && wish.replicas !== undefined
       ? 'You can cancel the removal until it finishes. If you cancel, the node stays in the cluster, '
           + 'but the number of replicas per partition stays reduced.' : 'You can cancel this operation at any time until it finishes.'),
   ];
 }
-
-const fewerReplicas = (replicas: number): string => (replicas === 1
-  ? 'Every partition will have a single replica. A key is unavailable while its node is down, and is lost if that node’s disk fails.'
-  : `Every partition will have ${replicas} replicas, and stays available while ${Math.floor(replicas / 2) + 1} of its replicas are up.`);
 
 function replacement(cluster: Cluster, node: NodeBody): Child {
   const held = cluster.heldBy(node.id).length;
@@ -121,7 +117,7 @@ function refused({ cluster }: Page, wish: Departure, refusal: unknown, ask: (nex
   }
 
   const { replicas } = cluster.about;
-  const fewer = replicas - 2;
+  const fewer = replicas - 1 - (replicas % 2);
   return [
     inset('bad', h('span', h('b', `Not possible with ${plural(cluster.nodes.length, 'node')}. `),
       `Without node ${wish.node}, there are too few nodes for ${plural(replicas, 'replica')} of each partition. Add a node first.`)),

@@ -26,7 +26,7 @@ interface Typed {
 }
 
 /** Asks for the plan of what is typed, once typing rests. */
-function planner(page: Page, live: Live): { readonly answer: () => Answer; ask(wish: NodeChange | null): void } {
+export function planner(page: Page, live: Live): { readonly answer: () => Answer; ask(wish: NodeChange | null): void } {
   let answer: Answer = null;
   let timer = 0;
   let round = 0;
@@ -47,7 +47,7 @@ function planner(page: Page, live: Live): { readonly answer: () => Answer; ask(w
   };
 }
 
-function showAnswer(answer: Answer): Child {
+export function showAnswer(answer: Answer): Child {
   if (!answer) return null;
   if ('refusal' in answer) return inset('bad', explain(answer.refusal));
   const { cluster, plan: { plan } } = answer;
