@@ -339,11 +339,13 @@ public sealed class FakeGate(int partitions = 4) : IRequestGate
             return true;
         }
 
-        public PartitionId? PartitionOf(ReadOnlySpan<byte> key) => new SlotLayout(gate._partitions).PartitionOf(SlotHash.Of(key));
+        public SlotLayout? Layout => field?.Partitions == gate._partitions ? field : field = ((IRequestGate)gate).Layout;
+
+        public PartitionBy PartitionBy => PartitionBy.Key;
 
         public long? Admit(in Request request, long heldBytes) => long.MaxValue;
 
-        public uint? TimeoutOf(in Request request, long deadlineMicros) => request.TimeoutMs;
+        public uint? TimeoutOf(in Request request, Route route, long deadlineMicros) => request.TimeoutMs;
 
         public SlowRequest? FindSlow(ulong id) => gate.Slow;
 

@@ -33,6 +33,7 @@ public interface IRequestSession : IDisposable
     /// <summary>
     /// Hands over one or more whole, encoded requests. They are copied or carried out before this returns, and each gets
     /// exactly one reply, at its deadline at the latest. Never blocks. Ids must be unique among the session's open requests.
+    /// The session may overwrite their partition fields, so the bytes must be in writable memory.
     /// A pipelining caller submits nothing to say that it has room for replies again.
     /// </summary>
     void Submit(ReadOnlySpan<byte> requests);

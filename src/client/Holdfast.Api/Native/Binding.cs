@@ -14,4 +14,7 @@ public enum Binding : byte
 
     /// <summary>The partition must own all its keys.</summary>
     AllKeys = 2,
+
+    /// <summary>Between nodes: it only passes through the partition's log, and its keys needn't be there.</summary>
+    Partition = 3,
 }

@@ -196,6 +196,10 @@ public ref struct Request
     /// <summary>Changes the argument of an encoded request.</summary>
     public static void SetArgument(Span<byte> encoded, long argument) => BinaryPrimitives.WriteInt64LittleEndian(encoded[32..], argument);
 
+    /// <summary>The binding of an encoded request.</summary>
+    public static Binding BindingOf(ReadOnlySpan<byte> encoded) =>
+        (Binding)(BinaryPrimitives.ReadUInt32LittleEndian(encoded[20..]) >> BindingShift);
+
     /// <summary>Ties an encoded request on keys to a partition.</summary>
     public static void Bind(Span<byte> encoded, PartitionId partition, Binding binding) =>
         BinaryPrimitives.WriteUInt32LittleEndian(encoded[20..], partition.Value | ((uint)binding << BindingShift));
@@ -278,8 +282,9 @@ public ref struct Request
         request.Id = BinaryPrimitives.ReadUInt64LittleEndian(header[8..]);
         request.TimeoutMs = BinaryPrimitives.ReadUInt32LittleEndian(header[16..]);
         uint partition = BinaryPrimitives.ReadUInt32LittleEndian(header[20..]);
-        request.Partition = new PartitionId(partition & ((1 << BindingShift) - 1));
-        (request.Binding, request.SlotVersion) = ((Binding)(partition >> BindingShift), null);
+        uint binding = request.Operation.HasKey() ? partition >> BindingShift : 0;
+        request.Partition = new PartitionId(partition - (binding << BindingShift));
+        (request.Binding, request.SlotVersion) = ((Binding)binding, null);
         request.Revision = new Revision(BinaryPrimitives.ReadUInt64LittleEndian(header[24..]));
         request.Argument = BinaryPrimitives.ReadInt64LittleEndian(header[32..]);
         request.Key = frame.Slice(HeaderBytes + extensionLength, keyLength);

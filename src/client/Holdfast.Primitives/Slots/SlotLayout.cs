@@ -45,6 +45,9 @@ public sealed class SlotLayout
     /// <summary>The id of the last move that has ended; zero before the first.</summary>
     public uint Version { get; }
 
+    /// <summary>Whether a move has begun since the cluster was formed.</summary>
+    public bool HasChanged => Version > 0 || Move is not null;
+
     /// <summary>The move in progress. Its slots count as the source's until it ends, but requests for them have to wait.</summary>
     public SlotMove? Move { get; }
 

@@ -21,6 +21,7 @@ internal sealed class ElementWaiters(PartitionMachine machine, NodeId self, Clus
     private readonly List<ElementWaiter> _taken = [];
     private int _count;
     private ulong _lastArrival;
+    private uint _slotVersion;
 
     /// <summary>The partition's part of the node's limit for pending requests. Its first share is granted regardless.</summary>
     public int MaxPendingRequests { get; set; }
@@ -92,6 +93,11 @@ internal sealed class ElementWaiters(PartitionMachine machine, NodeId self, Clus
     /// <summary>Tells those whose turn has come with what was applied since the last call.</summary>
     public void Serve(long nowMicros)
     {
+        if (_slotVersion != machine.State.SlotVersion)
+        {
+            FollowSlots();
+        }
+
         for (int i = 0; i < _changed.Count; i++)
         {
             Serve(_changed[i], nowMicros);
@@ -121,7 +127,7 @@ internal sealed class ElementWaiters(PartitionMachine machine, NodeId self, Clus
     /// <summary>Takes the requests of all.</summary>
     public void TakeAll(List<PendingRequest> requests)
     {
-        requests.AddRange(_lines.Values.SelectMany(line => line.TakeAll()));
+        requests.AddRange(_lines.Values.SelectMany(line => line.TakeAll()).Select(waiter => waiter.Request));
         _lines.Clear();
         _changed.Clear();
         _count = 0;
@@ -161,6 +167,19 @@ internal sealed class ElementWaiters(PartitionMachine machine, NodeId self, Clus
         {
             machine.State.Observers.Remove(this);
         }
+    }
+
+    // Clients whose key has left wait again at its new partition, where their tickets keep their order.
+    private void FollowSlots()
+    {
+        _slotVersion = machine.State.SlotVersion;
+        foreach (WaitQueue line in _lines.Values.Where(line => !machine.Slots.Contains(line.Slot)))
+        {
+            _taken.AddRange(line.TakeAll());
+            AnswerTaken(ReplyFlags.None);
+        }
+
+        NoteAll();
     }
 
     private void NoteAll()

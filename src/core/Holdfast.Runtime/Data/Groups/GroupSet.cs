@@ -27,6 +27,17 @@ internal sealed class GroupSet
     /// <summary>Shares the engine's time between long commands and all else.</summary>
     public LongWorkScheduler LongWork { get; } = new();
 
+    /// <summary>Whether the node's map shows that slots have moved, or are about to.</summary>
+    public bool HasLayoutChanged
+    {
+        get;
+        set
+        {
+            field = value;
+            _partitions.ForEach(replica => replica.Machine.MayHaveOtherSlots = value);
+        }
+    }
+
     /// <summary>How many have something to do.</summary>
     public int DirtyCount => _dirty.Count;
 
@@ -42,6 +53,7 @@ internal sealed class GroupSet
             _byPartition[id] = partition;
             _partitions.Add(partition);
             partition.LongWork.Scheduler = LongWork;
+            partition.Machine.MayHaveOtherSlots = HasLayoutChanged;
             partition.Machine.State.Indexes.Resources = _indexResources;
         }
 

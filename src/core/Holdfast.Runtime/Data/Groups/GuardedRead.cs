@@ -1,5 +1,6 @@
 using Holdfast.Api;
 using Holdfast.Primitives;
+using Holdfast.Runtime.Data.Requests;
 
 namespace Holdfast.Runtime.Data.Groups;
 
@@ -18,6 +19,7 @@ internal static class GuardedRead
         {
             return request.Operation switch
             {
+                _ when !machine.Serves(request, slot) => Replies.Moved(machine.Self, request.Id, machine.Partition),
                 Operation.Query => machine.BeginQuery(request, slot, out rest, notesUses),
                 Operation.ReadBatch => machine.BeginBatch(request, out rest),
                 Operation.Search => machine.BeginSearch(request, out rest),

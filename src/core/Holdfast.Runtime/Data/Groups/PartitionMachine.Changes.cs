@@ -2,6 +2,7 @@ using System.Buffers;
 using Holdfast.Api;
 using Holdfast.Keyspace;
 using Holdfast.Primitives;
+using Holdfast.Runtime.Data.Requests;
 using Holdfast.Redis;
 
 namespace Holdfast.Runtime.Data.Groups;
@@ -27,6 +28,11 @@ internal sealed partial class PartitionMachine
     /// <summary>Answers a request for changes from the history as it is, after a revision that may be later than the one it names.</summary>
     public Reply ReadChanges(in Request request, Revision after)
     {
+        if (!this.Serves(request, slot: default))
+        {
+            return Replies.Moved(self, request.Id, partition);
+        }
+
         var reply = new Reply { Id = request.Id, ServedBy = self, Partition = partition };
         ReadChanges(request, after, ref reply);
         return reply;

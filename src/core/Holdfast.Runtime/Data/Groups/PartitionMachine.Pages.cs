@@ -136,7 +136,7 @@ internal sealed partial class PartitionMachine
 
     /// <summary>Whether a request to list or scan keys doesn't continue an earlier page of this partition.</summary>
     public bool IsFirstPage(in Request request) => request.Operation == Operation.Scan
-        ? (ulong)Math.Max(request.Argument, 0) <= ScanCursor.AtSlot(Slots.Ranges[0].First).Value
+        ? (ulong)Math.Max(request.Argument, 0) <= ScanCursor.AtSlot(Slots.RangeFrom(default)?.First ?? default).Value
         : (request.Flags & RequestFlags.AfterStart) == RequestFlags.None && request.Collections is not { From: > 0 };
 
     private void Scan(in Request request, ref Reply reply)
@@ -144,7 +144,11 @@ internal sealed partial class PartitionMachine
         PageWork = 0;
         reply.Revision = RevisionOfRead(request);
         _page.ResetWrittenCount();
-        SlotRange slots = Slots.Ranges[0];
+        if (RangeFrom((ulong)Math.Max(request.Argument, 0)) is not { } slots)
+        {
+            return;
+        }
+
         ScanCursor first = ScanCursor.AtSlot(slots.First);
         var from = new ScanCursor(Math.Max((ulong)Math.Max(request.Argument, 0), first.Value));
         ScanCursor end = ScanCursor.AfterSlot(slots.Last);
@@ -175,11 +179,25 @@ internal sealed partial class PartitionMachine
             }
             while (left > 0 && _shown < wanted && from != ScanCursor.Zero && _page.WrittenCount < Limits.PageBytes);
 
-            reply.Number = (long)from.Value;
+            // A page stays within one range. The partition's next range follows it.
+            reply.Number = (long)(from == ScanCursor.Zero && RangeFrom(end.Value) is { } next ? ScanCursor.AtSlot(next.First) : from).Value;
         }
 
         reply.Flags = reply.Number != 0 ? ReplyFlags.More : ReplyFlags.None;
         reply.Payload = _page.WrittenSpan;
+    }
+
+    private SlotRange? RangeFrom(ulong cursor)
+    {
+        foreach (SlotRange range in Slots.Ranges)
+        {
+            if (cursor < ScanCursor.AfterSlot(range.Last).Value)
+            {
+                return range;
+            }
+        }
+
+        return null;
     }
 
     private ref struct PageWriter(PartitionMachine machine, bool keysOnly, Request request) : IPairVisitor

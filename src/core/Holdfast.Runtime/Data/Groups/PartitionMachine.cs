@@ -33,6 +33,12 @@ internal sealed partial class PartitionMachine(
     /// <summary>The slots that this state owns. They can be ahead of the map or behind it.</summary>
     public SlotSet Slots => State.Slots ?? firstSlots;
 
+    /// <summary>Whether <see cref="Slots"/> may differ from the node's map. If not, the router has checked all keys of a request.</summary>
+    public bool MayHaveOtherSlots { get => field || State.Slots is not null; set; }
+
+    /// <summary>The node of this replica.</summary>
+    public NodeId Self => self;
+
     /// <summary>What decides a key's slot.</summary>
     public PartitionBy PartitionBy { get; set; }
 

@@ -113,7 +113,8 @@ internal sealed partial class PartitionReplica
         Request request = waiter.Request.Decode();
         SpaceHeader now = SpaceHeaderFor(waiter.Request);
         bool wasReplaced = now.Restores != waiter.Space.Restores || now.Revision < waiter.Space.Revision;
-        bool isDue = isLate || wasReplaced || now.Revision >= SpaceCalls.FirstRevisionOf(request.Value);
+        bool isDue = isLate || wasReplaced || !Machine.Slots.Contains(waiter.Request.Slot.GetValueOrDefault())
+            || now.Revision >= SpaceCalls.FirstRevisionOf(request.Value);
         if (isDue)
         {
             Answer(waiter.Request.Session, request, waiter.Request.Slot.GetValueOrDefault());

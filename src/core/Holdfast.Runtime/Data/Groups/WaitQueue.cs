@@ -22,6 +22,8 @@ internal sealed class WaitQueue(byte[] key, Slot slot)
     /// <summary>The key.</summary>
     public byte[] Key => key;
 
+    public Slot Slot => slot;
+
     /// <summary>Whether it is to be looked at, since the key has changed.</summary>
     public bool HasChanged { get; set; }
 
@@ -64,13 +66,13 @@ internal sealed class WaitQueue(byte[] key, Slot slot)
         return found;
     }
 
-    /// <summary>Takes the requests of all.</summary>
-    public IEnumerable<PendingRequest> TakeAll()
+    /// <summary>Takes all waiters.</summary>
+    public IEnumerable<ElementWaiter> TakeAll()
     {
-        PendingRequest[] requests = [.. _waiters.Select(waiter => waiter.Request)];
+        ElementWaiter[] waiters = [.. _waiters];
         _waiters.Clear();
         _turns.Clear();
-        return requests;
+        return waiters;
     }
 
     /// <summary>Takes those whose turn it is: there are as many turns as elements, and one when the key is absent.</summary>

@@ -19,14 +19,26 @@ internal sealed class HeldPipeline(IPipelineTarget target)
 
     public HeldRequest First => _requests.Peek();
 
-    public void Add(ReadOnlySpan<byte> encoded, in Request request, Lane lane, in KeySet keys, long deadlineMicros)
+    public void Add(ReadOnlySpan<byte> encoded, in Request request, Route route, in KeySet keys, long deadlineMicros)
     {
         ArraySegment<byte> kept = encoded.Length >= SharedArrays.MinBytes
             ? SharedArrays.Keep(encoded)
             : new ArraySegment<byte>(target.Buffers.Keep(encoded), 0, encoded.Length);
-        Packing packing = encoded.Length > PipelinePack.MaxBytes ? Packing.Never : PackRules.Classify(request, lane, target);
-        _requests.Enqueue(new HeldRequest(kept, lane, keys, packing, PackRules.HasChecks(request), deadlineMicros));
+        Packing packing = PackingOf(request, encoded.Length, route);
+        _requests.Enqueue(new HeldRequest(kept, route, keys, packing, PackRules.HasChecks(request), deadlineMicros));
         Bytes += encoded.Length;
+    }
+
+    /// <summary>Finds the routes again after the layout has changed, except for those of a pack in flight.</summary>
+    public void Reroute(RequestOrder order, int packed)
+    {
+        for (int i = 0, count = Count; i < count; i++)
+        {
+            HeldRequest held = _requests.Dequeue();
+            Request request = held.Decode();
+            var route = Route.Of(request, order, target);
+            _requests.Enqueue(i < packed ? held : held with { Route = route, Packing = PackingOf(request, held.Encoded.Count, route) });
+        }
     }
 
     /// <summary>Drops the first requests.</summary>
@@ -71,7 +83,7 @@ internal sealed class HeldPipeline(IPipelineTarget target)
                 break;
             }
 
-            inLane += count == inLane && next.Lane == first.Lane && next.Lane != Lane.None ? 1 : 0;
+            inLane += count == inLane && next.Route.Lane == first.Route.Lane && next.Route.Lane != Lane.None ? 1 : 0;
             count++;
             packable = packing == kind ? count : packable;
         }
@@ -95,10 +107,20 @@ internal sealed class HeldPipeline(IPipelineTarget target)
         Request request = pack.ToRequest(first.Key, needsRevisions);
         (request.Id, request.TimeoutMs) = (first.Id, timeoutMs);
         request.Flags |= isNoTouch ? UseMeasures.NoTouch : RequestFlags.None;
-        var encoded = new PooledBuffer(request.EncodedBytes, keptBytes: 0);
-        request.Write(encoded);
-        target.Submit(encoded.Written);
-        encoded.Clear();
+        SubmitBatch(request);
+    }
+
+    /// <summary>Sends the first request, of <see cref="Lane.Split"/>, as a batch. It stays here until the reply.</summary>
+    public void SubmitSplit(uint timeoutMs)
+    {
+        Request call = First.Decode();
+        RequestFlags noTouch = call.Operation.IsWrite() ? RequestFlags.None : call.Flags & UseMeasures.NoTouch;
+        var batch = new BatchBuilder();
+        batch.Add(new Request { Operation = call.Operation, Key = call.Key, Value = call.Value });
+        Request request = batch.ToRequest(call.Key, sequential: true);
+        (request.Id, request.TimeoutMs, request.Flags, request.Fingerprint) = (call.Id, timeoutMs, request.Flags | noTouch, call.Fingerprint);
+        request.Token = call.Token;
+        SubmitBatch(request);
     }
 
     /// <summary>Whether a pack's results lack an idle time or frequency, because its keys kept changing and it took the log.</summary>
@@ -141,12 +163,24 @@ internal sealed class HeldPipeline(IPipelineTarget target)
         return replies.WrittenSpan;
     }
 
+    private Packing PackingOf(in Request request, int bytes, Route route) =>
+        bytes > PipelinePack.MaxBytes ? Packing.Never : PackRules.Classify(request, route.Lane, target);
+
+    private void SubmitBatch(Request batch)
+    {
+        (batch.Partition, batch.Binding) = (First.Route.Partition, First.Route.Binding == Binding.None ? Binding.None : Binding.Home);
+        var encoded = new PooledBuffer(batch.EncodedBytes, keptBytes: 0);
+        batch.Write(encoded);
+        target.Submit(encoded.Written);
+        encoded.Clear();
+    }
+
     private int CountMessages(int count) => _requests.Take(count).Count(static request => request.Packing == Packing.Message);
 }
 
 /// <summary>A request that waits for its place in the order.</summary>
 internal readonly record struct HeldRequest(
-    ArraySegment<byte> Encoded, Lane Lane, KeySet Keys, Packing Packing, bool HasChecks, long DeadlineMicros)
+    ArraySegment<byte> Encoded, Route Route, KeySet Keys, Packing Packing, bool HasChecks, long DeadlineMicros)
 {
     public Request Decode()
     {

@@ -14,12 +14,14 @@ internal interface IPipelineTarget : IRequestSession
     /// <summary>The cluster's feature level.</summary>
     uint FeatureLevel { get; }
 
-    /// <summary>The partition of a key; null until the node knows its cluster.</summary>
-    PartitionId? PartitionOf(ReadOnlySpan<byte> key);
+    /// <summary>The owners of the slots; null until the node knows its cluster.</summary>
+    SlotLayout? Layout { get; }
+
+    PartitionBy PartitionBy { get; }
 
     /// <summary>The deadline of a request that is to be held behind so many bytes; null if this has refused it.</summary>
     long? Admit(in Request request, long heldBytes);
 
     /// <summary>The timeout with which a held request would be sent now; null if this has refused it as late.</summary>
-    uint? TimeoutOf(in Request request, long deadlineMicros);
+    uint? TimeoutOf(in Request request, Route route, long deadlineMicros);
 }

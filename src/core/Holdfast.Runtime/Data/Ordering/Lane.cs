@@ -1,7 +1,5 @@
-using System.Buffers;
 using Holdfast.Api;
 using Holdfast.Primitives;
-using Holdfast.Runtime.Data.Requests;
 
 namespace Holdfast.Runtime.Data.Ordering;
 
@@ -16,59 +14,22 @@ internal readonly record struct Lane(int Number)
 
     public static Lane Messages => new(-2);
 
-    private static Lane Shared => new(-3);
+    public static Lane Shared => new(-3);
 
-    /// <summary>The lane of a request, which needn't be valid. Null if the request has no place in the order.</summary>
-    public static Lane? Of(in Request request, RequestOrder order, IPipelineTarget target)
-    {
-        if (order == RequestOrder.None)
-        {
-            return null;
-        }
+    /// <summary>For a request on keys that has no place in the order. A move still waits for its reply.</summary>
+    public static Lane Unordered => new(-4);
 
-        if (request.Operation == Operation.Publish)
-        {
-            return target.Bugs.PublishesEarly ? null : order == RequestOrder.Partition ? Shared : Messages;
-        }
+    /// <summary>For a request that nothing waits for: a long poll, or one that uses no keys.</summary>
+    public static Lane Exempt => new(-5);
 
-        OperationRow row = request.Operation.Row();
-        if (row.IsAdmin || row.IsOfChannels || !ClientKey.IsOrdered(request))
-        {
-            return null;
-        }
+    /// <summary>For a request that needs slots of the move in progress, and is held until the move ends.</summary>
+    public static Lane Moving => new(-6);
 
-        return request.Operation == Operation.Cut || (request.Operation == Operation.Batch && SpansPartitions(request, target)) ? None
-            : order == RequestOrder.Strict && row.HasKey && target.PartitionOf(request.Key) is { } partition ? new((int)partition.Value)
-            : Shared;
-    }
+    /// <summary>For a call whose keys a move has put into several partitions. It is sent alone, as a batch.</summary>
+    public static Lane Split => new(-7);
 
-    /// <summary>Whether all keys of an operation, besides its first, are in a partition.</summary>
-    public static bool HasOtherKeysIn(PartitionId? partition, in Request operation, IPipelineTarget target)
-    {
-        foreach (ReadOnlySpan<byte> key in new OtherKeys(operation))
-        {
-            if (target.PartitionOf(key) != partition)
-            {
-                return false;
-            }
-        }
+    /// <summary>Whether its requests can be part of a pack.</summary>
+    public bool IsOrdered => Number > Unordered.Number;
 
-        return true;
-    }
-
-    // A request may wait for room for its reply, so one that arrives before the node knows its partitions can still run.
-    private static bool SpansPartitions(in Request batch, IPipelineTarget target)
-    {
-        PartitionId? home = target.PartitionOf(batch.Key);
-        ReadOnlySpan<byte> rest = batch.Value;
-        for (; Request.TryRead(rest, out Request operation, out int used) == OperationStatus.Done; rest = rest[used..])
-        {
-            if (!operation.Operation.HasKey() || target.PartitionOf(operation.Key) != home || !HasOtherKeysIn(home, operation, target))
-            {
-                return true;
-            }
-        }
-
-        return home is null;
-    }
+    public static Lane Of(PartitionId partition) => new((int)partition.Value);
 }

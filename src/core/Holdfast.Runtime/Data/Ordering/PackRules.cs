@@ -37,6 +37,11 @@ internal static class PackRules
 {
     public static Packing Classify(in Request request, Lane lane, IPipelineTarget target)
     {
+        if (!lane.IsOrdered)
+        {
+            return Packing.Never;
+        }
+
         if (lane == Lane.Messages)
         {
             return target.FeatureLevel >= FeatureLevels.PackedMessages ? Packing.Message : Packing.Never;
@@ -132,7 +137,7 @@ internal static class PackRules
         ReadOnlySpan<byte> rest = batch.Value;
         for (; Request.TryRead(rest, out Request operation, out int used) == OperationStatus.Done; rest = rest[used..])
         {
-            if (new OtherKeys(operation).MoveNext() && !Lane.HasOtherKeysIn(target.PartitionOf(operation.Key), operation, target))
+            if (new OtherKeys(operation).MoveNext() && Route.SpansPartitions(operation, target))
             {
                 return true;
             }

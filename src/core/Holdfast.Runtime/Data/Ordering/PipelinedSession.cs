@@ -8,7 +8,8 @@ namespace Holdfast.Runtime.Data.Ordering;
 /// <summary>
 /// Keeps a connection's requests in the <see cref="RequestOrder"/> that its front end asks for (docs/adr/0074). Routing orders the requests
 /// of one <see cref="Lane"/>. A request that leaves the lane of those in flight is held until they have their replies. Held requests of
-/// several lanes are sent as one <see cref="PipelinePack"/> if they can be.
+/// several lanes are sent as one <see cref="PipelinePack"/> if they can be. It also binds each request to its partition, and holds those
+/// whose slots are moving (docs/adr/0085).
 /// </summary>
 internal sealed class PipelinedSession : IRequestSession, IReplySink, IBudgetedSink
 {
@@ -18,9 +19,11 @@ internal sealed class PipelinedSession : IRequestSession, IReplySink, IBudgetedS
     private readonly IReplySink _sink;
     private readonly IPipelineTarget _target;
     private readonly HeldPipeline _held;
+    private readonly ClientSessions? _sessions;
 
-    // The requests in flight that have no place in the order. Those whose reply nobody reads can share an id.
-    private readonly Dictionary<ulong, int> _unordered = [];
+    // The requests in flight that have no place in the order.
+    private readonly IdCounts _unordered = new();
+    private readonly IdCounts _exempt = new();
 
     // The other requests in flight, and the lane of the last one. Only RequestOrder.SharedKeys needs their keys.
     private int _inFlight;
@@ -30,17 +33,19 @@ internal sealed class PipelinedSession : IRequestSession, IReplySink, IBudgetedS
     // How many of the held requests, from the first, are in flight as a pack.
     private int _packed;
     private int _pause;
+    private bool _holdsForMove;
     private bool _isDisposed;
 
     // The request that ran alone, while its reply is delivered. If the front end retries it at once, the retry keeps its place.
     private ulong? _retryableId;
 
     /// <summary>Creates the session. <paramref name="open"/> opens the one that routes its requests.</summary>
-    public PipelinedSession(IReplySink sink, Func<IReplySink, IPipelineTarget> open)
+    public PipelinedSession(IReplySink sink, Func<IReplySink, IPipelineTarget> open, ClientSessions? sessions = null)
     {
-        _sink = sink;
+        (_sink, _sessions) = (sink, sessions);
         _target = open(this);
         _held = new HeldPipeline(_target);
+        sessions?.Add(this);
     }
 
     /// <inheritdoc/>
@@ -52,10 +57,17 @@ internal sealed class PipelinedSession : IRequestSession, IReplySink, IBudgetedS
     /// <inheritdoc/>
     public Reservation? ReplyMemory => (_sink as IBudgetedSink)?.ReplyMemory;
 
+    /// <summary>Whether it holds new requests until those that it sent before the current move have their replies.</summary>
+    public bool IsDraining { get; private set; }
+
+    private bool IsBusy => _inFlight + _unordered.Count > 0;
+
+    private RequestOrder Order => _sink.IsPipelined ? _sink.Order : RequestOrder.None;
+
     /// <inheritdoc/>
     public void Submit(ReadOnlySpan<byte> requests)
     {
-        RequestOrder order = _sink.Order;
+        RequestOrder order = Order;
 
         // If nothing is ahead of them, the first requests can still join a pack when a later one leaves their lane.
         bool mayRecall = order != RequestOrder.SharedKeys && _inFlight + _held.Count == 0;
@@ -63,29 +75,29 @@ internal sealed class PipelinedSession : IRequestSession, IReplySink, IBudgetedS
         int end = 0;
         for (; Request.TryRead(requests[end..], out Request request, out int length) == OperationStatus.Done; end += length)
         {
-            if (Lane.Of(request, order, _target) is not { } lane)
+            var route = Route.Of(request, order, _target);
+            ReadOnlySpan<byte> encoded = requests.Slice(end, length);
+            KeySet keys = order == RequestOrder.SharedKeys && route.Lane != Lane.Exempt ? KeySet.Of(encoded, request) : default;
+            if (MayPassHeld(request.Id, route.Lane) && TryStart(request.Id, route.Lane, keys, order))
             {
-                AddUnordered(request.Id);
-                mayRecall = false;
+                // The caller's buffer is ours to write until we return. A copy would cost every request.
+                route.Bind(MemoryMarshal.CreateSpan(ref MemoryMarshal.GetReference(encoded), length));
+                mayRecall &= route.Lane.IsOrdered;
                 continue;
             }
 
-            KeySet keys = order == RequestOrder.SharedKeys ? KeySet.Of(requests.Slice(end, length), request) : default;
-            if ((_held.Count > 0 && request.Id != _retryableId) || !TryStart(request.Id, lane, keys, order))
+            if (mayRecall)
             {
-                if (mayRecall)
-                {
-                    (mayRecall, _inFlight) = (false, 0);
-                    Hold(requests[..end], _lane, keys: default);
-                }
-                else if (end > submitted)
-                {
-                    _target.Submit(requests[submitted..end]);
-                }
-
-                Hold(requests.Slice(end, length), lane, keys);
-                submitted = end + length;
+                (mayRecall, _inFlight) = (false, 0);
+                Recall(requests[..end], order);
             }
+            else if (end > submitted)
+            {
+                _target.Submit(requests[submitted..end]);
+            }
+
+            Hold(encoded, request, route, keys);
+            submitted = end + length;
         }
 
         if (end > submitted)
@@ -103,7 +115,7 @@ internal sealed class PipelinedSession : IRequestSession, IReplySink, IBudgetedS
         bool awaitsPack = _packed > 0;
         for (int end = 0; Reply.TryRead(replies[end..], out Reply reply, out int length) == OperationStatus.Done; end += length)
         {
-            if (_unordered.Count > 0 && TryRemoveUnordered(reply.Id))
+            if (_exempt.TryRemove(reply.Id) || _unordered.TryRemove(reply.Id))
             {
                 continue;
             }
@@ -124,6 +136,7 @@ internal sealed class PipelinedSession : IRequestSession, IReplySink, IBudgetedS
             }
         }
 
+        IsDraining &= IsBusy;
         Deliver(replies[delivered..]);
         _retryableId = null;
         SendHeld();
@@ -132,7 +145,7 @@ internal sealed class PipelinedSession : IRequestSession, IReplySink, IBudgetedS
     /// <inheritdoc/>
     public bool TryRun(ulong id, IKeyProgram program, IReadOnlyList<byte[]> keys, uint timeoutMs)
     {
-        AddUnordered(id);
+        _exempt.Add(id);
         return _target.TryRun(id, program, keys, timeoutMs);
     }
 
@@ -142,13 +155,81 @@ internal sealed class PipelinedSession : IRequestSession, IReplySink, IBudgetedS
     /// <inheritdoc/>
     public void Dispose()
     {
-        _isDisposed = true;
+        (_isDisposed, IsDraining) = (true, false);
+        _sessions?.Remove(this);
         _target.Dispose();
         _held.Remove(_held.Count);
     }
 
+    /// <summary>The layout has changed, so the held requests may have other routes. For a new move, it starts to drain.</summary>
+    public void FollowLayout()
+    {
+        _held.Reroute(Order, _packed);
+        IsDraining = _target.Layout?.Move is not null && IsBusy && !_isDisposed;
+        SendHeld();
+    }
+
+    /// <summary>Sends requests again, although earlier ones are still in flight.</summary>
+    public void StopDraining()
+    {
+        IsDraining = false;
+        SendHeld();
+    }
+
+    /// <summary>Sends the held requests whose turn has come, and fails those at the front that are late.</summary>
+    public void SendHeld()
+    {
+        // Nothing can postpone the reply to a pack, so the client must first read the replies that it has.
+        while (_held.Count > 0 && _packed == 0 && _retryableId is null
+            && (!_sink.IsPipelined || _sink.Order == RequestOrder.SharedKeys || HasRoom))
+        {
+            HeldRequest next = _held.First;
+            Request request = next.Decode();
+            if (_target.TimeoutOf(request, next.Route, next.DeadlineMicros) is not { } timeoutMs)
+            {
+                _exempt.Add(request.Id);
+            }
+            else if (TrySendPack(timeoutMs) || !TryStart(request.Id, next.Route.Lane, next.Keys, Order))
+            {
+                return;
+            }
+            else
+            {
+                _pause = Math.Max(0, _pause - 1);
+                Request.SetTimeout(next.Encoded, timeoutMs);
+                next.Route.Bind(next.Encoded);
+                _target.Submit(next.Encoded.AsSpan());
+            }
+
+            _held.Remove(1);
+        }
+
+        _holdsForMove &= _held.Count > 0;
+    }
+
+    // An unordered request must still not pass one on the same key that waits for a move.
+    private bool MayPassHeld(ulong id, Lane lane) =>
+        _held.Count == 0 || id == _retryableId || lane == Lane.Exempt || (lane == Lane.Unordered && !_holdsForMove);
+
     private bool TryStart(ulong id, Lane lane, in KeySet keys, RequestOrder order)
     {
+        if (lane == Lane.Exempt)
+        {
+            _exempt.Add(id);
+            return true;
+        }
+
+        if (IsDraining || lane == Lane.Moving || lane == Lane.Split)
+        {
+            return false;
+        }
+
+        if (lane == Lane.Unordered)
+        {
+            _unordered.Add(id);
+            return true;
+        }
+
         bool mayStart = order == RequestOrder.SharedKeys && lane != Lane.Messages
             ? (_keys ??= new()).TryAdd(id, keys, lane) || _target.Bugs.PipelinesOvertakeTransactions
             : _inFlight == 0 || (lane == _lane && lane != Lane.None && _keys is not { Count: > 0 });
@@ -160,50 +241,47 @@ internal sealed class PipelinedSession : IRequestSession, IReplySink, IBudgetedS
         return mayStart;
     }
 
-    private void Hold(ReadOnlySpan<byte> requests, Lane lane, in KeySet keys)
+    private void Recall(ReadOnlySpan<byte> requests, RequestOrder order)
     {
         for (; Request.TryRead(requests, out Request request, out int length) == OperationStatus.Done; requests = requests[length..])
         {
-            if (_target.Admit(request, _held.Bytes) is { } deadlineMicros)
-            {
-                _held.Add(requests[..length], request, lane, keys, deadlineMicros);
-            }
-            else
-            {
-                AddUnordered(request.Id);
-            }
+            Hold(requests[..length], request, Route.Of(request, order, _target), keys: default);
         }
     }
 
-    private void SendHeld()
+    private void Hold(ReadOnlySpan<byte> encoded, in Request request, Route route, in KeySet keys)
     {
-        // Nothing can postpone the reply to a pack, so the client must first read the replies that it has.
-        while (_held.Count > 0 && _packed == 0 && _retryableId is null && (_sink.Order == RequestOrder.SharedKeys || HasRoom))
+        if (_target.Admit(request, _held.Bytes) is { } deadlineMicros)
         {
-            HeldRequest next = _held.First;
-            Request request = next.Decode();
-            if (_target.TimeoutOf(request, next.DeadlineMicros) is not { } timeoutMs)
-            {
-                AddUnordered(request.Id);
-            }
-            else if (TrySendPack(timeoutMs) || !TryStart(request.Id, next.Lane, next.Keys, _sink.Order))
-            {
-                return;
-            }
-            else
-            {
-                _pause = Math.Max(0, _pause - 1);
-                Request.SetTimeout(next.Encoded, timeoutMs);
-                _target.Submit(next.Encoded.AsSpan());
-            }
-
-            _held.Remove(1);
+            _held.Add(encoded, request, route, keys, deadlineMicros);
+            _holdsForMove |= IsDraining || !route.Lane.IsOrdered;
+        }
+        else
+        {
+            _exempt.Add(request.Id);
         }
     }
 
     private bool TrySendPack(uint timeoutMs)
     {
-        _packed = _inFlight > 0 || _pause > 0 || _sink.Order == RequestOrder.SharedKeys ? 0 : _held.CountPackable(_sink.NeedsRevisions);
+        if (_inFlight > 0 || IsDraining)
+        {
+            return false;
+        }
+
+        if (_held.First.Route.Lane == Lane.Split)
+        {
+            // Unordered requests to one partition take effect in order, which a batch across partitions would break.
+            if (_unordered.Count == 0)
+            {
+                (_packed, _inFlight, _lane) = (1, 1, Lane.None);
+                _held.SubmitSplit(timeoutMs);
+            }
+
+            return _packed > 0;
+        }
+
+        _packed = _pause > 0 || Order == RequestOrder.SharedKeys ? 0 : _held.CountPackable(_sink.NeedsRevisions);
         if (_packed > 0)
         {
             (_inFlight, _lane) = (1, Lane.None);
@@ -217,14 +295,16 @@ internal sealed class PipelinedSession : IRequestSession, IReplySink, IBudgetedS
     private ReadOnlySpan<byte> Unpack(in Reply reply)
     {
         (int count, _packed) = (_packed, 0);
-        if (reply.Fault == FaultCode.ConditionFailed && _held.First.HasChecks)
+        if (_held.First.Route.Lane == Lane.Split || (reply.Fault == FaultCode.ConditionFailed && _held.First.HasChecks))
         {
-            // The checks belong to the first request. The others make the next pack.
+            // The reply is for the first request only. The others make the next pack.
+            _held.Reroute(Order, packed: 1);
             return _held.TakeReplies(count: 1, reply);
         }
 
         if (reply.Fault == FaultCode.None ? _held.LacksUses(count, reply.Payload) : reply.Outcome == Outcome.NotApplied)
         {
+            _held.Reroute(Order, packed: 0);
             _pause = count + PauseAfterRefusal;
             return default;
         }
@@ -238,17 +318,5 @@ internal sealed class PipelinedSession : IRequestSession, IReplySink, IBudgetedS
         {
             _sink.OnReplies(replies);
         }
-    }
-
-    private void AddUnordered(ulong id) => CollectionsMarshal.GetValueRefOrAddDefault(_unordered, id, out _)++;
-
-    private bool TryRemoveUnordered(ulong id)
-    {
-        if (_unordered.Remove(id, out int count) && count > 1)
-        {
-            _unordered.Add(id, count - 1);
-        }
-
-        return count > 0;
     }
 }

@@ -1,5 +1,4 @@
 using Holdfast.Api;
-using Holdfast.Placement;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Control.SystemGroup;
 using Holdfast.Runtime.Data.Requests;
@@ -21,9 +20,9 @@ internal sealed class RoutedTarget(
     // The Redis front end limits its pending commands itself, and its clients set no deadlines.
     private bool IsNative => client.Order == RequestOrder.SharedKeys;
 
-    public PartitionId? PartitionOf(ReadOnlySpan<byte> key) => table.Layout is not { } ranges ? null
-        : ranges.Partitions == 1 ? default(PartitionId)
-        : ranges.PartitionOf(SlotHash.Of(key, table.PartitionBy));
+    public SlotLayout? Layout => table.Layout;
+
+    public PartitionBy PartitionBy => table.PartitionBy;
 
     public long? Admit(in Request request, long heldBytes)
     {
@@ -38,14 +37,14 @@ internal sealed class RoutedTarget(
     }
 
     /// <remarks>
-    /// A Redis command gets its whole timeout however long it was held, unless its partition has no leader. A pipeline therefore waits for
-    /// such partitions once, and not once for each command.
+    /// A Redis command gets its whole timeout however long it was held, unless its partition has no leader or its slots are moving. A
+    /// pipeline therefore waits for those once, and not once for each command.
     /// </remarks>
-    public uint? TimeoutOf(in Request request, long deadlineMicros)
+    public uint? TimeoutOf(in Request request, Route route, long deadlineMicros)
     {
-        PartitionId? leaderless = availability.HasDoubts && request.Operation.HasKey() && PartitionOf(request.Key) is { } partition
-            && availability.IsInDoubt(partition) ? partition : null;
-        if (leaderless is null && !IsNative)
+        PartitionId? leaderless =
+            availability.HasDoubts && route.Binding != Binding.None && availability.IsInDoubt(route.Partition) ? route.Partition : null;
+        if (leaderless is null && route.Lane != Lane.Moving && !IsNative)
         {
             return request.TimeoutMs;
         }
@@ -59,6 +58,10 @@ internal sealed class RoutedTarget(
         if (leaderless is { } unavailable)
         {
             session.RefuseNoLeader(options.Self, request.Id, unavailable);
+        }
+        else if (route.Lane == Lane.Moving)
+        {
+            session.RefuseMoved(options.Self, request.Id);
         }
         else
         {

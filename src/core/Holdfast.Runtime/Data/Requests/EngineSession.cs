@@ -200,9 +200,9 @@ internal sealed class EngineSession(IRequestRouter router, IReplySink sink, bool
     /// <summary>The client's forwarded requests to a partition.</summary>
     public ClientLine LineOf(PartitionId partition, int partitions)
     {
-        if (_lines.Length == 0)
+        if (_lines.Length < partitions)
         {
-            _lines = new ClientLine?[partitions];
+            Array.Resize(ref _lines, partitions);
         }
 
         return _lines[partition.Value] ??= new ClientLine();
@@ -210,14 +210,14 @@ internal sealed class EngineSession(IRequestRouter router, IReplySink sink, bool
 
     /// <summary>The same if there are any; else null.</summary>
     public ClientLine? OpenLineOf(PartitionId partition) =>
-        _lines.Length > 0 && _lines[partition.Value] is { First: not null } line ? line : null;
+        partition.Value < (uint)_lines.Length && _lines[partition.Value] is { First: not null } line ? line : null;
 
     /// <summary>Remembers a proposal.</summary>
     public void Proposed(PartitionId partition, EntryId id, int partitions)
     {
-        if (_lastProposed.Length == 0)
+        if (_lastProposed.Length < partitions)
         {
-            _lastProposed = new EntryId[partitions];
+            Array.Resize(ref _lastProposed, partitions);
         }
 
         _lastProposed[partition.Value] = id;
@@ -226,9 +226,9 @@ internal sealed class EngineSession(IRequestRouter router, IReplySink sink, bool
     /// <summary>Of another node that forwards: which of its writes to a partition were taken.</summary>
     public ref ForwarderOrder OrderOf(PartitionId partition, int partitions)
     {
-        if (_orders.Length == 0)
+        if (_orders.Length < partitions)
         {
-            _orders = new ForwarderOrder[partitions];
+            Array.Resize(ref _orders, partitions);
         }
 
         return ref _orders[partition.Value];

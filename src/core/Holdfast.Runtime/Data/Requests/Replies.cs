@@ -70,6 +70,23 @@ internal static class Replies
         self, id, FaultCode.Starting, Outcome.NotApplied, string.Create(CultureInfo.InvariantCulture,
             $"partition {partition} is still loading from disk"), 200);
 
+    /// <summary>The refusal of a request for slots that are moving, or have moved.</summary>
+    public static Reply Moved(NodeId self, ulong id, PartitionId partition = default) => new()
+    {
+        Id = id,
+        Fault = FaultCode.Moved,
+        Outcome = Outcome.NotApplied,
+        Flags = ReplyFlags.AsWhole,
+        ServedBy = self,
+        Partition = partition,
+        RetryAfterMs = 20,
+        Payload = "the cluster is being resized, and the keys are moving to another partition; retry later"u8,
+    };
+
+    /// <summary>Sends <see cref="Moved"/>.</summary>
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    public static void RefuseMoved(this EngineSession session, NodeId self, ulong id) => session.Reply(Moved(self, id));
+
     /// <summary>Refuses a request that can no longer take effect before a later write of its connection.</summary>
     public static void RefuseOvertaken(this EngineSession session, NodeId self, ulong id, Operation operation) => session.Refuse(
         self,

@@ -26,8 +26,14 @@ internal static class BatchCheck
                 "a batch must name a key, and expiry times must be set on its operations, not on the batch itself");
         }
 
-        PartitionId home = ranges.PartitionOf(SlotHash.Of(batch.Key, partitionBy));
+        PartitionId home = batch.Binding == Binding.None ? ranges.PartitionOf(SlotHash.Of(batch.Key, partitionBy)) : batch.Partition;
         Fault? fault = RefuseOperations(batch, home, ranges, partitionBy, maxValueBytes, out isSpread);
+        if (batch.Binding is Binding.AllKeys or Binding.Partition)
+        {
+            // As a transaction, it could be overtaken by the requests that follow it.
+            fault ??= isSpread && batch.Binding == Binding.AllKeys ? RequestCheck.RefuseOtherKeys(ranges) : null;
+            isSpread = false;
+        }
 
         // Messages make packs within one partition too. Only a coordinator keeps a pack's requests apart, and limits their work.
         isSpread |= !batch.Messages.IsEmpty && PipelinePack.IsPack(batch);
@@ -37,8 +43,9 @@ internal static class BatchCheck
     /// <summary>Why a <see cref="Operation.ReadBatch"/> is refused; null when it is not.</summary>
     public static Fault? RefuseRead(in Request batch, SlotLayout ranges, PartitionBy partitionBy, int maxValueBytes) =>
         RefuseOperations(batch, batch.Partition, ranges, partitionBy, maxValueBytes, out bool isSpread)
-        ?? (isSpread || !OnlyReads(batch)
-            ? RequestCheck.Fault(FaultCode.BadRequest, "a read batch must contain only reads, all in one partition")
+        ?? (!OnlyReads(batch)
+            ? RequestCheck.Fault(FaultCode.BadRequest, "a read batch must contain only reads")
+            : isSpread ? RequestCheck.RefuseOtherKeys(ranges)
             : null);
 
     /// <summary>Whether a batch has neither a write nor a message. The batch needn't be valid.</summary>
@@ -139,7 +146,7 @@ internal static class BatchCheck
 
             isValid = operation.Operation
                 is Operation.Check or Operation.Put or Operation.Delete or Operation.Expire or Operation.Call or Operation.Copy
-                && KeysPlace.Of(operation, ranges, partitionBy) == partition;
+                && (ranges.HasChanged || KeysPlace.Of(operation, ranges, partitionBy) == partition);
         }
 
         return isValid && rest.IsEmpty ? null : RequestCheck.Fault(FaultCode.BadRequest, "the script changes in a batch are malformed");

@@ -1,6 +1,5 @@
 using Holdfast.Api;
 using Holdfast.Consensus;
-using Holdfast.Placement;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Control.SystemGroup;
 using Holdfast.Runtime.Data.Requests;
@@ -54,9 +53,7 @@ internal sealed class EngineDispatcher(
             return _self.Number;
         }
 
-        PartitionId partition = request.Operation.HasKey()
-            ? ranges.PartitionOf(SlotHash.Of(request.Key, table.PartitionBy))
-            : request.Partition;
+        PartitionId partition = table.PartitionOf(request);
         return partition.Value < ranges.Partitions ? _self.EngineOf(partition.Group, ranges.Partitions) : _self.Number;
     }
 }

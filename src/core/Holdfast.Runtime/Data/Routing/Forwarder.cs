@@ -335,8 +335,16 @@ internal sealed partial class Forwarder(
         Complete(forwarded, WriteEffect.AppliedEarlier);
     }
 
-    private Forwarded Track(in PendingRequest request, ForwardKind kind, PartitionId partition) =>
-        (_spare.TryPop(out Forwarded? spare) ? spare : new Forwarded()).Reset(request, kind, LaneOf(partition));
+    private Forwarded Track(in PendingRequest request, ForwardKind kind, PartitionId partition)
+    {
+        // The other node's map may differ from this one's.
+        if (request.Operation.HasKey() && Request.BindingOf(request.Bytes) == Binding.None)
+        {
+            Request.Bind(request.Bytes, partition, Binding.Home);
+        }
+
+        return (_spare.TryPop(out Forwarded? spare) ? spare : new Forwarded()).Reset(request, kind, LaneOf(partition));
+    }
 
     /// <summary>The client has the request's final reply. The object must not be used afterwards.</summary>
     private void Complete(Forwarded forwarded, WriteEffect effect, Revision revision = default)
@@ -470,6 +478,7 @@ internal sealed partial class Forwarder(
         {
             Request fence = WriteFence.For(request.Operation, session, table.KeyIn(forwarded.Lane.Partition));
             (fence.Id, fence.TimeoutMs, fence.Follows) = (number, timeoutMs, follows);
+            (fence.Partition, fence.Binding) = (forwarded.Lane.Partition, Binding.Partition);
             fence.Write(output);
             return default;
         }

@@ -15,9 +15,9 @@ internal static class KeysPlace
             return null;
         }
 
-        if (ranges.Partitions == 1)
+        if (ranges.OnlyOwner is { } only)
         {
-            return default(PartitionId);
+            return only;
         }
 
         PartitionId first = Of(operation.Key, ranges, partitionBy);

@@ -58,6 +58,12 @@ internal sealed class ReplicaReadServer(EngineOptions options, RoutingTable tabl
             return !session.IsForwarder && !IsPoll(request) && TryForward(partition, session, encoded, request, deadlineMicros);
         }
 
+        // After a move, the target's followers get the slots later than its leader.
+        if (!replica.IsLeader && !replica.Machine.Serves(request, slot))
+        {
+            return false;
+        }
+
         if (IsPoll(request))
         {
             bool serves = ServesChanges(replica, request);

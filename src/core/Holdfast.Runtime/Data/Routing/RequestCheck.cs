@@ -75,7 +75,8 @@ internal static class RequestCheck
             ?? (!row.HasKey && request.Partition.Value >= ranges.Partitions ? Fault(FaultCode.BadRequest, "there is no such partition")
                 : request.Operation is Operation.Call or Operation.Query && CallBody.KeyCountOf(request.Value) > 1
                     && KeysPlace.Of(request, ranges, partitionBy) is null
-                    ? Fault(FaultCode.CrossSlot, "the keys of a command must be in one partition, unless the command is part of a batch")
+                    && !(ranges.HasChanged && request.Binding != Binding.None)
+                ? Fault(FaultCode.CrossSlot, "the keys of a command must be in one partition, unless the command is part of a batch")
                 : null);
     }
 
@@ -146,6 +147,13 @@ internal static class RequestCheck
     public static bool IsScriptRequest(in Request request) =>
         request.Operation is Operation.Script or Operation.Draft or Operation.Reserve or Operation.FindBlocked
         || (request.Operation == Operation.Batch && BatchCheck.HasEffects(request));
+
+    /// <summary>
+    /// The fault of a request for one partition whose keys this node's map puts into another. Once slots move, the map may be behind the
+    /// partition, which then checks the keys itself.
+    /// </summary>
+    public static Fault? RefuseOtherKeys(SlotLayout layout) =>
+        layout.HasChanged ? null : Fault(FaultCode.Moved, "the request includes keys of another partition");
 
     /// <summary>A fault of a request that was not carried out.</summary>
     public static Fault Fault(FaultCode code, string detail) => new(code, Outcome.NotApplied, detail);

@@ -46,6 +46,7 @@ internal sealed class Router : IRequestRouter
     private readonly ReplyRoom _replyRoom;
     private readonly PartitionAvailability _availability;
     private readonly HeldRequests _held;
+    private readonly ClientSessions _clients;
     private readonly List<EngineSession> _withReplies = [];
     private readonly List<EngineSession> _delivering = [];
     private readonly Deferrals _deferrals;
@@ -67,6 +68,7 @@ internal sealed class Router : IRequestRouter
         (_options, _table, _admission, Counts) = (setup.Options, setup.Table, setup.Admission, setup.Counts);
         (_systemGroup, _systemRequests, _messages) = (setup.SystemGroup, systemRequests, messages);
         _held = new HeldRequests(_options.LargeRequestBytes);
+        _clients = new ClientSessions(_table);
         Postponed = new PostponedReads(_options.Budget.Replies.LimitBytes / _options.Engines);
         Pacers = new ReplyPacers(_options.Budget.Replies, _table, this);
         _replyRoom = new ReplyRoom(_options, _table);
@@ -120,7 +122,7 @@ internal sealed class Router : IRequestRouter
 
     /// <summary>Whether sessions have replies that <see cref="Deliver"/> has not given out, or reads that wait for the next turn alone.</summary>
     public bool HasUndelivered => _withReplies.Count > 0 || Postponed.WaitForTurn || _replicaReads.HasReplies || Scripts.HasWork
-        || Scripts.IsPostponed || Scripts.Lane.HasWork || Pacers.HasWork || _spreadReads.HasWork;
+        || Scripts.IsPostponed || Scripts.Lane.HasWork || Pacers.HasWork || _spreadReads.HasWork || _clients.HasWork;
 
     /// <inheritdoc/>
     public PostponedReads Postponed { get; }
@@ -134,10 +136,10 @@ internal sealed class Router : IRequestRouter
     /// <summary>Opens a session for a client.</summary>
     public IRequestSession Open(IReplySink sink)
     {
-        return sink.IsPipelined
-            ? new PipelinedSession(
-                sink, ordered => new RoutedTarget(OpenFor(ordered), sink, _options, _table, _availability, _systemGroup, () => _nowMicros))
-            : OpenFor(sink);
+        return new PipelinedSession(
+            sink,
+            ordered => new RoutedTarget(OpenFor(ordered), sink, _options, _table, _availability, _systemGroup, () => _nowMicros),
+            _clients);
 
         EngineSession OpenFor(IReplySink replies) =>
             new(this, replies, isForwarder: false) { IsOrdered = true, Subscriber = sink as IMessageSink };
@@ -271,6 +273,7 @@ internal sealed class Router : IRequestRouter
 
         // Scripts run last, so that those which the replies have released share a round.
         _delivering.Clear();
+        _clients.Update(_nowMicros);
         return answered + (Scripts.Run() ? 1 : 0);
     }
 
@@ -331,7 +334,11 @@ internal sealed class Router : IRequestRouter
     private static bool PassesHeld(EngineSession session, PartitionReplica? replica) => session.IsOfCluster && replica is { Serves: true };
 
     /// <summary>Fails every request whose deadline has passed.</summary>
-    public void ExpireLate() => _timeouts.Expire(_nowMicros);
+    public void ExpireLate()
+    {
+        _timeouts.Expire(_nowMicros);
+        _clients.ExpireLate();
+    }
 
     /// <inheritdoc cref="PartitionAvailability.Update"/>
     public void UpdateAvailability() => _availability.Update();
@@ -400,7 +407,7 @@ internal sealed class Router : IRequestRouter
         NodeId? server = session.IsForwarder ? null : ServerOf(partition);
         if (waitsForKey && replica is { Serves: true })
         {
-            replica.Elements.Await(session, encoded, request, slot, _nowMicros, deadlineMicros);
+            AwaitKey(call, replica, slot);
         }
         else if (isOfTransaction && replica is { Leads: true }
             && (replica.IsOpen || request.Operation is Operation.Finish or Operation.Resolve))
@@ -443,6 +450,19 @@ internal sealed class Router : IRequestRouter
         }
     }
 
+    private void AwaitKey(in LeaderRequest call, PartitionReplica replica, Slot slot)
+    {
+        // A new leader may be about to apply the hand-over that brings the key.
+        if (replica.Machine.Slots.Contains(slot) || replica.AppliedTerm != replica.Raft.Term)
+        {
+            replica.Elements.Await(call.Session, call.Encoded, call.Request, slot, _nowMicros, call.DeadlineMicros);
+        }
+        else
+        {
+            call.Session.RefuseMoved(_options.Self, call.Request.Id);
+        }
+    }
+
     private bool HoldsBack(in LeaderRequest call, PartitionId partition, NodeId? server) =>
         (_held.Count > 0 && _held.HasBefore(partition, HeldRequests.ClientOf(call.Session, call.Request), call.Encoded.Length))
         || Forwarder.HoldsBack(partition, server, call.Encoded.Length);
@@ -480,7 +500,12 @@ internal sealed class Router : IRequestRouter
         }
 
         Operation operation = request.Operation;
-        PartitionId partition = operation.HasKey() ? ranges.PartitionOf(SlotHash.Of(request.Key, _table.PartitionBy)) : request.Partition;
+        PartitionId partition = _table.PartitionOf(request);
+        if (partition.Value >= ranges.Partitions)
+        {
+            return null;
+        }
+
         if (operation == Operation.Script || (operation.IsWrite() && !session.IsOfCluster))
         {
             return _admission.Buffers.RefuseAtEntry(partition, request);
@@ -489,7 +514,7 @@ internal sealed class Router : IRequestRouter
         // A leader drops a frame that it has no memory for, and the request would time out.
         bool isForOneLeader = operation is Operation.Batch or Operation.Prepare or Operation.Query or Operation.ReadBatch
             or Operation.Draft or Operation.Reserve;
-        return isForOneLeader && partition.Value < ranges.Partitions && ServerOf(partition) is { } leader
+        return isForOneLeader && ServerOf(partition) is { } leader
             ? _admission.Buffers.RefuseToSend(leader, request)
             : null;
     }
@@ -538,6 +563,11 @@ internal sealed class Router : IRequestRouter
             return false;
         }
 
+        if (RefusesPartition(session, request, ranges))
+        {
+            return false;
+        }
+
         // This node makes a ReadBatch only from a batch that it has checked, and refuses a client's (see BatchDispatcher).
         bool isChecked = request.Operation == Operation.ReadBatch && !session.IsForwarder;
         if (!isChecked
@@ -563,7 +593,7 @@ internal sealed class Router : IRequestRouter
         if (request.Operation.HasKey())
         {
             slot = SlotHash.Of(request.Key, _table.PartitionBy);
-            partition = ranges.PartitionOf(slot);
+            partition = request.Binding == Binding.None ? ranges.PartitionOf(slot) : request.Partition;
 #if !SHIPPING
             if (isSpread && _options.Bugs.ChangesHomes && _table.LocalReplicas.FirstOrDefault(static led => led.Serves) is { } home)
             {
@@ -573,6 +603,27 @@ internal sealed class Router : IRequestRouter
         }
 
         return true;
+    }
+
+    private bool RefusesPartition(EngineSession session, in Request request, SlotLayout layout)
+    {
+        bool isBound = request.Binding != Binding.None;
+        if (request.Partition.Value >= layout.Partitions && (isBound || request.SlotVersion is not null || session.IsForwarder))
+        {
+            // The sender has a newer map.
+            FaultCode fault = session.IsForwarder ? FaultCode.NoLeader : FaultCode.Moved;
+            session.Refuse(_options.Self, request.Id, fault, Outcome.NotApplied, "there is no such partition on this node yet", 20);
+            return true;
+        }
+
+        if (!isBound && !request.Session.IsNone && layout.Version > 0 && request.Operation.HasKey() && !session.IsOfCluster)
+        {
+            const string Detail = "the cluster was resized; update the client to version 0.5 or later";
+            session.Refuse(_options.Self, request.Id, FaultCode.Unsupported, Outcome.NotApplied, Detail);
+            return true;
+        }
+
+        return false;
     }
 
     /// <summary>Who would carry a request out now, as far as is known.</summary>

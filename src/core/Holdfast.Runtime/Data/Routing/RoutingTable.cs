@@ -32,8 +32,8 @@ internal sealed class RoutingTable(GroupSet groups)
     /// <summary>The slots that each partition had when the cluster was formed.</summary>
     public SlotLayout? FirstLayout { get; private set; }
 
-    /// <summary>The id of the newest move for which this engine has no client request in flight that it routed before it knew the move.</summary>
-    public uint DrainedMove => Layout?.Move?.Id ?? 0;
+    /// <summary>The newest move for which this engine's clients have finished the requests that they sent before it was announced.</summary>
+    public uint DrainedMove { get; set; }
 
     /// <summary>What decides a key's slot.</summary>
     public PartitionBy PartitionBy { get; private set; }
@@ -64,9 +64,19 @@ internal sealed class RoutingTable(GroupSet groups)
         Layout = FirstLayout = new SlotLayout(partitions);
     }
 
-    /// <summary>Some key of a partition, for a batch that has none of its own there.</summary>
+    /// <summary>The partition that a request names or is bound to, or else that of its key. It may not exist.</summary>
+    public PartitionId PartitionOf(in Request request) => request.Operation.HasKey() && request.Binding == Binding.None
+        ? Layout!.PartitionOf(SlotHash.Of(request.Key, PartitionBy))
+        : request.Partition;
+
+    /// <summary>Some key of a partition, for a batch that has none of its own there. For an idle partition, it is any key.</summary>
     public byte[] KeyIn(PartitionId partition)
     {
+        if (Layout!.SlotsOf(partition).Count == 0)
+        {
+            return "0"u8.ToArray();
+        }
+
         for (int i = 0; !_someKeys.ContainsKey(partition); i++)
         {
             byte[] key = Encoding.ASCII.GetBytes(i.ToString(CultureInfo.InvariantCulture));
@@ -87,6 +97,7 @@ internal sealed class RoutingTable(GroupSet groups)
         {
             _someKeys.Clear();
             Layout = ClusterMaps.LayoutOf(map);
+            groups.HasLayoutChanged = Layout.HasChanged;
         }
 
         for (int i = 0; i < map.Partitions.Count; i++)

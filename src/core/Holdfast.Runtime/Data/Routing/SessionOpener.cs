@@ -25,7 +25,8 @@ internal sealed class SessionOpener(Router router, RoutingTable table, Partition
         bool mayBeBlocked = availability.HasDoubts || table.Deadlines.MayExtend(nowMicros);
         if ((mayBeLong || mayBeBlocked) && lane.TryOpenSession())
         {
-            var request = PendingRequest.Of(Session, NoOpWrite.For(++_lastId, table.KeyIn(lane.Partition)), pending.DeadlineMicros);
+            Request opener = NoOpWrite.For(++_lastId, lane.Partition, table.KeyIn(lane.Partition));
+            var request = PendingRequest.Of(Session, opener, pending.DeadlineMicros);
             if (!router.Forwarder.TryForward(leader, lane.Partition, request, ForwardKind.InSession, isOrdered: false))
             {
                 request.Release();

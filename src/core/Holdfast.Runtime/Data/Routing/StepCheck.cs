@@ -30,7 +30,7 @@ internal static class StepCheck
         bool isPrepare = step.Operation == Operation.Prepare && body.Members.IsEmpty;
         return BatchCheck.RefuseOperations(
                 StepRequest.BatchOf(step), step.Partition, ranges, partitionBy, maxValueBytes, out bool isSpread, isPrepare)
-            ?? (isSpread ? RequestCheck.Fault(FaultCode.BadRequest, "invalid transaction request: it includes keys of another partition") : null);
+            ?? (isSpread ? RequestCheck.RefuseOtherKeys(ranges) : null);
     }
 
     private static int Count(ReadOnlySpan<byte> operations)

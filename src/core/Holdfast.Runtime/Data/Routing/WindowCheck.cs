@@ -23,7 +23,7 @@ internal sealed class WindowCheck(Router router, RoutingTable table) : IReplySin
         if (_inFlight.TryAdd(id, (lane, order)))
         {
             long deadlineMicros = nowMicros + (Limits.DefaultTimeoutMs * 1000L);
-            var write = PendingRequest.Of(Session, NoOpWrite.For(id, table.KeyIn(lane.Partition)), deadlineMicros);
+            var write = PendingRequest.Of(Session, NoOpWrite.For(id, lane.Partition, table.KeyIn(lane.Partition)), deadlineMicros);
             router.Forwarder.ForwardAside(lane.Target, lane.Partition, write, isLargeStep: false);
         }
     }

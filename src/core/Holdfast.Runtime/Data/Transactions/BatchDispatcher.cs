@@ -43,7 +43,7 @@ internal sealed class BatchDispatcher(
             return true;
         }
 
-        if (batch.Operation == Operation.ReadBatch || (isDispatched && !session.IsCounted)
+        if (batch.Operation == Operation.ReadBatch || (isDispatched && !session.IsCounted) || batch.Partition.Value >= table.Layout?.Partitions
             || StrategyClassifier.Classify(batch, table, reads, out SpreadRead? parts) is not { } strategy)
         {
             return false;
@@ -60,7 +60,7 @@ internal sealed class BatchDispatcher(
             return false;
         }
 
-        PartitionId home = table.Layout!.PartitionOf(SlotHash.Of(batch.Key, table.PartitionBy));
+        PartitionId home = table.PartitionOf(batch);
         switch (strategy)
         {
             case RequestStrategy.Direct when BatchCheck.OnlyReads(batch):
@@ -111,6 +111,7 @@ internal sealed class BatchDispatcher(
         // A batch's own key only names its home, and is neither read nor locked.
         Request moved = batch;
         moved.Key = table.KeyIn(shared);
+        (moved.Partition, moved.Binding) = (shared, Binding.Home);
         route(PendingRequest.Of(session, moved, deadlineMicros));
         return true;
     }
@@ -123,7 +124,8 @@ internal sealed class BatchDispatcher(
         for (uint p = 0; p < home.Value; p++)
         {
             var other = new PartitionId(p);
-            if (isOfEngine(other) && table.LeaderOf(other) is not null && table.AreOnSameNodes(other, home))
+            if (table.Layout!.SlotsOf(other).Count > 0 && table.Layout.Move?.Source != other
+                && isOfEngine(other) && table.LeaderOf(other) is not null && table.AreOnSameNodes(other, home))
             {
                 return other;
             }

@@ -89,7 +89,7 @@ internal sealed class WritePath(
 
         if (write.IsSpread)
         {
-            return Admit(write) ?? BeginTransaction(write, nowMicros);
+            return Admit(write) ?? CheckHome(write) ?? BeginTransaction(write, nowMicros);
         }
 
         if (write.Request.Operation == Operation.Script)
@@ -100,6 +100,7 @@ internal sealed class WritePath(
         return KeepClientOrder(write)
             ?? Admit(write)
             ?? WaitForKeys(write, nowMicros)
+            ?? CheckSlots(write)
             ?? CheckWork(write)
             ?? Precompute(write, nowMicros)
             ?? ProposePieces(write, nowMicros)
@@ -217,6 +218,27 @@ internal sealed class WritePath(
 
     [MethodImpl(MethodImplOptions.NoInlining)]
     private bool IsOutcomeWithheld(in Request resolve) => transactions.WithholdsOutcome(StepRequest.BodyOf(resolve).Id);
+
+    /// <summary>A hand-over in the log has made the write wait for its keys, so the state has the slots that the write would find.</summary>
+    private Disposition? CheckSlots(in LeaderRequest write) => write.Replica.Machine.Serves(write.Request, write.Slot) ? null : Moved(write);
+
+    /// <summary>An idempotency key is stored with the slot of the batch's key. The transaction's steps check its other keys.</summary>
+    private Disposition? CheckHome(in LeaderRequest batch) =>
+        batch.Request.Token.IsEmpty || batch.Replica.Machine.Slots.Contains(batch.Slot) ? null
+        : batch.Replica.AppliedTerm != batch.Replica.Raft.Term ? Defer(batch)
+        : Moved(batch);
+
+    /// <summary>A retry still gets its stored result.</summary>
+    private Disposition? Moved(in LeaderRequest write)
+    {
+        if (write.Replica.Machine.IsRetry(write.Request))
+        {
+            return null;
+        }
+
+        write.Session.RefuseMoved(_options.Self, write.Request.Id);
+        return Disposition.Taken;
+    }
 
     private Disposition? CheckWork(in LeaderRequest write) =>
         write.Request.Operation is Operation.Prepare or Operation.Decide && IsSharedAndLong(write)

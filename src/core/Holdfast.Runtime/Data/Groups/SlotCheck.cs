@@ -1,0 +1,47 @@
+using Holdfast.Api;
+using Holdfast.Keyspace;
+using Holdfast.Placement;
+using Holdfast.Primitives;
+using Holdfast.Runtime.Data.Transactions;
+
+namespace Holdfast.Runtime.Data.Groups;
+
+/// <summary>Whether a partition's state has the slots that a request was made for (docs/adr/0085).</summary>
+internal static class SlotCheck
+{
+    /// <summary>False if the request has to fail with <see cref="FaultCode.Moved"/>. The slot is that of its key, if it has one.</summary>
+    public static bool Serves(this PartitionMachine machine, in Request request, Slot slot) =>
+        request.Operation.HasKey() && !machine.Slots.Contains(slot) ? request.Binding == Binding.Partition
+        : !machine.MayHaveOtherSlots || ServesAll(machine, request);
+
+    private static bool ServesAll(PartitionMachine machine, in Request request)
+    {
+        bool isSameVersion = (request.SlotVersion ?? 0) == machine.State.SlotVersion;
+        if (request.Operation == Operation.Changes)
+        {
+            // A reader that knows markers can continue anywhere. But it must start in all partitions between the same two moves.
+            bool isStart = (request.Flags & RequestFlags.FromNow) != RequestFlags.None && !request.Value.SequenceEqual(HistoryUse.Query);
+            return isSameVersion || (!isStart && request.SlotVersion is not null);
+        }
+
+        bool readsCatalog = request is { Operation: Operation.Search, Value.IsEmpty: true };
+        if (readsCatalog || request.Binding == Binding.Partition || request.Operation.Row().IsHandOver)
+        {
+            return true;
+        }
+
+        var search = new Search(machine, isSameVersion);
+        RequestNames.Visit(request, ref search);
+        return search.IsServed;
+    }
+
+    private struct Search(PartitionMachine machine, bool isSameVersion) : INameVisitor
+    {
+        public bool IsServed { get; private set; } = true;
+
+        public void Visit(ReadOnlySpan<byte> name, bool isWritten) =>
+            IsServed &= machine.Slots.IsAll || machine.Slots.Contains(SlotHash.Of(name, machine.PartitionBy));
+
+        public void VisitRange(ReadOnlySpan<byte> start, ReadOnlySpan<byte> end, bool isWritten) => IsServed &= isSameVersion;
+    }
+}
