@@ -60,7 +60,7 @@ internal sealed class CacheTraffic(World world, IReadOnlyList<Repetition> repeti
         world.Expect("keys of open transactions are not evicted", rules.FindChangedWhilePrepared());
         world.Expect("evictions are told as such", rules.FindWronglyTold(mayExpire: world.ClocksLostAt != long.MaxValue) ?? rules.FindUntold());
         world.Expect(nameof(RevisionOrder), RevisionOrder.Check(history));
-        world.Expect(nameof(WatchCompleteness), WatchCompleteness.Check(watches, mayHaveGaps: false, history, lastReader: -1, key => (int)world.PartitionOf(key).Value));
+        world.Expect(nameof(WatchCompleteness), WatchCompleteness.Check(watches, mayHaveGaps: false, history, lastReader: -1));
     }
 
     /// <inheritdoc/>

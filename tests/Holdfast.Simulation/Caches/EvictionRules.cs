@@ -7,7 +7,8 @@ namespace Holdfast.Simulation;
 /// <param name="watches">A watch of each partition.</param>
 internal sealed class EvictionRules(IReadOnlyList<ClientOperation> history, IReadOnlyList<WatchedPartition> watches)
 {
-    private readonly ILookup<string, WatchedChange> _changes = watches.SelectMany(watch => watch.Changes).ToLookup(change => change.Key, StringComparer.Ordinal);
+    private readonly ILookup<string, WatchedChange> _changes =
+        KeyChanges.InOrder(watches).ToLookup(change => change.Key, StringComparer.Ordinal);
     private readonly ILookup<string, ClientOperation> _asked = history.ToLookup(operation => operation.Key, StringComparer.Ordinal);
 
     /// <summary>A key that went without a client's doing, and was not told as evicted; or the other way round.</summary>

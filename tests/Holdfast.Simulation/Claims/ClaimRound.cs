@@ -41,7 +41,9 @@ internal sealed class ClaimRound
         .FirstOrDefault();
 
     /// <summary>A transaction that aborted although the key never existed while it was watched; null if there is none.</summary>
-    public string? FindSpuriousAbort() => Transactions
+    /// <param name="handOverTimes">When slots moved. A partition's absence marks don't survive that.</param>
+    public string? FindSpuriousAbort(IReadOnlyList<long> handOverTimes) => Transactions
+        .Where(one => !handOverTimes.Any(time => time >= one.Watch.SentAt && time <= one.Exec.RepliedAt))
         .Where(one => one.IsAborted && !Lives.Exists(life => life.MayOverlap(one.Watch.SentAt, one.Exec.RepliedAt)))
         .Select(static one => $"{one.Watch}, then {one.Exec}")
         .FirstOrDefault();

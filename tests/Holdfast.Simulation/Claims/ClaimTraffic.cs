@@ -50,7 +50,7 @@ internal sealed class ClaimTraffic(World world) : ISideWork
             world.Expect(ClaimRound.AbortRule, round.FindMissedCreation());
 
             // Marks expire early when most clocks jump.
-            world.Expect(ClaimRound.CommitRule, world.ClocksLostAt == long.MaxValue ? round.FindSpuriousAbort() : null);
+            world.Expect(ClaimRound.CommitRule, world.ClocksLostAt == long.MaxValue ? round.FindSpuriousAbort(world.HandOverTimes) : null);
         }
     }
 

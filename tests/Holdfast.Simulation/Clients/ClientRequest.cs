@@ -8,7 +8,7 @@ namespace Holdfast.Simulation;
 /// <summary>A client's operation as the native protocol has it.</summary>
 internal static class ClientRequest
 {
-    public static byte[] Encode(ulong id, ClientOperation operation, in WriteIdentity identity, PartitionId partition, uint timeoutMs)
+    public static byte[] Encode(ulong id, ClientOperation operation, in WriteIdentity identity, World world, uint timeoutMs)
     {
         ArrayBufferWriter<byte> output = new(256);
         Request request = operation is { IsOfOneMoment: true, Moment.High: 0, Moment.Low: 0 } ? new Request { Operation = Operation.Cut } : OperationRequest.Of(operation);
@@ -22,7 +22,14 @@ internal static class ClientRequest
 
         request.Id = id;
         request.TimeoutMs = timeoutMs;
-        request.Partition = operation.IsOfOneMoment ? new PartitionId(operation.ShownBy) : partition;
+        request.Partition = operation.IsOfOneMoment ? new PartitionId(operation.ShownBy) : identity.Home ?? world.PartitionOf(operation.Key);
+        if (world.Options.HasResizes)
+        {
+            bool needsVersion = operation is { Operation: Operation.List, IsOfOneMoment: false };
+            request.SlotVersion = needsVersion ? world.Layout.VersionOf(request.Partition) : null;
+            request.Binding = identity.Home is null ? Binding.None : Binding.Home;
+        }
+
         request.Cut = operation.Moment;
         request.Session = identity.Session;
         if (identity.Token is { } token)

@@ -35,7 +35,7 @@ internal sealed class ClientSession(World world, SimHost host, IClient client) :
     /// <summary>Sends one request; it reaches the node after a while, unless the process ends first.</summary>
     public void Send(ulong id, ClientOperation operation, uint timeoutMs, long latency, WriteIdentity identity = default)
     {
-        byte[] bytes = ClientRequest.Encode(id, operation, identity, world.PartitionOf(operation.Key), timeoutMs);
+        byte[] bytes = ClientRequest.Encode(id, operation, identity, world, timeoutMs);
         bool asProgram = operation is { Operation: Operation.Batch, IsOfOneMoment: false } && operation.Flags.HasFlag(RequestFlags.WithoutRevisions) && identity == default && id % 3 == 0;
         world.After(latency, () => host.Input(_boot, node => Submit(node, id, bytes, asProgram ? timeoutMs : null)));
     }

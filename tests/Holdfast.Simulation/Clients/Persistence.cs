@@ -13,37 +13,42 @@ internal sealed class Persistence
     private const long PatienceMs = 5_000;
 
     private readonly ClientOperation _operation;
-    private readonly WriteSession? _session;
+    private readonly Func<WriteSession>? _currentSession;
     private readonly RetryPolicy _policy;
     private readonly RetryPolicy _openingPolicy;
     private readonly long _deadlineMs;
+    private WriteSession? _session;
     private WriteIdentity _identity;
     private int _attempts;
     private int _doubts;
-    private bool _isOpening;
     private bool _lostSession;
     private bool _usedUnknownSession;
 
-    /// <summary>A write known by a session, or where that is null by a token.</summary>
-    public Persistence(ClientOperation operation, WriteSession? session, string? token, SeededRandom random, int slowness)
+    /// <summary>A write that is numbered in the session for its key, or has a token if that is null.</summary>
+    public Persistence(ClientOperation operation, Func<WriteSession>? currentSession, string? token, SeededRandom random, int slowness)
     {
         _operation = operation;
-        _session = session;
+        _currentSession = currentSession;
         _identity = new WriteIdentity(default, token);
         _deadlineMs = (operation.InvokedAt / VirtualTime.Millisecond) + (PatienceMs * slowness);
         _policy = new RetryPolicy(new RetryRules(IsWrite: true, Repeatable: true, RetryUnreachable: true, _deadlineMs), random.NextUInt64());
         _openingPolicy = new RetryPolicy(new RetryRules(IsWrite: false, Repeatable: true, RetryUnreachable: true, _deadlineMs), random.NextUInt64());
     }
 
+    /// <summary>Whether the last attempt only opens a session.</summary>
+    public bool IsOpening { get; private set; }
+
     /// <summary>What the next attempt asks: first, where there is none, the beginning of a session.</summary>
     public ClientOperation NextAttempt(out WriteIdentity identity)
     {
-        _isOpening = _session is { IsOpen: false, IsUnknown: false };
-        if (_isOpening)
+        // Once the write has a number, its retries stay in that partition.
+        _session = _identity.Session.IsNone ? _currentSession?.Invoke() : _session;
+        IsOpening = _session is { IsOpen: false, IsUnknown: false };
+        if (IsOpening)
         {
             // Only strings can be got.
             Operation read = CollectionKeys.Has(_operation.Key) || StreamAsks.Has(_operation.Key) ? Operation.Measure : Operation.Get;
-            identity = new WriteIdentity(_session!.First, null);
+            identity = new WriteIdentity(_session!.First, null, _session.Partition);
             return new ClientOperation
             {
                 Invoked = _operation.Invoked,
@@ -55,7 +60,7 @@ internal sealed class Persistence
 
         if (_session is not null && _identity.Session.IsNone)
         {
-            _identity = new WriteIdentity(_session.Next(), null);
+            _identity = new WriteIdentity(_session.Next(), null, _session.Partition);
         }
 
         _attempts++;
@@ -68,7 +73,7 @@ internal sealed class Persistence
     public ClientOperation? After(ClientOperation told, long nowMs, out long delayMs)
     {
         delayMs = 0;
-        if (_isOpening)
+        if (IsOpening)
         {
             return AfterOpening(told, nowMs, out delayMs);
         }
@@ -90,6 +95,13 @@ internal sealed class Persistence
             _lostSession = true;
             _identity = default;
             again = decision.Fault.Outcome == Outcome.NotApplied && nowMs < _deadlineMs;
+        }
+
+        if (told.Fault == FaultCode.Moved && _session is not null)
+        {
+            // It gets a number in another partition, unless a delayed attempt can still be applied here once the slot is back.
+            _identity = default;
+            again &= decision.Fault.Outcome == Outcome.NotApplied;
         }
 
         return again ? null : Ended(told, Outcomes(decision.Fault.Outcome));

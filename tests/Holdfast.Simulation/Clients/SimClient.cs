@@ -21,6 +21,7 @@ internal sealed class SimClient : IClient
     private readonly SeededRandom _random;
     private readonly ClientSession?[] _sessions;
     private readonly Dictionary<PartitionId, WriteSession> _writeSessions = [];
+    private Queue<PartitionId> _unreadPartitions = [];
     private ClientOperation? _attempt;
     private Persistence? _persistence;
     private SimHost? _asked;
@@ -72,15 +73,34 @@ internal sealed class SimClient : IClient
                 return;
             }
 
-            if (attempt.IsOfOneMoment && answer.Fault == FaultCode.None && GoOn(attempt, answer, _world.Options.Partitions) is { } next)
+            if (attempt.IsOfOneMoment && answer.Fault == FaultCode.None && GoOn(attempt, answer) is { } next)
             {
                 Send(host, next, default, TimeoutMs, PatienceMicros);
             }
+            else if (answer.Fault == FaultCode.Moved && attempt is { Operation: Operation.List, IsOfOneMoment: false }
+                && _world.Now < attempt.InvokedAt + PatienceMicros)
+            {
+                // It named the version of an older layout.
+                _world.After(Resizer.LayoutPollMicros, () => Repeat(answer.Id, host));
+            }
             else
             {
+                if (answer.Fault == FaultCode.Moved && attempt.Repetition != Repetition.Session && _persistence?.IsOpening != true)
+                {
+                    _world.SawMoved(attempt);
+                }
+
                 Conclude(answer.Complete(attempt), host.Index, crc);
             }
         });
+
+    private void Repeat(ulong id, SimHost host)
+    {
+        if (_requests == id && _attempt is { } attempt)
+        {
+            Send(host, attempt, default, TimeoutMs, PatienceMicros);
+        }
+    }
 
     private void Next()
     {
@@ -105,7 +125,7 @@ internal sealed class SimClient : IClient
 
         bool inSession = operation.Repetition == Repetition.Session;
         string? token = inSession ? null : string.Create(CultureInfo.InvariantCulture, $"c{Number}/{_tokens++}");
-        _persistence = new Persistence(operation, inSession ? SessionFor(operation.Key) : null, token, _random, Slowness);
+        _persistence = new Persistence(operation, inSession ? () => SessionFor(operation.Key) : null, token, _random, Slowness);
         TryAgain();
     }
 
@@ -214,10 +234,21 @@ internal sealed class SimClient : IClient
     }
 
     /// <summary>What to ask after an answer that shows a part of the moment; null once all partitions have.</summary>
-    private static ClientOperation? GoOn(ClientOperation attempt, ClientAnswer answer, int partitions) =>
-        attempt.Moment.IsNone ? attempt with { Moment = TransactionId.Read(Encoding.Latin1.GetBytes(answer.Payload[^TransactionId.Size..])) }
-        : attempt.ShownBy + 1 < partitions ? attempt with { ShownBy = attempt.ShownBy + 1, Told = [.. attempt.Told, .. KeyAnswer.OfPage(answer.Payload)] }
-        : null;
+    private ClientOperation? GoOn(ClientOperation attempt, ClientAnswer answer)
+    {
+        if (attempt.Moment.IsNone)
+        {
+            // Hand-overs wait for the cut, so the newest layout is the one that it was taken with.
+            _unreadPartitions = new((Resizer.NewestLayout(_world.Hosts) ?? _world.Layout).Owners);
+            attempt = attempt with { Moment = TransactionId.Read(Encoding.Latin1.GetBytes(answer.Payload[^TransactionId.Size..])) };
+        }
+        else
+        {
+            attempt = attempt with { Told = [.. attempt.Told, .. KeyAnswer.OfPage(answer.Payload)] };
+        }
+
+        return _unreadPartitions.TryDequeue(out PartitionId next) ? attempt with { ShownBy = next.Value } : null;
+    }
 
     private long NowMs => _world.Now / VirtualTime.Millisecond;
 
@@ -228,7 +259,7 @@ internal sealed class SimClient : IClient
         PartitionId partition = _world.PartitionOf(key);
         if (!_writeSessions.TryGetValue(partition, out WriteSession? session))
         {
-            _writeSessions.Add(partition, session = new WriteSession(_random.Fork()));
+            _writeSessions.Add(partition, session = new WriteSession(partition, _random.Fork()));
         }
 
         return session;

@@ -7,13 +7,15 @@ namespace Holdfast.Simulation;
 /// A client's session with one partition. Its first write is one that may take effect twice, since nothing can tell a session that was
 /// forgotten from one that has not begun. Some are used though they never began, which the partition must refuse.
 /// </summary>
-internal sealed class WriteSession(SeededRandom random)
+internal sealed class WriteSession(PartitionId partition, SeededRandom random)
 {
     private const ulong FirstSequence = 1;
     private const int MostOpen = 4;
 
     private ulong _id = random.NextUInt64() | 1;
     private ulong _last = FirstSequence;
+
+    public PartitionId Partition => partition;
 
     /// <summary>It was never begun, though it passes for open.</summary>
     public bool IsUnknown { get; private set; } = random.Chance(0.1);

@@ -64,10 +64,11 @@ internal sealed class SpaceLeases(World world, SpaceHistory history, SpaceArchiv
             if (host.Groups.Find(facts => facts is { Role: GroupRole.Leader, Group.IsSystem: false } && facts.Group.Partition == partition)
                 is { } led)
             {
-                Tenure? tenure = _tenures.FindLast(tenure => tenure.Term == led.Term && world.Now - tenure.Until < PauseMicros);
+                Tenure? tenure = _tenures.FindLast(tenure =>
+                    tenure.Group == led.Group && tenure.Term == led.Term && world.Now - tenure.Until < PauseMicros);
                 if (tenure is null)
                 {
-                    _tenures.Add(tenure = new Tenure(led.Term, world.Now));
+                    _tenures.Add(tenure = new Tenure(led.Group, led.Term, world.Now));
                 }
 
                 tenure.Until = world.Now;
@@ -152,7 +153,7 @@ internal sealed class SpaceLeases(World world, SpaceHistory history, SpaceArchiv
         public long EndedBy { get; set; } = long.MaxValue;
     }
 
-    private sealed record Tenure(Term Term, long From)
+    private sealed record Tenure(GroupId Group, Term Term, long From)
     {
         public long Until { get; set; }
     }

@@ -44,7 +44,7 @@ internal sealed class LimitTraffic(World world, SmallLimits limits) : ISideWork
     public void Check(IReadOnlyList<WatchedPartition> watches)
     {
         // An eviction changes a case's replies and keys, so such a case proves nothing.
-        IEnumerable<WatchedChange> changes = watches.SelectMany(static watch => watch.Changes);
+        IEnumerable<WatchedChange> changes = KeyChanges.InOrder(watches);
         HashSet<string> evicted = [.. changes.Where(static change => change.IsEvicted).Select(static change => change.Key)];
         world.Expect(Rule, _suspects.Find(suspect => !evicted.Overlaps(suspect.Keys)).Violation);
     }

@@ -60,7 +60,7 @@ internal sealed class LockFight : ISideWork
     /// <summary>All that holders have written, with what was evicted of it.</summary>
     private static string WrittenAsTold(IReadOnlyList<WatchedPartition> watches)
     {
-        WatchedChange[] changes = [.. watches.SelectMany(watch => watch.Changes).Where(change => change.Key == LockContender.Log)];
+        WatchedChange[] changes = [.. KeyChanges.InOrder(watches).Where(change => change.Key == LockContender.Log)];
         return string.Concat(changes.Where((_, i) => i == changes.Length - 1 || changes[i + 1].Kind != ChangeKind.Put).Select(change => change.Value));
     }
 

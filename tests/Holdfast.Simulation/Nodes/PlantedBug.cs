@@ -209,4 +209,7 @@ public enum PlantedBug
 
     /// <summary>A write that fails to encode leaves its bytes in front of the next command.</summary>
     KeepsFailedCommands,
+
+    /// <summary>A reader passes the target's marker before it has read the source up to its marker.</summary>
+    PassesMarkersEarly,
 }

@@ -1,3 +1,5 @@
+using Holdfast.Primitives;
+
 namespace Holdfast.Simulation;
 
 /// <summary>
@@ -21,11 +23,15 @@ internal sealed class PipelineOrder
 
     private readonly Dictionary<string, List<WatchedChange>> _changes;
     private readonly ILookup<(string Key, string Value), ulong> _revisions;
-    private readonly Func<string, uint> _partitionOf;
+    private readonly KeyChanges _places;
+    private readonly Func<string, PartitionId>? _partitionOf;
 
-    public PipelineOrder(IEnumerable<WatchedChange> changes, Func<string, uint> partitionOf)
+    /// <param name="watches">A watch of each partition.</param>
+    /// <param name="partitionOf">The partition of a key; null if slots move. Then only writes have a known partition.</param>
+    public PipelineOrder(IReadOnlyList<WatchedPartition> watches, Func<string, PartitionId>? partitionOf)
     {
-        _changes = changes.GroupBy(change => change.Key).ToDictionary(group => group.Key, group => group.ToList());
+        _places = new KeyChanges(watches);
+        _changes = KeyChanges.InOrder(watches).GroupBy(change => change.Key).ToDictionary(group => group.Key, group => group.ToList());
         _revisions = _changes.Values.SelectMany(ofKey => ofKey).ToLookup(change => (change.Key, change.Value), change => change.Revision);
         _partitionOf = partitionOf;
     }
@@ -44,9 +50,9 @@ internal sealed class PipelineOrder
             }
 
             (string Key, ulong From, ulong Until)[] places = [.. PlacesOf(command)];
-            foreach ((string key, _, ulong until) in places)
+            foreach ((string key, ulong from, ulong until) in places)
             {
-                foreach (object scope in ScopesOf(key, inPartition: ordersTransactions || !command.MayBeSpread))
+                foreach (object scope in ScopesOf(key, from, until, inPartition: ordersTransactions || !command.MayBeSpread))
                 {
                     if (reached.GetValueOrDefault(scope) is { By: { } earlier } position && position.Revision >= until)
                     {
@@ -56,9 +62,10 @@ internal sealed class PipelineOrder
                 }
             }
 
-            foreach ((string key, ulong from, _) in places)
+            foreach ((string key, ulong from, ulong until) in places)
             {
-                foreach (object scope in ScopesOf(key, inPartition: !command.MayBeSpread).Where(scope => reached.GetValueOrDefault(scope).Revision < from))
+                foreach (object scope in ScopesOf(key, from, until, inPartition: !command.MayBeSpread)
+                    .Where(scope => reached.GetValueOrDefault(scope).Revision < from))
                 {
                     reached[scope] = (from, command);
                 }
@@ -89,7 +96,10 @@ internal sealed class PipelineOrder
         .Select(command => command.ToString())
         .FirstOrDefault();
 
-    private object[] ScopesOf(string key, bool inPartition) => inPartition ? [key, _partitionOf(key)] : [key];
+    private object[] ScopesOf(string key, ulong from, ulong until, bool inPartition) =>
+        inPartition && (_partitionOf?.Invoke(key) ?? (from == until ? _places.At(key, from)?.Partition : null)) is { } partition
+            ? [key, partition]
+            : [key];
 
     /// <summary>For each of its keys: the partition had reached revision From when the command was done, and not Until before it.</summary>
     private IEnumerable<(string Key, ulong From, ulong Until)> PlacesOf(PipelinedCommand command)

@@ -59,7 +59,7 @@ internal sealed class PipelineTraffic(World world, FaultPlan plan) : ISideWork
     /// <inheritdoc/>
     public void Check(IReadOnlyList<WatchedPartition> watches)
     {
-        var order = new PipelineOrder(watches.SelectMany(watch => watch.Changes), key => world.PartitionOf(key).Value);
+        var order = new PipelineOrder(watches, world.Options.HasResizes ? null : world.PartitionOf);
         foreach (PipelineConnection connection in _connections)
         {
             string? reordered = order.FindReordered(connection.Sent, connection.OrdersTransactions);
@@ -90,7 +90,7 @@ internal sealed class PipelineTraffic(World world, FaultPlan plan) : ISideWork
     private void CheckSerialOrder(IReadOnlyList<WatchedPartition> watches)
     {
         PipelinedCommand[] sent = [.. _connections.SelectMany(connection => connection.Sent)];
-        var order = new SerialOrder(watches.SelectMany(watch => watch.Changes).Select(change => (change.Key, change.Value)), sent);
+        var order = new SerialOrder(KeyChanges.InOrder(watches).Select(change => (change.Key, change.Value)), sent);
         foreach (PipelineConnection connection in _connections.Where(connection => connection.IsStrict))
         {
             order.AddConnection(connection.Sent);

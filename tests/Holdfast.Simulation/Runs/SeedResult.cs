@@ -53,6 +53,6 @@ public sealed record SeedResult
         $"seed {Seed}: {Nodes} nodes, {Invoked} operations, {Acknowledged} acknowledged, {NotApplied} not applied, {Unknown} unknown, {Ended} keys ended, "
         + $"{Work[WorkKind.SentAgain]} sent again, {Work[WorkKind.Resolved]} resolved, {Work[WorkKind.Batch]} batches, "
         + $"{Work[WorkKind.Merged]} merged, {Work[WorkKind.Packed]} packs, {Work[WorkKind.SideOperation]} operations of further clients, "
-        + $"{Work[WorkKind.LogRead]} log reads, "
+        + $"{Work[WorkKind.LogRead]} log reads, {(Work[WorkKind.SlotMove] == 0 ? "" : $"{Work[WorkKind.SlotMove]} moves, ")}"
         + $"{VirtualMicros / 1e6:F1} s, hash {TraceHash:x16}{(Undecided.Count == 0 ? "" : $", {Undecided.Count} keys undecided")}{(Violation is null ? "" : $", BROKE {Violation.Rule}")}");
 }

@@ -1,6 +1,4 @@
-using System.Text;
 using Holdfast.Api;
-using Holdfast.Placement;
 using Holdfast.Primitives;
 using Holdfast.Runtime;
 
@@ -19,6 +17,7 @@ public sealed class SeedRunner : IDisposable
     private readonly List<PartitionWatch> _watches = [];
     private readonly List<ISideWork> _sides = [];
     private readonly MergedRounds _rounds = new();
+    private Resizer? _resizer;
 
     private SeedRunner(ulong seed, SimulationOptions options, ISimNodeFactory factory)
     {
@@ -94,7 +93,7 @@ public sealed class SeedRunner : IDisposable
 
     private void AddWatches()
     {
-        for (int i = 0; i < _options.World.Partitions && _world.Factory.TellsChanges; i++)
+        for (int i = _watches.Count; i < _world.Layout.Partitions && _world.Factory.TellsChanges; i++)
         {
             PartitionWatch watch = new(_world, new PartitionId((uint)i), _world.Random.Fork());
             _watches.Add(watch);
@@ -146,7 +145,27 @@ public sealed class SeedRunner : IDisposable
             _sides.Add(new SearchTraffic(_world));
         }
 
+        if (_options.World.HasResizes)
+        {
+            AddResizes();
+        }
+
         _sides.ForEach(side => side.Start());
+    }
+
+    private void AddResizes()
+    {
+        _world.Invariants.Add(new SlotOwnership());
+        _sides.Add(_resizer = new Resizer(_world, onNewLayout: AddWatches));
+        if (_world.KeepsAllHistory)
+        {
+            _sides.Add(new ClusterWatch(_world));
+        }
+
+        if (!_options.World.HasEviction)
+        {
+            _sides.Add(new Census(_world));
+        }
     }
 
     // A token holds for ten minutes by the time of the partition, which most clocks at once can move by days: then it promises nothing.
@@ -164,13 +183,15 @@ public sealed class SeedRunner : IDisposable
     /// <summary>Once all is healed and settled, every operation is done, then every replica has the same state, and every key can be read.</summary>
     private void CheckCalm()
     {
-        long settled = _world.Now;
+        long calm = _world.Now;
+        long settled = _options.World.IsHealthy ? _options.WarmUpMicros : calm;
         Expect(
             "clients make progress in calm",
-            _world.RunUntil(() => HasDoneEnough && _world.Now > settled + VirtualTime.Second, settled + (20 * VirtualTime.Second)),
+            _world.RunUntil(() => HasDoneEnough && _world.Now > calm + VirtualTime.Second, calm + (20 * VirtualTime.Second)),
             () => $"{_history.Acknowledged} of {_history.Operations.Count} operations acknowledged\n{ExplainNodes()}");
         _clients.ForEach(c => c.Stop());
         _world.RunUntil(() => _clients.TrueForAll(c => c.IsIdle), _world.Now + (8 * VirtualTime.Second));
+        Expect(Resizer.EndRule, _resizer?.Finish(_options.MendMicros) != false, () => $"{_resizer}\n{ExplainNodes()}");
         Expect(
             "all nodes and replicas are in their places in calm",
             !_world.Factory.Supports(FaultKind.ReplicaMove) || _world.RunUntil(() => Membership.Missing(_world) is null, _world.Now + _options.MendMicros, every: 100 * VirtualTime.Millisecond),
@@ -244,10 +265,11 @@ public sealed class SeedRunner : IDisposable
 
     /// <summary>
     /// A client that abandoned an attempt can't learn its outcome without the session. Sessions expire when most clocks jump, and some
-    /// clients deliberately use a session that they never opened, which the partition must refuse.
+    /// clients deliberately use a session that they never opened, which the partition must refuse. A session also stays behind when its keys move.
     /// </summary>
     private bool EndedWithItsSession(ClientOperation operation) =>
-        operation.Fault == FaultCode.SessionExpired && (_world.ClocksLostAt != long.MaxValue || operation.InUnknownSession);
+        (operation.Fault == FaultCode.SessionExpired && (_world.ClocksLostAt != long.MaxValue || operation.InUnknownSession))
+        || operation is { Fault: FaultCode.Moved, Repetition: Repetition.Session, Doubts: > 0 };
 
     // Not all nodes may know the newest operations, and a batch over partitions waits for a level that is about to begin. A moment is lost when a leader goes back to its place, and who waits there for elements has to ask the next one.
     // So has one who waits at a node that has left the cluster, when its process ends.
@@ -274,7 +296,7 @@ public sealed class SeedRunner : IDisposable
             side.Check(watches);
         }
 
-        if (HistoryCheck.FirstBroken(_history.Operations, watches, !_world.KeepsAllHistory, _options.Clients, PartitionOf) is { } broken)
+        if (HistoryCheck.FirstBroken(_history.Operations, watches, !_world.KeepsAllHistory, _options.Clients) is { } broken)
         {
             _world.Fail(broken.Rule, broken.Broken);
         }
@@ -315,9 +337,6 @@ public sealed class SeedRunner : IDisposable
         _world.Violation is null
             ? DeadlineBound.Apply(history, _world.ClocksLostAt, _world.Hosts.Min(host => host.Clock.EarliestReading))
             : [];
-
-    private int PartitionOf(string key) => (int)new SlotLayout(_options.World.Partitions)
-        .PartitionOf(SlotHash.Of(Encoding.Latin1.GetBytes(key), PartitionBy.Key)).Value;
 
     private SeedResult Result(LinearizabilityResult order) => new()
     {

@@ -7,9 +7,9 @@ namespace Holdfast.Simulation;
 /// <summary>What the program takes: see <see cref="Usage"/>.</summary>
 public static class SimulationCommand
 {
-    private const string Usage = "usage: --seed N | --seeds A..B | --soak 10m [--from N]  [--plant BUG] [--faults KIND,KIND] [--proxies N] [--types all|strings] [--locks yes|no]"
+    private const string Usage = "usage: --seed N | --seeds A..B | --soak 10m [--from N]  [--plant BUG] [--faults KIND,KIND|none] [--proxies N] [--types all|strings] [--locks yes|no]"
         + " [--streams yes|no] [--pipelines yes|no] [--eviction yes|no] [--engines N] [--loading yes|no] [--bursts yes|no]"
-        + " [--limits small|real] [--timing mixed|fixed] [--etcd yes|no] [--claims yes|no] [--search yes|no]";
+        + " [--limits small|real] [--timing mixed|fixed] [--etcd yes|no] [--claims yes|no] [--search yes|no] [--resizes yes|no]";
 
     // In a soak, one seed in so many is about the formation of a cluster alone: of those that have strings and no locks.
     private const int FoundingEach = 20;
@@ -144,6 +144,12 @@ public static class SimulationCommand
                     break;
                 case "--plant" when Enum.TryParse(value, ignoreCase: true, out PlantedBug bug):
                     options = options.Planting(bug);
+                    break;
+                case "--faults" when value == "none":
+                    options = options.Healthy();
+                    break;
+                case "--resizes" when value is "yes" or "no":
+                    options = value == "yes" ? options.Resizing() : options;
                     break;
                 case "--faults" when TryParseFaults(value, out FaultKind[] faults):
                     options = WithFaults(options, faults);

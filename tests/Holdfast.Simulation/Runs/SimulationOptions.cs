@@ -65,6 +65,12 @@ public sealed record SimulationOptions
     /// <summary>The same with clients that write indexed keys and query them.</summary>
     public SimulationOptions Searching() => this with { World = World with { HasSearch = true } };
 
+    /// <summary>The same with an operator who keeps resizing the cluster.</summary>
+    public SimulationOptions Resizing() => this with { World = World with { HasResizes = true } };
+
+    /// <summary>The same without any faults.</summary>
+    public SimulationOptions Healthy() => this with { World = World with { IsHealthy = true }, Faults = [] };
+
     /// <summary>The same with limits that ordinary requests exceed.</summary>
     public SimulationOptions WithSmallLimits() => this with { World = World with { HasSmallLimits = true } };
 
@@ -92,6 +98,7 @@ public sealed record SimulationOptions
         >= PlantedBug.SkipsIndexDrain and <= PlantedBug.LosesIndexMarksOnUndo => Searching(),
         PlantedBug.ContinuesAfterLimits => WithSmallLimits(),
         PlantedBug.StretchesLeases => MixingTiming(),
+        >= PlantedBug.PassesMarkersEarly => Resizing(),
         >= PlantedBug.ReportsProgressEarly and <= PlantedBug.ProlongsLeasesForever => WithEtcd(),
 
         // Other policies seldom choose a key that was just used.

@@ -196,6 +196,27 @@ public enum WorkKind
 
     /// <summary>Such a read got an entry that had replaced one of a deposed leader on the same disk.</summary>
     LogReadOfReplaced,
+
+    /// <summary>A move of slots ended.</summary>
+    SlotMove,
+
+    /// <summary>A resize to more partitions ended.</summary>
+    Split,
+
+    /// <summary>A resize to fewer partitions ended.</summary>
+    Merge,
+
+    /// <summary>The operator changed the number of partitions before a resize had ended.</summary>
+    ResizeReplaced,
+
+    /// <summary>A watch of all partitions waited at a target's marker.</summary>
+    MarkerAwaited,
+
+    /// <summary>All keys of a database were counted, listed or scanned.</summary>
+    Census,
+
+    /// <summary>That database was flushed.</summary>
+    CensusFlush,
 }
 
 /// <summary>How often each kind of work occurred.</summary>

@@ -62,7 +62,7 @@ internal sealed class StreamTraffic(World world, IReadOnlyList<Repetition> repet
 
             if (world.KeepsAllHistory)
             {
-                world.Expect("watches are told each entry", stream.FindWrongTold(EntriesIn(watches[(int)world.PartitionOf(calls.Key).Value], calls.Key)));
+                world.Expect("watches are told each entry", stream.FindWrongTold(EntriesIn(watches, calls.Key)));
             }
         }
     }
@@ -83,10 +83,10 @@ internal sealed class StreamTraffic(World world, IReadOnlyList<Repetition> repet
         work.Add(WorkKind.ReaderWoken, _clients.Operations.Count(o => o is { Operation: Operation.Await, Found: true, Client: < SideClients.FirstNumber + Clients }));
     }
 
-    private static List<StreamEntry> EntriesIn(WatchedPartition watch, string key)
+    private static List<StreamEntry> EntriesIn(IReadOnlyList<WatchedPartition> watches, string key)
     {
         List<StreamEntry> entries = [];
-        foreach (WatchedChange change in watch.Changes.Where(change => change.Key == key && change.Kind == ChangeKind.Edit))
+        foreach (WatchedChange change in KeyChanges.InOrder(watches).Where(change => change.Key == key && change.Kind == ChangeKind.Edit))
         {
             var steps = new EditReader(Encoding.Latin1.GetBytes(change.Value));
             while (steps.TryRead(out EditItem step))

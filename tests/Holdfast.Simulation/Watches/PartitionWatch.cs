@@ -17,19 +17,27 @@ internal sealed class PartitionWatch(World world, PartitionId partition, SeededR
 
     private readonly List<WatchedChange> _changes = [];
     private readonly HashSet<ulong> _eventRevisions = [];
+    private readonly HashSet<ulong> _markerRevisions = [];
     private SimHost? _host;
     private ulong _asked;
     private bool _isOver;
 
     /// <summary>All that it was told. Changes of an etcd keyspace use up revisions, but are hidden from ordinary watches.</summary>
-    public WatchedPartition Told =>
-        new(partition, _changes, Gaps) { EventRevisions = _eventRevisions, HasAllKeys = !HasSpace };
+    public WatchedPartition Told => new(partition, _changes, Gaps)
+    {
+        EventRevisions = _eventRevisions,
+        MarkerRevisions = world.Options.HasResizes ? _markerRevisions : null,
+        HasAllKeys = !HasSpace,
+    };
 
     /// <summary>The partition.</summary>
     public PartitionId Partition => partition;
 
     private bool HasSpace => world.Options.HasEtcd
-        && Array.Exists([SpaceName.Default, SpaceLocks.Space], space => world.PartitionOf(SpaceHistory.Text(space.Key)) == partition);
+        && (world.Options.HasResizes
+            || Array.Exists([SpaceName.Default, SpaceLocks.Space], space => world.PartitionOf(SpaceHistory.Text(space.Key)) == partition));
+
+    private uint? SlotVersion => world.Options.HasResizes ? world.Layout.VersionOf(partition) : null;
 
     /// <summary>Up to where everything was told.</summary>
     public ulong Position { get; private set; }
@@ -71,6 +79,7 @@ internal sealed class PartitionWatch(World world, PartitionId partition, SeededR
             Id = number,
             TimeoutMs = TimeoutMs,
             Partition = partition,
+            SlotVersion = SlotVersion,
             Revision = new Revision(Position),
             Argument = random.Next(3) * 200,
             Value = ChangeItem.AndCauses(world.Options.Bug == PlantedBug.TellsEvictionsAsDeletes
@@ -103,6 +112,7 @@ internal sealed class PartitionWatch(World world, PartitionId partition, SeededR
             Id = 1,
             TimeoutMs = TimeoutMs,
             Partition = partition,
+            SlotVersion = SlotVersion,
         };
         Send(request, (in Reply reply) => End = reply.Fault == FaultCode.None ? (ulong)reply.Number : End);
         world.After(PatienceMicros, () =>
@@ -137,9 +147,9 @@ internal sealed class PartitionWatch(World world, PartitionId partition, SeededR
     {
         while (ChangeItem.TryRead(ref page, out ChangeItem item))
         {
-            if (item.Kind == ChangeKind.Events)
+            if (item.Kind is ChangeKind.Events or ChangeKind.Slots)
             {
-                _eventRevisions.Add(item.Revision.Value);
+                (item.Kind == ChangeKind.Events ? _eventRevisions : _markerRevisions).Add(item.Revision.Value);
                 continue;
             }
 

@@ -141,7 +141,7 @@ public sealed class SimHost
             Joins = Joins || isAlone,
             IsProxy = IsProxy,
             MaxFeatureLevel = MaxFeatureLevel,
-            Partitions = _world.Options.Partitions,
+            Partitions = _world.FirstPartitions,
             Transport = new SimTransport(_world, this, _random.Fork()),
             HistoryBytes = _world.HistoryBytes,
             Memory = _world.Memory,

@@ -47,7 +47,18 @@ public sealed class World : IDisposable
             ? new MemorySettings(random.Next(64, 128) * 1024, options.Policy ?? (EvictionPolicy)random.Next(1, EvictionPolicies.Names.Count), random.Next(1, 10))
             : new MemorySettings(0, EvictionPolicy.NoEviction, MemorySettings.DefaultSamples);
         Limits = options.HasSmallLimits ? SmallLimits.Draw(random) : null;
+        FirstPartitions = options.HasResizes ? 1 + random.Next(options.Partitions) : options.Partitions;
+        Layout = new SlotLayout(FirstPartitions);
     }
+
+    /// <summary>The number of partitions that the cluster is formed with.</summary>
+    public int FirstPartitions { get; }
+
+    /// <summary>The owners of the slots, as clients know them. During a resize it lags behind the cluster's.</summary>
+    public SlotLayout Layout { get; internal set; }
+
+    /// <summary>The times at which a partition first applied a step of a hand-over.</summary>
+    internal List<long> HandOverTimes { get; } = [];
 
     /// <summary>The limits of all processes; null for the real ones.</summary>
     public SmallLimits? Limits { get; }
@@ -165,12 +176,14 @@ public sealed class World : IDisposable
         }
     }
 
+    /// <summary>A client got the error <c>moved</c>, which only a node that has missed a move may show.</summary>
+    internal void SawMoved(object request) => Expect(Resizer.NoErrorRule, Options.IsHealthy ? $"{request}" : null);
+
     /// <summary>Gives back the memory of the nodes that still run.</summary>
     public void Dispose() => _hosts.ForEach(host => host.Node?.Dispose());
 
-    /// <summary>The partition that a key lies in.</summary>
-    internal PartitionId PartitionOf(string key) =>
-        new SlotLayout(Options.Partitions).PartitionOf(SlotHash.Of(Encoding.Latin1.GetBytes(key)));
+    /// <summary>The partition that a key lies in, by <see cref="Layout"/>.</summary>
+    internal PartitionId PartitionOf(string key) => Layout.PartitionOf(SlotHash.Of(Encoding.Latin1.GetBytes(key)));
 
     internal void Record(TraceKind kind, int node, long detail = 0, ulong content = 0, object? note = null) =>
         Trace.Record(Now, kind, node, detail, content, note);

@@ -14,8 +14,14 @@ public sealed record WorldOptions
     /// <summary>Proxies, which hold no data; clients ask them as often as nodes.</summary>
     public int Proxies { get; init; }
 
-    /// <summary>The partitions of the cluster.</summary>
+    /// <summary>The partitions of the cluster. With resizes, the most that it starts with.</summary>
     public int Partitions { get; init; } = 4;
+
+    /// <summary>Whether an operator keeps splitting and merging the cluster.</summary>
+    public bool HasResizes { get; init; }
+
+    /// <summary>Whether the run has no faults at all, so that resizes must cause no errors.</summary>
+    public bool IsHealthy { get; init; }
 
     /// <summary>The most engines of a node. Each start draws how many it runs.</summary>
     public int MostEngines { get; init; } = 1;
@@ -83,6 +89,8 @@ public sealed record WorldOptions
         + (HasEtcd ? " --etcd yes" : "")
         + (HasClaims ? " --claims yes" : "")
         + (HasSearch ? " --search yes" : "")
+        + (HasResizes ? " --resizes yes" : "")
+        + (IsHealthy ? " --faults none" : "")
         + (HasBursts ? " --bursts yes" : "")
         + (HasMixedTiming ? " --timing mixed" : "")
         + $"{(HasStreams ? " --streams yes" : "")}{(HasPipelines ? " --pipelines yes" : "")}{(LoadsSlowly ? " --loading yes" : "")}"

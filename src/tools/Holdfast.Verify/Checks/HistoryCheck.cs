@@ -8,9 +8,8 @@ internal static class HistoryCheck
     /// <param name="watches">A watch of each partition, by partition; none where nothing was watched.</param>
     /// <param name="mayHaveGaps">Whether so little history was kept that gaps in watches are right.</param>
     /// <param name="lastReader">The client that read each key once all others had ended.</param>
-    /// <param name="partitionOf">The partition of a key.</param>
     public static (string Rule, string Broken)? FirstBroken(
-        IReadOnlyList<ClientOperation> history, IReadOnlyList<WatchedPartition> watches, bool mayHaveGaps, int lastReader, Func<string, int> partitionOf)
+        IReadOnlyList<ClientOperation> history, IReadOnlyList<WatchedPartition> watches, bool mayHaveGaps, int lastReader)
     {
         // Batches on banks name a key more than once: what they tell of it is no state that stayed.
         ClientOperation[] ofOneKey = [.. history.Where(o => !CollectionKeys.Has(o.Key) && (o.IsOfOneKey || !SharedKeys.IsBank(o.Key))).TakenApart()];
@@ -21,17 +20,18 @@ internal static class HistoryCheck
 
         if (watches.Count > 0)
         {
-            if (WatchCompleteness.Check(watches, mayHaveGaps, ofOneKey, lastReader, partitionOf) is { } incomplete)
+            if (WatchCompleteness.Check(watches, mayHaveGaps, ofOneKey, lastReader) is { } incomplete)
             {
                 return (nameof(WatchCompleteness), incomplete);
             }
 
-            if (!mayHaveGaps && CollectionChanges.Check(watches, history.Where(o => o.Client == lastReader && CollectionKeys.Has(o.Key)), partitionOf) is { } untold)
+            IEnumerable<ClientOperation> lastReads = history.Where(o => o.Client == lastReader && CollectionKeys.Has(o.Key));
+            if (!mayHaveGaps && CollectionChanges.Check(watches, lastReads) is { } untold)
             {
                 return (nameof(CollectionChanges), untold);
             }
 
-            if (TransactionNames.Check(watches, history, partitionOf) is { } misnamed)
+            if (TransactionNames.Check(watches, history) is { } misnamed)
             {
                 return (nameof(TransactionNames), misnamed);
             }

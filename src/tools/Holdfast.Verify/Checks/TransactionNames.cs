@@ -10,10 +10,9 @@ internal static class TransactionNames
     /// <summary>What is broken, in a sentence; null when nothing is.</summary>
     /// <param name="watches">A watch of each partition, by partition.</param>
     /// <param name="history">What clients did.</param>
-    /// <param name="partitionOf">The partition of a key.</param>
-    public static string? Check(IReadOnlyList<WatchedPartition> watches, IEnumerable<ClientOperation> history, Func<string, int> partitionOf)
+    public static string? Check(IReadOnlyList<WatchedPartition> watches, IEnumerable<ClientOperation> history)
     {
-        Dictionary<ulong, WatchedChange>[] byRevision = [.. watches.Select(watch => watch.Changes.ToDictionary(change => change.Revision))];
+        var changes = new KeyChanges(watches);
 
         // Each partition begins with it when its feature level has come.
         ulong[] begins = [.. watches.Select(watch => watch.Changes.FirstOrDefault(change => !change.Transaction.IsNone)?.Revision ?? ulong.MaxValue)];
@@ -22,8 +21,8 @@ internal static class TransactionNames
         {
             (WatchedChange? Change, bool MustName)[] told =
             [
-                .. ChangesOf(operation).Select(change => (Partition: partitionOf(change.Key), change.Revision))
-                    .Select(at => (byRevision[at.Partition].GetValueOrDefault(at.Revision), at.Revision >= begins[at.Partition])),
+                .. ChangesOf(operation).Select(change => changes.At(change.Key, change.Revision))
+                    .Select(at => (at?.Change, at is var (change, partition) && change.Revision >= begins[partition.Value])),
             ];
             TransactionId[] named = [.. told.Select(t => t.Change?.Transaction ?? default).Where(id => !id.IsNone).Distinct()];
             bool lacksOne = told.Length > 1 && told.Any(t => t is { MustName: true, Change.Transaction.IsNone: true });

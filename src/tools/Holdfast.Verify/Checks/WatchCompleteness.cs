@@ -13,12 +13,19 @@ internal static class WatchCompleteness
     /// <param name="mayHaveGaps">Whether so little history was kept that gaps are right; changes are in order and true all the same.</param>
     /// <param name="history">What clients did.</param>
     /// <param name="lastReader">The client that read each key once all others had ended.</param>
-    /// <param name="partitionOf">The partition of a key.</param>
     public static string? Check(
-        IReadOnlyList<WatchedPartition> watches, bool mayHaveGaps, IReadOnlyList<ClientOperation> history, int lastReader, Func<string, int> partitionOf) =>
-        watches.Select(watch => Order(watch, mayHaveGaps)).FirstOrDefault(broken => broken is not null)
-            ?? Truth(watches, mayHaveGaps, history, partitionOf)
-            ?? (mayHaveGaps ? null : Sum(watches, history.Where(o => o.Client == lastReader), partitionOf));
+        IReadOnlyList<WatchedPartition> watches, bool mayHaveGaps, IReadOnlyList<ClientOperation> history, int lastReader)
+    {
+        var changes = new KeyChanges(watches);
+        return watches.Select(watch => Order(watch, mayHaveGaps) ?? FindRepeated(watch, changes)).FirstOrDefault(found => found is not null)
+            ?? Truth(watches, changes, mayHaveGaps, history)
+            ?? (mayHaveGaps ? null : Sum(changes, history.Where(o => o.Client == lastReader)));
+    }
+
+    private static string? FindRepeated(WatchedPartition watch, KeyChanges changes) => watch.Changes
+        .Where(change => change.Kind != ChangeKind.Flush && changes.At(change.Key, change.Revision)?.Partition != watch.Partition)
+        .Select(change => $"partition {watch.Partition} and another one both reported {change}")
+        .FirstOrDefault();
 
     private static string? Order(WatchedPartition watch, bool mayHaveGaps)
     {
@@ -30,6 +37,7 @@ internal static class WatchCompleteness
         ulong last = 0;
         foreach (WatchedChange change in watch.Changes)
         {
+            last = watch.MarkerRevisions?.Where(marker => marker < change.Revision).Append(last).Max() ?? last;
             while (last + 1 < change.Revision && watch.EventRevisions.Contains(last + 1))
             {
                 last++;
@@ -48,12 +56,11 @@ internal static class WatchCompleteness
     }
 
     private static string? Truth(
-        IReadOnlyList<WatchedPartition> watches, bool mayHaveGaps, IReadOnlyList<ClientOperation> history, Func<string, int> partitionOf)
+        IReadOnlyList<WatchedPartition> watches, KeyChanges changes, bool mayHaveGaps, IReadOnlyList<ClientOperation> history)
     {
-        Dictionary<ulong, WatchedChange>[] byRevision = [.. watches.Select(watch => watch.Changes.ToDictionary(change => change.Revision))];
         foreach (ClientOperation write in history.Where(IsChange))
         {
-            if (!byRevision[partitionOf(write.Key)].TryGetValue(write.Revision, out WatchedChange? change))
+            if ((changes.At(write.Key, write.Revision)?.Change ?? FindInPlaceOf(write, watches, changes)) is not { } change)
             {
                 if (!mayHaveGaps)
                 {
@@ -69,14 +76,21 @@ internal static class WatchCompleteness
         return null;
     }
 
-    private static string? Sum(IReadOnlyList<WatchedPartition> watches, IEnumerable<ClientOperation> lastReads, Func<string, int> partitionOf)
+    /// <summary>The change that has the revision of a write, if the write's partition is known.</summary>
+    private static WatchedChange? FindInPlaceOf(ClientOperation write, IReadOnlyList<WatchedPartition> watches, KeyChanges changes)
     {
-        ILookup<string, WatchedChange>[] changes =
-            [.. watches.Select(watch => watch.Changes.ToLookup(change => change.Key, StringComparer.Ordinal))];
+        WatchedPartition? watch = watches is [var only] ? only
+            : changes.Of(write.Key).FirstOrDefault() is { } first ? watches[(int)changes.At(first.Key, first.Revision)!.Value.Partition.Value]
+            : null;
+        return watch is { MarkerRevisions: null } ? watch.Changes.FirstOrDefault(change => change.Revision == write.Revision) : null;
+    }
+
+    private static string? Sum(KeyChanges changes, IEnumerable<ClientOperation> lastReads)
+    {
         foreach (ClientOperation read in lastReads.Where(o => o is { Operation: Operation.Get, Outcome: OperationOutcome.Done }))
         {
             // A key may end between its last change and the read, or after the read.
-            WatchedChange? last = changes[partitionOf(read.Key)][read.Key].LastOrDefault(change => !read.Found || change.Kind != ChangeKind.Expire);
+            WatchedChange? last = changes.Of(read.Key).LastOrDefault(change => !read.Found || change.Kind != ChangeKind.Expire);
             bool isThere = last?.Kind == ChangeKind.Put;
             bool isAsTold = read.Found
                 ? isThere && last!.Value == read.Read && last.Revision == read.Revision

@@ -8,14 +8,14 @@ internal static class CollectionChanges
     /// <summary>What is broken, in a sentence; null when nothing is.</summary>
     /// <param name="watches">A watch of each partition, by partition, that was told every change.</param>
     /// <param name="lastReads">The reads of whole collections once all others had ended.</param>
-    /// <param name="partitionOf">The partition of a key.</param>
-    public static string? Check(IReadOnlyList<WatchedPartition> watches, IEnumerable<ClientOperation> lastReads, Func<string, int> partitionOf)
+    public static string? Check(IReadOnlyList<WatchedPartition> watches, IEnumerable<ClientOperation> lastReads)
     {
+        var byKey = new KeyChanges(watches);
         foreach (ClientOperation read in lastReads.Where(o => o is { Call: not null, Outcome: OperationOutcome.Done }))
         {
             KeyType type = CollectionKeys.TypeOf(read.Key);
             string nothing = HeldCollection.Show(type, []);
-            List<WatchedChange> changes = [.. watches[partitionOf(read.Key)].Changes.Where(change => change.Key == read.Key)];
+            List<WatchedChange> changes = [.. byKey.Of(read.Key)];
             if (read.Read != nothing && changes is [.., { Kind: ChangeKind.Expire }])
             {
                 // It ended after the read.

@@ -13,4 +13,7 @@ public sealed record WatchedPartition(PartitionId Partition, IReadOnlyList<Watch
 
     /// <summary>The revisions of entries that hold only keyspace events, and so need not have a change.</summary>
     public IReadOnlySet<ulong> EventRevisions { get; init; } = new HashSet<ulong>();
+
+    /// <summary>The revisions of the markers of hand-overs, which can skip revisions; null if the partition's slots never move.</summary>
+    public IReadOnlySet<ulong>? MarkerRevisions { get; init; }
 }

@@ -22,9 +22,26 @@ public sealed class WatchCompletenessTests
         Assert.Matches("the watch reported .+, which does not match the write ", Check(Some(Told(4, "b"))));
     }
 
+    [Fact]
+    public void A_marker_may_skip_revisions()
+    {
+        var watch = new WatchedPartition(default, [Told(1, "b"), Told(4, "a")], 0);
+
+        Assert.Null(Check(watch with { MarkerRevisions = new HashSet<ulong> { 3 } }));
+        Assert.Contains("after revision 2", Check(watch with { MarkerRevisions = new HashSet<ulong> { 2 } }), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_change_that_two_partitions_report_is_found()
+    {
+        WatchedPartition[] watches = [Some(Told(4, "a")), Some(Told(4, "a")) with { Partition = new PartitionId(1) }];
+
+        Assert.Contains("both reported", WatchCompleteness.Check(watches, mayHaveGaps: false, [_put], Reader), StringComparison.Ordinal);
+    }
+
     private static WatchedPartition Some(params WatchedChange[] changes) => new(default, changes, 0) { HasAllKeys = false };
 
     private static WatchedChange Told(ulong revision, string key) => new(revision, ChangeKind.Put, key, "1", false, default);
 
-    private string? Check(WatchedPartition watch) => WatchCompleteness.Check([watch], mayHaveGaps: false, [_put], Reader, _ => 0);
+    private string? Check(WatchedPartition watch) => WatchCompleteness.Check([watch], mayHaveGaps: false, [_put], Reader);
 }

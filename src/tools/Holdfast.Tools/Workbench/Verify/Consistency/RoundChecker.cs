@@ -51,7 +51,7 @@ internal sealed class RoundChecker(IStore reader, PipelineChecker pipelines, Wat
     }
 
     private static (string Rule, string Broken)? FirstBroken(ClientOperation[] history, WatchedPartition[] told) =>
-        HistoryCheck.FirstBroken(history, told, mayHaveGaps: false, Reader, PartitionOf(told));
+        HistoryCheck.FirstBroken(history, told, mayHaveGaps: false, Reader);
 
     /// <summary>Retries, because changes that the watch lacks may still be in flight.</summary>
     private async Task<Violation?> CheckWatchAsync(
@@ -90,18 +90,4 @@ internal sealed class RoundChecker(IStore reader, PipelineChecker pipelines, Wat
         return false;
     }
 
-    // Of a key that was never told any partition will do: it lacks the key's changes.
-    private static Func<string, int> PartitionOf(WatchedPartition[] told)
-    {
-        Dictionary<string, int> partitions = new(StringComparer.Ordinal);
-        for (int i = 0; i < told.Length; i++)
-        {
-            foreach (WatchedChange change in told[i].Changes)
-            {
-                partitions[change.Key] = i;
-            }
-        }
-
-        return key => partitions.GetValueOrDefault(key);
-    }
-}
+    // Of a key that was never told any partition will do: it lacks the key's changes.}
