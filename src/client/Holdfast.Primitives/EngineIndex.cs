@@ -26,11 +26,29 @@ public readonly record struct EngineIndex
     public bool IsFirst => Number == 0;
 
     /// <summary>
-    /// The engine that has a group, of a cluster with so many partitions. Each has a run of them: leaders take turns from one partition to the next, so all engines lead
-    /// alike. Stored data leans on this rule.
+    /// The engine that has a group. Each has a run of the first partitions: leaders take turns from one partition to the next, so all
+    /// engines lead alike. Stored data depends on this rule.
     /// </summary>
-    public int EngineOf(GroupId group, int partitions) => group.IsSystem || group.Partition.Value >= partitions ? 0 : (int)(group.Partition.Value * Count / partitions);
+    /// <param name="group">The group.</param>
+    /// <param name="firstPartitions">The number of partitions that the cluster was formed with.</param>
+    public int EngineOf(GroupId group, int firstPartitions) => group.IsSystem || firstPartitions == 0 ? 0
+        : group.Partition.Value < firstPartitions ? (int)(group.Partition.Value * Count / firstPartitions)
+        : EngineOfAdded((int)group.Partition.Value, firstPartitions);
 
     /// <summary>Of a node with so many engines, the one that has this one's first partition.</summary>
     public int CounterpartAmong(int engines) => Number * engines / Count;
+
+    private int EngineOfAdded(int partition, int firstPartitions)
+    {
+        if (partition < Count)
+        {
+            // The next engine that has no partition yet.
+            return (((partition - firstPartitions + 1) * Count) - 1) / (Count - firstPartitions);
+        }
+
+        // Each round gives every engine one. It starts at an irregular offset, or else one engine could get all leaders of a node.
+        const uint GoldenRatio = 0x9E3779B9;
+        int offset = (int)(((ulong)unchecked((uint)(partition / Count) * GoldenRatio) * (ulong)Count) >> 32);
+        return (partition + offset) % Count;
+    }
 }

@@ -66,7 +66,7 @@ public static class PlacementController
 
         // From where the partitions will be after all moves under way.
         IReadOnlyList<IReadOnlyList<NodeId>> plan = PlacementPlanner.Of(
-            facts.Nodes, record.Replicas, [.. record.Placement.Select(replicas => replicas.Select(replica => replica.Node).ToArray())]);
+            facts.Nodes, record.Replicas, record.NodesOfPartitions(), record.ActivePartitions);
         bool isSame = isFor && plan.Zip(wish.Partitions).All(both => both.First.SequenceEqual(both.Second));
         return isSame ? null : new(wish.Version + 1, facts.Nodes, record.Replicas, plan);
     }

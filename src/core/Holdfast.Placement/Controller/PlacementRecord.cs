@@ -82,6 +82,34 @@ public sealed record PlacementRecord(
     IReadOnlyList<Move> Moves,
     IReadOnlyList<Setback> Setbacks)
 {
+    /// <summary>How many of the first partitions are meant to own slots; null is all.</summary>
+    public int? ActivePartitions { get; init; }
+
+    /// <summary>For each partition, the nodes of its replicas.</summary>
+    public IReadOnlyList<IReadOnlyList<NodeId>> NodesOfPartitions() =>
+        [.. Placement.Select(replicas => replicas.Select(replica => replica.Node).ToArray())];
+
+    /// <summary>The record with a new plan for so many active partitions. Missing ones are added, with replicas where the plan wants them.</summary>
+    public PlacementRecord Resized(int partitions)
+    {
+        var dead = Wish.Nodes.Where(node => node.Dead).Select(node => node.Id).ToHashSet();
+        PlacementNode[] nodes = [.. Nodes.Select(node => node.Node with { Dead = dead.Contains(node.Node.Id) })];
+        IEnumerable<IReadOnlyList<NodeId>> added = Enumerable.Repeat<IReadOnlyList<NodeId>>([], Math.Max(0, partitions - Placement.Count));
+        IReadOnlyList<IReadOnlyList<NodeId>> plan = PlacementPlanner.Of(nodes, Replicas, [.. NodesOfPartitions(), .. added], partitions);
+        uint generation = LastGeneration + 1;
+        return (this with
+        {
+            ActivePartitions = partitions,
+            Placement =
+            [
+                .. Placement,
+                .. plan.Skip(Placement.Count).Select(founders => founders.Select(node => new ReplicaId(node, generation)).ToArray()),
+            ],
+            LastGeneration = generation,
+            Wish = new PlacementWish(Wish.Version + 1, nodes, Replicas, plan),
+        }).WithLeadersFirst();
+    }
+
     /// <summary>The record after a step that was decided for it.</summary>
     public PlacementRecord After(RecordStep step, long nowMillis)
     {

@@ -8,6 +8,17 @@ namespace Holdfast.Placement;
 /// </summary>
 public static class PlacementPlanner
 {
+    /// <summary>The plan for a resized cluster. The partitions that end up idle are planned apart, since they have no load.</summary>
+    /// <param name="nodes">All nodes, in any order, each once.</param>
+    /// <param name="replicas">The wanted number of replicas.</param>
+    /// <param name="before">For each partition, the nodes that hold it or are about to.</param>
+    /// <param name="active">How many of the first partitions are meant to own slots; null is all.</param>
+    public static IReadOnlyList<IReadOnlyList<NodeId>> Of(
+        IReadOnlyList<PlacementNode> nodes, int replicas, IReadOnlyList<IReadOnlyList<NodeId>> before, int? active) =>
+        active is { } count && count < before.Count
+            ? [.. Of(nodes, replicas, [.. before.Take(count)]), .. Of(nodes, replicas, [.. before.Skip(count)])]
+            : Of(nodes, replicas, before);
+
     /// <summary>
     /// For each partition the nodes that should hold it, the preferred leader first. Leaving or dead nodes appear, last, only where the
     /// others are too few for the copies that there were.

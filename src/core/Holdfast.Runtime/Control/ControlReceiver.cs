@@ -136,6 +136,7 @@ internal sealed class ControlReceiver(
         peer.LastHeardMicros = clock.Raft.Micros;
         announcer.SendIfBehind(peer, report);
         peer.Report = report;
+        peer.DrainedMove = report.DrainedMove;
         peer.TakesMessages = true;
         directory.Apply(peer, report);
         loads.Hear(peer.Id, report, clock.Raft.Micros);

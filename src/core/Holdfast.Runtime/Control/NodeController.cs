@@ -5,6 +5,7 @@ using Holdfast.Runtime.Control.Bootstrap;
 using Holdfast.Runtime.Control.Events;
 using Holdfast.Runtime.Control.Membership;
 using Holdfast.Runtime.Control.Metrics;
+using Holdfast.Runtime.Control.Resizing;
 using Holdfast.Runtime.Control.SystemGroup;
 using Holdfast.Runtime.Control.Views;
 using Holdfast.Runtime.Data;
@@ -37,12 +38,14 @@ internal sealed class NodeController : INodeRole, IReplicaListener
     private readonly ClusterFounder _founder;
     private readonly SystemFollower _follower;
     private readonly PlacementDriver _placement;
+    private readonly ResizeDriver _resize;
     private readonly ProxyService _proxies;
     private readonly NodeViewBuilder _view;
     private readonly ControlReceiver _receiver;
     private readonly UnwatchedMark _unwatched;
     private readonly DiskRank _diskRank = new();
     private NodeFacts _published;
+    private uint _reportedDrain;
 
     public NodeController(EngineParts parts, EngineClock engineClock, ITransport transport)
     {
@@ -84,11 +87,13 @@ internal sealed class NodeController : INodeRole, IReplicaListener
         _receiver = new ControlReceiver(
             parts, engineClock, joins, _proxies, announcer, _follower, _directory, _secondCluster, _levels, _events, loads);
 
-        var readiness = new Readiness(_node, groups, peers, formation, totals, parts.OtherEngines, clock);
+        var readiness = new Readiness(_node, groups, peers, formation, totals, parts.OtherEngines, requests.Table, clock);
         _view = new NodeViewBuilder(
             describer, readiness, _levels, _problems, _placement, _events, totals, parts.Memory.Buffers, parts.Host, parts.WallClock,
             clock);
         View = new ClusterViewSource(_view.Build);
+        requests.SystemRequests.Placement!.BuildView = _view.Build;
+        _resize = new ResizeDriver(parts, describer.Resize, View, announcer);
         _unwatched = new UnwatchedMark(manifest);
     }
 
@@ -97,6 +102,9 @@ internal sealed class NodeController : INodeRole, IReplicaListener
 
     /// <summary>Whether the cluster has no map yet, so that <see cref="TickFormation"/> has work.</summary>
     public bool IsForming => _founder.IsForming;
+
+    /// <inheritdoc cref="ResizeDriver.IsActive"/>
+    public bool IsResizing => _resize.IsActive;
 
     /// <inheritdoc/>
     public void Start()
@@ -218,6 +226,18 @@ internal sealed class NodeController : INodeRole, IReplicaListener
     {
         _proxies.AnnounceChanges();
         _placement.Tick(isSecond);
+    }
+
+    /// <summary>In every loop iteration of a cluster that has been resized.</summary>
+    public void AdvanceResize()
+    {
+        if (_parts.Totals.DrainedMove > _reportedDrain)
+        {
+            _reportedDrain = _parts.Totals.DrainedMove;
+            ReportNow();
+        }
+
+        _resize.Advance();
     }
 
     /// <summary>Every 100 ms.</summary>

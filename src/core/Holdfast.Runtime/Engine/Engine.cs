@@ -402,6 +402,7 @@ public sealed partial class Engine : IEngine, IMemoryControl
             _role.ReportNow();
         }
 
+        AdvanceResize();
         _parts.LogMemory.Trim(_release ??= router.OfferRoom);
         _requests.Load.EndTurn();
         if (!IsLightlyLoaded)
@@ -448,4 +449,24 @@ public sealed partial class Engine : IEngine, IMemoryControl
 
     /// <inheritdoc/>
     public void Dispose() => _parts.Dispose();
+
+    /// <summary>Clients wait during a move of slots, so none of its steps waits for a tick.</summary>
+    private void AdvanceResize()
+    {
+        if (_parts.Node.Map?.Resize is null)
+        {
+            return;
+        }
+
+        if (_requests.Table.DrainedMove > _parts.Totals.OwnDrainedMove)
+        {
+            _parts.Totals.OwnDrainedMove = _requests.Table.DrainedMove;
+            if (_controller is null)
+            {
+                _status.Send(isDue: true);
+            }
+        }
+
+        _controller?.AdvanceResize();
+    }
 }

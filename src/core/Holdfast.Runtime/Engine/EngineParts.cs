@@ -1,6 +1,7 @@
 using Holdfast.Api;
 using Holdfast.Consensus;
 using Holdfast.Primitives;
+using Holdfast.Runtime.Control.Bootstrap;
 using Holdfast.Runtime.Control.Membership;
 using Holdfast.Runtime.Control.SystemGroup;
 using Holdfast.Runtime.Control.Time;
@@ -38,7 +39,7 @@ internal sealed class EngineParts : IDisposable
         options = options with
         {
             Engines = index.Count,
-            CountPartitions = () => (int)((Manifest?.Current ?? recovered.Manifest).Formation?.Settings.Partitions ?? 0),
+            CountPartitions = () => ClusterMaps.CountActivePartitions(Manifest?.Current ?? recovered.Manifest),
         };
         (Options, Recovered, Random, Clock) = (options, recovered, random, clock);
         WallClock = new ClusterClock { Bugs = options.Bugs };

@@ -42,6 +42,12 @@ internal sealed class NodeTotals(
 
     public long AppliedWrites => OwnAppliedWrites + others.Statuses.Sum(static other => other.AppliedWrites);
 
+    /// <summary>The highest <see cref="Data.Routing.RoutingTable.DrainedMove"/> that this engine has had.</summary>
+    public uint OwnDrainedMove { get; set; }
+
+    /// <summary>The newest move of slots for which all engines have finished their earlier requests.</summary>
+    public uint DrainedMove => others.Statuses.Aggregate(OwnDrainedMove, static (least, other) => Math.Min(least, other.DrainedMove));
+
     /// <summary>A lower bound for the number of durable batches in all logs.</summary>
     public ulong WrittenBatches => others.Statuses.Aggregate(storage.Log.CompletedThrough, static (sum, other) => sum + other.Written);
 

@@ -41,7 +41,7 @@ internal sealed class PeriodicTasks(
     {
         get
         {
-            bool needsEveryTick = controller is { IsForming: true } || _log.WaitsForTick || _expirer.IsDueSoon
+            bool needsEveryTick = controller is { IsForming: true } or { IsResizing: true } || _log.WaitsForTick || _expirer.IsDueSoon
                 || _router.Transactions.IsBusy || _router.Scripts.IsBusy || _router.Waiters.NeedsTick || parts.OtherEngines.IsStatusDue;
             long limit = needsEveryTick ? _time.Ticks + 1 : ((_time.Ticks / RetryTicks) + 1) * RetryTicks;
             return Math.Min(clock.MicrosOf(parts.Groups.NextDue(limit)), _log.SubmitDueMicros);
@@ -55,7 +55,8 @@ internal sealed class PeriodicTasks(
         {
             (_previousTick, _tick) = (_tick, _time.Ticks);
             bool isSecond = IsDue(SecondTicks);
-            if (_router.TakeWasUsed() || _expirer.HasNearDeadline || (isSecond && HasPendingWork()))
+            if (_router.TakeWasUsed() || _expirer.HasNearDeadline || controller is { IsResizing: true }
+                || (isSecond && HasPendingWork()))
             {
                 clock.NoteActivity();
             }

@@ -73,6 +73,9 @@ internal sealed class Peer
     /// <summary>What it last told of itself.</summary>
     public NodeReport? Report { get; set; }
 
+    /// <summary>The newest move of slots for which this node or proxy has reported that its earlier requests are finished.</summary>
+    public uint DrainedMove { get; set; }
+
     /// <summary>Whether its last report lacked <see cref="FeatureLevels.Oldest"/>. It then counts as down, and gets no entries.</summary>
     public bool IsOutdated { get; set; }
 

@@ -35,6 +35,7 @@ internal sealed class ProxyTable(ITransport transport, RaftClock clock)
 
         proxy?.LastHeardMicros = clock.Micros;
         proxy?.TakesMessages = true;
+        proxy?.DrainedMove = hello.DrainedMove;
         return proxy;
     }
 

@@ -66,6 +66,10 @@ internal static class ClusterMaps
         : SlotLayout.TryRead(map.Layout.Span, out SlotLayout? layout) ? layout
         : throw Invariant.Unreachable("a map has a valid layout");
 
+    /// <summary>How many partitions share the nodes' budgets: those that are meant to own slots. Zero before the formation.</summary>
+    public static int CountActivePartitions(Manifest manifest) =>
+        (int)(NewestOf(manifest)?.Resize?.To ?? manifest.Formation?.Settings.Partitions ?? 0);
+
     /// <summary>What decides a key's slot.</summary>
     public static PartitionBy PartitionByOf(ClusterSettings settings) => settings.PartitionByFirstLevel ? PartitionBy.FirstLevel : PartitionBy.Key;
 

@@ -25,17 +25,25 @@ internal static class StartCheck
             yield return Ignored(options, "peers", peers);
         }
 
-        (string Flag, string Given, string Counts)[] given =
-        [
-            ("partitions", Text(options.Partitions), Text(settings.Partitions)),
-            ("partition-by", Text(options.PartitionBy == PartitionBy.FirstLevel), Text(settings.PartitionByFirstLevel)),
-        ];
-        foreach ((string flag, string value, string counts) in given.Where(setting => options.Given.Contains(setting.Flag) && setting.Given != setting.Counts))
+        bool isByFirstLevel = options.PartitionBy == PartitionBy.FirstLevel;
+        if (options.Given.Contains("partition-by") && isByFirstLevel != settings.PartitionByFirstLevel)
         {
-            yield return Ignored(options, flag, $"is {value}, but the cluster was formed with {counts}");
+            string formed = Text(settings.PartitionByFirstLevel);
+            yield return Ignored(options, "partition-by", $"is {Text(isByFirstLevel)}, but the cluster was formed with {formed}");
         }
 
         // A flag that was right once stays right after an operator has changed the cluster's value.
+        uint partitions = map?.Resize?.To ?? settings.Partitions;
+        uint[] knownPartitions = [partitions, settings.Partitions, .. map?.Resize?.FormerCounts ?? []];
+        if (options.Given.Contains("partitions") && !knownPartitions.Contains((uint)options.Partitions))
+        {
+            yield return Ignored(
+                options,
+                "partitions",
+                $"is {Text(options.Partitions)}, but the cluster was {(map?.Resize is null ? "formed with" : "resized to")} {Text(partitions)}",
+                $"remove the flag, or run holdfast cluster update --partitions {Text(options.Partitions)}");
+        }
+
         int replicas = ClusterNodes.WantedReplicas(map, formation);
         uint[] knownReplicas = [(uint)replicas, settings.Replicas, .. map?.FormerReplicas ?? []];
         if (map is not null && options.Given.Contains("replicas") && !knownReplicas.Contains((uint)options.Replicas))

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Holdfast.Api;
+using Holdfast.Primitives;
 using Holdfast.Runtime.Control.Bootstrap;
 using Holdfast.Runtime.Control.Membership;
 using Holdfast.Wire.Control;
@@ -40,6 +41,7 @@ internal sealed class MapEvents
                     $"Node {dead.Id} has been down for too long, so its replicas are being rebuilt on other nodes", EventLevel.Bad));
         }
 
+        news.AddRange(CompareResizes(before, after));
         if (!after.GatherOrder.Take(1).SequenceEqual(before.GatherOrder.Take(1)))
         {
             news.Add(new Occurrence(
@@ -91,6 +93,30 @@ internal sealed class MapEvents
         if (after.Standing == NodeStanding.Left && before?.Standing != NodeStanding.Left)
         {
             yield return new Occurrence(Text($"left/{id}"), $"Node {id} was permanently removed from the cluster");
+        }
+    }
+
+    private static IEnumerable<Occurrence> CompareResizes(ClusterMap before, ClusterMap after)
+    {
+        if (after.Resize is not { } resize)
+        {
+            yield break;
+        }
+
+        string wanted = Plural.Of((int)resize.To, "partition");
+        if (resize.Id != before.Resize?.Id)
+        {
+            yield return new Occurrence(Text($"resize-started/{resize.Id}"), Text($"A resize from {resize.From} to {wanted} has started"));
+        }
+
+        bool IsDone(AskedOperation operation) => operation.Id == resize.Id && operation.State == (uint)OperationState.Done;
+        if (after.Operations.Any(IsDone) && !before.Operations.Any(IsDone))
+        {
+            string heavy = resize.Heavy.Count == 0 ? "" : $", but {Plural.Of(resize.Heavy.Count, "slot was", "slots were")} too large to move";
+            yield return new Occurrence(
+                Text($"resize-finished/{resize.Id}"),
+                $"The resize to {wanted} has finished{heavy}",
+                resize.Heavy.Count == 0 ? EventLevel.Info : EventLevel.Warn);
         }
     }
 

@@ -1,5 +1,6 @@
 using Holdfast.Consensus;
 using Holdfast.Primitives;
+using Holdfast.Runtime.Control.Bootstrap;
 using Holdfast.Wire.Control;
 
 namespace Holdfast.Runtime.Control.Membership;
@@ -23,15 +24,24 @@ internal static class HostedReplicas
         }
 
         var founding = new ReplicaId(new NodeId(manifest.Self.Id), 0);
-        return group.IsSystem || (manifest.Map is { } map && map.Partitions[(int)group.Partition.Value].Replicas.Contains(founding.Value)) ? founding : null;
+        return group.IsSystem || PlacementIn(manifest.Map, group)?.Replicas.Contains(founding.Value) == true ? founding : null;
     }
+
+    /// <summary>
+    /// The replica with which this node has yet to found a partition that a resize added; null if there is none. A later directory of
+    /// the node has a higher first generation, so it can't found the group again without the votes of the earlier one.
+    /// </summary>
+    public static ReplicaId? FindUnfounded(Manifest manifest, GroupId group) => FoundersOf(manifest, group)
+        .Where(founder => founder.Node.Value == manifest.Self.Id && CanAdd(manifest, group, founder))
+        .Select(static founder => (ReplicaId?)founder)
+        .FirstOrDefault();
 
     /// <summary>The configuration that a replica begins with: the members of a group at its birth, and nobody where it joins one.</summary>
     public static Configuration FirstConfiguration(Manifest manifest, GroupId group)
     {
-        if (Find(manifest, group) is { Generation: > 0 })
+        if (Find(manifest, group) is { Generation: > 0 } replica)
         {
-            return Configuration.None;
+            return FoundersOf(manifest, group).Contains(replica) ? new Configuration(FoundersOf(manifest, group)) : Configuration.None;
         }
 
         if (group.IsSystem)
@@ -56,6 +66,12 @@ internal static class HostedReplicas
     /// <summary>Notes that the node gives up its replica, so that it never takes part again.</summary>
     public static void GiveUp(Manifest manifest, GroupId group, ReplicaId replica) =>
         Set(manifest, new HostedReplica { Group = group.Value, Replica = replica.Value, IsGivenUp = true });
+
+    private static PartitionPlacement? PlacementIn(ClusterMap? map, GroupId group) =>
+        group.IsSystem ? null : map?.Partitions.ElementAtOrDefault((int)group.Partition.Value);
+
+    private static IEnumerable<ReplicaId> FoundersOf(Manifest manifest, GroupId group) =>
+        PlacementIn(ClusterMaps.NewestOf(manifest), group)?.Founders.Select(static founder => new ReplicaId(founder)) ?? [];
 
     private static void Set(Manifest manifest, HostedReplica hosted)
     {

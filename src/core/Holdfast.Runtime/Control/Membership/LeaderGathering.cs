@@ -73,7 +73,9 @@ internal sealed class LeaderGathering(LoadHistory loads, Predicate<NodeId> isUp)
 
     /// <summary>With more nodes than replicas, several nodes would still lead, and the first of them would limit the others.</summary>
     private static bool IsFullyReplicated(ClusterMap map, uint[] nodes) =>
-        map.Partitions.All(partition => partition.Replicas.Count >= nodes.Length);
+        ActiveOf(map).All(partition => partition.Replicas.Count >= nodes.Length);
+
+    private static IEnumerable<PartitionPlacement> ActiveOf(ClusterMap map) => map.Partitions.Take((int?)map.Resize?.To ?? int.MaxValue);
 
     private Dictionary<NodeId, TrafficSample> Measure(uint[] nodes) =>
         nodes.Where(node => isUp(new NodeId(node))).ToDictionary(static node => new NodeId(node), loads.TrafficOf);
@@ -87,7 +89,7 @@ internal sealed class LeaderGathering(LoadHistory loads, Predicate<NodeId> isUp)
         }
 
         IReadOnlyList<NodeId>[] placement =
-            [.. map.Partitions.Select(static partition => partition.Replicas.Select(static id => new ReplicaId(id).Node).ToArray())];
+            [.. ActiveOf(map).Select(static partition => partition.Replicas.Select(static id => new ReplicaId(id).Node).ToArray())];
         if (ModeOf(map) == LeaderMode.Auto && !GatherOrder.IsWorthwhile(placement))
         {
             return [];

@@ -18,6 +18,17 @@ internal sealed class MapAnnouncer(LocalNode node, GroupSet groups, SeedConnecti
     /// <summary>Sends the map, the feature level, the users, the function libraries and the settings.</summary>
     public void Send(Peer to) => to.SendReport(WelcomeFrame());
 
+    /// <summary>Sends only a committed map. Followers would learn of its commit later, and proxies only with the next announcement.</summary>
+    public void SendMap(ClusterMap map, IEnumerable<Peer> recipients)
+    {
+        var welcome = new Welcome { Formation = node.Manifest.Formation, Map = map, FeatureLevel = node.FeatureLevel, IsMapOnly = true };
+        ReadOnlySpan<byte> frame = node.Frame(FrameKind.Welcome, welcome);
+        foreach (Peer recipient in recipients)
+        {
+            recipient.SendReport(frame);
+        }
+    }
+
     /// <summary>
     /// A frame came from a sender that is no current member. It has left or has another directory, or else this node's map is old.
     /// </summary>

@@ -2,6 +2,7 @@ using System.Globalization;
 using Holdfast.Api;
 using Holdfast.Placement;
 using Holdfast.Primitives;
+using Holdfast.Runtime.Control.Resizing;
 using Holdfast.Wire.Control;
 
 namespace Holdfast.Runtime.Control.Membership;
@@ -61,7 +62,8 @@ internal static class OperationLog
         uint? node = TargetOf(operation);
 
         // An operation without a node gets the moves that add or drop a replica, which lack a source or a destination.
-        MoveView[] plan = operation.FinishedMs > 0 ? [] : [.. moves.Where(move => move.From == node || move.To == node)];
+        bool movesReplicas = operation is { FinishedMs: 0, Kind: not (uint)PlacementChangeKind.Resize };
+        MoveView[] plan = !movesReplicas ? [] : [.. moves.Where(move => move.From == node || move.To == node)];
         bool awaitsDeadNodes = operation is { Kind: (uint)PlacementChangeKind.ChangeReplicas, FinishedMs: 0 }
             && map.Wish?.Nodes.Any(planned => planned.IsDead) == true;
         return new OperationView
@@ -132,6 +134,7 @@ internal static class OperationLog
         PlacementChangeKind.RemoveNode => NodeOf(map, operation).Standing == NodeStanding.Left,
         PlacementChangeKind.DrainNode or PlacementChangeKind.ChangeReplicas => ReplicasLeft(map, operation) == 0,
         PlacementChangeKind.ReplaceNode => !NodeOf(map, operation).IsReplaced && ReplicasLeft(map, operation) == 0,
+        PlacementChangeKind.Resize => ReplicasLeft(map, operation) == 0,
         _ => true,
     };
 
@@ -156,6 +159,11 @@ internal static class OperationLog
     /// <summary>The replicas of a node that still have to move away, or to be copied back to it. One is there until the one that takes its place has its vote.</summary>
     private static int ReplicasLeft(ClusterMap map, AskedOperation operation)
     {
+        if (operation.Kind == (uint)PlacementChangeKind.Resize)
+        {
+            return operation.FinishedMs == 0 ? new ResizePlan(map).SlotsLeft : (int)operation.Total;
+        }
+
         if (!operation.HasNode)
         {
             return operation.Kind == (uint)PlacementChangeKind.ChangeReplicas ? ReplicaChanges.CountPending(map) : 0;

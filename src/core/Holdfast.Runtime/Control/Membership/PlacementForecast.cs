@@ -25,7 +25,8 @@ internal static class PlacementForecast
         IEnumerable<PlacementNode> added = next.Nodes
             .Where(node => node.Member.Incarnation == 0 && node.Standing == NodeStanding.Stays)
             .Select(node => new PlacementNode(new NodeId(node.Member.Id), node.Zone.Length > 0 ? node.Zone : null, (int)node.Weight));
-        IReadOnlyList<IReadOnlyList<NodeId>> plan = PlacementPlanner.Of([.. after.Nodes.Select(node => node.Node), .. added], after.Replicas, now);
+        IReadOnlyList<IReadOnlyList<NodeId>> plan =
+            PlacementPlanner.Of([.. after.Nodes.Select(node => node.Node), .. added], after.Replicas, now, after.ActivePartitions);
         MoveView[] moves = [.. now.SelectMany((held, partition) => MovesOf((uint)partition, held, plan[partition], change.Kind))];
         return new OperationView
         {

@@ -20,7 +20,10 @@ internal static class PlacementRecords
             map.LastGeneration,
             map.Wish is { } wish ? WishOf(wish) : new PlacementWish(0, [], replicas, [.. placement.Select(held => held.Select(replica => replica.Node).ToArray())]),
             [.. map.Moves.Select(MoveOf)],
-            [.. map.Setbacks.Select(setback => new Setback(new PartitionId(setback.Partition), (int)setback.Failures, setback.RetryMs))]);
+            [.. map.Setbacks.Select(setback => new Setback(new PartitionId(setback.Partition), (int)setback.Failures, setback.RetryMs))])
+        {
+            ActivePartitions = (int?)map.Resize?.To,
+        };
     }
 
     /// <summary>Writes a record into the map that it is to be part of.</summary>

@@ -3,6 +3,7 @@ using Holdfast.Api;
 using Holdfast.Consensus;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Control.Bootstrap;
+using Holdfast.Runtime.Control.Resizing;
 using Holdfast.Runtime.Control.SystemGroup;
 using Holdfast.Runtime.Control.Time;
 using Holdfast.Wire.Control;
@@ -15,6 +16,9 @@ namespace Holdfast.Runtime.Control.Membership;
 internal sealed class PlacementRequests(LocalNode node, ISystemGroup group, RaftClock clock, ClusterClock wallClock)
     : SystemRequestQueue(node.Id, group, clock)
 {
+    /// <summary>Describes the cluster as it is now. The engine that handles these requests sets it.</summary>
+    public Func<ClusterView>? BuildView { get; set; }
+
     /// <summary>Requests are routed here only once the node has a map.</summary>
     private ClusterMap Map => node.Map!;
 
@@ -35,6 +39,7 @@ internal sealed class PlacementRequests(LocalNode node, ISystemGroup group, Raft
         }
 
         OperationView? operation = wanted is null ? null
+            : wanted.Kind == PlacementChangeKind.Resize ? DescribeResize(wanted, result.Next)
             : wanted.IsDryRun ? PlacementForecast.Of(wanted, result.Next ?? Map, Map, Formation, wallClock.SettledMs)
             : DescribeOperation(wanted);
         if (wanted?.Kind is PlacementChangeKind.ChangeReplicas or PlacementChangeKind.RemoveNode or PlacementChangeKind.DrainNode)
@@ -49,6 +54,9 @@ internal sealed class PlacementRequests(LocalNode node, ISystemGroup group, Raft
     /// <inheritdoc/>
     protected override (SystemCommand? Command, Fault? Fault) Plan(Change change) =>
         (Apply(change).Result.Next is { } next ? new SystemCommand { Map = next } : null, null);
+
+    /// <summary>During a resize the map changes several times a second, so a later retry could lose again and again.</summary>
+    protected override bool IsSuperseded(Change change) => change.Proposed?.Map.Version <= Map.Version;
 
     /// <inheritdoc/>
     protected override bool MayTakeEffect(Change change) => true;
@@ -66,9 +74,26 @@ internal sealed class PlacementRequests(LocalNode node, ISystemGroup group, Raft
             return (WishResult.Refused(FaultCode.BadRequest, $"a restore can't be recorded until all nodes are upgraded"), null);
         }
 
+        if (wanted?.Kind == PlacementChangeKind.Resize)
+        {
+            return (ResizeRequests.Apply(wanted, Map, change.Proposed?.Map, Formation, BuildView!(), wallClock.SettledMs), wanted);
+        }
+
         return wanted is not null
             ? (NodeChanges.Apply(wanted, Map, Formation, FeatureLevel, wallClock.SettledMs), wanted)
             : (WishResult.Refused(FaultCode.BadRequest, $"the request to change nodes or replicas is malformed"), null);
+    }
+
+    private OperationView DescribeResize(PlacementChange wanted, ClusterMap? planned)
+    {
+        OperationView operation = planned is null ? DescribeOperation(wanted) : new OperationView
+        {
+            Id = "0",
+            Kind = OperationLog.NameOf(wanted.Kind),
+            State = OperationState.Pending,
+            Started = DateTimeOffset.FromUnixTimeMilliseconds(wallClock.SettledMs),
+        };
+        return ResizeRequests.Describe(operation, Map, planned, BuildView!());
     }
 
     /// <summary>Describes the operation that the request started, or a finished one if there was nothing to do.</summary>

@@ -56,14 +56,25 @@ internal sealed class ProxyService(
     {
         (ulong, uint, ulong, ulong, ulong) versions =
             (node.Map?.Version ?? 0, node.FeatureLevel, records.Users.Version, records.Libraries.Version, records.Settings.Version);
-        if (versions != _announced)
+        if (versions == _announced)
         {
-            _announced = versions;
+            return;
+        }
+
+        // A resize changes the map several times a second, and the rest can be large.
+        if (node.Map is { Resize: not null } map && (_announced with { Map = map.Version }) == versions)
+        {
+            announcer.SendMap(map, proxies.All);
+        }
+        else
+        {
             foreach (Peer proxy in proxies.All)
             {
                 Welcome(proxy);
             }
         }
+
+        _announced = versions;
     }
 
     public void RemoveSilent() => proxies.ForgetSilent(proxy =>

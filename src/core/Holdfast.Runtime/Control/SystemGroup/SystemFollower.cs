@@ -155,6 +155,7 @@ internal sealed class SystemFollower(
             ClusterMap? previous = _node.Map;
             FollowMap();
             events.NoteNewMap(previous);
+            _requests.Placement!.Process();
         });
 
     private void FollowMap()

@@ -31,6 +31,12 @@ internal sealed class SystemProposer(LocalNode node, GroupSet groups, PeerTable 
     /// <summary>The leader of group 0; null if it is unknown, or this node.</summary>
     public Peer? Leader => groups.System?.Raft.Leader is { } leader ? peers.Find(leader.Node) : null;
 
+    /// <summary>Whether this node leads group 0, and the last map that it proposed is not applied yet.</summary>
+    public bool IsMapInFlight => groups.System?.Raft is { } raft && _lastMap.Term == raft.Term && _lastMap.Index > raft.Applied;
+
+    /// <summary>How many proposals of a map this leader has dropped, because another one came first.</summary>
+    public long LostMaps { get; private set; }
+
     /// <inheritdoc/>
     public bool IsHeld(long nowMicros) => !node.IsOpen || (groups.System is { } system && node.IsHeld(system, nowMicros));
 
@@ -41,7 +47,11 @@ internal sealed class SystemProposer(LocalNode node, GroupSet groups, PeerTable 
         {
             Leader?.SendReport(node.Frame(FrameKind.SystemCommand, command));
         }
-        else if (command.Map is { } map && map.Version == ClusterMaps.NewestOf(system.State)?.Version + 1)
+        else if (command.Map is { } map && (IsMapInFlight || map.Version != ClusterMaps.NewestOf(system.State)?.Version + 1))
+        {
+            LostMaps++;
+        }
+        else if (command.Map is not null)
         {
             _lastMap = groups.ProposeOnce(system, _lastMap, command.ToByteArray());
         }

@@ -5,6 +5,7 @@ using Holdfast.Primitives;
 using Holdfast.Runtime.Control.Bootstrap;
 using Holdfast.Runtime.Control.Membership;
 using Holdfast.Runtime.Control.Metrics;
+using Holdfast.Runtime.Control.Resizing;
 using Holdfast.Runtime.Data.Groups;
 using Holdfast.Runtime.Data.Routing;
 using Holdfast.Runtime.Peers;
@@ -27,8 +28,17 @@ internal sealed class ClusterDescriber(
     /// <summary>How many entries behind the leader's commit a replica may be and still be shown as keeping up.</summary>
     private const ulong LagAtEase = 10_000;
 
+    /// <summary>How long a partition that a resize has added may take for its first election, before that is a problem.</summary>
+    private const long FirstElectionMicros = 10_000_000;
+
     private readonly ProblemList _problems = new();
     private IReadOnlyList<NodeRecord> _records = [];
+
+    /// <summary>The number of partitions, how many there were before it last rose, and when that was seen.</summary>
+    private (int Count, int Before, long Micros) _growth;
+
+    /// <summary>Finds what a resize waits for.</summary>
+    public ResizeStatus Resize => field ??= new ResizeStatus(FindReport);
 
     /// <summary>Describes it.</summary>
     /// <param name="waitingFor">What this node waits for before it can serve; null when it can.</param>
@@ -50,6 +60,7 @@ internal sealed class ClusterDescriber(
         if (ClusterMaps.NewestOf(manifest()) is { } map && table.Layout is { } ranges)
         {
             toleratedFailures = Redundancy.Of(system, nodes);
+            NoteGrowth(map.Partitions.Count);
             for (int i = 0; i < map.Partitions.Count; i++)
             {
                 partitions.Add(DescribePartition(new PartitionId((uint)i), map.Partitions[i], ranges));
@@ -93,6 +104,7 @@ internal sealed class ClusterDescriber(
             Problems = [.. problems, .. RestoreRecords.ProblemsOf(restores)],
             Nodes = nodes,
             Partitions = partitions,
+            Resize = Resize.Describe(ClusterMaps.NewestOf(manifest()), nodes, partitions),
             Layout = table.Layout,
             Load = load,
         };
@@ -130,6 +142,17 @@ internal sealed class ClusterDescriber(
         int possible = ClusterNodes.PossibleReplicas(ClusterMaps.NewestOf(manifest()), formation);
         return level?.Active < FeatureLevels.ReplicaChanges ? ReplicaCount.Odd(possible) : possible;
     }
+
+    private void NoteGrowth(int partitions)
+    {
+        if (partitions > _growth.Count)
+        {
+            _growth = (partitions, _growth.Count == 0 ? partitions : _growth.Count, clock.Micros);
+        }
+    }
+
+    private bool IsJustAdded(PartitionId partition) =>
+        partition.Value >= _growth.Before && clock.Micros - _growth.Micros < FirstElectionMicros;
 
     private SystemView DescribeSystem()
     {
@@ -245,7 +268,8 @@ internal sealed class ClusterDescriber(
             Bytes = sound?.Bytes ?? report?.Bytes ?? 0,
             Transactions = report?.Transactions ?? 0,
             Waiting = report?.Waiting ?? 0,
-            State = leader is null || !peers.IsUp(leader.Value)
+            State = leader is null && slots.Count == 0 && IsJustAdded(partition) ? PartitionState.Ok
+                : leader is null || !peers.IsUp(leader.Value)
                 ? PartitionState.NoLeader
                 : replicas.Length > placement.Replicas.Count ? PartitionState.Moving
                 : Array.TrueForAll(replicas, replica => replica.State == ReplicaState.Ok) ? PartitionState.Ok : PartitionState.UnderReplicated,

@@ -44,6 +44,11 @@ internal static class GroupReports
             Transactions = (uint)((replica as PartitionReplica)?.Machine.State.OpenTransactions.Count ?? 0),
             Waiting = (uint)((replica as PartitionReplica)?.Locks.Waiting ?? 0),
         };
+        if (replica is PartitionReplica { Machine.State.FeatureLevel: >= FeatureLevels.Resizing } partition)
+        {
+            (report.FeatureLevel, report.HasCutReaders) = (partition.Machine.State.FeatureLevel, partition.Cuts.HasReaders);
+        }
+
         foreach (ReplicaProgress progress in replica.Raft.Progress)
         {
             report.Replicas.Add(new ReplicaReport

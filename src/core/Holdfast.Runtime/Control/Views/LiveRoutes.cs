@@ -22,7 +22,7 @@ internal sealed class LiveRoutes(NodeId self, RoutingTable table, Func<long> now
     public PartitionId PartitionOf(int slot) => Layout.PartitionOf(new Slot((ushort)slot));
 
     /// <inheritdoc/>
-    public int EngineOf(PartitionId partition) => seat.EngineOf(partition.Group, Layout.Partitions);
+    public int EngineOf(PartitionId partition) => seat.EngineOf(partition.Group, table.FirstLayout!.Partitions);
 
     /// <inheritdoc/>
     public NodeId? LeaderOf(PartitionId partition) => table.LeaderOf(partition);

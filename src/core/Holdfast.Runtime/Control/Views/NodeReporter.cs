@@ -149,6 +149,7 @@ internal sealed class NodeReporter(EngineParts parts, DirectoryMarks marks, Leve
             EtcdPorts = { options.EtcdPorts.Select(static own => new EtcdPort { Space = own.Space, Port = (uint)own.Port }) },
             ClientPort = (uint)parts.Options.ClientPort,
             Engines = (uint)_node.EngineIndex.Count,
+            DrainedMove = _totals.DrainedMove,
         };
         report.WorkCount = others.Statuses.Aggregate(parts.Groups.LongWork.Progress.OwnCount, static (sum, one) => sum + one.WorkCount);
         if (options.Zone is { } zone)

@@ -5,6 +5,7 @@ using Holdfast.Runtime.Control.Bootstrap;
 using Holdfast.Runtime.Control.Membership;
 using Holdfast.Runtime.Data.Groups;
 using Holdfast.Runtime.Data.Replication;
+using Holdfast.Runtime.Data.Routing;
 using Holdfast.Runtime.Peers;
 using Holdfast.Runtime.Peers.InterEngine;
 using Holdfast.Wire.Control;
@@ -16,11 +17,15 @@ namespace Holdfast.Runtime.Control.Views;
 /// take it as permission to stop the next one (docs/adr/0079).
 /// </summary>
 internal sealed class Readiness(
-    LocalNode node, GroupSet groups, PeerTable peers, FormationMachine formation, NodeTotals totals, OtherEngines others, RaftClock clock)
+    LocalNode node, GroupSet groups, PeerTable peers, FormationMachine formation, NodeTotals totals, OtherEngines others,
+    RoutingTable table, RaftClock clock)
 {
     // When the node had first caught up with group 0. Before that, it may not have heard from leaders that exist.
     private long? _joinedMicros;
     private bool _hasCaughtUpOnce;
+
+    /// <summary>A partition that a resize has just added starts on all nodes at once. It has nothing to serve or to lose yet.</summary>
+    private IEnumerable<ReplicaFacts> Needed => totals.Replicas.Where(replica => !IsUnused(replica.Partition));
 
     /// <summary>Completes the sentence "waiting for …"; null if the node is ready.</summary>
     public string? WaitingFor()
@@ -36,7 +41,7 @@ internal sealed class Readiness(
     /// </summary>
     public bool HasCaughtUp()
     {
-        bool hasCaughtUp = (WaitingForStart() ?? WaitingForRebuild(skipsLostPartitions: true)) is null && !totals.Replicas.Any(IsBehind)
+        bool hasCaughtUp = (WaitingForStart() ?? WaitingForRebuild(skipsLostPartitions: true)) is null && !Needed.Any(IsBehind)
             && (_hasCaughtUpOnce || WaitingForLevel() is null);
         _hasCaughtUpOnce |= hasCaughtUp;
         return hasCaughtUp;
@@ -45,6 +50,9 @@ internal sealed class Readiness(
     private static IEnumerable<ReplicaId> ReplicasOf(ClusterMap map, int partition) => map.Partitions[partition].Replicas
         .Concat(map.Moves.Where(move => move.Partition == partition && move.HasReplaces).Select(static move => move.Replaces))
         .Select(static replica => new ReplicaId(replica));
+
+    private bool IsUnused(PartitionId partition) => table.Layout is { } layout && (partition.Value >= layout.Partitions
+        || (layout.SlotsOf(partition).Count == 0 && layout.VersionOf(partition) == 0 && layout.Move?.Involves(partition) != true));
 
     // A copy gets its vote shortly before it has caught up.
     private bool IsBehind(ReplicaFacts replica) => replica is { IsVoter: true, IsCatchingUp: true }
@@ -84,7 +92,7 @@ internal sealed class Readiness(
             return "the system group (cluster metadata) to have a leader again" + DescribeDownPeers();
         }
 
-        int behind = totals.Replicas.Count(replica => replica.IsCatchingUp || HasLostLeader(replica.Leader, replica.LastLedMicros));
+        int behind = Needed.Count(replica => replica.IsCatchingUp || HasLostLeader(replica.Leader, replica.LastLedMicros));
         return behind == 0 ? null : string.Create(
             CultureInfo.InvariantCulture, $"{behind} of {totals.ReplicaCount} partitions to catch up with a leader{DescribeDownPeers()}");
     }
@@ -121,7 +129,7 @@ internal sealed class Readiness(
     }
 
     private string? WaitingForLevel() =>
-        !node.IsOpen || totals.Replicas.Any(static replica => replica is { IsVoter: true, IsSound: true, IsCurrent: true, IsOpen: false })
+        !node.IsOpen || Needed.Any(static replica => replica is { IsVoter: true, IsSound: true, IsCurrent: true, IsOpen: false })
             ? "the cluster to enable the features that its nodes support" + DescribeDownPeers()
             : null;
 

@@ -50,7 +50,8 @@ internal sealed class ReplicaHost(
         Manifest current = node.Manifest;
         memory.EnterCluster(current.Map);
         _table.Begin(current.Map.Partitions.Count, ClusterMaps.PartitionByOf(current.Formation.Settings), () => node.MaxValueBytes);
-        for (uint i = 0; i < current.Map.Partitions.Count; i++)
+        _table.Place(ClusterMaps.NewestOf(current)!);
+        for (uint i = 0; i < _table.Layout!.Partitions; i++)
         {
             var partition = new PartitionId(i);
             bool isHosted = HostedReplicas.Find(current, partition.Group) is not null;
@@ -75,6 +76,14 @@ internal sealed class ReplicaHost(
     {
         _table.Place(map);
         _desired = [.. map.Partitions.Select(partition => partition.Replicas.Select(replica => new ReplicaId(replica)).ToArray())];
+        if (map.Resize is not null)
+        {
+            FoundAddedPartitions(map);
+            foreach (PartitionReplica replica in groups.Partitions)
+            {
+                starter.SetLimits(replica);
+            }
+        }
     }
 
     /// <summary>Proposes the next membership change for each partition that is led here and differs from the map.</summary>
@@ -120,11 +129,7 @@ internal sealed class ReplicaHost(
             return;
         }
 
-        manifest.Save(next => HostedReplicas.Add(next, group, replica), () =>
-        {
-            _changing.Remove(group);
-            Start(group.Partition);
-        });
+        Add([(group, replica)]);
     }
 
     /// <summary>
@@ -174,6 +179,34 @@ internal sealed class ReplicaHost(
     /// <summary>Compares with the log's last term, since a candidacy that no other node saw may have raised the current term.</summary>
     private static bool IsNewerThanLog(GroupReport report, RaftNode raft) =>
         report.Term > raft.LastTerm.Value || (report.Term == raft.LastTerm.Value && report.SettledAt >= raft.ConfigurationIndex.Value);
+
+    private void FoundAddedPartitions(ClusterMap map)
+    {
+        List<(GroupId Group, ReplicaId Replica)> founded = [];
+        for (uint i = (uint)_table.FirstLayout!.Partitions; i < map.Partitions.Count; i++)
+        {
+            GroupId group = new PartitionId(i).Group;
+            if (node.Owns(group) && groups.Find(group) is null
+                && HostedReplicas.FindUnfounded(node.Manifest, group) is { } replica && _changing.Add(group))
+            {
+                founded.Add((group, replica));
+            }
+        }
+
+        if (founded.Count > 0)
+        {
+            Add(founded);
+        }
+    }
+
+    /// <summary>Records new replicas in one write of the manifest, and then starts them.</summary>
+    private void Add(List<(GroupId Group, ReplicaId Replica)> added) => manifest.Save(
+        next => added.ForEach(one => HostedReplicas.Add(next, one.Group, one.Replica)),
+        () => added.ForEach(one =>
+        {
+            _changing.Remove(one.Group);
+            Start(one.Group.Partition);
+        }));
 
     private void Start(PartitionId partition)
     {

@@ -38,7 +38,7 @@ internal sealed class EngineDispatcher(
     }
 
     /// <summary>Whether a partition's requests belong to this engine.</summary>
-    public bool Owns(PartitionId partition) => _self.EngineOf(partition.Group, table.Layout!.Partitions) == _self.Number;
+    public bool Owns(PartitionId partition) => _self.EngineOf(partition.Group, table.FirstLayout!.Partitions) == _self.Number;
 
     private int EngineOf(in Request request)
     {
@@ -54,6 +54,6 @@ internal sealed class EngineDispatcher(
         }
 
         PartitionId partition = table.PartitionOf(request);
-        return partition.Value < ranges.Partitions ? _self.EngineOf(partition.Group, ranges.Partitions) : _self.Number;
+        return partition.Value < ranges.Partitions ? _self.EngineOf(partition.Group, table.FirstLayout!.Partitions) : _self.Number;
     }
 }

@@ -92,7 +92,7 @@ internal sealed class RoutingTable(GroupSet groups)
     /// <summary>Takes a map over.</summary>
     public void Place(ClusterMap map)
     {
-        _directions = [.. _directions, .. Enumerable.Range(0, map.Partitions.Count - _directions.Length).Select(_ => new Direction())];
+        Grow(map.Partitions.Count);
         if (!map.Layout.IsEmpty && !map.Layout.Span.SequenceEqual(Layout!.ToBytes()))
         {
             _someKeys.Clear();
@@ -136,6 +136,8 @@ internal sealed class RoutingTable(GroupSet groups)
 
         foreach (ReplicaFacts replica in replicas)
         {
+            // The other engine may have a newer map.
+            Grow((int)replica.Partition.Value + 1);
             _directions[replica.Partition.Value].AtSibling = replica;
         }
 
@@ -241,6 +243,14 @@ internal sealed class RoutingTable(GroupSet groups)
     public void CountPending() => PendingCount = groups.Partitions.Sum(replica =>
         replica.Writes.Count + replica.Reads.Count + replica.ReplicaReads.Count + replica.Locks.Waiting + replica.LongWork.ReadCount
         + replica.SpaceReads.Count + replica.Retries.Count);
+
+    private void Grow(int partitions)
+    {
+        if (partitions > _directions.Length)
+        {
+            _directions = [.. _directions, .. Enumerable.Range(0, partitions - _directions.Length).Select(_ => new Direction())];
+        }
+    }
 
     /// <summary>Where requests for a partition go.</summary>
     private sealed class Direction

@@ -3,6 +3,7 @@ using System.Runtime.InteropServices;
 using Holdfast.Consensus;
 using Holdfast.Keyspace;
 using Holdfast.Primitives;
+using Holdfast.Runtime.Control.Bootstrap;
 using Holdfast.Runtime.Control.Membership;
 using Holdfast.Runtime.Durability.Checksums;
 using Holdfast.Storage;
@@ -213,7 +214,7 @@ internal sealed class GroupReplay(Manifest manifest, EngineOptions options)
 
     /// <summary>The tails of all groups together fit the budget for log entries.</summary>
     private static long MaxTailBytesOf(Manifest manifest, EngineOptions options) =>
-        Math.Min(options.Raft.MaxLogBytes, options.Budget.Replication.LimitBytes / ((manifest.Formation?.Settings.Partitions ?? 0) + 1));
+        Math.Min(options.Raft.MaxLogBytes, options.Budget.Replication.LimitBytes / (ClusterMaps.CountActivePartitions(manifest) + 1));
 
     /// <summary>Begins a group with what its snapshot says besides the state; null when that can't be read.</summary>
     private RecoveredGroup? Begin(GroupId group, SnapshotId id, ReadOnlySpan<byte> meta)

@@ -1,6 +1,7 @@
 using Holdfast.Consensus;
 using Holdfast.Keyspace;
 using Holdfast.Primitives;
+using Holdfast.Runtime.Control.Bootstrap;
 using Holdfast.Runtime.Control.Membership;
 using Holdfast.Runtime.Control.SystemGroup;
 using Holdfast.Runtime.Control.Time;
@@ -57,9 +58,8 @@ internal sealed class GroupStarter(
             Machine = { Bugs = options.Bugs, MaxReadBytes = options.Budget.Replies.MaxClientBytes },
             HasRoomForPieces = HasRoomForPieces,
             OnDamagedEntry = options.OnDamagedEntry,
-            Elements = { MaxPendingRequests = options.MaxPendingRequests / table.Layout!.Partitions },
-            Cuts = { MaxBytes = options.MaxCutBytesOf(table.Layout!.Partitions) },
         };
+        SetLimits(replica);
         GoOn(replica, group);
         if (group?.Load is { } load)
         {
@@ -67,6 +67,14 @@ internal sealed class GroupStarter(
         }
 
         return replica;
+    }
+
+    /// <summary>Gives a replica its share of the node's limits, which changes in a resize.</summary>
+    public void SetLimits(PartitionReplica replica)
+    {
+        int owners = table.Layout!.Owners.Count;
+        replica.Elements.MaxPendingRequests = options.MaxPendingRequests / owners;
+        replica.Cuts.MaxBytes = options.MaxCutBytesOf(owners);
     }
 
     private bool HasRoomForPieces(int commandBytes) =>
@@ -79,7 +87,7 @@ internal sealed class GroupStarter(
             ? RestoredState.Bootstrap(HostedReplicas.FirstConfiguration(manifest.Current, id))
             : new RestoredState(group.HardState, group.Base, group.Entries, group.Applied);
         state = state with { Stored = group?.Dropped ?? new StoredTerms(state.Snapshot.Id) };
-        RaftOptions raft = options.RaftOptionsOfOne(groups: manifest.Current.Formation.Settings.Partitions + 1);
+        RaftOptions raft = options.RaftOptionsOfOne(groups: (uint)ClusterMaps.CountActivePartitions(manifest.Current) + 1);
         ReplicaId self = HostedReplicas.Find(manifest.Current, id) ?? throw Invariant.Unreachable("a replica begins where it is on record");
         return new RaftNode(raft, self, state, random.Fork(), clock, EntryBlocks, _followerRanks);
     }

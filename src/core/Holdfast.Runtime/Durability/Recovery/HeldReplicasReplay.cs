@@ -1,4 +1,5 @@
 using Holdfast.Primitives;
+using Holdfast.Runtime.Control.Bootstrap;
 using Holdfast.Runtime.Control.Membership;
 using Holdfast.Storage;
 using Holdfast.Wire.Control;
@@ -31,7 +32,7 @@ internal sealed class HeldReplicasReplay : IRecordVisitor, ISnapshotVisitor
         _manifest = manifest;
         _shares = [replay];
         int shares = workers > 1 ? workers * SharesOfWorker : 1;
-        for (uint partition = 0; partition < manifest.Map?.Partitions.Count; partition++)
+        for (uint partition = 0; partition < ClusterMaps.NewestOf(manifest)?.Partitions.Count; partition++)
         {
             GroupId group = new PartitionId(partition).Group;
             if (HostedReplicas.Find(manifest, group) is { } replica)

@@ -15,6 +15,7 @@ internal sealed class ClusterLink(EngineOptions options, Incarnation incarnation
     private readonly PeerHandle[] _seeds = [.. options.Peers.Select(peers.Open)];
     private readonly List<Peer> _messageRelay = [];
     private uint? _refusedLevel;
+    private uint _drainedMove;
 
     /// <summary>Identifies the cluster in frames; zero until a node has sent a welcome.</summary>
     public ulong Tag { get; private set; }
@@ -98,10 +99,26 @@ internal sealed class ClusterLink(EngineOptions options, Incarnation incarnation
         }
     }
 
+    /// <summary>Reports a newly drained move to all nodes, since any of them may lead group 0.</summary>
+    public void ReportDrained(uint move)
+    {
+        if (move > _drainedMove)
+        {
+            _drainedMove = move;
+            foreach (Peer peer in peers.All)
+            {
+                SendHello(peer.Handle);
+            }
+        }
+    }
+
     public void SendHello(PeerHandle node, ulong? eventsVersion = null)
     {
         bool needsWelcome = peers.Find(node) is not { TakesRequests: true };
-        var hello = new ProxyHello { Address = options.Address, TakesMessages = true, TakesBroadcasts = true, Asks = needsWelcome };
+        var hello = new ProxyHello
+        {
+            Address = options.Address, TakesMessages = true, TakesBroadcasts = true, Asks = needsWelcome, DrainedMove = _drainedMove,
+        };
         if (eventsVersion is { } version)
         {
             hello.Events = version;

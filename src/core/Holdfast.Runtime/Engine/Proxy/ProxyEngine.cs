@@ -283,6 +283,7 @@ public sealed class ProxyEngine : IEngine
         _requests.Router.BeginTurn();
         _requests.Deliver();
         _requests.Load.EndTurn();
+        _cluster.ReportDrained(_requests.Table.DrainedMove);
         _peers.Flush();
     }
 
@@ -326,7 +327,8 @@ public sealed class ProxyEngine : IEngine
 
     private void Adopt(NodeId sender, Welcome welcome)
     {
-        if (!_cluster.TryAccept(welcome))
+        // A proxy must not start to serve without the users.
+        if ((welcome.IsMapOnly && _manifest.Map is null) || !_cluster.TryAccept(welcome))
         {
             return;
         }
@@ -354,7 +356,7 @@ public sealed class ProxyEngine : IEngine
             Follow(welcome.Formation, welcome.Map);
         }
 
-        _peers.Find(sender)?.TakesRequests = true;
+        _peers.Find(sender)?.TakesRequests |= !welcome.IsMapOnly;
     }
 
     private void Follow(Formation formation, ClusterMap map)
@@ -365,7 +367,7 @@ public sealed class ProxyEngine : IEngine
         if (_requests.Table.Layout is null)
         {
             _requests.Table.Begin(
-                map.Partitions.Count, ClusterMaps.PartitionByOf(formation.Settings), () => MaxValueBytes);
+                (int)formation.Settings.Partitions, ClusterMaps.PartitionByOf(formation.Settings), () => MaxValueBytes);
         }
 
         _requests.Table.Place(map);

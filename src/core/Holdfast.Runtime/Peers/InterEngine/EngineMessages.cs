@@ -54,6 +54,9 @@ internal sealed class EngineStatus : EngineMessage
     /// <summary>Whether it has started its partitions.</summary>
     public bool KnowsMap { get; init; }
 
+    /// <inheritdoc cref="NodeTotals.OwnDrainedMove"/>
+    public uint DrainedMove { get; init; }
+
     public ReplicaFacts[] Replicas { get; init; } = [];
 
     public GroupDetails Groups { get; init; } = GroupDetails.None;

@@ -52,6 +52,7 @@ internal sealed class EngineStatusExchange(
         Written = storage.Log.CompletedThrough,
         IsUrgent = others.IsStatusUrgent,
         KnowsMap = node.Map is not null,
+        DrainedMove = totals.OwnDrainedMove,
         Replicas = [.. totals.OwnReplicas],
         Groups = role.DescribeGroups(),
         ElectionsWon = totals.OwnElectionsWon,

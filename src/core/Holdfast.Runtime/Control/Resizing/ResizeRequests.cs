@@ -1,0 +1,114 @@
+using System.Globalization;
+using Holdfast.Api;
+using Holdfast.Primitives;
+using Holdfast.Runtime.Control.Membership;
+using Holdfast.Wire.Control;
+
+namespace Holdfast.Runtime.Control.Resizing;
+
+/// <summary>Checks an operator's request for another number of partitions, and describes its effect.</summary>
+internal static class ResizeRequests
+{
+    /// <summary>The next map for a request.</summary>
+    /// <param name="change">The request.</param>
+    /// <param name="map">The newest map.</param>
+    /// <param name="proposed">The map that was last proposed for this request, if any.</param>
+    /// <param name="formation">The cluster's formation.</param>
+    /// <param name="view">The cluster as this node sees it.</param>
+    /// <param name="clusterMs">The cluster's time.</param>
+    public static WishResult Apply(
+        PlacementChange change, ClusterMap map, ClusterMap? proposed, Formation formation, ClusterView view, long clusterMs)
+    {
+        if (change.Partitions is not (>= 1 and <= SlotLayout.MaxPartitions and int partitions))
+        {
+            return WishResult.Refused(FaultCode.BadRequest, $"the number of partitions must be from 1 to {SlotLayout.MaxPartitions}");
+        }
+
+        if (change.MaxSlotBytes is < 1 or > Limits.MaxBatchBytes)
+        {
+            return WishResult.Refused(FaultCode.BadRequest, $"the size limit for a slot must be from 1 to {Limits.MaxBatchBytes} bytes");
+        }
+
+        if (!(view.FeatureLevel?.Active >= FeatureLevels.Resizing))
+        {
+            // A proxy of an older version stops by itself at that level.
+            return WishResult.Refused(
+                FaultCode.BadRequest, $"a resize needs feature level {FeatureLevels.Resizing}; upgrade all nodes and proxies first");
+        }
+
+        long maxSlotBytes = change.MaxSlotBytes ?? ResizePlan.DefaultMaxSlotBytes;
+        if (IsRecorded(map, proposed, partitions, maxSlotBytes))
+        {
+            return WishResult.Done;
+        }
+
+        ClusterMap next = ResizeMaps.Begin(map, formation, partitions, maxSlotBytes, clusterMs);
+        return !change.IsDryRun && FindRefusal(new ResizePlan(next), view) is { } refusal
+            ? WishResult.Refused(FaultCode.BadRequest, $"{refusal}")
+            : WishResult.Record(next);
+    }
+
+    /// <summary>Adds the details of a resize to the reply.</summary>
+    /// <param name="operation">The reply so far.</param>
+    /// <param name="map">The newest map.</param>
+    /// <param name="planned">In a dry run, the map that would be recorded. Otherwise null.</param>
+    /// <param name="view">The cluster as this node sees it.</param>
+    public static OperationView Describe(OperationView operation, ClusterMap map, ClusterMap? planned, ClusterView view)
+    {
+        if (ResizePlan.Of(planned ?? map) is not { } plan)
+        {
+            int count = map.Partitions.Count;
+            return operation with { Resize = new ResizeView { From = count, To = count, MaxSlotBytes = ResizePlan.DefaultMaxSlotBytes } };
+        }
+
+        ResizeView resize = plan.Describe(view.Partitions) with { Refusal = planned is null ? null : FindRefusal(plan, view) };
+        return operation with
+        {
+            Resize = resize,
+            Done = resize.SlotsMoved,
+            Total = resize.SlotsMoved + resize.SlotsLeft,
+            Bytes = resize.BytesLeft,
+            Error = resize.Refusal,
+        };
+    }
+
+    /// <summary>The same request after the end of a resize tries the heavy slots again, which may have shrunk.</summary>
+    private static bool IsRecorded(ClusterMap map, ClusterMap? proposed, int partitions, long maxSlotBytes)
+    {
+        if (ResizePlan.Of(map) is not { } plan)
+        {
+            return partitions == map.Partitions.Count;
+        }
+
+        ResizeRecord resize = map.Resize;
+        bool isSameLimit = resize.MaxSlotBytes == maxSlotBytes;
+        return resize.To == partitions
+            && (plan.SlotsLeft > 0 ? isSameLimit : resize.Heavy.Count == 0 || (isSameLimit && proposed?.Resize.Id <= resize.Id));
+    }
+
+    /// <summary>Names a node whose memory is too small for its replicas after the resize; null if all fit.</summary>
+    private static string? FindRefusal(ResizePlan plan, ClusterView view)
+    {
+        NodeView[] measured = [.. view.Nodes.Where(static node => node.State is NodeState.Up or NodeState.Draining)];
+        long BytesOn(NodeView node) =>
+            view.Partitions.Where(partition => partition.Replicas.Any(replica => replica.Node == node.Id)).Sum(static held => held.Bytes);
+
+        // A partition's size counts only keys and values, and memory also holds the structures around them.
+        double overhead = Math.Max(1, (double)measured.Sum(static node => node.MemoryBytes) / Math.Max(1, measured.Sum(BytesOn)));
+        double[] after = plan.BytesAfter(view.Partitions);
+        foreach (NodeView node in view.Nodes.Where(static node => node.MaxMemoryBytes > 0))
+        {
+            double bytes = after.Where((_, partition) => plan.Map.Wish.Partitions[partition].Nodes.Contains(node.Id)).Sum();
+            long growth = (long)((bytes - BytesOn(node)) * overhead);
+            if (bytes >= BytesOn(node) + 1 && node.MemoryBytes + growth > node.MaxMemoryBytes)
+            {
+                return string.Create(
+                    CultureInfo.InvariantCulture,
+                    $"with {Plural.Of((int)plan.Map.Resize.To, "partition")}, node {node.Id} would need about {node.MemoryBytes + growth} "
+                    + $"bytes of memory, but its --max-memory is {node.MaxMemoryBytes}; raise it, delete keys, or choose more partitions");
+            }
+        }
+
+        return null;
+    }
+}
