@@ -194,6 +194,12 @@ public sealed record PlantedBugs
     /// <summary>A write that fails to encode leaves its bytes in the buffer, and the next one is proposed without a check.</summary>
     public bool KeepsFailedCommands { get => Enabled && field; init; }
 
+    /// <summary>The target of a hand-over doesn't raise its revision above the source's.</summary>
+    public bool KeepsRevisionOnTake { get => Enabled && field; init; }
+
+    /// <summary>A snapshot in progress takes the keys of arriving slots for old ones, because their revisions are low.</summary>
+    public bool SnapshotsReturnedSlots { get => Enabled && field; init; }
+
     /// <summary>Called at points of the write path, where the simulator throws exceptions.</summary>
     public Action? FailurePoint { get => Enabled ? field : null; init; }
 }

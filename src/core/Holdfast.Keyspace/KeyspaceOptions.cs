@@ -26,7 +26,7 @@ public sealed record KeyspaceOptions
     /// <summary>The cluster-wide seed of key hashes, checksums and so of the order of <see cref="KeyspaceState.Scan"/>.</summary>
     public required ulong HashSeed { get; init; }
 
-    /// <summary>How many times the partition gets each limit that grows with its slots.</summary>
+    /// <summary>How many times the partition gets each limit that grows with its slots, until its first hand-over.</summary>
     public int LimitShares { get; init; } = 1;
 
     /// <summary>The longest key accepted, in bytes.</summary>

@@ -59,7 +59,8 @@ public sealed class KeyspaceState : IDisposable
         Effects = new EffectsRunner(Store, sessions, _reader, _operations);
         Batches = new BatchRunner(Store, sessions, Scope, _operations, Effects, new ListingRunner(Store, _reader, Lookahead));
         _transactions = new TransactionParticipant(Store, sessions, _locks, Batches, Effects, _deleter);
-        _commands = new CommandRunner(Store, sessions, _operations, Effects, Batches, _transactions, _deleter, _expiry, Eviction);
+        var handOvers = new HandOverRunner(Store, sessions, Locks);
+        _commands = new CommandRunner(Store, sessions, _operations, Effects, Batches, _transactions, _deleter, _expiry, Eviction, handOvers);
         _retries = new RetryFilter(sessions, Store, _commands);
         _transactions.LockPrepared();
     }
@@ -110,10 +111,10 @@ public sealed class KeyspaceState : IDisposable
     public Revision Revision => Store.Clock.Revision;
 
     /// <summary>The slots that it owns since its last hand-over; null before the first.</summary>
-    public SlotSet? Slots { get; internal set; }
+    public SlotSet? Slots => Store.Ownership?.Slots;
 
     /// <summary>The id of the last move that it took part in (<see cref="SlotLayout.VersionOf"/>).</summary>
-    public uint SlotVersion { get; internal set; }
+    public uint SlotVersion => Store.Ownership?.Version ?? 0;
 
     /// <summary>Group time in Unix ms: the highest timestamp applied. A key is absent from its deadline on, even if still stored.</summary>
     public ulong TimeMs => Store.Clock.TimeMs;
@@ -135,8 +136,8 @@ public sealed class KeyspaceState : IDisposable
         }
     }
 
-    /// <inheritdoc cref="KeyspaceOptions.LimitShares"/>
-    public int LimitShares => Store.Options.LimitShares;
+    /// <summary>How many times it gets the limits that are not part of the log's meaning. It follows the slots that it owns.</summary>
+    public int LimitShares => Store.LimitShares;
 
     /// <summary>The longest value: that of the options, unless a <see cref="CommandKind.ValueLimit"/> has raised it.</summary>
     public int MaxValueBytes => Store.MaxValueBytes;

@@ -26,6 +26,6 @@ public sealed class HistoryShareTests
         var map = new ClusterMap();
         map.Partitions.Add(Enumerable.Range(0, partitions).Select(_ => new PartitionPlacement()));
 
-        Assert.Equal(bytes, options.KeyspaceOptions(map, 1000).MaxHistoryBytes);
+        Assert.Equal(bytes, options.KeyspaceOptions(map, new ClusterSettings { Partitions = (uint)partitions }).MaxHistoryBytes);
     }
 }

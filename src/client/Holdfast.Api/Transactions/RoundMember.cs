@@ -7,8 +7,9 @@ namespace Holdfast.Api;
 /// One transaction's part in a step of a merged round (docs/adr/0057), read in place. <see cref="TransactionBody.Members"/> lists them
 /// in the order of their operations (little-endian):
 /// <code>
-/// index u16, operations u16, flags u8 (1 sequential, 2 session, 4 token, 8 continues, 16 stands alone),
-/// with 2: session u64, sequence u64, lowest open u64; with 4: token u8+bytes, fingerprint u64; with either: answer u32+bytes
+/// index u16, operations u16, flags u8 (1 sequential, 2 session, 4 token, 8 continues, 16 stands alone, 32 slot),
+/// with 2: session u64, sequence u64, lowest open u64; with 4: token u8+bytes, fingerprint u64, with 32: slot u16;
+/// with 2 or 4: answer u32+bytes
 /// </code>
 /// </summary>
 public ref struct RoundMember
@@ -18,6 +19,7 @@ public ref struct RoundMember
     private const byte TokenBit = 4;
     private const byte ContinuesBit = 8;
     private const byte StandsAloneBit = 16;
+    private const byte SlotBit = 32;
     private const int MaxFixedBytes = (2 * sizeof(ushort)) + 1 + (3 * sizeof(ulong)) + sizeof(uint);
 
     /// <summary>Its number in the round, which is the same in all partitions.</summary>
@@ -46,6 +48,9 @@ public ref struct RoundMember
     /// <summary>The fingerprint that belongs to <see cref="Token"/>.</summary>
     public ulong Fingerprint;
 
+    /// <summary>The slot that <see cref="Token"/> moves with. Zero also stands for an unknown one, as below feature level 19.</summary>
+    public Slot TokenSlot;
+
     /// <summary>With a session number or token: its results from the other partitions, to be kept for a retry.</summary>
     public ReadOnlySpan<byte> Answer;
 
@@ -62,7 +67,7 @@ public ref struct RoundMember
         writer.UInt16(Index);
         writer.UInt16(Operations);
         writer.Byte((byte)((IsSequential ? SequentialBit : 0) | (Continues ? ContinuesBit : 0) | (StandsAlone ? StandsAloneBit : 0)
-            | (!Session.IsNone ? SessionBit : !Token.IsEmpty ? TokenBit : 0)));
+            | (!Session.IsNone ? SessionBit : Token.IsEmpty ? 0 : TokenSlot == default ? TokenBit : TokenBit | SlotBit)));
         if (!Session.IsNone)
         {
             writer.UInt64(Session.Session);
@@ -73,6 +78,10 @@ public ref struct RoundMember
         {
             writer.Bytes8(Token);
             writer.UInt64(Fingerprint);
+            if (TokenSlot != default)
+            {
+                writer.UInt16(TokenSlot.Value);
+            }
         }
 
         if (IsKept)
@@ -97,10 +106,11 @@ public ref struct RoundMember
         {
             member.Session = new SessionNumber(reader.UInt64(), reader.UInt64(), reader.UInt64());
         }
-        else if (identity == TokenBit)
+        else if (identity is TokenBit or (TokenBit | SlotBit))
         {
             member.Token = reader.Bytes8();
             member.Fingerprint = reader.UInt64();
+            member.TokenSlot = identity == TokenBit ? default : new Slot((ushort)(reader.UInt16() % Slot.Count));
         }
 
         member.Answer = identity == 0 ? default : reader.Bytes32();

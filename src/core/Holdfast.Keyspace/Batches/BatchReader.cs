@@ -35,6 +35,12 @@ public static class BatchReader
             return false;
         }
 
+        // A key that a hand-over has brought may have a low revision, although it has changed.
+        if (since < keyspace.Store.Ownership?.TakenAt)
+        {
+            return true;
+        }
+
         var search = new Search(keyspace, since);
         for (var operations = new BatchOperations(batch.Value); !operations.IsAtEnd;)
         {

@@ -32,7 +32,7 @@ internal sealed class ListingRunner(RecordStore store, KeyReader reader, Command
     private KeyView View => new(store.Clock.Revision, store.Clock.ActingMs);
 
     /// <summary>The steps that the listings of one batch may take in slices.</summary>
-    public static long MaxSlicedSteps(KeyspaceOptions options) => SlicedStepsPerShare * options.LimitShares;
+    public static long MaxSlicedSteps(RecordStore store) => SlicedStepsPerShare * store.LimitShares;
 
     /// <summary>Starts a batch whose results may have this many bytes.</summary>
     public void Begin(int resultLimit) => (_steps, _room, _resultLimit) = (0, resultLimit, resultLimit);
@@ -106,7 +106,7 @@ internal sealed class ListingRunner(RecordStore store, KeyReader reader, Command
         }
 
         // Each match is looked up again without a pause, so too many are refused before that.
-        _steps += (walk.Steps / (MaxSlicedSteps(store.Options) / MaxSteps)) + filter.Steps + store.Undo.Images.Length
+        _steps += (walk.Steps / (MaxSlicedSteps(store) / MaxSteps)) + filter.Steps + store.Undo.Images.Length
             + ((long)walk.Keys.Count * WorkMeter.TreeSteps);
         ReadOnlySpan<byte> rest = walk.Keys.Payload;
         while (!IsOverLimit(names, steps: 0) && ListedNames.TryRead(ref rest, out ReadOnlySpan<byte> key))

@@ -243,6 +243,19 @@ public ref partial struct Command
     /// <summary>Frees results of a session. The body is a whole <see cref="SessionRelease"/>.</summary>
     public static Command ReleaseResults(ReadOnlySpan<byte> body) => new() { Kind = CommandKind.ReleaseResults, Value = body };
 
+    /// <summary>The first step of a hand-over. The result has the number of given slots, their size as its revision, and the parcel.</summary>
+    /// <param name="layout">An encoded <see cref="SlotLayout"/> with a move.</param>
+    /// <param name="goalBytes">No further slot is given that would take the size above this.</param>
+    /// <param name="maxBytes">Nothing is given if the first slot is larger, or if this is zero.</param>
+    public static Command GiveSlots(ReadOnlySpan<byte> layout, long goalBytes, long maxBytes) =>
+        new() { Kind = CommandKind.GiveSlots, Value = layout, Bound = new Revision((ulong)goalBytes), By = maxBytes };
+
+    /// <summary>The second step of a hand-over.</summary>
+    public static Command TakeSlots(ReadOnlySpan<byte> parcel) => new() { Kind = CommandKind.TakeSlots, Value = parcel };
+
+    /// <summary>The last step of a hand-over.</summary>
+    public static Command DropParcel(uint moveId) => new() { Kind = CommandKind.DropParcel, Limit = moveId };
+
     /// <summary>Asks all replicas to compare the states that they have after it.</summary>
     public static Command Compare() => new() { Kind = CommandKind.Compare };
 

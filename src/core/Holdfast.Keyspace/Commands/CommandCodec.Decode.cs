@@ -51,6 +51,7 @@ public static partial class CommandCodec
         _ = reader.Bytes((flags & CommandFlags.HasStamp) != CommandFlags.None ? sizeof(ulong) : 0u);
         _ = reader.Bytes((flags & CommandFlags.HasSession) != CommandFlags.None ? 3u * sizeof(ulong) : 0);
         _ = reader.Bytes((flags & CommandFlags.HasToken) != CommandFlags.None ? reader.Byte() + (ulong)sizeof(ulong) : 0);
+        _ = reader.Bytes((flags & CommandFlags.HasTokenSlot) != CommandFlags.None ? sizeof(ushort) : 0u);
         _ = reader.Bytes((flags & CommandFlags.HasResultLimit) != CommandFlags.None ? sizeof(uint) : 0u);
         _ = reader.Bytes((flags & CommandFlags.HasStart) != CommandFlags.None ? CommandStart.Bytes : 0u);
         return reader.Bytes((uint)reader.Remaining);
@@ -166,7 +167,7 @@ public static partial class CommandCodec
         bool known = inBatch
             ? BatchOperations.MayHold(command.Kind)
             : command.Kind is (>= CommandKind.Put and <= CommandKind.Batch) or (>= CommandKind.Touch and <= CommandKind.Evict)
-                or CommandKind.MarkAbsent or CommandKind.ValueLimit or CommandKind.ReleaseResults;
+                or CommandKind.MarkAbsent or CommandKind.ValueLimit or (>= CommandKind.ReleaseResults and <= CommandKind.DropParcel);
         if (!known)
         {
             return CommandError.UnknownKind;
@@ -175,7 +176,7 @@ public static partial class CommandCodec
         bool isBare = command.Kind is CommandKind.Level or CommandKind.Compare or CommandKind.Evict or CommandKind.ValueLimit;
         CommandFlags blocks = inBatch || isBare ? CommandFlags.None
             : command.Kind is CommandKind.Advance or CommandKind.Prepare or CommandKind.Finish or CommandKind.Resolve
-                or CommandKind.ReleaseResults ? CommandFlags.HasStamp
+                or (>= CommandKind.ReleaseResults and <= CommandKind.DropParcel) ? CommandFlags.HasStamp
             : CommandFlags.HasStamp | OriginFlags;
         blocks |= !inBatch && command.TakesResultLimit ? CommandFlags.HasResultLimit : CommandFlags.None;
         blocks |= !inBatch && command.RunsCalls ? CommandFlags.HasStart : CommandFlags.None;
@@ -219,7 +220,8 @@ public static partial class CommandCodec
         }
 
         bool isStamped = (command.Flags & CommandFlags.HasStamp) != CommandFlags.None;
-        if (!isStamped || present == OriginFlags || (isTouch && present != CommandFlags.HasSession))
+        bool isToken = (present & ~CommandFlags.HasTokenSlot) == CommandFlags.HasToken;
+        if (!isStamped || (present != CommandFlags.HasSession && (isTouch || !isToken)))
         {
             return CommandError.UnknownFlags;
         }
@@ -234,8 +236,9 @@ public static partial class CommandCodec
         {
             ReadOnlySpan<byte> token = reader.Bytes8();
             ulong fingerprint = reader.UInt64();
-            inRange = !token.IsEmpty;
-            command.Origin = inRange ? CommandOrigin.OfToken(token, fingerprint) : CommandOrigin.None;
+            ushort slot = present == CommandFlags.HasToken ? default : reader.UInt16();
+            inRange = !token.IsEmpty && slot < Slot.Count && (slot > 0 || present == CommandFlags.HasToken);
+            command.Origin = inRange ? CommandOrigin.OfToken(token, fingerprint, new Slot(slot)) : CommandOrigin.None;
         }
 
         return reader.Failed ? CommandError.Truncated : inRange ? CommandError.None : CommandError.OutOfRange;
@@ -257,6 +260,7 @@ public static partial class CommandCodec
                 return CommandError.None;
             case CommandKind.Advance:
             case CommandKind.Level:
+            case CommandKind.DropParcel:
                 command.Limit = reader.UInt32();
                 return command.Limit == 0 && !reader.Failed ? CommandError.OutOfRange : CommandError.None;
             case CommandKind.ValueLimit:
@@ -282,6 +286,16 @@ public static partial class CommandCodec
             case CommandKind.ReleaseResults:
                 command.Value = reader.Bytes((uint)reader.Remaining);
                 return SessionRelease.IsValid(command.Value) ? CommandError.None : CommandError.OutOfRange;
+            case CommandKind.GiveSlots:
+                (command.Bound, command.By) = (new Revision(reader.UInt64()), (long)reader.UInt64());
+                command.Value = reader.Bytes((uint)reader.Remaining);
+                return reader.Failed ? CommandError.Truncated
+                    : ((long)command.Bound.Value | command.By) >= 0 && SlotLayout.TryRead(command.Value, out SlotLayout? layout)
+                        && layout.Move is not null ? CommandError.None
+                    : CommandError.OutOfRange;
+            case CommandKind.TakeSlots:
+                command.Value = reader.Bytes((uint)reader.Remaining);
+                return !validatesContent || Parcel.IsIntact(command.Value) ? CommandError.None : CommandError.OutOfRange;
             case CommandKind.Listing:
                 command.Value = reader.Bytes((uint)reader.Remaining);
                 return ListingQuery.TryRead(command.Value, out _) ? CommandError.None : CommandError.OutOfRange;

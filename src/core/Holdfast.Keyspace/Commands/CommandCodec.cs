@@ -36,7 +36,7 @@ public enum CommandError
 /// <code>
 /// block 8    stamp u64
 /// block 9    session u64, sequence u64, lowest open u64
-/// block 10   token u8+bytes, fingerprint u64
+/// block 10   token u8+bytes, fingerprint u64, with flag 13: slot u16
 /// block 11   result limit u32
 /// block 12   start time u64, digest of revisions u64
 ///
@@ -60,6 +60,9 @@ public enum CommandError
 /// evict      u32+bytes: for each key slot u16, revision u64, key u16+bytes
 /// mark absent   slot u16, key u16+bytes
 /// release    body                                            see SessionRelease; it may have block 8
+/// give       goal bytes u64, most bytes u64, layout          see SlotLayout; this and the next two may have block 8
+/// take       parcel                                          see Parcel
+/// drop parcel   move u32
 ///
 /// get        slot u16, key u16+bytes
 /// measure    slot u16, key u16+bytes
@@ -72,7 +75,7 @@ public enum CommandError
 /// The revision is there when the condition is on one, the expiry when the flags say so: a deadline or a time to live. Blocks 9
 /// and 10 go with block 8 alone, not with each other, and not with an advance; a touch always has block 9, a level, a compare and an evict none. The steps of a
 /// transaction have block 8, and only a decision another one. Blocks 11 and 12 go only with a call, a batch,
-/// a prepare or a decision. Blocks 13..15 are kept for others.
+/// a prepare or a decision. Blocks 14 and 15 are kept for others.
 /// </summary>
 public static partial class CommandCodec
 {
@@ -83,7 +86,7 @@ public static partial class CommandCodec
 
     private const CommandFlags ExpiryFlags = CommandFlags.HasDeadline | CommandFlags.HasTimeToLive | CommandFlags.KeepDeadline;
 
-    private const CommandFlags OriginFlags = CommandFlags.HasSession | CommandFlags.HasToken;
+    private const CommandFlags OriginFlags = CommandFlags.HasSession | CommandFlags.HasToken | CommandFlags.HasTokenSlot;
 
     /// <summary>How many bytes <see cref="Encode(in Command, Span{byte})"/> writes.</summary>
     public static int SizeOf(in Command command) => HeaderSize + SizeOfBlocks(command) + command.Kind switch
@@ -96,7 +99,10 @@ public static partial class CommandCodec
         CommandKind.Clear => sizeof(uint) + sizeof(ulong) + SizeOfKey(command.Key) + SizeOfKey(command.End),
         CommandKind.Flush or CommandKind.Touch or CommandKind.Compare => 0,
         CommandKind.Expire => sizeof(ushort) + sizeof(byte) + SizeOf(command.Lifetime) + SizeOfKey(command.Key),
-        CommandKind.Advance or CommandKind.Level or CommandKind.FlushDatabase or CommandKind.ValueLimit => sizeof(uint),
+        CommandKind.Advance or CommandKind.Level or CommandKind.FlushDatabase or CommandKind.ValueLimit or CommandKind.DropParcel =>
+            sizeof(uint),
+        CommandKind.GiveSlots => (2 * sizeof(ulong)) + command.Value.Length,
+        CommandKind.TakeSlots => command.Value.Length,
         CommandKind.Skip => sizeof(ulong),
         CommandKind.Evict => sizeof(uint) + command.Value.Length,
         CommandKind.Batch => sizeof(byte) + StoredBatch.SizeOfCount(command.Limit) + sizeof(uint) + command.Value.Length,
@@ -114,6 +120,10 @@ public static partial class CommandCodec
     /// <summary>Whether a stored command is a flush outside a transaction.</summary>
     public static bool IsFlush(ReadOnlySpan<byte> command) =>
         command is [_, (byte)CommandKind.Flush or (byte)CommandKind.FlushDatabase, ..];
+
+    /// <summary>Whether a stored command may change the slots of its partition.</summary>
+    public static bool MovesSlots(ReadOnlySpan<byte> command) =>
+        command is [_, (byte)CommandKind.GiveSlots or (byte)CommandKind.TakeSlots, ..];
 
     /// <summary>Writes a command.</summary>
     public static void Encode(in Command command, IBufferWriter<byte> output) =>
@@ -143,10 +153,16 @@ public static partial class CommandCodec
             case CommandKind.Level:
             case CommandKind.ValueLimit:
             case CommandKind.FlushDatabase:
+            case CommandKind.DropParcel:
                 writer.UInt32(command.Limit);
                 break;
             case CommandKind.Skip:
                 writer.UInt64(command.Bound.Value);
+                break;
+            case CommandKind.GiveSlots:
+                writer.UInt64(command.Bound.Value);
+                writer.UInt64((ulong)command.By);
+                writer.Bytes(command.Value);
                 break;
             case CommandKind.Evict:
                 writer.Bytes32(command.Value);
@@ -162,6 +178,7 @@ public static partial class CommandCodec
                 break;
             case (>= CommandKind.Prepare and <= CommandKind.Resolve) or CommandKind.Effects or CommandKind.Listing:
             case CommandKind.ReleaseResults:
+            case CommandKind.TakeSlots:
                 writer.Bytes(command.Value);
                 break;
             default:
@@ -193,6 +210,10 @@ public static partial class CommandCodec
         {
             writer.Bytes8(origin.Token);
             writer.UInt64(origin.Fingerprint);
+            if (origin.Slot != default)
+            {
+                writer.UInt16(origin.Slot.Value);
+            }
         }
 
         if (command.ResultLimit != 0)
@@ -250,6 +271,7 @@ public static partial class CommandCodec
         | command.Origin.Kind switch
         {
             CommandOriginKind.Session => CommandFlags.HasSession,
+            CommandOriginKind.Token when command.Origin.Slot != default => CommandFlags.HasToken | CommandFlags.HasTokenSlot,
             CommandOriginKind.Token => CommandFlags.HasToken,
             _ => CommandFlags.None,
         }
@@ -266,7 +288,8 @@ public static partial class CommandCodec
     private static int SizeOfBlocks(in Command command) => (command.StampMs == 0 ? 0 : sizeof(ulong)) + command.Origin.Kind switch
     {
         CommandOriginKind.Session => 3 * sizeof(ulong),
-        CommandOriginKind.Token => sizeof(byte) + command.Origin.Token.Length + sizeof(ulong),
+        CommandOriginKind.Token => sizeof(byte) + command.Origin.Token.Length + sizeof(ulong)
+            + (command.Origin.Slot == default ? 0 : sizeof(ushort)),
         _ => 0,
     } + (command.ResultLimit == 0 ? 0 : sizeof(uint)) + (command.Start is null ? 0 : CommandStart.Bytes);
 

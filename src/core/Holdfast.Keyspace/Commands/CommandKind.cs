@@ -92,6 +92,15 @@ public enum CommandKind : byte
 
     /// <summary>Frees the results that a <see cref="SessionRelease"/> closes. Never in a batch.</summary>
     ReleaseResults = 30,
+
+    /// <summary>Moves the keys of some slots into a <see cref="Parcel"/>, and gives the slots up. Never in a batch.</summary>
+    GiveSlots = 31,
+
+    /// <summary>Inserts the keys of a <see cref="Parcel"/>, and takes their slots. Never in a batch.</summary>
+    TakeSlots = 32,
+
+    /// <summary>Frees the <see cref="Parcel"/> of a move. Never in a batch.</summary>
+    DropParcel = 33,
 }
 
 /// <summary>
@@ -150,4 +159,7 @@ public enum CommandFlags : ushort
 
     /// <summary>A block holds <see cref="Command.Start"/>.</summary>
     HasStart = 1 << 12,
+
+    /// <summary>The block of the idempotency token ends with <see cref="CommandOrigin.Slot"/>.</summary>
+    HasTokenSlot = 1 << 13,
 }

@@ -208,6 +208,28 @@ public sealed class CutSet
         }
     }
 
+    /// <summary>Called before the records of some slots are removed for a hand-over.</summary>
+    internal void BeforeDeparture(SlotRange slots)
+    {
+        foreach (KeyspaceCut cut in _cuts.Values.Where(cut => cut.Table == _tables.Current))
+        {
+            (cut.Departed ??= new()).Add(slots);
+        }
+    }
+
+    /// <summary>Hides arriving slots from the cuts. A cut that has copies from their earlier stay is lost.</summary>
+    internal void BeforeArrival(SlotRange slots)
+    {
+        foreach ((TransactionId id, KeyspaceCut cut) in _cuts.Where(pair => pair.Value.Table == _tables.Current))
+        {
+            (cut.Arrived ??= new()).Add(slots);
+            if (cut.Departed?.Overlaps(slots) == true)
+            {
+                Lose(id, cut);
+            }
+        }
+    }
+
     internal void AfterRollBack()
     {
         foreach (KeyspaceCut cut in _cuts.Values)

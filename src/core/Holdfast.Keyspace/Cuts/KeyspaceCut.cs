@@ -49,7 +49,13 @@ internal sealed class KeyspaceCut
     /// <summary>Selects the records that it covers; null for all.</summary>
     public Predicate<Record>? Filter { get; init; }
 
-    public KeyView View => new(Revision, TimeMs);
+    /// <summary>The slots that the table has given up since that moment, if any.</summary>
+    public SlotMask? Departed { get; set; }
+
+    /// <summary>The slots that it has gained, if any.</summary>
+    public SlotMask? Arrived { get; set; }
+
+    public KeyView View => new(Revision, TimeMs) { Arrived = Arrived };
 
     /// <summary>The records that were kept, in the order of their keys.</summary>
     public TreeCursor Kept => _kept.Seek(default, exclusive: false);
@@ -59,7 +65,7 @@ internal sealed class KeyspaceCut
 
     /// <summary>Whether a record that is about to change or go still has to be read here.</summary>
     public bool Needs(Record record) =>
-        record.Revision <= Revision && record.Key.SequenceCompareTo(_reached) >= 0 && Filter?.Invoke(record) != false
+        View.Includes(record) && record.Key.SequenceCompareTo(_reached) >= 0 && Filter?.Invoke(record) != false
         && FindEdited(record.Key) is null;
 
     /// <summary>Keeps a copy of a record that <see cref="Needs"/> says it needs.</summary>
@@ -131,7 +137,7 @@ internal sealed class KeyspaceCut
     /// <summary>The record that a key had at that moment; none if it had none.</summary>
     public Record Find(Slot slot, ReadOnlySpan<byte> key) =>
         _kept.Seek(key, exclusive: false).Current is { IsNone: false } kept && kept.Key.SequenceEqual(key) ? kept
-        : Table.Find(slot, key) is { IsNone: false } record && record.Revision <= Revision ? record
+        : Table.Find(slot, key) is { IsNone: false } record && View.Includes(record) ? record
         : Record.None;
 
     /// <summary>The first record at a key, or after it when exclusive. Those that are newer than the cut are to be passed over.</summary>

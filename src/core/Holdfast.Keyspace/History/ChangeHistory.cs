@@ -157,6 +157,17 @@ internal sealed unsafe partial class ChangeHistory
         (change.Fields.Kind, change.Fields.DeadlineMs) = (ChangeKind.Events, 0);
     }
 
+    /// <summary>Adds the marker of a hand-over. Only a marker may skip revisions.</summary>
+    public void AddMarker(Revision revision, SlotMarker marker, ulong timeMs)
+    {
+        SkipBefore(revision);
+        Change change = AddBytes(slot: default, key: [], marker.ToBytes(), revision, Change.StampOf(timeMs, default), transaction: default);
+        (change.Fields.Kind, change.Fields.DeadlineMs) = (ChangeKind.Slots, 0);
+    }
+
+    /// <summary>Lets the next change, a marker, have a later revision. The earlier changes are kept.</summary>
+    public void SkipBefore(Revision marker) => Last = new Revision(marker.Value - 1);
+
     /// <summary>Adds the edit that has emptied a collection, if subkey notifications need it. The deletion must follow.</summary>
     public void AddFinalEdit(CollectionEdit edit, ulong timeMs)
     {

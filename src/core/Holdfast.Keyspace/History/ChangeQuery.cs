@@ -13,7 +13,7 @@ public readonly ref struct ChangeQuery
     /// <summary>The revision after which to begin.</summary>
     public Revision After { get; init; }
 
-    /// <summary>What keys begin with; a flush, which concerns all keys, is always given.</summary>
+    /// <summary>What keys begin with; a flush and the marker of a hand-over are always given.</summary>
     public ReadOnlySpan<byte> Prefix { get; init; }
 
     /// <summary>Whether entries of the kind <see cref="Api.ChangeKind.Events"/> are included.</summary>

@@ -38,8 +38,8 @@ internal sealed unsafe class ChangeReader(ChangeBlocks blocks)
 
             through = change.Revision;
             scanned += change.Size;
-            if ((change.Fields.Kind == ChangeKind.Flush || change.Key.StartsWith(query.Prefix)) && !IsSuperseded(change)
-                && (query.WithEvents || change.Fields.Kind != ChangeKind.Events))
+            if ((change.Fields.Kind is ChangeKind.Flush or ChangeKind.Slots || change.Key.StartsWith(query.Prefix))
+                && !IsSuperseded(change) && (query.WithEvents || change.Fields.Kind != ChangeKind.Events))
             {
                 bool hasValue = change.Fields.Kind != ChangeKind.Put || change.Fields.ValueLength <= query.MaxStringBytes;
                 visitor.Visit(new ChangeView(change, hasValue ? _values : null));

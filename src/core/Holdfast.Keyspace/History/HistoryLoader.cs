@@ -45,6 +45,11 @@ internal sealed unsafe class HistoryLoader(ChangeHistory history, long maxBytes)
     /// </summary>
     public bool Begin(in SnapshotChangeHead head, ReadOnlySpan<byte> key, in SnapshotBeginning limit)
     {
+        if (head.Kind == ChangeKind.Slots && head.Revision > history.Last)
+        {
+            history.SkipBefore(head.Revision);
+        }
+
         Check(head, limit);
         bool isLong = head.Base != Revision.None || ChangeHistory.HasLongKey(key)
             || (head.Kind is ChangeKind.Put or ChangeKind.Edit or ChangeKind.Events
@@ -180,6 +185,8 @@ internal sealed unsafe class HistoryLoader(ChangeHistory history, long maxBytes)
                 hasKey && head.ValueLength is > 0 and <= KeyspaceOptions.MaxValueBytesLimit && head.Base == Revision.None,
             ChangeKind.Delete or ChangeKind.Expire or ChangeKind.Evict => hasKey && head is { ValueLength: 0, DeadlineMs: 0, Base.Value: 0 },
             ChangeKind.Flush => head is { KeyLength: 0, ValueLength: 0, DeadlineMs: 0, Base.Value: 0 },
+            ChangeKind.Slots =>
+                limit.Rules.HasHandOvers && head is { KeyLength: 0, ValueLength: SlotMove.Size + sizeof(ulong), DeadlineMs: 0, Base.Value: 0 },
             _ => false,
         };
         isWellFormed &= limit.Rules.RecordsCauses || (head.Stamp == head.TimeMs && head.Kind != ChangeKind.Events);

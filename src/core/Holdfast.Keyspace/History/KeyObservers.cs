@@ -8,7 +8,7 @@ public interface IKeyObserver
     /// <summary>
     /// Called after the whole entry is applied, once for each of its changes, in order. Changes that were undone are not reported.
     /// </summary>
-    /// <param name="key">The key, valid during the call. It is empty for <see cref="ChangeKind.Flush"/>, which deletes all keys.</param>
+    /// <param name="key">The key, valid during the call. It is empty for a flush and for the marker of a hand-over.</param>
     /// <param name="kind">What happened to the key.</param>
     void KeyChanged(ReadOnlySpan<byte> key, ChangeKind kind);
 }

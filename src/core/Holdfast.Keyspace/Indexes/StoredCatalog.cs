@@ -25,11 +25,11 @@ internal sealed class StoredCatalog(SessionTable sessions)
     {
         if (_pending is { } next)
         {
-            Store(next);
+            Replace(next);
         }
     }
 
-    public void Clear() => Store(IndexCatalog.Empty);
+    public void Clear() => Replace(IndexCatalog.Empty);
 
     private static ApplyStatus SetIndexes(ref CallContext call)
     {
@@ -50,7 +50,7 @@ internal sealed class StoredCatalog(SessionTable sessions)
         return ApplyStatus.Applied;
     }
 
-    private void Store(IndexCatalog next)
+    public void Replace(IndexCatalog next)
     {
         if (next.Entries.Count > 0)
         {

@@ -294,7 +294,7 @@ public sealed class CommandLookahead
         }
 
         if (_walks.Find(static walk => !walk.IsDone) is not { } next
-            || _walks.Sum(static walk => walk.Steps) > ListingRunner.MaxSlicedSteps(_store.Options))
+            || _walks.Sum(static walk => walk.Steps) > ListingRunner.MaxSlicedSteps(_store))
         {
             ExpectKeptResults();
             return _staged is { IsReady: false } ? _staged.Step() && _memory.IsReady : _memory.Step();

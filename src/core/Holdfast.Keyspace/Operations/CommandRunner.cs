@@ -14,7 +14,8 @@ internal sealed class CommandRunner(
     TransactionParticipant transactions,
     BulkDeleter deleter,
     ExpirySweep expiry,
-    KeyEvictor evictor)
+    KeyEvictor evictor,
+    HandOverRunner handOvers)
 {
     public void Execute(in Command command, ref ApplyResult result, IBufferWriter<byte>? batchResults)
     {
@@ -82,7 +83,8 @@ internal sealed class CommandRunner(
                 transactions.Resolve(command, ref result);
                 break;
             case CommandKind.MarkAbsent:
-                store.Marks.Mark(command.Key, store.LocateVisible(command.Slot, command.Key).Record, clock.TimeMs, ref result);
+                Record present = store.LocateVisible(command.Slot, command.Key).Record;
+                store.Marks.Mark(command.Slot, command.Key, present, clock.TimeMs, ref result);
                 break;
             case CommandKind.Touch:
             case CommandKind.Compare:
@@ -98,6 +100,16 @@ internal sealed class CommandRunner(
                 break;
             case CommandKind.ValueLimit:
                 store.MaxValueBytes = sessions.ValueLimit = Math.Max(store.MaxValueBytes, (int)command.Limit);
+                result.Revision = before;
+                break;
+            case CommandKind.GiveSlots:
+                handOvers.Give(command, ref result);
+                break;
+            case CommandKind.TakeSlots:
+                RaiseLevel(handOvers.Take(command, ref result));
+                break;
+            case CommandKind.DropParcel:
+                handOvers.Drop(command.Limit);
                 result.Revision = before;
                 break;
             case CommandKind.Skip:

@@ -11,6 +11,9 @@ internal readonly record struct KeyView(Revision Through, ulong TimeMs)
     /// <summary>Whether spaces are shown, for backups. Their drafts never are.</summary>
     public bool WithSpaces { get; init; }
 
+    /// <summary>The slots that have arrived since that revision, if any.</summary>
+    public SlotMask? Arrived { get; init; }
+
     /// <summary>Shows expired keys too, for operations that delete keys or count the stored ones.</summary>
     public static KeyView OfStored(Revision through) => new(through, TimeMs: 0);
 
@@ -20,8 +23,11 @@ internal readonly record struct KeyView(Revision Through, ulong TimeMs)
     /// <summary>Whether a lookup finds a record of any revision.</summary>
     public static bool Shows(Record record, ulong timeMs) => IsVisible(record) && !record.IsPast(timeMs);
 
+    /// <summary>Whether a record was stored here, as it is, at that revision.</summary>
+    public bool Includes(Record record) => record.Revision <= Through && Arrived?.Contains(record.Slot) != true;
+
     public bool Shows(Record record) =>
-        record.Revision <= Through && !record.IsPast(TimeMs) && (IsVisible(record) || (WithSpaces && SpaceName.IsKey(record.Key)));
+        Includes(record) && !record.IsPast(TimeMs) && (IsVisible(record) || (WithSpaces && SpaceName.IsKey(record.Key)));
 
     public KeyCursor<TCursor> Over<TCursor>(TCursor records)
         where TCursor : struct, IRecordCursor => new(records, this);

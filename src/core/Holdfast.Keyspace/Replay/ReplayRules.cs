@@ -7,7 +7,7 @@ namespace Holdfast.Keyspace;
 /// if it only failed, so these never change. Below <see cref="FeatureLevels.Oldest"/>, they only serve to replay stored logs.
 /// </summary>
 /// <param name="Level">The partition's feature level.</param>
-/// <param name="Shares">Its <see cref="KeyspaceOptions.LimitShares"/>.</param>
+/// <param name="Shares">The most limit shares that it has had. Stored results stay when slots leave, so their limit must not fall.</param>
 internal readonly record struct ReplayRules(uint Level, int Shares = 1)
 {
     /// <summary>How many times the partition gets the limits for stored results and absence marks.</summary>
@@ -93,4 +93,7 @@ internal readonly record struct ReplayRules(uint Level, int Shares = 1)
 
     /// <summary>An absent space starts at the <see cref="RecordStore.SpaceFloor"/>.</summary>
     public bool HasSpaceFloor => Level >= FeatureLevels.SpaceFloor;
+
+    /// <summary>Slots can move: the history may have markers, and absence marks name their slots.</summary>
+    public bool HasHandOvers => Level >= FeatureLevels.Resizing;
 }

@@ -57,6 +57,9 @@ public enum ApplyStatus : byte
     /// A limit aborted a batch. The failed operation's result names the limit. Without such a result, the reply would be too long.
     /// </summary>
     LimitExceeded = 15,
+
+    /// <summary>A step of a hand-over can't be applied yet: <see cref="ApplyResult.Payload"/> says why.</summary>
+    Busy = 16,
 }
 
 /// <summary>

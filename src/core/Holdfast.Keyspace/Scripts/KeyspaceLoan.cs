@@ -11,6 +11,7 @@ public sealed class KeyspaceLoan : IDisposable
     private readonly RecordTable _table;
     private readonly Action _recall;
     private readonly List<Record> _pinned = [];
+    private SlotMask? _arrived;
 
     /// <summary>Starts a loan.</summary>
     /// <param name="lender">The keyspace that lends.</param>
@@ -26,6 +27,9 @@ public sealed class KeyspaceLoan : IDisposable
 
     /// <summary>The lender's revision when the loan started.</summary>
     public Revision Start { get; }
+
+    /// <summary>Whether a slot has come to the lender since <see cref="Start"/>. Its keys are then newer, whatever their revisions.</summary>
+    public bool HasArrived(Slot slot) => _arrived?.Contains(slot) == true;
 
     /// <summary>Keeps the blocks of one of the lender's values until the loan ends.</summary>
     public void Pin(in ValueView value)
@@ -43,6 +47,8 @@ public sealed class KeyspaceLoan : IDisposable
         _pinned.Clear();
         _table.Loan = null;
     }
+
+    internal void Exclude(SlotRange slots) => (_arrived ??= new()).Add(slots);
 
     internal void Recall()
     {

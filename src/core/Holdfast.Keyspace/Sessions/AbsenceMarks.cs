@@ -11,8 +11,8 @@ namespace Holdfast.Keyspace;
 /// </summary>
 /// <remarks>
 /// Marks are records of the <see cref="SessionTable"/>, which puts them in snapshots and checksums, and removes them at their deadlines.
-/// They are stored under the key's 64-bit hash. A collision can abort a transaction, but can't hide a change. The constants are part of
-/// what the log means: they never change.
+/// They are stored under the key's 64-bit hash. A collision can abort a transaction, but can't hide a change. The value is the mark
+/// (u64) and, from level 19 on, the slot that it moves with (u16). The constants are part of what the log means: they never change.
 /// </remarks>
 public sealed class AbsenceMarks
 {
@@ -52,8 +52,15 @@ public sealed class AbsenceMarks
     /// <summary>Whether a key has lost a mark permanently. A replica that is behind may not have seen the mark yet.</summary>
     public bool HasLost(ReadOnlySpan<byte> key, Revision mark) => mark <= Table.Changes && Of(key) != mark;
 
+    internal static bool IsWellFormed(ReadOnlySpan<byte> value) => value.Length == sizeof(ulong)
+        || (value.Length == sizeof(ulong) + sizeof(ushort) && BinaryPrimitives.ReadUInt16LittleEndian(value[sizeof(ulong)..]) < Slot.Count);
+
+    /// <summary>The slot of a stored mark's key; null if it is unknown.</summary>
+    internal static Slot? SlotOf(Record mark) =>
+        BinaryPrimitives.TryReadUInt16LittleEndian(mark.Value[sizeof(ulong)..], out ushort slot) ? new Slot(slot) : null;
+
     /// <summary>Applies <see cref="CommandKind.MarkAbsent"/> to a key, given its record if it has one.</summary>
-    internal void Mark(ReadOnlySpan<byte> key, Record present, ulong timeMs, ref ApplyResult result)
+    internal void Mark(Slot slot, ReadOnlySpan<byte> key, Record present, ulong timeMs, ref ApplyResult result)
     {
         if (!present.IsNone)
         {
@@ -74,7 +81,12 @@ public sealed class AbsenceMarks
         // The extra eighth lets the next watchers of the key share the mark without renewing it.
         ulong deadlineMs = Lifetime.After(LifeMs + (LifeMs / 8)).DeadlineAt(timeMs, present: 0);
         result.Revision = old.IsNone ? Table.Changes.Next : MarkIn(old);
-        Table.StoreAbsence(hash, old, result.Revision, old.IsNone ? deadlineMs : Math.Max(deadlineMs, old.DeadlineMs));
+        Span<byte> name = stackalloc byte[SessionKey.AbsenceSize];
+        Span<byte> value = stackalloc byte[sizeof(ulong) + sizeof(ushort)];
+        SessionKey.WriteAbsence(name, hash);
+        BinaryPrimitives.WriteUInt64LittleEndian(value, result.Revision.Value);
+        BinaryPrimitives.WriteUInt16LittleEndian(value[sizeof(ulong)..], slot.Value);
+        Table.Put(name, Table.Rules.HasHandOvers ? value : value[..sizeof(ulong)], Math.Max(deadlineMs, old.IsNone ? 0 : old.DeadlineMs));
     }
 
     /// <summary>Whether an absent key meets a check.</summary>

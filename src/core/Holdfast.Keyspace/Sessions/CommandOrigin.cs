@@ -59,6 +59,9 @@ public readonly ref struct CommandOrigin
     /// <summary>The idempotency token.</summary>
     public ReadOnlySpan<byte> Token { get; }
 
+    /// <summary>The slot that the token moves with: that of its request's key. Zero also stands for an unknown one.</summary>
+    public Slot Slot { get; private init; }
+
     /// <summary>A hash of the whole request that came with the token, so that a token used for another is noticed.</summary>
     public ulong Fingerprint => Kind == CommandOriginKind.Token ? _idOrFingerprint : 0;
 
@@ -72,10 +75,10 @@ public readonly ref struct CommandOrigin
 
     /// <summary>A command with an idempotency token.</summary>
     /// <exception cref="InvariantViolationException">The token is empty or longer than <see cref="MaxTokenBytes"/>.</exception>
-    public static CommandOrigin OfToken(ReadOnlySpan<byte> token, ulong fingerprint)
+    public static CommandOrigin OfToken(ReadOnlySpan<byte> token, ulong fingerprint, Slot slot = default)
     {
         Invariant.Require(token.Length is >= 1 and <= MaxTokenBytes, "an idempotency token has 1..255 bytes");
-        return new CommandOrigin(CommandOriginKind.Token, fingerprint, 0, 0, token);
+        return new CommandOrigin(CommandOriginKind.Token, fingerprint, 0, 0, token) { Slot = slot };
     }
 
     internal static bool TryMakeSession(ulong id, ulong sequence, ulong lowestOpen, out CommandOrigin origin)

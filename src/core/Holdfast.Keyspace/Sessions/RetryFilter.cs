@@ -94,7 +94,7 @@ internal sealed class RetryFilter(SessionTable sessions, RecordStore store, Comm
         }
         else if (TryExecute(command, ref result))
         {
-            sessions.Keep(call, command.Origin.Fingerprint, _clock.TimeMs, result, Buffer.WrittenSpan);
+            sessions.Keep(call, command.Origin.Slot, command.Origin.Fingerprint, _clock.TimeMs, result, Buffer.WrittenSpan);
             PassResults(batchResults);
         }
     }

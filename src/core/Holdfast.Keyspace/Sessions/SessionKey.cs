@@ -18,6 +18,8 @@ namespace Holdfast.Keyspace;
 /// value limit  6 u8
 /// pending flush  7 u8
 /// index definitions  8 u8
+/// slots    9 u8
+/// parcel   10 u8
 /// </code>
 /// </summary>
 internal static class SessionKey
@@ -35,6 +37,8 @@ internal static class SessionKey
     private const byte ValueLimitMark = 6;
     private const byte FlushMark = 7;
     private const byte IndexesMark = 8;
+    private const byte SlotsMark = 9;
+    private const byte ParcelMark = 10;
 
     public const int AbsenceSize = 1 + sizeof(ulong);
     public const int TransactionSize = 1 + TransactionId.Size;
@@ -51,6 +55,12 @@ internal static class SessionKey
 
     /// <summary>The key of the <see cref="StoredCatalog"/>, unless that is empty.</summary>
     public static ReadOnlySpan<byte> Indexes => [IndexesMark];
+
+    /// <summary>The key of the <see cref="SlotOwnership"/>, from the first hand-over on.</summary>
+    public static ReadOnlySpan<byte> Slots => [SlotsMark];
+
+    /// <summary>The key of a source's parcel, until it is dropped.</summary>
+    public static ReadOnlySpan<byte> Parcel => [ParcelMark];
 
     /// <summary>Writes the key of a result of its own, which begins with its block's and that with its session's.</summary>
     public static void WriteResult(Span<byte> key, ulong id, ulong sequence)

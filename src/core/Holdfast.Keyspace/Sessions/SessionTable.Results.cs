@@ -94,8 +94,7 @@ internal sealed partial class SessionTable
     {
         Span<byte> key = stackalloc byte[SessionKey.ResultSize];
         SessionKey.WriteResult(key, call.Recent.Id, call.Sequence);
-        KeyPlace place = State.PlaceOf(Slot, key);
-        Store(place, key, State.Find(place, Slot, key), deadlineMs: 0, default, result, batchResults);
+        Store(Slot, key, deadlineMs: 0, default, result, batchResults);
     }
 
     // Frees blocks and results that are closed, so many at most. Returns the number up to which nothing more can be freed.

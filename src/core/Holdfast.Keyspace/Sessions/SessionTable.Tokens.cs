@@ -13,21 +13,25 @@ internal sealed partial class SessionTable
 
     private ulong TokenLifeMs => LifeMs + (Rules.HasTokenMargin ? TokenMarginMs : 0);
 
-    /// <summary>Finds what is stored under a token's key.</summary>
+    /// <summary>Finds what is stored under a token's key, in whichever slot.</summary>
     public TokenCall Find(ReadOnlySpan<byte> key, ulong timeMs)
     {
-        KeyPlace place = State.PlaceOf(Slot, key);
-        Record stored = State.Find(place, Slot, key);
-        return new TokenCall { Key = key, Place = place, Stored = stored, IsKept = !stored.IsNone && !stored.IsPast(timeMs) };
+        Record stored = State.FindByName(key);
+        return new TokenCall { Key = key, Stored = stored, IsKept = !stored.IsNone && !stored.IsPast(timeMs) };
     }
 
-    /// <summary>Keeps the result of a command that was carried out.</summary>
+    /// <summary>Keeps the result of a command that was carried out. Its slot lets a hand-over find it.</summary>
     public void Keep(
-        in TokenCall call, ulong fingerprint, ulong timeMs, in ApplyResult result, ReadOnlySpan<byte> batchResults)
+        in TokenCall call, Slot slot, ulong fingerprint, ulong timeMs, in ApplyResult result, ReadOnlySpan<byte> batchResults)
     {
         Span<byte> bytes = stackalloc byte[FingerprintSize];
         BinaryPrimitives.WriteUInt64LittleEndian(bytes, fingerprint);
-        Store(call.Place, call.Key, call.Stored, Later(timeMs, TokenLifeMs), bytes, result, batchResults);
+        if (!call.Stored.IsNone)
+        {
+            Remove(call.Stored);
+        }
+
+        Store(slot, call.Key, Later(timeMs, TokenLifeMs), bytes, result, batchResults);
     }
 }
 
@@ -35,7 +39,6 @@ internal sealed partial class SessionTable
 internal ref struct TokenCall
 {
     public ReadOnlySpan<byte> Key;
-    public KeyPlace Place;
 
     /// <summary>What is stored under the key, and whether that still counts.</summary>
     public Record Stored;

@@ -43,7 +43,8 @@ internal sealed partial class SessionTable(RecordTable state, Revision changes)
     // More than all that a command may add beside what its result holds of keys and values: a session, a block, and a result or a token.
     private const int Reserve = 1024;
 
-    private const int AbsenceBytes = SessionKey.AbsenceSize + sizeof(ulong) + RecordCost;
+    // The bytes of absence marks and of a parcel.
+    private long _otherBytes;
 
     private long _largeResultBytes;
     private long _largeTransactionBytes;
@@ -80,7 +81,7 @@ internal sealed partial class SessionTable(RecordTable state, Revision changes)
     public long AbsenceCount { get; private set; }
 
     /// <summary>The logical bytes held of sessions and tokens, which are limited: the same on all replicas.</summary>
-    public long Bytes => State.LogicalBytes + (State.Count * RecordCost) - TransactionBytes - PieceBytes - (AbsenceCount * AbsenceBytes);
+    public long Bytes => State.LogicalBytes + (State.Count * RecordCost) - TransactionBytes - PieceBytes - _otherBytes;
 
     /// <summary>The snapshot going on, if there is one.</summary>
     public StateWalk? Walk { get; set; }
@@ -99,7 +100,7 @@ internal sealed partial class SessionTable(RecordTable state, Revision changes)
     public void Reset(RecordTable empty)
     {
         (State, _recent, Changes, SessionCount, AbsenceCount, TransactionBytes) = (empty, new(), Revision.None, 0, 0, 0);
-        (PieceBytes, _largeResultBytes, _largeTransactionBytes) = (0, 0, 0);
+        (PieceBytes, _largeResultBytes, _largeTransactionBytes, _otherBytes) = (0, 0, 0, 0);
         OpenTransactions.Clear();
     }
 
@@ -141,17 +142,19 @@ internal sealed partial class SessionTable(RecordTable state, Revision changes)
     {
         ApplyResult result = default;
         ReadOnlySpan<byte> key = record.Key;
-        return record.Slot == Slot
+        return (record.Slot == Slot || SessionKey.IsToken(key))
             && (SessionKey.IsSession(key) ? record.HasDeadline && record.ValueLength == SessionHead.Size && SessionHead.Read(record.Value).LowestOpen > 0
                 : SessionKey.IsBlock(key) ? !record.HasDeadline && ResultBlock.IsWellFormed(record.Value)
                 : SessionKey.IsResult(key) ? !record.HasDeadline && KeptResult.TryRead(record.Value, ref result, out _)
                 : SessionKey.IsRelease(key) ? !record.HasDeadline && SessionRelease.IsValid(record.Value)
                 : SessionKey.IsTransaction(key) ? TransactionNote.TryRead(record, out _)
-                : SessionKey.IsAbsence(key) ? record.HasDeadline && record.ValueLength == sizeof(ulong)
+                : SessionKey.IsAbsence(key) ? record.HasDeadline && AbsenceMarks.IsWellFormed(record.Value)
                 : SessionKey.IsPiece(key) ? !record.HasDeadline && record.ValueLength > 0
                 : key.SequenceEqual(SessionKey.ValueLimit) ? !record.HasDeadline && record.ValueLength == sizeof(int)
                 : key.SequenceEqual(SessionKey.Flush) ? !record.HasDeadline && FlushPosition.IsWellFormed(record.Value)
                 : key.SequenceEqual(SessionKey.Indexes) ? !record.HasDeadline && IndexCatalog.Read(record.Value) is not null
+                : key.SequenceEqual(SessionKey.Slots) ? !record.HasDeadline && SlotOwnership.Read(record.Value) is not null
+                : key.SequenceEqual(SessionKey.Parcel) ? !record.HasDeadline && Parcel.IsIntact(record.Value)
                 : SessionKey.IsToken(key) && record.HasDeadline && record.Value.Length >= FingerprintSize
                     && KeptResult.TryRead(record.Value[FingerprintSize..], ref result, out _));
     }
@@ -161,7 +164,6 @@ internal sealed partial class SessionTable(RecordTable state, Revision changes)
     {
         State.Add(place, record);
         SessionCount += SessionKey.IsSession(record.Key) ? 1 : 0;
-        AbsenceCount += SessionKey.IsAbsence(record.Key) ? 1 : 0;
         Count(record, sign: 1);
         NoteOpen(record);
     }
@@ -174,37 +176,36 @@ internal sealed partial class SessionTable(RecordTable state, Revision changes)
         return State.Find(State.PlaceOf(Slot, key), Slot, key);
     }
 
-    /// <summary>Stores a mark in place of the record that <see cref="FindAbsence"/> returned.</summary>
-    public void StoreAbsence(ulong hash, Record old, Revision mark, ulong deadlineMs)
+    /// <summary>Makes the numbers of new absence marks higher than any that another partition has used.</summary>
+    public void RaiseChanges(Revision changes) => Changes = changes > Changes ? changes : Changes;
+
+    /// <summary>Adds an idempotency token or an absence mark of a parcel, unless one with its key is still valid here.</summary>
+    public void Adopt(Slot slot, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, ulong deadlineMs, ulong timeMs)
     {
-        Span<byte> key = stackalloc byte[SessionKey.AbsenceSize];
-        SessionKey.WriteAbsence(key, hash);
-        Record record = State.Records.Create(Slot, key, sizeof(ulong));
-        BinaryPrimitives.WriteUInt64LittleEndian(record.Resize(sizeof(ulong)), mark.Value);
-        record.DeadlineMs = deadlineMs;
-        record.Revision = NextChange();
-        if (old.IsNone)
+        if (State.FindByName(key) is { IsNone: false } old)
         {
-            State.Add(State.PlaceOf(record), record);
-            AbsenceCount++;
+            if (!old.IsPast(timeMs))
+            {
+                return;
+            }
+
+            Remove(old);
         }
-        else
-        {
-            Replace(State.PlaceOf(record), old, record);
-        }
+
+        Put(key, value, deadlineMs, slot);
     }
 
     /// <summary>The record with a key, if there is one.</summary>
     public Record Find(ReadOnlySpan<byte> key) => State.Find(Slot, key);
 
-    /// <summary>Stores a record without a deadline, in place of any other with its key.</summary>
-    public void Put(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
+    /// <summary>Stores a record in place of any other with its key. Only tokens have another slot than 0.</summary>
+    public void Put(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, ulong deadlineMs = 0, Slot slot = default)
     {
-        KeyPlace place = State.PlaceOf(Slot, key);
-        Record record = State.Records.Create(Slot, key, value.Length);
+        KeyPlace place = State.PlaceOf(slot, key);
+        Record record = State.Records.Create(slot, key, value.Length);
         value.CopyTo(record.Resize(value.Length));
-        record.Revision = NextChange();
-        AddOrReplace(place, State.Find(place, Slot, key), record);
+        (record.Revision, record.DeadlineMs) = (NextChange(), deadlineMs);
+        AddOrReplace(place, State.Find(place, slot, key), record);
     }
 
     /// <summary>The first record whose key starts with these bytes, if there is one.</summary>
@@ -217,7 +218,6 @@ internal sealed partial class SessionTable(RecordTable state, Revision changes)
     /// <summary>Removes a record. Its memory is freed now, or else left in a queue.</summary>
     public void Remove(Record record, RecordQueue? freedLater = null)
     {
-        AbsenceCount -= SessionKey.IsAbsence(record.Key) ? 1 : 0;
         KeyPlace place = State.PlaceOf(record);
         bool held = IsHeld(place, record);
         _recent.Forget(record);
@@ -235,9 +235,8 @@ internal sealed partial class SessionTable(RecordTable state, Revision changes)
 
     // Keeps a result in place of what is stored under its key; a token's value begins with the fingerprint.
     private void Store(
-        KeyPlace place,
+        Slot slot,
         ReadOnlySpan<byte> key,
-        Record stored,
         ulong deadlineMs,
         ReadOnlySpan<byte> fingerprint,
         in ApplyResult result,
@@ -246,7 +245,7 @@ internal sealed partial class SessionTable(RecordTable state, Revision changes)
         Span<byte> head = stackalloc byte[KeptResult.MaxHeadSize];
         head = head[..KeptResult.WriteHead(result, batchResults.Length, head)];
         int length = fingerprint.Length + head.Length + result.NextKey.Length + result.Payload.Length + batchResults.Length;
-        Record record = State.Records.Create(Slot, key, length);
+        Record record = State.Records.Create(slot, key, length);
         Span<byte> value = record.Resize(length);
         Put(fingerprint, ref value);
         Put(head, ref value);
@@ -255,7 +254,8 @@ internal sealed partial class SessionTable(RecordTable state, Revision changes)
         Put(batchResults, ref value);
         record.DeadlineMs = deadlineMs;
         record.Revision = NextChange();
-        AddOrReplace(place, stored, record);
+        KeyPlace place = State.PlaceOf(slot, key);
+        AddOrReplace(place, State.Find(place, slot, key), record);
     }
 
     private void AddOrReplace(KeyPlace place, Record old, Record record, bool hasSum = false)
@@ -285,6 +285,11 @@ internal sealed partial class SessionTable(RecordTable state, Revision changes)
         else if (SessionKey.IsPiece(record.Key))
         {
             PieceBytes += bytes;
+        }
+        else if (SessionKey.IsAbsence(record.Key) || record.Key.SequenceEqual(SessionKey.Parcel))
+        {
+            AbsenceCount += SessionKey.IsAbsence(record.Key) ? sign : 0;
+            _otherBytes += bytes;
         }
         else
         {

@@ -33,6 +33,7 @@ namespace Holdfast.Keyspace;
 /// From level 13 on there are deltas. Changes that are based on each other then hold the bytes of the last one's value, and the value of
 /// each is what remains after reverting the deltas of those that follow it.
 /// From level 15 on, the highest 16 bits of a change's time are its <see cref="ChangeCause"/>, and there are changes of kind 7.
+/// From level 19 on there are changes of kind 8, the markers of hand-overs. Only they may skip revisions.
 /// </summary>
 internal static class SnapshotFormat
 {

@@ -26,6 +26,7 @@ internal sealed class StateWalk
     private Record _current;
     private bool _currentIsOurs;
     private long _written;
+    private SlotMask? _arrived;
 
     /// <summary>A walk over a state whose records have revisions up to <paramref name="revision"/>, written as items of a kind.</summary>
     public StateWalk(RecordTable state, Revision revision, byte kind)
@@ -97,6 +98,9 @@ internal sealed class StateWalk
         return true;
     }
 
+    /// <summary>Called before slots arrive. If they were here at the beginning, the walk took their records when they left.</summary>
+    public void Exclude(SlotRange slots) => (_arrived ??= new()).Add(slots);
+
     /// <summary>Called when a flush empties the keyspace: the walk keeps the old state for itself.</summary>
     public void Detach() => IsDetached = true;
 
@@ -160,5 +164,5 @@ internal sealed class StateWalk
         return 0;
     }
 
-    private bool IsOfBeginning(Record record) => record.Revision <= Beginning.Revision;
+    private bool IsOfBeginning(Record record) => record.Revision <= Beginning.Revision && _arrived?.Contains(record.Slot) != true;
 }

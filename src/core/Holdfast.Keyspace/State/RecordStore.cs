@@ -62,8 +62,14 @@ internal sealed class RecordStore
         set => (field, History.Causes.IsOn) = (value, History.Causes.IsOn || new ReplayRules(value).RecordsCauses);
     }
 
+    /// <summary>What the last hand-over has left; null before the first.</summary>
+    public SlotOwnership? Ownership { get; set; }
+
+    /// <inheritdoc cref="KeyspaceState.LimitShares"/>
+    public int LimitShares => Ownership is null ? Options.LimitShares : Keyspace.LimitShares.OfSlots(Ownership.Slots.Count);
+
     /// <summary>The rules of the current feature level.</summary>
-    public ReplayRules Rules => new(FeatureLevel, Options.LimitShares);
+    public ReplayRules Rules => new(FeatureLevel, Ownership?.HighestShares ?? Options.LimitShares);
 
     /// <summary>
     /// The revision at which an absent space starts; zero until the partition's revision reaches <see cref="Revision.MaxLost"/>. A restore
@@ -249,6 +255,18 @@ internal sealed class RecordStore
         }
 
         Tables.Flush();
+    }
+
+    /// <summary>Called before the records of some slots are added, which are new here although their revisions may be low.</summary>
+    public void BeforeArrival(SlotRange slots)
+    {
+        Cuts.BeforeArrival(slots);
+        Table.Loan?.Exclude(slots);
+        Expired.Recent.ForgetUntil(Clock.TimeMs);
+        if (Walk is { IsDetached: false } && !Options.Bugs.SnapshotsReturnedSlots)
+        {
+            Walk.Exclude(slots);
+        }
     }
 
     /// <summary>Whether a snapshot or a cut still has to read a record as it is.</summary>

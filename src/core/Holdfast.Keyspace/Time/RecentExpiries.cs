@@ -28,6 +28,9 @@ internal sealed unsafe class RecentExpiries(SipHash13 hasher, ulong startMs)
         _next = (_next + 1) % KeptKeys;
     }
 
+    /// <summary>Called when slots arrive, whose keys may have expired elsewhere at any time until then.</summary>
+    public void ForgetUntil(ulong timeMs) => _forgottenMs = Math.Max(_forgottenMs, timeMs);
+
     /// <summary>The latest time at which a key may have expired.</summary>
     public ulong LatestOf(ReadOnlySpan<byte> key)
     {

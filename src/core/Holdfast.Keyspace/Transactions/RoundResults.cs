@@ -83,7 +83,7 @@ internal static class RoundResults
             else if (member.IsKept)
             {
                 TokenCall call = sessions.Find(key[..SessionKey.WriteToken(key, member.Token)], timeMs);
-                sessions.Keep(call, member.Fingerprint, timeMs, result, own.WrittenSpan);
+                sessions.Keep(call, member.TokenSlot, member.Fingerprint, timeMs, result, own.WrittenSpan);
             }
         }
     }

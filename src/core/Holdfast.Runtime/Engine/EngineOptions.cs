@@ -3,8 +3,8 @@ using Holdfast.Api;
 using Holdfast.Buffers;
 using Holdfast.Consensus;
 using Holdfast.Keyspace;
-using Holdfast.Placement;
 using Holdfast.Primitives;
+using Holdfast.Runtime.Control.Bootstrap;
 using Holdfast.Wire.Control;
 
 namespace Holdfast.Runtime;
@@ -90,9 +90,9 @@ public sealed record EngineOptions
     /// <summary>How many keys are compared for each that is evicted.</summary>
     public int EvictionSamples { get; init; } = MemorySettings.DefaultSamples;
 
-    /// <summary>The most memory that a partition may take to show earlier moments, in bytes: all together an eighth of what keyspaces may take.</summary>
-    public long MaxCutBytesOf(int partitions) =>
-        Math.Min((256L << 20) * LimitShares.Of(partitions), MaxMemoryBytes == 0 ? long.MaxValue : MaxMemoryBytes / 8 / partitions);
+    /// <summary>The memory for the cuts of a partition with so many slots. All together get an eighth of the memory for keys.</summary>
+    public long MaxCutBytesOf(int slots) => Math.Min(
+        (256L << 20) * LimitShares.OfSlots(slots), MaxMemoryBytes == 0 ? long.MaxValue : (long)((Int128)MaxMemoryBytes / 8 * slots / Slot.Count));
 
     /// <summary>The bytes of changes that a partition keeps for watches, for each of its <see cref="LimitShares"/>.</summary>
     public long MaxHistoryBytes { get; init; } = 64L * 1024 * 1024;
@@ -296,28 +296,34 @@ public sealed record EngineOptions
     internal long MaxHistoryBytesOf(int shares) =>
         MaxHistoryBytesOfAll is null ? MaxHistoryBytes : long.CreateSaturating((Int128)MaxHistoryBytes * shares);
 
+    /// <summary>The history that a partition with so many slots can keep, whatever the others need.</summary>
+    internal long HistoryShareOf(int slots) => MaxHistoryBytesOfAll is { } all
+        ? Math.Min(MaxHistoryBytesOf(LimitShares.OfSlots(slots)), Math.Max(MinHistoryBytes, (long)((Int128)all * slots / Slot.Count)))
+        : MaxHistoryBytes;
+
     /// <summary>What the states of all partitions are built with.</summary>
-    internal KeyspaceOptions KeyspaceOptions(ClusterMap map, int maxValueBytes) => new()
+    internal KeyspaceOptions KeyspaceOptions(ClusterMap map, ClusterSettings formed) => new()
     {
 #if !SHIPPING
         Bugs = Bugs,
 #endif
         HashSeed = map.HashSeed,
-        LimitShares = LimitShares.Of(map.Partitions.Count),
+
+        // Part of what the log means, so it must not follow the map, which gains partitions.
+        LimitShares = LimitShares.Of((int)formed.Partitions),
         SliceSteps = SliceSteps,
-        MaxValueBytes = maxValueBytes,
+        MaxValueBytes = (int)formed.MaxValueBytes,
         MaxReplyBytes = MaxReplyBytes,
         ReadResultLimit = ResultLimit,
         MaxBatchWorkBytes = MaxBatchWorkBytes,
-        MaxHistoryBytes = MaxHistoryBytesOfAll is { } all
-            ? Math.Min(MaxHistoryBytesOf(LimitShares.Of(map.Partitions.Count)), Math.Max(MinHistoryBytes, all / map.Partitions.Count))
-            : MaxHistoryBytes,
+        MaxHistoryBytes = HistoryShareOf(ClusterMaps.MostSlotsIn(map)),
         HistoryMs = HistoryMs,
     };
 
     /// <summary>The same of a keyspace to try things out in. What they did is read from its history, so that keeps all edits.</summary>
-    internal KeyspaceOptions ScratchOptions(ClusterMap map, int maxValueBytes) => KeyspaceOptions(map, maxValueBytes) with
+    internal KeyspaceOptions ScratchOptions(ClusterMap map, int maxValueBytes) => KeyspaceOptions(map, new() { Partitions = 1 }) with
     {
+        MaxValueBytes = maxValueBytes,
         MaxHistoryBytes = long.MaxValue,
         HistoryMs = ulong.MaxValue,
         IsScratch = true,

@@ -28,6 +28,9 @@ internal sealed class CommandTranslator(PlantedBugs bugs)
     /// <summary>The result limit of the partition's smallest replica; zero for that of this node.</summary>
     public int ReplicaResultLimit { get; set; }
 
+    /// <summary>Limits the size of the slots that a source gives, since the target can't refuse them.</summary>
+    public long MaxParcelBytes { get; set; } = long.MaxValue;
+
     /// <summary>Set by a leader. Without it, an <see cref="AbsentSince"/> requires only that its key is absent.</summary>
     public AbsentSince? Absences { get; init; }
 
@@ -59,7 +62,7 @@ internal sealed class CommandTranslator(PlantedBugs bugs)
         }
 
         command.StampMs = stampMs;
-        command.Origin = OriginOf(request);
+        command.Origin = OriginOf(request, request.Token.IsEmpty ? default : TokenSlotOf(request, partitionBy, state.FeatureLevel));
         command.ResultLimit = !command.TakesResultLimit
             ? 0
             : ResultLimitOf(request, (command.Flags & CommandFlags.ReturnOldValue) != CommandFlags.None, state);
@@ -83,6 +86,12 @@ internal sealed class CommandTranslator(PlantedBugs bugs)
         || request.Row().NeedsTime
         || !request.Session.IsNone
         || !request.Token.IsEmpty;
+
+    /// <summary>The slot that a request's idempotency key moves with; slot 0 if it has no key, or the level has no hand-overs.</summary>
+    public static Slot TokenSlotOf(in Request request, PartitionBy partitionBy, uint level) =>
+        level >= FeatureLevels.Resizing && (request.Operation.HasKey() || (request.Operation == Operation.Decide && !request.Key.IsEmpty))
+            ? SlotHash.Of(request.Key, partitionBy)
+            : default;
 
     /// <summary>The stored form of a batch that only reads, valid until the next call.</summary>
     public Command Gather(in Request request, PartitionBy partitionBy)
@@ -222,6 +231,10 @@ internal sealed class CommandTranslator(PlantedBugs bugs)
         Operation.Flush => request.Argument > 0 ? Command.Flush((int)request.Argument - 1) : Command.Flush(),
         Operation.RaiseRevision => Command.Skip(request.Revision),
         Operation.ReleaseResults => Command.ReleaseResults(request.Value),
+        Operation.GiveSlots => Command.GiveSlots(
+            request.Value, Math.Min((long)request.Revision.Value, MaxParcelBytes), Math.Min(request.Argument, MaxParcelBytes)),
+        Operation.TakeSlots => Command.TakeSlots(request.Value),
+        Operation.DropParcel => Command.DropParcel((uint)request.Argument),
         Operation.Listing => Command.Listing(request.Value),
         Operation.Get => Command.Get(slot, request.Key),
         Operation.Measure when request.Argument == (long)UseMeasure.Touch => Command.Measure(slot, request.Key, CommandFlags.Use),
@@ -256,10 +269,10 @@ internal sealed class CommandTranslator(PlantedBugs bugs)
         ? request.ReplyLimit
         : ReplyLimits.Lower(request.ReplyLimit, ReplicaResultLimit > 0 ? ReplicaResultLimit : state.WriteResultLimit);
 
-    private CommandOrigin OriginOf(in Request request) =>
+    private CommandOrigin OriginOf(in Request request, Slot tokenSlot) =>
         !request.Session.IsNone && !bugs.ForgetsSessions ? CommandOrigin.OfSession(request.Session.Session, request.Session.Sequence, request.Session.LowestOpen)
         : !request.Token.IsEmpty ? CommandOrigin.OfToken(
-            TokenSalt == 0 ? request.Token : (byte[])[.. request.Token, .. BitConverter.GetBytes(TokenSalt)], request.Fingerprint)
+            TokenSalt == 0 ? request.Token : (byte[])[.. request.Token, .. BitConverter.GetBytes(TokenSalt)], request.Fingerprint, tokenSlot)
         : CommandOrigin.None;
 
     private static CommandFlags FlagsOf(in Request request) =>

@@ -23,8 +23,11 @@ internal sealed class ElementWaiters(PartitionMachine machine, NodeId self, Clus
     private ulong _lastArrival;
     private uint _slotVersion;
 
-    /// <summary>The partition's part of the node's limit for pending requests. Its first share is granted regardless.</summary>
-    public int MaxPendingRequests { get; set; }
+    /// <summary>The node's limit for pending requests.</summary>
+    public int MaxPendingRequestsOfNode { get; set; }
+
+    /// <summary>The partition's part of that. Its first share is granted regardless.</summary>
+    private int MaxPendingRequests => (int)((long)MaxPendingRequestsOfNode * machine.Slots.Count / Slot.Count);
 
     public bool IsEmpty => _lines.Count == 0;
 

@@ -18,18 +18,24 @@ internal sealed class HeldCuts(PartitionMachine machine)
     private const int LastPatience = 5;
 
     private readonly Dictionary<TransactionId, int> _patience = [];
+    private (int Slots, long Bytes) _limit = (-1, 0);
 
     /// <summary>Whether a client may still read one. Only the leader has them, so they end when leadership moves.</summary>
     public bool HasReaders => _patience.Count > 0;
 
-    /// <summary>The most memory that all of them may take.</summary>
-    public long MaxBytes { get; set; } = long.MaxValue;
+    /// <summary>The most memory that all of them may take, by the slots of the partition.</summary>
+    public Func<int, long> MaxBytesOf { get; set; } = static _ => long.MaxValue;
 
     /// <summary>Before an entry is applied: whether this node was asked for it, and so keeps the moment that it may ask for.</summary>
     public void Expect(bool isAsked)
     {
         machine.State.Cuts.KeepsRequested = isAsked;
-        machine.State.Cuts.MaxBytes = MaxBytes;
+        if (_limit.Slots != machine.Slots.Count)
+        {
+            _limit = (machine.Slots.Count, MaxBytesOf(machine.Slots.Count));
+        }
+
+        machine.State.Cuts.MaxBytes = _limit.Bytes;
     }
 
     /// <summary>One was begun.</summary>

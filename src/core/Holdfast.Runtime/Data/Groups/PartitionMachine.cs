@@ -120,7 +120,7 @@ internal sealed partial class PartitionMachine(
             Revision = operation == Operation.Clear ? result.Bound : result.Revision,
             Number = operation switch
             {
-                Operation.Increment => result.Number,
+                Operation.Increment or Operation.GiveSlots => result.Number,
                 Operation.Delete or Operation.Clear or Operation.Flush => result.Deleted,
                 Operation.Expire => result.Status == ApplyStatus.Applied && result.Changed ? 1 : 0,
                 _ => result.Length,
@@ -128,7 +128,7 @@ internal sealed partial class PartitionMachine(
             Flags = FlagsOf(result),
             ServedBy = self,
             Partition = partition,
-            RetryAfterMs = RetryAfterOf(fault),
+            RetryAfterMs = result.Status == ApplyStatus.Busy ? 50 : RetryAfterOf(fault),
             Payload = PayloadOf(result, fault, operation, returnsOld: (flags & RequestFlags.ReturnOld) != RequestFlags.None),
         };
     }
@@ -499,6 +499,7 @@ internal sealed partial class PartitionMachine(
         FaultCode.None => operation == Operation.Clear ? result.NextKey : result.Payload,
         FaultCode.ConditionFailed when returnsOld => result.Payload,
         FaultCode.InvalidArgument => result.Payload,
+        FaultCode.Overloaded when result.Status == ApplyStatus.Busy => result.Payload,
         _ => Detail(fault),
     };
 
@@ -521,7 +522,7 @@ internal sealed partial class PartitionMachine(
         ApplyStatus.InvalidKey => FaultCode.InvalidKey,
         ApplyStatus.SessionUnknown or ApplyStatus.SequenceClosed => FaultCode.SessionExpired,
         ApplyStatus.TokenMismatch => FaultCode.IdempotencyMismatch,
-        ApplyStatus.SessionsFull or ApplyStatus.TransactionOver => FaultCode.Overloaded,
+        ApplyStatus.SessionsFull or ApplyStatus.TransactionOver or ApplyStatus.Busy => FaultCode.Overloaded,
         ApplyStatus.InvalidArgument => FaultCode.InvalidArgument,
         ApplyStatus.WrongType => FaultCode.WrongType,
         _ => throw Invariant.Unreachable("every status of apply has a reply"),

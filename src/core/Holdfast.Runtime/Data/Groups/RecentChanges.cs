@@ -28,7 +28,7 @@ internal static class RecentChanges
     {
         public bool IsFound { get; private set; }
 
-        public void Visit(ChangeView change) => IsFound |= change.Kind == ChangeKind.Flush
+        public void Visit(ChangeView change) => IsFound |= change.Kind is ChangeKind.Flush or ChangeKind.Slots
             || (!(onlyRemovals && change.Kind is ChangeKind.Put or ChangeKind.Edit)
                 && (database is null || KeyDatabase.Of(change.Key) == database));
     }

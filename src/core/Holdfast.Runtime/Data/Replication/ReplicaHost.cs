@@ -79,10 +79,6 @@ internal sealed class ReplicaHost(
         if (map.Resize is not null)
         {
             FoundAddedPartitions(map);
-            foreach (PartitionReplica replica in groups.Partitions)
-            {
-                starter.SetLimits(replica);
-            }
         }
     }
 

@@ -35,6 +35,12 @@ internal sealed class SpaceUpkeep(GroupSet groups, ClusterClock wallClock, Engin
             return ulong.MaxValue;
         }
 
+        if (replica.Locks.AwaitsHandOver)
+        {
+            // A space may be about to leave.
+            return wallClock.UnixMs;
+        }
+
         long nowMs = (long)wallClock.UnixMs;
         long sinceMicros = Math.Max(Math.Max(replica.LeaderSinceMicros, replica.Spaces.BlockedMicros), clock.ResumedMicros);
         long sinceMs = Math.Max(0, nowMs - ((nowMicros - sinceMicros) / 1_000));

@@ -24,6 +24,6 @@ internal readonly record struct ClientKey(EngineSession Session, ushort Tag)
     /// <summary>False for stale reads, reads of an earlier snapshot, long polls and the cluster's own requests.</summary>
     public static bool IsOrdered(in Request request) =>
         request.Operation is not (Operation.Await or Operation.AwaitAbsence or Operation.ReadIndex)
-        && request.Operation.Row() is { IsStep: false } row
+        && request.Operation.Row() is { IsStep: false, IsHandOver: false } row
         && (row.IsWrite || ((request.Flags & RequestFlags.Stale) == RequestFlags.None && request is { MaxStalenessMs: null, Cut.IsNone: true }));
 }

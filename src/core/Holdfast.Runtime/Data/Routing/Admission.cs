@@ -44,6 +44,12 @@ internal sealed class Admission(NodeId self, MemoryBudget memory, Evictor evicto
     public Fault? Refuse(PartitionReplica replica, in Request request, out bool mayWait, bool wasAdmitted = false)
     {
         mayWait = false;
+        if (request.Row().IsHandOver && !IsLogHeld)
+        {
+            // It adds no data to the cluster, and its slots are unavailable until it ends.
+            return null;
+        }
+
         if (Buffers.Refuse(replica, request) is { } tooLarge && !EndsTransaction(request))
         {
             return tooLarge;

@@ -1,4 +1,5 @@
 using Holdfast.Api;
+using Holdfast.Keyspace;
 using Holdfast.Primitives;
 
 namespace Holdfast.Runtime.Data.Routing;
@@ -28,4 +29,23 @@ internal static class HandOverRequests
 
     /// <summary>The source frees its parcel, which the target has taken.</summary>
     public static Request Drop(SlotMove move) => new() { Operation = Operation.DropParcel, Partition = move.Source, Argument = move.Id };
+
+    /// <summary>Whether a valid request may move keys, and so has to wait for prepared transactions. A cancellation doesn't.</summary>
+    public static bool MovesKeys(in Request request) =>
+        request.Operation == Operation.TakeSlots || request is { Operation: Operation.GiveSlots, Argument: > 0 };
+
+    /// <summary>The move of a Give or a Take; null if the request is malformed.</summary>
+    public static SlotMove? MoveOf(in Request request) => request.Operation == Operation.GiveSlots
+        ? SlotLayout.TryRead(request.Value, out SlotLayout? layout) ? layout.Move : null
+        : Parcel.TryRead(request.Value, out Parcel parcel) ? parcel.Layout.Move : null;
+
+    /// <summary>Whether a step is well-formed, and for the right partition.</summary>
+    public static bool IsValid(in Request step) =>
+        step is { Flags: RequestFlags.None, Session.IsNone: true, Token.IsEmpty: true, Argument: >= 0, Revision.Value: <= long.MaxValue }
+        && step.Operation switch
+        {
+            Operation.GiveSlots => MoveOf(step)?.Source == step.Partition,
+            Operation.TakeSlots => MoveOf(step)?.Target == step.Partition && Parcel.IsIntact(step.Value),
+            _ => step.Argument is > 0 and <= uint.MaxValue,
+        };
 }

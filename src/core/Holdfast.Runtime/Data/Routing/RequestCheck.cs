@@ -109,6 +109,11 @@ internal static class RequestCheck
             return ListingQuery.TryRead(request.Value, out _) ? null : Fault(FaultCode.BadRequest, "the query of a listing is malformed");
         }
 
+        if (row.IsHandOver)
+        {
+            return HandOverRequests.IsValid(request) ? null : Fault(FaultCode.BadRequest, "the step of a hand-over is malformed");
+        }
+
         if (request.Operation == Operation.ReleaseResults)
         {
             return SessionRelease.IsValid(request.Value) && request.Session.IsNone && request.Token.IsEmpty

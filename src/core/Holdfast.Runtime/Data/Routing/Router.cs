@@ -402,7 +402,7 @@ internal sealed class Router : IRequestRouter
         }
 
         // What a transaction asks for must not wait behind others: they may wait for the transaction.
-        bool isOfTransaction = request.Operation.Row().IsStep || session.IsOfTransactions;
+        bool isOfTransaction = request.Operation.Row() is { IsStep: true } or { IsHandOver: true } || session.IsOfTransactions;
         bool waitsForKey = request.Operation is Operation.Await or Operation.AwaitAbsence;
         NodeId? server = session.IsForwarder ? null : ServerOf(partition);
         if (waitsForKey && replica is { Serves: true })
@@ -565,6 +565,12 @@ internal sealed class Router : IRequestRouter
 
         if (RefusesPartition(session, request, ranges))
         {
+            return false;
+        }
+
+        if (request.Operation.Row().IsHandOver && !session.IsOfCluster)
+        {
+            session.Refuse(_options.Self, request.Id, FaultCode.BadRequest, Outcome.NotApplied, "only nodes can hand over slots");
             return false;
         }
 

@@ -168,7 +168,8 @@ internal sealed class SlicedRun : IDisposable
     {
         state.TryGet(key.Slot, key.Name, out ValueView now);
         Revision revision = Workspace.IsPast(now.EndMs) ? Revision.None : now.Revision;
-        return revision != key.Revision || revision > LoanOf(state).Start || !state.IsReadable(key.Name)
+        return revision != key.Revision || revision > LoanOf(state).Start || LoanOf(state).HasArrived(key.Slot)
+            || !state.IsReadable(key.Name)
             || (key.DeadlineMs != 0 && key.DeadlineMs <= _services.Clock.UnixMs);
     }
 

@@ -75,6 +75,9 @@ internal sealed class PartitionLocks(PartitionReplica replica)
     // An earlier leader's command in pieces may be a prepare. Its names are unknown until it is applied, so all names count as held.
     // So they do behind a flush outside a transaction, which may lock its keys when it is applied.
     private LogIndex? _unknownUntil;
+
+    // Whether that entry, or an earlier one, may be a hand-over, which changes the slots that writes are checked against.
+    private bool _awaitsHandOver;
     private ulong _lastWaiter;
     private bool _waitsForFlush;
 
@@ -107,6 +110,9 @@ internal sealed class PartitionLocks(PartitionReplica replica)
 
     /// <summary>Whether a transaction holds locks here, or its prepare is in the log.</summary>
     public bool HasPrepared => !IsIdle && !(_unknownUntil is null && _proposed.Names.IsEmpty && State.IsEmpty);
+
+    /// <summary>Whether the log may have a hand-over that is not applied yet. No write to a key may be proposed then.</summary>
+    public bool AwaitsHandOver => !IsIdle && _awaitsHandOver;
 
     /// <summary>The ages of all requests that lock or claim keys.</summary>
     public IEnumerable<TransactionAge> Ages => IsIdle ? [] : State.Ages.Concat(_proposed.Names.Ages).Concat(_waitedFor.Ages);
@@ -141,7 +147,7 @@ internal sealed class PartitionLocks(PartitionReplica replica)
     public LockVerdict Judge(in Request request, bool isReserved, long nowMicros, out LockConflicts conflicts)
     {
         conflicts = default;
-        if (request.IsOnSpace())
+        if (request.IsOnSpace() && !_awaitsHandOver)
         {
             // No transaction reads or changes a space, not even one over all keys. Only earlier calls on the space can be in the way.
             return _waitedFor.OldestHolderOf(request.Key, request.Operation.IsWrite()) is null ? LockVerdict.Passes : LockVerdict.Waits;
@@ -262,14 +268,16 @@ internal sealed class PartitionLocks(PartitionReplica replica)
     public void Wake() => HasFreed = _waiters.Count > 0;
 
     /// <summary>
-    /// A step or a flush was proposed. A prepare holds its names from here on, and a finish frees them for later entries. A flush holds
+    /// A command was proposed. A prepare holds its names from here on, and a finish frees them for later entries. A flush holds
     /// them until it is applied, because it may then keep them locked (<see cref="KeyspaceState.IsFlushing"/>).
     /// </summary>
     public void Proposed(ReadOnlySpan<byte> command)
     {
         if (!StoredNames.TryFindStep(command, out CommandKind kind, out TransactionBody body))
         {
-            _unknownUntil = CommandCodec.IsFlush(command) ? replica.Raft.LastIndex : _unknownUntil;
+            bool movesSlots = CommandCodec.MovesSlots(command);
+            _unknownUntil = movesSlots || CommandCodec.IsFlush(command) ? replica.Raft.LastIndex : _unknownUntil;
+            _awaitsHandOver |= movesSlots;
         }
         else if (kind == CommandKind.Prepare || (kind == CommandKind.Decide && body.Is(TransactionFlags.Flushes)))
         {
@@ -301,7 +309,7 @@ internal sealed class PartitionLocks(PartitionReplica replica)
     {
         if (_unknownUntil is { } until && index >= until)
         {
-            _unknownUntil = null;
+            (_unknownUntil, _awaitsHandOver) = (null, false);
             Wake();
         }
     }
@@ -407,7 +415,7 @@ internal sealed class PartitionLocks(PartitionReplica replica)
     private void BeginTerm()
     {
         _term = replica.Raft.Term;
-        _unknownUntil = null;
+        (_unknownUntil, _awaitsHandOver) = (null, false);
         _proposed.Clear();
         _ending.Clear();
         _patience.Clear();
@@ -425,7 +433,7 @@ internal sealed class PartitionLocks(PartitionReplica replica)
             }
             else if (entry.CompletesCommand())
             {
-                _unknownUntil = entry.Id.Index;
+                (_unknownUntil, _awaitsHandOver) = (entry.Id.Index, true);
             }
         }
     }

@@ -2,6 +2,7 @@ using System.Buffers;
 using Holdfast.Api;
 using Holdfast.Keyspace;
 using Holdfast.Primitives;
+using Holdfast.Runtime.Data.Routing;
 using Holdfast.Search;
 
 namespace Holdfast.Runtime.Data.Transactions;
@@ -30,6 +31,9 @@ internal static class RequestNames
             case Operation.Search:
                 visitor.VisitRange(request.Key, KeyRange.EndOfPrefix(request.Key), isWritten: false);
                 visitor.VisitRange(CatalogRequests.KeyPrefix, CatalogRequests.EndOfKeys, isWritten: false);
+                break;
+            case Operation.GiveSlots or Operation.TakeSlots when HandOverRequests.MovesKeys(request):
+                visitor.VisitRange(default, default, isWritten: true);
                 break;
             case Operation.CountRange:
                 visitor.VisitRange(request.Key, default, isWritten: false);

@@ -45,7 +45,7 @@ internal sealed class GroupStarter(
     {
         recovered.Groups.Remove(partition.Group, out group);
         KeyspaceOptions keyspaceOptions =
-            options.KeyspaceOptions(manifest.Current.Map, (int)manifest.Current.Formation.Settings.MaxValueBytes);
+            options.KeyspaceOptions(manifest.Current.Map, manifest.Current.Formation.Settings);
         var replica = new PartitionReplica(
             partition.Group,
             NewNode(partition.Group, group),
@@ -58,8 +58,9 @@ internal sealed class GroupStarter(
             Machine = { Bugs = options.Bugs, MaxReadBytes = options.Budget.Replies.MaxClientBytes },
             HasRoomForPieces = HasRoomForPieces,
             OnDamagedEntry = options.OnDamagedEntry,
+            Elements = { MaxPendingRequestsOfNode = options.MaxPendingRequests },
+            Cuts = { MaxBytesOf = options.MaxCutBytesOf },
         };
-        SetLimits(replica);
         GoOn(replica, group);
         if (group?.Load is { } load)
         {
@@ -67,14 +68,6 @@ internal sealed class GroupStarter(
         }
 
         return replica;
-    }
-
-    /// <summary>Gives a replica its share of the node's limits, which changes in a resize.</summary>
-    public void SetLimits(PartitionReplica replica)
-    {
-        int owners = table.Layout!.Owners.Count;
-        replica.Elements.MaxPendingRequests = options.MaxPendingRequests / owners;
-        replica.Cuts.MaxBytes = options.MaxCutBytesOf(owners);
     }
 
     private bool HasRoomForPieces(int commandBytes) =>

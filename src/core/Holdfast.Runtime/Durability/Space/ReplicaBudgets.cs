@@ -24,6 +24,9 @@ internal sealed class ReplicaBudgets(NodeId self, long ownBytes)
     /// <inheritdoc cref="ClusterView.ReplyLimit"/>
     public int ReplyLimit => (int)Math.Min(_smallest?.MaxReplyBytes ?? 0, Limits.MaxReplyBytes);
 
+    /// <summary>The most bytes of slots that every node can buffer in a hand-over.</summary>
+    public long MaxParcelBytes => _smallest?.MaxRequestBytes ?? long.MaxValue;
+
     private bool IsAnySmaller => _smallest is { } smallest && smallest.Bytes != ownBytes;
 
     /// <summary>Records the budget from a node's report; zero is ample.</summary>

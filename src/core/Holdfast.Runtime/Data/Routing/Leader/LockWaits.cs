@@ -85,7 +85,8 @@ internal sealed class LockWaits(EngineOptions options, KeyReservations reservati
 
         HasTimedWaiters |= locks.HasImpatient;
         locks.NeedsReview |= delaysOthers;
-        call.Replica.Wait(call.Keep(), isReserved || (isBlocked && !NeedsClaimForOrder(call)) ? LockClaim.None : LockClaim.Full);
+        bool claimsNothing = isReserved || (isBlocked && (call.Request.Row().IsHandOver || !NeedsClaimForOrder(call)));
+        call.Replica.Wait(call.Keep(), claimsNothing ? LockClaim.None : LockClaim.Full);
         if (isReserved)
         {
             reservations.AddWaiter(call.Replica);

@@ -205,6 +205,11 @@ internal sealed class WritePath(
             return Refuse(write, FaultCode.Overloaded, "the transaction is still in progress");
         }
 
+        if (write.Request.Operation == Operation.GiveSlots && FindObstacleToGive(write) is { } obstacle)
+        {
+            return Refuse(write, FaultCode.Overloaded, obstacle, 100);
+        }
+
         // An aborted prepare would block its keys until its last piece, or use up the result that its retry needs.
         if ((proposer.NeedsPieces(write) || write.Replica.LongWork.Early.HasResult(write.Session, write.Request))
             && write.Replica.Locks.IsAborted(write.Request))
@@ -215,6 +220,13 @@ internal sealed class WritePath(
         bool isFree = write.Replica.Locks.IsIdle && scripts.Reservations.IsEmpty;
         return !isFree && locks.TryQueueForLocks(write, nowMicros) ? Disposition.Taken : null;
     }
+
+    /// <summary>These can last for minutes, and a Give that waited for them would stop the whole partition.</summary>
+    private static string? FindObstacleToGive(in LeaderRequest give) =>
+        !HandOverRequests.MovesKeys(give.Request) || HandOverRequests.MoveOf(give.Request)?.Id <= give.Replica.Machine.State.SlotVersion ? null
+        : give.Replica.Cuts.HasReaders ? "a snapshot of the partition is being read; retry later"
+        : give.Replica.Machine.State.IsFlushing ? "the partition is being flushed; retry later"
+        : null;
 
     [MethodImpl(MethodImplOptions.NoInlining)]
     private bool IsOutcomeWithheld(in Request resolve) => transactions.WithholdsOutcome(StepRequest.BodyOf(resolve).Id);

@@ -190,7 +190,7 @@ internal sealed class WriteProposer(RequestPathSetup setup, ReplyRoom replyRoom,
         ProposeResult result = replica.Raft.Propose(_command.Written, out id);
         setup.Options.Bugs.FailurePoint?.Invoke();
         if (request.Operation is Operation.Prepare or Operation.Decide or Operation.Finish or Operation.Flush
-            && result == ProposeResult.Accepted)
+            or Operation.GiveSlots or Operation.TakeSlots && result == ProposeResult.Accepted)
         {
             replica.Locks.Proposed(_command.Written);
         }
@@ -211,6 +211,7 @@ internal sealed class WriteProposer(RequestPathSetup setup, ReplyRoom replyRoom,
     {
         PartitionReplica replica = write.Replica;
         _translator.AheadMs = replica.AheadMs;
+        _translator.MaxParcelBytes = setup.Admission.Buffers.MaxParcelBytes;
         _translator.ReplicaResultLimit = setup.Admission.Buffers.ResultLimitOf(replica);
         ulong stampMs = request.TimeMs != 0 ? request.TimeMs : isStamped ? setup.WallClock.UnixMs : 0;
         PlantedBugs bugs = setup.Options.Bugs;
