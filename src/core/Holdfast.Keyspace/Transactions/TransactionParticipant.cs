@@ -153,6 +153,7 @@ internal sealed class TransactionParticipant(
             {
                 store.Cuts.End(body.Id);
                 result.Status = body.Is(TransactionFlags.Computed) ? ApplyStatus.TransactionOver : result.Status;
+                SetAnswer(store.Rules.KeepsAnswersOfFailures ? body.Answer : default, ref result);
                 return;
             }
 
@@ -167,9 +168,7 @@ internal sealed class TransactionParticipant(
             NoteCommitted(committed, _clock.TimeMs, untilMs: 0);
         }
 
-        Buffer.ResetWrittenCount();
-        Buffer.Append(body.Answer);
-        result.Payload = Buffer.WrittenSpan;
+        SetAnswer(body.Answer, ref result);
     }
 
     /// <summary>Applies or drops what was prepared. It changes no key if the transaction is over or was never prepared.</summary>
@@ -214,6 +213,13 @@ internal sealed class TransactionParticipant(
         {
             MarkOver(body);
         }
+    }
+
+    private void SetAnswer(scoped ReadOnlySpan<byte> answer, ref ApplyResult result)
+    {
+        Buffer.ResetWrittenCount();
+        Buffer.Append(answer);
+        result.Payload = Buffer.WrittenSpan;
     }
 
     private void RunAtHome(scoped TransactionBody body, BatchUse use, ref ApplyResult result, IBufferWriter<byte>? output)

@@ -88,6 +88,9 @@ internal sealed partial class PartitionMachine(
             untilMs: NowMs + MarginMs);
     }
 
+    /// <inheritdoc cref="CommandTranslator.TokenSlotOf"/>
+    public Slot TokenSlotOf(in Request request) => CommandTranslator.TokenSlotOf(request, PartitionBy, State.FeatureLevel);
+
     /// <summary>Applies a command whose reply nobody here waits for.</summary>
     public void Apply(ReadOnlySpan<byte> command)
     {
@@ -106,7 +109,9 @@ internal sealed partial class PartitionMachine(
             _batchResults.ResetWrittenCount();
             State.Apply(command, ref result, omitsResults ? null : _batchResults);
             WasRepeated = result.Repeated;
-            return operation == Operation.Decide ? ReplyOfDecision(result) : ReplyOfBatch(result);
+            return operation == Operation.Decide ? ReplyOfDecision(result)
+                : result is { Repeated: true, Payload.IsEmpty: false } ? KeptAnswer.Complete(ReplyOfBatch(result), result.Payload.ToArray())
+                : ReplyOfBatch(result);
         }
 
         State.Apply(command, ref result);
@@ -211,6 +216,13 @@ internal sealed partial class PartitionMachine(
     private Reply ReplyOfDecision(scoped in ApplyResult result)
     {
         Reply reply = ReplyOfBatch(result);
+        if (result.Repeated && reply.Outcome == Outcome.NotApplied && State.SlotVersion > 0)
+        {
+            // The first attempt may have had other operations here. Without an answer, it had all of them.
+            reply.Number = KeptAnswer.IndexInBatch(result.Payload.ToArray(), reply.Number) ?? reply.Number;
+            reply.Flags |= ReplyFlags.Repeated;
+        }
+
         if (!result.Repeated || reply.Fault != FaultCode.None)
         {
             return reply;

@@ -11,8 +11,12 @@ internal static class SlotCheck
 {
     /// <summary>False if the request has to fail with <see cref="FaultCode.Moved"/>. The slot is that of its key, if it has one.</summary>
     public static bool Serves(this PartitionMachine machine, in Request request, Slot slot) =>
-        request.Operation.HasKey() && !machine.Slots.Contains(slot) ? request.Binding == Binding.Partition
+        request.Operation.HasKey() && !machine.Slots.Contains(slot) && NeedsOwnKey(request) ? request.Binding == Binding.Partition
         : !machine.MayHaveOtherSlots || ServesAll(machine, request);
+
+    /// <summary>The key of a bound batch only says which slot its idempotency key belongs to. Its operations have their own.</summary>
+    private static bool NeedsOwnKey(in Request request) =>
+        request is not { Operation: Operation.Batch, Binding: not Binding.None, Token.IsEmpty: true };
 
     private static bool ServesAll(PartitionMachine machine, in Request request)
     {
@@ -32,10 +36,25 @@ internal static class SlotCheck
 
         var search = new Search(machine, isSameVersion);
         RequestNames.Visit(request, ref search);
-        return search.IsServed;
+        return search.IsServed && (request.Operation != Operation.Decide || OwnsTokens(machine, request));
     }
 
-    private struct Search(PartitionMachine machine, bool isSameVersion) : INameVisitor
+    /// <summary>A retry looks for its idempotency key in the partition that owns the key's slot.</summary>
+    private static bool OwnsTokens(PartitionMachine machine, in Request decision)
+    {
+        ReadOnlySpan<byte> members = StepRequest.BodyOf(decision).Members;
+        while (RoundMember.TryRead(ref members, out RoundMember member))
+        {
+            if (!member.Token.IsEmpty && !machine.Slots.Contains(member.TokenSlot))
+            {
+                return false;
+            }
+        }
+
+        return decision.Token.IsEmpty || machine.Slots.Contains(machine.TokenSlotOf(decision));
+    }
+
+    private struct Search(PartitionMachine machine, bool isSameVersion) : IKeyVisitor
     {
         public bool IsServed { get; private set; } = true;
 

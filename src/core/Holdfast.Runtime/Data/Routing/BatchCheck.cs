@@ -136,6 +136,11 @@ internal static class BatchCheck
     {
         bool isValid = ScriptEffects.TryRead(request.Value, out ScriptEffects effects);
         PartitionId? partition = KeysPlace.Of(request, ranges, partitionBy);
+        if (partition?.Value >= ranges.Partitions)
+        {
+            return RequestCheck.Fault(FaultCode.Moved, "there is no such partition on this node yet");
+        }
+
         ReadOnlySpan<byte> rest = effects.Operations;
         for (; isValid && Request.TryRead(rest, out Request operation, out int consumed) == OperationStatus.Done; rest = rest[consumed..])
         {
@@ -145,8 +150,11 @@ internal static class BatchCheck
             }
 
             isValid = operation.Operation
-                is Operation.Check or Operation.Put or Operation.Delete or Operation.Expire or Operation.Call or Operation.Copy
-                && (ranges.HasChanged || KeysPlace.Of(operation, ranges, partitionBy) == partition);
+                is Operation.Check or Operation.Put or Operation.Delete or Operation.Expire or Operation.Call or Operation.Copy;
+            if (isValid && KeysPlace.Of(operation, ranges, partitionBy) != partition && RequestCheck.RefuseOtherKeys(ranges) is { } moved)
+            {
+                return moved;
+            }
         }
 
         return isValid && rest.IsEmpty ? null : RequestCheck.Fault(FaultCode.BadRequest, "the script changes in a batch are malformed");

@@ -15,6 +15,11 @@ internal static class KeysPlace
             return null;
         }
 
+        if (operation is { Operation: Operation.Effects, Binding: not Binding.None })
+        {
+            return operation.Partition;
+        }
+
         if (ranges.OnlyOwner is { } only)
         {
             return only;

@@ -196,6 +196,7 @@ internal sealed class KeyReadiness(ScriptServices services, TransactionAge age, 
         {
             Operation = Operation.Count,
             Partition = replica.Group.Partition,
+            SlotVersion = replica.Machine.State.SlotVersion,
             Flags = RequestFlags.Stale,
             MaxStalenessMs = 0,
         };

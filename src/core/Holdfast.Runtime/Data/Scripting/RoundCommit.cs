@@ -1,7 +1,5 @@
 using System.Buffers;
 using System.Diagnostics.CodeAnalysis;
-using System.Globalization;
-using System.Text;
 using Holdfast.Api;
 using Holdfast.Buffers;
 using Holdfast.Keyspace;
@@ -79,6 +77,9 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
 
     /// <summary>Whether the batch is a transaction over several partitions.</summary>
     public bool IsSpread => _used.Count > 1 || OnDatabases is not null;
+
+    /// <inheritdoc cref="KeySources.Layout"/>
+    public SlotLayout Layout => workspace.Layout;
 
     /// <summary>The keys that the run has used.</summary>
     public List<ScriptKey> Keys => workspace.Keys;
@@ -200,7 +201,7 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
         if (_used.Count == 0)
         {
             // The flush or listing needs a home, and effects that carry the round's age.
-            Use(PartOf(default));
+            Use(PartOf(Layout.Owners[0]));
         }
 
         Home = _used.MaxBy(part => (IsLedHere(part.Partition) ? _scripts + 1 : 0) + part.Scripts)!.Partition;
@@ -213,6 +214,9 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
         Flags = RequestFlags.AnySlot | RequestFlags.WithoutRevisions,
         Argument = _demand.ToClaim(IsSpread).Argument,
         Key = KeyOf(_parts[Home]),
+        Partition = Home,
+        Binding = IsSpread ? Binding.Home : Binding.AllKeys,
+        SlotVersion = IsSpread ? null : VersionOf(_parts[Home]),
         Messages = Messages.Requests,
         TimeMs = TimeMs,
     };
@@ -234,7 +238,9 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
 
             if (isNested)
             {
+                // The coordinator may have another layout, and receipts and listings are valid only in their own partition.
                 Request nested = RequestAges.Stamp(new Request { Operation = Operation.Effects, Key = KeyOf(part) }, age);
+                (nested.Partition, nested.Binding, nested.SlotVersion) = (part.Partition, Binding.AllKeys, VersionOf(part));
                 Range header = operations.SkipHeader(nested.EncodedBytes);
                 part.WriteEffects(operations);
                 nested.Value = operations.Reopen(header);
@@ -555,17 +561,10 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
         return part;
     }
 
-    // Batches find their partitions by keys, so one that has only receipts or listings needs some name that belongs to it.
-    private byte[] KeyOf(Part part)
-    {
-        for (int i = 0; part.Key is null; i++)
-        {
-            byte[] name = Encoding.ASCII.GetBytes(i.ToString(CultureInfo.InvariantCulture));
-            part.Key = services.PartitionOf(services.SlotOf(name)) == part.Partition ? name : null;
-        }
+    // Nodes below level 19 ignore bindings, so a part that has only receipts or listings needs some key of its partition.
+    private byte[] KeyOf(Part part) => part.Key ?? services.Table.KeyIn(part.Partition);
 
-        return part.Key;
-    }
+    private uint? VersionOf(Part part) => part.Listings is null ? null : Layout.VersionOf(part.Partition);
 
     private sealed class Part(PartitionId partition)
     {

@@ -241,8 +241,9 @@ internal sealed class ScriptCall(EngineSession? session, ulong id, IKeyProgram? 
             return;
         }
 
-        Refuse(self, FaultCode.Timeout, Outcome.NotApplied, Obstacle is not null
-            ? "the script timed out while one of its keys was locked by another request"
+        Refuse(self, FaultCode.Timeout, Outcome.NotApplied, Obstacle is { Move: not null }
+            ? "the script timed out while its keys were moving to another partition"
+            : Obstacle is not null ? "the script timed out while one of its keys was locked by another request"
             : HasMissedKeys ? "the script timed out while reading keys that it did not declare; pass them in KEYS"
             : IsLong ? "the long-running script timed out: either it had to wait for other long-running scripts, or its keys kept changing"
             : "the script timed out; possible causes: its keys were unavailable, its keys kept changing, or it used too many keys");

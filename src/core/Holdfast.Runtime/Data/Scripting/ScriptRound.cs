@@ -586,7 +586,7 @@ internal sealed class ScriptRound(
         Keys.LastHome = commit.IsSpread ? commit.Home : null;
         var sent = new SentCommit(
             commit.IsSpread ? [.. commit.WrittenKeys] : [], run.Scripts, commit.DependsOnDeadlines, workspace.Keys,
-            workspace.Listings.Ranges, commit.Messages, commit.OnDatabases);
+            workspace.Listings.Ranges, commit.Messages, commit.OnDatabases, commit.Layout);
         if (_attempts == 1 && merger.IsBehindOlder(this, workspace.Keys) && MayShare)
         {
             OnConflict(sent);
@@ -670,6 +670,7 @@ internal sealed class ScriptRound(
             return;
         }
 
+        services.Given.Observe(reply, sent.Layout);
         if (reply is { Outcome: Outcome.Done, Fault: FaultCode.ValueTooLarge } && sent.OnDatabases is not null)
         {
             // The listings left no room for the receivers of the messages, so the payload is an error instead of items.
@@ -678,7 +679,7 @@ internal sealed class ScriptRound(
         else if (reply.Outcome == Outcome.Done)
         {
             sent.Messages.ReportReceivers(reply.Payload);
-            Complete(sent.OnDatabases is null ? default : sent.OnDatabases.ReadResults(reply.Payload, services.Table.Layout!));
+            Complete(sent.OnDatabases is null ? default : sent.OnDatabases.ReadResults(reply.Payload));
             Settle(sent.WrittenKeys);
         }
         else if (reply.Outcome == Outcome.Unknown)

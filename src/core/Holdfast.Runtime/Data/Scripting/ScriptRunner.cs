@@ -109,6 +109,12 @@ internal sealed class ScriptRunner : IDisposable
             return;
         }
 
+        if (request.Operation == Operation.Draft && !replica.Machine.Slots.Contains(_services.SlotOf(request.Key)))
+        {
+            session.Refuse(_services.Self, request.Id, FaultCode.Moved, Outcome.NotApplied, "the key has moved to another partition");
+            return;
+        }
+
         if (request.Operation == Operation.Draft)
         {
             Begin(new RemoteDraft(_services, session, request), deadlineMicros);

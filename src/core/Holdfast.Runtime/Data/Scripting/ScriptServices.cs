@@ -69,6 +69,8 @@ internal sealed class ScriptServices
 
     public StalledCalls Stalled => field ??= new StalledCalls(this);
 
+    public GivenSlots Given => field ??= new GivenSlots(Table);
+
     public OversizedScripts Oversized => field ??= new OversizedScripts(this);
 
     public LeaderMemory LeaderMemory => field ??= new LeaderMemory(Options);

@@ -1,3 +1,4 @@
+using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Scripting.Copies;
 
 namespace Holdfast.Runtime.Data.Scripting;
@@ -5,4 +6,4 @@ namespace Holdfast.Runtime.Data.Scripting;
 /// <summary>What a round needs to know of its batch when the reply arrives.</summary>
 internal sealed record SentCommit(
     byte[][] WrittenKeys, int Scripts, bool DependsOnDeadlines, List<ScriptKey> Keys, List<ListedRange> Ranges,
-    RoundMessages Messages, DatabaseOperations? OnDatabases);
+    RoundMessages Messages, DatabaseOperations? OnDatabases, SlotLayout Layout);

@@ -22,6 +22,7 @@ internal sealed class SlicedRun : IDisposable
     private Func<bool>? _resumeCondition;
     private long _pauseCost = SliceCost;
     private long _copiedBytes;
+    private long _slotVersions;
 
     /// <summary>A run that has not started yet. It owns the workspace.</summary>
     public SlicedRun(ScriptServices services, Workspace workspace, List<ScriptCall> calls)
@@ -51,7 +52,7 @@ internal sealed class SlicedRun : IDisposable
     /// <summary>Whether the copies are gone, because a replica was flushed, replaced or removed, or because the run has ended.</summary>
     public bool IsClosed { get; private set; }
 
-    /// <summary>Whether the script has run to its end in vain, because a key changed meanwhile.</summary>
+    /// <summary>Whether the script has run to its end in vain, because a key has changed or moved meanwhile.</summary>
     public bool HasConflict { get; private set; }
 
     /// <summary>Whether a key that is led here was among those, so that a run without pauses would have avoided it.</summary>
@@ -62,6 +63,7 @@ internal sealed class SlicedRun : IDisposable
     /// <summary>Runs a slice, unless this turn had one. True once the run is over.</summary>
     public bool Step()
     {
+        HasConflict |= !IsClosed && HasLostKey();
         bool isOver = IsClosed || (MayResume && _services.Lane.TryTakeSlice() && _coroutine.Resume());
         _services.Lane.IsPaused = !isOver && MayResume;
         return isOver;
@@ -161,6 +163,20 @@ internal sealed class SlicedRun : IDisposable
         Close();
         _coroutine.Dispose();
         _services.Lane.IsPaused = false;
+    }
+
+    // Checked before each slice, because a key that has moved looks absent, and keeps its revision if it comes back.
+    private bool HasLostKey()
+    {
+        long versions = 0;
+        foreach (KeyspaceState state in _loans.Keys)
+        {
+            versions += state.SlotVersion;
+        }
+
+        bool hasMoved = versions != _slotVersions;
+        _slotVersions = versions;
+        return hasMoved && Workspace.Keys.Exists(static key => key.Replica?.Machine.Slots.Contains(key.Slot) == false);
     }
 
     // A key that is newer than the run may hold a timestamp that lies after the script's TIME, even if the script read it only later.

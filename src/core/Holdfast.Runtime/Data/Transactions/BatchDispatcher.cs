@@ -108,7 +108,7 @@ internal sealed class BatchDispatcher(
             return false;
         }
 
-        // A batch's own key only names its home, and is neither read nor locked.
+        // A batch's own key is neither read nor locked. Nodes of 0.4.0 ignore the binding, and find the home by that key.
         Request moved = batch;
         moved.Key = table.KeyIn(shared);
         (moved.Partition, moved.Binding) = (shared, Binding.Home);
@@ -117,15 +117,15 @@ internal sealed class BatchDispatcher(
     }
 
     /// <summary>
-    /// The first partition that has a leader and is replicated on the same nodes. It has a quorum whenever the batch's own home has one.
+    /// The first partition with slots, a leader, and replicas on the same nodes. It has a quorum whenever the batch's own home has one.
     /// </summary>
     private PartitionId SharedHome(PartitionId home)
     {
         for (uint p = 0; p < home.Value; p++)
         {
             var other = new PartitionId(p);
-            if (table.Layout!.SlotsOf(other).Count > 0 && table.Layout.Move?.Source != other
-                && isOfEngine(other) && table.LeaderOf(other) is not null && table.AreOnSameNodes(other, home))
+            if (table.Layout!.SlotsOf(other).Count > 0 && isOfEngine(other) && table.LeaderOf(other) is not null
+                && table.AreOnSameNodes(other, home))
             {
                 return other;
             }

@@ -16,7 +16,8 @@ internal sealed partial class Coordinator
         transaction.Phase = TransactionPhase.Computes;
         if (transaction.Request.Operation == Operation.Cut)
         {
-            var everywhere = SpreadBatch.Everywhere(transaction.Home.Group.Partition, _table.Layout!.Partitions);
+            var everywhere = SpreadBatch.Empty(transaction.Home.Group.Partition);
+            everywhere.ReachAll(transaction.Layout);
             transaction.Compute(everywhere, TransactionFlags.Cuts, _replies.NameOf(transaction));
             Prepare(transaction);
             return;
@@ -72,10 +73,10 @@ internal sealed partial class Coordinator
         }
 
         int maxOperations = Limits.MaxBatchOperations - job.Listings.Count;
-        var operations = SpreadBatch.Of(home, job.Listings, commit.ToParts(maxOperations), _table.Layout!);
+        var operations = SpreadBatch.Of(home, job.Listings, commit.ToParts(maxOperations), commit.Layout, _table.PartitionBy);
         if (job.Scope != TransactionFlags.None)
         {
-            operations.ReachAll(_table.Layout!.Partitions);
+            operations.ReachAll(commit.Layout);
         }
 
         transaction.NextMicros = Math.Min(_nowMicros + transaction.AttemptMicros, DeadlineOf(transaction));

@@ -19,13 +19,16 @@ internal sealed partial class Coordinator
 
     private static Reply ScriptConflict => new() { Fault = FaultCode.ConditionFailed, Outcome = Outcome.NotApplied, Number = -1 };
 
-    /// <summary>An older round will probably change the key, so scripts wait for their turn and don't repeat a stale commit.</summary>
+    /// <summary>
+    /// An older round will probably change the key, so scripts wait for their turn and don't repeat a stale commit.
+    /// After a move they run again too, because only their round can split its commit.
+    /// </summary>
     private static bool MustRerunScripts(Transaction transaction, in Reply reply) =>
-        PartitionLocks.IsReserved(reply) && RequestCheck.IsScriptRequest(transaction.Request.Decode());
+        (PartitionLocks.IsReserved(reply) || reply.Fault == FaultCode.Moved) && RequestCheck.IsScriptRequest(transaction.Request.Decode());
 
     private void NameAttempt(Transaction transaction)
     {
-        (transaction.Failure, transaction.SkipsPrepares) = (default, false);
+        (transaction.Failure, transaction.SkipsPrepares, transaction.AwaitsLayout) = (default, false, false);
         transaction.Id = new TransactionId(_random.NextUInt64(), _random.NextUInt64());
         SetLifetime(transaction, isLarge: false);
     }
@@ -45,6 +48,11 @@ internal sealed partial class Coordinator
     private void BeginAttempt(Transaction transaction)
     {
         NameAttempt(transaction);
+        if (transaction.Layout != _table.Layout && transaction.Round is null)
+        {
+            SplitAgain(transaction);
+        }
+
         long leftMicros = transaction.Clients.Min(DeadlineOf) - _nowMicros;
         long firstMicros = _raftClock.Timing.Extend(FirstPatienceMicros, roundTrips: 6);
         transaction.AttemptMicros = firstMicros << Math.Min(transaction.Attempts++, 6);
@@ -77,6 +85,20 @@ internal sealed partial class Coordinator
         }
     }
 
+    /// <summary>Follows a new layout. The home stays, even if it has no key of the batch left, because it keeps the result.</summary>
+    private void SplitAgain(Transaction transaction)
+    {
+        transaction.Layout = _table.Layout!;
+        Request batch = transaction.Request.Decode();
+        bool mayPlan = !transaction.IsComputed || transaction.Plan is not null;
+        if (!transaction.IsComputed)
+        {
+            transaction.Split(SpreadBatch.TrySplit(batch, transaction.Home.Group.Partition, transaction.Layout, _table.PartitionBy));
+        }
+
+        transaction.Plan = transaction.IsComputed && mayPlan ? BatchPlan.TryCreate(batch, _drafts.Services) : null;
+    }
+
     /// <summary>
     /// Whether it is a retry of a decided transaction. If those locked their keys again, they would keep the queue long, and so cause more
     /// retries. A pack has to prepare, because only that shows that all partitions have applied it.
@@ -88,7 +110,7 @@ internal sealed partial class Coordinator
     {
         if (transaction.IsComputed)
         {
-            transaction.Compute(SpreadBatch.Everywhere(transaction.Home.Group.Partition, partitions: 0), TransactionFlags.None, default);
+            transaction.Compute(SpreadBatch.Empty(transaction.Home.Group.Partition), TransactionFlags.None, default);
         }
 
         (transaction.Phase, transaction.SkipsPrepares) = (TransactionPhase.Rests, true);
@@ -286,7 +308,7 @@ internal sealed partial class Coordinator
         bool hasStaleCopies = reply.Fault == FaultCode.ConditionFailed && transaction is { IsComputed: true, IsPlanned: false };
         if ((reply.Fault.Row().IsPassing && reply.Fault != FaultCode.Stopping) || hasStaleCopies)
         {
-            Rest(transaction, reply.RetryAfterMs);
+            Rest(transaction, reply);
         }
         else if (reply.Fault == FaultCode.ValueTooLarge && transaction.IsPlanned)
         {
@@ -320,7 +342,9 @@ internal sealed partial class Coordinator
         MergedRound round = transaction.Round!;
         List<(Transaction Member, SpreadBatch.Part Own, int Index)> failed =
             reply.Fault == FaultCode.ConditionFailed ? round.FindFailedChecks(part, reply.Number) : [];
-        long? retryMicros = reply.Fault.Row().IsPassing ? EndOfRest(reply.RetryAfterMs) : null;
+
+        // After a move, the suspects run alone. That splits them again, and only those on the moving slots have to wait.
+        long? retryMicros = reply.Fault.Row().IsPassing && reply.Fault != FaultCode.Moved ? EndOfRest(reply.RetryAfterMs) : null;
         Dissolve(transaction, round.SuspectsOf(part, reply.Fault), retryMicros, isTooLarge: reply.Fault == FaultCode.ValueTooLarge);
         foreach ((Transaction member, SpreadBatch.Part own, int index) in failed.Where(static check => !check.Member.IsAnswered))
         {
@@ -364,7 +388,7 @@ internal sealed partial class Coordinator
 
         transaction.WasPrepared = true;
         transaction.Round?.Members.ForEach(static member => member.WasPrepared = true);
-        if (transaction.Batch.MergeListings(_table.Layout!) is { } limit)
+        if (transaction.Batch.MergeListings() is { } limit)
         {
             Fail(transaction, FailureOf(transaction, transaction.Batch.Parts[0], TransactionReplies.ReplyTooLong with { Payload = limit }));
         }
@@ -434,7 +458,7 @@ internal sealed partial class Coordinator
         }
 
         var answer = new ArrayBufferWriter<byte>();
-        TransactionReplies.WriteKept(transaction, answer);
+        KeptAnswer.Write(transaction, answer);
         body.Participants = participants.AsSpan(0, written);
         body.Answer = answer.WrittenSpan;
         body.Members = transaction.Round is { } round ? round.Describe(transaction.Batch.Parts[0]) : default;
@@ -496,9 +520,10 @@ internal sealed partial class Coordinator
         {
             Fail(transaction, FailureOf(transaction, transaction.Batch.Parts[0], ScriptConflict));
         }
-        else if (reply.Fault.Row().IsPassing && (reply.Flags & ReplyFlags.NotKept) == ReplyFlags.None && reply.Fault is not (FaultCode.Stopping or FaultCode.Timeout))
+        else if (reply.Fault.Row().IsPassing && (reply.Flags & ReplyFlags.NotKept) == ReplyFlags.None
+            && reply.Fault is not (FaultCode.Stopping or FaultCode.Timeout) && !transaction.HasLostHome)
         {
-            Rest(transaction, reply.RetryAfterMs);
+            Rest(transaction, reply);
         }
         else
         {

@@ -102,7 +102,7 @@ internal sealed partial class Coordinator : IReplySink
         TransactionAge age = RequestAges.Of(request.Decode()) is { } carried && !_queue.Has(carried)
             ? carried
             : NewAge(isLarge: request.Bytes.Length >= WorkProgress.LargeBytes);
-        var transaction = new Transaction(request, home, batch, age);
+        var transaction = new Transaction(request, home, batch, age) { Layout = _table.Layout! };
         if (batch is null)
         {
             transaction.Plan = BatchPlan.TryCreate(request.Decode(), _drafts.Services);
@@ -152,7 +152,7 @@ internal sealed partial class Coordinator : IReplySink
             {
                 GiveBack(transaction);
             }
-            else if (_nowMicros >= transaction.NextMicros)
+            else if (_nowMicros >= transaction.NextMicros || (transaction.AwaitsLayout && transaction.Layout != _table.Layout))
             {
                 GoOn(transaction);
             }
@@ -232,7 +232,7 @@ internal sealed partial class Coordinator : IReplySink
         long deadlineMicros = members.Max(static member => member.Request.DeadlineMicros);
         int replyLimit = members.Aggregate(0, static (limit, member) => ReplyLimits.Lower(limit, member.ReplyLimit));
         var none = PendingRequest.Of(Session, new Request { Operation = Operation.Batch, ReplyLimit = replyLimit }, deadlineMicros);
-        _all.Add(new Transaction(none, members[0].Home, round.Batch, age) { Round = round, IsAnswered = true });
+        _all.Add(new Transaction(none, members[0].Home, round.Batch, age) { Layout = _table.Layout!, Round = round, IsAnswered = true });
         BeginAttempt(_all[^1]);
     }
 
@@ -369,11 +369,14 @@ internal sealed partial class Coordinator : IReplySink
     }
 
     /// <summary>Drops what was prepared, and begins anew in a moment: an older transaction is in the way, or a partition can't go on now.</summary>
-    private void Rest(Transaction transaction, uint atLeastMs)
+    private void Rest(Transaction transaction, in Reply refusal)
     {
         Abort(transaction);
         transaction.Phase = TransactionPhase.Rests;
-        transaction.NextMicros = EndOfRest(atLeastMs);
+
+        // The layout need not change if it was the partition's leader that was behind, so that wait has an end too.
+        transaction.AwaitsLayout = refusal.Fault == FaultCode.Moved;
+        transaction.NextMicros = transaction.AwaitsLayout ? _nowMicros + AskAgainMicros : EndOfRest(refusal.RetryAfterMs);
     }
 
     private long EndOfRest(uint atLeastMs) => _nowMicros + (atLeastMs * 1_000L) + (long)(_random.NextUInt64() % MostRestMicros);
@@ -445,6 +448,9 @@ internal sealed partial class Coordinator : IReplySink
         asked.Flags = operation == Operation.Finish && transaction is { HasAllResults: true } ? RequestFlags.WithoutRevisions : default;
         asked.Argument = operation is Operation.Prepare or Operation.Decide ? transaction!.Claim.Argument : 0;
         asked.TimeMs = operation == Operation.Prepare ? transaction!.TimeMs : 0;
+        asked.SlotVersion = operation == Operation.Prepare ? part!.SlotVersion
+            : operation == Operation.Decide && (body.IsAboutAll || operations is not null) ? transaction!.Batch.Parts[0].SlotVersion
+            : null;
         asked.Messages = operation == Operation.Decide ? DecisionMessages.Of(transaction!) : default;
 
         // A computed reply was checked already, and is not made of the decision's results.

@@ -13,6 +13,10 @@ namespace Holdfast.Runtime.Data.Transactions;
 /// <param name="draft">What a draft has changed before it. Empty if the partitions run the earlier operations themselves.</param>
 internal sealed class ListingMerge(ListingQuery query, int index, DraftChanges draft)
 {
+    // The slots from the position of a SCAN on. Empty if the only share is a page that another node has merged already.
+    private (SlotRange Slots, PartitionId Owner)[] _scanned = [];
+    private PartitionBy _partitionBy;
+
     public int Index => index;
 
     /// <summary>False if the draft has flushed the database before it.</summary>
@@ -27,9 +31,23 @@ internal sealed class ListingMerge(ListingQuery query, int index, DraftChanges d
     /// <summary>The encoded item, after <see cref="Merge"/> has succeeded.</summary>
     public ReadOnlyMemory<byte> Result { get; private set; }
 
-    /// <summary>Whether a partition has a share.</summary>
-    public bool Needs(PartitionId partition, SlotLayout ranges) => !draft.IsFlushed && query.Covers(partition)
-        && (query.Kind != ListingKind.Scan || (ulong)query.Position < ScanCursor.AfterSlot(ranges.SlotsOf(partition).Ranges[0].Last).Value);
+    /// <summary>Returns the partitions that have a share, in order.</summary>
+    public IEnumerable<PartitionId> Split(SlotLayout layout, PartitionBy partitionBy)
+    {
+        if (draft.IsFlushed)
+        {
+            return [];
+        }
+
+        if (query.Kind != ListingKind.Scan)
+        {
+            return layout.Owners.Where(query.Covers);
+        }
+
+        Slot first = new ScanCursor((ulong)query.Position).Slot;
+        (_scanned, _partitionBy) = ([.. layout.Runs.Where(run => run.Slots.Last >= first && query.Covers(run.Owner))], partitionBy);
+        return _scanned.Select(static run => run.Owner).Distinct().Order();
+    }
 
     /// <summary>The encoded operation for the partitions. Its limits leave room for the names that the draft replaces.</summary>
     public ReadOnlySpan<byte> EncodeStep()
@@ -45,7 +63,7 @@ internal sealed class ListingMerge(ListingQuery query, int index, DraftChanges d
     }
 
     /// <summary>Computes <see cref="Result"/>. Returns the error if the listing exceeds a limit, and otherwise null.</summary>
-    public byte[]? Merge(SlotLayout ranges)
+    public byte[]? Merge()
     {
         foreach ((_, ReadOnlyMemory<byte> share) in Shares)
         {
@@ -60,7 +78,7 @@ internal sealed class ListingMerge(ListingQuery query, int index, DraftChanges d
         {
             ListingKind.Count => Shares.Sum(static share => ItemOf(share.Item).Number) + draft.Difference,
             ListingKind.Keys => MergeKeys(names),
-            ListingKind.Scan => MergeScan(names, ranges),
+            ListingKind.Scan => MergeScan(names),
             _ => MergeRandom(names),
         };
         if (query.Kind == ListingKind.Keys && names.Exceeds(query))
@@ -78,7 +96,7 @@ internal sealed class ListingMerge(ListingQuery query, int index, DraftChanges d
     /// Returns the encoded item if the draft is not the coordinator's. It takes the coordinator's result for <see cref="EncodeStep"/>
     /// from the items of the commit. Nothing may fail any more, so the keys that the draft has added don't count toward the limits.
     /// </summary>
-    public ReadOnlySpan<byte> MergeCommitted(scoped ref ReadOnlySpan<byte> items, SlotLayout ranges)
+    public ReadOnlySpan<byte> MergeCommitted(scoped ref ReadOnlySpan<byte> items)
     {
         ListingQuery unlimited = query.Kind == ListingKind.Keys ? query with { MaxKeys = int.MaxValue, MaxBytes = long.MaxValue } : query;
         var last = new ListingMerge(unlimited, index, draft);
@@ -89,7 +107,7 @@ internal sealed class ListingMerge(ListingQuery query, int index, DraftChanges d
             last.Shares.Add((default, stored[..^items.Length].ToArray()));
         }
 
-        Invariant.Require(last.Merge(ranges) is null, "a listing without limits doesn't fail");
+        Invariant.Require(last.Merge() is null, "a listing without limits doesn't fail");
         return last.Result.Span;
     }
 
@@ -100,12 +118,12 @@ internal sealed class ListingMerge(ListingQuery query, int index, DraftChanges d
         return item;
     }
 
-    private void AddStored(ReadOnlySpan<byte> payload, ListedNames names, int maxNames = int.MaxValue)
+    private void AddStored(ReadOnlySpan<byte> payload, ListedNames names, int maxNames = int.MaxValue, SlotRange? within = null)
     {
         HashSet<byte[]>.AlternateLookup<ReadOnlySpan<byte>> replaced = draft.Replaced.GetAlternateLookup<ReadOnlySpan<byte>>();
         while (names.Count < maxNames && ListedNames.TryRead(ref payload, out ReadOnlySpan<byte> name))
         {
-            if (!replaced.Contains(name))
+            if (!replaced.Contains(name) && within?.Contains(SlotHash.Of(KeyDatabase.KeyOf(query.Database, name), _partitionBy)) != false)
             {
                 names.Add(name);
             }
@@ -123,19 +141,31 @@ internal sealed class ListingMerge(ListingQuery query, int index, DraftChanges d
         return names.Count;
     }
 
-    // A page continues into the next partitions until it has examined COUNT keys.
-    private long MergeScan(ListedNames names, SlotLayout ranges)
+    // A page continues into the next ranges until it has examined COUNT keys.
+    private long MergeScan(ListedNames names)
     {
         (long next, long examined) = (0, 0);
-        for (int i = 0; i < Shares.Count && next == 0; i++)
+        if (_scanned.Length == 0 && Shares is [var merged])
         {
-            BatchItem share = ItemOf(Shares[i].Item);
-            AddStored(share.Payload, names);
+            AddStored(ItemOf(merged.Item).Payload, names);
+            next = ItemOf(merged.Item).Number;
+        }
+
+        for (int i = 0; i < _scanned.Length && next == 0; i++)
+        {
+            // A partition's page can include keys of several ranges.
+            (SlotRange slots, PartitionId owner) = _scanned[i];
+            BatchItem share = ItemOf(Shares.Find(share => share.Partition == owner).Item);
+            AddStored(share.Payload, names, within: _scanned.Count(run => run.Owner == owner) > 1 ? slots : null);
             examined += share.Length;
-            bool endsHere = i + 1 < Shares.Count && (examined >= query.MaxKeys || names.Bytes >= Limits.PageBytes);
-            next = share.Number == 0 && endsHere
-                ? (long)ScanCursor.AtSlot(ranges.SlotsOf(Shares[i + 1].Partition).Ranges[0].First).Value
-                : share.Number;
+            if (share.Number != 0 && (ulong)share.Number < ScanCursor.AfterSlot(slots.Last).Value)
+            {
+                next = Math.Max(share.Number, (long)ScanCursor.AtSlot(slots.First).Value);
+            }
+            else if (i + 1 < _scanned.Length && (examined >= query.MaxKeys || names.Bytes >= Limits.PageBytes))
+            {
+                next = (long)ScanCursor.AtSlot(_scanned[i + 1].Slots.First).Value;
+            }
         }
 
         foreach ((byte[] name, long position) in draft.Shown)

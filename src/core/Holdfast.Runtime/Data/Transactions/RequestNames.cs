@@ -7,6 +7,9 @@ using Holdfast.Search;
 
 namespace Holdfast.Runtime.Data.Transactions;
 
+/// <summary>A visitor that gets only keys and ranges, without the names that stand for the receipts of scripts.</summary>
+internal interface IKeyVisitor : INameVisitor;
+
 /// <summary>The names that a request, which was checked before, is about.</summary>
 internal static class RequestNames
 {
@@ -94,6 +97,7 @@ internal static class RequestNames
         {
             case Operation.Effects:
                 ScriptEffects effects = ScriptEffects.Read(operation.Value);
+                effects.Receipts = visitor is IKeyVisitor ? default : effects.Receipts;
                 EffectNames.Visit(effects, ref visitor);
                 VisitAll(effects.Operations, ref visitor);
                 break;

@@ -77,12 +77,12 @@ internal sealed class SpreadBatch
     public void DropItems() => _parts.ForEach(static part => part.Items = default);
 
     /// <summary>Takes a batch apart that was checked before; null when one operation has keys in several partitions.</summary>
-    public static SpreadBatch? TrySplit(in Request batch, PartitionId home, SlotLayout ranges, PartitionBy partitionBy)
+    public static SpreadBatch? TrySplit(in Request batch, PartitionId home, SlotLayout layout, PartitionBy partitionBy)
     {
         var spread = new SpreadBatch { IsSequential = (batch.Flags & RequestFlags.Sequential) != RequestFlags.None };
 
         // Most parts stay below one and a half times an even share, and then never have to grow.
-        spread._leastPartBytes = Math.Clamp(batch.Value.Length / ranges.Partitions * 3 / 2, MinPartBytes, ChunkedBuffer.ChunkBytes);
+        spread._leastPartBytes = Math.Clamp(batch.Value.Length / layout.Owners.Count * 3 / 2, MinPartBytes, ChunkedBuffer.ChunkBytes);
         spread.PartOf(home);
         ReadOnlySpan<byte> rest = batch.Value;
         bool isShared = SharedArrays.TryFind(rest, out ArraySegment<byte> shared);
@@ -94,16 +94,21 @@ internal sealed class SpreadBatch
             }
             else if (operation.Operation == Operation.Listing)
             {
-                spread.Add(new ListingMerge(ListingQuery.Read(operation.Value), spread._count, new DraftChanges()), ranges);
+                spread.Add(new ListingMerge(ListingQuery.Read(operation.Value), spread._count, new DraftChanges()), layout, partitionBy);
             }
             else if (operation.Operation == Operation.Flush && BatchCheck.HasEffects(batch))
             {
                 spread.Flush = FlushScope.Of(operation).Union(spread.Flush);
                 (spread._flushIndexes ??= []).Add(spread._count++);
             }
-            else if (KeysPlace.Of(operation, ranges, partitionBy) is { } partition)
+            else if (KeysPlace.Of(operation, layout, partitionBy) is { } partition)
             {
                 Part part = spread.PartOf(partition);
+                if (operation is { Operation: Operation.Effects, SlotVersion: { } version })
+                {
+                    part.RequireVersion(version);
+                }
+
                 if (isShared)
                 {
                     part.Operations.Keep(shared.AsMemory(shared.Count - rest.Length, consumed));
@@ -124,7 +129,7 @@ internal sealed class SpreadBatch
 
         if (spread.Cuts || spread.Flush is not null)
         {
-            spread.ReachAll(ranges.Partitions);
+            spread.ReachAll(layout);
         }
 
         return spread;
@@ -133,11 +138,10 @@ internal sealed class SpreadBatch
     /// <summary>A batch of listings, followed by operations that are split already. It keeps their memory.</summary>
     public static SpreadBatch Of(
         PartitionId home, List<ListingMerge> listings, IEnumerable<(PartitionId Partition, ReadOnlyMemory<byte> Operations)> parts,
-        SlotLayout ranges)
+        SlotLayout layout, PartitionBy partitionBy)
     {
-        var spread = new SpreadBatch();
-        spread.PartOf(home);
-        listings.ForEach(listing => spread.Add(listing, ranges));
+        SpreadBatch spread = Empty(home);
+        listings.ForEach(listing => spread.Add(listing, layout, partitionBy));
         foreach ((PartitionId partition, ReadOnlyMemory<byte> operations) in parts.Where(static part => !part.Operations.IsEmpty))
         {
             spread._count += spread.PartOf(partition).Adopt(operations, firstIndex: spread._count);
@@ -146,12 +150,11 @@ internal sealed class SpreadBatch
         return spread;
     }
 
-    /// <summary>No operations, for the home and all other partitions.</summary>
-    public static SpreadBatch Everywhere(PartitionId home, int partitions)
+    /// <summary>A batch with only an empty part for its home.</summary>
+    public static SpreadBatch Empty(PartitionId home)
     {
         var spread = new SpreadBatch();
         spread.PartOf(home);
-        spread.ReachAll(partitions);
         return spread;
     }
 
@@ -170,17 +173,18 @@ internal sealed class SpreadBatch
         return _parts[^1];
     }
 
-    /// <summary>Has all partitions take part, whether there are operations for them or not.</summary>
-    public void ReachAll(int partitions)
+    /// <summary>Makes all partitions take part with all their keys, even the idle ones.</summary>
+    public void ReachAll(SlotLayout layout)
     {
-        for (uint partition = 0; partition < partitions; partition++)
+        for (uint i = 0; i < layout.Partitions; i++)
         {
-            PartOf(new PartitionId(partition));
+            var partition = new PartitionId(i);
+            PartOf(partition).RequireVersion(layout.VersionOf(partition));
         }
     }
 
     /// <summary>Computes the listings' results, once each part has its items. Returns the error if one exceeds a limit.</summary>
-    public byte[]? MergeListings(SlotLayout ranges)
+    public byte[]? MergeListings()
     {
         if (_listings is null)
         {
@@ -202,7 +206,7 @@ internal sealed class SpreadBatch
             }
         }
 
-        return _listings.Values.Select(listing => listing.Merge(ranges)).FirstOrDefault(static error => error is not null);
+        return _listings.Values.Select(listing => listing.Merge()).FirstOrDefault(static error => error is not null);
     }
 
     /// <summary>The items that a draft has computed, with the results of <see cref="MergeListings"/> in their places.</summary>
@@ -221,6 +225,14 @@ internal sealed class SpreadBatch
     /// <param name="id">The transaction, which names the moment if one was asked for.</param>
     public ReadOnlyMemory<byte> Merge(TransactionId id)
     {
+        ReadOnlyMemory<byte>[] items = PlaceOtherItems(id);
+        Place(_parts[0], _parts[0].Items, items);
+        return Join(items).Finish();
+    }
+
+    /// <summary>An item for each operation, which is empty for those of the home partition.</summary>
+    public ReadOnlyMemory<byte>[] PlaceOtherItems(TransactionId id)
+    {
         var items = new ReadOnlyMemory<byte>[_count];
         if (Cuts)
         {
@@ -236,8 +248,12 @@ internal sealed class SpreadBatch
             _flushIndexes.ForEach(index => items[index] = flushed.WrittenMemory);
         }
 
-        _parts.ForEach(part => Place(part, part.Items, items));
-        return Join(items).Finish();
+        for (int i = 1; i < _parts.Count; i++)
+        {
+            Place(_parts[i], _parts[i].Items, items);
+        }
+
+        return items;
     }
 
     /// <summary>The items of all operations, in their order, from a kept result. False if that belongs to another request.</summary>
@@ -297,6 +313,17 @@ internal sealed class SpreadBatch
         new BatchItem { Flags = BatchItemFlags.HasPayload, Payload = name }.Write(output);
     }
 
+    /// <summary>Takes the first of several encoded items.</summary>
+    public static ReadOnlyMemory<byte> TakeItem(ref ReadOnlyMemory<byte> items)
+    {
+        ReadOnlySpan<byte> rest = items.Span;
+        bool read = BatchItem.TryRead(ref rest, out _);
+        Invariant.Require(read, "a partition answers each operation that it has carried out");
+        ReadOnlyMemory<byte> item = items[..^rest.Length];
+        items = items[^rest.Length..];
+        return item;
+    }
+
     private static void Place(Part part, ReadOnlyMemory<byte> items, ReadOnlyMemory<byte>[] all) =>
         Invariant.Require(TryPlace(part, items, all), "a partition answers each operation that it has carried out");
 
@@ -317,16 +344,6 @@ internal sealed class SpreadBatch
         return true;
     }
 
-    private static ReadOnlyMemory<byte> TakeItem(ref ReadOnlyMemory<byte> items)
-    {
-        ReadOnlySpan<byte> rest = items.Span;
-        bool read = BatchItem.TryRead(ref rest, out _);
-        Invariant.Require(read, "a partition answers each operation that it has carried out");
-        ReadOnlyMemory<byte> item = items[..^rest.Length];
-        items = items[^rest.Length..];
-        return item;
-    }
-
     private ItemJoin Join(ReadOnlyMemory<byte>[] items)
     {
         foreach (ListingMerge listing in _listings?.Values ?? Enumerable.Empty<ListingMerge>())
@@ -337,15 +354,14 @@ internal sealed class SpreadBatch
         return new ItemJoin(items);
     }
 
-    private void Add(ListingMerge listing, SlotLayout ranges)
+    private void Add(ListingMerge listing, SlotLayout layout, PartitionBy partitionBy)
     {
         ReadOnlySpan<byte> step = listing.EncodeStep();
-        for (uint partition = 0; partition < ranges.Partitions; partition++)
+        foreach (PartitionId partition in listing.Split(layout, partitionBy))
         {
-            if (listing.Needs(new PartitionId(partition), ranges))
-            {
-                PartOf(new PartitionId(partition)).Add(step, _count);
-            }
+            Part part = PartOf(partition);
+            part.Add(step, _count);
+            part.RequireVersion(layout.VersionOf(partition));
         }
 
         (_listings ??= []).Add(_count++, listing);
@@ -366,8 +382,14 @@ internal sealed class SpreadBatch
         /// <summary>What the partition answered.</summary>
         public ReadOnlyMemory<byte> Items { get; set; }
 
+        /// <summary>The <see cref="Request.SlotVersion"/> of its step, if that is about all keys.</summary>
+        public uint? SlotVersion { get; private set; }
+
         /// <summary>Whether the present step is done there.</summary>
         public bool IsDone { get; set; }
+
+        /// <summary>Sets <see cref="SlotVersion"/>. A script and its coordinator may disagree, and then the step must fail.</summary>
+        public void RequireVersion(uint version) => SlotVersion = (SlotVersion ?? version) == version ? version : uint.MaxValue;
 
         /// <summary>The index in the whole batch of one of its operations; -1 if it has no such operation.</summary>
         public int IndexInBatch(long index) => index >= 0 && index < Indexes.Count ? Indexes[(int)index] : -1;

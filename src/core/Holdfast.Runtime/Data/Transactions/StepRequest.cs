@@ -36,9 +36,9 @@ internal static class StepRequest
         };
     }
 
-    /// <summary>Whether a step fits into one request, together with its header, a token, and its operations and messages.</summary>
+    /// <summary>Whether a step fits into one request, together with its header, a token with its key, and its operations and messages.</summary>
     public static bool Fits(in TransactionBody body, long otherBytes) =>
-        body.EncodedBytes + otherBytes + 4096 <= NativeProtocol.MaxMessageBytes;
+        body.EncodedBytes + otherBytes + 4096 + Limits.MaxKeyBytes <= NativeProtocol.MaxMessageBytes;
 
     /// <summary>Writes a step.</summary>
     /// <param name="operation">Which one.</param>
@@ -47,7 +47,8 @@ internal static class StepRequest
     /// <param name="timeoutMs">How long to wait for it.</param>
     /// <param name="body">What it carries.</param>
     /// <param name="asked">
-    /// Gives a step its flags, time and memory claim, and a decision its messages, reply limit, and session number or token.
+    /// Gives a step its flags, time, slot version and memory claim, and a decision its messages, reply limit, and session number or token.
+    /// A token comes with the batch's key, whose slot it belongs to.
     /// </param>
     /// <param name="output">Where it is written.</param>
     /// <param name="operations">Further <see cref="TransactionBody.Operations"/>, which are the end of a body.</param>
@@ -68,9 +69,11 @@ internal static class StepRequest
             Argument = asked.Argument,
             Session = asked.Session,
             Token = asked.Token,
+            Key = asked.Token.IsEmpty ? default : asked.Key,
             Fingerprint = asked.Fingerprint,
             ReplyLimit = asked.ReplyLimit,
             TimeMs = asked.TimeMs,
+            SlotVersion = asked.SlotVersion,
         };
         output.GetSpan(step.EncodedBytes + body.EncodedBytes + (int)(operations?.Length ?? 0));
         Range header = output.SkipHeader(step.EncodedBytes - step.Messages.Length);

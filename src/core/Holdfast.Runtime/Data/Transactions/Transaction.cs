@@ -55,6 +55,12 @@ internal sealed class Transaction(PendingRequest request, PartitionReplica home,
     /// <summary>Its operations, as the partitions can do them; of those that are computed, the ones of the present attempt.</summary>
     public SpreadBatch Batch { get; private set; } = batch ?? SpreadBatch.Nothing;
 
+    /// <summary>The layout that <see cref="Batch"/> and <see cref="Plan"/> were made with.</summary>
+    public required SlotLayout Layout { get; set; }
+
+    /// <summary>Whether it rests after <see cref="FaultCode.Moved"/>, and so starts again as soon as there is another layout.</summary>
+    public bool AwaitsLayout { get; set; }
+
     /// <summary>Whether an attempt has steps in flight.</summary>
     public bool IsRunning => Phase is >= TransactionPhase.Prepares and <= TransactionPhase.Finishes;
 
@@ -80,7 +86,7 @@ internal sealed class Transaction(PendingRequest request, PartitionReplica home,
     public ReadOnlyMemory<byte> Failure { get; set; }
 
     /// <summary>Whether its operations are computed from its keys.</summary>
-    public bool IsComputed { get; } = batch is null;
+    public bool IsComputed { get; private set; } = batch is null;
 
     /// <summary>The <see cref="Api.Request.TimeMs"/> of the current attempt's prepares.</summary>
     public ulong TimeMs { get; set; } = request.Decode().TimeMs;
@@ -151,6 +157,10 @@ internal sealed class Transaction(PendingRequest request, PartitionReplica home,
 
     /// <summary>Whether its request has a session number or token, under which the home partition keeps its result.</summary>
     public bool IsKept { get; } = request.Decode() is var asked && !(asked.Session.IsNone && asked.Token.IsEmpty);
+
+    /// <summary>Whether its token's slot has left the home partition, which then can't decide it.</summary>
+    public bool HasLostHome =>
+        Request.Decode() is { Token.IsEmpty: false } batch && !home.Machine.Slots.Contains(home.Machine.TokenSlotOf(batch));
 
     /// <summary>Whether the home partition has decided an earlier copy of its request.</summary>
     public bool IsRetry => IsKept && home.Machine.IsRetry(Request.Decode());
@@ -223,7 +233,7 @@ internal sealed class Transaction(PendingRequest request, PartitionReplica home,
     public long OtherResultBytes => HasComputedReply ? 0 : Batch.OtherResultBytes;
 
     /// <summary>What its steps need when memory is full.</summary>
-    public MemoryClaim Claim { get; } = MemoryClaim.ForSteps(request.Decode(), isComputed: batch is null);
+    public MemoryClaim Claim { get; private set; } = MemoryClaim.ForSteps(request.Decode(), isComputed: batch is null);
 
     /// <summary>Whether some partitions have yet to be sent its current prepare or finish.</summary>
     public bool HasUnsentSteps => Phase is TransactionPhase.Prepares or TransactionPhase.Finishes && Pacer is { HasUnsent: true };
@@ -238,6 +248,13 @@ internal sealed class Transaction(PendingRequest request, PartitionReplica home,
     /// <summary>Whether it holds no locks, and needs a blocked key.</summary>
     public bool NeedsBlockedKey(BlockedKeys keys, NameLocks claims, long nowMicros) =>
         _blockedKeys.IsBlocked(this, keys, claims, nowMicros);
+
+    /// <summary>Replaces the split of a batch that is not computed. Null if an operation now has keys in several partitions.</summary>
+    public void Split(SpreadBatch? parts)
+    {
+        (Batch, IsComputed, Cohort) = (parts ?? SpreadBatch.Nothing, parts is null, parts is null ? null : Cohort);
+        Claim = MemoryClaim.ForSteps(Request.Decode(), IsComputed);
+    }
 
     /// <summary>The operations of the present attempt were computed, with what it does to all keys and the reply to the whole.</summary>
     public void Compute(SpreadBatch operations, TransactionFlags scope, ReadOnlyMemory<byte> reply, FlushScope? flush = null) =>

@@ -5,18 +5,13 @@ using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.PubSub;
 using Holdfast.Runtime.Data.Requests;
+using Holdfast.Runtime.Data.Transactions.Merging;
 
 namespace Holdfast.Runtime.Data.Transactions;
 
 /// <summary>Builds the replies to transactions, and sends each client exactly one.</summary>
 internal sealed class TransactionReplies(NodeId self, CommitPublisher publisher)
 {
-    /// <summary>The first byte of a kept answer that holds the results of the partitions other than the home.</summary>
-    private const byte ItemsMark = 0;
-
-    /// <summary>The first byte of a kept answer that holds the whole reply.</summary>
-    private const byte ReplyMark = 1;
-
     /// <summary>The refusal of a transaction whose results don't fit into one reply.</summary>
     public static Reply ReplyTooLong => new()
     {
@@ -42,25 +37,12 @@ internal sealed class TransactionReplies(NodeId self, CommitPublisher publisher)
     /// <summary>The refusal of a transaction whose results exceed what the coordinator or the client's node can buffer.</summary>
     public static Reply OverBudget(int limit) => ReplyTooLong with { Payload = StoredErrors.ResultOverBudget(limit) };
 
-    /// <summary>Writes the answer that the home partition keeps for a retry; nothing if it needn't keep one.</summary>
-    public static void WriteKept(Transaction transaction, IBufferWriter<byte> output)
-    {
-        if (!transaction.Failure.IsEmpty || (transaction.IsKept && transaction.HasComputedReply))
-        {
-            output.Write([ReplyMark]);
-            output.Write((transaction.Failure.IsEmpty ? transaction.Computed : transaction.Failure).Span);
-        }
-        else if (transaction.IsKept)
-        {
-            output.Write([ItemsMark]);
-            transaction.Batch.WriteAnswer(transaction.Id, output);
-        }
-    }
-
     /// <summary>Encodes a partition's refusal as the reply to the whole batch, with the failed operation's index in that batch.</summary>
     public static ReadOnlyMemory<byte> FailureOf(Transaction transaction, SpreadBatch.Part part, Reply reply, NodeId self)
     {
-        (reply.Id, reply.ServedBy, reply.Number) = (transaction.Request.Id, self, part.IndexInBatch(reply.Number));
+        // A stored failure may be from an attempt with another split, so its partition has translated the index.
+        long index = (reply.Flags & ReplyFlags.Repeated) != ReplyFlags.None ? reply.Number : part.IndexInBatch(reply.Number);
+        (reply.Id, reply.ServedBy, reply.Number, reply.Flags) = (transaction.Request.Id, self, index, reply.Flags & ~ReplyFlags.Repeated);
         var encoded = new ArrayBufferWriter<byte>();
         reply.Write(encoded);
         return encoded.WrittenMemory;
@@ -128,8 +110,7 @@ internal sealed class TransactionReplies(NodeId self, CommitPublisher publisher)
         int length = BinaryPrimitives.ReadInt32LittleEndian(reply.Payload);
         byte[] answer = reply.Payload.Slice(sizeof(int), length).ToArray();
         byte[] home = reply.Payload[(sizeof(int) + length)..].ToArray();
-        Reply kept = default;
-        bool isWhole = answer is [ReplyMark, ..] && Reply.TryRead(answer.AsSpan(1), out kept, out _) == OperationStatus.Done;
+        bool isWhole = KeptAnswer.TryReadReply(answer, out Reply kept);
         if (transaction is { IsPack: true, WasPrepared: false } && kept.Fault == FaultCode.None)
         {
             // Some partition may not have applied it yet, so its place in the connection's order is not certain.
@@ -140,7 +121,12 @@ internal sealed class TransactionReplies(NodeId self, CommitPublisher publisher)
             kept.Id = transaction.Request.Id;
             Send(transaction, kept);
         }
-        else if (answer is [ItemsMark, ..] && transaction.Batch.TryMerge(home, answer.AsMemory(1), out ReadOnlyMemory<byte> items))
+        else if (KeptAnswer.NeedsSplit(answer) && transaction.Layout.Version > 0)
+        {
+            // It is from before an upgrade, and its split is no longer known.
+            SendLate(transaction, mayBeApplied: true);
+        }
+        else if (TryMerge(transaction, answer, home, out ReadOnlyMemory<byte> items))
         {
             SendItems(transaction, items);
         }
@@ -176,6 +162,29 @@ internal sealed class TransactionReplies(NodeId self, CommitPublisher publisher)
         PartitionId home = transaction.Home.Group.Partition;
         new Reply { Id = transaction.Request.Id, Number = -1, ServedBy = self, Partition = home, Payload = payload }.Write(encoded);
         return encoded.WrittenMemory;
+    }
+
+    // False if the stored result can't be that of this request.
+    private static bool TryMerge(Transaction transaction, byte[] answer, byte[] home, out ReadOnlyMemory<byte> items)
+    {
+        if (KeptAnswer.NeedsSplit(answer))
+        {
+            return transaction.Batch.TryMerge(home, answer.AsMemory(1), out items);
+        }
+
+        items = KeptAnswer.Merge(answer, home);
+        ReadOnlySpan<byte> unmatched = items.Span;
+        ReadOnlySpan<byte> operations = transaction.Request.Decode().Value;
+        while (MergeRules.TryTake(ref operations, out _))
+        {
+            if (!BatchItem.TryRead(ref unmatched, out _))
+            {
+                return false;
+            }
+        }
+
+        // Without a move, a batch that is spread now can't have run in one partition before.
+        return unmatched.IsEmpty && !items.IsEmpty && (answer.Length > 0 || transaction.Home.Machine.State.SlotVersion > 0);
     }
 
     private void SendItems(Transaction transaction, ReadOnlyMemory<byte> items)

@@ -87,7 +87,7 @@ internal sealed class WritePath(
             return disposition;
         }
 
-        if (write.IsSpread)
+        if (write.IsSpread || IsSpreadByState(write))
         {
             return Admit(write) ?? CheckHome(write) ?? BeginTransaction(write, nowMicros);
         }
@@ -233,6 +233,10 @@ internal sealed class WritePath(
 
     /// <summary>A hand-over in the log has made the write wait for its keys, so the state has the slots that the write would find.</summary>
     private Disposition? CheckSlots(in LeaderRequest write) => write.Replica.Machine.Serves(write.Request, write.Slot) ? null : Moved(write);
+
+    /// <summary>The sender may have split a batch by a layout that this node doesn't know yet. A coordinator waits for that.</summary>
+    private static bool IsSpreadByState(in LeaderRequest write) =>
+        write.Request is { Operation: Operation.Batch, Binding: Binding.Home } && !write.Replica.Machine.Serves(write.Request, write.Slot);
 
     /// <summary>An idempotency key is stored with the slot of the batch's key. The transaction's steps check its other keys.</summary>
     private Disposition? CheckHome(in LeaderRequest batch) =>

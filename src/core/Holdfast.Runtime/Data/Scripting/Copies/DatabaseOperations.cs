@@ -1,7 +1,5 @@
 using System.Buffers;
 using Holdfast.Api;
-using Holdfast.Placement;
-using Holdfast.Primitives;
 using Holdfast.Redis;
 using Holdfast.Runtime.Data.Transactions;
 
@@ -40,12 +38,12 @@ internal sealed class DatabaseOperations(Workspace workspace)
     }
 
     /// <summary>Returns an item for each listing, from the items of that commit.</summary>
-    public ReadOnlySpan<byte> ReadResults(ReadOnlySpan<byte> items, SlotLayout ranges)
+    public ReadOnlySpan<byte> ReadResults(ReadOnlySpan<byte> items)
     {
         var results = new ArrayBufferWriter<byte>();
         foreach (ListingMerge listing in Listings)
         {
-            results.Write(listing.MergeCommitted(ref items, ranges));
+            results.Write(listing.MergeCommitted(ref items));
         }
 
         return results.WrittenSpan;

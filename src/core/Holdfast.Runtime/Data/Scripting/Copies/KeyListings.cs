@@ -27,7 +27,7 @@ internal sealed class ListedRange(PartitionId partition, PartitionReplica? repli
 }
 
 /// <summary>KEYS and SCAN in a run: the names in the partitions, corrected by what the run has changed.</summary>
-internal sealed class KeyListings(ScriptServices services, KeySources sources, Workspace workspace)
+internal sealed class KeyListings(KeySources sources, Workspace workspace)
 {
     private const int MaxNames = 1_000_000;
 
@@ -91,9 +91,9 @@ internal sealed class KeyListings(ScriptServices services, KeySources sources, W
         int earlierRanges = Ranges.Count;
 
         // A listing is for the database in which it starts. After a flush, the stored names of that database don't matter.
-        for (uint i = 0; i < services.Table.Layout!.Partitions && !workspace.IsFlushed(start); i++)
+        foreach (PartitionId partition in workspace.IsFlushed(start) ? [] : sources.Layout.Owners)
         {
-            var range = new ListedRange(new PartitionId(i), sources.ReplicaOf(new PartitionId(i))) { Start = start, End = end };
+            var range = new ListedRange(partition, sources.ReplicaOf(partition)) { Start = start, End = end };
             if (range.Replica is { } replica)
             {
                 var names = new StoredNameVisitor(this, range);
@@ -127,6 +127,7 @@ internal sealed class KeyListings(ScriptServices services, KeySources sources, W
             Operation = Operation.List,
             Flags = RequestFlags.KeysOnly,
             Partition = range.Partition,
+            SlotVersion = sources.Layout.VersionOf(range.Partition),
             Key = range.Start,
             Value = range.End,
             TimeMs = TtlOriginMs,
@@ -145,8 +146,8 @@ internal sealed class KeyListings(ScriptServices services, KeySources sources, W
     private long Scan(in Request request)
     {
         var from = new ScanCursor((ulong)request.Argument);
-        PartitionId partition = services.PartitionOf(from.Slot);
-        ScanCursor end = ScanCursor.AfterSlot(services.Table.Layout!.SlotsOf(partition).Ranges[0].Last);
+        PartitionId partition = sources.Layout.PartitionOf(from.Slot);
+        ScanCursor end = ScanCursor.AfterSlot(sources.Layout.SlotsOf(partition).RangeFrom(from.Slot)!.Value.Last);
         var range = new ListedRange(partition, sources.ReplicaOf(partition)) { From = from };
         ScanCursor next;
         if (range.Replica is { } replica)
@@ -159,7 +160,7 @@ internal sealed class KeyListings(ScriptServices services, KeySources sources, W
             next = FetchScan(range);
         }
 
-        range.To = next == ScanCursor.Zero ? end : next;
+        range.To = next == ScanCursor.Zero || next.Value > end.Value ? end : next;
         Add(range);
         ShowWrittenRemotely();
         var changed = new ChangedNameVisitor(this, workspace);
@@ -174,6 +175,7 @@ internal sealed class KeyListings(ScriptServices services, KeySources sources, W
         {
             Operation = Operation.Scan,
             Partition = range.Partition,
+            SlotVersion = sources.Layout.VersionOf(range.Partition),
             Argument = (long)range.From.Value,
             Revision = new Revision((ulong)_remotePageKeys),
             Collections = default(CollectionsAsked),

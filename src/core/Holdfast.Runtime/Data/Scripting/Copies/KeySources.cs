@@ -108,6 +108,9 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
     private bool _hasSentDraft;
     private bool _isDisposed;
 
+    /// <summary>The layout of the attempt. A replica is used only for what it owns, and the commit is bound to these partitions.</summary>
+    public SlotLayout Layout { get; } = services.Table.Layout!;
+
     /// <summary>Whether replies are outstanding, or not yet stored.</summary>
     public bool IsFetching => _inFlight.Count + _unsent.Count + _openQueries > 0 || _unstored?.Count > 0;
 
@@ -126,7 +129,7 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
     /// <summary>Whether it has only the keys from <see cref="Supply"/>, and ignores this engine's replicas.</summary>
     public bool IsSupplied { get; init; }
 
-    /// <summary>Whether it takes nothing from partitions without a leader, instead of waiting for them.</summary>
+    /// <summary>Whether it takes nothing from partitions without a leader or from moving slots, instead of waiting for them.</summary>
     public bool AvoidsLeaderless { get; init; }
 
     /// <summary>It doesn't fetch the keys that are blocked for this age. By default it waits for all.</summary>
@@ -159,15 +162,24 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
     /// <summary>Whether nothing can be read from a partition now, not even from a local follower.</summary>
     public bool Avoids(PartitionId partition) => AvoidsLeaderless && services.Availability.IsInDoubt(partition);
 
+    /// <summary>The move whose slots can't be read now, and whose partitions can't be listed; null if there is none.</summary>
+    public SlotMove? FindAvoidedMove() => AvoidsLeaderless && Layout.Move is not null ? services.Given.FindIn(Layout) : null;
+
     /// <summary>The replica that a partition is listed from; null if its leader has to be asked.</summary>
     public PartitionReplica? ReplicaOf(PartitionId partition) =>
-        Usable(partition) is { } replica && (replica.Serves || !prefersLeaders) ? replica : null;
+        Usable(partition) is { } replica && (replica.Serves || !prefersLeaders)
+            && replica.Machine.State.SlotVersion == Layout.VersionOf(partition)
+            ? replica
+            : null;
 
     /// <summary>The replica that a key is read from; null if it has to be fetched.</summary>
     public PartitionReplica? ReplicaOf(ReadOnlySpan<byte> key, Slot slot)
     {
-        PartitionReplica? replica = Usable(services.PartitionOf(slot));
-        return replica is not { Serves: false } || !prefersLeaders || IsLent(key, slot, replica) ? replica : null;
+        PartitionReplica? replica = Usable(Layout.PartitionOf(slot));
+        return replica is not null && replica.Machine.Slots.Contains(slot)
+            && (replica.Serves || !prefersLeaders || IsLent(key, slot, replica))
+            ? replica
+            : null;
     }
 
     /// <summary>A key that was fetched; null if it was not.</summary>
@@ -178,7 +190,8 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
     public bool Fetch(byte[] name, FetchDetail detail)
     {
         FetchedKey? known = _keys.GetValueOrDefault(name);
-        if (detail <= known?.Detail || (services.Availability.HasDoubts && Avoids(services.PartitionOf(services.SlotOf(name))))
+        if (detail <= known?.Detail || (services.Availability.HasDoubts && Avoids(Layout.PartitionOf(services.SlotOf(name))))
+            || FindAvoidedMove()?.Slots.Contains(services.SlotOf(name)) == true
             || services.Blocked.Blocks(name, writes: false, YieldingAge))
         {
             return false;
@@ -292,6 +305,7 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
             {
                 _openQueries--;
                 awaited?.Remove(partition);
+                services.Given.Observe(answer, Layout);
                 HasFailed |= answer.Fault.Row().IsPassing;
                 _queries[key] = Encode(answer);
             });
@@ -357,7 +371,7 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
     }
 
     private FetchedKey Add(byte[] key, FetchDetail detail) =>
-        _keys[key] = new FetchedKey(key, services.PartitionOf(services.SlotOf(key)), detail);
+        _keys[key] = new FetchedKey(key, Layout.PartitionOf(services.SlotOf(key)), detail);
 
     private bool TrySendRead(FetchedKey key)
     {
@@ -418,6 +432,7 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
         services.Send(read, deadlineMicros, (in Reply reply) =>
         {
             _inFlight.Remove(key.Partition);
+            services.Given.Observe(reply, Layout);
             if (hasUnknownSize)
             {
                 _allowance.End(isLarge: operation == Operation.Draft || key.Detail == FetchDetail.Whole, reply.Payload.Length);

@@ -54,7 +54,7 @@ internal sealed class Workspace : IKeyCopies, IDisposable
     {
         (_services, _sources, Version, _requestsAfterMiss) = (services, sources, version, requestsAfterMiss);
         _nowMs = nowMs;
-        Listings = new KeyListings(services, sources, this);
+        Listings = new KeyListings(sources, this);
     }
 
     /// <summary>The keys in the order of their first use.</summary>
@@ -65,6 +65,9 @@ internal sealed class Workspace : IKeyCopies, IDisposable
 
     /// <summary>The marks of absent keys that the running script has relied on.</summary>
     public List<(ScriptKey Key, Revision Mark)> CheckedMarks { get; } = [];
+
+    /// <inheritdoc cref="KeySources.Layout"/>
+    public SlotLayout Layout => _sources.Layout;
 
     /// <summary>The ranges that were listed.</summary>
     public KeyListings Listings { get; }
@@ -309,7 +312,8 @@ internal sealed class Workspace : IKeyCopies, IDisposable
     /// <summary>Gives the reply to a read without a key, or notes that it has to be fetched.</summary>
     public bool TryQuery(scoped in Request request, out Reply reply)
     {
-        if (request.Operation != Operation.Listeners && !TryReach(request.Partition))
+        Slot? slot = request.Operation.HasKey() ? _services.SlotOf(request.Key) : null;
+        if (request.Operation != Operation.Listeners && !TryReach(request.Partition, slot))
         {
             reply = default;
             return false;
@@ -368,9 +372,13 @@ internal sealed class Workspace : IKeyCopies, IDisposable
     public Reply ExecuteOnDatabases(scoped Request operation, int index)
     {
         NeedsCommit = true;
-        for (uint i = 0; i < _services.Table.Layout!.Partitions; i++)
+        for (uint i = 0; i < Layout.Partitions; i++)
         {
-            _ = TryReach(new PartitionId(i));
+            var partition = new PartitionId(i);
+            if (operation.Operation == Operation.Flush || Layout.SlotsOf(partition).Count > 0)
+            {
+                _ = TryReach(partition, slot: null);
+            }
         }
 
         return (OnDatabases ??= new DatabaseOperations(this)).Execute(operation, index);
@@ -701,7 +709,7 @@ internal sealed class Workspace : IKeyCopies, IDisposable
     private ScriptKey OpenNew(ReadOnlySpan<byte> name)
     {
         Slot slot = _services.SlotOf(name);
-        var key = new ScriptKey(name.ToArray(), slot, _services.PartitionOf(slot)) { Replica = _sources.ReplicaOf(name, slot) };
+        var key = new ScriptKey(name.ToArray(), slot, Layout.PartitionOf(slot)) { Replica = _sources.ReplicaOf(name, slot) };
         _byName.Add(key.Name, key);
         Keys.Add(key);
         (_cost, _keyBytes) = (_cost + KeyCost, _keyBytes + KeyOverheadBytes + name.Length);
@@ -709,7 +717,7 @@ internal sealed class Workspace : IKeyCopies, IDisposable
         {
             (key.IsFlushed, key.MayBeChanged, key.IsChecked) = (true, true, true);
         }
-        else if (!TryReach(key.Partition))
+        else if (!TryReach(key.Partition, slot))
         {
             return key;
         }
@@ -745,8 +753,15 @@ internal sealed class Workspace : IKeyCopies, IDisposable
     }
 
     // After a miss, the script works on guessed values. Only a later run shows whether it really needs the partition.
-    private bool TryReach(PartitionId partition)
+    // Without a slot, it needs all of the partition's keys.
+    private bool TryReach(PartitionId partition, Slot? slot)
     {
+        if (_sources.FindAvoidedMove() is { } move && (slot is { } needed ? move.Slots.Contains(needed) : move.Involves(partition)))
+        {
+            Obstacle ??= HasMisses ? null : new Obstacle(Partition: null, Blocked: null) { Move = move.Id };
+            return false;
+        }
+
         bool isReachable = !_sources.Avoids(partition);
         Obstacle ??= isReachable || HasMisses ? null : new Obstacle(partition, Blocked: null);
         return isReachable;

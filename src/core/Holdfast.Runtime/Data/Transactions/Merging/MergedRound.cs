@@ -30,7 +30,7 @@ internal sealed class MergedRound
     public MergedRound(List<Transaction> members, PlantedBugs bugs)
     {
         (Members, _bugs) = (members, bugs);
-        Batch = SpreadBatch.Everywhere(members[0].Home.Group.Partition, partitions: 0);
+        Batch = SpreadBatch.Empty(members[0].Home.Group.Partition);
         _numbers = new int[members.Count + 1];
         for (int i = 0; i < members.Count; i++)
         {
@@ -73,9 +73,10 @@ internal sealed class MergedRound
             {
                 Request request = transaction.Request.Decode();
                 answer.ResetWrittenCount();
-                TransactionReplies.WriteKept(transaction, answer);
+                KeptAnswer.Write(transaction, answer);
                 (member.Session, member.Fingerprint) = (request.Session, request.Fingerprint);
                 member.Token = request.Token;
+                member.TokenSlot = request.Token.IsEmpty ? default : transaction.Home.Machine.TokenSlotOf(request);
                 member.Answer = answer.WrittenSpan;
             }
 

@@ -43,10 +43,11 @@ internal sealed class BatchPlan
     private readonly ArrayBufferWriter<byte> _lockingReads = new();
     private readonly bool _isPack;
     private readonly RoutingTable _table;
+    private readonly SlotLayout _layout;
     private readonly ArrayBufferWriter<byte> _items = new();
     private bool _hasStarted;
 
-    private BatchPlan(RoutingTable table, bool isPack) => (_table, _isPack) = (table, isPack);
+    private BatchPlan(RoutingTable table, bool isPack) => (_table, _layout, _isPack) = (table, table.Layout!, isPack);
 
     /// <summary>Whether an operation needs its keys whole.</summary>
     public bool CopiesKeys { get; private set; }
@@ -70,7 +71,7 @@ internal sealed class BatchPlan
         for (; Request.TryRead(rest, out Request operation, out int consumed) == OperationStatus.Done; rest = rest[consumed..])
         {
             if (operation.Operation is Operation.Cut or Operation.Listing
-                || KeysPlace.Of(operation, table.Layout!, table.PartitionBy) is not null)
+                || KeysPlace.Of(operation, plan._layout, table.PartitionBy) is not null)
             {
                 plan._operations.Add((rest[..consumed].ToArray(), null, operation.Id));
                 continue;
@@ -122,7 +123,7 @@ internal sealed class BatchPlan
 
         steps.Write(_lockingReads.WrittenSpan);
         var batch = new Request { Operation = Operation.Batch, Flags = RequestFlags.Sequential, Value = steps.WrittenSpan };
-        return SpreadBatch.TrySplit(batch, home, _table.Layout!, _table.PartitionBy)
+        return SpreadBatch.TrySplit(batch, home, _layout, _table.PartitionBy)
             ?? throw Invariant.Unreachable("a step has one partition");
     }
 

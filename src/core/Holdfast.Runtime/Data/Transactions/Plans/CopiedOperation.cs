@@ -45,7 +45,8 @@ internal sealed class CopiedOperation : SplitOperation
         foreach (byte[] key in keys)
         {
             Slot slot = services.SlotOf(key);
-            if (services.Table.LocalReplica(services.PartitionOf(slot)) is not { IsOpen: true } replica)
+            if (services.Table.LocalReplica(services.PartitionOf(slot)) is not { IsOpen: true } replica
+                || !replica.Machine.Slots.Contains(slot))
             {
                 hasUnknownKey = true;
             }

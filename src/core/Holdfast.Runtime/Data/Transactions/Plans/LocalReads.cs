@@ -14,6 +14,7 @@ internal sealed class LocalReads(RoutingTable table)
         _ = Request.TryRead(encoded, out Request query, out _);
         Slot slot = SlotHash.Of(query.Key, table.PartitionBy);
         return table.LocalReplica(table.Layout!.PartitionOf(slot)) is { IsOpen: true, IsFilling: false } replica
+            && replica.Machine.Slots.Contains(slot)
             ? StepResult.Of(replica.Machine.Read(query, slot))
             : null;
     }
