@@ -29,7 +29,7 @@ internal sealed class ResizeScene(TestCluster cluster) : IDisposable
     }
 
     public IEnumerable<PartitionReplica> ReplicasOf(PartitionId partition) =>
-        cluster.Nodes.SelectMany(static node => node.Engine.Replicas).OfType<PartitionReplica>().Where(one => one.Group == partition.Group);
+        cluster.Nodes.SelectMany(static node => node.Engines).Select(engine => engine.FindReplica(partition.Group)).OfType<PartitionReplica>();
 
     /// <summary>Requests a resize, and doesn't wait for it.</summary>
     public OperationView Begin(int partitions, long? maxSlotBytes = null) =>

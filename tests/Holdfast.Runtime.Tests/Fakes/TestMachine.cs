@@ -11,6 +11,8 @@ internal abstract class TestMachine(TestNetwork network, string address) : ITran
 
     public abstract IEngine Engine { get; }
 
+    public virtual IReadOnlyList<IEngine> Engines => [Engine];
+
     public abstract void Receive(ReadOnlySpan<byte> frame, long nowMicros);
 
     public PeerHandle Open(string to)
@@ -61,7 +63,11 @@ internal abstract class TestMachine(TestNetwork network, string address) : ITran
 
     public void Dispose()
     {
-        Engine.Dispose();
+        foreach (IEngine engine in Engines)
+        {
+            engine.Dispose();
+        }
+
         GC.SuppressFinalize(this);
     }
 }

@@ -16,6 +16,7 @@ internal sealed class TestNode : TestMachine, IDiskLanes
     private readonly KeyspaceArena _arena = new();
     private readonly Queue<byte[]> _unread = new();
     private readonly Queue<StateLoad> _receivedLoads = new();
+    private readonly TestEngines _engines;
     private bool _hasInput;
     private int _steps;
     private int _diskSteps;
@@ -26,7 +27,8 @@ internal sealed class TestNode : TestMachine, IDiskLanes
         _disk = disk;
         var random = new SeededRandom(seed);
         RecoveredNode recovered = NodeRecovery.Open(disk, options, _arena, segmentBytes, synced: true, random, new SeededWorkers(count: 2, seed));
-        Engine = new Engine(options, recovered, this, this, random, nowMicros);
+        _engines = new TestEngines(this, options, recovered, random, nowMicros);
+        Engine = Engines[0];
         Loads = [.. recovered.Loads];
         Engine.StartLoad = _receivedLoads.Enqueue;
         Engine.WhenRemoved = _ => IsRemoved = true;
@@ -37,6 +39,9 @@ internal sealed class TestNode : TestMachine, IDiskLanes
     public bool IsRemoved { get; private set; }
 
     public override Engine Engine { get; }
+
+    /// <summary>The first engine, and any others. Faults of the disk and the network reach only the first.</summary>
+    public override Engine[] Engines => _engines.All;
 
     /// <summary>What the start left to be loaded, and was not yet. Nothing is loaded unless a test says so.</summary>
     public List<StateLoad> Loads { get; }
@@ -85,7 +90,7 @@ internal sealed class TestNode : TestMachine, IDiskLanes
             Engine.SetTime(nowMicros);
         }
 
-        Engine.Receive(frame);
+        Engines[Engine.ReceiverOf(frame, Engines.Length)].Receive(frame);
     }
 
     public void Submit(DiskLane lane, DiskWork work) => _work.Enqueue(work);
@@ -102,7 +107,8 @@ internal sealed class TestNode : TestMachine, IDiskLanes
     }
 
     /// <summary>Tells the engine what is free on the disk.</summary>
-    public void ReportDisk() => Engine.ReportDisk(new DiskHealth(_disk.FreeBytes, Engine.SettledDiskBytes, 0, false));
+    public void ReportDisk() =>
+        Array.ForEach(Engines, engine => engine.ReportDisk(new DiskHealth(_disk.FreeBytes, engine.SettledDiskBytes, 0, false)));
 
     /// <summary>How many steps lie between looks at the disk; none are taken while it is zero.</summary>
     public int StepsALook { get; set; }
@@ -153,8 +159,10 @@ internal sealed class TestNode : TestMachine, IDiskLanes
             ReportDisk();
         }
 
+        long unixMs = WallClockOrigin + ClockSetByMs + (nowMicros / 1_000);
+        _engines.StepOthers(nowMicros, unixMs);
         Engine.SetTime(nowMicros);
-        Engine.SetWallClock(WallClockOrigin + ClockSetByMs + (nowMicros / 1_000));
+        Engine.SetWallClock(unixMs);
         Engine.Tick(nowMicros);
         do
         {

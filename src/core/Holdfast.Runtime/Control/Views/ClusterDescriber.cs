@@ -125,8 +125,9 @@ internal sealed class ClusterDescriber(
     }
 
     /// <summary>What the leader of a partition last said of its group; null where none is known, or its node is down.</summary>
-    public GroupReport? FindReport(PartitionId partition) =>
-        table.ReportOfLed(partition)
+    /// <remarks>Group 0, or the reply that admits a node, may name a partition before the routing table has it.</remarks>
+    public GroupReport? FindReport(PartitionId partition) => !(partition.Value < table.Layout?.Partitions) ? null
+        : table.ReportOfLed(partition)
         ?? (table.LeaderOf(partition) is { } leader && peers.IsUp(leader) ? ReportOf(leader, partition.Group) : null);
 
     private static LeadersView DescribeLeaders(ClusterMap map) =>
