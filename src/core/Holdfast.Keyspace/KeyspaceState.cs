@@ -19,6 +19,7 @@ public sealed class KeyspaceState : IDisposable
     private readonly TransactionLocks _locks;
     private readonly TransactionParticipant _transactions;
     private readonly ExpirySweep _expiry;
+    private readonly HandOverRunner _handOvers;
     private readonly CommandRunner _commands;
     private readonly RetryFilter _retries;
     private readonly StateChecksum _checksum;
@@ -59,8 +60,8 @@ public sealed class KeyspaceState : IDisposable
         Effects = new EffectsRunner(Store, sessions, _reader, _operations);
         Batches = new BatchRunner(Store, sessions, Scope, _operations, Effects, new ListingRunner(Store, _reader, Lookahead));
         _transactions = new TransactionParticipant(Store, sessions, _locks, Batches, Effects, _deleter);
-        var handOvers = new HandOverRunner(Store, sessions, Locks);
-        _commands = new CommandRunner(Store, sessions, _operations, Effects, Batches, _transactions, _deleter, _expiry, Eviction, handOvers);
+        _handOvers = new HandOverRunner(Store, sessions, Locks);
+        _commands = new CommandRunner(Store, sessions, _operations, Effects, Batches, _transactions, _deleter, _expiry, Eviction, _handOvers);
         _retries = new RetryFilter(sessions, Store, _commands);
         _transactions.LockPrepared();
     }
@@ -112,6 +113,9 @@ public sealed class KeyspaceState : IDisposable
 
     /// <summary>The slots that it owns since its last hand-over; null before the first.</summary>
     public SlotSet? Slots => Store.Ownership?.Slots;
+
+    /// <summary>The slots of the parcel that it stores; null if it has none.</summary>
+    public SlotRange? ParcelSlots => _handOvers.ParcelSlots;
 
     /// <summary>The id of the last move that it took part in (<see cref="SlotLayout.VersionOf"/>).</summary>
     public uint SlotVersion => Store.Ownership?.Version ?? 0;

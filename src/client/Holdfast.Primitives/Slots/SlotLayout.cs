@@ -60,6 +60,13 @@ public sealed class SlotLayout
     /// <summary>The partition that owns all slots, if one does.</summary>
     public PartitionId? OnlyOwner { get; }
 
+    /// <summary>The layout with the given owner of each slot and version of each partition, and no move.</summary>
+    public static SlotLayout Of(IReadOnlyList<PartitionId> owners, IReadOnlyList<uint> versions)
+    {
+        Invariant.Require(owners.Count == Slot.Count && owners.All(owner => owner.Value < versions.Count), "each slot has an owner");
+        return new([.. owners.Select(static owner => (ushort)owner.Value)], [.. versions], move: null);
+    }
+
     /// <summary>The owner of a slot, in constant time.</summary>
     public PartitionId PartitionOf(Slot slot) => new(_owners[slot.Value]);
 

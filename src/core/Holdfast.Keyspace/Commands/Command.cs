@@ -256,6 +256,10 @@ public ref partial struct Command
     /// <summary>The last step of a hand-over.</summary>
     public static Command DropParcel(uint moveId) => new() { Kind = CommandKind.DropParcel, Limit = moveId };
 
+    /// <summary>Sets the slots of a partition to those in an encoded <see cref="SlotLayout"/>.</summary>
+    public static Command ResetSlots(ReadOnlySpan<byte> layout, PartitionId partition) =>
+        new() { Kind = CommandKind.ResetSlots, Value = layout, Limit = partition.Value };
+
     /// <summary>Asks all replicas to compare the states that they have after it.</summary>
     public static Command Compare() => new() { Kind = CommandKind.Compare };
 

@@ -167,7 +167,7 @@ public static partial class CommandCodec
         bool known = inBatch
             ? BatchOperations.MayHold(command.Kind)
             : command.Kind is (>= CommandKind.Put and <= CommandKind.Batch) or (>= CommandKind.Touch and <= CommandKind.Evict)
-                or CommandKind.MarkAbsent or CommandKind.ValueLimit or (>= CommandKind.ReleaseResults and <= CommandKind.DropParcel);
+                or CommandKind.MarkAbsent or CommandKind.ValueLimit or (>= CommandKind.ReleaseResults and <= CommandKind.ResetSlots);
         if (!known)
         {
             return CommandError.UnknownKind;
@@ -176,7 +176,7 @@ public static partial class CommandCodec
         bool isBare = command.Kind is CommandKind.Level or CommandKind.Compare or CommandKind.Evict or CommandKind.ValueLimit;
         CommandFlags blocks = inBatch || isBare ? CommandFlags.None
             : command.Kind is CommandKind.Advance or CommandKind.Prepare or CommandKind.Finish or CommandKind.Resolve
-                or (>= CommandKind.ReleaseResults and <= CommandKind.DropParcel) ? CommandFlags.HasStamp
+                or (>= CommandKind.ReleaseResults and <= CommandKind.ResetSlots) ? CommandFlags.HasStamp
             : CommandFlags.HasStamp | OriginFlags;
         blocks |= !inBatch && command.TakesResultLimit ? CommandFlags.HasResultLimit : CommandFlags.None;
         blocks |= !inBatch && command.RunsCalls ? CommandFlags.HasStart : CommandFlags.None;
@@ -292,6 +292,12 @@ public static partial class CommandCodec
                 return reader.Failed ? CommandError.Truncated
                     : ((long)command.Bound.Value | command.By) >= 0 && SlotLayout.TryRead(command.Value, out SlotLayout? layout)
                         && layout.Move is not null ? CommandError.None
+                    : CommandError.OutOfRange;
+            case CommandKind.ResetSlots:
+                command.Limit = reader.UInt32();
+                command.Value = reader.Bytes((uint)reader.Remaining);
+                return reader.Failed ? CommandError.Truncated
+                    : SlotLayout.TryRead(command.Value, out SlotLayout? owners) && command.Limit < owners.Partitions ? CommandError.None
                     : CommandError.OutOfRange;
             case CommandKind.TakeSlots:
                 command.Value = reader.Bytes((uint)reader.Remaining);

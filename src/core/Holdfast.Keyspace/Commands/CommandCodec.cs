@@ -60,9 +60,10 @@ public enum CommandError
 /// evict      u32+bytes: for each key slot u16, revision u64, key u16+bytes
 /// mark absent   slot u16, key u16+bytes
 /// release    body                                            see SessionRelease; it may have block 8
-/// give       goal bytes u64, most bytes u64, layout          see SlotLayout; this and the next two may have block 8
+/// give       goal bytes u64, most bytes u64, layout          see SlotLayout; this and the next three may have block 8
 /// take       parcel                                          see Parcel
 /// drop parcel   move u32
+/// reset slots   partition u32, layout
 ///
 /// get        slot u16, key u16+bytes
 /// measure    slot u16, key u16+bytes
@@ -103,6 +104,7 @@ public static partial class CommandCodec
             sizeof(uint),
         CommandKind.GiveSlots => (2 * sizeof(ulong)) + command.Value.Length,
         CommandKind.TakeSlots => command.Value.Length,
+        CommandKind.ResetSlots => sizeof(uint) + command.Value.Length,
         CommandKind.Skip => sizeof(ulong),
         CommandKind.Evict => sizeof(uint) + command.Value.Length,
         CommandKind.Batch => sizeof(byte) + StoredBatch.SizeOfCount(command.Limit) + sizeof(uint) + command.Value.Length,
@@ -123,7 +125,7 @@ public static partial class CommandCodec
 
     /// <summary>Whether a stored command may change the slots of its partition.</summary>
     public static bool MovesSlots(ReadOnlySpan<byte> command) =>
-        command is [_, (byte)CommandKind.GiveSlots or (byte)CommandKind.TakeSlots, ..];
+        command is [_, (byte)CommandKind.GiveSlots or (byte)CommandKind.TakeSlots or (byte)CommandKind.ResetSlots, ..];
 
     /// <summary>Writes a command.</summary>
     public static void Encode(in Command command, IBufferWriter<byte> output) =>
@@ -158,6 +160,10 @@ public static partial class CommandCodec
                 break;
             case CommandKind.Skip:
                 writer.UInt64(command.Bound.Value);
+                break;
+            case CommandKind.ResetSlots:
+                writer.UInt32(command.Limit);
+                writer.Bytes(command.Value);
                 break;
             case CommandKind.GiveSlots:
                 writer.UInt64(command.Bound.Value);

@@ -101,6 +101,9 @@ public enum CommandKind : byte
 
     /// <summary>Frees the <see cref="Parcel"/> of a move. Never in a batch.</summary>
     DropParcel = 33,
+
+    /// <summary>After a quorum loss: the partition owns exactly the slots that a layout gives it. Never in a batch.</summary>
+    ResetSlots = 34,
 }
 
 /// <summary>

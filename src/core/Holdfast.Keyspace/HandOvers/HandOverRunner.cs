@@ -21,6 +21,12 @@ internal sealed class HandOverRunner
         store.Ownership = sessions.Find(SessionKey.Slots) is { IsNone: false } record ? SlotOwnership.Read(record.Value) : null;
     }
 
+    /// <inheritdoc cref="KeyspaceState.ParcelSlots"/>
+    public SlotRange? ParcelSlots =>
+        _sessions.Find(SessionKey.Parcel) is { IsNone: false } stored && Parcel.TryRead(stored.Value, out Parcel parcel)
+            ? parcel.Marker.Move.Slots
+            : null;
+
     private uint Version => _store.Ownership?.Version ?? 0;
 
     private static ReadOnlySpan<byte> WrongVersion => "the hand-over does not follow the last one that the partition took part in"u8;
@@ -72,7 +78,7 @@ internal sealed class HandOverRunner
         bool isRaised = givenAt > _store.Clock.Revision && !_store.Options.Bugs.KeepsRevisionOnTake;
         result.Revision = _store.Clock.Revision = (isRaised ? givenAt : _store.Clock.Revision).Next;
         _store.History.AddMarker(result.Revision, parcel.Marker, _store.Clock.TimeMs);
-        Own(move, parcel.Layout.AfterMove(move.Slots.Count).SlotsOf(move.Target), takenAt: result.Revision);
+        Own(move.Id, parcel.Layout.AfterMove(move.Slots.Count).SlotsOf(move.Target), takenAt: result.Revision);
         return parcel.FeatureLevel;
     }
 
@@ -83,6 +89,30 @@ internal sealed class HandOverRunner
         {
             RemoveParcel();
         }
+    }
+
+    /// <summary>
+    /// Applies <see cref="CommandKind.ResetSlots"/>: takes a stored parcel back, and deletes the keys of other partitions' slots. The
+    /// history gets no marker, since a recovery makes all watchers reload.
+    /// </summary>
+    public void Reset(in Command command)
+    {
+        Invariant.Require(SlotLayout.TryRead(command.Value, out SlotLayout? layout), "the layout of a reset was read before");
+        var partition = new PartitionId(command.Limit);
+        if (_sessions.Find(SessionKey.Parcel) is { IsNone: false } stored && Parcel.TryRead(stored.Value.ToArray(), out Parcel parcel))
+        {
+            RemoveStrays(parcel.Marker.Move.Slots);
+            _store.BeforeArrival(parcel.Marker.Move.Slots);
+            Insert(parcel);
+        }
+
+        foreach ((SlotRange slots, _) in layout.Runs.Where(run => run.Owner != partition))
+        {
+            _store.Cuts.BeforeDeparture(slots);
+            RemoveStrays(slots);
+        }
+
+        Own(layout.VersionOf(partition), layout.SlotsOf(partition));
     }
 
     // The leader waits for locks, but a transaction that names no key doesn't delay it.
@@ -104,7 +134,7 @@ internal sealed class HandOverRunner
         SlotMove move = layout.Move!.Value;
         if (maxBytes == 0)
         {
-            Own(move, layout.SlotsOf(move.Source));
+            Own(move.Id, layout.SlotsOf(move.Source));
             return true;
         }
 
@@ -118,7 +148,7 @@ internal sealed class HandOverRunner
             return false;
         }
 
-        Own(move, layout.AfterMove(contents.Slots).SlotsOf(move.Source), contents.Slots, contents.Bytes);
+        Own(move.Id, layout.AfterMove(contents.Slots).SlotsOf(move.Source), contents.Slots, contents.Bytes);
         if (contents.Slots > 0)
         {
             Pack(layout, contents);
@@ -194,12 +224,12 @@ internal sealed class HandOverRunner
         _store.StoredBytes += parcel.Records.Length;
     }
 
-    private void Own(SlotMove move, SlotSet slots, int givenSlots = 0, long givenBytes = 0, Revision? takenAt = null)
+    private void Own(uint version, SlotSet slots, int givenSlots = 0, long givenBytes = 0, Revision? takenAt = null)
     {
         // A move starts only after the one before it has ended, so an older parcel was taken.
         RemoveParcel();
         int shares = Math.Max(_store.Rules.Shares, LimitShares.OfSlots(slots.Count));
-        _store.Ownership = new SlotOwnership(move.Id, slots, shares, givenSlots, givenBytes, takenAt ?? _store.Ownership?.TakenAt ?? default);
+        _store.Ownership = new SlotOwnership(version, slots, shares, givenSlots, givenBytes, takenAt ?? _store.Ownership?.TakenAt ?? default);
         _sessions.Put(SessionKey.Slots, _store.Ownership.Encode());
         _sessions.Rules = _store.Rules;
     }

@@ -112,6 +112,11 @@ internal sealed class CommandRunner(
                 handOvers.Drop(command.Limit);
                 result.Revision = before;
                 break;
+            case CommandKind.ResetSlots:
+                RaiseLevel(FeatureLevels.Resizing);
+                handOvers.Reset(command);
+                result.Revision = before;
+                break;
             case CommandKind.Skip:
                 SkipTo(command.Bound);
                 result.Revision = clock.Revision;

@@ -14,7 +14,7 @@ internal static class RecoverText
     public static void Describe(QuorumRecoveryPlan plan, TextWriter output)
     {
         GroupOutlook[] partitions = [.. plan.Groups.Skip(1)];
-        GroupOutlook[] stopped = [.. partitions.Where(partition => !partition.HasMajority)];
+        GroupOutlook[] stopped = [.. partitions.Where(partition => plan.NodeOf(partition.Group) is not null)];
         string[][] rows = [Headings, .. stopped.Prepend(plan.Groups[0]).Select(group => RowOf(plan, group))];
         int[] widths = [.. Headings.Select((_, column) => rows.Max(row => row[column].Length))];
         foreach (string[] row in rows)
@@ -22,7 +22,13 @@ internal static class RecoverText
             output.WriteLine(string.Join("  ", row.Select((cell, column) => cell.PadRight(widths[column]))).TrimEnd());
         }
 
-        output.WriteLine($"{partitions.Length - stopped.Length} of {partitions.Length} partitions still have a quorum and lose no data");
+        int intact = partitions.Count(static partition => partition.HasMajority);
+        output.WriteLine($"{intact} of {partitions.Length} partitions still have a quorum and lose no data");
+        if (plan.LostSlots > 0)
+        {
+            output.WriteLine($"THE KEYS OF {Plural.Of(plan.LostSlots, "SLOT", "SLOTS")} ARE LOST: a resize moved them to replicas that are lost");
+        }
+
         output.WriteLine();
     }
 
@@ -48,6 +54,7 @@ internal static class RecoverText
             : "";
         string next = group.Group.IsSystem ? $"continues from node {plan.NodeOf(group.Group)}"
             : group.Best is null ? $"ALL ITS KEYS ARE LOST; restarts empty on node {plan.NodeOf(group.Group)}"
+            : group.HasMajority ? $"continues from node {plan.NodeOf(group.Group)}, to settle which slots it owns after a resize"
             : $"continues with the data of node {plan.NodeOf(group.Group)}; newer writes may be lost";
         return [name, ListOf(group.Voters), group.Left.Count > 0 ? ListOf(group.Left) : "-", keys, written, next];
     }

@@ -33,6 +33,7 @@ internal static class HostedReplicas
     /// </summary>
     public static ReplicaId? FindUnfounded(Manifest manifest, GroupId group) => FoundersOf(manifest, group)
         .Where(founder => founder.Node.Value == manifest.Self.Id && CanAdd(manifest, group, founder))
+        .Where(founder => IsMember(ClusterMaps.NewestOf(manifest)!, group, founder))
         .Select(static founder => (ReplicaId?)founder)
         .FirstOrDefault();
 
@@ -69,6 +70,11 @@ internal static class HostedReplicas
 
     private static PartitionPlacement? PlacementIn(ClusterMap? map, GroupId group) =>
         group.IsSystem ? null : map?.Partitions.ElementAtOrDefault((int)group.Partition.Value);
+
+    /// <summary>After a quorum loss, founders that were too late must not form a second group.</summary>
+    private static bool IsMember(ClusterMap map, GroupId group, ReplicaId replica) =>
+        PlacementIn(map, group)!.Replicas.Contains(replica.Value)
+        || map.Moves.Any(move => move.Partition == group.Partition.Value && move.HasReplaces && move.Replaces == replica.Value);
 
     private static IEnumerable<ReplicaId> FoundersOf(Manifest manifest, GroupId group) =>
         PlacementIn(ClusterMaps.NewestOf(manifest), group)?.Founders.Select(static founder => new ReplicaId(founder)) ?? [];

@@ -3,6 +3,7 @@ using Google.Protobuf;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Control.Bootstrap;
 using Holdfast.Runtime.Control.Membership;
+using Holdfast.Runtime.Control.Resizing;
 using Holdfast.Storage;
 using Holdfast.Wire.Control;
 
@@ -17,6 +18,9 @@ public sealed class QuorumRecoveryPlan
     private readonly Dictionary<GroupId, ReplicaId> _goOn = [];
     private readonly ClusterMap _map;
     private readonly PendingRescue _rescue;
+
+    // Null if the cluster was never resized.
+    private readonly SurvivingSlots? _slots;
 
     private QuorumRecoveryPlan(IReadOnlyList<Survivor> survivors, IReadOnlySet<uint> lost)
     {
@@ -37,6 +41,12 @@ public sealed class QuorumRecoveryPlan
         // A leader whose map none of these nodes knows may have placed replicas with higher numbers.
         _map.LastGeneration = survivors.SelectMany(survivor => survivor.Replicas).SelectMany(replica => GroupOutlook.MembersOf(replica).Members)
             .Select(member => member.Generation).Append(newest.LastGeneration).Max();
+        if (newest.Resize is not null || replicas.Any(group => group.Any(replica => replica.SlotVersion > 0)))
+        {
+            _slots = new SurvivingSlots(newest, formation, [.. Groups.Skip(1)], replicas);
+            ResizeMaps.Recover(_map, _slots.Layout);
+        }
+
         GiveUp(lost);
         PlaceReplicas([.. survivors.Select(survivor => new NodeId(survivor.Self.Id)).Order()]);
 
@@ -48,6 +58,9 @@ public sealed class QuorumRecoveryPlan
 
     /// <summary>Why the cluster can't go on so, in words; null when it can.</summary>
     public string? Refusal { get; }
+
+    /// <inheritdoc cref="SurvivingSlots.LostSlots"/>
+    public int LostSlots => _slots?.LostSlots ?? 0;
 
     /// <summary>Makes the plan.</summary>
     /// <param name="survivors">The directories of the nodes that are left, at least one.</param>
@@ -83,6 +96,15 @@ public sealed class QuorumRecoveryPlan
             foreach (SpoiledState spoiled in manifest.SpoiledStates.Where(state => state.Group == group.Value).ToArray())
             {
                 manifest.SpoiledStates.Remove(spoiled);
+            }
+        }
+
+        // The other replicas of a partition that still has a majority would continue as a second group.
+        foreach (GroupId group in Groups.Skip(1).Where(static outlook => outlook.HasMajority).Select(static outlook => outlook.Group))
+        {
+            if (_goOn.TryGetValue(group, out ReplicaId chosen) && HostedReplicas.Find(manifest, group) is { } own && own != chosen)
+            {
+                HostedReplicas.GiveUp(manifest, group, own);
             }
         }
 
@@ -128,7 +150,8 @@ public sealed class QuorumRecoveryPlan
     /// </summary>
     private void PlaceReplicas(IReadOnlyList<NodeId> left)
     {
-        foreach (GroupOutlook outlook in Groups.Where(group => group.Group.IsSystem || !group.HasMajority))
+        foreach (GroupOutlook outlook in Groups.Where(
+            group => group.Group.IsSystem || !group.HasMajority || _slots?.NeedsReset(group.Group) == true))
         {
             ReplicaId replica = outlook.Best is { } best
                 ? new ReplicaId(best.Replica)

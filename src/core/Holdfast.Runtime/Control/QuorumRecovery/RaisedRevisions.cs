@@ -4,6 +4,7 @@ using Holdfast.Api;
 using Holdfast.Keyspace;
 using Holdfast.Placement;
 using Holdfast.Primitives;
+using Holdfast.Runtime.Control.Bootstrap;
 using Holdfast.Wire.Control;
 
 namespace Holdfast.Runtime.Control.QuorumRecovery;
@@ -36,7 +37,12 @@ internal static class RaisedRevisions
     {
         PendingRescue rescue = manifest.PendingRescue;
         List<byte[]> commands = rescue.Revision > 0 ? [Encode(Command.Skip(new Revision(rescue.Revision)))] : [];
-        var ranges = new SlotLayout(manifest.Map.Partitions.Count);
+        SlotLayout ranges = ClusterMaps.LayoutOf(manifest.NewestMap);
+        if (manifest.NewestMap.Resize is not null)
+        {
+            commands.Add(Encode(Command.ResetSlots(ranges.ToBytes(), partition)));
+        }
+
         PartitionBy partitionBy = manifest.Formation.Settings.PartitionByFirstLevel ? PartitionBy.FirstLevel : PartitionBy.Key;
         foreach (string name in rescue.Spaces.Count == 0 ? [] : rescue.Spaces.Union(servedSpaces))
         {

@@ -60,7 +60,8 @@ public static class SurvivingNodes
             FeatureLevel = Math.Max(manifest.FeatureLevel, system.System!.FeatureLevel),
             Replicas =
             {
-                Enumerable.Range(0, first.Partitions.Count).Select(partition => new PartitionId((uint)partition).Group).Prepend(GroupId.System)
+                Enumerable.Range(0, maps[0].Partitions.Count).Select(partition => new PartitionId((uint)partition).Group)
+                    .Prepend(GroupId.System)
                     .Where(group => HostedReplicas.Find(manifest, group) is not null)
                     .Select(group => Describe(manifest, group, groups.GetValueOrDefault(group))),
             },
@@ -90,6 +91,11 @@ public static class SurvivingNodes
             WrittenMs = held?.Keyspace?.TimeMs ?? 0,
             Revision = held?.Keyspace?.Revision.Value ?? 0,
             Spaces = { held?.Keyspace?.SpaceNames() ?? [] },
+            SlotVersion = held?.Keyspace?.SlotVersion ?? 0,
+            Slots = { held?.Keyspace?.Slots?.Ranges.Select(SpanOf) ?? [] },
+            Parcel = held?.Keyspace?.ParcelSlots is { } parcel ? SpanOf(parcel) : null,
         };
     }
+
+    private static SlotSpan SpanOf(SlotRange range) => new() { First = range.First.Value, Last = range.Last.Value };
 }

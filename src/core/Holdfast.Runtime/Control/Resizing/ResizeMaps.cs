@@ -58,6 +58,17 @@ internal static class ResizeMaps
         return next;
     }
 
+    /// <summary>Sets the layout of the first map after a quorum loss. The resize continues from there, even if its record was lost.</summary>
+    public static void Recover(ClusterMap next, SlotLayout layout)
+    {
+        next.Layout = ByteString.CopyFrom(layout.ToBytes());
+        next.Resize ??= new ResizeRecord
+        {
+            Id = next.Version, From = (uint)layout.Owners.Count, To = (uint)layout.Partitions, MaxSlotBytes = ResizePlan.DefaultMaxSlotBytes,
+        };
+        next.Resize.Heavy.Clear();
+    }
+
     /// <summary>False if a newer resize leaves the move's first slot with its source anyway.</summary>
     private static bool IsWanted(SlotMove move, int partitions) => new SlotLayout(partitions).PartitionOf(move.Slots.First) != move.Source;
 }
