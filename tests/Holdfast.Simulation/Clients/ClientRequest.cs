@@ -25,8 +25,9 @@ internal static class ClientRequest
         request.Partition = operation.IsOfOneMoment ? new PartitionId(operation.ShownBy) : identity.Home ?? world.PartitionOf(operation.Key);
         if (world.Options.HasResizes)
         {
-            bool needsVersion = operation is { Operation: Operation.List, IsOfOneMoment: false };
-            request.SlotVersion = needsVersion ? world.Layout.VersionOf(request.Partition) : null;
+            request.SlotVersion = request.Operation != Operation.List ? null
+                : operation.IsOfOneMoment ? 0
+                : world.Layout.VersionOf(request.Partition);
             request.Binding = identity.Home is null ? Binding.None : Binding.Home;
         }
 

@@ -21,7 +21,7 @@ internal sealed class SimClient : IClient
     private readonly SeededRandom _random;
     private readonly ClientSession?[] _sessions;
     private readonly Dictionary<PartitionId, WriteSession> _writeSessions = [];
-    private Queue<PartitionId> _unreadPartitions = [];
+    private int _cutPartitions;
     private ClientOperation? _attempt;
     private Persistence? _persistence;
     private SimHost? _asked;
@@ -238,16 +238,13 @@ internal sealed class SimClient : IClient
     {
         if (attempt.Moment.IsNone)
         {
-            // Hand-overs wait for the cut, so the newest layout is the one that it was taken with.
-            _unreadPartitions = new((Resizer.NewestLayout(_world.Hosts) ?? _world.Layout).Owners);
-            attempt = attempt with { Moment = TransactionId.Read(Encoding.Latin1.GetBytes(answer.Payload[^TransactionId.Size..])) };
-        }
-        else
-        {
-            attempt = attempt with { Told = [.. attempt.Told, .. KeyAnswer.OfPage(answer.Payload)] };
+            _cutPartitions = (Resizer.NewestLayout(_world.Hosts) ?? _world.Layout).Partitions;
+            return attempt with { Moment = TransactionId.Read(Encoding.Latin1.GetBytes(answer.Payload[^TransactionId.Size..])) };
         }
 
-        return _unreadPartitions.TryDequeue(out PartitionId next) ? attempt with { ShownBy = next.Value } : null;
+        return attempt.ShownBy + 1 < _cutPartitions
+            ? attempt with { ShownBy = attempt.ShownBy + 1, Told = [.. attempt.Told, .. KeyAnswer.OfPage(answer.Payload)] }
+            : null;
     }
 
     private long NowMs => _world.Now / VirtualTime.Millisecond;

@@ -180,5 +180,7 @@ public sealed class EngineFactory : ISimNodeFactory
         SearchesPastLocks = bug == PlantedBug.SearchesPastLocks,
         KeepsFailedCommands = bug == PlantedBug.KeepsFailedCommands,
         LosesIndexMarksOnUndo = bug == PlantedBug.LosesIndexMarksOnUndo,
+        KeepsRevisionOnTake = bug == PlantedBug.KeepsRevisionOnTake,
+        SnapshotsReturnedSlots = bug == PlantedBug.SnapshotsReturnedSlots,
     };
 }

@@ -212,4 +212,10 @@ public enum PlantedBug
 
     /// <summary>A reader passes the target's marker before it has read the source up to its marker.</summary>
     PassesMarkersEarly,
+
+    /// <summary>The target of a hand-over doesn't raise its revision above the source's.</summary>
+    KeepsRevisionOnTake,
+
+    /// <summary>A snapshot includes the keys of a slot that left and returned while it was written.</summary>
+    SnapshotsReturnedSlots,
 }

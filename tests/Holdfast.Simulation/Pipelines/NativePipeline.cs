@@ -32,10 +32,6 @@ internal sealed class NativePipeline(World world, SimHost host, SeededRandom ran
             bool hasText = reply.Fault != FaultCode.None || (reply.Flags.HasFlag(ReplyFlags.Found) && Sent[position].Reads is not null);
             string? text = hasText ? Encoding.Latin1.GetString(reply.Payload) : null;
             ToClient(() => Complete(position, outcome, text));
-            if (reply.Fault == FaultCode.Moved)
-            {
-                World.SawMoved(Sent[position]);
-            }
         }
     }
 

@@ -33,8 +33,6 @@ internal abstract class PipelineConnection(World world, SimHost host, SeededRand
 
     protected ReplyAccount Account { get; } = new(world, host);
 
-    protected World World => world;
-
     protected bool IsClosed { get; private set; }
 
     /// <summary>Sends a pipeline, in one piece or in several.</summary>
@@ -94,7 +92,7 @@ internal abstract class PipelineConnection(World world, SimHost host, SeededRand
         (Sent[position].Outcome, Sent[position].Reply, Sent[position].RepliedAt) = (outcome, reply, world.Now);
         Unanswered--;
         world.Record(TraceKind.Respond, host.Index, position, (ulong)outcome, Sent[position]);
-        if (reply?.StartsWith("TRYAGAIN", StringComparison.Ordinal) == true && reply.Contains("slot", StringComparison.Ordinal))
+        if (outcome != CommandOutcome.Done && reply?.Contains("resized", StringComparison.Ordinal) == true)
         {
             world.SawMoved(Sent[position]);
         }
