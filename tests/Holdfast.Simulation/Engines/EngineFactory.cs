@@ -49,6 +49,9 @@ public sealed class EngineFactory : ISimNodeFactory
 
             // Nearly all collections without a local replica stay at their leaders.
             MaxFetchCost = 300,
+
+            // Wide moves keep resizes short. Every other node makes narrower ones, which leave partitions with several ranges.
+            MaxMoveSlots = environment.Id.Value % 2 == 0 ? Slot.Count : Slot.Count / 8,
             CompareMicros = 500 * VirtualTime.Millisecond,
             MaxHistoryBytes = environment.HistoryBytes,
             HistoryMs = environment.HistoryMs,

@@ -176,6 +176,9 @@ public sealed record EngineOptions
     /// <summary>A key without a local replica stays at its leader if copying it costs more than this many bytes (docs/adr/0073).</summary>
     public int MaxFetchCost { get; init; } = 256 << 10;
 
+    /// <summary>The most slots that one move of a resize announces. Requests for all of them wait, even if fewer are given.</summary>
+    public int MaxMoveSlots { get; init; } = 512;
+
     /// <summary>The most requests that may wait for an answer at once.</summary>
     public int MaxPendingRequests { get; init; } = BufferBudget.AmplePendingRequests;
 

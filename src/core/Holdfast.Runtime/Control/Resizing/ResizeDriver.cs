@@ -15,7 +15,6 @@ namespace Holdfast.Runtime.Control.Resizing;
 internal sealed class ResizeDriver(EngineParts parts, ResizeStatus status, IClusterViewSource view, MapAnnouncer announcer)
 {
     private const long GoalBytes = 2 << 20;
-    private const int MaxWidth = 512;
 
     /// <summary>How long a move waits for nodes and proxies to finish their requests for its slots.</summary>
     private const long DrainTimeoutMicros = 2_000_000;
@@ -120,5 +119,5 @@ internal sealed class ResizeDriver(EngineParts parts, ResizeStatus status, IClus
 
     private bool HasDrained(Peer peer, uint id) => peer.DrainedMove >= id || !parts.Peers.IsUp(peer);
 
-    private static int WidthFor(double bytesPerSlot) => (int)Math.Clamp(GoalBytes / Math.Max(1, bytesPerSlot), 1, MaxWidth);
+    private int WidthFor(double bytesPerSlot) => (int)Math.Clamp(GoalBytes / Math.Max(1, bytesPerSlot), 1, parts.Options.MaxMoveSlots);
 }

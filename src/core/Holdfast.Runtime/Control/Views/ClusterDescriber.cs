@@ -104,7 +104,7 @@ internal sealed class ClusterDescriber(
             Problems = [.. problems, .. RestoreRecords.ProblemsOf(restores)],
             Nodes = nodes,
             Partitions = partitions,
-            Resize = Resize.Describe(ClusterMaps.NewestOf(manifest()), nodes, partitions),
+            Resize = table.Layout is null ? null : Resize.Describe(ClusterMaps.NewestOf(manifest()), nodes, partitions),
             Layout = table.Layout,
             Load = load,
         };
