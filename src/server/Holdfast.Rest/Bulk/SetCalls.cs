@@ -30,7 +30,9 @@ internal sealed class SetCalls(IRequestGate gate, IRouteMap routes, GateCallPool
             return malformed;
         }
 
-        if (Gather(call, pairs, out Dictionary<PartitionId, SetGroup> groups, out SetGroup[] groupOf) is { } invalid)
+        // A retry could meet other partitions, so an idempotency key needs one transaction.
+        bool isOneGroup = !options.Idempotency.Bytes.IsEmpty;
+        if (Gather(call, pairs, isOneGroup, out Dictionary<PartitionId, SetGroup> groups, out SetGroup[] groupOf) is { } invalid)
         {
             return invalid;
         }
@@ -49,7 +51,8 @@ internal sealed class SetCalls(IRequestGate gate, IRouteMap routes, GateCallPool
 
     /// <summary>Puts each pair into its partition's group. What is wrong with one pair refuses all: nothing was sent yet.</summary>
     private Problem? Gather(
-        RestCall call, BoundedCollection<PairBody> pairs, out Dictionary<PartitionId, SetGroup> groups, out SetGroup[] groupOf)
+        RestCall call, BoundedCollection<PairBody> pairs, bool isOneGroup, out Dictionary<PartitionId, SetGroup> groups,
+        out SetGroup[] groupOf)
     {
         groups = [];
         groupOf = new SetGroup[pairs.Count];
@@ -69,16 +72,15 @@ internal sealed class SetCalls(IRequestGate gate, IRouteMap routes, GateCallPool
                 return Problem.Of(refusal).At("pairs", i);
             }
 
-            groupOf[i] = GroupOf(groups, key);
+            groupOf[i] = GroupOf(groups, isOneGroup ? default : routes.PartitionOf(routes.SlotOf(key)));
             groupOf[i].Add(key, put);
         }
 
         return null;
     }
 
-    private SetGroup GroupOf(Dictionary<PartitionId, SetGroup> groups, byte[] key)
+    private static SetGroup GroupOf(Dictionary<PartitionId, SetGroup> groups, PartitionId partition)
     {
-        PartitionId partition = routes.PartitionOf(routes.SlotOf(key));
         if (!groups.TryGetValue(partition, out SetGroup? group))
         {
             group = new SetGroup();

@@ -11,12 +11,15 @@ namespace Holdfast.Rest.Clearing;
 /// One deletion of a prefix over all partitions, step by step in each. With an idempotency key each step has a token of its own: sent
 /// again, the steps that were done answer as they did then, the bound and where to go on included, and the others follow.
 /// </summary>
-internal sealed class Clear(Login login, byte[] prefix, WriteCallOptions options, GateCallPool calls)
+internal sealed class Clear(Login login, byte[] prefix, WriteCallOptions options, GateCallPool calls, LayoutRetry retry)
 {
     /// <summary>How many keys a step deletes: few enough that a step is short beside other work of its partition.</summary>
     private const int KeysPerStep = 1000;
 
     private readonly byte[] _end = KeyRange.EndOfPrefix(prefix);
+    private readonly PartitionProgress<ClearPosition> _positions = new(retry.Layout);
+    private readonly uint _firstVersion = retry.Layout.Version;
+    private readonly int[] _steps = new int[SlotLayout.MaxPartitions];
     private long _deleted;
     private volatile bool _failed;
 
@@ -27,13 +30,13 @@ internal sealed class Clear(Login login, byte[] prefix, WriteCallOptions options
     /// Deletes in all partitions at once, so that "at its start" is nearly one moment. When one fails the others stop after their
     /// step.
     /// </summary>
-    public async Task<Problem?> RunAsync(int partitions, CancellationToken cancellation)
+    public async Task<Problem?> RunAsync(CancellationToken cancellation)
     {
         // Unless it ends otherwise, its client went away before it was through.
         string outcome = Outcome.Unknown.Name();
         try
         {
-            Problem? problem = await ClearAllAsync(partitions, cancellation);
+            Problem? problem = await ClearAllAsync(cancellation);
             outcome = problem?.Code ?? AccessEvent.IsDone;
             return problem;
         }
@@ -43,18 +46,31 @@ internal sealed class Clear(Login login, byte[] prefix, WriteCallOptions options
         }
     }
 
-    private async Task<Problem?> ClearAllAsync(int partitions, CancellationToken cancellation)
+    private async Task<Problem?> ClearAllAsync(CancellationToken cancellation)
     {
-        IEnumerable<Task<Problem?>> parts = Enumerable.Range(0, partitions)
-            .Select(i => ClearPartitionAsync(new PartitionId((uint)i), cancellation));
-        Problem[] problems = [.. (await Task.WhenAll(parts)).OfType<Problem>()];
-        if (problems.Length == 0)
+        // Only the partitions of the first attempt have its tokens. Partition 0 is always among them, and refuses a retry after a resize.
+        bool checksLayout = _firstVersion > 0 && !options.Idempotency.Bytes.IsEmpty;
+        while (true)
         {
-            return null;
-        }
+            _failed = false;
+            Fault? first = checksLayout && _steps[0] == 0 ? await ClearPartitionAsync(default, maxSteps: 1, cancellation) : null;
+            Fault[] faults = first is { } refusal
+                ? [refusal]
+                : [.. (await Task.WhenAll(_positions.Layout.Owners.Select(id => ClearPartitionAsync(id, int.MaxValue, cancellation))))
+                    .OfType<Fault>().OrderBy(static fault => fault.Code == FaultCode.Moved)];
+            if (faults.Length == 0)
+            {
+                return null;
+            }
 
-        bool isUnknown = Deleted > 0 || problems.Any(problem => problem.Outcome == Outcome.Unknown);
-        return isUnknown ? Partial(problems[0]) : problems[0];
+            if (!await retry.ShouldRetryAsync(faults[0].Code, cancellation))
+            {
+                bool isUnknown = Deleted > 0 || faults.Any(static fault => fault.Outcome == Outcome.Unknown);
+                return isUnknown ? Partial(Problem.Of(faults[0])) : Problem.Of(faults[0]);
+            }
+
+            _positions.Follow(retry.Layout, ClearPosition.Earlier);
+        }
     }
 
     /// <summary>What was deleted stays deleted. A 503 says that nothing was done, so it can't be the answer to a part that was.</summary>
@@ -66,49 +82,45 @@ internal sealed class Clear(Login login, byte[] prefix, WriteCallOptions options
         return basis with { Outcome = Outcome.Unknown, Detail = detail };
     }
 
-    private async Task<Problem?> ClearPartitionAsync(PartitionId partition, CancellationToken cancellation)
+    private async Task<Fault?> ClearPartitionAsync(PartitionId partition, int maxSteps, CancellationToken cancellation)
     {
         using GateCall call = calls.Rent(login, isPart: true);
-        byte[] start = prefix;
-        Revision bound = default;
-        bool more = true;
-        for (int step = 1; more && !_failed; step++)
+
+        // Each partition takes its first step, which sets its bound, even if another has failed.
+        for (int i = 0; i < maxSteps && (i == 0 || !_failed) && _positions[partition] is not { Next: null }; i++)
         {
-            await AskAsync(call, partition, start, bound, step, cancellation);
-            if (call.Reply.Fault != FaultCode.None)
+            await call.SendAsync(NextStep(partition), cancellation);
+            Reply reply = call.Reply;
+            if (reply.Fault != FaultCode.None)
             {
                 _failed = true;
-                return Problem.Of(call.Reply.ToFault());
+                return reply.ToFault();
             }
 
-            more = TakeStep(call.Reply, out start, out bound);
+            _steps[partition.Value]++;
+            Interlocked.Add(ref _deleted, reply.Number);
+            byte[]? next = reply.Flags.HasFlag(ReplyFlags.More) ? reply.Payload.ToArray() : null;
+            _positions[partition] = new ClearPosition(next, reply.Revision);
         }
 
         return null;
     }
 
-    private ValueTask AskAsync(
-        GateCall call, PartitionId partition, byte[] start, Revision bound, int step, CancellationToken cancellation)
+    private Request NextStep(PartitionId partition)
     {
+        ClearPosition? position = _positions[partition];
         var request = new Request
         {
             Operation = Operation.Clear,
             Partition = partition,
-            Revision = bound,
+            SlotVersion = _positions.Layout.VersionOf(partition),
+            Revision = position?.Bound ?? default,
             Argument = KeysPerStep,
-            Key = start,
+            Key = position?.Next ?? prefix,
             Value = _end,
         };
-        options.OfStep(step).Mark(ref request);
-        return call.SendAsync(request, cancellation);
-    }
-
-    /// <summary>Counts a step; true when another must follow, from <paramref name="start"/> and with the same bound.</summary>
-    private bool TakeStep(in Reply reply, out byte[] start, out Revision bound)
-    {
-        Interlocked.Add(ref _deleted, reply.Number);
-        start = reply.Payload.ToArray();
-        bound = reply.Revision;
-        return reply.Flags.HasFlag(ReplyFlags.More);
+        options.OfStep(_steps[partition.Value] + 1).Mark(ref request);
+        request.Fingerprint += request.Token.IsEmpty ? 0 : _firstVersion;
+        return request;
     }
 }

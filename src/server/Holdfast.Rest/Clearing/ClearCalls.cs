@@ -42,8 +42,8 @@ internal sealed class ClearCalls(IRequestGate gate, GateCallPool calls, Deletion
             return Problem.Of(new Fault(FaultCode.Overloaded, Outcome.NotApplied, DeletionGate.TimeoutDetail));
         }
 
-        var clear = new Clear(call.Login, prefix, options, calls);
-        if (await clear.RunAsync(gate.PartitionCount, call.Aborted) is { } problem)
+        var clear = new Clear(call.Login, prefix, options, calls, new LayoutRetry(gate, options.TimeoutMs));
+        if (await clear.RunAsync(call.Aborted) is { } problem)
         {
             return problem;
         }

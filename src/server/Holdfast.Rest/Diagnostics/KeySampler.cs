@@ -23,12 +23,13 @@ internal sealed class KeySampler : IKeySampler
     private readonly double _minShare;
     private readonly List<SampledKey> _unweighted = [];
     private long _cursor;
+    private long _rangeEnd;
     private int _pageKeys;
 
     // Null while slots are read whole, because they are empty or small.
     private SlotWindow? _window;
 
-    /// <summary>Starts at the first partition. All keys are read if there are at most <paramref name="sampleKeys"/>.</summary>
+    /// <summary>Starts at the first slot. All keys are read if there are at most <paramref name="sampleKeys"/>.</summary>
     public KeySampler(IRouteMap routes, long totalKeys, long sampleKeys, Random random)
     {
         (_routes, _random, TotalKeys) = (routes, random, totalKeys);
@@ -40,26 +41,33 @@ internal sealed class KeySampler : IKeySampler
     }
 
     /// <inheritdoc/>
-    public int Partition { get; private set; }
+    public bool IsDone => _cursor >= (long)ScanCursor.End.Value;
 
     /// <inheritdoc/>
     public long TotalKeys { get; }
 
     /// <inheritdoc/>
-    public Request NextRequest() => new()
+    public Request NextRequest(SlotLayout layout)
     {
-        Operation = Operation.Scan,
-        Flags = RequestFlags.Stale,
-        Partition = new PartitionId((uint)Partition),
-        Argument = _cursor,
-        Revision = new Revision((ulong)_pageKeys),
-        Collections = CollectionsAsked.TypesOnly,
-    };
+        Slot slot = new ScanCursor((ulong)_cursor).Slot;
+        PartitionId partition = layout.PartitionOf(slot);
+        _rangeEnd = (long)ScanCursor.AfterSlot(layout.SlotsOf(partition).RangeFrom(slot)!.Value.Last).Value;
+        return new Request
+        {
+            Operation = Operation.Scan,
+            Flags = RequestFlags.Stale,
+            Partition = partition,
+            SlotVersion = layout.VersionOf(partition),
+            Argument = _cursor,
+            Revision = new Revision((ulong)_pageKeys),
+            Collections = CollectionsAsked.TypesOnly,
+        };
+    }
 
     /// <inheritdoc/>
     public void Take(in Reply reply, List<SampledKey> sample)
     {
-        (_cursor, _pageKeys) = (reply.Number, _slotKeys);
+        (_cursor, _pageKeys) = (reply.Number == 0 ? _rangeEnd : Math.Min(reply.Number, _rangeEnd), _slotKeys);
         if (_window is null)
         {
             TakeWholeSlots(reply.Payload, sample);
@@ -72,7 +80,7 @@ internal sealed class KeySampler : IKeySampler
 
     private void TakeWholeSlots(ReadOnlySpan<byte> page, List<SampledKey> sample)
     {
-        long unfinished = _readsAll || _cursor == 0 ? -1 : _cursor / SlotWidth;
+        long unfinished = _readsAll ? -1 : _cursor / SlotWidth;
         while (PageItem.TryRead(ref page, out PageItem item))
         {
             if (unfinished >= 0 && _routes.SlotOf(item.Key) == unfinished)
@@ -83,8 +91,6 @@ internal sealed class KeySampler : IKeySampler
 
             sample.Add(new SampledKey(item.Key.ToArray(), item.Type, item.Elements, item.TimeToLiveMs));
         }
-
-        Partition += _cursor == 0 ? 1 : 0;
     }
 
     private void TakeWindow(SlotWindow window, ReadOnlySpan<byte> page, List<SampledKey> sample)
@@ -97,7 +103,7 @@ internal sealed class KeySampler : IKeySampler
             window.Seen++;
         }
 
-        bool isPastSlot = _cursor == 0 || _cursor / SlotWidth != window.Slot;
+        bool isPastSlot = _cursor / SlotWidth != window.Slot;
         double share = isPastSlot ? 1 : (double)(_cursor - window.Start + (window.HasWrapped ? SlotWidth : 0)) / SlotWidth;
         if (isPastSlot && !window.HasWrapped)
         {

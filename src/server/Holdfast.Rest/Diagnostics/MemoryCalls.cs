@@ -73,16 +73,25 @@ internal sealed class MemoryCalls(
         // These requests are the node's own, so they don't show up as hot keys. The viewer enforces the user's rights.
         var viewer = new Viewer(call.Login, calls.Access);
         using GateCall gateCall = calls.RentForFrontEnd();
+        var retry = new LayoutRetry(gate);
         long keys = 0;
-        for (uint partition = 0; viewer.ReadsAll && partition < gate.PartitionCount; partition++)
+        for (int i = 0; viewer.ReadsAll && i < retry.Layout.Owners.Count; i++)
         {
-            await gateCall.SendAsync(new Request { Operation = Operation.Count, Partition = new PartitionId(partition) }, call.Aborted);
-            if (gateCall.Reply.Fault != FaultCode.None)
+            PartitionId partition = retry.Layout.Owners[i];
+            var count = new Request { Operation = Operation.Count, Partition = partition, SlotVersion = retry.Layout.VersionOf(partition) };
+            await gateCall.SendAsync(count, call.Aborted);
+            if (gateCall.Reply.Fault == FaultCode.None)
+            {
+                keys += gateCall.Reply.Number;
+            }
+            else if (await retry.ShouldRetryAsync(gateCall.Reply.Fault, call.Aborted))
+            {
+                (i, keys) = (-1, 0);
+            }
+            else
             {
                 return Problem.Of(gateCall.Reply.ToFault());
             }
-
-            keys += gateCall.Reply.Number;
         }
 
         long bytes = cluster.Current.Partitions.Sum(static partition => partition.Bytes) + (keys * KeyOverheadBytes);
@@ -91,10 +100,10 @@ internal sealed class MemoryCalls(
             : new(totalBytes: null);
         IKeySampler sampler = viewer.ReadsAll
             ? new KeySampler(routes, keys, sample, Random.Shared)
-            : new ReadableKeySampler(viewer, gate.PartitionCount, sample, Random.Shared);
-        var scan = new MemoryScan(gateCall, sampler, analysis);
+            : new ReadableKeySampler(viewer, sample, Random.Shared);
+        var scan = new MemoryScan(gateCall, retry, sampler, analysis);
         (Stopwatch working, Stopwatch reported) = (Stopwatch.StartNew(), Stopwatch.StartNew());
-        while (sampler.Partition < gate.PartitionCount)
+        while (!sampler.IsDone)
         {
             Problem? problem = stopping.IsCancellationRequested ? Problem.Stopping : await scan.StepAsync(call.Aborted);
             if ((problem ?? viewer.CheckRights()) is { } failure)

@@ -5,20 +5,19 @@ using Holdfast.Rest.Problems;
 namespace Holdfast.Rest.Diagnostics;
 
 /// <summary>Reads the sample and measures its keys with MEMORY USAGE. It has one small request in flight at a time.</summary>
-internal sealed class MemoryScan(GateCall call, IKeySampler sampler, MemoryAnalysis analysis)
+internal sealed class MemoryScan(GateCall call, LayoutRetry retry, IKeySampler sampler, MemoryAnalysis analysis)
 {
     private readonly List<SampledKey> _sample = [];
     private readonly List<SampledKey> _unmeasured = [];
     private readonly BatchBuilder _batch = new();
 
-    /// <summary>Reads one page. Its keys are measured once they fill a batch, or at the end of their partition.</summary>
+    /// <summary>Reads one page. Its keys are measured once they fill a batch, or at the end.</summary>
     public async ValueTask<Problem?> StepAsync(CancellationToken cancellation)
     {
-        int partition = sampler.Partition;
-        await call.SendAsync(sampler.NextRequest(), cancellation);
+        await call.SendAsync(sampler.NextRequest(retry.Layout), cancellation);
         if (call.Reply.Fault != FaultCode.None)
         {
-            return Problem.Of(call.Reply.ToFault());
+            return await retry.ShouldRetryAsync(call.Reply.Fault, cancellation) ? null : Problem.Of(call.Reply.ToFault());
         }
 
         _sample.Clear();
@@ -32,7 +31,7 @@ internal sealed class MemoryScan(GateCall call, IKeySampler sampler, MemoryAnaly
             }
         }
 
-        return sampler.Partition != partition && _batch.Count > 0 ? await MeasureAsync(cancellation) : null;
+        return sampler.IsDone && _batch.Count > 0 ? await MeasureAsync(cancellation) : null;
     }
 
     private void Queue(in SampledKey key)

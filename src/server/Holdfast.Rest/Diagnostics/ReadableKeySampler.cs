@@ -7,7 +7,7 @@ namespace Holdfast.Rest.Diagnostics;
 /// Samples the keys of a user who may read only some. A sample of all keys could contain none of them, so this lists the user's prefixes
 /// twice: first to count the readable keys, and then to pick each of them with the same probability.
 /// </summary>
-internal sealed class ReadableKeySampler(Viewer viewer, int partitions, long sampleKeys, Random random) : IKeySampler
+internal sealed class ReadableKeySampler(Viewer viewer, long sampleKeys, Random random) : IKeySampler
 {
     // Larger collections are always measured. This user can't see the cluster's total, which would reveal that one was missed.
     private const int MaxSampledElements = 1_000;
@@ -15,26 +15,34 @@ internal sealed class ReadableKeySampler(Viewer viewer, int partitions, long sam
     private readonly List<byte[]> _prefixes = viewer.FindReadablePrefixes();
     private bool _isCounting = true;
     private int _partition;
+    private int _partitions = 1;
     private int _prefix;
     private byte[]? _after;
 
     /// <inheritdoc/>
-    public int Partition => _prefixes.Count == 0 ? partitions : _partition;
+    public bool IsDone => _prefixes.Count == 0 || _partition == _partitions;
 
     /// <inheritdoc/>
     public long TotalKeys { get; private set; }
 
     /// <inheritdoc/>
-    public Request NextRequest() => new()
+    public Request NextRequest(SlotLayout layout)
     {
-        Operation = Operation.List,
-        Flags = RequestFlags.Stale | RequestFlags.KeysOnly | (_after is null ? RequestFlags.None : RequestFlags.AfterStart),
-        Partition = new PartitionId((uint)_partition),
-        Key = _after ?? _prefixes[_prefix],
-        Value = KeyRange.EndOfPrefix(_prefixes[_prefix]),
-        Argument = KeySampler.MaxPageKeys,
-        Collections = CollectionsAsked.TypesOnly,
-    };
+        // The sample is an estimate, so it ignores that keys may move between the partitions meanwhile.
+        _partitions = layout.Partitions;
+        var partition = new PartitionId((uint)_partition);
+        return new Request
+        {
+            Operation = Operation.List,
+            Flags = RequestFlags.Stale | RequestFlags.KeysOnly | (_after is null ? RequestFlags.None : RequestFlags.AfterStart),
+            Partition = partition,
+            SlotVersion = layout.VersionOf(partition),
+            Key = _after ?? _prefixes[_prefix],
+            Value = KeyRange.EndOfPrefix(_prefixes[_prefix]),
+            Argument = KeySampler.MaxPageKeys,
+            Collections = CollectionsAsked.TypesOnly,
+        };
+    }
 
     /// <inheritdoc/>
     public void Take(in Reply reply, List<SampledKey> sample)
@@ -54,7 +62,7 @@ internal sealed class ReadableKeySampler(Viewer viewer, int partitions, long sam
         if (_after is null && ++_prefix == _prefixes.Count)
         {
             _prefix = 0;
-            if (++_partition == partitions && _isCounting)
+            if (++_partition == _partitions && _isCounting)
             {
                 (_partition, _isCounting) = (0, false);
             }

@@ -44,7 +44,7 @@ internal sealed class CountCalls(IRequestGate gate, GateCallPool calls)
         }
 
         ListingRange readable = range.Narrow(call.Login.User, RequestCommands.ListNames);
-        using var count = new RangeCount(gate.PartitionCount, readable, options, call.Login, calls);
+        var count = new RangeCount(new LayoutRetry(gate, options.TimeoutMs), readable, options, call.Login, calls);
         if (await count.RunAsync(limit, call.Aborted) is { } problem)
         {
             return problem;

@@ -7,7 +7,7 @@ using Holdfast.Rest.Problems;
 namespace Holdfast.Rest.Listing;
 
 /// <summary>All partitions as they are at one moment, which they keep for as long as a listing reads them.</summary>
-internal sealed class KeptMoment(int partitions, Login login, GateCallPool calls) : IAsyncDisposable
+internal sealed class KeptMoment(IRequestGate gate, Login login, GateCallPool calls) : IAsyncDisposable
 {
     /// <summary>What pages are to name.</summary>
     public TransactionId Id { get; private set; }
@@ -31,7 +31,7 @@ internal sealed class KeptMoment(int partitions, Login login, GateCallPool calls
     {
         if (!Id.IsNone)
         {
-            await Task.WhenAll(Enumerable.Range(0, partitions).Select(EndAsync));
+            await Task.WhenAll(Enumerable.Range(0, gate.PartitionCount).Select(EndAsync));
         }
     }
 

@@ -26,7 +26,7 @@ internal sealed class ListingCalls(IRequestGate gate, GateCallPool calls)
         }
 
         query = query with { Range = query.Range.Narrow(call.Login.User, query.Needs) };
-        await using var moment = new KeptMoment(gate.PartitionCount, call.Login, calls);
+        await using var moment = new KeptMoment(gate, call.Login, calls);
         if (query.IsSnapshot)
         {
             if (await moment.BeginAsync(query.Options.TimeoutMs, call.Aborted) is { } unavailable)
@@ -37,7 +37,7 @@ internal sealed class ListingCalls(IRequestGate gate, GateCallPool calls)
             query = query with { Moment = moment.Id };
         }
 
-        using var cursors = new MergedCursors(gate.PartitionCount, query, call, calls);
+        using var cursors = new MergedCursors(new LayoutRetry(gate, query.Options.TimeoutMs), query, call, calls);
         if (await cursors.OpenAsync(call.Aborted) is { } problem)
         {
             return problem;

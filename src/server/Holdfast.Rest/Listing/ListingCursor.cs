@@ -2,7 +2,6 @@ using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Rest.Gate;
 using Holdfast.Rest.Json;
-using Holdfast.Rest.Problems;
 
 namespace Holdfast.Rest.Listing;
 
@@ -10,7 +9,8 @@ namespace Holdfast.Rest.Listing;
 /// A place in one partition's part of a listing: it holds one page, and asks for the next when that is used up. Pages are read
 /// in the gate call's own buffer, so a listing holds a page a partition and no more.
 /// </summary>
-internal sealed class ListingCursor(PartitionId partition, in ListingQuery query, int pageItems, GateCall gateCall) : IDisposable
+internal sealed class ListingCursor(PartitionId partition, uint slotVersion, in ListingQuery query, int pageItems, GateCall gateCall)
+    : IDisposable
 {
     private readonly ListingQuery _query = query;
     private ReadOnlyMemory<byte> _rest;
@@ -44,12 +44,12 @@ internal sealed class ListingCursor(PartitionId partition, in ListingQuery query
     public ValueTask AskPageFromAsync(byte[] key, CancellationToken cancellation) => AskAsync(key, afterStart: false, cancellation);
 
     /// <summary>Takes the page that came, to move into it next; or says why it did not.</summary>
-    public Problem? TakePage()
+    public Fault? TakePage()
     {
         Reply reply = gateCall.Reply;
         if (reply.Fault != FaultCode.None)
         {
-            return Problem.Of(reply.ToFault());
+            return reply.ToFault();
         }
 
         _following = gateCall.Payload;
@@ -118,6 +118,7 @@ internal sealed class ListingCursor(PartitionId partition, in ListingQuery query
         {
             Operation = Operation.List,
             Partition = partition,
+            SlotVersion = slotVersion,
             Flags = _query.Flags | (afterStart ? RequestFlags.AfterStart : RequestFlags.None),
             Argument = pageItems,
             Revision = new Revision((ulong)_query.PreviewBytes),

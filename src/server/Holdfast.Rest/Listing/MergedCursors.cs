@@ -20,26 +20,21 @@ internal sealed class MergedCursors : IDisposable
     /// <summary>Of a folder one key is enough, but beside folders there may be many keys.</summary>
     private const int FolderPageItems = 100;
 
-    private readonly ListingRange _range;
-    private readonly ListingCursor[] _cursors;
+    private readonly LayoutRetry _retry;
+    private readonly ListingQuery _query;
+    private readonly RestCall _call;
+    private readonly GateCallPool _calls;
     private readonly PriorityQueue<ListingCursor, ListingCursor> _heap = new(
         Comparer<ListingCursor>.Create(static (left, right) => left.Key.SequenceCompareTo(right.Key)));
 
-    /// <summary>Cursors over so many partitions. Nothing is asked yet.</summary>
-    public MergedCursors(int partitions, in ListingQuery query, RestCall call, GateCallPool calls)
-    {
-        // Of a page of which only some are shown there can be too few.
-        KeyRights keys = call.Login.User.Permissions.ListedAt(query.Needs, query.Range.Start);
-        bool isWhole = query.Type is null && keys.AllowsRange(query.Range.Start, query.Range.End, KeyAccess.Read);
-        int mostItems = query.Folders.Delimiters.Count > 0 ? FolderPageItems : MaxPageItems;
-        int pageItems = (int)Math.Min(isWhole ? query.Limit : mostItems, Math.Clamp(ItemsHeld / partitions, MinPageItems, mostItems));
-        _range = query.Range;
-        _cursors = query.Range.IsEmpty ? [] : new ListingCursor[partitions];
-        for (int i = 0; i < _cursors.Length; i++)
-        {
-            _cursors[i] = new ListingCursor(new PartitionId((uint)i), query, pageItems, calls.Rent(call));
-        }
-    }
+    private ListingCursor[] _cursors = [];
+
+    // The keys that are still to be listed, as of the last request for a page.
+    private ListingRange _rest;
+
+    /// <summary>Creates the cursors, without sending a request yet.</summary>
+    public MergedCursors(LayoutRetry retry, in ListingQuery query, RestCall call, GateCallPool calls) =>
+        (_retry, _query, _rest, _call, _calls) = (retry, query, query.Range, call, calls);
 
     /// <summary>The cursor that stands at the first of the keys that are left; null at the end.</summary>
     public ListingCursor? First => _heap.TryPeek(out ListingCursor? cursor, out _) ? cursor : null;
@@ -50,17 +45,32 @@ internal sealed class MergedCursors : IDisposable
     /// <summary>How stale the pages that came may be, in ms; null when that isn't known of each.</summary>
     public uint? StalenessMs => _cursors.All(cursor => cursor.StalenessMs is not null) ? _cursors.Max(cursor => cursor.StalenessMs) : null;
 
-    /// <summary>Asks all partitions for their first pages at once.</summary>
-    public ValueTask<Problem?> OpenAsync(CancellationToken cancellation) =>
-        AskAsync(_cursors, cursor => cursor.AskFirstPageAsync(cancellation), cancellation);
+    /// <summary>Requests the first pages of all partitions concurrently.</summary>
+    public async ValueTask<Problem?> OpenAsync(CancellationToken cancellation) =>
+        await RecoverAsync(await StartAsync(cancellation), cancellation);
 
-    /// <summary>Moves past the pair that <see cref="First"/> stands at, asking for its partition's next page where it must.</summary>
-    public ValueTask<Problem?> MoveAsync(CancellationToken cancellation) => MoveAsync(_heap.Dequeue(), cancellation);
+    /// <summary>Moves past the pair that <see cref="First"/> stands at, and requests its partition's next page if needed.</summary>
+    public ValueTask<Problem?> MoveAsync(CancellationToken cancellation)
+    {
+        ListingCursor cursor = _heap.Dequeue();
+        ReadOnlySpan<byte> key = cursor.Key;
+        if (cursor.TryMove())
+        {
+            _heap.Enqueue(cursor, cursor);
+        }
+        else if (cursor.HasNextPage)
+        {
+            _rest = _rest with { Start = key.ToArray(), AfterStart = true };
+            return ContinueAsync(cursor, cancellation);
+        }
+
+        return default;
+    }
 
     /// <summary>Moves past all keys with the prefix of the one that <see cref="First"/> stands at. However many they are, each partition is asked once at most.</summary>
     public async ValueTask<Problem?> LeaveAsync(byte[] prefix, CancellationToken cancellation)
     {
-        ListingRange rest = _range.After(prefix);
+        ListingRange rest = _rest = _rest.After(prefix);
         List<ListingCursor> used = [];
         while (First is { } cursor && cursor.Key.StartsWith(prefix))
         {
@@ -75,7 +85,8 @@ internal sealed class MergedCursors : IDisposable
             }
         }
 
-        return await AskAsync([.. used], cursor => cursor.AskPageFromAsync(rest.Start, cancellation), cancellation);
+        Fault? fault = await AskAsync([.. used], cursor => cursor.AskPageFromAsync(rest.Start, cancellation), cancellation);
+        return await RecoverAsync(fault, cancellation);
     }
 
     /// <inheritdoc/>
@@ -87,15 +98,57 @@ internal sealed class MergedCursors : IDisposable
         }
     }
 
-    private async ValueTask<Problem?> AskAsync(ListingCursor[] cursors, Converter<ListingCursor, ValueTask> ask, CancellationToken cancellation)
+    private ValueTask<Fault?> StartAsync(CancellationToken cancellation)
+    {
+        Dispose();
+        _heap.Clear();
+
+        // A snapshot can be older than the layout, but it has a part in each partition.
+        SlotLayout layout = _retry.Layout;
+        IReadOnlyList<PartitionId> partitions = _query.Moment.IsNone
+            ? layout.Owners
+            : [.. Enumerable.Range(0, layout.Partitions).Select(static id => new PartitionId((uint)id))];
+
+        // Of a page of which only some are shown there can be too few.
+        ListingQuery query = _query with { Range = _rest };
+        KeyRights keys = _call.Login.User.Permissions.ListedAt(query.Needs, _rest.Start);
+        bool isWhole = query.Type is null && keys.AllowsRange(_rest.Start, _rest.End, KeyAccess.Read);
+        int maxItems = query.Folders.Delimiters.Count > 0 ? FolderPageItems : MaxPageItems;
+        int pageItems = (int)Math.Min(isWhole ? query.Limit : maxItems, Math.Clamp(ItemsHeld / partitions.Count, MinPageItems, maxItems));
+        _cursors = _rest.IsEmpty
+            ? []
+            : [.. partitions.Select(id => new ListingCursor(id, layout.VersionOf(id), query, pageItems, _calls.Rent(_call)))];
+        return AskAsync(_cursors, cursor => cursor.AskFirstPageAsync(cancellation), cancellation);
+    }
+
+    private async ValueTask<Problem?> ContinueAsync(ListingCursor cursor, CancellationToken cancellation) =>
+        await RecoverAsync(await MoveAsync(cursor, cancellation), cancellation);
+
+    /// <summary>After slots have moved, all cursors start again behind the last key that was listed.</summary>
+    private async ValueTask<Problem?> RecoverAsync(Fault? fault, CancellationToken cancellation)
+    {
+        while (fault is { } failure)
+        {
+            if (!await _retry.ShouldRetryAsync(failure.Code, cancellation))
+            {
+                return Problem.Of(failure);
+            }
+
+            fault = await StartAsync(cancellation);
+        }
+
+        return null;
+    }
+
+    private async ValueTask<Fault?> AskAsync(ListingCursor[] cursors, Converter<ListingCursor, ValueTask> ask, CancellationToken cancellation)
     {
         ValueTask[] asked = Array.ConvertAll(cursors, ask);
         for (int i = 0; i < asked.Length; i++)
         {
             await asked[i];
-            if ((cursors[i].TakePage() ?? await MoveAsync(cursors[i], cancellation)) is { } problem)
+            if ((cursors[i].TakePage() ?? await MoveAsync(cursors[i], cancellation)) is { } fault)
             {
-                return problem;
+                return fault;
             }
         }
 
@@ -103,15 +156,15 @@ internal sealed class MergedCursors : IDisposable
     }
 
     /// <summary>Moves a cursor that is out of the heap, since its key is what the heap orders it by. A page may have nothing that the user may read.</summary>
-    private async ValueTask<Problem?> MoveAsync(ListingCursor cursor, CancellationToken cancellation)
+    private async ValueTask<Fault?> MoveAsync(ListingCursor cursor, CancellationToken cancellation)
     {
         bool moved = cursor.TryMove();
         while (!moved && cursor.HasNextPage)
         {
             await cursor.AskNextPageAsync(cancellation);
-            if (cursor.TakePage() is { } problem)
+            if (cursor.TakePage() is { } fault)
             {
-                return problem;
+                return fault;
             }
 
             moved = cursor.TryMove();

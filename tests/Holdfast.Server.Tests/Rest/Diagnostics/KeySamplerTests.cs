@@ -71,9 +71,10 @@ public sealed class KeySamplerTests
         var page = new ArrayBufferWriter<byte>();
         long[] cursors = [.. keys.Select(static key => key.Cursor)];
         byte[] key = new byte[7];
-        while (sampler.Partition == 0)
+        var layout = new SlotLayout(1);
+        while (!sampler.IsDone)
         {
-            Request scan = sampler.NextRequest();
+            Request scan = sampler.NextRequest(layout);
             Assert.InRange((int)scan.Revision.Value, 1, KeySampler.MaxPageKeys);
             int at = Array.BinarySearch(cursors, scan.Argument);
             at = at < 0 ? ~at : at;

@@ -136,12 +136,13 @@ public sealed class IdempotencyTests : HostedTest
     }
 
     [Fact]
-    public async Task A_set_over_several_partitions_gives_each_the_token_and_stores_in_the_others_when_it_is_sent_again()
+    public async Task A_set_over_several_partitions_with_a_token_is_one_transaction()
     {
         int refusing = (int)Gate.PartitionOf(Gate.SlotOf(Bytes("key0"))).Value;
         byte[] body = Bytes($"[{string.Join(',', Enumerable.Range(0, 50).Select(i => Set[1..^1].Replace("\"a\"", $"\"key{i}\"")))}]");
         Gate.Fails = seen => seen.Partition == refusing ? new Fault(FaultCode.NoLeader, Outcome.NotApplied, "Why.") : null;
-        Assert.Equal(206, (await Host.SendAsync("POST", "/set", body, Key)).Status);
+        Assert.Equal(503, (await Host.SendAsync("POST", "/set", body, Key)).Status);
+        Assert.Equal(0, Gate.KeyCounts.Sum());
         Gate.Fails = null;
         Answer again = await Host.SendAsync("POST", "/set", body, Key);
 

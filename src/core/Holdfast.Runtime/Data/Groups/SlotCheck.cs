@@ -28,6 +28,12 @@ internal static class SlotCheck
             return isSameVersion || (!isStart && request.SlotVersion is not null);
         }
 
+        if (request.Operation is Operation.List or Operation.Scan or Operation.Count && !request.Cut.IsNone)
+        {
+            // A cut keeps its keys, but a reader that doesn't know of moves would miss the partitions that were added.
+            return isSameVersion || request.SlotVersion is not null;
+        }
+
         bool readsCatalog = request is { Operation: Operation.Search, Value.IsEmpty: true };
         if (readsCatalog || request.Binding == Binding.Partition || request.Operation.Row().IsHandOver)
         {
