@@ -13,8 +13,17 @@ public static class SpaceCalls
     public static bool IsOnSpace(this in Request request) =>
         request.Operation is Operation.Call or Operation.Query && CallBody.FunctionOf(request.Value).IsOnSpace();
 
-    /// <summary>The Raft term of the replica that answered a call on a space. It is zero below feature level 18.</summary>
+    /// <summary>The <see cref="TermOf"/> the replica that answered a call on a space. It is zero below feature level 18.</summary>
     public static ulong SpaceTerm(this in Reply reply) => reply.Fault == FaultCode.None ? reply.TimeToLiveMs : 0;
+
+    /// <summary>
+    /// The term that a space reports: its partition's Raft term in the lower half, and the version of that partition's slots in the upper.
+    /// So it also rises when the space moves to a partition with a lower Raft term.
+    /// </summary>
+    public static ulong TermOf(uint slotVersion, ulong raftTerm) => ((ulong)slotVersion << 32) + raftTerm;
+
+    /// <summary>The Raft term in a <see cref="TermOf"/>.</summary>
+    public static ulong RaftTermIn(ulong spaceTerm) => (uint)spaceTerm;
 
     /// <summary>Runs a transaction. It is a read if it has no writes, and is allowed at the memory limit if it has no puts.</summary>
     public static SpaceCall<SpaceTxnResult> Txn(SpaceName space, SpaceTxn txn) => Create(

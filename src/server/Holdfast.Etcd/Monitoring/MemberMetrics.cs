@@ -41,7 +41,8 @@ internal static class MemberMetrics
         // A zero before the node knows the term would look like a reset, followed by many changes.
         if (header.RaftTerm > 0)
         {
-            list.Counter("etcd_server_leader_changes_seen_total", "The Raft term. Each election or transfer raises it.", header.RaftTerm);
+            list.Counter("etcd_server_leader_changes_seen_total", "The Raft term. Each election or transfer raises it.",
+                SpaceCalls.RaftTermIn(header.RaftTerm));
         }
 
         if (partition is not null && space.Replica is { } replica)

@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Security.Cryptography;
 using System.Text;
 using Holdfast.Api;
+using Holdfast.Primitives;
 
 namespace Holdfast.Etcd;
 
@@ -30,7 +31,7 @@ internal sealed class ResponseHeaders(SpaceName space, NodeServices node)
     private ResponseHeader Create(long revision, long restores)
     {
         ClusterView view = node.Cluster.Current;
-        Identity identity = Update(view, restores, PartitionIn(view)?.Term ?? 0);
+        Identity identity = Update(view, restores, TermIn(view));
         return new ResponseHeader
         {
             ClusterId = identity.ClusterId,
@@ -59,10 +60,21 @@ internal sealed class ResponseHeaders(SpaceName space, NodeServices node)
         }
     }
 
-    private PartitionView? PartitionIn(ClusterView view) =>
-        node.HasStarted && (int)node.Routes.PartitionOf(node.Routes.SlotOf(space.Key.Span)).Value is var id && id < view.Partitions.Count
-            ? view.Partitions[id]
-            : null;
+    private ulong TermIn(ClusterView view) =>
+        PartitionIn(view) is { } partition ? SpaceCalls.TermOf(view.Layout?.VersionOf(new(partition.Id)) ?? 0, partition.Term) : 0;
+
+    // The view's own layout comes first, so that the owner and its version belong together.
+    private PartitionView? PartitionIn(ClusterView view)
+    {
+        if (!node.HasStarted)
+        {
+            return null;
+        }
+
+        int slot = node.Routes.SlotOf(space.Key.Span);
+        PartitionId owner = view.Layout?.PartitionOf(new Slot((ushort)slot)) ?? node.Routes.PartitionOf(slot);
+        return view.Partitions.ElementAtOrDefault((int)owner.Value);
+    }
 
     private sealed record Identity(string? Cluster, ulong Epoch, long Restores, ulong ClusterId, ulong Term);
 }

@@ -30,7 +30,7 @@ internal sealed class SpaceReads(PartitionReplica replica)
     {
         if (reply.Fault == FaultCode.None)
         {
-            reply.TimeToLiveMs = replica.Raft.Term.Value;
+            reply.TimeToLiveMs = SpaceCalls.TermOf(replica.Machine.State.SlotVersion, replica.Raft.Term.Value);
             reply.Number = applied.Term == replica.Raft.Term ? (long)applied.Index.Value : 0;
         }
     }
@@ -38,7 +38,7 @@ internal sealed class SpaceReads(PartitionReplica replica)
     /// <summary>Takes a stamped reply of another node. Returns whether the replica now has entries to apply.</summary>
     public bool Observe(in Reply reply)
     {
-        var entry = new EntryId(new Term(reply.SpaceTerm()), new LogIndex((ulong)reply.Number));
+        var entry = new EntryId(new Term(SpaceCalls.RaftTermIn(reply.SpaceTerm())), new LogIndex((ulong)reply.Number));
         if (entry.Index <= _shown.Index)
         {
             return false;
