@@ -58,11 +58,21 @@ public sealed class ResumeTests : TrackingRig
         Assert.True(WatchToken.TryParse(Leave(), out WatchToken? own));
         WatchToken[] foreign =
         [
-            new(own.Cluster + 1, own.Epoch, own.Positions), new(own.Cluster, own.Epoch + 1, own.Positions), new(own.Cluster, own.Epoch, own.Positions[1..]),
+            new(own.Cluster + 1, own.Epoch, own.Positions), new(own.Cluster, own.Epoch + 1, own.Positions),
+            new(own.Cluster, own.Epoch, [.. own.Positions, default]),
             new(own.Cluster, own.Epoch, [new Revision(1_000), .. own.Positions[1..]]),
         ];
         Assert.Equal(Ok + "*0\r\n", Ask($"CLIENT TRACKING ON;CLIENT MISSED {own}"));
         Assert.All(foreign, position => Assert.Equal(Absent, Ask($"CLIENT MISSED {position}")));
+    }
+
+    [Fact]
+    public void Partitions_that_a_position_lacks_are_read_from_their_start()
+    {
+        Assert.True(WatchToken.TryParse(Leave(), out WatchToken? own));
+        Write("SET a 1");
+        WatchToken older = new(own.Cluster, own.Epoch, []);
+        Assert.Equal(Ok + FakeConnection.Encode("a"), Ask($"CLIENT TRACKING ON BCAST;CLIENT MISSED {older}"));
     }
 
     [Fact]

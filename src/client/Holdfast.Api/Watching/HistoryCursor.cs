@@ -13,6 +13,9 @@ namespace Holdfast.Api;
 /// <param name="start">The positions of a token, or the ends of all partitions, read with the versions of one layout. Copied.</param>
 public sealed class HistoryCursor(ReadOnlySpan<Revision> start)
 {
+    /// <summary>The <see cref="Request.SlotVersion"/> of a poll. Only its presence matters: it says that the reader knows markers.</summary>
+    public const uint AnySlotVersion = 0;
+
     private Revision[] _positions = start.ToArray();
     private SlotMarker?[] _blockedAt = new SlotMarker?[start.Length];
 

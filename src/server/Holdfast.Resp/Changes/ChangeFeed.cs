@@ -27,117 +27,205 @@ internal sealed class ChangeFeed(IRequestGate gate, IRespClock clock, Incidents 
         WaitMs,
         TimeoutMs: WaitMs + 2_000);
 
+    // The partitions that can't be polled yet: they wait at a marker, or the node doesn't know them.
+    private readonly List<Progress> _parked = [];
+    private readonly List<Progress> _partitions = [];
     private IChangeReader[] _readers = [];
+    private HistoryCursor _cursor = new([]);
     private ChangeTail? _tail;
-    private Progress?[] _partitions = [];
-    private int _starting;
+    private FeedStart? _start;
     private long _warnedMs;
     private long _gapMs;
 
-    /// <summary>Whether some partition has not answered yet. Afterwards readers get every later change, or a gap.</summary>
-    public bool IsStarting => _starting > 0;
+    /// <summary>Whether some partition has not replied yet. Afterwards readers get every later change, or a gap.</summary>
+    public bool IsStarting => _start is not null;
 
-    /// <summary>For each partition, the revision up to which readers have got everything; zero where the feed could not begin yet.</summary>
-    public Revision[] Positions => Array.ConvertAll(_partitions, progress => progress?.Position ?? Revision.None);
+    /// <summary>For each partition, the revision up to which readers have got everything; zero where the feed could not start.</summary>
+    public ReadOnlySpan<Revision> Positions => _cursor.Positions;
+
+    private ChangeTail Tail => _tail ??= new ChangeTail(gate, Polls, Receive);
 
     /// <summary>Adds a reader that it doesn't have.</summary>
     public void Add(IChangeReader reader)
     {
         _readers = [.. _readers, reader];
-        _tail ??= new ChangeTail(gate, Polls, Receive);
-        Array.Resize(ref _partitions, gate.PartitionCount);
-        for (int partition = 0; partition < _partitions.Length; partition++)
+        if (_start is null && _partitions.Count == 0 && gate.Layout is { } layout)
         {
-            if (_partitions[partition] is null)
-            {
-                _starting++;
-                Poll(_partitions[partition] = new Progress(partition, clock.MonotonicMs));
-            }
+            _cursor = new HistoryCursor(new Revision[layout.Partitions]);
+            _start = new FeedStart(Tail, layout);
+            Tail.Submit();
         }
-
-        _tail.Submit();
     }
 
     /// <summary>Removes a reader.</summary>
     public void Remove(IChangeReader reader) => _readers = Array.FindAll(_readers, other => other != reader);
 
-    private void Receive(ChangeTail source, ReadOnlySpan<byte> replies)
+    private void Receive(ChangeTail tail, ReadOnlySpan<byte> replies)
     {
         long nowMs = clock.MonotonicMs;
-        while (!replies.IsEmpty)
+        while (tail.TryTakeReply(ref replies, out Reply reply, out int partition, out TailRequest kind))
         {
-            Reply reply = ChangeTail.TakeReply(ref replies, out int partition, out bool isCheck);
-            Progress progress = _partitions[partition] ?? throw Invariant.Unreachable("a partition is followed while it has requests");
-            if (isCheck)
+            if (_readers.Length == 0)
             {
-                progress.TakeCheck(reply);
+                Stop();
             }
-            else
+            else if (_start is null)
             {
-                TakePage(progress, reply, nowMs);
+                Take(_partitions[partition], kind, reply, nowMs);
             }
-
-            long currentMs = progress.FindCurrentMs();
-            if (nowMs - Math.Max(Math.Max(currentMs, progress.AdvancedMs), _gapMs) > MaxStalledMs)
+            else if (_start.Take(partition, reply, gate.Layout!))
             {
-                ReportGap(nowMs);
+                EndStart(_start, nowMs);
             }
-            else if (nowMs - Math.Max(currentMs, _warnedMs) > MostLateMs)
-            {
-                _warnedMs = nowMs;
-                Notify(static reader => reader.OnLate());
-            }
-
-            // A poll that fails may do so at once, so the next one follows a check, which waits for a leader.
-            GoOn(progress, mayPoll: isCheck || reply.Fault == FaultCode.None, nowMs);
         }
 
-        source.Submit();
+        ResumeParked(nowMs);
+        tail.Submit();
         Notify(static reader => reader.OnPause());
+    }
+
+    private void Stop()
+    {
+        Tail.Reset();
+        _partitions.Clear();
+        _parked.Clear();
+        _start = null;
+    }
+
+    /// <summary>Continues from the ends of all partitions, since a lost marker leaves the order of the others unknown.</summary>
+    private void Restart(long nowMs)
+    {
+        Stop();
+        _start = new FeedStart(Tail, gate.Layout!) { FollowsGap = true };
+        ReportGap(nowMs);
+    }
+
+    private void EndStart(FeedStart start, long nowMs)
+    {
+        Revision?[] ends = start.Ends;
+        (_start, _cursor) = (null, new HistoryCursor(Array.ConvertAll(ends, static end => end ?? Revision.None)));
+        for (int partition = 0; partition < ends.Length; partition++)
+        {
+            _partitions.Add(new Progress(partition, nowMs) { HasStarted = ends[partition] is not null });
+            Continue(_partitions[partition], mayPoll: ends[partition] is not null, nowMs);
+        }
+
+        // Clients may have cached keys again since the gap was first reported.
+        if (start.FollowsGap)
+        {
+            ReportGap(nowMs);
+        }
+    }
+
+    private void Take(Progress progress, TailRequest kind, in Reply reply, long nowMs)
+    {
+        bool succeeded = reply.Fault == FaultCode.None;
+        progress.Take(kind, reply);
+        if (succeeded && (kind == TailRequest.Start ? gate.Layout!.Version > 0 : HistoryCursor.HasLostMarkers(reply.Flags)))
+        {
+            Restart(nowMs);
+            return;
+        }
+
+        if (succeeded && kind is TailRequest.Poll or TailRequest.Start)
+        {
+            TakePage(progress, reply, nowMs);
+        }
+
+        WarnIfLate(progress, nowMs);
+
+        // A poll that fails may do so at once, so the next one follows a check, which waits for a leader.
+        Continue(progress, mayPoll: kind == TailRequest.End || succeeded, nowMs);
     }
 
     private void TakePage(Progress progress, in Reply reply, long nowMs)
     {
-        if (reply.Fault == FaultCode.None)
+        if (!progress.HasStarted || (reply.Flags & ReplyFlags.Gap) != ReplyFlags.None)
         {
-            bool beginsLate = progress is { Position: null, IsNew: false };
-            if (beginsLate || (reply.Flags & ReplyFlags.Gap) != ReplyFlags.None)
-            {
-                ReportGap(nowMs);
-            }
-
-            ReadOnlySpan<byte> page = reply.Payload;
-            while (ChangeItem.TryRead(ref page, out ChangeItem change))
-            {
-                Notify(change, nowMs);
-            }
-
-            var position = new Revision((ulong)reply.Number);
-            progress.AdvancedMs = position == progress.Position ? progress.AdvancedMs : nowMs;
-            progress.Position = position;
+            progress.HasStarted = true;
+            ReportGap(nowMs);
         }
 
-        _starting -= progress.IsNew ? 1 : 0;
-        (progress.IsNew, progress.IsPolling) = (false, false);
+        Revision before = _cursor[progress.Partition];
+        ReadOnlySpan<byte> page = reply.Payload;
+        while (_cursor.TryRead(progress.Partition, ref page, new Revision((ulong)reply.Number), out ChangeItem change))
+        {
+            Notify(change, nowMs);
+        }
+
+        progress.AdvancedMs = _cursor[progress.Partition] == before ? progress.AdvancedMs : nowMs;
+        if (_cursor.IsWaiting(progress.Partition))
+        {
+            _parked.Add(progress);
+        }
     }
 
-    private void GoOn(Progress progress, bool mayPoll, long nowMs)
+    private void ResumeParked(long nowMs)
     {
-        if (_readers.Length == 0)
+        while (_partitions.Count > 0 && _partitions.Count < Math.Max(gate.PartitionCount, _cursor.Partitions))
         {
-            _partitions[progress.Partition] = progress.IsPolling || progress.IsChecking ? progress : null;
-            return;
+            _partitions.Add(new Progress(_partitions.Count, nowMs) { HasStarted = true });
+            _parked.Add(_partitions[^1]);
         }
 
+        for (int i = _parked.Count - 1; i >= 0; i--)
+        {
+            Progress progress = _parked[i];
+            if (progress.Partition < gate.PartitionCount && !_cursor.IsWaiting(progress.Partition))
+            {
+                _parked.RemoveAt(i);
+                Continue(progress, mayPoll: true, nowMs);
+            }
+            else
+            {
+                WarnIfLate(progress, nowMs);
+            }
+        }
+    }
+
+    private void WarnIfLate(Progress progress, long nowMs)
+    {
+        long currentMs = progress.FindCurrentMs(_cursor[progress.Partition]);
+        if (nowMs - Math.Max(Math.Max(currentMs, progress.AdvancedMs), _gapMs) > MaxStalledMs)
+        {
+            ReportGap(nowMs);
+        }
+        else if (nowMs - Math.Max(currentMs, _warnedMs) > MostLateMs)
+        {
+            _warnedMs = nowMs;
+            Notify(static reader => reader.OnLate());
+        }
+    }
+
+    private void Continue(Progress progress, bool mayPoll, long nowMs)
+    {
         if (mayPoll && !progress.IsPolling)
         {
             Poll(progress);
         }
 
-        if (!progress.IsChecking && (!progress.IsPolling || nowMs - progress.CheckedMs >= CheckEveryMs))
+        if (!progress.IsChecking && (!(progress.IsPolling || progress.IsPausing) || nowMs - progress.CheckedMs >= CheckEveryMs))
         {
             (progress.IsChecking, progress.CheckedMs) = (true, nowMs);
-            _tail!.ReadEnd(progress.Partition, CheckTimeoutMs);
+            Tail.ReadEnd(progress.Partition, CheckTimeoutMs);
+        }
+    }
+
+    private void Poll(Progress progress)
+    {
+        progress.IsPolling = !progress.HasMoved && !_cursor.IsWaiting(progress.Partition);
+        if (progress is { IsPolling: true, HasStarted: true })
+        {
+            Tail.Poll(progress.Partition, _cursor[progress.Partition]);
+        }
+        else if (progress.IsPolling)
+        {
+            Tail.Start(progress.Partition, gate.Layout!);
+        }
+        else if (!progress.IsPausing)
+        {
+            progress.IsPausing = true;
+            Tail.Pause(progress.Partition);
         }
     }
 
@@ -179,12 +267,6 @@ internal sealed class ChangeFeed(IRequestGate gate, IRespClock clock, Incidents 
         }
     }
 
-    private void Poll(Progress progress)
-    {
-        progress.IsPolling = true;
-        _tail!.Poll(progress.Partition, progress.Position);
-    }
-
     /// <summary>How far the feed is in one partition.</summary>
     private sealed class Progress(int partition, long beganMs)
     {
@@ -195,31 +277,42 @@ internal sealed class ChangeFeed(IRequestGate gate, IRespClock clock, Incidents 
 
         public int Partition => partition;
 
-        public Revision? Position { get; set; }
+        public bool HasStarted { get; set; }
 
         public long AdvancedMs { get; set; } = beganMs;
 
-        public bool IsNew { get; set; } = true;
-
         public bool IsPolling { get; set; }
+
+        public bool IsPausing { get; set; }
 
         public bool IsChecking { get; set; }
 
+        /// <summary>Whether the partition has refused the node's layout. A check would succeed at once, so the retry follows a pause.</summary>
+        public bool HasMoved { get; private set; }
+
         public long CheckedMs { get; set; } = beganMs;
 
-        public void TakeCheck(in Reply reply)
+        public void Take(TailRequest kind, in Reply reply)
         {
-            IsChecking = false;
-            if (reply.Fault == FaultCode.None)
+            if (kind == TailRequest.End)
             {
-                _goal ??= (new Revision((ulong)reply.Number), CheckedMs);
+                IsChecking = false;
+                _goal ??= reply.Fault == FaultCode.None ? (reply.Revision, CheckedMs) : null;
+            }
+            else if (kind == TailRequest.Pause)
+            {
+                (IsPausing, HasMoved) = (false, false);
+            }
+            else
+            {
+                (IsPolling, HasMoved) = (false, reply.Fault == FaultCode.Moved);
             }
         }
 
         /// <summary>The last moment of which all earlier changes are known to have been passed on.</summary>
-        public long FindCurrentMs()
+        public long FindCurrentMs(Revision position)
         {
-            if (_goal is { } goal && Position >= goal.End)
+            if (_goal is { } goal && HasStarted && position >= goal.End)
             {
                 (_currentMs, _goal) = (goal.AskedMs, null);
             }

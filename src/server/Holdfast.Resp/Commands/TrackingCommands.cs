@@ -1,5 +1,6 @@
 using System.Text;
 using Holdfast.Api;
+using Holdfast.Primitives;
 using Holdfast.Resp.Protocol;
 using Holdfast.Resp.Replies;
 using Holdfast.Resp.Tracking;
@@ -112,6 +113,7 @@ internal static class TrackingCommands
     public static void Missed(RespSession session, in RespCommand command)
     {
         ClusterView view = session.Server.Cluster.Current;
+        int partitions = session.Server.Gate.PartitionCount;
         if (session.Tracking is not { } tracking)
         {
             session.Writer.Error("ERR CLIENT MISSED needs CLIENT TRACKING ON"u8);
@@ -120,13 +122,16 @@ internal static class TrackingCommands
         {
             session.Writer.Error("ERR invalid position: use a value returned by CLIENT POSITION"u8);
         }
-        else if (token.Cluster != WatchToken.FingerprintOf(view.Id ?? "") || token.Epoch != view.Epoch || token.Positions.Length != session.Server.Gate.PartitionCount)
+        else if (token.Cluster != WatchToken.FingerprintOf(view.Id ?? "") || token.Epoch != view.Epoch
+            || token.Positions.Length > partitions)
         {
             session.Writer.Null();
         }
         else
         {
-            MissedKeys missed = new(tracking, token.Positions.ToArray()) { Number = session.NextNumber };
+            // Partitions that were added since are read from their start.
+            Revision[] from = [.. token.Positions, .. new Revision[partitions - token.Positions.Length]];
+            MissedKeys missed = new(tracking, from) { Number = session.NextNumber };
             session.Gather(missed, exclusive: true);
             missed.Start(session);
         }

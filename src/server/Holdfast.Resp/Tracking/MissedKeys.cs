@@ -10,7 +10,7 @@ namespace Holdfast.Resp.Tracking;
 /// the answer is that all may have.
 /// </summary>
 /// <param name="client">Who asks.</param>
-/// <param name="from">The position.</param>
+/// <param name="from">The position in each partition. The result is a set, so the order across hand-overs doesn't matter.</param>
 internal sealed class MissedKeys(TrackingClient client, Revision[] from) : GatheredReply
 {
     private const int MostKeys = 100_000;
@@ -43,7 +43,8 @@ internal sealed class MissedKeys(TrackingClient client, Revision[] from) : Gathe
         while (_names is not null && ChangeItem.TryRead(ref page, out ChangeItem change))
         {
             ReadOnlySpan<byte> name = KeyDatabase.NameOf(change.Key);
-            if (change.Kind != ChangeKind.Flush && client.Tracks(name) && (!client.Has(TrackingOptions.Broadcast) || session.MayRead(name)))
+            if (change.Kind is not (ChangeKind.Flush or ChangeKind.Slots) && client.Tracks(name)
+                && (!client.Has(TrackingOptions.Broadcast) || session.MayRead(name)))
             {
                 _names.GetAlternateLookup<ReadOnlySpan<byte>>().Add(name);
             }
@@ -72,6 +73,7 @@ internal sealed class MissedKeys(TrackingClient client, Revision[] from) : Gathe
             Id = RequestId.Of(Number, partition),
             Partition = new PartitionId((uint)partition),
             Revision = after,
+            SlotVersion = HistoryCursor.AnySlotVersion,
             Value = StringFilter.NoValues.AddTo(ChangeItem.AskForEditsInBrief),
         });
     }

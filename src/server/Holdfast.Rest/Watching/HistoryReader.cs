@@ -19,29 +19,32 @@ internal sealed class HistoryReader(GateCallPool calls, WatchHubOptions options)
     private readonly SemaphoreSlim _turns = new(options.MaxReaders);
 
     /// <summary>
-    /// Writes the changes that a queue's watcher is told of up to <paramref name="ends"/>, or further. False, after a pause, when a partition's replica is not as far,
-    /// or nobody answers for it: the other partitions were read.
+    /// Writes a watcher's changes up to <paramref name="ends"/>, or further. Returns false if some partition is not there yet: it waits at
+    /// a marker, or its replica lags or doesn't reply. The other partitions were read, and the caller can repeat the call at once.
     /// </summary>
     /// <exception cref="OperationCanceledException">Cancelled, or the client takes nothing.</exception>
     public async Task<bool> TryReadAsync(WatchOutput output, WatchQueue watched, Revision[] ends, CancellationToken cancellation)
     {
-        bool reached = true;
+        HistoryCursor cursor = output.Cursor;
+        (bool reached, bool hasRead, bool lags) = (true, false, false);
+        cursor.Grow(ends.Length);
         for (int partition = 0; partition < ends.Length; partition++)
         {
-            bool moved = true;
-            while (moved && output.Positions[partition] < ends[partition])
+            bool advanced = true;
+            while (advanced && cursor[partition] < ends[partition] && !cursor.IsWaiting(partition))
             {
-                Revision before = output.Positions[partition];
-                await TakeTurnAsync(output, watched, partition, cancellation);
+                Revision before = cursor[partition];
+                await TakeTurnAsync(output, watched, partition, ends, cancellation);
                 output.WriteProgressIfDue();
                 await output.FlushAsync(cancellation);
-                moved = output.Positions[partition] > before;
+                (advanced, hasRead) = (cursor[partition] > before || cursor.IsWaiting(partition), true);
             }
 
-            reached &= moved;
+            reached &= cursor[partition] >= ends[partition];
+            lags |= !advanced;
         }
 
-        if (!reached)
+        if (!reached && (lags || !hasRead))
         {
             await Task.Delay(Pause, options.Clock, cancellation);
         }
@@ -49,14 +52,19 @@ internal sealed class HistoryReader(GateCallPool calls, WatchHubOptions options)
         return reached;
     }
 
-    private async ValueTask TakeTurnAsync(WatchOutput output, WatchQueue watched, int partition, CancellationToken cancellation)
+    private async ValueTask TakeTurnAsync(
+        WatchOutput output, WatchQueue watched, int partition, Revision[] ends, CancellationToken cancellation)
     {
         await _turns.WaitAsync(cancellation);
         try
         {
             using GateCall call = calls.RentForFrontEnd();
-            await call.SendAsync(RequestOf(watched, partition, output.Positions[partition]), cancellation);
-            if (call.Reply.Fault == FaultCode.None)
+            await call.SendAsync(RequestOf(watched, partition, output.Cursor[partition]), cancellation);
+            if (HistoryCursor.HasLostMarkers(call.Reply.Flags))
+            {
+                output.WriteGaps(output.Cursor.Positions.ToArray(), ends, Gap.History);
+            }
+            else if (call.Reply.Fault == FaultCode.None)
             {
                 await WritePageAsync(output, partition, call, cancellation);
             }
@@ -72,28 +80,32 @@ internal sealed class HistoryReader(GateCallPool calls, WatchHubOptions options)
         var end = new Revision((ulong)call.Reply.Number);
         if (call.Reply.Flags.HasFlag(ReplyFlags.Gap))
         {
-            output.WriteGap(new Gap(partition, output.Positions[partition], end, Gap.History), hasId: true);
+            output.WriteGap(new Gap(partition, output.Cursor[partition], end, Gap.History), hasId: true);
             return;
         }
 
         ReadOnlyMemory<byte> rest = call.Payload;
-        using var patience = new CancellationTokenSource(Patience + TimeSpan.FromSeconds(rest.Length / SlowestBytesPerSecond), options.Clock);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, cancellation);
-        while (!rest.IsEmpty)
+        using var timeout = new CancellationTokenSource(Patience + TimeSpan.FromSeconds(rest.Length / SlowestBytesPerSecond), options.Clock);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellation);
+        while (TryWriteNext(output, partition, ref rest, end))
         {
-            rest = rest[^WriteFirst(output, partition, rest.Span)..];
             await output.FlushIfFullAsync(either.Token);
         }
 
-        output.MoveTo(partition, end);
+        Invariant.Require(rest.IsEmpty || output.Cursor.IsWaiting(partition), "a page holds whole changes");
     }
 
-    /// <summary>Writes the first change of a page; gives the length of what follows it.</summary>
-    private static int WriteFirst(WatchOutput output, int partition, ReadOnlySpan<byte> page)
+    private static bool TryWriteNext(WatchOutput output, int partition, ref ReadOnlyMemory<byte> rest, Revision end)
     {
-        Invariant.Require(ChangeItem.TryRead(ref page, out ChangeItem item), "a page holds whole changes");
-        output.Write(partition, item);
-        return page.Length;
+        ReadOnlySpan<byte> page = rest.Span;
+        bool hasChange = output.Cursor.TryRead(partition, ref page, end, out ChangeItem item);
+        if (hasChange)
+        {
+            output.Write(partition, item);
+        }
+
+        rest = rest[^page.Length..];
+        return hasChange;
     }
 
     private static Request RequestOf(WatchQueue watched, int partition, Revision after) => new()
@@ -103,6 +115,7 @@ internal sealed class HistoryReader(GateCallPool calls, WatchHubOptions options)
         Flags = RequestFlags.Stale,
         Partition = new PartitionId((uint)partition),
         Revision = after,
+        SlotVersion = HistoryCursor.AnySlotVersion,
         Key = watched.Prefix,
         Value = ChangeItem.AndFieldExpiry(
             ChangeItem.AndEvictions(watched.TellsEdits ? ChangeItem.AskForEditsInBrief : ChangeItem.AskForTransactions)),

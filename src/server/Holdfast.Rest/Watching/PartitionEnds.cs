@@ -5,7 +5,7 @@ using Holdfast.Rest.Problems;
 
 namespace Holdfast.Rest.Watching;
 
-/// <summary>The last revision of each partition, or why it is not known.</summary>
+/// <summary>The last revision of each partition in one layout, or why it is not known.</summary>
 /// <param name="Ends">The revisions.</param>
 /// <param name="IsExact">False when a partition has no leader that answers, and its end is as far as a replica has it: no later than the real one.</param>
 /// <param name="Problem">Why a partition's end is not known at all.</param>
@@ -47,50 +47,74 @@ internal sealed class PartitionEnds(IRequestGate gate, GateCallPool calls)
 
     private async Task<EndsAnswer> ReadAsync()
     {
-        var ends = new Revision[gate.PartitionCount];
-        int[] all = [.. Enumerable.Range(0, ends.Length)];
-        (int[] unknown, _) = await ReadAsync(all, RequestFlags.FromNow, ends);
-        (_, Problem? problem) = await ReadAsync(unknown, RequestFlags.FromNow | RequestFlags.Stale, ends);
-        return new EndsAnswer(ends, unknown.Length == 0, problem);
+        var ends = new PartitionProgress<Revision?>(gate.Layout!);
+        Fault? fault = await ReadMissingAsync(ends, RequestFlags.FromNow);
+        bool isExact = fault is null;
+        if (fault is { Code: not FaultCode.Moved })
+        {
+            fault = await ReadMissingAsync(ends, RequestFlags.FromNow | RequestFlags.Stale);
+        }
+
+        Revision[] all = [.. PartitionsOf(ends.Layout).Select(partition => ends[partition] ?? Revision.None)];
+        return new EndsAnswer(all, isExact, fault is { } failure ? Problem.Of(failure) : null);
     }
 
-    /// <summary>Reads the ends of some partitions; gives those whose end was not told, and why.</summary>
-    private async Task<(int[] Unknown, Problem? Problem)> ReadAsync(int[] partitions, RequestFlags flags, Revision[] ends)
+    /// <summary>Reads the ends that are not known yet, again whenever the layout has changed meanwhile. Returns why some are missing.</summary>
+    private async Task<Fault?> ReadMissingAsync(PartitionProgress<Revision?> ends, RequestFlags flags)
     {
-        GateCall[] asked = Array.ConvertAll(partitions, _ => calls.RentForFrontEnd());
+        while (true)
+        {
+            Fault? fault = await ReadRoundAsync(ends, flags);
+            if (fault is not { Code: FaultCode.Moved } || gate.Layout is not { } layout || layout.Version == ends.Layout.Version)
+            {
+                return fault;
+            }
+
+            ends.Follow(layout);
+        }
+    }
+
+    private async Task<Fault?> ReadRoundAsync(PartitionProgress<Revision?> ends, RequestFlags flags)
+    {
+        PartitionId[] partitions = [.. PartitionsOf(ends.Layout).Where(partition => ends[partition] is null)];
+        GateCall[] sent = Array.ConvertAll(partitions, _ => calls.RentForFrontEnd());
         try
         {
-            ValueTask[] replies = [.. asked.Zip(partitions, (call, partition) => call.SendAsync(RequestOf(partition, flags), CancellationToken.None))];
-            var unknown = new List<int>();
-            Problem? problem = null;
-            for (int i = 0; i < asked.Length; i++)
+            ValueTask[] replies =
+                [.. sent.Zip(partitions, (call, id) => call.SendAsync(RequestOf(id, ends.Layout, flags), CancellationToken.None))];
+            Fault? fault = null;
+            for (int i = 0; i < sent.Length; i++)
             {
                 await replies[i];
-                Reply reply = asked[i].Reply;
+                Reply reply = sent[i].Reply;
                 if (reply.Fault == FaultCode.None)
                 {
                     ends[partitions[i]] = new Revision((ulong)reply.Number);
                 }
-                else
+                else if (fault is null || reply.Fault == FaultCode.Moved)
                 {
-                    unknown.Add(partitions[i]);
-                    problem ??= Problem.Of(reply.ToFault());
+                    fault = reply.ToFault();
                 }
             }
 
-            return ([.. unknown], problem);
+            return fault;
         }
         finally
         {
-            Array.ForEach(asked, call => call.Dispose());
+            Array.ForEach(sent, call => call.Dispose());
         }
     }
 
-    private static Request RequestOf(int partition, RequestFlags flags) => new()
+    // Idle partitions are included, or a watch would read their old history.
+    private static IEnumerable<PartitionId> PartitionsOf(SlotLayout layout) =>
+        Enumerable.Range(0, layout.Partitions).Select(static id => new PartitionId((uint)id));
+
+    private static Request RequestOf(PartitionId partition, SlotLayout layout, RequestFlags flags) => new()
     {
         Operation = Operation.Changes,
         Flags = flags,
         TimeoutMs = PatienceMs,
-        Partition = new PartitionId((uint)partition),
+        Partition = partition,
+        SlotVersion = layout.VersionOf(partition),
     };
 }

@@ -11,6 +11,9 @@ namespace Holdfast.Rest.Watching;
 /// <summary>Tells clients of changes as they happen. Thread-safe.</summary>
 internal sealed class WatchCalls : IDisposable
 {
+    // How often a watch pauses for the node to learn of partitions that its token names, before the token is refused.
+    private const int MaxPausesForPartitions = 5;
+
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
     private readonly IRequestGate _gate;
@@ -33,9 +36,9 @@ internal sealed class WatchCalls : IDisposable
         _options = options;
         _counts = counts;
         _incidents = incidents;
-        _hub = new WatchHub(gate, options, _counts, ReplaceHub);
-        _history = new HistoryReader(calls, options);
         _ends = new PartitionEnds(gate, calls);
+        _hub = new WatchHub(gate, _ends, options, _counts, ReplaceHub);
+        _history = new HistoryReader(calls, options);
     }
 
     /// <summary><c>GET /v1/watch</c>: ends when the client goes or the node stops.</summary>
@@ -85,7 +88,7 @@ internal sealed class WatchCalls : IDisposable
     // The watches of a failed hub end, and their clients resume on the next one from their last event.
     private void ReplaceHub(Exception failure)
     {
-        _hub = new WatchHub(_gate, _options, _counts, ReplaceHub);
+        _hub = new WatchHub(_gate, _ends, _options, _counts, ReplaceHub);
         if (_isStopped)
         {
             _hub.Dispose();
@@ -98,7 +101,7 @@ internal sealed class WatchCalls : IDisposable
     {
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(call.Aborted, hub.Stopped);
         WatchOrigin origin = await FindOriginAsync(call, ended.Token);
-        if (query.From is { } token && (token.Cluster != origin.Cluster || token.Positions.Length != _gate.PartitionCount))
+        if (query.From is { } token && token.Cluster != origin.Cluster)
         {
             return Refuse(call, Problem.Of(FaultCode.BadRequest, "The watch can't resume: the event ID belongs to another cluster."));
         }
@@ -121,10 +124,10 @@ internal sealed class WatchCalls : IDisposable
         var queue = new WatchQueue(query.Prefix, query.TellsEdits, rights, _options.QueueBytes);
         try
         {
-            // Copied either way: other watchers share the ends.
-            Revision[] start = [.. goesOn ? query.From!.Positions : ends];
+            var start = new HistoryCursor(goesOn ? query.From!.Positions : ends);
+            start.Grow(ends.Length);
             var output = new WatchOutput(call.Response.BodyWriter, rights, origin, start, _counts, _options.Clock);
-            Open(call, query.From is { } from && !goesOn ? from.Positions : [], output);
+            Open(call, goesOn ? null : query.From, output);
             await StreamAsync(call, hub, queue, output, ended.Token);
             return null;
         }
@@ -150,11 +153,12 @@ internal sealed class WatchCalls : IDisposable
     /// <summary>The partitions' ends, once those are known that the watch needs.</summary>
     private async ValueTask<EndsAnswer> FindEndsAsync(RestCall call, WatchToken? from, CancellationToken ended)
     {
-        while (true)
+        for (int pauses = 0; ; pauses++)
         {
             EndsAnswer answer = await _ends.AskAsync().WaitAsync(ended);
+            bool mayLag = !answer.IsExact || (from?.Positions.Length > answer.Ends.Length && pauses < MaxPausesForPartitions);
             bool isUndecided = answer.Problem is { Status: 503 or 504 }
-                || (answer is { Problem: null, IsExact: false } && from is not null && IsAhead(from.Positions, answer.Ends));
+                || (answer.Problem is null && mayLag && from is not null && IsAhead(from.Positions, answer.Ends));
             if (!isUndecided)
             {
                 return answer;
@@ -190,19 +194,18 @@ internal sealed class WatchCalls : IDisposable
         }
     }
 
-    /// <summary>
-    /// Begins the answer with where the watch stands, so that a client that is cut off before the first event can go on. The gaps of another
-    /// epoch have no ids: one that saw only some of them must see all again.
-    /// </summary>
-    private static void Open(RestCall call, ReadOnlySpan<Revision> ofOtherEpoch, WatchOutput output)
+    /// <summary>Begins the response with the position, so that a client that is disconnected before the first event can resume.</summary>
+    private static void Open(RestCall call, WatchToken? ofOtherEpoch, WatchOutput output)
     {
         call.BeginEventStream();
-        for (int i = 0; i < ofOtherEpoch.Length; i++)
+        if (ofOtherEpoch is null)
         {
-            output.WriteGap(new Gap(i, ofOtherEpoch[i], output.Positions[i], Gap.Epoch), hasId: false);
+            output.WriteProgress();
         }
-
-        output.WriteProgress();
+        else
+        {
+            output.WriteGaps(ofOtherEpoch.Positions, ends: [], Gap.Epoch);
+        }
     }
 
     /// <summary>Refuses a watch. One whose answer has begun ends: the client asks again by itself, and is told then.</summary>
@@ -210,9 +213,9 @@ internal sealed class WatchCalls : IDisposable
 
     private static bool IsAhead(ReadOnlySpan<Revision> positions, ReadOnlySpan<Revision> ends)
     {
-        for (int i = 0; i < ends.Length; i++)
+        for (int i = 0; i < positions.Length; i++)
         {
-            if (positions[i] > ends[i])
+            if (positions[i] > (i < ends.Length ? ends[i] : Revision.None))
             {
                 return true;
             }

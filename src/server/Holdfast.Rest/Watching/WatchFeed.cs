@@ -7,14 +7,13 @@ namespace Holdfast.Rest.Watching;
 /// The one order of events that all watchers at the tail share, and the one vector of positions that their ids are made of. Whatever lies at
 /// or below the vector was added to the queues that it concerns before any progress that covers it. Used by one thread.
 /// </summary>
-internal sealed class WatchFeed(WatchOrigin origin, Revision[] positions, WatchHubOptions options, QueueMemory memory, WatchCounts counts)
+internal sealed class WatchFeed(WatchOrigin origin, HistoryCursor cursor, WatchHubOptions options, QueueMemory memory, WatchCounts counts)
 {
     private readonly PrefixIndex _index = new();
     private readonly List<WatchQueue> _found = [];
-    private readonly bool _everyEventHasId = WatchOrigin.EveryEventHasId(positions.Length);
 
-    /// <summary>Up to where everything was told. Copied by who keeps it.</summary>
-    public ReadOnlySpan<Revision> Positions => positions;
+    /// <summary>Up to where all changes were added to the queues.</summary>
+    public HistoryCursor Cursor => cursor;
 
     /// <summary>Adds what comes from now on to a queue, too.</summary>
     public void Add(WatchQueue queue)
@@ -32,20 +31,28 @@ internal sealed class WatchFeed(WatchOrigin origin, Revision[] positions, WatchH
         var to = new Revision((ulong)reply.Number);
         if (reply.Flags.HasFlag(ReplyFlags.Gap))
         {
-            TakeGap(new Gap(partition, positions[partition], to, Gap.History));
+            TakeGap(new Gap(partition, cursor[partition], to, Gap.History));
             return;
         }
 
+        Revision after = cursor[partition];
         ReadOnlySpan<byte> page = reply.Payload;
-        while (ChangeItem.TryRead(ref page, out ChangeItem item))
+        while (cursor.TryRead(partition, ref page, to, out ChangeItem item))
         {
-            Invariant.Require(item.Revision > positions[partition], "a page tells changes after the revision that was asked for, in order");
-            positions[partition] = item.Revision;
+            Invariant.Require(item.Revision > after, "a page has changes after the requested revision");
             TakeChange(partition, item);
         }
 
-        Invariant.Require(page.IsEmpty, "a page holds whole changes");
-        positions[partition] = to > positions[partition] ? to : positions[partition];
+        Invariant.Require(page.IsEmpty || cursor.IsWaiting(partition), "a page holds whole changes");
+    }
+
+    /// <summary>Skips to later positions. All watchers read the skipped changes from the history, and find their own gaps there.</summary>
+    public void SkipTo(ReadOnlySpan<Revision> positions)
+    {
+        cursor.Advance(positions);
+        _index.FindAll(_found);
+        _found.ForEach(Drop);
+        _found.Clear();
     }
 
     /// <summary>Tells all how far everything was told, and ends the watches of users that may not read any more what they watch.</summary>
@@ -60,7 +67,7 @@ internal sealed class WatchFeed(WatchOrigin origin, Revision[] positions, WatchH
             }
         }
 
-        Share(ServerSentEvent.OfProgress(origin.Token(positions)));
+        Share(ServerSentEvent.OfProgress(origin.Token(cursor.Positions)));
     }
 
     /// <summary>Shows all that the connection lives.</summary>
@@ -72,7 +79,7 @@ internal sealed class WatchFeed(WatchOrigin origin, Revision[] positions, WatchH
 
     private void TakeGap(in Gap gap)
     {
-        positions[gap.Partition] = gap.To;
+        cursor.Advance(gap.Partition, gap.To);
         _index.FindAll(_found);
         Share(ServerSentEvent.OfGap(gap, TokenOfEvent()));
     }
@@ -134,7 +141,7 @@ internal sealed class WatchFeed(WatchOrigin origin, Revision[] positions, WatchH
         _found.Clear();
     }
 
-    private WatchToken? TokenOfEvent() => _everyEventHasId ? origin.Token(positions) : null;
+    private WatchToken? TokenOfEvent() => WatchOrigin.EveryEventHasId(cursor.Partitions) ? origin.Token(cursor.Positions) : null;
 
     /// <summary>The node's bound is reached: those that take up most of it make room for the others.</summary>
     private void DropFullest()

@@ -18,6 +18,7 @@ internal sealed class WatchHub : IDisposable
     private static readonly TimeSpan Heartbeat = TimeSpan.FromSeconds(1);
 
     private readonly IRequestGate _gate;
+    private readonly PartitionEnds _ends;
     private readonly WatchHubOptions _options;
     private readonly WatchCounts _counts;
     private readonly Action<Exception> _onFailed;
@@ -25,18 +26,24 @@ internal sealed class WatchHub : IDisposable
     private readonly Channel<Action> _inputs = Channel.CreateUnbounded<Action>(new UnboundedChannelOptions { SingleReader = true });
     private readonly CancellationTokenSource _stopped = new();
     private readonly Task _pump;
+
+    // A timer for each partition that is followed, from its first pause on.
+    private readonly List<ITimer?> _pauses = [];
+
+    // The partitions that wait at a marker, and have no poll.
+    private readonly List<int> _waiting = [];
     private int _admitted;
     private int _members;
     private int _heartbeats;
     private ITimer? _heartbeat;
-    private ITimer?[] _pauses = [];
     private ChangeTail? _tail;
     private WatchFeed? _feed;
 
-    public WatchHub(IRequestGate gate, WatchHubOptions options, WatchCounts counts, Action<Exception> onFailed)
+    public WatchHub(IRequestGate gate, PartitionEnds ends, WatchHubOptions options, WatchCounts counts, Action<Exception> onFailed)
     {
         _onFailed = onFailed;
         _gate = gate;
+        _ends = ends;
         _options = options;
         _counts = counts;
         _memory = new QueueMemory(options.NodeQueueBytes);
@@ -96,13 +103,13 @@ internal sealed class WatchHub : IDisposable
     }
 
     /// <summary>Up to where everything was told. For those that entered.</summary>
-    public Task<Revision[]> PositionsAsync() => AskAsync(() => _feed!.Positions.ToArray());
+    public Task<Revision[]> PositionsAsync() => AskAsync(() => _feed!.Cursor.Positions.ToArray());
 
     /// <summary>Opens a queue to all that comes, and gives the positions after which it comes. For those that entered.</summary>
     public Task<Revision[]> JoinAsync(WatchQueue queue) => AskAsync(() =>
     {
         _feed!.Add(queue);
-        return _feed.Positions.ToArray();
+        return _feed.Cursor.Positions.ToArray();
     });
 
     /// <summary>Ends all watches and takes none any more.</summary>
@@ -146,30 +153,91 @@ internal sealed class WatchHub : IDisposable
 
     private void Begin(WatchOrigin origin, Revision[] ends)
     {
-        _feed = new WatchFeed(origin, [.. ends], _options, _memory, _counts);
-        byte[] query = new StringFilter(_options.QueueBytes).AddTo(ChangeItem.AndEvictions(ChangeItem.AskForEditsInBrief));
-        var polls = new ChangeTailOptions(ChangeItem.AndFieldExpiry(query), WaitMs, TimeoutMs: WaitMs + 5_000) { KnowsDocuments = true };
-        _tail = new ChangeTail(_gate, polls, Receive);
-        _pauses = new ITimer?[ends.Length];
-        for (int partition = 0; partition < ends.Length; partition++)
-        {
-            Poll(_tail, partition);
-        }
-
+        _feed = new WatchFeed(origin, new HistoryCursor(ends), _options, _memory, _counts);
+        StartPolls();
         _heartbeat = _options.Clock.CreateTimer(_ => _inputs.Writer.TryWrite(Beat), null, Heartbeat, Heartbeat);
     }
 
     private void End()
     {
         _heartbeat?.Dispose();
-        Array.ForEach(_pauses, timer => timer?.Dispose());
+        StopPolls();
+        _feed = null;
+    }
+
+    private void StartPolls()
+    {
+        byte[] query = new StringFilter(_options.QueueBytes).AddTo(ChangeItem.AndEvictions(ChangeItem.AskForEditsInBrief));
+        var polls = new ChangeTailOptions(ChangeItem.AndFieldExpiry(query), WaitMs, TimeoutMs: WaitMs + 5_000) { KnowsDocuments = true };
+        _tail = new ChangeTail(_gate, polls, Receive);
+        PollNewAndReleased();
+    }
+
+    private void StopPolls()
+    {
+        _pauses.ForEach(timer => timer?.Dispose());
+        _pauses.Clear();
+        _waiting.Clear();
         _tail?.Dispose();
         _tail = null;
-        _feed = null;
+    }
+
+    /// <summary>Polls the partitions that were added, and those that no longer wait at a marker.</summary>
+    private void PollNewAndReleased()
+    {
+        if (_tail is not { } tail)
+        {
+            return;
+        }
+
+        HistoryCursor cursor = _feed!.Cursor;
+        cursor.Grow(_gate.PartitionCount);
+        while (_pauses.Count < cursor.Partitions)
+        {
+            _pauses.Add(null);
+            Poll(tail, _pauses.Count - 1);
+        }
+
+        for (int i = _waiting.Count - 1; i >= 0; i--)
+        {
+            if (!cursor.IsWaiting(_waiting[i]))
+            {
+                Poll(tail, _waiting[i]);
+                _waiting.RemoveAt(i);
+            }
+        }
+    }
+
+    /// <summary>Continues from the ends of all partitions, since a lost marker leaves the order of the others unknown.</summary>
+    private async Task RestartAsync(WatchFeed feed)
+    {
+        Task<EndsAnswer> reading = _ends.AskAsync();
+        await ((Task)reading).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (reading is { IsCompletedSuccessfully: true, Result.Problem: not null })
+        {
+            await Task.Delay(Heartbeat, _options.Clock, Stopped).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        // The pump gets the exception, if there is one.
+        _inputs.Writer.TryWrite(() => EndRestart(feed, reading.GetAwaiter().GetResult()));
+    }
+
+    private void EndRestart(WatchFeed feed, EndsAnswer answer)
+    {
+        if (feed == _feed && answer.Problem is null)
+        {
+            feed.SkipTo(answer.Ends);
+            StartPolls();
+        }
+        else if (feed == _feed)
+        {
+            _ = RestartAsync(feed);
+        }
     }
 
     private void Beat()
     {
+        PollNewAndReleased();
         _feed?.TellProgress();
         if (++_heartbeats % HeartbeatsPerComment == 0)
         {
@@ -191,17 +259,24 @@ internal sealed class WatchHub : IDisposable
     private void Take(ChangeTail tail, byte[] replies, int length)
     {
         ReadOnlySpan<byte> rest = replies.AsSpan(0, length);
-        while (tail == _tail && !rest.IsEmpty)
+        while (tail == _tail && tail.TryTakeReply(ref rest, out Reply reply, out int partition, out _))
         {
-            Reply reply = ChangeTail.TakeReply(ref rest, out int partition, out _);
             Take(tail, partition, reply);
         }
 
+        PollNewAndReleased();
         BufferPool.Return(replies);
     }
 
     private void Take(ChangeTail tail, int partition, in Reply reply)
     {
+        if (HistoryCursor.HasLostMarkers(reply.Flags))
+        {
+            StopPolls();
+            _ = RestartAsync(_feed!);
+            return;
+        }
+
         uint pauseMs = reply.RetryAfterMs;
         if (reply.Fault == FaultCode.None)
         {
@@ -212,9 +287,13 @@ internal sealed class WatchHub : IDisposable
             pauseMs = Math.Max(pauseMs, MinFaultPauseMs);
         }
 
-        // Not only faults name a pause: so does a replica at which as many requests wait as may, and asked at once it would answer at once.
-        if (pauseMs > 0)
+        if (_feed!.Cursor.IsWaiting(partition))
         {
+            _waiting.Add(partition);
+        }
+        else if (pauseMs > 0)
+        {
+            // A replica with too many waiting polls also names a pause, without a fault.
             PollAfter(tail, partition, TimeSpan.FromMilliseconds(pauseMs));
         }
         else
@@ -223,7 +302,7 @@ internal sealed class WatchHub : IDisposable
         }
     }
 
-    /// <summary>Polls a partition once a pause is over. It has a timer of its own, from its first pause on: pauses differ.</summary>
+    /// <summary>Polls a partition once a pause is over.</summary>
     private void PollAfter(ChangeTail tail, int partition, TimeSpan pause)
     {
         ITimer timer = _pauses[partition] ??= _options.Clock.CreateTimer(
@@ -235,7 +314,7 @@ internal sealed class WatchHub : IDisposable
     {
         if (tail == _tail)
         {
-            tail.Poll(partition, _feed!.Positions[partition]);
+            tail.Poll(partition, _feed!.Cursor[partition]);
             tail.Submit();
         }
     }

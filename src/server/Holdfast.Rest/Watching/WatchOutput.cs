@@ -10,22 +10,24 @@ namespace Holdfast.Rest.Watching;
 /// feed bring the feed's ids; those are used once the feed has passed all that the watcher was told, and until then, as in the history, the watcher makes its
 /// own. Used by one caller at a time.
 /// </summary>
-internal sealed class WatchOutput(PipeWriter writer, WatchRights rights, WatchOrigin origin, Revision[] positions, WatchCounts counts, TimeProvider clock)
+internal sealed class WatchOutput(
+    PipeWriter writer, WatchRights rights, WatchOrigin origin, HistoryCursor cursor, WatchCounts counts, TimeProvider clock)
 {
     private const int FlushBytes = 32 * 1024;
     private const int ChangesPerProgress = 1000;
     private static readonly TimeSpan ProgressPeriod = TimeSpan.FromSeconds(1);
 
-    private readonly bool _everyEventHasId = WatchOrigin.EveryEventHasId(positions.Length);
     private bool _isAtTail;
     private int _changesSinceProgress;
     private long _lastProgress;
 
-    /// <summary>Up to where the client was told everything.</summary>
-    public ReadOnlySpan<Revision> Positions => positions;
+    /// <summary>Up to where the client has got everything.</summary>
+    public HistoryCursor Cursor => cursor;
 
     /// <summary>Whether the client has not taken yet what it was sent.</summary>
     public bool IsFlushing { get; private set; }
+
+    private bool EveryEventHasId => WatchOrigin.EveryEventHasId(cursor.Partitions);
 
     /// <summary>Uses ids of its own until the feed's are ahead of what was told.</summary>
     public void LeaveTail() => _isAtTail = false;
@@ -48,32 +50,41 @@ internal sealed class WatchOutput(PipeWriter writer, WatchRights rights, WatchOr
         }
     }
 
-    /// <summary>Writes a change of the history, if the watcher may be told of it.</summary>
+    /// <summary>Writes a change that <see cref="Cursor"/> has just read, if the watcher may see it.</summary>
     public void Write(int partition, in ChangeItem item)
     {
-        Invariant.Require(item.Revision > positions[partition], "a page tells changes after the revision that was asked for, in order");
-        positions[partition] = item.Revision;
         if (item.Kind != ChangeKind.Flush && !rights.MayRead(item))
         {
             return;
         }
 
-        WriteLines(EventText.NameOf(item.Kind), _everyEventHasId ? OwnId() : default);
+        WriteLines(EventText.NameOf(item.Kind), EveryEventHasId ? OwnId() : default);
         EventText.WriteChange(writer, item, partition);
         CountChange();
     }
 
-    /// <summary>Moves past changes of a partition that do not concern the watcher.</summary>
-    public void MoveTo(int partition, Revision revision) =>
-        positions[partition] = revision > positions[partition] ? revision : positions[partition];
-
     /// <summary>Writes a gap and moves to its end. <paramref name="hasId"/>: whether the client may go on from there.</summary>
     public void WriteGap(in Gap gap, bool hasId)
     {
-        MoveTo(gap.Partition, gap.To);
-        WriteLines(EventText.GapName, hasId && _everyEventHasId ? OwnId() : default);
+        cursor.Advance(gap.Partition, gap.To);
+        WriteLines(EventText.GapName, hasId && EveryEventHasId ? OwnId() : default);
         EventText.WriteGap(writer, gap);
         counts.CountGap();
+    }
+
+    /// <summary>
+    /// Writes a gap for each partition, skips to <paramref name="ends"/>, and writes the progress. The gaps have no ids, since a client that
+    /// has got only some must get all again.
+    /// </summary>
+    public void WriteGaps(ReadOnlySpan<Revision> from, ReadOnlySpan<Revision> ends, string reason)
+    {
+        cursor.Advance(ends);
+        for (int i = 0; i < cursor.Partitions; i++)
+        {
+            WriteGap(new Gap(i, i < from.Length ? from[i] : Revision.None, cursor[i], reason), hasId: false);
+        }
+
+        WriteProgress();
     }
 
     /// <summary>Tells up to where everything was told.</summary>
@@ -110,18 +121,18 @@ internal sealed class WatchOutput(PipeWriter writer, WatchRights rights, WatchOr
 
     private void WriteOfPartition(ServerSentEvent item, int partition)
     {
-        if (item.Revision <= positions[partition])
+        if (item.Revision <= cursor[partition])
         {
             return;
         }
 
         if (_isAtTail && item.Token is { } token)
         {
-            token.Positions.CopyTo(positions);
+            cursor.Advance(token.Positions);
         }
 
-        MoveTo(partition, item.Revision);
-        WriteLines(item.Name, _isAtTail || !_everyEventHasId ? item.Id : OwnId());
+        cursor.Advance(partition, item.Revision);
+        WriteLines(item.Name, _isAtTail || !EveryEventHasId ? item.Id : OwnId());
         writer.Write(item.Data.Span);
         if (item.Name.Equals(EventText.GapName))
         {
@@ -155,10 +166,10 @@ internal sealed class WatchOutput(PipeWriter writer, WatchRights rights, WatchOr
     private void MoveTo(ReadOnlySpan<Revision> feed)
     {
         bool isAtTail = true;
-        for (int i = 0; i < positions.Length; i++)
+        cursor.Advance(feed);
+        for (int i = 0; i < cursor.Partitions; i++)
         {
-            isAtTail &= feed[i] >= positions[i];
-            MoveTo(i, feed[i]);
+            isAtTail &= cursor[i] == (i < feed.Length ? feed[i] : Revision.None);
         }
 
         _isAtTail = isAtTail;
@@ -170,5 +181,5 @@ internal sealed class WatchOutput(PipeWriter writer, WatchRights rights, WatchOr
         writer.Write(id.Span);
     }
 
-    private byte[] OwnId() => EventText.IdOf(origin.Token(positions));
+    private byte[] OwnId() => EventText.IdOf(origin.Token(cursor.Positions));
 }

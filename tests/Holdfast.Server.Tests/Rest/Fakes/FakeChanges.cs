@@ -50,6 +50,18 @@ public sealed class FakeChanges(Action<Action> post)
 
     public void Flush(int partition) => Add(partition, ChangeKind.Flush, [], [], 0);
 
+    /// <summary>Adds the markers of a hand-over.</summary>
+    public void Move(int source, int target) => post(() =>
+    {
+        var move = new SlotMove(1, new PartitionId((uint)source), new PartitionId((uint)target), SlotRange.Of(0, 1));
+        byte[] marker = new SlotMarker(move, new Revision((ulong)Of(source).Changes.Count + 1)).ToBytes();
+        foreach (History history in (History[])[Of(target), Of(source)])
+        {
+            history.Changes.Add(new Change(ChangeKind.Slots, [], marker, 0, default));
+            Wake(history);
+        }
+    });
+
     /// <summary>Keeps no change up to a revision any more.</summary>
     public void Forget(int partition, ulong revision) => post(() => Of(partition).Forgotten = revision);
 
@@ -112,7 +124,8 @@ public sealed class FakeChanges(Action<Action> post)
         var reply = new Reply { Id = request.Id, ServedBy = new NodeId(2), Partition = request.Partition, Revision = new Revision(last) };
         if (after < history.Forgotten && seen >= history.Forgotten)
         {
-            reply.Flags = ReplyFlags.Gap;
+            bool hasMoved = history.Changes.Exists(static change => change.Kind == ChangeKind.Slots);
+            reply.Flags = hasMoved ? ReplyFlags.Gap | ReplyFlags.NotKept : ReplyFlags.Gap;
             after = history.Forgotten;
         }
         else
@@ -159,7 +172,7 @@ public sealed class FakeChanges(Action<Action> post)
         public bool TryWrite(IBufferWriter<byte> page, ulong revision, in Request request)
         {
             bool asks = Kind != ChangeKind.Edit || request.Value.StartsWith(ChangeItem.AskForEditsInBrief);
-            if (!asks || (Kind != ChangeKind.Flush && !Key.AsSpan().StartsWith(request.Key)))
+            if (!asks || (Kind is not (ChangeKind.Flush or ChangeKind.Slots) && !Key.AsSpan().StartsWith(request.Key)))
             {
                 return false;
             }

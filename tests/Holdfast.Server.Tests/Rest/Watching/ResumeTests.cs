@@ -146,9 +146,9 @@ public sealed class ResumeTests : WatchTest
     }
 
     [Fact]
-    public async Task A_token_of_the_future_of_another_cluster_or_of_other_partitions_is_refused()
+    public async Task A_token_of_the_future_or_of_another_cluster_is_refused()
     {
-        string[] tokens = [Token16(1), Token("ffff", 1, new ulong[16]), Token(new ulong[8]), Token("a1b2", 2, new ulong[8])];
+        string[] tokens = [Token16(1), Token("ffff", 1, new ulong[16])];
         foreach (string token in tokens)
         {
             Answer answer = await Host.SendAsync("GET", "/v1/watch?from=" + token);
