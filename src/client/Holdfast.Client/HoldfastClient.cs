@@ -133,8 +133,8 @@ public sealed class HoldfastClient : IHoldfastClient, IDisposable
         ListOptions? options = null, [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
         ListOptions wanted = options ?? Everything;
-        int partitions = (await _identity.GetAsync(wanted.Timeout, cancellationToken).ConfigureAwait(false)).Partitions;
-        await foreach (ListItem item in Listings.Merged(_caller, partitions, wanted, cancellationToken).ConfigureAwait(false))
+        SlotLayout layout = await AssumeLayoutAsync(wanted.Timeout, cancellationToken).ConfigureAwait(false);
+        await foreach (ListItem item in Listings.Merged(_caller, layout, wanted, cancellationToken).ConfigureAwait(false))
         {
             yield return item;
         }
@@ -148,9 +148,22 @@ public sealed class HoldfastClient : IHoldfastClient, IDisposable
     /// <summary>Takes a snapshot of all partitions, which they keep until it is disposed.</summary>
     internal async Task<KeptMoment> TakeSnapshotAsync(CancellationToken cancellationToken)
     {
-        int partitions = (await _identity.GetAsync(timeout: null, cancellationToken).ConfigureAwait(false)).Partitions;
-        PartitionId[] ids = [.. Enumerable.Range(0, partitions).Select(static id => new PartitionId((uint)id))];
-        return await KeptMoment.BeginAsync(_caller, ids, new ListOptions { Snapshot = true }, cancellationToken).ConfigureAwait(false);
+        SlotLayout layout = await AssumeLayoutAsync(timeout: null, cancellationToken).ConfigureAwait(false);
+        return await KeptMoment.OfAllAsync(_caller, layout, new ListOptions { Snapshot = true }, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>The owners of the slots, as the connected node knows them now.</summary>
+    internal async Task<SlotLayout> GetLayoutAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await _caller.ReadLayoutAsync(timeout: null, cancellationToken).ConfigureAwait(false);
+        }
+        catch (HoldfastException refusal) when (refusal.Code is FaultCode.Unsupported or FaultCode.Forbidden)
+        {
+            // The node is too old to move slots.
+            return await _identity.AssumeLayoutAsync(timeout: null, cancellationToken).ConfigureAwait(false);
+        }
     }
 
     /// <inheritdoc/>
@@ -162,19 +175,17 @@ public sealed class HoldfastClient : IHoldfastClient, IDisposable
         ReadOnlyMemory<byte> prefix, WriteOptions? options = null, CancellationToken cancellationToken = default)
     {
         Call call = Write(Operation.Clear, options) with { Key = prefix, Value = KeyRange.EndOfPrefix(prefix.Span) };
-        int partitions = (await _identity.GetAsync(call.Timeout, cancellationToken).ConfigureAwait(false)).Partitions;
-        long[] cleared = await Task.WhenAll(Enumerable.Range(0, partitions)
-            .Select(p => ClearPartitionAsync(call with { Partition = new PartitionId((uint)p) }, cancellationToken))).ConfigureAwait(false);
-        return cleared.Sum();
+        SlotLayout layout = await AssumeLayoutAsync(call.Timeout, cancellationToken).ConfigureAwait(false);
+        return await AllPartitions.ClearAsync(_caller, layout, call, cancellationToken).ConfigureAwait(false);
     }
 
     /// <inheritdoc/>
     public async Task<long> CountAsync(ReadOptions? options = null, CancellationToken cancellationToken = default)
     {
         Call call = Read(Operation.Count, options);
-        int partitions = (await _identity.GetAsync(call.Timeout, cancellationToken).ConfigureAwait(false)).Partitions;
-        Answer[] counts = await Task.WhenAll(Enumerable.Range(0, partitions)
-            .Select(p => _caller.CallAsync(call with { Partition = new PartitionId((uint)p) }, cancellationToken))).ConfigureAwait(false);
+        SlotLayout layout = await AssumeLayoutAsync(call.Timeout, cancellationToken).ConfigureAwait(false);
+        Answer[] counts = await AllPartitions.ReadAsync(_caller, layout, static current => current.Owners, call, cancellationToken)
+            .ConfigureAwait(false);
         return counts.Sum(c => c.Number);
     }
 
@@ -243,29 +254,8 @@ public sealed class HoldfastClient : IHoldfastClient, IDisposable
     private static Call Placement(PartitionId partition, uint from, uint to) =>
         new() { Operation = Operation.Move, Partition = partition, Revision = new Revision(from), Argument = to, Repeatable = true };
 
-    /// <summary>Step after step, under the bound that the first one found, so that keys written meanwhile stay.</summary>
-    private async Task<long> ClearPartitionAsync(Call step, CancellationToken cancellationToken)
-    {
-        long cleared = 0;
-        while (true)
-        {
-            Answer answer = await _caller.CallAsync(step, cancellationToken).ConfigureAwait(false);
-            cleared += answer.Number;
-            if (!answer.More)
-            {
-                return cleared;
-            }
-
-            step = step with
-            {
-                Key = answer.Payload,
-                Revision = answer.Revision,
-                Token = step.Token.IsEmpty ? default : NewToken(),
-            };
-        }
-    }
-
-    private static byte[] NewToken() => Guid.NewGuid().ToByteArray();
+    private async ValueTask<SlotLayout> AssumeLayoutAsync(TimeSpan? timeout, CancellationToken cancellationToken) =>
+        _caller.Layout ?? await _identity.AssumeLayoutAsync(timeout, cancellationToken).ConfigureAwait(false);
 
     private static Call Read(Operation operation, ReadOptions? options)
     {
@@ -317,7 +307,7 @@ public sealed class HoldfastClient : IHoldfastClient, IDisposable
             Revision = options.IfRevision ?? Revision.None,
             Timeout = options.Timeout,
             Repeatable = options.RetryUnknown || options.ExactlyOnce,
-            Token = options.ExactlyOnce ? NewToken() : default,
+            Token = options.ExactlyOnce ? Call.NewToken() : default,
             Expiry = options.DeadlineMs > 0 ? Expiry.At(options.DeadlineMs)
                 : options.TimeToLive is { } left ? Expiry.After((long)left.TotalMilliseconds)
                 : Expiry.Never,

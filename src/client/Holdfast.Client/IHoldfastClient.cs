@@ -48,7 +48,10 @@ public interface IHoldfastClient : IAsyncDisposable
     /// <summary>The pairs of all partitions in the order of unsigned bytes. Each page of a partition is read at one revision.</summary>
     IAsyncEnumerable<ListItem> ListAsync(ListOptions? options = null, CancellationToken cancellationToken = default);
 
-    /// <summary>The pairs of one partition in the order of unsigned bytes.</summary>
+    /// <summary>
+    /// The pairs of one partition in the order of unsigned bytes. It fails with <see cref="FaultCode.Moved"/> if a resize changes the
+    /// partition's slots after the first page. Keys can also move between two such listings, so use <see cref="ListAsync"/> to get all.
+    /// </summary>
     IAsyncEnumerable<ListItem> ListPartitionAsync(
         PartitionId partition, ListOptions? options = null, CancellationToken cancellationToken = default);
 

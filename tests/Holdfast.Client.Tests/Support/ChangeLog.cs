@@ -15,6 +15,7 @@ internal sealed class ChangeLog(int partitions)
 
     private readonly ulong[] _floors = new ulong[partitions];
     private readonly List<(ReceivedRequest Request, FakeConnection Connection)> _waiting = [];
+    private bool _hasMoved;
 
     /// <summary>The most changes that a page holds.</summary>
     public int PageLimit { get; set; } = int.MaxValue;
@@ -40,6 +41,16 @@ internal sealed class ChangeLog(int partitions)
                 Tell(request, connection);
             }
         }
+    }
+
+    /// <summary>Adds the markers of a hand-over.</summary>
+    public void Move(int source, int target)
+    {
+        var move = new SlotMove(1, new PartitionId((uint)source), new PartitionId((uint)target), SlotRange.Of(0, 1));
+        string marker = Convert.ToHexString(new SlotMarker(move, new Revision(EndOf(source) + 1)).ToBytes());
+        _hasMoved = true;
+        Add(target, ChangeKind.Slots, "", marker);
+        Add(source, ChangeKind.Slots, "", marker);
     }
 
     /// <summary>Keeps nothing of a partition up to a revision.</summary>
@@ -91,7 +102,8 @@ internal sealed class ChangeLog(int partitions)
         int partition = (int)request.Partition.Value;
         if (request.Revision.Value < _floors[partition])
         {
-            connection.Reply(new Reply { Id = request.Id, Flags = ReplyFlags.Gap, Number = (long)_floors[partition] });
+            ReplyFlags flags = _hasMoved ? ReplyFlags.Gap | ReplyFlags.NotKept : ReplyFlags.Gap;
+            connection.Reply(new Reply { Id = request.Id, Flags = flags, Number = (long)_floors[partition] });
             return;
         }
 
@@ -100,7 +112,7 @@ internal sealed class ChangeLog(int partitions)
         var items = new ArrayBufferWriter<byte>();
         foreach ((ulong revision, ChangeKind kind, string key, string value) in page)
         {
-            if (kind == ChangeKind.Flush || Encoding.UTF8.GetBytes(key).AsSpan().StartsWith(request.Key))
+            if (kind is ChangeKind.Flush or ChangeKind.Slots || Encoding.UTF8.GetBytes(key).AsSpan().StartsWith(request.Key))
             {
                 new ChangeItem
                 {
@@ -108,7 +120,7 @@ internal sealed class ChangeLog(int partitions)
                     IsEvicted = kind == ChangeKind.Evict && ChangeItem.AsksForEvictions(request.Value),
                     Revision = new Revision(revision),
                     Key = Encoding.UTF8.GetBytes(key),
-                    Value = Encoding.UTF8.GetBytes(value),
+                    Value = kind == ChangeKind.Slots ? Convert.FromHexString(value) : Encoding.UTF8.GetBytes(value),
                     TimeToLiveMs = 5,
                     Transaction = request.Value.AsSpan().StartsWith(ChangeItem.AskForTransactions) ? Transaction : default,
                 }.Write(items);

@@ -176,6 +176,57 @@ public sealed class WatchTests
         Assert.Equal(Token("c", 1, 1, 1), watch.Current.Token);
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(100)]
+    public async Task A_key_that_moves_keeps_its_order_also_through_partitions_that_the_node_has_not_reported(int pageLimit)
+    {
+        var log = new ChangeLog(4) { PageLimit = pageLimit };
+        int[] owners = [1, 0, 3, 2, 0, 1, 3];
+        foreach ((int source, int target) in owners.Zip(owners[1..]))
+        {
+            log.Add(source, ChangeKind.Put, "other");
+            log.Add(source, ChangeKind.Put, "k");
+            log.Move(source, target);
+        }
+
+        log.Add(owners[^1], ChangeKind.Put, "k");
+        (FakeNode node, HoldfastClient client) = Over(log, 2);
+        await using FakeNode _ = node;
+        await using HoldfastClient __ = client;
+
+        // Each event comes from a new watch, which resumes from the one before.
+        string? token = Token("c", 1, 0, 0);
+        foreach (int owner in owners)
+        {
+            WatchEvent change = await client.WatchAsync(From(token, "k")).FirstAsync(next => next.Kind != WatchEventKind.Progress);
+            Assert.Equal((WatchEventKind.Put, owner), (change.Kind, (int)change.Partition.Value));
+            token = change.Token;
+        }
+    }
+
+    [Fact]
+    public async Task A_lost_marker_is_a_gap_in_all_partitions()
+    {
+        var log = new ChangeLog(2);
+        log.Move(source: 0, target: 1);
+        log.Add(1, ChangeKind.Put, "k");
+        log.Forget(1, 1);
+        (FakeNode node, HoldfastClient client) = Over(log, 2);
+        await using FakeNode _ = node;
+        await using HoldfastClient __ = client;
+
+        await using IAsyncEnumerator<WatchEvent> watch = client.WatchAsync(From(Token("c", 1, 1, 0))).GetAsyncEnumerator();
+        Assert.True(await watch.MoveNextAsync());
+        await AssertGapAsync(watch, 0, from: 1, to: 1, WatchGapReason.History);
+        await AssertGapAsync(watch, 1, from: 0, to: 2, WatchGapReason.History);
+        Assert.True(await watch.MoveNextAsync());
+        Assert.Equal(Token("c", 1, 1, 2), watch.Current.Token);
+        log.Add(0, ChangeKind.Put, "later");
+        Assert.True(await watch.MoveNextAsync());
+        Assert.Equal("later"u8, watch.Current.Key.Span);
+    }
+
     [Fact]
     public async Task An_epoch_that_began_since_the_client_was_made_is_noticed()
     {
@@ -198,8 +249,7 @@ public sealed class WatchTests
     [InlineData("AAAA", "is malformed")]
     [InlineData("other", "belongs to another cluster")]
     [InlineData("other epoch too", "belongs to another cluster")]
-    [InlineData("other partitions", "belongs to another cluster")]
-    [InlineData("other partitions and epoch", "belongs to another cluster")]
+    [InlineData("too many partitions", "is malformed")]
     [InlineData("future", "a revision that the cluster has not reached")]
     public async Task A_token_that_is_of_no_use_is_refused(string which, string why)
     {
@@ -210,8 +260,7 @@ public sealed class WatchTests
         {
             "other" => Token("d", 1, 0),
             "other epoch too" => Token("d", 2, 0),
-            "other partitions" => Token("c", 1, 0, 0),
-            "other partitions and epoch" => Token("c", 2, 0, 0),
+            "too many partitions" => Token("c", 1, new ulong[SlotLayout.MaxPartitions + 1]),
             "future" => Token("c", 1, 9),
             _ => which,
         };

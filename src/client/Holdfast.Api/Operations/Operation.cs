@@ -143,6 +143,7 @@ public enum Operation : byte
     /// Keeps all partitions as they are at one moment, to be read with <see cref="List"/>, <see cref="Scan"/> and <see cref="Count"/>: the reply's payload is the
     /// <see cref="TransactionId"/> that <see cref="Request.Cut"/> then names. Any partition may be named. In a batch, wherever it stands, it is the moment before the batch. A
     /// partition gives it up soon after it was read to its end, with <see cref="EndCut"/>, when nobody has read it for minutes, or when too much changed meanwhile.
+    /// The reply's number is that of the partitions, or -1 from nodes of 0.4.0.
     /// </summary>
     Cut = 31,
 
@@ -271,6 +272,9 @@ public enum Operation : byte
 
     /// <summary>Between nodes: the source frees the parcel of the move that <see cref="Request.Argument"/> names.</summary>
     DropParcel = 60,
+
+    /// <summary>Returns the node's <see cref="Primitives.SlotLayout"/>, which a client needs after <see cref="FaultCode.Moved"/>.</summary>
+    Layout = 61,
 }
 
 /// <summary>How an operation is to be done. The numbers are on the wire: never change or reuse one.</summary>

@@ -102,6 +102,7 @@ public static class OperationTable
         OfHandOver("give-slots"),
         OfHandOver("take-slots"),
         OfHandOver("drop-parcel"),
+        new("layout", OperationPlace.Request, KeyUse.None) { Command = "auth", Refuses = ~RequestFlags.None },
     }];
 
     private static OperationRow OfHandOver(string name) => new(name, OperationPlace.Request, KeyUse.None)

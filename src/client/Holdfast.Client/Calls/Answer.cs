@@ -35,6 +35,9 @@ internal sealed record Answer
 
     public byte[] Payload { get; }
 
+    /// <summary>Whether the call was not run because its <see cref="Call.SlotVersion"/> is not that of <see cref="Caller.Layout"/>.</summary>
+    public bool HasMoved => Fault == FaultCode.Moved;
+
     public bool Found => (Flags & ReplyFlags.Found) != ReplyFlags.None;
 
     public bool Created => (Flags & ReplyFlags.Created) != ReplyFlags.None;

@@ -16,6 +16,9 @@ internal sealed record Call
 
     public PartitionId Partition { get; init; }
 
+    /// <summary>For a call on all keys of a partition: see <see cref="Request.SlotVersion"/> and <see cref="Answer.HasMoved"/>.</summary>
+    public uint? SlotVersion { get; init; }
+
     public Revision Revision { get; init; }
 
     public long Argument { get; init; }
@@ -40,6 +43,13 @@ internal sealed record Call
     /// <summary>Whether it may be repeated when it is unknown whether it took effect.</summary>
     public bool Repeatable { get; init; }
 
+    /// <summary>A value for <see cref="Token"/>.</summary>
+    public static ReadOnlyMemory<byte> NewToken() => Guid.NewGuid().ToByteArray();
+
+    /// <summary>This call for all keys that a partition has in a layout.</summary>
+    public Call For(PartitionId partition, SlotLayout? layout) =>
+        this with { Partition = partition, SlotVersion = partition.Value < layout?.Partitions ? layout.VersionOf(partition) : 0 };
+
     /// <summary>The request, as it goes out under <paramref name="id"/>.</summary>
     public Request ToRequest(ulong id, uint timeoutMs) => new()
     {
@@ -48,6 +58,9 @@ internal sealed record Call
         Id = id,
         TimeoutMs = timeoutMs,
         Partition = Partition,
+
+        // Slots don't move in a snapshot, so any version will do.
+        SlotVersion = Cut.IsNone ? SlotVersion : 0,
         Revision = Revision,
         Argument = Argument,
         Key = Key.Span,

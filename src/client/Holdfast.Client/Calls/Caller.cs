@@ -1,6 +1,7 @@
 using Holdfast.Api;
 using Holdfast.Client.Connections;
 using Holdfast.Client.Retry;
+using Holdfast.Primitives;
 
 namespace Holdfast.Client.Calls;
 
@@ -11,6 +12,7 @@ internal sealed class Caller(HoldfastClientOptions options) : IAsyncDisposable
     private const int MaxValueBytes = Limits.MaxBatchBytes;
 
     private readonly ConnectionPool _pool = new(options);
+    private volatile SlotLayout? _layout;
     private long _retries;
 
     /// <summary>How many attempts were repeated.</summary>
@@ -19,11 +21,25 @@ internal sealed class Caller(HoldfastClientOptions options) : IAsyncDisposable
     /// <summary>The client's clock.</summary>
     public TimeProvider Clock => options.Clock;
 
-    /// <summary>The answer to a call.</summary>
+    /// <summary>The layout that a node returned last; null if no call has needed it, as in a cluster that was never resized.</summary>
+    public SlotLayout? Layout => _layout;
+
+    /// <summary>The reply to a call. It has no fault, unless it <see cref="Answer.HasMoved"/>.</summary>
     /// <exception cref="HoldfastException">The call failed.</exception>
     public Task<Answer> CallAsync(Call call, CancellationToken cancellationToken) => Telemetry.Hears(call.Operation)
         ? Telemetry.MeasureAsync(call.Operation, () => CarryOutAsync(call, cancellationToken), () => _pool.Open?.Endpoint)
         : CarryOutAsync(call, cancellationToken);
+
+    /// <summary>Requests the layout from a node, and updates <see cref="Layout"/>. Nodes of 0.4.0 refuse that.</summary>
+    /// <exception cref="HoldfastException">The call failed.</exception>
+    public async Task<SlotLayout> ReadLayoutAsync(TimeSpan? timeout, CancellationToken cancellationToken)
+    {
+        var call = new Call { Operation = Operation.Layout, Timeout = timeout };
+        Answer answer = await CarryOutAsync(call, cancellationToken).ConfigureAwait(false);
+        return _layout = SlotLayout.TryRead(answer.Payload, out SlotLayout? layout)
+            ? layout
+            : throw new HoldfastException(new Fault(FaultCode.Unsupported, Outcome.NotApplied, "the node returned a malformed layout"));
+    }
 
     private async Task<Answer> CarryOutAsync(Call call, CancellationToken cancellationToken)
     {
@@ -44,6 +60,13 @@ internal sealed class Caller(HoldfastClientOptions options) : IAsyncDisposable
             if (attempt.Answer is { Fault: FaultCode.None } answer)
             {
                 return answer;
+            }
+
+            // If the node's layout has the same version, that node is behind, and the call is retried like any other.
+            if (attempt.Answer is { HasMoved: true } moved && call.SlotVersion is not null
+                && call.For(call.Partition, await ReadLayoutAsync(call.Timeout, cancellationToken).ConfigureAwait(false)) != call)
+            {
+                return moved;
             }
 
             RetryDecision decision = (connection, attempt.Answer) switch

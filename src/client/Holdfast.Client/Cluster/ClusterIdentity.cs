@@ -1,20 +1,29 @@
 using Holdfast.Api;
 using Holdfast.Client.Calls;
 using Holdfast.Client.Retry;
+using Holdfast.Primitives;
 
 namespace Holdfast.Client.Cluster;
 
-/// <summary>
-/// Identifies a cluster. Its id and number of partitions never change, and its epoch changes with a recovery. Thread-safe.
-/// </summary>
+/// <summary>Identifies a cluster. Its id never changes, its epoch changes with a recovery, and a resize can add partitions. Thread-safe.</summary>
 internal sealed class ClusterIdentity(ClusterApi api, HoldfastClientOptions options)
 {
-    private ClusterInfo? _known;
+    private volatile SlotLayout? _firstLayout;
 
-    /// <summary>The cluster as it was last asked for; else asked until a node knows it, at most for <paramref name="timeout"/>.</summary>
-    /// <exception cref="HoldfastException">No node told it in time.</exception>
-    public async ValueTask<ClusterInfo> GetAsync(TimeSpan? timeout, CancellationToken cancellationToken) =>
-        Volatile.Read(ref _known) ?? await AskAsync(timeout, cancellationToken).ConfigureAwait(false);
+    /// <summary>
+    /// The layout that the cluster has unless it was resized. It is safe to start with, since a partition that has taken part in a move
+    /// refuses its version. Only then does the client request the real one.
+    /// </summary>
+    /// <exception cref="HoldfastException">No node returned the number of partitions in time.</exception>
+    public async ValueTask<SlotLayout> AssumeLayoutAsync(TimeSpan? timeout, CancellationToken cancellationToken)
+    {
+        if (_firstLayout is null)
+        {
+            await AskAsync(timeout, cancellationToken).ConfigureAwait(false);
+        }
+
+        return _firstLayout!;
+    }
 
     /// <summary>The cluster as it is; asked until a node knows it, at most for <paramref name="timeout"/>.</summary>
     /// <exception cref="HoldfastException">No node told it in time.</exception>
@@ -32,7 +41,7 @@ internal sealed class ClusterIdentity(ClusterApi api, HoldfastClientOptions opti
                     .ConfigureAwait(false);
                 if (cluster.Partitions > 0)
                 {
-                    Volatile.Write(ref _known, cluster);
+                    _firstLayout = new SlotLayout(cluster.Partitions);
                     return cluster;
                 }
 

@@ -15,12 +15,25 @@ internal sealed class KeptMoment : IAsyncDisposable
     /// <summary>What pages are to name.</summary>
     public TransactionId Id { get; }
 
-    /// <summary>Asks for the present moment, if the options do.</summary>
-    public static async ValueTask<KeptMoment> BeginAsync(Caller caller, PartitionId[] partitions, ListOptions options, CancellationToken cancellationToken)
+    /// <summary>The partitions that keep it.</summary>
+    public IReadOnlyList<PartitionId> Partitions => _partitions;
+
+    /// <summary>Takes a snapshot for a listing of one partition, if the options request one.</summary>
+    public static ValueTask<KeptMoment> OfOneAsync(
+        Caller caller, PartitionId partition, ListOptions options, CancellationToken cancellationToken) =>
+        BeginAsync(caller, _ => [partition], options, cancellationToken);
+
+    /// <summary>The same for all partitions. The snapshot has more than the layout if some were added since.</summary>
+    public static ValueTask<KeptMoment> OfAllAsync(
+        Caller caller, SlotLayout layout, ListOptions options, CancellationToken cancellationToken) =>
+        BeginAsync(caller, count => AllPartitions.First(count > 0 ? count : layout.Partitions), options, cancellationToken);
+
+    private static async ValueTask<KeptMoment> BeginAsync(
+        Caller caller, Func<int, PartitionId[]> select, ListOptions options, CancellationToken cancellationToken)
     {
         if (!options.Snapshot)
         {
-            return new KeptMoment(caller, partitions, default);
+            return new KeptMoment(caller, [], default);
         }
 
         if (options.Stale || options.MaxStaleness is not null || options.FromReplica)
@@ -31,7 +44,7 @@ internal sealed class KeptMoment : IAsyncDisposable
         }
 
         Answer answer = await caller.CallAsync(new Call { Operation = Operation.Cut, Repeatable = true, Timeout = options.Timeout }, cancellationToken).ConfigureAwait(false);
-        return new KeptMoment(caller, partitions, TransactionId.Read(answer.Payload));
+        return new KeptMoment(caller, select((int)answer.Number), TransactionId.Read(answer.Payload));
     }
 
     /// <summary>The revision of each partition in the snapshot.</summary>

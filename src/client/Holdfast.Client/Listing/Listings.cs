@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Holdfast.Api;
 using Holdfast.Client.Calls;
 using Holdfast.Primitives;
 
@@ -7,20 +8,35 @@ namespace Holdfast.Client.Listing;
 /// <summary>Listings of one partition, and of all merged into one order.</summary>
 internal static class Listings
 {
+    private static readonly Comparer<byte[]> ByBytes = Comparer<byte[]>.Create((left, right) => left.AsSpan().SequenceCompareTo(right));
+
     /// <summary>The pairs of one partition.</summary>
     public static async IAsyncEnumerable<ListItem> OfPartition(
         Caller caller, PartitionId partition, ListOptions options, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        KeptMoment moment = await KeptMoment.BeginAsync(caller, [partition], options, cancellationToken).ConfigureAwait(false);
+        KeptMoment moment = await KeptMoment.OfOneAsync(caller, partition, options, cancellationToken).ConfigureAwait(false);
         await using ConfiguredAsyncDisposable kept = moment.ConfigureAwait(false);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         try
         {
-            var pages = new PartitionPages(caller, partition, options, (options.KeptSnapshot ?? moment).Id, stop.Token);
-            long left = options.Limit ?? long.MaxValue;
-            while (left-- > 0 && await pages.NextAsync().ConfigureAwait(false) is { } item)
+            PartitionPages pages;
+            do
             {
-                yield return item;
+                Call call = CallFor(partition, caller.Layout, options.KeptSnapshot ?? moment);
+                pages = new PartitionPages(caller, call, options, after: null, stop.Token);
+            }
+            while (await pages.PeekAsync().ConfigureAwait(false) is null && pages.HasMoved);
+
+            long left = options.Limit ?? long.MaxValue;
+            while (left-- > 0 && await pages.PeekAsync().ConfigureAwait(false) is not null)
+            {
+                yield return pages.Dequeue();
+            }
+
+            if (pages.HasMoved)
+            {
+                string detail = $"a resize changed the slots of partition {partition} during its listing; list all partitions instead";
+                throw new HoldfastException(new Fault(FaultCode.Moved, Outcome.NotApplied, detail));
             }
         }
         finally
@@ -30,29 +46,49 @@ internal static class Listings
         }
     }
 
-    /// <summary>The pairs of partitions 0 to <paramref name="partitions"/> - 1 in the order of unsigned bytes.</summary>
+    /// <summary>All pairs in the order of unsigned bytes. After a move, its partitions continue after the last pair that was returned.</summary>
     public static async IAsyncEnumerable<ListItem> Merged(
-        Caller caller, int partitions, ListOptions options, [EnumeratorCancellation] CancellationToken cancellationToken)
+        Caller caller, SlotLayout layout, ListOptions options, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        PartitionId[] ids = [.. Enumerable.Range(0, partitions).Select(id => new PartitionId((uint)id))];
-        KeptMoment moment = await KeptMoment.BeginAsync(caller, ids, options, cancellationToken).ConfigureAwait(false);
+        KeptMoment moment = await KeptMoment.OfAllAsync(caller, layout, options, cancellationToken).ConfigureAwait(false);
         await using ConfiguredAsyncDisposable kept = moment.ConfigureAwait(false);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         try
         {
-            PartitionPages[] all = [.. ids.Select(id => new PartitionPages(caller, id, options, moment.Id, stop.Token))];
-            var heads = new PriorityQueue<(PartitionPages Pages, ListItem Item), byte[]>(
-                partitions, Comparer<byte[]>.Create((left, right) => left.AsSpan().SequenceCompareTo(right)));
-            foreach (PartitionPages pages in all)
-            {
-                await AddHeadAsync(heads, pages).ConfigureAwait(false);
-            }
-
+            // Nothing moves in a snapshot, so any layout will do in which all its partitions are owners.
+            var all = new PartitionProgress<PartitionPages>(options.Snapshot ? new SlotLayout(moment.Partitions.Count) : layout);
             long left = options.Limit ?? long.MaxValue;
-            while (left-- > 0 && heads.TryDequeue(out (PartitionPages Pages, ListItem Item) least, out _))
+            ListItem? last = null;
+            while (true)
             {
-                yield return least.Item;
-                await AddHeadAsync(heads, least.Pages).ConfigureAwait(false);
+                foreach (PartitionId partition in all.Layout.Owners)
+                {
+                    all[partition] ??= new PartitionPages(caller, CallFor(partition, all.Layout, moment), options, last, stop.Token);
+                }
+
+                var heads = new PriorityQueue<PartitionPages, byte[]>(ByBytes);
+                bool isComplete = true;
+                foreach (PartitionId partition in all.Layout.Owners)
+                {
+                    isComplete &= await TryAddHeadAsync(heads, all[partition]!).ConfigureAwait(false);
+                }
+
+                while (isComplete && left > 0 && heads.TryDequeue(out PartitionPages? least, out _))
+                {
+                    yield return last = least.Dequeue();
+                    isComplete = --left == 0 || await TryAddHeadAsync(heads, least).ConfigureAwait(false);
+                }
+
+                if (isComplete)
+                {
+                    yield break;
+                }
+
+                all.Follow(caller.Layout!);
+                foreach (PartitionId partition in all.Layout.Owners.Where(partition => all[partition] is { HasMoved: true }))
+                {
+                    all[partition] = null;
+                }
             }
         }
         finally
@@ -61,12 +97,18 @@ internal static class Listings
         }
     }
 
-    private static async ValueTask AddHeadAsync(
-        PriorityQueue<(PartitionPages Pages, ListItem Item), byte[]> heads, PartitionPages pages)
+    private static Call CallFor(PartitionId partition, SlotLayout? layout, KeptMoment moment) => moment.Id.IsNone
+        ? new Call { Operation = Operation.List }.For(partition, layout)
+        : new Call { Operation = Operation.List, Partition = partition, Cut = moment.Id };
+
+    /// <summary>Returns false if the partition has moved, so that its next key is unknown.</summary>
+    private static async ValueTask<bool> TryAddHeadAsync(PriorityQueue<PartitionPages, byte[]> heads, PartitionPages pages)
     {
-        if (await pages.NextAsync().ConfigureAwait(false) is { } item)
+        if (await pages.PeekAsync().ConfigureAwait(false) is { } item)
         {
-            heads.Enqueue((pages, item), item.Key);
+            heads.Enqueue(pages, item.Key);
         }
+
+        return !pages.HasMoved;
     }
 }

@@ -11,7 +11,7 @@ internal sealed class PartitionPages
     private const int PageItems = 1000;
 
     private readonly Caller _caller;
-    private readonly PartitionId _partition;
+    private readonly Call _call;
     private readonly ListOptions _options;
     private readonly CancellationToken _cancellationToken;
     private readonly Queue<ListItem> _page = new();
@@ -19,61 +19,82 @@ internal sealed class PartitionPages
     private CollectionsAsked? _collections;
     private Task<(Answer Reply, DateTimeOffset Received)>? _next;
 
-    private readonly TransactionId _moment;
-
-    /// <summary>Asks for the first page.</summary>
-    public PartitionPages(Caller caller, PartitionId partition, ListOptions options, TransactionId moment, CancellationToken cancellationToken)
+    /// <summary>Requests the first page.</summary>
+    /// <param name="caller">The client's caller.</param>
+    /// <param name="call">A <see cref="Operation.List"/> with the partition, and its version or a snapshot.</param>
+    /// <param name="options">What to list.</param>
+    /// <param name="after">The item to continue after, which may be from another partition; null to start.</param>
+    /// <param name="cancellationToken">Cancels all requests.</param>
+    public PartitionPages(Caller caller, Call call, ListOptions options, ListItem? after, CancellationToken cancellationToken)
     {
-        _moment = moment;
+        var freshness = Freshness.Of(options.Stale, options.MaxStaleness, options.FromReplica);
+        _call = call with
+        {
+            Flags = freshness.Flags | (options.KeysOnly ? RequestFlags.KeysOnly : RequestFlags.None),
+            MaxStalenessMs = freshness.MaxStalenessMs,
+            Argument = Math.Min(options.Limit ?? PageItems, PageItems),
+            Timeout = options.Timeout,
+        };
         _caller = caller;
-        _partition = partition;
         _options = options;
         _cancellationToken = cancellationToken;
         _rest = ListRange.Of(options);
         _collections = options.AllTypes || options.KeysOnly || options.WithElements
             ? new CollectionsAsked(options.WithElements) { KnowsDocuments = true }
             : null;
+        if (after is not null)
+        {
+            ContinueAfter(after);
+        }
+
         _next = _rest.IsEmpty ? null : AskAsync();
     }
 
-    /// <summary>The next pair; null at the end.</summary>
+    /// <summary>Whether the pages have ended early, because the partition's slots are no longer those of the call's version.</summary>
+    public bool HasMoved { get; private set; }
+
+    /// <summary>The next pair, without taking it; null at the end, or if the partition <see cref="HasMoved"/>.</summary>
     /// <exception cref="HoldfastException">A page could not be read.</exception>
-    public async ValueTask<ListItem?> NextAsync()
+    public async ValueTask<ListItem?> PeekAsync()
     {
         while (_page.Count == 0 && _next is { } next)
         {
             (Answer reply, DateTimeOffset received) = await next.ConfigureAwait(false);
-            Take(reply, received);
+            (HasMoved, _next) = (reply.HasMoved, null);
+            if (!HasMoved)
+            {
+                Take(reply, received);
+            }
         }
 
-        return _page.TryDequeue(out ListItem? item) ? item : null;
+        return _page.TryPeek(out ListItem? item) ? item : null;
     }
+
+    /// <summary>Takes the pair that <see cref="PeekAsync"/> has returned.</summary>
+    public ListItem Dequeue() => _page.Dequeue();
 
     private async Task<(Answer Reply, DateTimeOffset Received)> AskAsync()
     {
-        var freshness = Freshness.Of(_options.Stale, _options.MaxStaleness, _options.FromReplica);
-        RequestFlags flags = freshness.Flags;
-        flags |= _options.KeysOnly ? RequestFlags.KeysOnly : RequestFlags.None;
-        flags |= _rest.AfterStart ? RequestFlags.AfterStart : RequestFlags.None;
-        var call = new Call
+        Call call = _call with
         {
-            Operation = Operation.List,
-            Flags = flags,
-            MaxStalenessMs = freshness.MaxStalenessMs,
-            Partition = _partition,
+            Flags = _call.Flags | (_rest.AfterStart ? RequestFlags.AfterStart : RequestFlags.None),
             Key = _rest.Start,
             Value = _rest.End,
-            Argument = Math.Min(_options.Limit ?? PageItems, PageItems),
-            Timeout = _options.Timeout,
-            Cut = _moment,
             Collections = _collections,
         };
         return (await _caller.CallAsync(call, _cancellationToken).ConfigureAwait(false), _caller.Clock.GetUtcNow());
     }
 
+    private void ContinueAfter(ListItem last)
+    {
+        _rest = _rest with { Start = last.Key, AfterStart = last.Next == 0 };
+        _collections = !_options.WithElements ? _collections
+            : new CollectionsAsked(WithElements: true, last.Next, last.Next == 0 ? default : last.Revision) { KnowsDocuments = true };
+    }
+
     private void Take(Answer answer, DateTimeOffset received)
     {
-        if (!_moment.IsNone && answer.More && answer.Number == 0)
+        if (!_call.Cut.IsNone && answer.More && answer.Number == 0)
         {
             // All that was looked at is newer: the page says where to go on.
             _rest = _rest with { Start = answer.Payload, AfterStart = false };
@@ -90,7 +111,7 @@ internal sealed class PartitionPages
             {
                 Type = item.Type,
                 Elements = item.Elements,
-                From = last is null ? _collections?.From ?? 0 : 0,
+                From = item.Key.SequenceEqual(_rest.Start.Span) ? _collections?.From ?? 0 : 0,
                 Next = item.Next,
                 Received = received,
             };
@@ -99,20 +120,14 @@ internal sealed class PartitionPages
 
         if (!page.IsEmpty || (answer.More && last is null))
         {
-            string detail = $"partition {_partition} returned a malformed page of keys";
+            string detail = $"partition {_call.Partition} returned a malformed page of keys";
             throw new HoldfastException(new Fault(FaultCode.Unsupported, Outcome.NotApplied, detail));
         }
 
         if (answer.More)
         {
-            _rest = _rest with { Start = last!.Key, AfterStart = last.Next == 0 };
-            _collections = !_options.WithElements ? _collections
-                : new CollectionsAsked(WithElements: true, last.Next, last.Next == 0 ? default : last.Revision) { KnowsDocuments = true };
+            ContinueAfter(last!);
             _next = AskAsync();
-        }
-        else
-        {
-            _next = null;
         }
     }
 }

@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using System.Threading.Channels;
 using Holdfast.Api;
 using Holdfast.Client.Calls;
 using Holdfast.Client.Cluster;
@@ -7,13 +6,13 @@ using Holdfast.Primitives;
 
 namespace Holdfast.Client.Watching;
 
-/// <summary>One watch: the changes of all partitions, each partition's in order, with where the whole stands after each.</summary>
+/// <summary>One watch: the changes of all partitions, each key's in order, with where the whole stands after each.</summary>
 internal sealed class Watch(Caller caller, ClusterIdentity identity, HoldfastClientOptions options, WatchOptions wanted)
 {
     /// <summary>Above this, a token with each event would cost more than the event (as over HTTP).</summary>
     private const int MostTokens = 64;
 
-    private Revision[] _positions = [];
+    private HistoryCursor _cursor = new([]);
     private uint _cluster;
     private uint _epoch;
 
@@ -21,127 +20,121 @@ internal sealed class Watch(Caller caller, ClusterIdentity identity, HoldfastCli
     /// <exception cref="HoldfastException">The token is of no use here, or the nodes refuse the watch.</exception>
     public async IAsyncEnumerable<WatchEvent> RunAsync([EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        foreach (WatchEvent gap in await BeginAsync(cancellationToken).ConfigureAwait(false))
+        IEnumerable<WatchEvent> gaps = await BeginAsync(cancellationToken).ConfigureAwait(false);
+        while (true)
         {
-            yield return gap;
-        }
-
-        yield return Event(WatchEventKind.Progress, default, Revision.None);
-
-        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        Channel<PartitionChanges> pages = Channel.CreateBounded<PartitionChanges>(new BoundedChannelOptions(_positions.Length) { SingleReader = true });
-        Task tails = RunTailsAsync(pages.Writer, stop.Token);
-        try
-        {
-            await foreach (PartitionChanges page in pages.Reader.ReadAllAsync(cancellationToken).ConfigureAwait(false))
+            foreach (WatchEvent gap in gaps)
             {
-                foreach (WatchEvent told in EventsOf(page))
+                yield return gap;
+            }
+
+            yield return Event(WatchEventKind.Progress, default, Revision.None);
+
+            var polls = new ChangePolls(caller, options, wanted);
+            await using (polls.ConfigureAwait(false))
+            {
+                polls.Continue(_cursor);
+                while (await polls.NextAsync(cancellationToken).ConfigureAwait(false) is var (partition, page)
+                    && !HistoryCursor.HasLostMarkers(page.Flags))
                 {
-                    yield return told;
+                    List<WatchEvent> events = EventsOf(partition, page);
+                    polls.Continue(_cursor);
+                    foreach (WatchEvent change in events)
+                    {
+                        yield return change;
+                    }
                 }
             }
-        }
-        finally
-        {
-            await stop.CancelAsync().ConfigureAwait(false);
-            await tails.ConfigureAwait(false);
+
+            gaps = await SkipToEndsAsync(cancellationToken).ConfigureAwait(false);
         }
     }
 
-    /// <summary>Finds where the watch stands, and what is lost to it before that.</summary>
+    /// <summary>Finds where the watch starts, and returns the gaps before that.</summary>
     private async Task<IEnumerable<WatchEvent>> BeginAsync(CancellationToken cancellationToken)
     {
         // Fetched each time: a recovery may have started another epoch since the client was created.
         ClusterInfo cluster = await identity.AskAsync(timeout: null, cancellationToken).ConfigureAwait(false);
         _cluster = WatchToken.FingerprintOf(cluster.Id ?? string.Empty);
         _epoch = (uint)cluster.Epoch;
-        WatchToken? from = wanted.From is { } text ? TokenOf(text, cluster.Partitions) : null;
-        Revision[] ends = await Task.WhenAll(Enumerable.Range(0, cluster.Partitions).Select(number => Tail(number).EndAsync(cancellationToken)))
-            .ConfigureAwait(false);
-        if (from is null)
-        {
-            _positions = ends;
-            return [];
-        }
+        WatchToken? from = wanted.From is { } text ? TokenOf(text) : null;
+        Revision[] resumed = from?.Positions.ToArray() ?? [];
+        bool resumes = from?.Epoch == _epoch;
 
-        Revision[] told = from.Positions.ToArray();
-        bool sameEpoch = from.Epoch == _epoch;
-        if (sameEpoch && told.Zip(ends).Any(pair => pair.First > pair.Second))
+        // The token may name partitions that the node has not reported yet.
+        Revision[] ends = await ReadEndsAsync(Math.Max(cluster.Partitions, resumes ? resumed.Length : 0), cancellationToken)
+            .ConfigureAwait(false);
+        if (resumes && resumed.Zip(ends).Any(pair => pair.First > pair.Second))
         {
             throw Refusal("the resume token refers to a revision that the cluster has not reached");
         }
 
-        _positions = sameEpoch ? told : ends;
-        return sameEpoch ? [] : GapsOfEpoch(told, ends);
+        _cursor = new HistoryCursor(resumes ? resumed : ends);
+        _cursor.Grow(ends.Length);
+        return resumes || from is null ? [] : GapsSince(resumed, WatchGapReason.Epoch);
+    }
+
+    /// <summary>Continues from the ends of all partitions, since a lost marker leaves the order of the others unknown.</summary>
+    private async Task<IEnumerable<WatchEvent>> SkipToEndsAsync(CancellationToken cancellationToken)
+    {
+        Revision[] from = _cursor.Positions.ToArray();
+        while (true)
+        {
+            try
+            {
+                Revision[] ends = await ReadEndsAsync(from.Length, cancellationToken).ConfigureAwait(false);
+                _cursor.Advance(ends);
+                return GapsSince(from, WatchGapReason.History);
+            }
+            catch (HoldfastException failure) when (!ChangePolls.IsFinal(failure))
+            {
+                await Task.Delay(ChangePolls.Pause, options.Clock, cancellationToken).ConfigureAwait(false);
+            }
+        }
+    }
+
+    /// <summary>The last revision of each partition in one layout. Idle ones are included, or the watch would read their old history.</summary>
+    private async Task<Revision[]> ReadEndsAsync(int partitions, CancellationToken cancellationToken)
+    {
+        SlotLayout layout = caller.Layout ?? new SlotLayout(partitions);
+        Answer[] ends = await AllPartitions.ReadAsync(
+            caller,
+            layout.WithPartitions(Math.Max(layout.Partitions, partitions)),
+            static current => AllPartitions.First(current.Partitions),
+            new Call { Operation = Operation.Changes, Flags = RequestFlags.FromNow },
+            cancellationToken).ConfigureAwait(false);
+        return Array.ConvertAll(ends, static end => new Revision((ulong)end.Number));
     }
 
     /// <summary>A token of this cluster, of whatever epoch.</summary>
-    private WatchToken TokenOf(string text, int partitions)
+    private WatchToken TokenOf(string text)
     {
-        if (!WatchToken.TryParse(text, out WatchToken? token))
+        if (!WatchToken.TryParse(text, out WatchToken? token) || token.Positions.Length > SlotLayout.MaxPartitions)
         {
             throw Refusal("the resume token is malformed");
         }
 
-        return token.Cluster == _cluster && token.Positions.Length == partitions
-            ? token
-            : throw Refusal("the resume token belongs to another cluster");
+        return token.Cluster == _cluster ? token : throw Refusal("the resume token belongs to another cluster");
     }
 
-    /// <summary>They have no tokens: a caller that saw only some of them must see all again.</summary>
-    private static IEnumerable<WatchEvent> GapsOfEpoch(Revision[] told, Revision[] ends) => told.Zip(ends, (from, to) => (From: from, To: to))
-        .Select((gap, number) => new WatchEvent(WatchEventKind.Gap, new PartitionId((uint)number), gap.To, token: null)
+    /// <summary>A gap for each partition. They have no tokens: a caller that saw only some of them must see all again.</summary>
+    private WatchEvent[] GapsSince(Revision[] from, WatchGapReason reason) => Array.ConvertAll(
+        AllPartitions.First(_cursor.Partitions),
+        partition => new WatchEvent(WatchEventKind.Gap, partition, _cursor[(int)partition.Value], token: null)
         {
-            Gap = new WatchGap(gap.From, WatchGapReason.Epoch),
+            Gap = new WatchGap(from.ElementAtOrDefault((int)partition.Value), reason),
         });
 
-    private Task RunTailsAsync(ChannelWriter<PartitionChanges> output, CancellationToken cancellationToken) =>
-        Task.WhenAll(_positions.Select((after, number) => RunTailAsync(Tail(number), after, output, cancellationToken)).ToArray());
-
-    /// <summary>Ends when it is cancelled; a failure ends the whole watch.</summary>
-    private static async Task RunTailAsync(
-        PartitionTail tail, Revision after, ChannelWriter<PartitionChanges> output, CancellationToken cancellationToken)
-    {
-        try
-        {
-            await tail.RunAsync(after, output, cancellationToken).ConfigureAwait(false);
-        }
-        catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
-        {
-            output.TryComplete();
-        }
-        catch (ChannelClosedException)
-        {
-            // Another partition's failure ended the watch.
-        }
-        catch (Exception failure)
-        {
-            // Thrown to the caller, whatever it is: a partition that is watched no more, unseen, would be a hang.
-            output.TryComplete(failure);
-        }
-    }
-
-    private PartitionTail Tail(int number) => new(caller, options, new PartitionId((uint)number), wanted);
-
-    private List<WatchEvent> EventsOf(PartitionChanges page)
+    private List<WatchEvent> EventsOf(int number, Answer page)
     {
         var events = new List<WatchEvent>();
-        Revision from = _positions[page.Partition.Value];
-        ReadOnlySpan<byte> items = page.Items.Span;
-        bool more = ChangeItem.TryRead(ref items, out ChangeItem item);
-        while (more)
+        var partition = new PartitionId((uint)number);
+        Revision from = _cursor[number];
+        ReadOnlySpan<byte> items = page.Payload;
+        while (_cursor.TryRead(number, ref items, new Revision((ulong)page.Number), out ChangeItem present))
         {
-            ChangeItem present = item;
-            more = ChangeItem.TryRead(ref items, out item);
-
-            // Several changes have one revision where an old program cleared keys: the last one alone completes it.
-            if (!more || item.Revision != present.Revision)
-            {
-                _positions[page.Partition.Value] = present.Revision;
-            }
-
             bool isEdit = present.Kind == ChangeKind.Edit;
-            events.Add(Event(isEdit ? WatchEventKind.Edit : (WatchEventKind)present.Kind, page.Partition, present.Revision) with
+            events.Add(Event(isEdit ? WatchEventKind.Edit : (WatchEventKind)present.Kind, partition, present.Revision) with
             {
                 Key = present.Key.ToArray(),
                 Value = isEdit ? default : present.Value.ToArray(),
@@ -155,21 +148,21 @@ internal sealed class Watch(Caller caller, ClusterIdentity identity, HoldfastCli
             });
         }
 
-        if (!items.IsEmpty)
+        if (!items.IsEmpty && !_cursor.IsWaiting(number))
         {
-            string detail = $"partition {page.Partition} returned malformed changes";
+            string detail = $"partition {partition} returned malformed changes";
             throw new HoldfastException(new Fault(FaultCode.Unsupported, Outcome.NotApplied, detail));
         }
 
-        _positions[page.Partition.Value] = page.Through;
-        if (page.HasGap)
+        bool hasGap = page.Flags.HasFlag(ReplyFlags.Gap);
+        if (hasGap)
         {
-            events.Add(Event(WatchEventKind.Gap, page.Partition, page.Through) with { Gap = new WatchGap(from, WatchGapReason.History) });
+            events.Add(Event(WatchEventKind.Gap, partition, _cursor[number]) with { Gap = new WatchGap(from, WatchGapReason.History) });
         }
 
-        if (wanted.Whole || (!page.HasGap && (events.Count == 0 || _positions.Length > MostTokens)))
+        if (wanted.Whole || (!hasGap && (events.Count == 0 || _cursor.Partitions > MostTokens)))
         {
-            events.Add(Event(WatchEventKind.Progress, page.Partition, page.Through));
+            events.Add(Event(WatchEventKind.Progress, partition, _cursor[number]));
         }
 
         return events;
@@ -177,13 +170,13 @@ internal sealed class Watch(Caller caller, ClusterIdentity identity, HoldfastCli
 
     private WatchEvent Event(WatchEventKind kind, PartitionId partition, Revision revision)
     {
-        bool hasToken = _positions.Length <= MostTokens || kind == WatchEventKind.Progress;
+        bool hasToken = _cursor.Partitions <= MostTokens || kind == WatchEventKind.Progress;
         if (!hasToken)
         {
             return new WatchEvent(kind, partition, revision, token: null);
         }
 
-        Revision[] positions = [.. _positions];
+        Revision[] positions = [.. _cursor.Positions];
         return new WatchEvent(kind, partition, revision, new Lazy<string>(() => new WatchToken(_cluster, _epoch, positions).ToString()));
     }
 

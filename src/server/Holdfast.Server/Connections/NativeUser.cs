@@ -27,7 +27,7 @@ internal sealed class NativeUser(
     /// <summary>Whether a request may pass as it is.</summary>
     public bool Lets(in Request request) =>
         Current is { IsUnchecked: true, IsOutsider: false }
-        && request.Operation is not (Operation.LogIn or Operation.Clear or Operation.Flush)
+        && request.Operation is not (Operation.LogIn or Operation.Layout or Operation.Clear or Operation.Flush)
         && RequestAudit.Describe(request) is null && !ReadablePages.MayBeEmpty(request);
 
     /// <summary>Whether replies may pass as they are.</summary>
@@ -49,7 +49,8 @@ internal sealed class NativeUser(
     /// <summary>Asks the store, or answers by itself; true when the store will answer.</summary>
     public bool TrySubmit(in Request request, ReadOnlySpan<byte> encoded, IBufferWriter<byte> output)
     {
-        if (gate.PartitionCount == 0 && (request.Operation == Operation.LogIn || Current is not { IsNobody: false, IsProvisional: false }))
+        if (gate.PartitionCount == 0
+            && (request.Operation is Operation.LogIn or Operation.Layout || Current is not { IsNobody: false, IsProvisional: false }))
         {
             Answer(request.Id, new Fault(FaultCode.Starting, Outcome.NotApplied,
                 "the node is starting and has not loaded the cluster's users yet"), output);
@@ -61,6 +62,11 @@ internal sealed class NativeUser(
         else if (request.Operation == Operation.LogIn)
         {
             LogIn(request, output);
+        }
+        else if (request.Operation == Operation.Layout && !login.IsNobody)
+        {
+            // Every user who lists, counts or watches needs it, and it shows no data.
+            new Reply { Id = request.Id, Payload = gate.Layout!.ToBytes() }.Write(output);
         }
         else if (RequestRights.Refuse(login, request, access.Clock.MonotonicMs) is { } refusal)
         {

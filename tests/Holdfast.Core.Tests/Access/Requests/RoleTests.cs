@@ -111,6 +111,7 @@ public sealed class RoleTests : IAccessClock, IAccessLog
         json.strlen: reader writer admin
         json.toggle: writer admin
         json.type: reader writer admin
+        layout: reader writer admin
         lcs: reader writer admin
         lindex: reader writer admin
         linsert: writer admin

@@ -24,8 +24,8 @@ internal static class RequestCheck
         isSpread = false;
         OperationRow row = request.Row();
 
-        // A login ends at its connection.
-        if (!row.IsRequest || request.Operation == Operation.LogIn)
+        // A client's connection handles these itself.
+        if (!row.IsRequest || request.Operation is Operation.LogIn or Operation.Layout)
         {
             return Fault(FaultCode.Unsupported, "this version does not support the operation");
         }
@@ -72,7 +72,7 @@ internal static class RequestCheck
         }
 
         return RefuseOperation(request, row, maxValueBytes)
-            ?? (!row.HasKey && request.Partition.Value >= ranges.Partitions ? Fault(FaultCode.BadRequest, "there is no such partition")
+            ?? (!row.HasKey && request.Partition.Value >= ranges.Partitions ? UnknownPartition(request)
                 : request.Operation is Operation.Call or Operation.Query && CallBody.KeyCountOf(request.Value) > 1
                     && KeysPlace.Of(request, ranges, partitionBy) is null
                     && !(ranges.HasChanged && request.Binding != Binding.None)
@@ -178,4 +178,9 @@ internal static class RequestCheck
             ? Fault(FaultCode.KeyTooLarge, LimitErrors.KeyTooLong)
             : null;
     }
+
+    // A marker or a token can name a new partition before this node knows it.
+    private static Fault UnknownPartition(in Request request) => Fault(
+        request is { Operation: Operation.Changes, SlotVersion: not null } ? FaultCode.Moved : FaultCode.BadRequest,
+        "there is no such partition");
 }

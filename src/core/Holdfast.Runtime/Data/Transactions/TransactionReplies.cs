@@ -147,20 +147,20 @@ internal sealed class TransactionReplies(NodeId self, CommitPublisher publisher)
         Send(transaction, reply);
     }
 
-    /// <summary>Encodes the reply to a request for a snapshot: the id by which the partitions know it.</summary>
+    /// <summary>Encodes the reply to a request for a snapshot: the id by which the partitions know it, and their number.</summary>
     public ReadOnlyMemory<byte> NameOf(Transaction transaction)
     {
         byte[] id = new byte[TransactionId.Size];
         transaction.Id.Write(id);
-        return SuccessOf(transaction, id);
+        return SuccessOf(transaction, id, transaction.Layout.Partitions);
     }
 
     /// <summary>Encodes a successful reply.</summary>
-    public ReadOnlyMemory<byte> SuccessOf(Transaction transaction, ReadOnlySpan<byte> payload)
+    public ReadOnlyMemory<byte> SuccessOf(Transaction transaction, ReadOnlySpan<byte> payload, long number = -1)
     {
         var encoded = new ArrayBufferWriter<byte>();
         PartitionId home = transaction.Home.Group.Partition;
-        new Reply { Id = transaction.Request.Id, Number = -1, ServedBy = self, Partition = home, Payload = payload }.Write(encoded);
+        new Reply { Id = transaction.Request.Id, Number = number, ServedBy = self, Partition = home, Payload = payload }.Write(encoded);
         return encoded.WrittenMemory;
     }
 

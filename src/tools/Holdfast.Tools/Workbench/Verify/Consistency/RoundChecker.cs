@@ -89,5 +89,4 @@ internal sealed class RoundChecker(IStore reader, PipelineChecker pipelines, Wat
 
         return false;
     }
-
-    // Of a key that was never told any partition will do: it lacks the key's changes.}
+}
