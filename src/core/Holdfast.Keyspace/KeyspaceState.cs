@@ -61,7 +61,8 @@ public sealed class KeyspaceState : IDisposable
         Batches = new BatchRunner(Store, sessions, Scope, _operations, Effects, new ListingRunner(Store, _reader, Lookahead));
         _transactions = new TransactionParticipant(Store, sessions, _locks, Batches, Effects, _deleter);
         _handOvers = new HandOverRunner(Store, sessions, Locks);
-        _commands = new CommandRunner(Store, sessions, _operations, Effects, Batches, _transactions, _deleter, _expiry, Eviction, _handOvers);
+        _commands = new CommandRunner(
+            Store, sessions, _operations, Effects, Batches, _transactions, _deleter, _expiry, Eviction, _handOvers);
         _retries = new RetryFilter(sessions, Store, _commands);
         _transactions.LockPrepared();
     }

@@ -28,8 +28,8 @@ internal sealed class ResizeScene(TestCluster cluster) : IDisposable
         return JsonSerializer.Deserialize(reply.Payload, PlacementJson.Default.OperationView)!;
     }
 
-    public IEnumerable<PartitionReplica> ReplicasOf(PartitionId partition) =>
-        cluster.Nodes.SelectMany(static node => node.Engines).Select(engine => engine.FindReplica(partition.Group)).OfType<PartitionReplica>();
+    public IEnumerable<PartitionReplica> ReplicasOf(PartitionId partition) => cluster.Nodes
+        .SelectMany(static node => node.Engines).Select(engine => engine.FindReplica(partition.Group)).OfType<PartitionReplica>();
 
     /// <summary>Requests a resize, and doesn't wait for it.</summary>
     public OperationView Begin(int partitions, long? maxSlotBytes = null) =>
@@ -81,13 +81,12 @@ internal sealed class ResizeScene(TestCluster cluster) : IDisposable
             ReplicasOf(partition).Any()
             && ReplicasOf(partition).All(replica => replica.Machine.Slots.Ranges.SequenceEqual(layout.SlotsOf(partition).Ranges))));
 
-    public KeptReply Place(PlacementChange change) => Send(cluster.Nodes.Last().Engine, Requests.Encode(new Request
+    public KeptReply Place(PlacementChange change, IEngine? through = null)
     {
-        Id = ++_id,
-        Operation = Operation.Place,
-        Value = JsonSerializer.SerializeToUtf8Bytes(change, PlacementJson.Default.PlacementChange),
-        TimeoutMs = 30_000,
-    }))[0];
+        byte[] json = JsonSerializer.SerializeToUtf8Bytes(change, PlacementJson.Default.PlacementChange);
+        var request = new Request { Id = ++_id, Operation = Operation.Place, Value = json, TimeoutMs = 30_000 };
+        return Send(through ?? cluster.Nodes.Last().Engine, Requests.Encode(request))[0];
+    }
 
     public void Dispose() => cluster.Dispose();
 

@@ -16,7 +16,8 @@ internal sealed class TestEngines : IEngineChannel
         [
             new Engine(options, recovered, node, node, random, nowMicros, recovered.Others.Count > 0 ? new(this, counts) : null),
             .. recovered.Others.Select(other => new Engine(
-                options, other, node, new Lanes(this, node, other.EngineIndex.Number), random.Fork(), nowMicros, new(this, counts.AddPart()))),
+                options, other, node, new Lanes(this, node, other.EngineIndex.Number), random.Fork(), nowMicros,
+                new(this, counts.AddPart()))),
         ];
     }
 

@@ -229,7 +229,8 @@ internal sealed class HandOverRunner
         // A move starts only after the one before it has ended, so an older parcel was taken.
         RemoveParcel();
         int shares = Math.Max(_store.Rules.Shares, LimitShares.OfSlots(slots.Count));
-        _store.Ownership = new SlotOwnership(version, slots, shares, givenSlots, givenBytes, takenAt ?? _store.Ownership?.TakenAt ?? default);
+        takenAt ??= _store.Ownership?.TakenAt;
+        _store.Ownership = new SlotOwnership(version, slots, shares, givenSlots, givenBytes, takenAt ?? default);
         _sessions.Put(SessionKey.Slots, _store.Ownership.Encode());
         _sessions.Rules = _store.Rules;
     }

@@ -26,7 +26,7 @@ internal static class RecoverText
         output.WriteLine($"{intact} of {partitions.Length} partitions still have a quorum and lose no data");
         if (plan.LostSlots > 0)
         {
-            output.WriteLine($"THE KEYS OF {Plural.Of(plan.LostSlots, "SLOT", "SLOTS")} ARE LOST: a resize moved them to replicas that are lost");
+            output.WriteLine($"THE KEYS OF {Plural.Of(plan.LostSlots, "SLOT", "SLOTS")} ARE LOST: a resize moved them to lost replicas");
         }
 
         output.WriteLine();

@@ -14,7 +14,8 @@ public sealed class AddedPartitionTests
         scene.Begin(4);
         scene.Cluster.Until(() =>
         {
-            Assert.All(scene.Cluster.Nodes.Select(node => node.Engine.BuildView()), view => Assert.Equal((ClusterHealth.Ok, null), (view.Health, view.WaitingFor)));
+            IEnumerable<ClusterView> views = scene.Cluster.Nodes.Select(node => node.Engine.BuildView());
+            Assert.All(views, view => Assert.Equal((ClusterHealth.Ok, null), (view.Health, view.WaitingFor)));
             return scene.Cluster.HasLeaders(4);
         });
         Assert.Equal([false, true, true, true], scene.View.Partitions.Select(partition => partition.IsIdle));
@@ -81,7 +82,11 @@ public sealed class AddedPartitionTests
         for (int count = Math.Max(first, engines); count <= 64; count++)
         {
             int[] loads = new int[engines];
-            Enumerable.Range(0, count).ToList().ForEach(partition => loads[index.EngineOf(new PartitionId((uint)partition).Group, first)]++);
+            for (uint partition = 0; partition < count; partition++)
+            {
+                loads[index.EngineOf(new PartitionId(partition).Group, first)]++;
+            }
+
             Assert.InRange(loads.Max() - loads.Min(), 0, 1);
         }
     }

@@ -1,6 +1,8 @@
+using System.Text;
 using Holdfast.Api;
 using Holdfast.Placement;
 using Holdfast.Primitives;
+using Holdfast.Runtime.Data.Groups;
 using Holdfast.Runtime.Tests.Fakes;
 
 namespace Holdfast.Runtime.Tests.Control.Resizing;
@@ -65,7 +67,8 @@ public sealed class ResizeDriverTests
         scene.Begin(2);
         scene.Cluster.Until(() => scene.Layout.Move?.Id == 2);
         SlotMove move = scene.Layout.Move!.Value;
-        bool Owns(PartitionId partition) => scene.ReplicasOf(partition).Any(one => one.IsLeader && one.Machine.Slots.Contains(move.Slots.First));
+        bool Owns(PartitionId partition) =>
+            scene.ReplicasOf(partition).Any(one => one.IsLeader && one.Machine.Slots.Contains(move.Slots.First));
         scene.Cluster.Until(() => moment == Moment.Announced || !Owns(move.Source));
         scene.Cluster.Until(() => moment <= Moment.Given || Owns(move.Target));
         ulong applied = scene.ReplicasOf(move.Source).Max(one => one.Raft.Applied.Value);
@@ -107,13 +110,50 @@ public sealed class ResizeDriverTests
     public void A_move_holds_about_two_mebibytes()
     {
         using var scene = ResizeScene.Formed(nodes: 1, partitions: 1);
-        scene.Write(2_000, valueBytes: 50_000);
-        scene.Cluster.Steps(1_100);
+        IEnumerable<string> keys = Enumerable.Range(0, int.MaxValue).Select(number => $"{number}")
+            .Where(key => SlotHash.Of(Encoding.UTF8.GetBytes(key), PartitionBy.Key).Value is >= 8_192 and < 8_704);
+        scene.Write(keys.Take(400).Select(key => (key, new string('x', 20_000))));
         scene.Begin(2);
-        scene.Cluster.Until(() => scene.Layout.Move?.Id == 4);
+        scene.Cluster.Until(() => scene.Layout.Move?.Id == 2);
 
-        // A slot has 6 kB on average.
-        Assert.InRange(scene.Layout.Move!.Value.Slots.Count, 200, 500);
+        // These slots have 16 kB on average, and the later ones are empty.
+        Assert.InRange(scene.Layout.Move!.Value.Slots.Count, 80, 200);
+        scene.Cluster.Until(() => scene.Layout.Move?.Id == 9);
+        Assert.Equal(512, scene.Layout.Move!.Value.Slots.Count);
+    }
+
+    [Fact]
+    [Trait("Tier", "Extended")]
+    public void A_slot_just_below_the_limit_moves_between_nodes()
+    {
+        using var scene = ResizeScene.Formed(nodes: 3, partitions: 1);
+        scene.Write([("{a}1", new string('x', 15 << 20)), ("{a}2", new string('y', 15 << 20))]);
+        scene.Resize(2);
+        scene.CheckEven(2);
+        scene.Resize(1);
+        scene.CheckEven(1);
+    }
+
+    [Fact]
+    public void A_move_that_meets_an_export_is_cancelled_and_repeated_afterward()
+    {
+        using var scene = ResizeScene.Formed(nodes: 3, partitions: 1);
+        scene.Write(100);
+        scene.Begin(2);
+        scene.Cluster.Until(() => scene.Layout.Version == 1);
+        scene.Cluster.Until(() => scene.Layout.Move is not null);
+        HeldCuts cuts = scene.ReplicasOf(new PartitionId(0)).Single(replica => replica.IsLeader).Cuts;
+        cuts.Begin(new TransactionId(1, 1));
+        int moved = scene.Layout.SlotsOf(new PartitionId(1)).Count;
+
+        scene.Cluster.Until(() => scene.View.Resize!.WaitingFor == "a backup or an export to finish");
+        scene.Cluster.Steps(3_000);
+        Assert.Equal((2U, null, moved), (scene.Layout.Version, scene.Layout.Move, scene.Layout.SlotsOf(new PartitionId(1)).Count));
+        scene.CheckKeys();
+
+        cuts.End(new TransactionId(1, 1));
+        scene.AwaitEnd();
+        scene.CheckEven(2);
     }
 
     [Fact]
@@ -136,6 +176,8 @@ public sealed class ResizeDriverTests
         TestProxy later = scene.Cluster.StartProxy("proxy:2", join: 1);
         scene.Cluster.Until(() => later.WaitingFor is null);
         scene.CheckKeys(later.Engine);
+        Assert.True(scene.Place(new PlacementChange { Kind = PlacementChangeKind.Resize, Partitions = 2 }, later.Engine).IsDone);
+        scene.Cluster.Until(() => later.Engine.BuildView().Resize is { To: 2, SlotsLeft: 0 });
     }
 
     [Fact]

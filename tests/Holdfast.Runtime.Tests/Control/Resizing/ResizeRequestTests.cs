@@ -36,8 +36,17 @@ public sealed class ResizeRequestTests
     [Fact]
     public void A_resize_is_refused_until_all_nodes_are_upgraded()
     {
-        using var scene = ResizeScene.Formed(nodes: 3, partitions: 1, options => options with { MaxFeatureLevel = FeatureLevels.Resizing - 1 });
+        using var scene = ResizeScene.Formed(nodes: 3, partitions: 1, options => options with { MaxFeatureLevel = 18 });
         Assert.Contains("upgrade all nodes", scene.Place(Resize with { Partitions = 2 }).Payload, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void No_partition_is_added_that_would_lack_a_quorum()
+    {
+        using var scene = ResizeScene.Formed(nodes: 3, partitions: 1, options => options with { Replicas = 1 });
+        scene.Cluster.Crash(1);
+        scene.Cluster.Until(() => scene.View.Nodes[1].State == NodeState.Down);
+        Assert.Contains("too many nodes are down", scene.Place(Resize with { Partitions = 3 }).Payload, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -53,6 +62,7 @@ public sealed class ResizeRequestTests
         Assert.StartsWith("with 1 partition, node", DryRun(1).Refusal, StringComparison.Ordinal);
         Assert.Null(DryRun(6).Refusal);
 
-        ResizeView DryRun(int partitions) => ResizeScene.Read(scene.Place(Resize with { Partitions = partitions, IsDryRun = true })).Resize!;
+        ResizeView DryRun(int partitions) =>
+            ResizeScene.Read(scene.Place(Resize with { Partitions = partitions, IsDryRun = true })).Resize!;
     }
 }

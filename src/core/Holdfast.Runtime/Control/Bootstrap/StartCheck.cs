@@ -37,10 +37,11 @@ internal static class StartCheck
         uint[] knownPartitions = [partitions, settings.Partitions, .. map?.Resize?.FormerCounts ?? []];
         if (options.Given.Contains("partitions") && !knownPartitions.Contains((uint)options.Partitions))
         {
+            string origin = map?.Resize is null ? "formed with" : "resized to";
             yield return Ignored(
                 options,
                 "partitions",
-                $"is {Text(options.Partitions)}, but the cluster was {(map?.Resize is null ? "formed with" : "resized to")} {Text(partitions)}",
+                $"is {Text(options.Partitions)}, but the cluster was {origin} {Text(partitions)}",
                 $"remove the flag, or run holdfast cluster update --partitions {Text(options.Partitions)}");
         }
 

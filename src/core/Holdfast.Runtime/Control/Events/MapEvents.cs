@@ -112,7 +112,8 @@ internal sealed class MapEvents
         bool IsDone(AskedOperation operation) => operation.Id == resize.Id && operation.State == (uint)OperationState.Done;
         if (after.Operations.Any(IsDone) && !before.Operations.Any(IsDone))
         {
-            string heavy = resize.Heavy.Count == 0 ? "" : $", but {Plural.Of(resize.Heavy.Count, "slot was", "slots were")} too large to move";
+            string heavy = resize.Heavy.Count == 0 ? ""
+                : $", but {Plural.Of(resize.Heavy.Count, "slot was", "slots were")} too large to move";
             yield return new Occurrence(
                 Text($"resize-finished/{resize.Id}"),
                 $"The resize to {wanted} has finished{heavy}",

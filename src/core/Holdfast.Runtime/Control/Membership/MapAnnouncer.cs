@@ -18,7 +18,7 @@ internal sealed class MapAnnouncer(LocalNode node, GroupSet groups, SeedConnecti
     /// <summary>Sends the map, the feature level, the users, the function libraries and the settings.</summary>
     public void Send(Peer to) => to.SendReport(WelcomeFrame());
 
-    /// <summary>Sends only a committed map. Followers would learn of its commit later, and proxies only with the next announcement.</summary>
+    /// <summary>Sends a committed map without the rest, since a resize can't wait for followers and proxies to learn of it.</summary>
     public void SendMap(ClusterMap map, IEnumerable<Peer> recipients)
     {
         var welcome = new Welcome { Formation = node.Manifest.Formation, Map = map, FeatureLevel = node.FeatureLevel, IsMapOnly = true };

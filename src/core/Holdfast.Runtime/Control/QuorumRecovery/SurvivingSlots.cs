@@ -32,8 +32,8 @@ internal sealed class SurvivingSlots
 
         var decided = SlotLayout.Of(owners, new uint[partitions.Count]);
         _reset.UnionWith(partitions.Where(partition => !IsInAgreement(partition)).Select(static partition => partition.Group));
-        uint version = MaxLostMoves + replicas.SelectMany(static group => group).Select(static one => one.SlotVersion).Append(mapped.Version).Max();
-        Layout = SlotLayout.Of(owners, [.. partitions.Select(partition => NeedsReset(partition.Group) ? version : partition.Best!.SlotVersion)]);
+        uint version = MaxLostMoves + Math.Max(mapped.Version, replicas.Max(static group => group.Max(static one => one.SlotVersion)));
+        Layout = SlotLayout.Of(owners, [.. partitions.Select(one => NeedsReset(one.Group) ? version : one.Best!.SlotVersion)]);
 
         // A step that only some replicas have logged might be committed after the restart, or not.
         bool IsInAgreement(GroupOutlook partition) => partition is { HasMajority: true, Best: { Parcel: null } best }
@@ -47,7 +47,7 @@ internal sealed class SurvivingSlots
     /// <summary>The number of slots whose keys no surviving replica has, apart from those of partitions that are lost entirely.</summary>
     public int LostSlots { get; }
 
-    /// <summary>Whether a partition has to continue from one replica, which then resets its slots to those of <see cref="Layout"/>.</summary>
+    /// <summary>Whether a partition has to continue from one replica, which then takes its slots from <see cref="Layout"/>.</summary>
     public bool NeedsReset(GroupId group) => _reset.Contains(group);
 
     private static SlotRange RangeOf(SlotSpan span) => new(new Slot((ushort)span.First), new Slot((ushort)span.Last));

@@ -58,13 +58,16 @@ internal static class ResizeMaps
         return next;
     }
 
-    /// <summary>Sets the layout of the first map after a quorum loss. The resize continues from there, even if its record was lost.</summary>
+    /// <summary>Sets the layout after a quorum loss. The resize continues from there, even if its record was lost.</summary>
     public static void Recover(ClusterMap next, SlotLayout layout)
     {
         next.Layout = ByteString.CopyFrom(layout.ToBytes());
         next.Resize ??= new ResizeRecord
         {
-            Id = next.Version, From = (uint)layout.Owners.Count, To = (uint)layout.Partitions, MaxSlotBytes = ResizePlan.DefaultMaxSlotBytes,
+            Id = next.Version,
+            From = (uint)layout.Owners.Count,
+            To = (uint)layout.Partitions,
+            MaxSlotBytes = ResizePlan.DefaultMaxSlotBytes,
         };
         next.Resize.Heavy.Clear();
     }

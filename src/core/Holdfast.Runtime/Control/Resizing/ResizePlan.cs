@@ -18,11 +18,18 @@ internal sealed class ResizePlan
     private const int BufferBudgetDivisor = 16;
 
     private readonly List<SlotTransfer> _transfers = [];
+    private readonly long[] _heavyBytes;
 
     /// <summary>Creates the plan of a map that has a resize.</summary>
     public ResizePlan(ClusterMap map)
     {
         (Map, Layout) = (map, ClusterMaps.LayoutOf(map));
+        _heavyBytes = new long[Layout.Partitions];
+        foreach (HeavySlot heavy in map.Resize.Heavy)
+        {
+            _heavyBytes[Layout.PartitionOf(new Slot((ushort)heavy.Slot)).Value] += heavy.Bytes;
+        }
+
         SlotLayout owners = Layout;
         if (Layout.Move is { } move)
         {
@@ -91,10 +98,8 @@ internal sealed class ResizePlan
     /// <summary>Assumes that all slots of the source have the same size, apart from the heavy ones that are known.</summary>
     public double BytesOf(SlotTransfer transfer, IReadOnlyList<PartitionView> partitions)
     {
-        SlotSet slots = Layout.SlotsOf(transfer.Source);
-        long heavyBytes = Map.Resize.Heavy.Where(heavy => slots.Contains(new Slot((ushort)heavy.Slot))).Sum(static heavy => heavy.Bytes);
-        long bytes = partitions.ElementAtOrDefault((int)transfer.Source.Value)?.Bytes ?? 0;
-        return (double)Math.Max(0, bytes - heavyBytes) * transfer.Slots.Count / Math.Max(1, slots.Count);
+        long bytes = (partitions.ElementAtOrDefault((int)transfer.Source.Value)?.Bytes ?? 0) - _heavyBytes[transfer.Source.Value];
+        return (double)Math.Max(0, bytes) * transfer.Slots.Count / Math.Max(1, Layout.SlotsOf(transfer.Source).Count);
     }
 
     private static IEnumerable<SlotTransfer> Compare(SlotLayout now, SlotLayout goal, HashSet<uint> heavy)

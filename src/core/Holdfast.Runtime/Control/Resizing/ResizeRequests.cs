@@ -86,8 +86,19 @@ internal static class ResizeRequests
             && (plan.SlotsLeft > 0 ? isSameLimit : resize.Heavy.Count == 0 || (isSameLimit && proposed?.Resize.Id <= resize.Id));
     }
 
+    private static string? FindRefusal(ResizePlan plan, ClusterView view) => FindMissingQuorum(plan, view) ?? FindFullNode(plan, view);
+
+    /// <summary>Flushes and exports need every partition, so even an idle one without a quorum would stop them.</summary>
+    private static string? FindMissingQuorum(ResizePlan plan, ClusterView view)
+    {
+        bool IsDown(uint id) => view.Nodes.Any(node => node.Id == id && node.State == NodeState.Down);
+        return plan.Map.Wish.Partitions.Skip(view.Partitions.Count).Any(added => 2 * added.Nodes.Count(IsDown) >= added.Nodes.Count)
+            ? "a new partition would have no quorum, because too many nodes are down; start them, or remove them"
+            : null;
+    }
+
     /// <summary>Names a node whose memory is too small for its replicas after the resize; null if all fit.</summary>
-    private static string? FindRefusal(ResizePlan plan, ClusterView view)
+    private static string? FindFullNode(ResizePlan plan, ClusterView view)
     {
         NodeView[] measured = [.. view.Nodes.Where(static node => node.State is NodeState.Up or NodeState.Draining)];
         long BytesOn(NodeView node) =>

@@ -47,7 +47,7 @@ internal sealed class ResizeStatus(Func<PartitionId, GroupReport?> findReport)
             ? string.Create(CultureInfo.InvariantCulture, $"free space on the disk of node {full.Id}")
         : null;
 
-    /// <summary>The target can't refuse a parcel, and its keys must not be less safe there. A node that has both replicas gains nothing.</summary>
+    /// <summary>The keys must be as safe in the target, which can't refuse them. A node with both replicas needs no more memory.</summary>
     private static string? FindInTarget(GroupReport source, GroupReport target, int wantedReplicas, IReadOnlyList<NodeView> nodes) =>
         CountVoters(target) < ReplicaCount.Minimum(CountVoters(source), wantedReplicas)
             ? $"partition {new GroupId(target.Group).Partition} to get all its replicas"
