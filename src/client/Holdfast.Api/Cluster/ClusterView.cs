@@ -111,6 +111,10 @@ public sealed record ClusterView
     /// <summary>The partitions by id.</summary>
     public required IReadOnlyList<PartitionView> Partitions { get; init; }
 
+    /// <summary>The number of partitions that own slots, which is the count that operators see.</summary>
+    [JsonIgnore]
+    public int ActivePartitions => Partitions.Count(static partition => !partition.IsIdle);
+
     /// <summary>The owners of the slots; null until the node knows its cluster.</summary>
     [JsonIgnore]
     public SlotLayout? Layout { get; init; }

@@ -1,3 +1,5 @@
+using Holdfast.Api;
+
 namespace Holdfast.Client;
 
 /// <summary>What <c>GET /v1/cluster</c> says. States are the words of the HTTP API, so that a newer node's words survive.</summary>
@@ -18,8 +20,11 @@ public sealed record ClusterInfo
     /// <summary>The version of the program that answered.</summary>
     public string? Version { get; init; }
 
-    /// <summary>The number of partitions; zero until the node knows its cluster.</summary>
+    /// <summary>The number of partitions that own slots; zero until the node knows its cluster.</summary>
     public int Partitions { get; init; }
+
+    /// <summary>The resize in progress, or else the last one; null if there never was one.</summary>
+    public ResizeView? Resize { get; init; }
 
     /// <summary>The number of replicas that a partition should have: the wanted count, as far as the nodes allow.</summary>
     public int Replicas { get; init; }
@@ -176,7 +181,7 @@ public sealed record PartitionInfo
     /// <summary>Its id.</summary>
     public required uint Id { get; init; }
 
-    /// <summary>Its first and last slot.</summary>
+    /// <summary>The first and last slot of each of its ranges, in order. Empty if a resize has left it idle.</summary>
     public IReadOnlyList<int> Slots { get; init; } = [];
 
     /// <summary>The node that leads it; null when unknown.</summary>

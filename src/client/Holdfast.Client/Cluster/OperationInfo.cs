@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Holdfast.Api;
 
 namespace Holdfast.Client;
 
@@ -32,6 +33,10 @@ public sealed record OperationInfo
 
     /// <summary>The moves that are left.</summary>
     public IReadOnlyList<MoveInfo> Plan { get; init; } = [];
+
+    /// <summary>The details of a resize, whose <see cref="Done"/> and <see cref="Total"/> count slots.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ResizeView? Resize { get; init; }
 
     /// <summary>Why it failed, or what it waits for.</summary>
     public string? Error { get; init; }

@@ -23,10 +23,12 @@ internal sealed record ClusterBody(
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] FeatureLevelView? FeatureLevel,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] JoiningNeeds? Joining,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] BackupView? Backup,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] ResizeView? Resize,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] OperationView? Operation);
 
 /// <summary>The body of <c>PATCH /v1/cluster</c>.</summary>
-internal sealed record ClusterUpdateBody(string? Name, string? Label, LeaderMode? Leaders, int? MaxValueBytes, int? Replicas);
+internal sealed record ClusterUpdateBody(
+    string? Name, string? Label, LeaderMode? Leaders, int? MaxValueBytes, int? Replicas, int? Partitions, long? MaxSlotBytes);
 
 /// <summary>The answer of <c>GET /v1/events</c>.</summary>
 /// <param name="Events">The newest first.</param>
@@ -63,7 +65,7 @@ internal sealed record PartitionsBody(IEnumerable<PartitionBody> Partitions);
 
 /// <summary>One partition of <see cref="PartitionsBody"/>.</summary>
 /// <param name="Id">Its id.</param>
-/// <param name="Slots">Its first and its last slot.</param>
+/// <param name="Slots">The first and last slot of each of its ranges; empty if it is idle.</param>
 /// <param name="Leader">The node that leads it, when known.</param>
 /// <param name="Term">Its group's term.</param>
 /// <param name="Commit">Its group's commit index.</param>

@@ -24,7 +24,7 @@ internal sealed class ClusterCalls(IClusterViewSource source, Func<JoiningNeeds>
             view.Label,
             view.Epoch,
             view.Version,
-            view.Partitions.Count,
+            view.ActivePartitions,
             view.Replicas,
             view.WantedReplicas,
             view.ToleratedFailures,
@@ -37,6 +37,7 @@ internal sealed class ClusterCalls(IClusterViewSource source, Func<JoiningNeeds>
             view.FeatureLevel,
             joining is null ? null : joining() with { Flags = JoiningFlags.Of(view, backups, Right.Backup.IsOf(call.Login.User)) },
             view.Backup,
+            view.Resize,
             operation);
         await call.Response.WriteJsonAsync(200, body, RestJson.Default.ClusterBody);
         return null;
@@ -92,7 +93,7 @@ internal sealed class ClusterCalls(IClusterViewSource source, Func<JoiningNeeds>
 
     private static PartitionBody Describe(PartitionView view) => new(
         view.Id,
-        [view.FirstSlot, view.LastSlot],
+        [.. view.Ranges.SelectMany(static range => new int[] { range.First.Value, range.Last.Value })],
         view.Leader,
         view.Term,
         view.Commit,

@@ -14,11 +14,11 @@ internal static class ClusterDocs
     public static readonly CallDoc Cluster = CallDoc.OfView("Shows the status and problems of the cluster", OfCluster);
 
     /// <summary><c>PATCH /v1/cluster</c>.</summary>
-    public static readonly CallDoc Update = new("Changes the cluster's number of replicas, name, label, leader mode or value limit")
+    public static readonly CallDoc Update = new("Changes the cluster's partitions, replicas, name, label, leader mode or value limit")
     {
         Parameters = [Parameters.DryRun, Parameters.Timeout],
         Body = [ContentDoc.Json(Shape.Read(RestJson.Default.ClusterUpdateBody))],
-        Answers = [AnswerDoc.Json(200, "The updated cluster; with `replicas`, `operation` has the progress or the plan", OfCluster)],
+        Answers = [AnswerDoc.Json(200, "The updated cluster; if data has to move, `operation` has the progress or the plan", OfCluster)],
         Refusals = Refusals.OfChanges,
     };
 
@@ -96,10 +96,10 @@ internal static class ClusterDocs
     public static readonly CallDoc Cancel = Change("Cancels a removal or drain");
 
     /// <summary><c>POST /v1/cluster/moves/pause</c>.</summary>
-    public static readonly CallDoc Pause = Change("Pauses replica moves; running moves still finish");
+    public static readonly CallDoc Pause = Change("Pauses replica moves and resizes; running moves still finish");
 
     /// <summary><c>POST /v1/cluster/moves/resume</c>.</summary>
-    public static readonly CallDoc Resume = Change("Resumes replica moves");
+    public static readonly CallDoc Resume = Change("Resumes replica moves and resizes");
 
     /// <summary><c>POST /v1/cluster/partitions/{partition}/move</c>.</summary>
     public static readonly CallDoc Move = Place("Moves a replica to another node", NodeId("from",

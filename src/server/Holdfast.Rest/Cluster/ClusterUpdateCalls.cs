@@ -21,11 +21,9 @@ internal sealed class ClusterUpdateCalls(IClusterViewSource source, PlacementCha
         }
 
         PlacementChange[] wanted = body is null ? [] : [.. ChangesOf(body)];
-        if (wanted.Length == 0)
+        if (FindMistake(body, wanted) is { } mistake)
         {
-            return Problem.Of(FaultCode.BadRequest,
-                "The request changes nothing. Specify 'replicas', 'name', 'label', 'leaders' or 'max_value_bytes'. "
-                + "To remove the name or label, set it to \"\".");
+            return Problem.Of(FaultCode.BadRequest, mistake);
         }
 
         OperationView? layout = null;
@@ -37,15 +35,35 @@ internal sealed class ClusterUpdateCalls(IClusterViewSource source, PlacementCha
                 return refused;
             }
 
-            layout = change.Kind == PlacementChangeKind.ChangeReplicas ? operation : layout;
+            layout = MovesData(change) ? operation : layout;
         }
 
-        await SoonShown.FindAsync(() => isDryRun || IsShown(source.Current, body!) ? body : null, call.Aborted);
+        await SoonShown.FindAsync(() => isDryRun || IsShown(source.Current, body!, layout) ? body : null, call.Aborted);
         return await cluster.DescribeAsync(call, layout);
     }
 
+    private static bool MovesData(PlacementChange change) =>
+        change.Kind is PlacementChangeKind.ChangeReplicas or PlacementChangeKind.Resize;
+
+    private static string? FindMistake(ClusterUpdateBody? body, PlacementChange[] wanted) =>
+        body is { MaxSlotBytes: not null, Partitions: null } ? "'max_slot_bytes' needs 'partitions'."
+        : wanted.Count(MovesData) > 1 ? "Change 'partitions' and 'replicas' in separate requests."
+        : wanted.Length > 0 ? null
+        : "The request changes nothing. Specify 'partitions', 'replicas', 'name', 'label', 'leaders' or 'max_value_bytes'. "
+            + "To remove the name or label, set it to \"\".";
+
     private static IEnumerable<PlacementChange> ChangesOf(ClusterUpdateBody body)
     {
+        if (body.Partitions is not null)
+        {
+            yield return new PlacementChange
+            {
+                Kind = PlacementChangeKind.Resize,
+                Partitions = body.Partitions,
+                MaxSlotBytes = body.MaxSlotBytes,
+            };
+        }
+
         if (body.Replicas is not null)
         {
             yield return new PlacementChange { Kind = PlacementChangeKind.ChangeReplicas, Replicas = body.Replicas };
@@ -67,8 +85,9 @@ internal sealed class ClusterUpdateCalls(IClusterViewSource source, PlacementCha
         }
     }
 
-    private static bool IsShown(ClusterView view, ClusterUpdateBody body) =>
+    private static bool IsShown(ClusterView view, ClusterUpdateBody body, OperationView? layout) =>
         (body.Name is null || body.Name == (view.Name ?? "")) && (body.Label is null || body.Label == (view.Label ?? ""))
         && (body.Leaders is null || body.Leaders == view.Leaders.Mode) && view.MaxValueBytes >= (body.MaxValueBytes ?? 0)
-        && (body.Replicas is null || body.Replicas == view.WantedReplicas);
+        && (body.Replicas is null || body.Replicas == view.WantedReplicas)
+        && (layout?.Resize is not { } resize || resize.To == (view.Resize?.To ?? view.ActivePartitions));
 }

@@ -45,6 +45,7 @@ internal sealed class Shape
             TreatNullObliviousAsNonNullable = true,
             TransformSchemaNode = static (context, node) => Complete(context.TypeInfo, Transform(context, node)),
         });
+        InlineReferences(schema, schema);
         return schema;
     });
 
@@ -109,6 +110,26 @@ internal sealed class Shape
         }
 
         return schema;
+    }
+
+    /// <summary>The exporter refers to a repeated type by a path from its own root, which is not the root of the document.</summary>
+    private static void InlineReferences(JsonNode root, JsonNode? node)
+    {
+        if (node is not JsonObject schema)
+        {
+            return;
+        }
+
+        if (schema["$ref"] is JsonValue path)
+        {
+            schema.ReplaceWith(((string)path!).Split('/').Skip(1).Aggregate(root, static (parent, name) => parent[name]!).DeepClone());
+            return;
+        }
+
+        foreach (JsonNode? child in schema.Select(static property => property.Value).ToArray())
+        {
+            InlineReferences(root, child);
+        }
     }
 
     private static void ExcludeNull(JsonObject? schema)

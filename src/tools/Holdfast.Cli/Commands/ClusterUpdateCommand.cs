@@ -10,7 +10,7 @@ namespace Holdfast.Cli.Commands;
 /// <summary><c>cluster update</c></summary>
 internal sealed class ClusterUpdateCommand : ClientCommand
 {
-    private const string Updated = "cluster updated";
+    public const string Updated = "cluster updated";
 
     private static readonly Option<string?> ClusterName = new("--name")
     {
@@ -47,16 +47,17 @@ internal sealed class ClusterUpdateCommand : ClientCommand
         Parsers.Odd, "an odd number from 1 to 99");
 
     /// <summary>The options that move data, in one operation with a preview and progress.</summary>
-    private static readonly Option[] Layout = [Replicas];
+    private static readonly Option[] Layout = [ClusterResize.Partitions, Replicas];
 
     /// <summary>The options that take effect at once.</summary>
     private static readonly Option[] Immediate = [ClusterName, Label, Leaders, PipelineOrder, MaxValueBytes];
 
     public ClusterUpdateCommand(CliHost host)
-        : base(host, "update", "Change the cluster's replicas, name, label, leader placement, pipeline order or limit for values")
+        : base(host, "update", "Change the cluster's partitions, replicas, name, label, leader placement, pipeline order or value limit")
     {
         Option[] ofOperation = [PlacementOperation.DryRun, PlacementOperation.Wait, Switches.Json];
-        foreach (Option option in Layout.Concat(Immediate).Concat(ofOperation))
+        Option[] ofResize = [ClusterResize.MaxSlotBytes, ClusterResize.Yes];
+        foreach (Option option in Layout.Concat(Immediate).Concat(ofResize).Concat(ofOperation))
         {
             Options.Add(option);
         }
@@ -65,11 +66,20 @@ internal sealed class ClusterUpdateCommand : ClientCommand
         {
             if (Given(Layout) is null && Given(Immediate) is null)
             {
-                result.AddError("nothing to change: add --replicas, --name, --label, --leaders, --pipeline-order or --max-value-bytes");
+                result.AddError(
+                    "nothing to change: add --partitions, --replicas, --name, --label, --leaders, --pipeline-order or --max-value-bytes");
+            }
+            else if (Array.TrueForAll(Layout, option => Given([option]) is not null))
+            {
+                result.AddError("change --partitions and --replicas with separate commands");
+            }
+            else if (Given([ClusterResize.Partitions]) is null && Given(ofResize) is { } stray)
+            {
+                result.AddError($"{stray.Name} needs --partitions");
             }
             else if (Given(Layout) is null && Given(ofOperation) is { } unused)
             {
-                result.AddError($"{unused.Name} needs --replicas");
+                result.AddError($"{unused.Name} needs --partitions or --replicas");
             }
             else if (Given([PlacementOperation.DryRun]) is not null && Given(Immediate) is { } other)
             {
@@ -83,10 +93,14 @@ internal sealed class ClusterUpdateCommand : ClientCommand
     protected override async Task<int> RunAsync(Invocation call, CancellationToken cancellationToken)
     {
         await ChangeSettingsAsync(call, cancellationToken);
-        if (call.Flags.GetValue(Replicas) is { } replicas)
+        if (call.Flags.GetValue(ClusterResize.Partitions) is not null)
+        {
+            await ClusterResize.RunAsync(call, cancellationToken);
+        }
+        else if (call.Flags.GetValue(Replicas) is { } replicas)
         {
             var change = new PlacementChange { Kind = PlacementChangeKind.ChangeReplicas, Replicas = replicas };
-            await ChangeLayoutAsync(call, change with { IsDryRun = call.Flags.GetValue(PlacementOperation.DryRun) }, cancellationToken);
+            await ChangeReplicasAsync(call, change with { IsDryRun = call.Flags.GetValue(PlacementOperation.DryRun) }, cancellationToken);
         }
         else
         {
@@ -96,11 +110,11 @@ internal sealed class ClusterUpdateCommand : ClientCommand
         return ExitStatus.Done;
     }
 
-    private static async Task ChangeLayoutAsync(Invocation call, PlacementChange change, CancellationToken cancellationToken)
+    private static async Task ChangeReplicasAsync(Invocation call, PlacementChange change, CancellationToken cancellationToken)
     {
         IReadOnlyList<NodeInfo> nodes = await call.Client.GetNodesAsync(cancellationToken);
         OperationInfo operation = await call.Client.ChangePlacementAsync(change, cancellationToken);
-        string effect = DescribeLayout(change, operation);
+        string effect = DescribeReplicas(change, operation);
         if (change.IsDryRun)
         {
             PlacementOperation.PrintPlan(call, operation, effect);
@@ -120,7 +134,7 @@ internal sealed class ClusterUpdateCommand : ClientCommand
         await PlacementOperation.ReportAsync(call, operation, nodes, Updated, cancellationToken);
     }
 
-    private static string DescribeLayout(PlacementChange change, OperationInfo operation)
+    private static string DescribeReplicas(PlacementChange change, OperationInfo operation)
     {
         int wanted = change.Replicas!.Value;
         int possible = operation.Replicas ?? wanted;

@@ -92,7 +92,7 @@ internal sealed class PartitionTransferCommand : ClientCommand
 /// <summary><c>partition moves [--pause | --resume]</c></summary>
 internal sealed class PartitionMovesCommand : ClientCommand
 {
-    private static readonly Option<bool> Pause = new("--pause") { Description = "Do not start new moves" };
+    private static readonly Option<bool> Pause = new("--pause") { Description = "Do not start new moves, and pause a resize" };
     private static readonly Option<bool> Resume = new("--resume") { Description = "Allow new moves to start again" };
 
     public PartitionMovesCommand(CliHost host)

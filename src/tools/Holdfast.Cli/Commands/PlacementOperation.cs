@@ -13,7 +13,7 @@ internal static class PlacementOperation
 {
     public const string Done = "done";
 
-    public static readonly Option<bool> DryRun = new("--dry-run") { Description = "Show which replicas would move, and change nothing" };
+    public static readonly Option<bool> DryRun = new("--dry-run") { Description = "Show what would move, and change nothing" };
     public static readonly Option<bool> Wait = new("--wait") { Description = "Wait until the operation finishes" };
 
     private static readonly TimeSpan PollPeriod = TimeSpan.FromMilliseconds(500);
@@ -23,7 +23,7 @@ internal static class PlacementOperation
     {
         if (call.Json)
         {
-            call.Say(JsonSerializer.Serialize(operation, NodeJson.Default.OperationInfo));
+            PrintJson(call, operation);
             return;
         }
 
@@ -39,8 +39,11 @@ internal static class PlacementOperation
         }
     }
 
-    /// <summary>Waits for a started operation if <c>--wait</c> is given, and prints its state.</summary>
-    public static async Task ReportAsync(
+    public static void PrintJson(Invocation call, OperationInfo operation) =>
+        call.Say(JsonSerializer.Serialize(operation, NodeJson.Default.OperationInfo));
+
+    /// <summary>Waits for a started operation if <c>--wait</c> is given, and prints and returns its state.</summary>
+    public static async Task<OperationInfo> ReportAsync(
         Invocation call, OperationInfo operation, IReadOnlyList<NodeInfo> nodes, string whenDone, CancellationToken cancellationToken)
     {
         if (call.Flags.GetValue(Wait))
@@ -51,7 +54,7 @@ internal static class PlacementOperation
 
         if (call.Json)
         {
-            call.Say(JsonSerializer.Serialize(operation, NodeJson.Default.OperationInfo));
+            PrintJson(call, operation);
         }
         else if (operation.State == Done)
         {
@@ -61,6 +64,8 @@ internal static class PlacementOperation
         {
             call.Say($"waiting: {reason}");
         }
+
+        return operation;
     }
 
     /// <summary>What a number of replicas protects against.</summary>
@@ -86,7 +91,9 @@ internal static class PlacementOperation
             while (operation.State is "pending" or "running")
             {
                 string why = operation.Error is { } reason ? $"; waiting: {reason}" : "";
-                progress.Show($"{operation.Done} of {operation.Total} replicas have moved, {Units.Size(operation.Bytes)} to go{why}");
+                progress.Show(operation.Resize is { } resize
+                    ? ResizeReport.DescribeProgress(resize)
+                    : $"{operation.Done} of {operation.Total} replicas have moved, {Units.Size(operation.Bytes)} to go{why}");
                 await Task.Delay(PollPeriod, call.Host.Clock, cancellationToken);
 
                 // The node that answers may not know of it yet.

@@ -41,7 +41,7 @@ internal static class Examples
         ["memory"] = ["--depth 3", "--all --json"],
         ["health"] = ["--ready"],
         ["debug bundle"] = ["", "incident.zip --endpoint db1:8000,db2:8000 --timeout 30s"],
-        ["cluster update"] = ["--replicas 5 --wait", "--name orders --label production", "--leaders spread"],
+        ["cluster update"] = ["--partitions 16 --dry-run", "--replicas 5 --wait", "--name orders --label production", "--leaders spread"],
         ["node list"] = [""],
         ["node add"] = ["db4:8000 --zone rack-2"],
         ["node drain"] = ["2 --wait"],

@@ -48,6 +48,11 @@ internal sealed record StatusReport(ClusterInfo Cluster, IReadOnlyList<NodeInfo>
             output.WriteLine($"nodes that may fail without an outage: {tolerated}{DescribeWantedReplicas()}");
         }
 
+        foreach (string line in Cluster.Resize is { } resize ? ResizeReport.DescribeState(resize) : [])
+        {
+            output.WriteLine(line);
+        }
+
         foreach (LevelHoldInfo hold in Cluster.FeatureLevel?.HeldBackBy ?? [])
         {
             output.WriteLine(
@@ -92,7 +97,13 @@ internal sealed record StatusReport(ClusterInfo Cluster, IReadOnlyList<NodeInfo>
 
     private static void Print(IAnsiConsole console, TextWriter output, IReadOnlyList<PartitionInfo> partitions, MovesInfo? moves)
     {
-        Write(console, output, PartitionTable(partitions, moves?.Moves ?? []));
+        PartitionInfo[] shown = [.. partitions.Where(static partition => partition is not { Slots.Count: 0, State: "ok" })];
+        Write(console, output, PartitionTable(shown, moves?.Moves ?? []));
+        if (shown.Length < partitions.Count)
+        {
+            output.WriteLine($"idle partitions, which own no slots and are kept for a later split: {partitions.Count - shown.Length}");
+        }
+
         if (moves is { Moves.Count: > 0 } or { Paused: true } or { Stopped: not null })
         {
             output.WriteLine($"{DescribeMoves(moves)}; '{ProgramName.Typed} partition moves' shows the progress");
@@ -151,7 +162,7 @@ internal sealed record StatusReport(ClusterInfo Cluster, IReadOnlyList<NodeInfo>
             table.AddRow(
             [
                 Cell(Number(partition.Id), null),
-                Cell(partition.Slots is [var first, var last] ? $"{first}-{last}" : "-", null),
+                Cell(DescribeSlots(partition.Slots), null),
                 Cell(partition.Leader is { } leader ? Number(leader) : "none", partition.Leader is null ? Color.Red : null),
                 Cell(Number(partition.Term), null),
                 Cell(Number(partition.Commit), null),
@@ -165,6 +176,13 @@ internal sealed record StatusReport(ClusterInfo Cluster, IReadOnlyList<NodeInfo>
 
         return table;
     }
+
+    private static string DescribeSlots(IReadOnlyList<int> bounds) => bounds.Count switch
+    {
+        0 => "idle",
+        <= 4 => string.Join(',', bounds.Chunk(2).Select(static range => string.Join('-', range.Distinct()))),
+        _ => $"{bounds.Chunk(2).Sum(static range => range[^1] - range[0] + 1)} in {bounds.Count / 2} ranges",
+    };
 
     private static string Describe(ReplicaInfo replica)
     {

@@ -124,5 +124,25 @@ public sealed class EventTests : HostedTest
         Assert.Equal([expected with { IsDryRun = true }, expected], Gate.Placed);
     }
 
+    [Fact]
+    public async Task A_resize_is_requested_with_its_limit_for_slots()
+    {
+        Answer answer = await Host.SendAsync("PATCH", "/v1/cluster?dry_run=true", Bytes("""{"partitions":4,"max_slot_bytes":1000}"""));
+
+        Assert.Contains("\"operation\":{", answer.Text, StringComparison.Ordinal);
+        Assert.Equal(
+            new PlacementChange { Kind = PlacementChangeKind.Resize, Partitions = 4, MaxSlotBytes = 1000, IsDryRun = true },
+            Assert.Single(Gate.Placed));
+    }
+
+    [Theory]
+    [InlineData("""{"partitions":4,"replicas":3}""")]
+    [InlineData("""{"name":"shop","max_slot_bytes":1000}""")]
+    public async Task A_contradictory_change_of_the_layout_is_refused(string body)
+    {
+        Assert.Equal(400, (await Host.SendAsync("PATCH", "/v1/cluster", Bytes(body))).Status);
+        Assert.Empty(Gate.Placed);
+    }
+
     private void Show(params ClusterEvent[] events) => Host.Cluster.Current = Host.Cluster.Current with { Events = events };
 }

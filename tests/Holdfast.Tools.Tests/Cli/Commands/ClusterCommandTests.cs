@@ -58,6 +58,36 @@ public sealed class ClusterCommandTests
         Assert.Matches("will have 3 replicas: one of them .* rises to 5 as nodes are added\nreplicas to add or drop: 32", _cli.Output);
     }
 
+    [Fact]
+    public async Task A_resize_shows_its_plan_before_it_starts_and_the_heavy_slots_after_its_end()
+    {
+        var plan = new ResizeView { From = 16, To = 1, SlotsLeft = 15360, BytesLeft = 3 << 20, MaxSlotBytes = 64 << 20 };
+        var operation = new OperationInfo { Id = "7", Kind = "resize", State = "pending", Resize = plan };
+        _cli.Client.Operations.Enqueue(operation);
+        _cli.Client.Operations.Enqueue(
+            operation with { State = "done", Resize = plan with { SlotsLeft = 0, HeavySlots = [new HeavySlotView(9000, 8, 70 << 20)] } });
+
+        Assert.Equal(0, await _cli.RunAsync("cluster", "update", "--partitions", "1", "--max-slot-bytes", "64MiB", "--yes"));
+
+        var change = new PlacementChange { Kind = PlacementChangeKind.Resize, Partitions = 1, MaxSlotBytes = 64 << 20 };
+        Assert.Equal([change with { IsDryRun = true }, change], _cli.Client.Changes);
+        Assert.Matches(
+            "(?s)^resize from 16 to 1 partition: 15360 slots with about 3.* will move.*--max-slot-bytes.*client of 0.4.0.*"
+            + "1 slot was too large to move; the largest is slot 9000 in partition 8",
+            _cli.Output);
+    }
+
+    [Fact]
+    public async Task A_resize_that_would_not_fit_is_not_started()
+    {
+        var plan = new ResizeView { From = 16, To = 1, SlotsLeft = 15360, Refusal = "node 2 would need more memory" };
+        _cli.Client.Operations.Enqueue(new OperationInfo { Id = "0", Kind = "resize", State = "pending", Resize = plan });
+
+        Assert.Equal(3, await _cli.RunAsync("cluster", "update", "--partitions", "1"));
+
+        Assert.True(Assert.Single(_cli.Client.Changes).IsDryRun);
+    }
+
     [Theory]
     [InlineData(3, "nodes that may fail without an outage: 1\n")]
     [InlineData(5, "nodes that may fail without an outage: 1; the number of replicas rises to 5 as nodes are added\n")]
@@ -72,6 +102,10 @@ public sealed class ClusterCommandTests
 
     [Theory]
     [InlineData("--replicas", "2")]
+    [InlineData("--partitions", "0")]
+    [InlineData("--partitions", "1025")]
+    [InlineData("--partitions", "4", "--replicas", "3")]
+    [InlineData("--replicas", "3", "--max-slot-bytes", "64MiB")]
     [InlineData("--name", "shop", "--dry-run")]
     [InlineData("--name", "shop", "--replicas", "3", "--dry-run")]
     public async Task An_invalid_update_changes_nothing(params string[] flags)

@@ -2,6 +2,7 @@ using System.Globalization;
 using Holdfast.Api;
 using Holdfast.Placement;
 using Holdfast.Primitives;
+using Holdfast.Runtime.Control.Membership;
 using Holdfast.Wire.Control;
 
 namespace Holdfast.Runtime.Control.Resizing;
@@ -11,6 +12,19 @@ namespace Holdfast.Runtime.Control.Resizing;
 internal sealed class ResizeStatus(Func<PartitionId, GroupReport?> findReport)
 {
     private ResizePlan? _plan;
+
+    /// <summary>Adds the progress of the newest resize to its operation.</summary>
+    public static PlacementView? WithProgress(PlacementView? placement, ResizeView? resize)
+    {
+        string kind = OperationLog.NameOf(PlacementChangeKind.Resize);
+        if (resize is null || placement?.Operations.LastOrDefault(operation => operation.Kind == kind) is not { } newest)
+        {
+            return placement;
+        }
+
+        OperationView described = newest with { Resize = resize, Bytes = resize.BytesLeft, Error = resize.WaitingFor };
+        return placement with { Operations = [.. placement.Operations.Select(each => ReferenceEquals(each, newest) ? described : each)] };
+    }
 
     /// <summary>Describes the resize in a map; null if the cluster was never resized.</summary>
     public ResizeView? Describe(ClusterMap? map, IReadOnlyList<NodeView> nodes, IReadOnlyList<PartitionView> partitions) =>

@@ -2,6 +2,7 @@ using Holdfast.Api;
 using Holdfast.Consensus;
 using Holdfast.Runtime.Control.Events;
 using Holdfast.Runtime.Control.Membership;
+using Holdfast.Runtime.Control.Resizing;
 using Holdfast.Runtime.Control.SystemGroup;
 using Holdfast.Runtime.Control.Time;
 using Holdfast.Runtime.Durability.Space;
@@ -51,7 +52,7 @@ internal sealed class NodeViewBuilder(
         return view with
         {
             IsPartlyReady = view.WaitingFor is not null && view.Health != ClusterHealth.Unavailable && readiness.HasCaughtUp(),
-            Placement = placement.Describe(HasReaders),
+            Placement = ResizeStatus.WithProgress(placement.Describe(HasReaders), view.Resize),
             Events = events.All,
             Backup = host.Backup is { IsStandby: false } own ? own : view.Backup,
             ClockSkewMs = wallClock.SkewMs,

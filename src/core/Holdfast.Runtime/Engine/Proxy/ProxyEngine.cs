@@ -6,6 +6,7 @@ using Holdfast.Primitives;
 using Holdfast.Runtime.Control.Bootstrap;
 using Holdfast.Runtime.Control.Membership;
 using Holdfast.Runtime.Control.Metrics;
+using Holdfast.Runtime.Control.Resizing;
 using Holdfast.Runtime.Control.Time;
 using Holdfast.Runtime.Control.Users;
 using Holdfast.Runtime.Control.Views;
@@ -317,11 +318,13 @@ public sealed class ProxyEngine : IEngine
         FeatureLevelView? level = _cluster.Tag == 0 ? null : new FeatureLevelView(_cluster.FeatureLevel, FeatureLevels.Newest, []);
         long nowMs = (_clock.Micros / 1_000) + _options.UnixOffsetMs;
         IEnumerable<(uint?, NodeProblem)> own = HostProblems.Select(static problem => ((uint?)null, problem.About("this proxy")));
-        return _describer.Describe(_cluster.WaitingFor(), level, UserProblems.Find(Users).Concat(own)) with
+        ClusterView view = _describer.Describe(_cluster.WaitingFor(), level, UserProblems.Find(Users).Concat(own));
+        PlacementView? placement = _manifest.Map is { } map ? _rounds.Describe(map, _manifest.Formation, _startedMicros, nowMs) : null;
+        return view with
         {
             Events = _events.All,
             ReplyLimit = _budgets.ReplyLimit,
-            Placement = _manifest.Map is { } map ? _rounds.Describe(map, _manifest.Formation, _startedMicros, nowMs) : null,
+            Placement = ResizeStatus.WithProgress(placement, view.Resize),
         };
     }
 

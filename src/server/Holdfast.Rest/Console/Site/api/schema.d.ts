@@ -1,6 +1,6 @@
 // Generated from the OpenAPI document. To update it, run:
 // HOLDFAST_REWRITE=1 dotnet test tests/Holdfast.Server.Tests --filter ConsoleTypes
-// Checksum: f45cfd4ca6a47a59c6f1a682900fe58a8ca265243695cee3b36d7575aa6a0bbf
+// Checksum: 62b84749774a3d4ae63b2757764797d5fc6cd151f1bb4b72c22e54574d481ad1
 
 export type paths = Record<string, never>;
 export type webhooks = Record<string, never>;
@@ -283,6 +283,21 @@ export interface components {
                 /** Format: date-time */
                 readonly gap_since?: string;
             };
+            readonly resize?: {
+                readonly from: number;
+                readonly to: number;
+                readonly slots_moved: number;
+                readonly slots_left: number;
+                readonly bytes_left: number;
+                readonly max_slot_bytes: number;
+                readonly heavy_slots: readonly {
+                    readonly slot: number;
+                    readonly partition: number;
+                    readonly bytes: number;
+                }[];
+                readonly waiting_for?: string;
+                readonly refusal?: string;
+            };
             readonly operation?: {
                 readonly id: string;
                 readonly kind: string;
@@ -337,6 +352,8 @@ export interface components {
             readonly leaders?: "auto" | "spread" | "together" | null;
             readonly max_value_bytes?: number | null;
             readonly replicas?: number | null;
+            readonly partitions?: number | null;
+            readonly max_slot_bytes?: number | null;
         };
         readonly Load: {
             readonly step_ms: number;
