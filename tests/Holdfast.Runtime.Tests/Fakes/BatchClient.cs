@@ -96,7 +96,7 @@ internal sealed class BatchClient(TestCluster cluster)
     public BatchSink Begin(uint node, byte[] request)
     {
         var sink = new BatchSink();
-        cluster[node].Engine.Open(sink).Submit(request);
+        cluster.Submit(node, request, sink);
         return sink;
     }
 }

@@ -24,7 +24,7 @@ internal sealed class CommandClient(TestCluster cluster)
         request.Flags |= RequestFlags.WithoutRevisions;
         request.Token = Encoding.UTF8.GetBytes(token);
         var sink = new BatchSink();
-        cluster[node].Engine.Open(sink).Submit(Requests.Encode(request));
+        cluster.Submit(node, Requests.Encode(request), sink);
         return sink;
     }
 

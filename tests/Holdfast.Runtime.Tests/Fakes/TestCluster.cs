@@ -1,6 +1,11 @@
+using System.Buffers;
 using Google.Protobuf;
+using Holdfast.Api;
 using Holdfast.Consensus;
+using Holdfast.Placement;
 using Holdfast.Primitives;
+using Holdfast.Runtime.Data.Requests;
+using Holdfast.Runtime.Data.Routing;
 using Holdfast.Storage;
 using Holdfast.Wire.Control;
 
@@ -32,6 +37,11 @@ internal sealed class TestCluster : IDisposable
     {
         init => _random = new SeededRandom(value);
     }
+
+    /// <summary>
+    /// While set, batches that write and have no idempotency key are not held during a move, as if their node had not heard of it.
+    /// </summary>
+    public bool IgnoresMoves { get; set; }
 
     public long NowMs => _nowMicros / 1000;
 
@@ -68,6 +78,21 @@ internal sealed class TestCluster : IDisposable
         Partitions = partitions,
         Replicas = Math.Min(3, nodes),
     };
+
+    /// <summary>Sends a request in a session of its own.</summary>
+    public void Submit(uint node, byte[] encoded, IReplySink sink)
+    {
+        Engine engine = this[node].Engine;
+        if (IgnoresMoves && Request.TryRead(encoded, out Request batch, out _) == OperationStatus.Done
+            && batch is { Operation: Operation.Batch, Token.IsEmpty: true } && !BatchCheck.OnlyReads(batch))
+        {
+            Request.Bind(encoded, engine.Layout!.PartitionOf(SlotHash.Of(batch.Key)), Binding.Home);
+            new EngineSession(engine.Router, sink, isForwarder: false).Submit(encoded);
+            return;
+        }
+
+        engine.Open(sink).Submit(encoded);
+    }
 
     public TestNode Start(uint id, EngineOptions options)
     {

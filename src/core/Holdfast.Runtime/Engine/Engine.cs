@@ -121,6 +121,9 @@ public sealed partial class Engine : IEngine, IMemoryControl
     /// <inheritdoc/>
     public IProgramLoader? ScriptLoader { get => _requests.Router.Scripts.Loader; set => _requests.Router.Scripts.Loader = value; }
 
+    /// <summary>Routes requests that pass through no client's session.</summary>
+    internal Router Router => _requests.Router;
+
     /// <inheritdoc/>
     public INodeService? NodeService { get => _requests.Messages.Service; set => _requests.Messages.Service = value; }
 

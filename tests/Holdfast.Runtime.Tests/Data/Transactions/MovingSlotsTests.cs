@@ -24,8 +24,11 @@ public sealed class MovingSlotsTests : IDisposable
     private CommandClient _commands = null!;
     private int _nodes;
 
-    /// <summary>The nodes, and the delay of the last one. Among five, a node lacks replicas. A slow node has an older layout.</summary>
-    public static TheoryData<int, int> Clusters => new() { { 3, 0 }, { 5, 8 } };
+    /// <summary>
+    /// The nodes, the delay of the last one, and <see cref="TestCluster.IgnoresMoves"/>. Among five nodes, each lacks some replicas. A slow
+    /// node has an older layout.
+    /// </summary>
+    public static TheoryData<int, int, bool> Clusters => new() { { 3, 0, true }, { 5, 8, false } };
 
     private TestCluster Cluster => _scene.Cluster;
 
@@ -35,9 +38,10 @@ public sealed class MovingSlotsTests : IDisposable
 
     [Theory]
     [MemberData(nameof(Clusters))]
-    public void Transfers_keep_their_sum_and_take_effect_once(int nodes, int delayMs)
+    public void Transfers_keep_their_sum_and_take_effect_once(int nodes, int delayMs, bool ignoresMoves)
     {
         Start(nodes, delayMs);
+        Cluster.IgnoresMoves = ignoresMoves;
         Array.ForEach(Keys, key => _batches.Put(key, "0"));
         long[] balances = new long[Keys.Length];
         for (int i = 0; i < 6; i++)
@@ -64,9 +68,10 @@ public sealed class MovingSlotsTests : IDisposable
 
     [Theory]
     [MemberData(nameof(Clusters))]
-    public void Renames_and_moves_lose_nothing(int nodes, int delayMs)
+    public void Renames_and_moves_lose_nothing(int nodes, int delayMs, bool ignoresMoves)
     {
         Start(nodes, delayMs);
+        Cluster.IgnoresMoves = ignoresMoves;
         _batches.Put(Keys[0], "1");
         _commands.Run($"RPush {Keys[0]}-list element");
         (int renamed, int moved) = (0, 0);
@@ -89,7 +94,8 @@ public sealed class MovingSlotsTests : IDisposable
     }
 
     [Theory]
-    [MemberData(nameof(Clusters))]
+    [InlineData(3, 0)]
+    [InlineData(5, 8)]
     public void Scripts_see_every_key_and_take_effect_once(int nodes, int delayMs)
     {
         Start(nodes, delayMs);
@@ -98,7 +104,7 @@ public sealed class MovingSlotsTests : IDisposable
         {
             // Half of the scripts declare a key, and so are forwarded. Some use only one slot.
             (string[] keys, bool isDeclared, long calls) = (i % 12 == 0 ? [Keys[i], Keys[i]] : Keys[i..(i + 4)], i % 8 == 0, 0);
-            string text = string.Join(' ', [.. keys.Select(static key => $"+{key}"), .. isDeclared ? [$"!{keys[0]}"] : Array.Empty<string>()]);
+            string text = string.Join(' ', keys.Select(static key => $"+{key}")) + (isDeclared ? $" !{keys[0]}" : "");
             _clients.Add(() => Run(text, result => Assert.Equal((4 * ++calls) - (keys.Length == 2 ? 1 : 0), result)));
         }
 
@@ -111,9 +117,10 @@ public sealed class MovingSlotsTests : IDisposable
 
     [Theory]
     [MemberData(nameof(Clusters))]
-    public void A_flush_removes_exactly_the_keys_that_were_written_before_it(int nodes, int delayMs)
+    public void A_flush_removes_exactly_the_keys_that_were_written_before_it(int nodes, int delayMs, bool ignoresMoves)
     {
         Start(nodes, delayMs);
+        Cluster.IgnoresMoves = ignoresMoves;
         int round = 0;
         _clients.Add(() =>
         {
@@ -202,7 +209,7 @@ public sealed class MovingSlotsTests : IDisposable
         Cluster.Until(() => _scene.ReplicasOf(default).All(static replica => replica.Machine.State.SlotVersion == 1));
         SlotMove move = _scene.Layout.Move!.Value;
 
-        // Without a clock that advances or messages between nodes, nothing would happen at all. So only the driver's node stops.
+        // The move can end only after group 0 has elected another leader.
         TestNode driver = Cluster.Nodes.Single(static node => node.Engine.Replicas.Any(static one => one.Group.IsSystem && one.IsLeader));
         uint node = Cluster.LeaderOf(0)!.Value;
         Assert.NotSame(driver, Cluster[node]);
@@ -216,10 +223,30 @@ public sealed class MovingSlotsTests : IDisposable
         Cluster.Until(isMovingDone);
     }
 
+    [Fact]
+    public void A_long_script_runs_again_if_its_key_moves_during_a_pause()
+    {
+        Start(nodes: 3, delayMs: 0, partitions: 1);
+        string key = KeyIn(Slot.Count / 2);
+        _batches.Put(key, "1");
+        uint node = Cluster.LeaderOf(0)!.Value;
+        Cluster[node].TakesOneTurn = true;
+        _scene.Begin(2);
+        Cluster.Until(() => Cluster.HasLeaders(2));
+
+        Func<bool> isDone = Run($"?{key} % ?{key} +{key}", static result => Assert.Equal(1 + 1 + 2, result), node);
+        Cluster.Until(() => _scene.Layout.Version > 0);
+        Assert.False(isDone());
+
+        Cluster.Until(isDone);
+        Assert.Equal("2", _batches.Get(node, key));
+    }
+
     private static string KeyIn(int slot) => Enumerable.Range(0, int.MaxValue).Select(static i => $"k{i}")
         .First(key => SlotHash.Of(Encoding.UTF8.GetBytes(key)).Value == slot);
 
-    private static long NumberOf(BatchReplyItem item) => item.Payload.Length == 0 ? 0 : long.Parse(item.Payload, CultureInfo.InvariantCulture);
+    private static long NumberOf(BatchReplyItem item) =>
+        item.Payload.Length == 0 ? 0 : long.Parse(item.Payload, CultureInfo.InvariantCulture);
 
     private static Func<bool> Expect(BatchSink sink, Action<List<BatchReplyItem>> check) => () =>
     {
