@@ -24,12 +24,14 @@ public class ControlFormatTests
         Bootstrap.formation=1 Message Formation
         Bootstrap.map=2 Message ClusterMap
         ClusterMap.backups=15 String
+        ClusterMap.former_replicas=22 UInt32 repeated
         ClusterMap.founding_level=18 UInt32
         ClusterMap.gather_order=17 UInt32 repeated
         ClusterMap.hash_seed=1 Fixed64
         ClusterMap.is_paused=8 Bool
         ClusterMap.label=14 String
         ClusterMap.last_generation=4 UInt32
+        ClusterMap.layout=30 Bytes
         ClusterMap.leader_mode=16 UInt32
         ClusterMap.max_value_bytes=19 UInt32
         ClusterMap.moves=10 Message OrderedMove repeated
@@ -38,6 +40,7 @@ public class ControlFormatTests
         ClusterMap.operations=12 Message AskedOperation repeated
         ClusterMap.partitions=2 Message PartitionPlacement repeated
         ClusterMap.replicas=7 UInt32
+        ClusterMap.resize=31 Message ResizeRecord
         ClusterMap.restores=21 Message RestoreRecord repeated
         ClusterMap.setbacks=11 Message PartitionSetback repeated
         ClusterMap.system_voters=6 UInt64 repeated
@@ -91,7 +94,9 @@ public class ControlFormatTests
         GroupReport.empty_spaces=56 Message SpaceReport repeated
         GroupReport.expired_fields=53 Int64
         GroupReport.expired_keys=51 Int64
+        GroupReport.feature_level=60 UInt32
         GroupReport.group=1 UInt32
+        GroupReport.has_cut_readers=61 Bool
         GroupReport.is_settled=9 Bool
         GroupReport.keys=4 Int64
         GroupReport.keys_with_deadline=7 Int64
@@ -104,6 +109,8 @@ public class ControlFormatTests
         GroupReport.term=2 UInt64
         GroupReport.transactions=12 UInt32
         GroupReport.waiting=13 UInt32
+        HeavySlot.bytes=2 Int64
+        HeavySlot.slot=1 UInt32
         Hello.echo=4 UInt64
         Hello.feature_level=16 UInt32
         Hello.formation=6 Message Formation
@@ -195,6 +202,7 @@ public class ControlFormatTests
         NodeReport.disk_free_bytes=3 Int64
         NodeReport.disk_state=5 UInt32
         NodeReport.disk_total_bytes=26 Int64
+        NodeReport.drained_move=91 UInt32
         NodeReport.engines=35 UInt32
         NodeReport.etcd_ports=56 Message EtcdPort repeated
         NodeReport.evicted_keys=33 Int64
@@ -236,6 +244,7 @@ public class ControlFormatTests
         OrderedMove.partition=1 UInt32
         OrderedMove.reason=4 UInt32
         OrderedMove.replaces=3 UInt64
+        PartitionPlacement.founders=2 UInt64 repeated
         PartitionPlacement.replicas=1 UInt64 repeated
         PartitionSetback.failures=2 UInt32
         PartitionSetback.partition=1 UInt32
@@ -254,6 +263,7 @@ public class ControlFormatTests
         PlannedNode.zone=2 String
         ProxyHello.address=1 String
         ProxyHello.asks=2 Bool
+        ProxyHello.drained_move=60 UInt32
         ProxyHello.events=3 UInt64
         ProxyHello.takes_broadcasts=50 Bool
         ProxyHello.takes_messages=4 Bool
@@ -262,6 +272,13 @@ public class ControlFormatTests
         ReplicaReport.is_learner=4 Bool
         ReplicaReport.match=2 UInt64
         ReplicaReport.replica=1 UInt64
+        ResizeRecord.former_counts=7 UInt32 repeated
+        ResizeRecord.from=2 UInt32
+        ResizeRecord.heavy=6 Message HeavySlot repeated
+        ResizeRecord.id=1 UInt64
+        ResizeRecord.max_slot_bytes=4 Int64
+        ResizeRecord.moved_slots=5 UInt32
+        ResizeRecord.to=3 UInt32
         RestoreRecord.details=5 String
         RestoreRecord.id=1 String
         RestoreRecord.keys=2 String
@@ -273,6 +290,8 @@ public class ControlFormatTests
         SettingRecord.value=2 String
         SettingState.settings=2 Message SettingRecord repeated
         SettingState.version=1 UInt64
+        SlotSpan.first=1 UInt32
+        SlotSpan.last=2 UInt32
         SnapshotHeader.configuration=4 Bytes
         SnapshotHeader.format=1 UInt32
         SnapshotHeader.index=2 UInt64
@@ -306,8 +325,11 @@ public class ControlFormatTests
         SurvivingReplica.keys=7 Int64
         SurvivingReplica.last_index=5 UInt64
         SurvivingReplica.last_term=4 UInt64
+        SurvivingReplica.parcel=13 Message SlotSpan
         SurvivingReplica.replica=2 UInt64
         SurvivingReplica.revision=9 UInt64
+        SurvivingReplica.slot_version=11 UInt32
+        SurvivingReplica.slots=12 Message SlotSpan repeated
         SurvivingReplica.spaces=10 String repeated
         SurvivingReplica.term=3 UInt64
         SurvivingReplica.written_ms=8 UInt64
@@ -366,6 +388,7 @@ public class ControlFormatTests
         UserUpdate.version=1 UInt64
         Welcome.feature_level=3 UInt32
         Welcome.formation=1 Message Formation
+        Welcome.is_map_only=60 Bool
         Welcome.libraries=5 Message LibraryState
         Welcome.map=2 Message ClusterMap
         Welcome.settings=40 Message SettingState

@@ -13,7 +13,7 @@ namespace Holdfast.Runtime.Control.Resizing;
 internal readonly record struct HandOverResult(int Slots, long Bytes);
 
 /// <summary>Sends the Give, Take and Drop of one move, and repeats each until it succeeds.</summary>
-internal sealed class HandOver(ResizePlan plan, long goalBytes, IRequestRouter router, RaftClock clock) : IReplySink, IDisposable
+internal sealed class HandOver(ResizePlan plan, long goalBytes, IRequestRouter router, RaftClock clock) : IReplySink
 {
     private const long RetryMicros = 20_000;
 
@@ -93,6 +93,6 @@ internal sealed class HandOver(ResizePlan plan, long goalBytes, IRequestRouter r
         }
     }
 
-    /// <inheritdoc/>
-    public void Dispose() => Session.Dispose();
+    /// <summary>Drops the reply to a request that is still in flight.</summary>
+    public void Close() => Session.Dispose();
 }

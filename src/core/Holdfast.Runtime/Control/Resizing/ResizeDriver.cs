@@ -74,7 +74,7 @@ internal sealed class ResizeDriver(EngineParts parts, ResizeStatus status, IClus
             announcer.SendMap(_plan.Map, parts.Peers.All.Concat(parts.Proxies.All));
         }
 
-        _handOver?.Dispose();
+        _handOver?.Close();
         _handOver = null;
         _move = move is { } begun ? (begun.Id, NowMicros) : null;
     }
