@@ -178,6 +178,11 @@ internal sealed class SimClient : IClient
     private void Conclude(ClientOperation told, int host, uint crc)
     {
         _attempt = null;
+        if (_world.Options.HasResizes && !told.Moment.IsNone)
+        {
+            EndCut(told.Moment);
+        }
+
         if (_persistence is null)
         {
             Finish(told, host, crc);
@@ -185,6 +190,17 @@ internal sealed class SimClient : IClient
         }
 
         Decide(_persistence.After(told, NowMs, out long delayMs), delayMs, host, crc);
+    }
+
+    /// <summary>Hand-overs wait until a cut has ended or timed out.</summary>
+    private void EndCut(TransactionId cut)
+    {
+        SimHost[] up = Up();
+        for (uint partition = 0; partition < _cutPartitions && up.Length > 0; partition++)
+        {
+            var end = new Request { Operation = Operation.EndCut, Id = 1, Partition = new PartitionId(partition), Cut = cut };
+            SingleRequest.Send(_world, _random.Pick(up), Latency(), end, static (in Reply _) => { });
+        }
     }
 
     private void Decide(ClientOperation? ended, long delayMs, int host, uint crc)

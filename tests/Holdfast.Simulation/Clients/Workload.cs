@@ -32,6 +32,9 @@ internal sealed class MixedWorkload(int client, bool setsDeadlines, IReadOnlyLis
     /// <summary>The share of operations that are batches on keys of several partitions, besides the usual ones.</summary>
     public double SpreadShare { get; init; }
 
+    /// <summary>Whether it reads all partitions at one moment.</summary>
+    public bool TakesCuts { get; init; } = true;
+
     public ClientOperation? Next(long moment, long now)
     {
         bool knowsBatches = repetitions.Count > 0;
@@ -41,6 +44,11 @@ internal sealed class MixedWorkload(int client, bool setsDeadlines, IReadOnlyLis
             : knowsBatches && random.Chance(0.35) ? _shared.Next(At(moment, now, ""))
             : knowsBatches && random.Chance(0.1) ? OnRegisters(moment, now)
             : OnRegister(moment, now);
+        if (operation.IsOfOneMoment && !TakesCuts)
+        {
+            return Next(moment, now);
+        }
+
         if (!operation.IsWrite)
         {
             return operation is { IsOfOneMoment: false, Operation: not Operation.Await } && random.Chance(0.5) ? operation with { MaxStalenessMs = random.Chance(0.7) ? 0 : (uint)random.Next(1, 300) } : operation;

@@ -29,7 +29,8 @@ public sealed class FaultPlan
             _actions.Add(random.Pick(possible));
         }
 
-        _pauseMs = (int)random.Spread(80, 3);
+        // A move begins only in a sound cluster, so it gets its own faults (see Inject) and fewer others.
+        _pauseMs = (int)random.Spread(80, 3) * (world.Options.HasResizes ? 4 : 1);
     }
 
     /// <summary>The kinds that plans choose only when told to: damage and loss beyond what replication promises to bear.</summary>
@@ -99,11 +100,10 @@ public sealed class FaultPlan
         _world.Record(TraceKind.Heal, -1, note: "all");
     }
 
-    private void ScheduleNext() => _world.After(_random.Next(1, 2 * _pauseMs) * VirtualTime.Millisecond, Next);
-
-    private void Next()
+    /// <summary>Begins one of the plan's faults now, if the time of faults has begun and is not over.</summary>
+    internal void Inject()
     {
-        if (_calm)
+        if (!_hasBegun || _calm || _actions.Count == 0)
         {
             return;
         }
@@ -116,8 +116,17 @@ public sealed class FaultPlan
             _running.Add(running);
             _world.After(action.LastsMicros ?? _random.Spread(50_000, 5), () => End(running));
         }
+    }
 
-        ScheduleNext();
+    private void ScheduleNext() => _world.After(_random.Next(1, 2 * _pauseMs) * VirtualTime.Millisecond, Next);
+
+    private void Next()
+    {
+        if (!_calm)
+        {
+            Inject();
+            ScheduleNext();
+        }
     }
 
     private void End(Running running)

@@ -7,14 +7,15 @@ namespace Holdfast.Simulation;
 
 /// <summary>An operator who keeps splitting and merging the cluster, changes the goal midway, and pauses (docs/adr/0085).</summary>
 /// <param name="world">The cluster.</param>
+/// <param name="plan">The faults, some of which are timed for moves.</param>
 /// <param name="onNewLayout">Called after <see cref="World.Layout"/> has changed.</param>
-internal sealed class Resizer(World world, Action onNewLayout) : ISideWork
+internal sealed class Resizer(World world, FaultPlan plan, Action onNewLayout) : ISideWork
 {
     public const string EndRule = "a resize ends in calm";
     public const string NoErrorRule = "a healthy cluster shows clients no moved slots";
 
     /// <summary>How often clients learn the layout.</summary>
-    public const long LayoutPollMicros = 10 * VirtualTime.Millisecond;
+    public const long LayoutPollMicros = 5 * VirtualTime.Millisecond;
 
     private const int MaxPartitions = 5;
 
@@ -94,6 +95,11 @@ internal sealed class Resizer(World world, Action onNewLayout) : ISideWork
             world.Layout = newest;
             world.Record(TraceKind.Heal, -1, newest.Version, note: ToString());
             onNewLayout();
+            if (newest.Move is not null && _random.Chance(0.5))
+            {
+                world.After(_random.Next(_random.Chance(0.7) ? 10_000 : 100_000), plan.Inject);
+            }
+
             if (_reached != _wanted && HasEvenRanges(newest, _wanted))
             {
                 _work.Add(_wanted > _reached ? WorkKind.Split : WorkKind.Merge, 1);

@@ -24,9 +24,9 @@ public sealed class SeedRunner : IDisposable
         _options = options;
         _world = new World(seed, options.World, factory);
 
-        // Before an upgrade has finished, a limit doesn't abort a transaction, and there are no indexes.
-        IReadOnlyCollection<FaultKind> faults =
-            _world.Limits is null && !options.World.HasSearch ? options.Faults : [.. options.Faults.Except([FaultKind.Upgrade])];
+        // Before an upgrade has finished, a limit doesn't abort a transaction, and there are no indexes. No slot moves either.
+        bool mayUpgrade = _world.Limits is null && !options.World.HasSearch && (!options.World.HasResizes || seed % 8 == 0);
+        IReadOnlyCollection<FaultKind> faults = mayUpgrade ? options.Faults : [.. options.Faults.Except([FaultKind.Upgrade])];
         _plan = new FaultPlan(_world, faults, _world.Random.Fork());
         WatchAll(_world);
         _world.Invariants.Add(_rounds);
@@ -86,6 +86,9 @@ public sealed class SeedRunner : IDisposable
             MixedWorkload workload = new(i, _world.Factory.KeepsDeadlines, Repetitions, hasCollections, _world.Random.Fork())
             {
                 SpreadShare = _options.World.HasBursts ? 0.7 : 0,
+
+                // A cut that a fault keeps its client from ending stops all moves for the rest of the run.
+                TakesCuts = !_options.World.HasResizes || (_world.Seed % 3 == 0 && i % 2 == 0),
             };
             Add(new SimClient(_world, _history, i, workload, _world.Random.Fork()));
         }
@@ -156,7 +159,7 @@ public sealed class SeedRunner : IDisposable
     private void AddResizes()
     {
         _world.Invariants.Add(new SlotOwnership());
-        _sides.Add(_resizer = new Resizer(_world, onNewLayout: AddWatches));
+        _sides.Add(_resizer = new Resizer(_world, _plan, onNewLayout: AddWatches));
         if (_world.KeepsAllHistory)
         {
             _sides.Add(new ClusterWatch(_world));
