@@ -91,7 +91,7 @@ internal sealed class IndexedPartitions : IDisposable
             request = request with { Statistics = request.Statistics.Add(TermStatistics.Read(counts)) };
         }
 
-        var merge = new HitMerge(query, States.Length);
+        var merge = new HitMerge(query, [.. States.Select(static _ => 1)]);
         for (int round = 0; merge.Hits is null; round++)
         {
             Assert.InRange(round, 0, 2 * States.Length);

@@ -40,6 +40,9 @@ public sealed class FakeGate(int partitions = 4) : IRequestGate
 
     public int PartitionCount { get; set; } = partitions;
 
+    /// <summary>The layout that the front end knows. A test can set an older one than the store has.</summary>
+    public SlotLayout? Layout { get => PartitionCount == 0 ? null : field ??= new SlotLayout(_partitions); set; }
+
     public int MaxValueBytes { get; set; } = Limits.DefaultMaxValueBytes;
 
     /// <summary>The longest reply of the store; to be set before the first request.</summary>
@@ -121,6 +124,14 @@ public sealed class FakeGate(int partitions = 4) : IRequestGate
             session.ReplySink = ordered;
             return session;
         });
+    }
+
+    /// <summary>Resizes the store, and returns its layout. The front end doesn't know that before <see cref="Layout"/> is set.</summary>
+    public SlotLayout Resize(int count, int maxMoves = int.MaxValue)
+    {
+        _store ??= NewStore();
+        _store.Resize(count, maxMoves);
+        return _store.Layout;
     }
 
     /// <summary>Replies that wait to be delivered.</summary>
@@ -339,7 +350,7 @@ public sealed class FakeGate(int partitions = 4) : IRequestGate
             return true;
         }
 
-        public SlotLayout? Layout => field?.Partitions == gate._partitions ? field : field = ((IRequestGate)gate).Layout;
+        public SlotLayout? Layout => gate.Layout;
 
         public PartitionBy PartitionBy => PartitionBy.Key;
 

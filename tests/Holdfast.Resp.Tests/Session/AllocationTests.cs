@@ -3,6 +3,7 @@ using System.Runtime;
 using System.Text;
 using Holdfast.Access;
 using Holdfast.Api;
+using Holdfast.Primitives;
 using Holdfast.Resp.Tests.Fakes;
 
 namespace Holdfast.Resp.Tests.Session;
@@ -101,6 +102,8 @@ public sealed class AllocationTests
         private IReplySink? _sink;
 
         public int PartitionCount => 1;
+
+        public SlotLayout? Layout { get; } = new(1);
 
         public int MaxValueBytes => 1 << 20;
 

@@ -1,4 +1,6 @@
 using System.Buffers;
+using System.Text;
+using System.Text.Json;
 using Holdfast.Api;
 using Holdfast.Keyspace;
 using Holdfast.Primitives;
@@ -64,6 +66,9 @@ public sealed class MemoryStore : ITransport, IDiskLanes, IReplySink, IDisposabl
     /// <summary>Which keys are in which partition.</summary>
     public IRouteMap Routes => _engine.Routes;
 
+    /// <summary>The owners of the slots.</summary>
+    public SlotLayout Layout => _engine.Layout!;
+
     /// <summary>What the node says of itself.</summary>
     public ClusterView View => _engine.View.Current;
 
@@ -100,6 +105,38 @@ public sealed class MemoryStore : ITransport, IDiskLanes, IReplySink, IDisposabl
         _reply = null;
         Invariant.Require(_session.TryRun(id, program, keys, timeoutMs: 0), "a node runs programs");
         return Answer();
+    }
+
+    /// <summary>Changes the number of partitions. If it stops after some moves, they stay paused until the next call.</summary>
+    public void Resize(int partitions, int maxMoves = int.MaxValue)
+    {
+        uint version = Layout.Version;
+        var even = new SlotLayout(partitions);
+        Place(new PlacementChange { Kind = PlacementChangeKind.Resize, Partitions = partitions });
+        Place(new PlacementChange { Kind = PlacementChangeKind.Resume });
+        StepUntil(() => Layout.Version - version >= maxMoves || Layout.Runs.SequenceEqual(even.Runs));
+        Place(new PlacementChange { Kind = PlacementChangeKind.Pause });
+        StepUntil(() => Layout.Move is null);
+    }
+
+    private void Place(PlacementChange change)
+    {
+        byte[] value = JsonSerializer.SerializeToUtf8Bytes(change, PlacementJson.Default.PlacementChange);
+        _ = Reply.TryRead(Carry(new Request { Operation = Operation.Place, Value = value }), out Reply reply, out _);
+        if (reply.Fault != FaultCode.None)
+        {
+            throw new InvalidOperationException(Encoding.UTF8.GetString(reply.Payload));
+        }
+    }
+
+    private void StepUntil(Func<bool> isDone)
+    {
+        for (int i = 0; !isDone(); i++)
+        {
+            Invariant.Require(i < 100 * MaxSteps, "a store of one node ends its moves");
+            _aheadMicros += 1_000;
+            Step();
+        }
     }
 
     private byte[] Answer()

@@ -5,7 +5,7 @@ namespace Holdfast.Api;
 /// <summary>
 /// Who serves which keys at this moment, as the node knows it: a hint, since leadership may move at any time; what is sent to
 /// the gate is brought to the leader in any case. Cheap. Used on the engine's thread alone, but for <see cref="SlotOf"/> and
-/// <see cref="PartitionOf"/>, which any thread may ask since they never change; and not before
+/// <see cref="PartitionOf"/>, which are thread-safe; and not before
 /// <see cref="IRequestGate.PartitionCount"/> was seen above zero.
 /// </summary>
 public interface IRouteMap
@@ -16,7 +16,7 @@ public interface IRouteMap
     /// <summary>The slot of a key, 0..16383. Any thread may ask.</summary>
     int SlotOf(ReadOnlySpan<byte> key);
 
-    /// <summary>The partition that a slot, 0..16383, is in. Any thread may ask.</summary>
+    /// <summary>The partition that a slot, 0..16383, is in now. Thread-safe.</summary>
     PartitionId PartitionOf(int slot);
 
     /// <summary>Which of this node's engines, from 0, carries out the requests for a partition.</summary>
@@ -26,8 +26,8 @@ public interface IRouteMap
     NodeId? LeaderOf(PartitionId partition);
 
     /// <summary>
-    /// Whether a client may still look for a partition's keys here: this node leads it, or did within the last hour; or it holds it and
-    /// started within the last hour, since what it led before is not known.
+    /// Whether a client may still look for a partition's keys here: this node has led one of its slots within the last hour,
+    /// possibly in another partition. In its first hour, a node counts as having led all that it holds.
     /// </summary>
     bool HasLedLately(PartitionId partition);
 

@@ -433,8 +433,9 @@ public enum Function : ushort
     [Write("json.arrtrim", keys: 1, arguments: 3, Needs = WriteNeed.Nothing, Event = KeyEvent.Varies)] JsonArrTrim = 433,
 
     /// <summary>
-    /// Replaces the partition's index definitions. The arguments are the ID (u64) of those that it must have, or nothing, and the new ones.
-    /// The key is only locked.
+    /// Replaces the partition's index definitions. The arguments are the conditions and the new definitions. The conditions are the ID
+    /// (u64) of those that it must have, and the last move (u32) that it may have taken part in. Either can be absent; the move then
+    /// counts as zero. The key is only locked.
     /// </summary>
     [Write("set-indexes", keys: 1, arguments: 2, IsAdmin = true, Needs = WriteNeed.Nothing, Event = KeyEvent.None)]
     SetIndexes = 440,

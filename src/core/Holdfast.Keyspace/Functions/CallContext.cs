@@ -323,6 +323,9 @@ internal ref struct CallContext
     /// <inheritdoc cref="CallScope.SetLifetime"/>
     public readonly void SetLifetime(CollectionEdit edit, Lifetime lifetime) => _scope.SetLifetime(edit, lifetime);
 
+    /// <inheritdoc cref="CallScope.SlotVersion"/>
+    public readonly uint SlotVersion => _scope.SlotVersion;
+
     /// <inheritdoc cref="CallScope.OpenCatalog"/>
     public readonly StoredCatalog? OpenCatalog() => _scope.OpenCatalog();
 

@@ -248,6 +248,9 @@ internal sealed class CallScope(RecordStore store, RecordEditor editor, Collecti
     /// <summary>Whether a value alone exceeds the result limit, so that it must not be copied into a result.</summary>
     public bool ExceedsResultLimit(ReadOnlySpan<byte> value) => Frame.ResultLimit > 0 && value.Length > Frame.ResultLimit;
 
+    /// <summary>The last move that the partition has taken part in.</summary>
+    public uint SlotVersion => store.Ownership?.Version ?? 0;
+
     /// <summary>The index definitions, to change them; null for a call that runs on copies.</summary>
     public StoredCatalog? OpenCatalog() => MayChangeKeys() && !store.Options.IsScratch ? store.Catalog : null;
 

@@ -34,13 +34,16 @@ internal sealed class StoredCatalog(SessionTable sessions)
     private static ApplyStatus SetIndexes(ref CallContext call)
     {
         _ = call.NextKey();
-        bool hasCondition = BinaryPrimitives.TryReadUInt64LittleEndian(call.Next(), out ulong expectedId);
+        ReadOnlySpan<byte> conditions = call.Next();
+        bool hasId = BinaryPrimitives.TryReadUInt64LittleEndian(conditions, out ulong expectedId);
+        _ = BinaryPrimitives.TryReadUInt32LittleEndian(conditions[(hasId ? sizeof(ulong) : 0)..], out uint lastMove);
         if (IndexCatalog.Read(call.Next()) is not { } next || call.OpenCatalog() is not { } catalog)
         {
             return call.RefuseSyntax();
         }
 
-        if (hasCondition && !catalog.IsPrepared && expectedId != (catalog._pending ?? catalog.Current).Id)
+        // The sender has a key for each owner in its layout. After any later move, one of them is in a partition that took part in one.
+        if (!catalog.IsPrepared && (call.SlotVersion > lastMove || (hasId && expectedId != (catalog._pending ?? catalog.Current).Id)))
         {
             return ApplyStatus.ConditionFailed;
         }

@@ -102,7 +102,8 @@ internal sealed class RequestPath
             setup.Placement);
         Router = new Router(setup, Messages, SystemRequests);
         Router.SetTime(clock.Micros);
-        Routes = new LiveRoutes(options.Self, Table, () => clock.Micros, setup.Peers.EngineIndex);
+        var routes = new LiveRoutes(options.Self, Table, () => clock.Micros, setup.Peers.EngineIndex);
+        (Routes, Table.BeforeLayoutChange) = (routes, routes.Follow);
     }
 
     public RoutingTable Table { get; }

@@ -11,16 +11,15 @@ public sealed class HitMerge
     private readonly (int Start, int End) _wanted;
     private readonly Part[] _parts;
 
-    public HitMerge(SearchQuery search, int partitions)
+    /// <summary>Starts a merge for partitions with so many slots each.</summary>
+    public HitMerge(SearchQuery search, int[] slotCounts)
     {
         Shape = search.Shape;
         _wanted = search.NeighborCount is { } count ? (0, count)
             : search.Limit == 0 ? (0, 0)
             : (search.Offset, search.Offset + search.Limit);
-        (double before, double through) = ((double)_wanted.Start / partitions, (double)_wanted.End / partitions);
-        int skip = (int)Math.Max(0, before - (StandardDeviations * Math.Sqrt(before)));
-        int take = (int)Math.Min(_wanted.End, through + (StandardDeviations * Math.Sqrt(through)) + 2);
-        _parts = [.. Enumerable.Range(0, partitions).Select(_ => new Part { Window = (skip, take) })];
+        double allSlots = slotCounts.Sum();
+        _parts = Array.ConvertAll(slotCounts, slots => new Part { Window = WindowOf(slots / allSlots) });
     }
 
     public ResultShape Shape { get; }
@@ -58,6 +57,13 @@ public sealed class HitMerge
         }
 
         Hits = hits;
+    }
+
+    private (int Skip, int Take) WindowOf(double share)
+    {
+        (double before, double through) = (_wanted.Start * share, _wanted.End * share);
+        return ((int)Math.Max(0, before - (StandardDeviations * Math.Sqrt(before))),
+            (int)Math.Min(_wanted.End, through + (StandardDeviations * Math.Sqrt(through)) + 2));
     }
 
     private List<Hit> TakeWanted()

@@ -1,9 +1,13 @@
 using System.Buffers.Binary;
 using Holdfast.Api;
+using Holdfast.Primitives;
 
 namespace Holdfast.Search;
 
-/// <summary>Reads and changes the catalog. Every partition stores a copy, and that of partition 0 is the reference.</summary>
+/// <summary>
+/// Reads and changes the catalog. Every partition that owns slots has a copy, and the first one's is the reference. An idle partition gets
+/// its copy with its first slots.
+/// </summary>
 public static class CatalogRequests
 {
     /// <summary>Nothing is stored under these keys. They route the calls to their partitions, and serve as locks.</summary>
@@ -12,19 +16,24 @@ public static class CatalogRequests
     /// <summary>The first key after those with the <see cref="KeyPrefix"/>.</summary>
     public static ReadOnlySpan<byte> EndOfKeys => [0xFF, (byte)'f', (byte)'t', (byte)'{' + 1];
 
-    /// <summary>A linearizable read, whose reply holds <see cref="IndexCatalog.Encoded"/>.</summary>
-    public static Request Read => new() { Operation = Operation.Search, Key = KeyPrefix };
+    /// <summary>A linearizable read, whose reply holds <see cref="IndexCatalog.Encoded"/>. An idle partition refuses it.</summary>
+    public static Request Read(SlotLayout layout) => new() { Operation = Operation.Search, Partition = layout.Owners[0], Key = KeyPrefix };
 
-    /// <summary>A transaction over all partitions. It fails with <see cref="FaultCode.ConditionFailed"/> after another change.</summary>
-    public static Request Replace(IndexCatalog expected, IndexCatalog next, int partitions, Func<byte[], uint> partitionOf)
+    /// <summary>
+    /// A transaction over all owners. It fails with <see cref="FaultCode.ConditionFailed"/> after another change, or if slots have moved
+    /// since the layout: its keys might then miss a partition.
+    /// </summary>
+    public static Request Replace(IndexCatalog expected, IndexCatalog next, SlotLayout layout, Func<byte[], Slot> slotOf)
     {
-        byte[][] keys = FindKeys(partitions, partitionOf);
+        byte[][] keys = FindKeys(layout, slotOf);
+        byte[] version = new byte[layout.Version > 0 ? sizeof(uint) : 0];
+        _ = BinaryPrimitives.TryWriteUInt32LittleEndian(version, layout.Version);
         byte[] expectedId = new byte[sizeof(ulong)];
         BinaryPrimitives.WriteUInt64LittleEndian(expectedId, expected.Id);
         var batch = new BatchBuilder();
         foreach (byte[] key in keys)
         {
-            byte[][] arguments = [key, key == keys[0] ? expectedId : [], next.Encoded];
+            byte[][] arguments = [key, key == keys[0] ? [.. expectedId, .. version] : version, next.Encoded];
             byte[] body = new byte[CallBody.HeaderBytes + arguments.Sum(static argument => CallBodyWriter.SizeOf(argument))];
             var writer = new CallBodyWriter(body, Function.SetIndexes, 1, arguments.Length);
             foreach (byte[] argument in arguments)
@@ -38,15 +47,15 @@ public static class CatalogRequests
         return batch.ToRequest(keys[0]);
     }
 
-    private static byte[][] FindKeys(int partitions, Func<byte[], uint> partitionOf)
+    private static byte[][] FindKeys(SlotLayout layout, Func<byte[], Slot> slotOf)
     {
-        byte[][] keys = new byte[partitions][];
-        for (int tag = 0, left = partitions; left > 0; tag++)
+        byte[]?[] keys = new byte[layout.Partitions][];
+        for (int tag = 0, left = layout.Owners.Count; left > 0; tag++)
         {
             byte[] key = [.. KeyPrefix, .. Numbers.Format(tag), (byte)'}'];
-            left -= (keys[partitionOf(key)] ??= key) == key ? 1 : 0;
+            left -= (keys[layout.PartitionOf(slotOf(key)).Value] ??= key) == key ? 1 : 0;
         }
 
-        return keys;
+        return [.. keys.OfType<byte[]>()];
     }
 }

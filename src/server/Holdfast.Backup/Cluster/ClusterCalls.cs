@@ -23,6 +23,9 @@ internal sealed class ClusterCalls(IBackupCluster cluster, TimeProvider clock)
     /// <summary>How many partitions there are.</summary>
     public int Partitions => cluster.View.Partitions.Count;
 
+    /// <summary>The owners of the slots.</summary>
+    public SlotLayout Layout => cluster.View.Layout ?? new SlotLayout(Partitions);
+
     /// <summary>
     /// The longest string to read from a history. Longer ones are read in parts from a kept moment, which loses the points in between, so
     /// the limit is as high as the smallest node allows.
@@ -70,7 +73,7 @@ internal sealed class ClusterCalls(IBackupCluster cluster, TimeProvider clock)
     /// indexes.
     /// </summary>
     public async Task<IndexCatalog> ReadIndexesAsync(CancellationToken cancellation) =>
-        IndexCatalog.Read(ReplyOf(await AskAsync(CatalogRequests.Read, cancellation)).Payload)
+        IndexCatalog.Read(ReplyOf(await AskAsync(CatalogRequests.Read(Layout), cancellation)).Payload)
             ?? throw Invariant.Unreachable("a partition stores only catalogs that decode");
 
     /// <summary>Whether all partitions still have their changes after the given revisions.</summary>

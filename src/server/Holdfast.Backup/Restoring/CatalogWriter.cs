@@ -1,5 +1,6 @@
 using Holdfast.Api;
 using Holdfast.Backup.Cluster;
+using Holdfast.Placement;
 using Holdfast.Primitives;
 using Holdfast.Search;
 
@@ -26,7 +27,7 @@ internal sealed class CatalogWriter(ClusterCalls calls, byte[] encoded, bool kee
             try
             {
                 await calls.AskAsync(
-                    CatalogRequests.Replace(current, Merge(current), calls.Partitions, key => (uint)calls.Cluster.PartitionOf(key)),
+                    CatalogRequests.Replace(current, Merge(current), calls.Layout, static key => SlotHash.Of(key)),
                     cancellation);
                 return;
             }

@@ -20,7 +20,8 @@ internal sealed record AwaitedPop(ReplyShape Shape, KeyType Type, CallArguments 
 /// only request if there are elements and no other client waits for them. Otherwise it queues for its turn, which keeps blocked clients in
 /// order and writes no log.
 /// </summary>
-internal sealed class BlockingPop(AwaitedPop pop, bool isOverPartitions, User user) : WaitingReply([.. pop.Call.Keys.Take(pop.WaitsFor).Distinct(BytesComparer.Instance)], user)
+internal sealed class BlockingPop(AwaitedPop pop, SlotLayout layout, bool isOverPartitions, User user)
+    : WaitingReply([.. pop.Call.Keys.Take(pop.WaitsFor).Distinct(BytesComparer.Instance)], user)
 {
     /// <summary>Moves across partitions run one at a time, and a single push can wake thousands of them.</summary>
     private const uint MoveTimeoutMs = 60_000;
@@ -31,6 +32,8 @@ internal sealed class BlockingPop(AwaitedPop pop, bool isOverPartitions, User us
     private const int PopPart = 0;
     private const int CheckPart = 1;
 
+    private SlotLayout _layout = layout;
+    private bool _isOverPartitions = isOverPartitions;
     private HeldReply _result;
     private long _timeoutMs;
     private bool _isGuarded;
@@ -41,7 +44,7 @@ internal sealed class BlockingPop(AwaitedPop pop, bool isOverPartitions, User us
     /// <inheritdoc/>
     protected override bool HasLastTurn => true;
 
-    private bool IsBatch => isOverPartitions && _key != 0;
+    private bool IsBatch => _isOverPartitions && _key != 0;
 
     /// <summary>Begins to wait, for so many ms; 0 stands for any time.</summary>
     public void Start(RespSession session, long milliseconds)
@@ -170,9 +173,14 @@ internal sealed class BlockingPop(AwaitedPop pop, bool isOverPartitions, User us
     // which makes it an ordinary transaction that can be merged with those of other workers (docs/adr/0057).
     private void Pop(RespSession session, int? key, bool isGuarded = false)
     {
+        if (_layout != session.Layout)
+        {
+            (_layout, _isOverPartitions) = (session.Layout, session.Router.AreSpread(pop.Call.Keys));
+        }
+
         bool isMove = pop.Call.Function == Function.LMove;
         _isGuarded = isGuarded;
-        _key = isOverPartitions && !isMove && key <= MaxChecks ? key : null;
+        _key = _isOverPartitions && !isMove && key <= MaxChecks ? key : null;
         Request call = (_key is { } only ? pop.Call with { Keys = [Keys[only]] } : pop.Call).ToRequest();
         if (IsBatch)
         {

@@ -6,19 +6,19 @@ namespace Holdfast.Resp.Cluster;
 /// <summary>Some slots, both ends included.</summary>
 internal readonly record struct SlotSpan(int First, int Last)
 {
-    /// <summary>The slots of partitions that are in order, neighbours joined.</summary>
-    public static IReadOnlyList<SlotSpan> Join(IEnumerable<PartitionView> partitions)
+    /// <summary>Ranges in order, with neighbors joined.</summary>
+    public static IReadOnlyList<SlotSpan> Join(IEnumerable<SlotRange> ranges)
     {
         List<SlotSpan> spans = [];
-        foreach (PartitionView partition in partitions)
+        foreach (SlotRange range in ranges.OrderBy(static range => range.First.Value))
         {
-            if (spans.Count > 0 && spans[^1].Last + 1 == partition.FirstSlot)
+            if (spans.Count > 0 && spans[^1].Last + 1 == range.First.Value)
             {
-                spans[^1] = spans[^1] with { Last = partition.LastSlot };
+                spans[^1] = spans[^1] with { Last = range.Last.Value };
             }
             else
             {
-                spans.Add(new SlotSpan(partition.FirstSlot, partition.LastSlot));
+                spans.Add(new SlotSpan(range.First.Value, range.Last.Value));
             }
         }
 
@@ -29,28 +29,33 @@ internal readonly record struct SlotSpan(int First, int Last)
 /// <summary>The partitions that one node leads and the same other nodes follow; or that nobody is known to lead.</summary>
 /// <param name="Master">The node that serves them; null when none is known to.</param>
 /// <param name="Replicas">The other nodes that hold them, by id.</param>
-/// <param name="Partitions">The partitions, by id.</param>
-internal sealed record RedisShard(RedisNode? Master, IReadOnlyList<RedisNode> Replicas, IReadOnlyList<PartitionView> Partitions)
+internal sealed record RedisShard(RedisNode? Master, IReadOnlyList<RedisNode> Replicas)
 {
+    /// <summary>The partitions, apart from those that are too new for the view.</summary>
+    public List<PartitionView> Partitions { get; } = [];
+
+    /// <summary>Their slots.</summary>
+    public List<SlotRange> Ranges { get; } = [];
+
     /// <summary>Their slots, neighbours joined.</summary>
-    public IReadOnlyList<SlotSpan> Slots => SlotSpan.Join(Partitions);
+    public IReadOnlyList<SlotSpan> Slots => SlotSpan.Join(Ranges);
 
     /// <summary>Whether its slots are served: by a node that was heard from lately.</summary>
     public bool IsServed => Master is { View.State: not NodeState.Down };
 }
 
 /// <summary>
-/// The cluster in the terms of Redis Cluster: leaders as they are now, the rest as last heard. A leader without a cluster port
-/// can't be named to clients: this node stands for it, and forwards. Immutable.
+/// The cluster in the terms of Redis Cluster: slots and leaders as they are now, the rest as last heard. A leader without a
+/// cluster port can't be named to clients: this node stands for it, and forwards. Immutable.
 /// </summary>
 internal sealed class RedisCluster
 {
     /// <summary>The cluster as a node sees it.</summary>
-    public RedisCluster(RedisNodes nodes, RedisNode self, IRouteMap routes)
+    public RedisCluster(RedisNodes nodes, RedisNode self, IRouteMap routes, SlotLayout layout)
     {
         Self = self;
         Nodes = [.. nodes.All.Where(node => node.Port > 0 && node.View.State != NodeState.Removed)];
-        Shards = ShardsOf(nodes, self, routes);
+        Shards = ShardsOf(nodes, self, routes, layout);
     }
 
     /// <summary>This node.</summary>
@@ -69,8 +74,7 @@ internal sealed class RedisCluster
     public IEnumerable<RedisShard> ServedBy(RedisNode node) => Shards.Where(shard => (shard.Master ?? Self) == node);
 
     /// <summary>The slots that a node serves, neighbours joined.</summary>
-    public IReadOnlyList<SlotSpan> SlotsOf(RedisNode node) =>
-        SlotSpan.Join(ServedBy(node).SelectMany(shard => shard.Partitions).OrderBy(partition => partition.Id));
+    public IReadOnlyList<SlotSpan> SlotsOf(RedisNode node) => SlotSpan.Join(ServedBy(node).SelectMany(shard => shard.Ranges));
 
     /// <summary>
     /// The replicas of a node in the sense of Redis, where a node is a master or the replica of one: those that serve nothing and hold
@@ -82,33 +86,35 @@ internal sealed class RedisCluster
         && !ServedBy(node).Any()
         && ServedBy(master).All(shard => shard.Replicas.Contains(node)));
 
-    private static List<RedisShard> ShardsOf(RedisNodes nodes, RedisNode self, IRouteMap routes)
+    // The slots come from the layout that MOVED uses. With those of the view, which is older, a redirected client would come back.
+    private static List<RedisShard> ShardsOf(RedisNodes nodes, RedisNode self, IRouteMap routes, SlotLayout layout)
     {
         List<RedisShard> shards = [];
-        foreach (PartitionView partition in nodes.View.Partitions)
+        foreach (PartitionId owner in layout.Runs.Select(static run => run.Owner).Distinct())
         {
-            RedisNode? master = MasterOf(partition, nodes, self, routes);
+            RedisNode? master = MasterOf(owner, nodes, self, routes);
+            PartitionView? partition = nodes.View.Partitions.ElementAtOrDefault((int)owner.Value);
             RedisNode[] replicas =
             [
-                .. partition.Replicas.Select(replica => nodes.Find(replica.Node)).OfType<RedisNode>()
+                .. (partition?.Replicas ?? []).Select(replica => nodes.Find(replica.Node)).OfType<RedisNode>()
                     .Where(node => node != master && node.Port > 0).OrderBy(node => node.View.Id),
             ];
-            int known = shards.FindIndex(shard => shard.Master == master && shard.Replicas.SequenceEqual(replicas));
-            if (known < 0)
+            RedisShard? shard = shards.Find(known => known.Master == master && known.Replicas.SequenceEqual(replicas));
+            if (shard is null)
             {
-                shards.Add(new RedisShard(master, replicas, [partition]));
+                shard = new RedisShard(master, replicas);
+                shards.Add(shard);
             }
-            else
-            {
-                shards[known] = shards[known] with { Partitions = [.. shards[known].Partitions, partition] };
-            }
+
+            shard.Ranges.AddRange(layout.SlotsOf(owner).Ranges);
+            shard.Partitions.AddRange(partition is null ? [] : [partition]);
         }
 
         return shards;
     }
 
-    private static RedisNode? MasterOf(PartitionView partition, RedisNodes nodes, RedisNode self, IRouteMap routes) =>
-        routes.LeaderOf(new PartitionId(partition.Id)) is not { } leader ? null
+    private static RedisNode? MasterOf(PartitionId partition, RedisNodes nodes, RedisNode self, IRouteMap routes) =>
+        routes.LeaderOf(partition) is not { } leader ? null
         : nodes.Find(leader.Value) is { Port: > 0 } node ? node
         : self;
 }

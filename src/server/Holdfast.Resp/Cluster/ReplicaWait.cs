@@ -1,4 +1,3 @@
-using System.Buffers;
 using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Redis;
@@ -18,22 +17,19 @@ internal sealed class ReplicaWait : GatheredReply
     private readonly long _wanted;
     private readonly bool _isAof;
     private readonly long _untilMs;
-    private readonly ulong?[] _targets;
-    private readonly int[] _counts;
-    private readonly List<int> _lagging;
+    private readonly int _acknowledged;
+
+    // For each partition, the index that followers must have stored, and how many of them have.
+    private readonly Dictionary<int, (ulong Target, int Count)> _progress = [];
+    private List<int>? _lagging;
+    private int _partitions;
     private int _delayMs = 1;
 
     private ReplicaWait(RespSession session, long wanted, long timeoutMs, bool isAof)
     {
-        int partitions = session.Server.Gate.PartitionCount;
-        (_wanted, _isAof, _targets, _counts) = (wanted, isAof, new ulong?[partitions], new int[partitions]);
+        (_wanted, _isAof, _acknowledged) = (wanted, isAof, FollowersInMajority(session.Server.Cluster.Current));
         _untilMs = timeoutMs is 0 or > int.MaxValue ? long.MaxValue : session.Context.NowMs + timeoutMs;
-        _lagging = [.. Enumerable.Range(0, partitions)];
-        Array.Fill(_counts, FollowersInMajority(session.Server.Cluster.Current));
     }
-
-    // The part of the reply that a timer sends to continue the command.
-    private int TimerPart => _counts.Length;
 
     /// <summary>Runs the session's current command. As in Redis, it doesn't wait in a transaction or script.</summary>
     public static void Start(RespSession session, long wanted, long timeoutMs, bool isAof)
@@ -58,7 +54,7 @@ internal sealed class ReplicaWait : GatheredReply
     /// <inheritdoc/>
     protected override bool Take(RespSession session, int part, in Reply reply)
     {
-        if (part == TimerPart)
+        if (part == RequestId.TimerPart)
         {
             Poll(session);
             return false;
@@ -66,10 +62,10 @@ internal sealed class ReplicaWait : GatheredReply
 
         if (reply.Fault != FaultCode.None || !TakeProgress(session.Server.Cluster.Current, part, reply))
         {
-            _lagging.Remove(part);
+            _lagging!.Remove(part);
         }
 
-        if (Outstanding == 0 && _lagging.Count > 0 && session.Context.NowMs < _untilMs)
+        if (Outstanding == 0 && _lagging!.Count > 0 && session.Context.NowMs < _untilMs)
         {
             PollLater(session);
         }
@@ -78,7 +74,8 @@ internal sealed class ReplicaWait : GatheredReply
     }
 
     /// <inheritdoc/>
-    protected override void WriteResult(RespWriter writer) => WriteCount(writer, _counts.Min(), _isAof);
+    protected override void WriteResult(RespWriter writer) => WriteCount(
+        writer, _progress.Count < _partitions ? _acknowledged : _progress.Values.Min(static progress => progress.Count), _isAof);
 
     // Replicas that are still being added acknowledge nothing.
     private static int FollowersInMajority(ClusterView cluster) =>
@@ -98,7 +95,7 @@ internal sealed class ReplicaWait : GatheredReply
     // Returns whether waiting longer can raise the partition's count to the wanted one.
     private bool TakeProgress(ClusterView cluster, int partition, in Reply reply)
     {
-        ulong target = _targets[partition] ??= (ulong)reply.Number;
+        (ulong target, int known) = _progress.GetValueOrDefault(partition, ((ulong)reply.Number, _acknowledged));
         List<FollowerProgress> followers = FollowerProgress.Decode(reply.Payload);
         HashSet<uint> others = [.. cluster.Nodes.Where(static node => node.State != NodeState.Down).Select(static node => node.Id)];
         bool mayCatchUp = followers.Exists(follower => follower.Match < target && others.Contains(follower.Node));
@@ -106,7 +103,7 @@ internal sealed class ReplicaWait : GatheredReply
 
         // Sentinel lists the nodes without a replica of this partition too. They serve the write by forwarding, but don't store it.
         int count = followers.Count(follower => follower.Match >= target) + (_isAof ? 0 : others.Count);
-        _counts[partition] = Math.Max(_counts[partition], count);
+        _progress[partition] = (target, Math.Max(known, count));
         return mayCatchUp && count < _wanted;
     }
 
@@ -119,6 +116,13 @@ internal sealed class ReplicaWait : GatheredReply
             return;
         }
 
+        if (_lagging is null)
+        {
+            // An idle partition's keys are in the logs of those that have taken them.
+            _lagging = [.. session.Layout.Owners.Select(static owner => (int)owner.Value)];
+            _partitions = _lagging.Count;
+        }
+
         var request = new Request { Operation = Operation.ReadIndex, Argument = FollowerProgress.Requested };
         foreach (int partition in _lagging)
         {
@@ -129,11 +133,8 @@ internal sealed class ReplicaWait : GatheredReply
 
     private void PollLater(RespSession session)
     {
-        var timer = new ArrayBufferWriter<byte>();
-        new Reply { Id = RequestId.Of(Number, TimerPart), Outcome = Outcome.Done }.Write(timer);
         Outstanding++;
-        int delayMs = (int)Math.Clamp(_untilMs - session.Context.NowMs, 1, _delayMs);
-        session.Context.Output.PostAfter(delayMs, () => session.OnReplies(timer.WrittenSpan));
+        ReplyLater(session, RequestId.TimerPart, (int)Math.Clamp(_untilMs - session.Context.NowMs, 1, _delayMs));
         _delayMs = Math.Min(2 * _delayMs, MaxDelayMs);
     }
 }

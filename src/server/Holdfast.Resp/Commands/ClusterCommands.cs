@@ -1,5 +1,6 @@
 using System.Globalization;
 using Holdfast.Api;
+using Holdfast.Primitives;
 using Holdfast.Resp.Cluster;
 using Holdfast.Resp.Listings;
 using Holdfast.Resp.Protocol;
@@ -109,7 +110,7 @@ internal static class ClusterCommands
         {
             session.Writer.Error("ERR value is not an integer or out of range"u8);
         }
-        else if (slot is < 0 or >= PartitionCursor.Slots)
+        else if (slot is < 0 or >= Slot.Count)
         {
             session.Writer.Error("ERR Invalid slot"u8);
         }
@@ -131,7 +132,7 @@ internal static class ClusterCommands
         {
             session.Writer.Error("ERR value is not an integer or out of range"u8);
         }
-        else if (slot is < 0 or >= PartitionCursor.Slots || count < 0)
+        else if (slot is < 0 or >= Slot.Count || count < 0)
         {
             session.Writer.Error("ERR Invalid slot or number of keys"u8);
         }
@@ -187,7 +188,10 @@ internal static class ClusterCommands
     private static void AskSlot(RespSession session, int slot, long max, bool countOnly)
     {
         IRouteMap routes = session.Server.Routes!;
-        SlotKeys keys = new(routes, slot, max, session.Options.MaxGatheredBytes, countOnly) { Number = session.NextNumber };
+        SlotKeys keys = new(routes, session.Layout, new Slot((ushort)slot), max, session.Options.MaxGatheredBytes, countOnly)
+        {
+            Number = session.NextNumber,
+        };
         if (max == 0 || (session.IsCluster && routes.LeaderOf(routes.PartitionOf(slot)) != routes.Self))
         {
             keys.Write(session.Writer);
@@ -200,7 +204,9 @@ internal static class ClusterCommands
 
     private static bool TryDescribe(RespSession session, out RedisCluster cluster)
     {
-        cluster = TryFind(session, out RedisNode self) ? new RedisCluster(session.Server.Nodes, self, session.Server.Routes!) : default!;
+        cluster = TryFind(session, out RedisNode self)
+            ? new RedisCluster(session.Server.Nodes, self, session.Server.Routes!, session.Layout)
+            : default!;
         return cluster is not null;
     }
 

@@ -42,43 +42,22 @@ internal static class KeyCommands
     /// <summary>RANDOMKEY.</summary>
     public static void RandomKey(RespSession session, in RespCommand command)
     {
-        List<int> partitions = session.Covered(Operation.Scan);
-        var query = new ListingQuery(ListingKind.Random, session.Database) { Position = Random.Shared.NextInt64(PartitionCursor.Limit) };
-        if (TryQueue(session, query, partitions))
+        long seed = Random.Shared.NextInt64((long)ScanCursor.End.Value);
+        var query = new ListingQuery(ListingKind.Random, session.Database) { Position = seed };
+        if (!TryQueue(session, query, Operation.Scan))
         {
-            return;
+            new RandomKey(query, session.Layout) { Number = session.NextNumber }.Start(session);
         }
-
-        var search = new RandomKey(query, partitions, session.Server) { Number = session.NextNumber };
-        if (partitions.Count == 0)
-        {
-            search.Write(session.Writer);
-            return;
-        }
-
-        session.Gather(search, exclusive: true);
-        search.Start(session);
     }
 
     /// <summary>KEYS pattern.</summary>
     public static void Keys(RespSession session, in RespCommand command)
     {
-        List<int> partitions = session.Covered(Operation.List);
         ListingQuery query = KeysQuery(session, command[1]);
-        if (TryQueue(session, query, partitions))
+        if (!TryQueue(session, query, Operation.List))
         {
-            return;
+            new KeyListing(query, session.Layout) { Number = session.NextNumber }.Start(session);
         }
-
-        var listing = new KeyListing(query) { Number = session.NextNumber };
-        if (partitions.Count == 0)
-        {
-            listing.Write(session.Writer);
-            return;
-        }
-
-        session.Gather(listing, exclusive: true);
-        listing.Start(session, partitions);
     }
 
     /// <summary>SCAN cursor [MATCH pattern] [COUNT count] [TYPE type].</summary>
@@ -121,10 +100,13 @@ internal static class KeyCommands
             }
         }
 
-        int partitions = session.Server.Gate.PartitionCount;
+        SlotLayout layout = session.Layout;
         int maxKeys = (int)Math.Min(count, session.Options.MaxPageKeys);
-        int first = cursor > 0 ? PartitionCursor.Partition(cursor, partitions) : session.Router.NextCovered(0, Operation.Scan);
-        if (session.QueuingInto is not null && first >= 0)
+        Coverage coverage = session.Router.CoverageOf(Operation.Scan, layout);
+
+        // A scan that has begun a range ends it, even if this node no longer covers it. Otherwise keys would be missed.
+        long? start = cursor > 0 ? cursor : coverage.FirstPositionFrom(slot: 0);
+        if (session.QueuingInto is not null && start is not null)
         {
             ListingQuery query = KeysQuery(session, pattern ?? "*"u8) with
             {
@@ -133,45 +115,33 @@ internal static class KeyCommands
                 Position = cursor,
                 MaxKeys = maxKeys,
             };
-            TryQueue(session, query, [first, .. session.Covered(Operation.Scan).Where(partition => partition > first)]);
+            Queue(session, query, [.. coverage.Owners.Union([layout.PartitionOf(new ScanCursor((ulong)start).Slot)])]);
             return;
         }
 
-        ScanPage page = new(pattern, type, maxKeys, partitions, session.Database)
+        ScanPage page = new(pattern, type, maxKeys, layout, session.Database)
         {
             Number = session.NextNumber,
             Cursors = cursors,
         };
-        if (first < 0)
+        if (start is null)
         {
             page.Write(session.Writer);
             return;
         }
 
-        // A scan that has begun a partition ends it, also when its leader moved meanwhile: else keys would be missed.
         session.Gather(page, exclusive: true);
-        page.Start(session, Math.Max(cursor, PartitionCursor.First(first, partitions)));
+        page.Start(session, start.Value);
     }
 
     /// <summary>DBSIZE.</summary>
     public static void DbSize(RespSession session, in RespCommand command)
     {
-        List<int> partitions = session.Covered(Operation.Count);
         var query = new ListingQuery(ListingKind.Count, session.Database);
-        if (TryQueue(session, query, partitions))
+        if (!TryQueue(session, query, Operation.Count))
         {
-            return;
+            new DatabaseSize(query, session.Layout, session.DatabaseArgument) { Number = session.NextNumber }.Start(session);
         }
-
-        var count = new DatabaseSize(query, partitions, session.DatabaseArgument) { Number = session.NextNumber };
-        if (partitions.Count == 0)
-        {
-            count.Write(session.Writer);
-            return;
-        }
-
-        session.Gather(count, exclusive: true);
-        count.Start(session);
     }
 
     /// <summary>FLUSHALL [ASYNC|SYNC].</summary>
@@ -247,16 +217,24 @@ internal static class KeyCommands
     }
 
     /// <summary>In a transaction, queues a listing and returns true. One that covers no partition has its reply immediately.</summary>
-    private static bool TryQueue(RespSession session, ListingQuery query, List<int> partitions)
+    private static bool TryQueue(RespSession session, ListingQuery query, Operation operation)
     {
-        if (session.QueuingInto is not { } transaction || partitions.Count == 0)
+        if (session.QueuingInto is null || session.Router.CoverageOf(operation, session.Layout).Owners is not { Count: > 0 } partitions)
         {
             return false;
         }
 
-        var reply = new ListingReply(query.Kind, new CursorText(session.Server.FoundingLevel()));
-        transaction.Take(reply, (session.IsCluster ? query with { Partitions = partitions } : query).ToRequest(), partitions.Count);
+        Queue(session, query, partitions);
         return true;
+    }
+
+    private static void Queue(RespSession session, ListingQuery query, IReadOnlyList<PartitionId> partitions)
+    {
+        // A query without a list covers all keys, wherever they are at EXEC.
+        bool isWhole = partitions.Count == session.Layout.Owners.Count;
+        query = isWhole ? query : query with { Partitions = [.. partitions.Select(static partition => (int)partition.Value)] };
+        var reply = new ListingReply(query.Kind, new CursorText(session.Server.FoundingLevel()));
+        session.QueuingInto!.Take(reply, query.ToRequest(), partitions.Count);
     }
 
     private static void Flush(RespSession session, in RespCommand command, int database)
@@ -277,22 +255,6 @@ internal static class KeyCommands
             return;
         }
 
-        DatabaseFlush flush = new() { Database = database, Number = session.NextNumber, IsWrite = true };
-        List<int> partitions = session.Covered(Operation.Flush);
-        if (partitions.Count == 0)
-        {
-            flush.Write(session.Writer);
-            return;
-        }
-
-        session.Gather(flush, exclusive: true);
-        if (session.IsCluster)
-        {
-            flush.Start(session, partitions);
-        }
-        else
-        {
-            flush.StartAsOne(session);
-        }
+        new DatabaseFlush(session.Layout, database) { Number = session.NextNumber, IsWrite = true }.Start(session);
     }
 }

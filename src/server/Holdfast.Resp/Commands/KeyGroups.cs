@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using Holdfast.Api;
 using Holdfast.Buffers;
+using Holdfast.Primitives;
 using Holdfast.Resp.Protocol;
 
 namespace Holdfast.Resp.Commands;
@@ -19,11 +20,17 @@ internal readonly struct KeyGroups
     public KeyGroups(in RespCommand command, RespServer server, int step = 1, bool sharesLast = false)
     {
         (_step, _sharesLast, _groupOfKey) = (step, sharesLast, new ushort[(command.Count - (sharesLast ? 2 : 1)) / step]);
-        Span<ushort> groupsAfter = stackalloc ushort[server.Gate.PartitionCount];
-        IRouteMap? routes = groupsAfter.Length > 1 ? server.Routes : null;
+        IRouteMap? routes = server.Routes;
+        if (routes is null || server.Gate.Layout is not { OnlyOwner: null } layout)
+        {
+            Count = Math.Min(1, _groupOfKey.Length);
+            return;
+        }
+
+        Span<ushort> groupsAfter = stackalloc ushort[layout.Partitions];
         for (int key = 0; key < _groupOfKey.Length; key++)
         {
-            ref ushort after = ref groupsAfter[(int)(routes?.PartitionOf(routes.SlotOf(command[ArgumentOf(key)])).Value ?? 0)];
+            ref ushort after = ref groupsAfter[(int)layout.PartitionOf(new Slot((ushort)routes.SlotOf(command[ArgumentOf(key)]))).Value];
             after = after == 0 ? (ushort)++Count : after;
             _groupOfKey[key] = (ushort)(after - 1);
         }

@@ -13,8 +13,11 @@ namespace Holdfast.Resp.Databases;
 /// then probes each partition for changes. If there were any, it reads again from a snapshot, and without one it runs as a transaction.
 /// The part of a request is its partition.
 /// </summary>
-internal abstract class DatabaseRead(ListingQuery query) : GatheredReply
+internal abstract class DatabaseRead(ListingQuery query, SlotLayout layout) : PartitionedReply(layout)
 {
+    // A read that takes longer than the rest between two moves would never end. A snapshot stops them.
+    private const int MaxRepeats = 2;
+
     // Full disks refuse snapshots and transactions, but they also stop the writers. So a refusal first leads to another plain read.
     private const int MaxRefusals = 3;
 
@@ -23,6 +26,8 @@ internal abstract class DatabaseRead(ListingQuery query) : GatheredReply
     private Phase _phase;
     private int _replies;
     private int _refusals;
+    private int _repeats;
+    private ReadSnapshot _snapshot;
     private bool _mustReadAgain;
     private (long Number, HeldReply Names)? _listed;
 
@@ -41,13 +46,28 @@ internal abstract class DatabaseRead(ListingQuery query) : GatheredReply
     protected ListingQuery Query => query;
 
     /// <summary>The snapshot that requests read from; none for the current state.</summary>
-    protected TransactionId Cut { get; private set; }
+    protected TransactionId Cut => _snapshot.Id;
 
     /// <summary>The probe for a change of the result.</summary>
     protected abstract Request Probe { get; }
 
     /// <summary>Whether the result needs no validation.</summary>
     protected virtual bool IsCertain => false;
+
+    private Operation Operation => query.Kind == ListingKind.Count ? Operation.Count : Operation.List;
+
+    /// <summary>Runs the session's current command.</summary>
+    public void Start(RespSession session)
+    {
+        if (session.Router.CoverageOf(Operation, Layout).Owners is not { Count: > 0 } partitions)
+        {
+            Write(session.Writer);
+            return;
+        }
+
+        session.Gather(this, exclusive: true);
+        Read(session, partitions);
+    }
 
     /// <inheritdoc/>
     public sealed override void Release(HeldReplies held)
@@ -74,7 +94,7 @@ internal abstract class DatabaseRead(ListingQuery query) : GatheredReply
         }
         else if (_phase == Phase.TakingSnapshot)
         {
-            Cut = reply.Fault == FaultCode.None ? TransactionId.Read(reply.Payload) : default;
+            _snapshot = reply.Fault == FaultCode.None ? ReadSnapshot.Of(reply, session.Layout) : default;
         }
         else if (_phase == Phase.Locking)
         {
@@ -83,7 +103,7 @@ internal abstract class DatabaseRead(ListingQuery query) : GatheredReply
             session.Replies.ReleaseHeldBy(this);
             _listed = (item.Number, session.Hold(item.Payload));
         }
-        else if (reply.Fault != FaultCode.None || _mustReadAgain)
+        else if (reply.Fault != FaultCode.None || _mustReadAgain || HasMoved)
         {
             _mustReadAgain = true;
         }
@@ -105,7 +125,7 @@ internal abstract class DatabaseRead(ListingQuery query) : GatheredReply
     /// <inheritdoc/>
     protected sealed override void Continue(RespSession session)
     {
-        if (Outstanding > 0)
+        if (Outstanding > 0 || HasMoved)
         {
             return;
         }
@@ -116,8 +136,7 @@ internal abstract class DatabaseRead(ListingQuery query) : GatheredReply
                 SendProbes(session);
                 break;
             case Phase.Probing when _mustReadAgain:
-                (_phase, Outstanding) = (Phase.TakingSnapshot, 1);
-                session.Send(DatabaseProbes.PacedSnapshot with { Id = RequestId.Of(Number, 0) });
+                TakeSnapshot(session);
                 break;
             case Phase.TakingSnapshot when !Cut.IsNone:
                 ReadAgain(session, Phase.ReadingSnapshot);
@@ -133,6 +152,22 @@ internal abstract class DatabaseRead(ListingQuery query) : GatheredReply
             default:
                 EndSnapshot(session);
                 break;
+        }
+    }
+
+    /// <inheritdoc/>
+    protected sealed override void Repeat(RespSession session)
+    {
+        EndSnapshot(session);
+
+        // A node's count on the cluster port must be that of the slots which it serves now.
+        if (++_repeats > MaxRepeats && (NeedsValidation(session) || query.Kind == ListingKind.Keys))
+        {
+            TakeSnapshot(session);
+        }
+        else
+        {
+            ReadAgain(session, Phase.Reading);
         }
     }
 
@@ -163,19 +198,25 @@ internal abstract class DatabaseRead(ListingQuery query) : GatheredReply
     /// <summary>Takes the reply to a read, and sends the reads that follow from it.</summary>
     protected abstract void TakeRead(RespSession session, int partition, in Reply reply);
 
-    /// <summary>Forgets the result, whose held bytes are released already, and sends the first reads again.</summary>
-    protected abstract void Restart(RespSession session);
+    /// <summary>Forgets any result, whose held bytes are released already, and sends the first reads. There may be no partition.</summary>
+    protected abstract void Read(RespSession session, IReadOnlyList<PartitionId> partitions);
 
     /// <summary>False in a script, which has its own view, and for cluster clients, which combine nodes.</summary>
     private static bool NeedsValidation(RespSession session) => !session.IsOfScript && !session.IsCluster;
 
     private void SendProbes(RespSession session)
     {
-        (_phase, Outstanding) = (Phase.Probing, _revisions.Count);
+        _phase = Phase.Probing;
         foreach ((int partition, Revision revision) in _revisions)
         {
-            session.Send(Probe with { Partition = new((uint)partition), Revision = revision, Id = RequestId.Of(Number, partition) });
+            SendTo(session, new PartitionId((uint)partition), Probe with { Revision = revision });
         }
+    }
+
+    private void TakeSnapshot(RespSession session)
+    {
+        (_phase, Outstanding) = (Phase.TakingSnapshot, 1);
+        session.Send(DatabaseProbes.PacedSnapshot with { Id = RequestId.Of(Number, 0) });
     }
 
     private void ReadAgain(RespSession session, Phase phase)
@@ -183,7 +224,12 @@ internal abstract class DatabaseRead(ListingQuery query) : GatheredReply
         (_phase, _mustReadAgain, _replies) = (phase, false, 0);
         _revisions.Clear();
         session.Replies.ReleaseHeldBy(this);
-        Restart(session);
+        UpdateLayout(session);
+        Read(session, Cut.IsNone ? session.Router.CoverageOf(Operation, Layout).Owners : _snapshot.Covered(session, Operation));
+        if (Outstanding == 0)
+        {
+            EndSnapshot(session);
+        }
     }
 
     private void SendTransaction(RespSession session)
@@ -196,11 +242,7 @@ internal abstract class DatabaseRead(ListingQuery query) : GatheredReply
 
     private void EndSnapshot(RespSession session)
     {
-        for (uint p = 0; !Cut.IsNone && p < session.Server.Gate.PartitionCount; p++)
-        {
-            session.Send(new Request { Operation = Operation.EndCut, Partition = new(p), Cut = Cut, Id = RequestId.Unheard });
-        }
-
-        Cut = default;
+        _snapshot.End(session);
+        _snapshot = default;
     }
 }

@@ -15,6 +15,8 @@ internal readonly struct CursorText(uint foundingLevel)
     // Lua writes numbers from here on with an exponent.
     private const double FirstWithExponent = 1e14;
 
+    private const long Limit = (long)Slot.Count << ScanCursor.HashBits;
+
     // The clients of an older cluster may hold unscaled positions, which can't be told from short cursors. Such a cluster therefore
     // keeps that scale, and makes the last two digits zero.
     private bool IsShort => foundingLevel >= FeatureLevels.NumberText;
@@ -24,7 +26,7 @@ internal readonly struct CursorText(uint foundingLevel)
     {
         long scale = IsShort ? ScanCursor.PageGap : 1;
         bool isValid = (IntegerText.TryParse(text, out long cursor) || TryParseExponent(text, out cursor))
-            && cursor >= 0 && cursor < PartitionCursor.Limit / scale;
+            && cursor >= 0 && cursor < Limit / scale;
         position = isValid ? cursor * scale : 0;
         return isValid;
     }
@@ -36,7 +38,7 @@ internal readonly struct CursorText(uint foundingLevel)
     {
         bool isValid = double.TryParse(
                 text, NumberStyles.AllowDecimalPoint | NumberStyles.AllowExponent, CultureInfo.InvariantCulture, out double number)
-            && number is >= FirstWithExponent and < PartitionCursor.Limit && double.IsInteger(number);
+            && number is >= FirstWithExponent and < Limit && double.IsInteger(number);
         cursor = isValid ? (long)number : 0;
         return isValid;
     }

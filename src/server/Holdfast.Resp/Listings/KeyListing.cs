@@ -12,7 +12,7 @@ namespace Holdfast.Resp.Listings;
 /// KEYS: every partition that it covers is listed page by page, keys only, within the range of the pattern's literal prefix. The keys that
 /// match are gathered, and refused when they are too many for one reply.
 /// </summary>
-internal sealed class KeyListing(ListingQuery query) : DatabaseRead(query)
+internal sealed class KeyListing(ListingQuery query, SlotLayout layout) : DatabaseRead(query, layout)
 {
     /// <summary>What is asked for at a time is little: it stands in the way of all that others ask.</summary>
     private const int PageKeys = 250;
@@ -24,24 +24,12 @@ internal sealed class KeyListing(ListingQuery query) : DatabaseRead(query)
 
     // The matches of each page, which count in the budget for replies.
     private readonly List<HeldReply> _pages = [];
-    private readonly Queue<int> _partitions = new();
-    private List<int> _covered = [];
+    private Queue<PartitionId> _partitions = new();
     private long _bytes;
     private int _count;
 
     /// <inheritdoc/>
     protected override Request Probe => DatabaseProbes.ForChanges(_start);
-
-    /// <summary>Asks some of the partitions for their first pages; the others follow.</summary>
-    public void Start(RespSession session, List<int> partitions)
-    {
-        _covered = partitions;
-        partitions.ForEach(_partitions.Enqueue);
-        for (int i = 0; i < PartitionsAtOnce; i++)
-        {
-            SendNext(session);
-        }
-    }
 
     /// <inheritdoc/>
     protected override void ReleaseRead(HeldReplies held)
@@ -53,12 +41,14 @@ internal sealed class KeyListing(ListingQuery query) : DatabaseRead(query)
     }
 
     /// <inheritdoc/>
-    protected override void Restart(RespSession session)
+    protected override void Read(RespSession session, IReadOnlyList<PartitionId> partitions)
     {
         _pages.Clear();
-        _partitions.Clear();
-        (_bytes, _count) = (0, 0);
-        Start(session, _covered);
+        (_partitions, _bytes, _count) = (new(partitions), 0, 0);
+        for (int i = 0; i < PartitionsAtOnce; i++)
+        {
+            SendNext(session);
+        }
     }
 
     /// <inheritdoc/>
@@ -87,7 +77,7 @@ internal sealed class KeyListing(ListingQuery query) : DatabaseRead(query)
         if (!Failed && (reply.Flags & ReplyFlags.More) != ReplyFlags.None)
         {
             Invariant.Require(!last.IsEmpty, "a page that is not the last holds a key");
-            SendPage(session, partition, last, afterStart: hasKeys);
+            SendPage(session, new PartitionId((uint)partition), last, afterStart: hasKeys);
         }
         else if (!Failed)
         {
@@ -117,25 +107,20 @@ internal sealed class KeyListing(ListingQuery query) : DatabaseRead(query)
 
     private void SendNext(RespSession session)
     {
-        if (_partitions.TryDequeue(out int partition))
+        if (_partitions.TryDequeue(out PartitionId partition))
         {
             SendPage(session, partition, _start, afterStart: false);
         }
     }
 
-    private void SendPage(RespSession session, int partition, ReadOnlySpan<byte> start, bool afterStart)
-    {
-        Outstanding++;
-        session.Send(new Request
+    private void SendPage(RespSession session, PartitionId partition, ReadOnlySpan<byte> start, bool afterStart) =>
+        SendTo(session, partition, new Request
         {
             Operation = Operation.List,
             Flags = afterStart ? RequestFlags.KeysOnly | RequestFlags.AfterStart : RequestFlags.KeysOnly,
-            Partition = new PartitionId((uint)partition),
             Argument = PageKeys,
             Key = start,
             Value = _end,
-            Id = RequestId.Of(Number, partition),
             Cut = Cut,
         });
-    }
 }

@@ -12,7 +12,7 @@ namespace Holdfast.Resp.Listings;
 /// RANDOMKEY: one of the keys behind a random place of a partition, which is drawn by how many keys each had lately. Where nothing is behind it,
 /// the search begins at the partition's start, and then goes on to the next partition.
 /// </summary>
-internal sealed class RandomKey(ListingQuery query, IReadOnlyList<int> partitions, RespServer server) : DatabaseRead(query)
+internal sealed class RandomKey(ListingQuery query, SlotLayout layout) : DatabaseRead(query, layout)
 {
     // Keys are as far apart as their hashes happen to be: one of several evens that out.
     private const int Choice = 16;
@@ -20,7 +20,7 @@ internal sealed class RandomKey(ListingQuery query, IReadOnlyList<int> partition
     // After a page without a key of the database, longer ones follow.
     private const int NextChoice = 1000;
 
-    private readonly int _all = server.Gate.PartitionCount;
+    private IReadOnlyList<PartitionId> _partitions = [];
     private int _index;
     private int _begun;
     private HeldReply? _key;
@@ -30,20 +30,6 @@ internal sealed class RandomKey(ListingQuery query, IReadOnlyList<int> partition
 
     /// <summary>Finding no key proves nothing, because a key may have moved behind the search.</summary>
     protected override bool IsCertain => _key is not null;
-
-    /// <summary>Draws a partition, and reads from a random position in it.</summary>
-    public void Start(RespSession session)
-    {
-        long[] keys = KeysLately();
-        long drawn = Random.Shared.NextInt64(keys.Sum());
-        for (drawn -= keys[0]; drawn >= 0; drawn -= keys[_index])
-        {
-            _index++;
-        }
-
-        int partition = partitions[_index];
-        Ask(session, Random.Shared.NextInt64(PartitionCursor.First(partition, _all), PartitionCursor.First(partition + 1, _all)), Choice);
-    }
 
     /// <inheritdoc/>
     protected override void ReleaseRead(HeldReplies held)
@@ -55,10 +41,22 @@ internal sealed class RandomKey(ListingQuery query, IReadOnlyList<int> partition
     }
 
     /// <inheritdoc/>
-    protected override void Restart(RespSession session)
+    protected override void Read(RespSession session, IReadOnlyList<PartitionId> partitions)
     {
-        (_key, _begun) = (null, 0);
-        SendNext(session, cursor: 0);
+        (_partitions, _key, _index, _begun) = (partitions, null, 0, 0);
+        if (partitions.Count == 0)
+        {
+            return;
+        }
+
+        long[] keys = KeysLately(session.Server.Cluster.Current.Partitions);
+        long drawn = Random.Shared.NextInt64(keys.Sum());
+        for (drawn -= keys[0]; drawn >= 0; drawn -= keys[_index])
+        {
+            _index++;
+        }
+
+        SendPage(session, partitions[_index].Value < Layout.Partitions ? DrawPosition(Layout.SlotsOf(partitions[_index])) : 0, Choice);
     }
 
     /// <inheritdoc/>
@@ -95,37 +93,46 @@ internal sealed class RandomKey(ListingQuery query, IReadOnlyList<int> partition
         }
     }
 
+    private static long DrawPosition(SlotSet slots)
+    {
+        long offset = Random.Shared.NextInt64((long)slots.Count << ScanCursor.HashBits);
+        foreach (SlotRange range in slots.Ranges)
+        {
+            long length = (long)range.Count << ScanCursor.HashBits;
+            if (offset < length)
+            {
+                return (long)ScanCursor.AtSlot(range.First).Value + offset;
+            }
+
+            offset -= length;
+        }
+
+        return 0;
+    }
+
     private void SendNext(RespSession session, long cursor)
     {
         if (cursor != 0)
         {
-            Ask(session, cursor, NextChoice);
+            SendPage(session, cursor, NextChoice);
         }
-        else if (_begun < partitions.Count)
+        else if (_begun < _partitions.Count)
         {
-            _index = _begun++ > 0 ? (_index + 1) % partitions.Count : _index;
-            Ask(session, PartitionCursor.First(partitions[_index], _all), Choice);
+            // A partition starts at its first slot.
+            _index = _begun++ > 0 ? (_index + 1) % _partitions.Count : _index;
+            SendPage(session, cursor: 0, Choice);
         }
     }
 
-    private void Ask(RespSession session, long cursor, int choice)
+    private void SendPage(RespSession session, long cursor, int choice) => SendTo(session, _partitions[_index], new Request
     {
-        Outstanding++;
-        session.Send(new Request
-        {
-            Operation = Operation.Scan,
-            Partition = new PartitionId((uint)partitions[_index]),
-            Argument = cursor,
-            Revision = new Revision((uint)choice | ((ulong)(uint)session.DatabaseArgument << 32)),
-            Id = RequestId.Of(Number, partitions[_index]),
-            Cut = Cut,
-        });
-    }
+        Operation = Operation.Scan,
+        Argument = cursor,
+        Revision = new Revision((uint)choice | ((ulong)(uint)session.DatabaseArgument << 32)),
+        Cut = Cut,
+    });
 
     // One more each, since a partition may have got its first key just now.
-    private long[] KeysLately()
-    {
-        IReadOnlyList<PartitionView> views = server.Cluster.Current.Partitions;
-        return [.. partitions.Select(partition => partition < views.Count ? views[partition].Keys + 1 : 1)];
-    }
+    private long[] KeysLately(IReadOnlyList<PartitionView> views) =>
+        [.. _partitions.Select(partition => (views.ElementAtOrDefault((int)partition.Value)?.Keys ?? 0) + 1)];
 }

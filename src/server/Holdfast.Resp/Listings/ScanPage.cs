@@ -6,10 +6,10 @@ using Holdfast.Resp.Replies;
 namespace Holdfast.Resp.Listings;
 
 /// <summary>
-/// One call of SCAN: a page from the cursor's partition, and on into the next partitions until it has looked at as many keys
-/// as were asked for, so that a small key space is not a page for each partition. It may answer with fewer keys, as Redis may.
+/// One call of SCAN: a page from the range of slots that the cursor is in, and from the next ranges until it has examined COUNT keys.
+/// A cursor names a slot and no partition, so it stays valid when slots move.
 /// </summary>
-internal sealed class ScanPage(byte[]? pattern, KeyType? type, int count, int partitions, int database) : GatheredReply
+internal sealed class ScanPage(byte[]? pattern, KeyType? type, int count, SlotLayout layout, int database) : PartitionedReply(layout)
 {
     /// <summary>What no key holds.</summary>
     public const KeyType NoType = (KeyType)byte.MaxValue;
@@ -27,20 +27,13 @@ internal sealed class ScanPage(byte[]? pattern, KeyType? type, int count, int pa
     /// <summary>Formats the cursor of the reply.</summary>
     public required CursorText Cursors { get; init; }
 
-    /// <summary>Asks for the page at a cursor.</summary>
+    private Slot NextSlot => new ScanCursor((ulong)_next).Slot;
+
+    /// <summary>Requests the page at a cursor.</summary>
     public void Start(RespSession session, long cursor)
     {
-        Outstanding++;
-        _steps++;
-        session.Send(new Request
-        {
-            Operation = Operation.Scan,
-            Partition = new PartitionId((uint)PartitionCursor.Partition(cursor, partitions)),
-            Argument = cursor,
-            Revision = new Revision((uint)(count - _seen) | ((ulong)(uint)session.DatabaseArgument << 32)),
-            Id = RequestId.Of(Number, PartitionCursor.Partition(cursor, partitions)),
-            Collections = type is null ? null : default(CollectionsAsked),
-        });
+        _next = cursor;
+        SendPage(session);
     }
 
     /// <inheritdoc/>
@@ -55,6 +48,7 @@ internal sealed class ScanPage(byte[]? pattern, KeyType? type, int count, int pa
     /// <inheritdoc/>
     protected override bool Take(RespSession session, int part, in Reply reply)
     {
+        _steps++;
         ReadOnlySpan<byte> page = reply.Payload;
         while (PageItem.TryRead(ref page, out PageItem item))
         {
@@ -68,12 +62,11 @@ internal sealed class ScanPage(byte[]? pattern, KeyType? type, int count, int pa
             }
         }
 
-        _next = reply.Number;
-        if (_next == 0 && session.Router.NextCovered(part + 1, Operation.Scan) is >= 0 and int next)
-        {
-            _next = PartitionCursor.First(next, partitions);
-        }
-
+        // After the end of a range, the reply's cursor skips to the partition's next one.
+        Slot last = Layout.SlotsOf(new PartitionId((uint)part)).RangeFrom(NextSlot)!.Value.Last;
+        _next = reply.Number != 0 && (ulong)reply.Number < ScanCursor.AfterSlot(last).Value
+            ? reply.Number
+            : session.Router.CoverageOf(Operation.Scan, Layout).FirstPositionFrom(last.Value + 1) ?? 0;
         return false;
     }
 
@@ -82,9 +75,12 @@ internal sealed class ScanPage(byte[]? pattern, KeyType? type, int count, int pa
     {
         if (_next != 0 && _seen < count && _bytes < Limits.PageBytes && _steps < MaxSteps)
         {
-            Start(session, _next);
+            SendPage(session);
         }
     }
+
+    /// <inheritdoc/>
+    protected override void Repeat(RespSession session) => SendPage(session);
 
     /// <inheritdoc/>
     protected override void WriteResult(RespWriter writer)
@@ -97,4 +93,12 @@ internal sealed class ScanPage(byte[]? pattern, KeyType? type, int count, int pa
             writer.Bulk(key.Bytes);
         }
     }
+
+    private void SendPage(RespSession session) => SendTo(session, Layout.PartitionOf(NextSlot), new Request
+    {
+        Operation = Operation.Scan,
+        Argument = _next,
+        Revision = new Revision((uint)(count - _seen) | ((ulong)(uint)session.DatabaseArgument << 32)),
+        Collections = type is null ? null : default(CollectionsAsked),
+    });
 }

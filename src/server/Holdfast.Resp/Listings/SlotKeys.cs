@@ -9,14 +9,15 @@ namespace Holdfast.Resp.Listings;
 /// The keys of one slot, page by page from the place in the scan's order where the slot begins: CLUSTER GETKEYSINSLOT, and
 /// CLUSTER COUNTKEYSINSLOT, which counts them.
 /// </summary>
-internal sealed class SlotKeys(IRouteMap routes, int slot, long max, long maxBytes, bool countOnly) : GatheredReply
+internal sealed class SlotKeys(IRouteMap routes, SlotLayout layout, Slot slot, long max, long maxBytes, bool countOnly)
+    : PartitionedReply(layout)
 {
     private const int PageKeys = 1000;
 
     private readonly List<HeldReply> _keys = [];
     private long _count;
     private long _bytes;
-    private long _next = PartitionCursor.AtSlot(slot);
+    private long _next = (long)ScanCursor.AtSlot(slot).Value;
 
     /// <summary>Asks for the first page.</summary>
     public void Start(RespSession session) => SendPage(session);
@@ -37,14 +38,14 @@ internal sealed class SlotKeys(IRouteMap routes, int slot, long max, long maxByt
         while (!Failed && _count < max && PageItem.TryRead(ref page, out PageItem item))
         {
             ReadOnlySpan<byte> name = item.Key.SequenceEqual(KeyDatabase.EmptyKey) ? [] : item.Key;
-            if (routes.SlotOf(item.Key) == slot && session.MayRead(name))
+            if (routes.SlotOf(item.Key) == slot.Value && session.MayRead(name))
             {
                 Keep(session, name);
             }
         }
 
         // A cursor of zero is the partition's end; one of another slot is beyond this slot's.
-        _next = reply.Number != 0 && PartitionCursor.Slot(reply.Number) == slot ? reply.Number : 0;
+        _next = reply.Number != 0 && new ScanCursor((ulong)reply.Number).Slot == slot ? reply.Number : 0;
         return false;
     }
 
@@ -56,6 +57,9 @@ internal sealed class SlotKeys(IRouteMap routes, int slot, long max, long maxByt
             SendPage(session);
         }
     }
+
+    /// <inheritdoc/>
+    protected override void Repeat(RespSession session) => SendPage(session);
 
     /// <inheritdoc/>
     protected override void WriteResult(RespWriter writer)
@@ -93,14 +97,7 @@ internal sealed class SlotKeys(IRouteMap routes, int slot, long max, long maxByt
 
     private void SendPage(RespSession session)
     {
-        Outstanding++;
-        session.Send(new Request
-        {
-            Operation = Operation.Scan,
-            Partition = routes.PartitionOf(slot),
-            Argument = _next,
-            Revision = new Revision((ulong)Math.Min(PageKeys, max - _count)),
-            Id = RequestId.Of(Number, 0),
-        });
+        var keys = new Revision((ulong)Math.Min(PageKeys, max - _count));
+        SendTo(session, Layout.PartitionOf(slot), new Request { Operation = Operation.Scan, Argument = _next, Revision = keys });
     }
 }

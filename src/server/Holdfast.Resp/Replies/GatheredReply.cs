@@ -1,5 +1,6 @@
-using Holdfast.Access;
+using System.Buffers;
 using System.Text;
+using Holdfast.Access;
 using Holdfast.Api;
 using Holdfast.Resp.Commands;
 using Holdfast.Resp.Protocol;
@@ -12,6 +13,9 @@ namespace Holdfast.Resp.Replies;
 /// </summary>
 internal abstract class GatheredReply
 {
+    /// <summary>How long to wait after <see cref="FaultCode.Moved"/> for this node to hear of the move.</summary>
+    protected const int MovedRetryMs = 20;
+
     private byte[]? _error;
     private Outcome _errorOutcome;
     private bool _applied;
@@ -33,7 +37,7 @@ internal abstract class GatheredReply
     public ReadOnlySpan<byte> Error => _error;
 
     /// <summary>Takes the reply to one request; the requests that follow from it go to the session.</summary>
-    public void OnReply(RespSession session, int part, in Reply reply)
+    public virtual void OnReply(RespSession session, int part, in Reply reply)
     {
         Outstanding--;
         if (reply.Fault == FaultCode.None || IsResult(reply.Fault))
@@ -103,6 +107,14 @@ internal abstract class GatheredReply
 
     /// <summary>Writes the reply of a command that did not fail.</summary>
     protected abstract void WriteResult(RespWriter writer);
+
+    /// <summary>Sends the command an empty reply after a delay. Only connections have timers.</summary>
+    protected void ReplyLater(RespSession session, int part, int delayMs)
+    {
+        var timer = new ArrayBufferWriter<byte>();
+        new Reply { Id = RequestId.Of(Number, part), Outcome = Outcome.Done }.Write(timer);
+        session.Context.Output.PostAfter(delayMs, () => session.OnReplies(timer.WrittenSpan));
+    }
 
     /// <summary>Makes the command fail for a reason of its own; <paramref name="error"/> begins with its code.</summary>
     protected void Fail(ReadOnlySpan<byte> error) => _error ??= error.ToArray();

@@ -11,6 +11,9 @@ internal static class RequestId
     /// <summary>The id of requests whose reply nobody needs.</summary>
     public const ulong Unheard = ulong.MaxValue;
 
+    /// <summary>The part of a reply that a timer sends.</summary>
+    public const int TimerPart = (int)PartMask;
+
     /// <summary>The id of one request of a command.</summary>
     public static ulong Of(ulong command, int part)
     {

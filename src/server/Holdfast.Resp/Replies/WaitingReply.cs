@@ -174,6 +174,12 @@ internal abstract class WaitingReply(IReadOnlyList<byte[]> keys, User user) : Ga
             _asked[key] = true;
             session.Send(new Request { Operation = Operation.Measure, Key = keys[key], Id = RequestId.Of(Number, keys.Count + key) }, mayBeStale: false);
         }
+        else if (reply.Fault == FaultCode.Moved)
+        {
+            // The timer's reply is like a wake-up without a turn, after which it waits at the key's new partition.
+            _asked[key] = true;
+            ReplyLater(session, key, MovedRetryMs);
+        }
         else if (reply.Fault is not (FaultCode.None or FaultCode.Timeout))
         {
             FailBy(session, reply);
@@ -208,7 +214,7 @@ internal abstract class WaitingReply(IReadOnlyList<byte[]> keys, User user) : Ga
     private void TakeLeader(RespSession session, int key, in Reply reply)
     {
         _asked[key] = false;
-        if (IsWaiting && reply.Fault == FaultCode.None)
+        if (IsWaiting && reply.Fault is (FaultCode.None or FaultCode.Moved))
         {
             Await(session);
         }

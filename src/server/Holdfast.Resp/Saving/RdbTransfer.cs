@@ -5,6 +5,7 @@ using Holdfast.Api;
 using Holdfast.Buffers;
 using Holdfast.Primitives;
 using Holdfast.Redis;
+using Holdfast.Resp.Databases;
 using Holdfast.Resp.Protocol;
 using Holdfast.Resp.Replies;
 
@@ -30,7 +31,7 @@ internal sealed class RdbTransfer(bool withKeys, bool isFramed) : GatheredReply
 
     private readonly Queue<Place> _waiting = new();
     private Place _place;
-    private TransactionId _cut;
+    private ReadSnapshot _snapshot;
     private RdbFileWriter? _file;
     private byte[] _mark = [];
     private long _keepAliveDueMs;
@@ -74,14 +75,8 @@ internal sealed class RdbTransfer(bool withKeys, bool isFramed) : GatheredReply
     /// <summary>Lets the partitions drop the snapshot.</summary>
     public void Stop(RespSession session)
     {
-        for (uint partition = 0; !_cut.IsNone && partition < session.Server.Gate.PartitionCount; partition++)
-        {
-            session.Send(
-                new Request { Operation = Operation.EndCut, Partition = new PartitionId(partition), Cut = _cut, Id = RequestId.Unheard },
-                mayBeStale: false);
-        }
-
-        (_cut, _isPaused, _isOver) = (default, false, true);
+        _snapshot.End(session);
+        (_snapshot, _isPaused, _isOver) = (default, false, true);
     }
 
     /// <inheritdoc/>
@@ -97,7 +92,7 @@ internal sealed class RdbTransfer(bool withKeys, bool isFramed) : GatheredReply
         }
         else if (part == CutRequest)
         {
-            Begin(session, TransactionId.Read(reply.Payload));
+            Begin(session, ReadSnapshot.Of(reply, session.Layout));
         }
         else if (part == TypeRequest)
         {
@@ -125,9 +120,9 @@ internal sealed class RdbTransfer(bool withKeys, bool isFramed) : GatheredReply
         // The file was written as it was read.
     }
 
-    private void Begin(RespSession session, TransactionId cut)
+    private void Begin(RespSession session, ReadSnapshot snapshot)
     {
-        _cut = cut;
+        _snapshot = snapshot;
         _file = new RdbFileWriter(session.Server.Functions.Current.Source.All.Select(library => library.Text));
         if (isFramed)
         {
@@ -136,9 +131,9 @@ internal sealed class RdbTransfer(bool withKeys, bool isFramed) : GatheredReply
             session.Context.Output.Writer.Write([.. "$EOF:"u8, .. _mark, .. "\r\n"u8]);
         }
 
-        foreach (int partition in withKeys ? session.Covered(Operation.List) : [])
+        foreach (PartitionId partition in withKeys ? snapshot.Covered(session, Operation.List) : [])
         {
-            _waiting.Enqueue(new Place(new PartitionId((uint)partition), []));
+            _waiting.Enqueue(new Place(partition, []));
         }
 
         NextPartition(session);
@@ -307,9 +302,8 @@ internal sealed class RdbTransfer(bool withKeys, bool isFramed) : GatheredReply
         _keepAliveDueMs = session.Context.NowMs + KeepAliveMs;
         foreach (Place place in _waiting.Append(_place))
         {
-            session.Send(
-                new Request { Operation = Operation.Count, Partition = place.Partition, Cut = _cut, Id = RequestId.Unheard },
-                mayBeStale: false);
+            var count = new Request { Operation = Operation.Count, Partition = place.Partition, Cut = _snapshot.Id };
+            session.Send(count with { SlotVersion = ReadSnapshot.SlotVersionFor(session), Id = RequestId.Unheard }, mayBeStale: false);
         }
     }
 
@@ -333,7 +327,8 @@ internal sealed class RdbTransfer(bool withKeys, bool isFramed) : GatheredReply
             Partition = _place.Partition,
             Key = _place.Key,
             Argument = maxKeys,
-            Cut = _cut,
+            Cut = _snapshot.Id,
+            SlotVersion = ReadSnapshot.SlotVersionFor(session),
             Collections = new CollectionsAsked(WithElements: true, _place.From, _place.Revision) { KnowsDocuments = true },
             Id = RequestId.Of(Number, part),
         },

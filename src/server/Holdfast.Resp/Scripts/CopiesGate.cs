@@ -1,6 +1,7 @@
 using System.Buffers;
 using Holdfast.Api;
 using Holdfast.Buffers;
+using Holdfast.Primitives;
 using Holdfast.Resp.PubSub;
 using Holdfast.Resp.Replies;
 
@@ -9,6 +10,8 @@ namespace Holdfast.Resp.Scripts;
 /// <summary>The way of a script's commands to the copies of its keys: they are answered at once, and given out by <see cref="Deliver"/>.</summary>
 internal sealed class CopiesGate(IRequestGate store) : IRequestGate, IRequestSession
 {
+    private static readonly SlotLayout OnePartition = new(1);
+
     private ChunkedBuffer _replies = new();
     private ChunkedBuffer _delivered = new();
     private IReplySink? _sink;
@@ -24,6 +27,9 @@ internal sealed class CopiesGate(IRequestGate store) : IRequestGate, IRequestSes
 
     /// <inheritdoc/>
     public int PartitionCount => 1;
+
+    /// <inheritdoc/>
+    public SlotLayout? Layout => OnePartition;
 
     /// <inheritdoc/>
     public int MaxValueBytes => store.MaxValueBytes;

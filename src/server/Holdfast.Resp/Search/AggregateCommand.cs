@@ -42,7 +42,7 @@ internal sealed class AggregateCommand(RespSession session, byte[][] arguments) 
     private Wait Begin(IndexDefinition definition, out HitMerge? merge, out (int? Rows, int IdleMs) cursor)
     {
         var query = new AggregateQuery(definition, Query);
-        (merge, cursor) = (query.IsMerged ? new HitMerge(query.Search, Partitions) : null, (query.CursorRows, query.IdleMs));
+        (merge, cursor) = (query.IsMerged ? new HitMerge(query.Search, SlotCounts) : null, (query.CursorRows, query.IdleMs));
         Request = Request with { AddsAllFields = query.NeedsAllFields };
         return Prepare(query.Search, query.NeedsStatistics);
     }

@@ -111,7 +111,7 @@ internal sealed class CatalogCommand(RespSession session, byte[][] arguments, Ca
         var someKeys = new IndexRequest(IndexResult.AnyHits, Catalog.Id, index)
         {
             Arguments = [[.. "*"u8], [.. "NOCONTENT"u8]],
-            Take = Math.Max(1, DeletedKeysPerStep / Partitions),
+            Take = Math.Max(1, DeletedKeysPerStep / Layout.Owners.Count),
         };
         for (bool hasMore = deletesKeys; hasMore;)
         {

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Runtime.InteropServices;
 using Holdfast.Api;
 using Holdfast.Buffers;
+using Holdfast.Primitives;
 using Holdfast.Resp.Protocol;
 using Holdfast.Resp.Replies;
 using Holdfast.Search;
@@ -16,9 +17,9 @@ internal readonly record struct Wait(IEnumerable<Wait>? Steps)
 
 /// <summary>
 /// A search command, written as a sequence of steps. It starts with the catalog that its engine has cached. If that may be the cause of a
-/// failure, it reads the catalog and starts again. Later commands of the connection wait for it.
+/// failure, it reads the catalog and starts again. It also starts again if slots have moved. Later commands of the connection wait for it.
 /// </summary>
-internal abstract class IndexCommand : GatheredReply
+internal abstract class IndexCommand : PartitionedReply
 {
     // When clients change the catalog concurrently, one succeeds in each attempt.
     private const int MaxAttempts = 512;
@@ -41,10 +42,13 @@ internal abstract class IndexCommand : GatheredReply
     private bool _hasResult;
     private bool _isFresh;
     private bool _isOutdated;
+    private bool _readsCatalog;
+    private uint _refreshedVersion;
     private int _attempts;
     private int _unchangedReads;
 
     protected IndexCommand(RespSession session, byte[][] arguments)
+        : base(session.Layout)
     {
         (Session, Arguments, Number, IsWrite) = (session, arguments, session.NextNumber, session.Replies.Spec!.IsWrite);
         (Rights, Catalog, IsResp3) = (new IndexRights(session), session.Server.Indexes, session.Client.Resp3);
@@ -59,7 +63,8 @@ internal abstract class IndexCommand : GatheredReply
 
     protected IndexCatalog Catalog { get; private set; }
 
-    protected int Partitions => Session.Server.Gate.PartitionCount;
+    /// <summary>The number of slots of each partition that has some. Requests and results are numbered in this order.</summary>
+    protected int[] SlotCounts => [.. Layout.Owners.Select(owner => Layout.SlotsOf(owner).Count)];
 
     protected bool IsResp3 { get; }
 
@@ -101,11 +106,11 @@ internal abstract class IndexCommand : GatheredReply
         return index;
     }
 
-    /// <summary>Sends a request, with a handler for its payload if it is a search.</summary>
-    protected void Send(Request request, Action<byte[]>? onResult = null)
+    /// <summary>Sends a write.</summary>
+    protected void Send(Request request)
     {
-        request.Id = Expect(onResult);
-        Session.Send(request, mayBeStale: false);
+        request.Id = Expect();
+        Session.Send(request);
     }
 
     protected Wait SendToAll(IndexRequest request, Action<byte[]> onResult) =>
@@ -117,9 +122,11 @@ internal abstract class IndexCommand : GatheredReply
     /// <summary>Replaces the catalog in all partitions.</summary>
     protected Wait Store(IndexCatalog next)
     {
+        // Nothing that was read depends on the layout, and an old one would fail.
+        UpdateLayout(Session);
         Send(Session.Server.Routes is { } routes
-            ? CatalogRequests.Replace(Catalog, next, Partitions, key => routes.PartitionOf(routes.SlotOf(key)).Value)
-            : CatalogRequests.Replace(Catalog, next, partitions: 1, static _ => 0));
+            ? CatalogRequests.Replace(Catalog, next, Layout, key => new Slot((ushort)routes.SlotOf(key)))
+            : CatalogRequests.Replace(Catalog, next, new SlotLayout(1), static _ => default));
         return Wait.ForReplies;
     }
 
@@ -169,7 +176,7 @@ internal abstract class IndexCommand : GatheredReply
     {
         Action<byte[]>? onResult = _handlers[part];
         _isOutdated |= reply.Fault != FaultCode.None || (onResult is not null && (reply.Flags & ReplyFlags.Found) == ReplyFlags.None);
-        if (onResult is not null && !_isOutdated && !Failed)
+        if (onResult is not null && !_isOutdated && !HasMoved && !Failed)
         {
             TakeResult(reply.Payload, onResult);
         }
@@ -180,7 +187,7 @@ internal abstract class IndexCommand : GatheredReply
     /// <inheritdoc/>
     protected override void Continue(RespSession session)
     {
-        while (Outstanding == 0 && !Failed && _steps.Count > 0)
+        while (Outstanding == 0 && !HasMoved && !Failed && _steps.Count > 0)
         {
             _handlers.Clear();
             try
@@ -199,6 +206,17 @@ internal abstract class IndexCommand : GatheredReply
     }
 
     /// <inheritdoc/>
+    protected override void Repeat(RespSession session)
+    {
+        if (!_isOutdated)
+        {
+            Reset(_readsCatalog ? Refresh(expectsChange: false) : Run());
+        }
+
+        Continue(session);
+    }
+
+    /// <inheritdoc/>
     protected override void WriteResult(RespWriter writer) => writer.Encoded(_reply);
 
     private static int MemoryOf(byte[][] arguments) => arguments.Sum(static argument => BytesPerArgument + argument.Length);
@@ -207,7 +225,7 @@ internal abstract class IndexCommand : GatheredReply
     private IEnumerable<Wait> SendInRounds(Func<int, IndexRequest?> requestOf, Action<int, byte[]> onResult)
     {
         BudgetShare share = Session.Server.Budget.QueryCopies;
-        int[] partitions = [.. Enumerable.Range(0, Partitions).Where(partition => requestOf(partition) is not null)];
+        int[] partitions = [.. Enumerable.Range(0, Layout.Owners.Count).Where(partition => requestOf(partition) is not null)];
         IndexRequest first = requestOf(partitions[0])!;
         byte[] prefix = Catalog.Entries[first.Index].Definition.CommonPrefix;
         long bytes = RequestCopies * (prefix.Length + MemoryOf(first.Arguments) + first.Statistics.Bytes);
@@ -232,10 +250,15 @@ internal abstract class IndexCommand : GatheredReply
         {
             IndexRequest request = requestOf(partition)!;
             last = request == last.Request ? last : (request, request.Encode());
-            Send(
-                new Request { Operation = Operation.Search, Partition = new((uint)partition), Key = prefix, Value = last.Encoded },
-                result => onResult(partition, result));
+            var search = new Request { Operation = Operation.Search, Key = prefix, Value = last.Encoded };
+            SendSearch(Layout.Owners[partition], search, result => onResult(partition, result));
         }
+    }
+
+    private void SendSearch(PartitionId partition, Request search, Action<byte[]> onResult)
+    {
+        _handlers.Add(onResult);
+        SendTo(Session, partition, search, part: _handlers.Count - 1);
     }
 
     private Wait WaitFor(Reservation memory, long bytes)
@@ -252,7 +275,7 @@ internal abstract class IndexCommand : GatheredReply
     private Action ExpectResumption()
     {
         var reply = new ArrayBufferWriter<byte>();
-        new Reply { Id = Expect(onResult: null) }.Write(reply);
+        new Reply { Id = Expect() }.Write(reply);
         return () => Session.OnReplies(reply.WrittenSpan);
     }
 
@@ -262,10 +285,10 @@ internal abstract class IndexCommand : GatheredReply
         _copies?.Dispose();
     }
 
-    private ulong Expect(Action<byte[]>? onResult)
+    private ulong Expect()
     {
         Outstanding++;
-        _handlers.Add(onResult);
+        _handlers.Add(null);
         return RequestId.Of(Number, _handlers.Count - 1);
     }
 
@@ -315,29 +338,37 @@ internal abstract class IndexCommand : GatheredReply
 
     private void Restart()
     {
-        _steps.Clear();
-        _steps.Push(Refresh(expectsChange: _isOutdated && _isFresh).GetEnumerator());
-        _reply.Clear();
-        _memory?.Add(-_memory.Bytes);
-        _copies?.Add(-_copies.Bytes);
-        (_isOutdated, _hasResult, _keepsResults, GatheredBytes) = (false, false, false, 0);
+        Reset(Refresh(expectsChange: _isOutdated && _isFresh));
         if (++_attempts == MaxAttempts)
         {
             Fail("TRYAGAIN not-applied: the index definitions keep changing");
         }
     }
 
+    private void Reset(IEnumerable<Wait> steps)
+    {
+        _steps.Clear();
+        _steps.Push(steps.GetEnumerator());
+        _reply.Clear();
+        _memory?.Add(-_memory.Bytes);
+        _copies?.Add(-_copies.Bytes);
+        (_isOutdated, _hasResult, _keepsResults, GatheredBytes) = (false, false, false, 0);
+    }
+
     private IEnumerable<Wait> Refresh(bool expectsChange)
     {
         IndexCatalog previous = Catalog;
-        _isFresh = true;
-        Send(CatalogRequests.Read, encoded =>
+        (_isFresh, _readsCatalog) = (true, true);
+        UpdateLayout(Session);
+        Request read = CatalogRequests.Read(Layout);
+        SendSearch(read.Partition, read, encoded =>
             Catalog = encoded.AsSpan().SequenceEqual(previous.Encoded) ? previous : IndexCatalog.Read(encoded)!);
         yield return Wait.ForReplies;
-        Session.Server.Indexes = Catalog;
+        (Session.Server.Indexes, _readsCatalog) = (Catalog, false);
 
         // On the cluster port, FLUSHALL removes only the copies in one node's partitions.
-        _unchangedReads = expectsChange && Catalog == previous ? _unchangedReads + 1 : 0;
+        _unchangedReads = expectsChange && Catalog == previous && Layout.Version == _refreshedVersion ? _unchangedReads + 1 : 0;
+        _refreshedVersion = Layout.Version;
         if (_unchangedReads == MaxUnchangedReads)
         {
             throw new SearchException("ERR a flush has reached only some nodes; flush the others, or drop the index and create it again");

@@ -9,6 +9,9 @@ internal abstract class QueryCommand(RespSession session, byte[][] arguments) : 
 {
     private readonly string _dialect = session.Server.SearchDialect.Value;
 
+    // They don't depend on where the keys are. Keeping them lets a query end between two moves even if both its rounds don't fit there.
+    private (IndexCatalog Catalog, TermStatistics Counts)? _statistics;
+
     /// <summary>The query and its options. The default dialect comes first, so that the client's overrides it.</summary>
     protected byte[][] Query => _dialect == DialectSetting.Default
         ? Arguments[1..]
@@ -28,9 +31,7 @@ internal abstract class QueryCommand(RespSession session, byte[][] arguments) : 
     protected Wait Prepare(SearchQuery query, bool isScored)
     {
         Request = Request with { Arguments = query.Arguments };
-        return !isScored ? Wait.ForReplies : SendToAll(
-            Request with { Result = IndexResult.Statistics },
-            counts => Request = Request with { Statistics = Request.Statistics.Add(TermStatistics.Read(counts)) });
+        return isScored ? new Wait(AddStatistics()) : Wait.ForReplies;
     }
 
     /// <summary>Requests pages until the merge has its hits.</summary>
@@ -43,5 +44,17 @@ internal abstract class QueryCommand(RespSession session, byte[][] arguments) : 
                 (partition, page) => merge.Add(partition, new HitPage(page)));
             yield return Compute(GatheredBytes, merge.Merge);
         }
+    }
+
+    private IEnumerable<Wait> AddStatistics()
+    {
+        if (_statistics?.Catalog != Catalog)
+        {
+            TermStatistics sum = Request.Statistics;
+            yield return SendToAll(Request with { Result = IndexResult.Statistics }, counts => sum = sum.Add(TermStatistics.Read(counts)));
+            _statistics = (Catalog, sum);
+        }
+
+        Request = Request with { Statistics = _statistics!.Value.Counts };
     }
 }

@@ -20,7 +20,7 @@ internal sealed class SearchCommand(RespSession session, byte[][] arguments) : Q
     private Wait Begin(out HitMerge merge)
     {
         var query = new SearchQuery(OpenIndex(), Query);
-        merge = new HitMerge(query, Partitions);
+        merge = new HitMerge(query, SlotCounts);
         return Prepare(query, query.NeedsStatistics);
     }
 

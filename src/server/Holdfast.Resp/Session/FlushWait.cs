@@ -30,7 +30,9 @@ internal sealed class FlushWait(RespSession session)
             return IsWaiting;
         }
 
-        int first = session.Router.NextCovered(0, Operation.Flush);
+        int first = session.Server.Gate.Layout is { } layout && session.Router.CoverageOf(Operation.Flush, layout).Owners is [var owner, ..]
+            ? (int)owner.Value
+            : -1;
         int[] numbers = [.. Enumerable.Range(0, KeyDatabase.Count).Where(database => (databases & (1 << database)) != 0)];
         Task release = first < 0 ? Task.CompletedTask : gate(numbers, session.IsCluster ? first : null);
         if (release.IsCompleted)

@@ -3,6 +3,7 @@ using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Resp.Cluster;
 using Holdfast.Resp.Commands;
+using Holdfast.Resp.Listings;
 using Holdfast.Resp.Protocol;
 using Holdfast.Resp.Replies;
 using Holdfast.Resp.Transactions;
@@ -26,9 +27,10 @@ internal sealed class KeyRouter(SessionContext context, ReplyQueue replies)
     /// <summary>The partition of a command's keys; null if they are in several, or might be.</summary>
     public PartitionId? PartitionOf(CommandSpec spec, in RespCommand command)
     {
-        if (context.Server.Gate.PartitionCount <= 1)
+        SlotLayout? layout = context.Server.Gate.Layout;
+        if (layout is not { OnlyOwner: null })
         {
-            return default(PartitionId);
+            return layout?.OnlyOwner ?? default;
         }
 
         if (context.Server.Routes is not { } routes)
@@ -49,23 +51,12 @@ internal sealed class KeyRouter(SessionContext context, ReplyQueue replies)
         return partition;
     }
 
-    /// <summary>
-    /// The first partition at or after <paramref name="from"/> that an operation on all keys covers, or -1. On the cluster port each node
-    /// covers only some, and the client combines the results.
-    /// </summary>
-    public int NextCovered(int from, Operation operation)
-    {
-        int count = context.Server.Gate.PartitionCount;
-        for (int p = from; p < count; p++)
-        {
-            if (!IsCluster || Covers(new PartitionId((uint)p), operation, context.Server.Routes!))
-            {
-                return p;
-            }
-        }
+    /// <summary>Whether keys are in several partitions, or might be.</summary>
+    public bool AreSpread(IReadOnlyList<byte[]> keys) => keys.Count > 1 && context.Server.Gate.Layout is { OnlyOwner: null }
+        && (context.Server.Routes is not { } routes || keys.Select(key => routes.PartitionOf(routes.SlotOf(key))).Distinct().Skip(1).Any());
 
-        return -1;
-    }
+    /// <summary>The partitions that an operation on all keys covers.</summary>
+    public Coverage CoverageOf(Operation operation, SlotLayout layout) => new(layout, IsCluster ? context.Server.Routes : null, operation);
 
     /// <summary>Whether the leader of a key's partition is known.</summary>
     public bool HasLeader(ReadOnlySpan<byte> key) =>
@@ -96,14 +87,6 @@ internal sealed class KeyRouter(SessionContext context, ReplyQueue replies)
         return IsAvailable() && (!spec.Keys.AreKeys || spec.RunsScript || AreValid(keys, command))
             && IsServedHere(spec, keys, command, transaction);
     }
-
-    // While a leader moves, a scan may get a key from two nodes but must not miss it. A write also covers partitions without a leader:
-    // otherwise every node would skip them.
-    private static bool Covers(PartitionId partition, Operation operation, IRouteMap routes) => operation switch
-    {
-        Operation.Scan or Operation.List => routes.HasLedLately(partition),
-        _ => routes.LeaderOf(partition) is { } leader ? leader == routes.Self : operation.IsWrite(),
-    };
 
     private static bool AreInSlot(int slot, KeyArguments keys, in RespCommand command, IRouteMap routes)
     {

@@ -122,6 +122,9 @@ public sealed partial class RespSession : IClientSink, IBudgetedSink, IDisposabl
     /// <inheritdoc cref="SessionContext.Server"/>
     internal RespServer Server => Context.Server;
 
+    /// <summary>The current owners of the slots. Only commands on data may use it: they are refused until it is known.</summary>
+    internal SlotLayout Layout => Server.Gate.Layout ?? throw Invariant.Unreachable("commands on data run once the partitions are known");
+
     /// <inheritdoc cref="SessionAccess.Login"/>
     internal Login Login => Access.Login;
 
@@ -259,18 +262,6 @@ public sealed partial class RespSession : IClientSink, IBudgetedSink, IDisposabl
 
     /// <inheritdoc cref="SessionAccess.MayRead"/>
     internal bool MayRead(ReadOnlySpan<byte> key) => Access.MayRead(key);
-
-    /// <summary>All partitions that an operation on all keys covers.</summary>
-    internal List<int> Covered(Operation operation)
-    {
-        List<int> covered = [];
-        for (int p = Router.NextCovered(0, operation); p >= 0; p = Router.NextCovered(p + 1, operation))
-        {
-            covered.Add(p);
-        }
-
-        return covered;
-    }
 
     private void BeginInput()
     {

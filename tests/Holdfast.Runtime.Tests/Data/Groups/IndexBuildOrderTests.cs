@@ -27,7 +27,7 @@ public sealed class IndexBuildOrderTests
         cluster.Nodes.ToList().ForEach(static node => node.TakesOneTurn = true);
         byte[][] schema = Array.ConvertAll(["SCHEMA", "text", "TEXT"], Encoding.ASCII.GetBytes);
         var catalog = IndexCatalog.Of([new CatalogEntry([1], schema, aliases: [])]);
-        Request create = CatalogRequests.Replace(IndexCatalog.Empty, catalog, Partitions, PartitionOf);
+        Request create = CatalogRequests.Replace(IndexCatalog.Empty, catalog, new SlotLayout(Partitions), static key => SlotHash.Of(key));
         Assert.Equal(FaultCode.None, client.Exchange(0, Fakes.Requests.Encode(create)).Fault);
 
         cluster.Until(() => replicas.Where(static replica => replica.IsLeader).All(IsBuilt));
@@ -35,8 +35,6 @@ public sealed class IndexBuildOrderTests
         Assert.DoesNotContain(replicas, static replica => !replica.IsLeader && IsBuilt(replica));
         cluster.Until(() => replicas.All(IsBuilt));
     }
-
-    private static uint PartitionOf(byte[] key) => new SlotLayout(Partitions).PartitionOf(SlotHash.Of(key)).Value;
 
     private static bool IsBuilt(PartitionReplica replica) => replica.Machine.State.Indexes is { IsBuilding: false, UsedBytes: > 0 };
 }

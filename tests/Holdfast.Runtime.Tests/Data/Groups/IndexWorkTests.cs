@@ -29,7 +29,7 @@ public sealed class IndexWorkTests : IDisposable
         }
 
         _cluster.Nodes.ToList().ForEach(static node => node.TakesOneTurn = true);
-        Request create = CatalogRequests.Replace(IndexCatalog.Empty, Catalog, partitions: 1, static _ => 0);
+        Request create = CatalogRequests.Replace(IndexCatalog.Empty, Catalog, new SlotLayout(1), static _ => default);
         Assert.Equal(FaultCode.None, _client.Exchange(_leader, Fakes.Requests.Encode(create)).Fault);
     }
 

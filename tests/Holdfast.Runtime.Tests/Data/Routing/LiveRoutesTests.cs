@@ -35,6 +35,22 @@ public sealed class LiveRoutesTests : IDisposable
         Assert.Equal([next.Node.Value], WhoLedLately());
     }
 
+    [Fact]
+    public void A_node_has_led_lately_the_partition_to_which_its_slots_have_moved()
+    {
+        using var scene = ResizeScene.Formed(nodes: 3, partitions: 2);
+        TestCluster cluster = scene.Cluster;
+        cluster.Until(() => cluster.LeaderOf(0) is { } one && cluster.LeaderOf(1) is { } other && one != other);
+        uint[] leaders = [cluster.LeaderOf(0)!.Value, cluster.LeaderOf(1)!.Value];
+        foreach (PartitionReplica replica in scene.ReplicasOf(Partition).Concat(scene.ReplicasOf(new PartitionId(1))))
+        {
+            replica.LedUntilMicros -= HourMicros;
+        }
+
+        scene.Resize(1);
+        Assert.Equal(leaders.Order(), new[] { 0u, 1u, 2u }.Where(id => cluster[id].Engine.Routes.HasLedLately(Partition)));
+    }
+
     private uint[] WhoLedLately() => [.. new[] { 0u, 1u, 2u }.Where(id => _cluster[id].Engine.Routes.HasLedLately(Partition))];
 
     private Replica ReplicaOn(uint node) => _cluster[node].Engine.FindReplica(Partition.Group)!;

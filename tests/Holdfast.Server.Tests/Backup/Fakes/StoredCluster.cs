@@ -4,6 +4,7 @@ using System.Text.Json;
 using Holdfast.Api;
 using Holdfast.Backup.Cluster;
 using Holdfast.Backup.Format;
+using Holdfast.Placement;
 using Holdfast.Primitives;
 using Holdfast.Search;
 using Holdfast.TestKit.Nodes;
@@ -156,7 +157,7 @@ internal sealed class StoredCluster : IBackupCluster, IDisposable
     {
         IEnumerable<CatalogEntry> entries = indexes.Select(static index => Array.ConvertAll(index.Split(' '), Encoding.UTF8.GetBytes))
             .Select(static words => new CatalogEntry(words[0], [[.. "SCHEMA"u8], words[1], [.. "TAG"u8]], words[2..]));
-        Done(CatalogRequests.Replace(ReadCatalog(), IndexCatalog.Of(entries), View.Partitions.Count, key => (uint)PartitionOf(key)));
+        Done(CatalogRequests.Replace(ReadCatalog(), IndexCatalog.Of(entries), new SlotLayout(View.Partitions.Count), key => SlotHash.Of(key)));
     }
 
     public void Delete(string key) => Done(new Request { Operation = Operation.Delete, Key = Encoding.UTF8.GetBytes(key) });
@@ -398,7 +399,7 @@ internal sealed class StoredCluster : IBackupCluster, IDisposable
         return changed.WrittenSpan.ToArray();
     }
 
-    private IndexCatalog ReadCatalog() => IndexCatalog.Read(ClusterCalls.ReplyOf(Carry(CatalogRequests.Read)).Payload)!;
+    private IndexCatalog ReadCatalog() => IndexCatalog.Read(ClusterCalls.ReplyOf(Carry(CatalogRequests.Read(new SlotLayout(1)))).Payload)!;
 
     private void Done(in Request request)
     {

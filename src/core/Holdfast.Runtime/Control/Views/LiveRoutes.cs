@@ -10,6 +10,9 @@ internal sealed class LiveRoutes(NodeId self, RoutingTable table, Func<long> now
 {
     private const long LatelyMicros = 3_600_000_000;
 
+    // For each partition that has gained slots, until when this node led the partitions that they came from.
+    private readonly Dictionary<PartitionId, long> _inherited = [];
+
     /// <inheritdoc/>
     public NodeId Self => self;
 
@@ -28,11 +31,34 @@ internal sealed class LiveRoutes(NodeId self, RoutingTable table, Func<long> now
     public NodeId? LeaderOf(PartitionId partition) => table.LeaderOf(partition);
 
     /// <inheritdoc/>
-    public bool HasLedLately(PartitionId partition) =>
-        table.FactsOf(partition) is { } replica
-            ? replica.IsLeader || replica.LedUntilMicros is not { } until || nowMicros() - until < LatelyMicros
-            : table.HeldUntil(partition) is { } left && nowMicros() - left < LatelyMicros;
+    public bool HasLedLately(PartitionId partition) => nowMicros() - LedUntil(partition) < LatelyMicros;
 
     /// <inheritdoc/>
     public bool HasReplica(PartitionId partition) => table.HasReplica(partition);
+
+    /// <summary>Remembers where the slots that this node has led are in the next layout.</summary>
+    public void Follow(SlotLayout next)
+    {
+        SlotLayout last = Layout;
+        HashSet<(PartitionId From, PartitionId To)> moves = [];
+
+        // A slot's owners differ from those of the slot before it only where a run of either layout starts.
+        moves.UnionWith(last.Runs.Concat(next.Runs).Select(run => (last.PartitionOf(run.Slots.First), next.PartitionOf(run.Slots.First))));
+        foreach ((PartitionId from, PartitionId to) in moves)
+        {
+            if (from != to && LedUntil(from) is { } until)
+            {
+                _inherited[to] = Math.Max(until, _inherited.GetValueOrDefault(to, until));
+            }
+        }
+    }
+
+    // The last moment at which this node may have led one of a partition's slots; null if it never has.
+    private long? LedUntil(PartitionId partition)
+    {
+        long? own = table.FactsOf(partition) is not { } replica ? table.HeldUntil(partition)
+            : replica is { IsLeader: false, LedUntilMicros: { } until } ? until
+            : nowMicros();
+        return _inherited.TryGetValue(partition, out long inherited) ? Math.Max(own ?? inherited, inherited) : own;
+    }
 }

@@ -34,8 +34,13 @@ internal static class SlotCheck
             return isSameVersion || request.SlotVersion is not null;
         }
 
-        bool readsCatalog = request is { Operation: Operation.Search, Value.IsEmpty: true };
-        if (readsCatalog || request.Binding == Binding.Partition || request.Operation.Row().IsHandOver)
+        if (request is { Operation: Operation.Search, Value.IsEmpty: true })
+        {
+            // Any owner has the current catalog, but an idle partition misses its changes.
+            return machine.Slots.Count > 0;
+        }
+
+        if (request.Binding == Binding.Partition || request.Operation.Row().IsHandOver)
         {
             return true;
         }

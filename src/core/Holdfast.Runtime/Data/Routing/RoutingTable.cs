@@ -29,6 +29,9 @@ internal sealed class RoutingTable(GroupSet groups)
     /// <summary>The slots of each partition; null until the map is known. It is a new object only if it has changed. Thread-safe.</summary>
     public SlotLayout? Layout { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); }
 
+    /// <summary>Called with the next layout, while <see cref="Layout"/> is still the old one.</summary>
+    public Action<SlotLayout>? BeforeLayoutChange { get; set; }
+
     /// <summary>The slots that each partition had when the cluster was formed.</summary>
     public SlotLayout? FirstLayout { get; private set; }
 
@@ -96,7 +99,9 @@ internal sealed class RoutingTable(GroupSet groups)
         if (!map.Layout.IsEmpty && !map.Layout.Span.SequenceEqual(Layout!.ToBytes()))
         {
             _someKeys.Clear();
-            Layout = ClusterMaps.LayoutOf(map);
+            SlotLayout next = ClusterMaps.LayoutOf(map);
+            BeforeLayoutChange?.Invoke(next);
+            Layout = next;
             groups.HasLayoutChanged = Layout.HasChanged;
         }
 

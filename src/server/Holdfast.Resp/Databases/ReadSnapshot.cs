@@ -1,0 +1,38 @@
+using Holdfast.Api;
+using Holdfast.Primitives;
+using Holdfast.Resp.Listings;
+using Holdfast.Resp.Replies;
+
+namespace Holdfast.Resp.Databases;
+
+/// <summary>A snapshot that a command reads from. The default is none.</summary>
+/// <param name="Id">Its name.</param>
+/// <param name="Partitions">How many partitions keep it.</param>
+internal readonly record struct ReadSnapshot(TransactionId Id, int Partitions)
+{
+    /// <summary>Reads the reply to an <see cref="Operation.Cut"/>. Earlier releases give no count, but their partitions never change.</summary>
+    public static ReadSnapshot Of(in Reply reply, SlotLayout layout) =>
+        new(TransactionId.Read(reply.Payload), reply.Number > 0 ? (int)reply.Number : layout.Partitions);
+
+    /// <summary>The version for a read from a snapshot. Its value doesn't matter: it says that the reader knows of moves.</summary>
+    public static uint? SlotVersionFor(RespSession session) => session.Layout.HasChanged ? 0 : null;
+
+    /// <summary>The partitions to read. Slots may have had other owners at its moment, so this includes idle ones.</summary>
+    public PartitionId[] Covered(RespSession session, Operation operation)
+    {
+        int known = session.Layout.Partitions;
+        Coverage coverage = session.Router.CoverageOf(operation, session.Layout);
+        return [.. All().Where(partition => partition.Value >= known || coverage.Includes(partition))];
+    }
+
+    /// <summary>Lets the partitions drop it.</summary>
+    public void End(RespSession session)
+    {
+        foreach (PartitionId partition in All())
+        {
+            session.Send(new Request { Operation = Operation.EndCut, Partition = partition, Cut = Id, Id = RequestId.Unheard });
+        }
+    }
+
+    private IEnumerable<PartitionId> All() => Enumerable.Range(0, Partitions).Select(static id => new PartitionId((uint)id));
+}
