@@ -30,6 +30,18 @@ public sealed class StalenessTests : TrackingRig
         Assert.Equal(All, Client.Send(""));
     }
 
+    [Fact]
+    public void A_feed_starts_at_the_leader_if_a_follower_has_not_applied_a_move()
+    {
+        Fault moved = new(FaultCode.Moved, Outcome.NotApplied, "the slots have changed");
+        Node.Gate.Fails = (_, partition) =>
+            partition == "1" && Node.Gate.LastFlags == (RequestFlags.FromNow | RequestFlags.Stale) ? moved : null;
+
+        Assert.Equal(Ok + Absent, Ask("CLIENT TRACKING ON;GET k"));
+        Assert.Equal(Invalidation("k"), Write("SET k 1"));
+        Assert.Equal(["Changes 1"], Node.Gate.Log[4..5]);
+    }
+
     [Theory]
     [InlineData("")]
     [InlineData("BCAST")]

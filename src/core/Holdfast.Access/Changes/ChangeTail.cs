@@ -63,9 +63,9 @@ public sealed class ChangeTail : IReplySink, IDisposable
     }).Write(_requests);
 
     /// <summary>Adds a request for the revision to start from, which is the reply's number. All partitions need the same layout.</summary>
-    public void Start(int partition, SlotLayout layout) => (NewRequest(TailRequest.Start, partition) with
+    public void Start(int partition, SlotLayout layout, bool needsLeader = false) => (NewRequest(TailRequest.Start, partition) with
     {
-        Flags = RequestFlags.Stale | RequestFlags.FromNow,
+        Flags = needsLeader ? RequestFlags.FromNow : RequestFlags.Stale | RequestFlags.FromNow,
         SlotVersion = layout.VersionOf(new PartitionId((uint)partition)),
     }).Write(_requests);
 

@@ -11,6 +11,7 @@ internal sealed class FeedStart
     private readonly PartitionProgress<Revision?> _ends;
     private int _inFlight;
     private bool _hasMoved;
+    private bool _needsLeaders;
 
     /// <summary>Adds the requests to a tail, which the caller submits.</summary>
     public FeedStart(ChangeTail tail, SlotLayout layout)
@@ -28,10 +29,17 @@ internal sealed class FeedStart
     /// <summary>Takes a reply. Returns whether <see cref="Ends"/> are final.</summary>
     public bool Take(int partition, in Reply reply, SlotLayout current)
     {
-        _ends[new PartitionId((uint)partition)] = reply.Fault == FaultCode.None ? new Revision((ulong)reply.Number) : null;
+        var id = new PartitionId((uint)partition);
+
+        // A partition that was just added may have no replica yet. It has never had a key, so it can be read from its start.
+        bool isUnused = _ends.Layout.VersionOf(id) == 0 && !_ends.Layout.Owners.Contains(id) && reply.Fault != FaultCode.Moved;
+        _ends[id] = reply.Fault == FaultCode.None ? new Revision((ulong)reply.Number) : isUnused ? Revision.None : null;
         _hasMoved |= reply.Fault == FaultCode.Moved;
-        if (--_inFlight == 0 && _hasMoved && current.Version != _ends.Layout.Version)
+
+        // If the layout is still the same, a follower has not applied the last move yet.
+        if (--_inFlight == 0 && _hasMoved && (current.Version != _ends.Layout.Version || !_needsLeaders))
         {
+            _needsLeaders = current.Version == _ends.Layout.Version;
             _ends.Follow(current);
             RequestMissing();
         }
@@ -47,7 +55,7 @@ internal sealed class FeedStart
             if (_ends[new PartitionId((uint)partition)] is null)
             {
                 _inFlight++;
-                _tail.Start(partition, _ends.Layout);
+                _tail.Start(partition, _ends.Layout, _needsLeaders);
             }
         }
     }
