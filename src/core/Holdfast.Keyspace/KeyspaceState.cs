@@ -349,8 +349,8 @@ public sealed class KeyspaceState : IDisposable
     /// <summary>Limits the history, up to its ceiling. <see cref="Reclaim(ref long)"/> frees the excess.</summary>
     public void KeepHistory(long maxBytes) => Store.History.Keep(maxBytes);
 
-    /// <summary>Lets <see cref="KeepHistory"/> go above the size in the options, with memory that other partitions don't need.</summary>
-    public void SetHistoryCeiling(long bytes) => Store.History.SetCeiling(bytes);
+    /// <summary>Replaces the history's size in the options, and sets a ceiling with the memory that other partitions don't need.</summary>
+    public void SetHistoryLimits(long shareBytes, long ceilingBytes) => Store.History.SetLimits(shareBytes, ceilingBytes);
 
     /// <summary>Leaves the keys of an empty keyspace unsorted until their order is needed. That speeds up the start of a node.</summary>
     public void PostponeOrder(LoadWorkers? workers = null) => Table.PostponeOrder(workers);

@@ -22,6 +22,7 @@ public class OperationTests
             Operation.Batch, Operation.Copy, Operation.Rename, Operation.Call,
             Operation.Prepare, Operation.Decide, Operation.Finish, Operation.Resolve, Operation.Cut, Operation.RaiseRevision,
             Operation.Script, Operation.Effects, Operation.MarkAbsent, Operation.Listing, Operation.ReleaseResults,
+            Operation.GiveSlots, Operation.TakeSlots, Operation.DropParcel,
         ];
         Assert.Equal(writes, Enum.GetValues<Operation>().Where(operation => operation.IsWrite()));
     }

@@ -243,7 +243,7 @@ public ref partial struct Command
     /// <summary>Frees results of a session. The body is a whole <see cref="SessionRelease"/>.</summary>
     public static Command ReleaseResults(ReadOnlySpan<byte> body) => new() { Kind = CommandKind.ReleaseResults, Value = body };
 
-    /// <summary>The first step of a hand-over. The result has the number of given slots, their size as its revision, and the parcel.</summary>
+    /// <summary>Starts a hand-over. Its result has the number of given slots, their size as its revision, and the parcel.</summary>
     /// <param name="layout">An encoded <see cref="SlotLayout"/> with a move.</param>
     /// <param name="goalBytes">No further slot is given that would take the size above this.</param>
     /// <param name="maxBytes">Nothing is given if the first slot is larger, or if this is zero.</param>

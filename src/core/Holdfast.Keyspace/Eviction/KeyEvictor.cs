@@ -81,7 +81,9 @@ public sealed class KeyEvictor
             if (KeyView.IsVisible(target.Stored) && target.Stored.Revision == victims.Revision && !IsUsedByTransaction(target.Key))
             {
                 bool hasExpired = _store.Expired.CountIfExpired(target.Stored, target.Record);
-                RemoveVictim(target, hasExpired ? ChangeKind.Expire : ChangeKind.Evict, ref budget);
+                ChangeKind kind = hasExpired ? ChangeKind.Expire : ChangeKind.Evict;
+                _store.History.AddRemoval(kind, _store.Clock.NextRevision(), target.Key, _store.Clock.TimeMs);
+                _store.DropAndFree(target.Place, target.Stored, ref budget);
                 result.Deleted += hasExpired ? 0 : 1;
             }
         }
@@ -112,17 +114,4 @@ public sealed class KeyEvictor
 
     private bool IsUsedByTransaction(ReadOnlySpan<byte> key) =>
         !_locks.IsEmpty && !_store.Options.Bugs.EvictsKeysOfTransactions && _locks.OldestInTheWay(key, writes: true) is not null;
-
-    // The memory of a large collection has to count as free at once, or other keys would be evicted for it again.
-    private void RemoveVictim(scoped in KeyTarget target, ChangeKind kind, ref long budget)
-    {
-        long expected = Table.Heap.UsedBytes - target.Stored.LogicalBytes;
-        bool isTree = target.Stored.IsTree;
-        _store.Remove(target.Place, target.Stored, kind, _store.Clock.NextRevision());
-        if (isTree)
-        {
-            Table.Records.Blocks.Reclaim(ref budget);
-            Table.EvictedBytes += Math.Max(0, Table.Heap.UsedBytes - expected);
-        }
-    }
 }

@@ -7,7 +7,7 @@ namespace Holdfast.Keyspace;
 /// <summary>Applies the steps of hand-overs (docs/adr/0085). A step of a move that the partition has passed changes nothing.</summary>
 internal sealed class HandOverRunner
 {
-    /// <summary>So many bytes of idempotency keys are copied into a parcel even if its slots may have less. Part of what the log means.</summary>
+    /// <summary>The bytes of copied idempotency keys that any parcel has room for. Part of what the log means.</summary>
     private const long MinCopiedBytes = 1 << 20;
 
     private readonly RecordStore _store;
@@ -174,7 +174,8 @@ internal sealed class HandOverRunner
         _sessions.Put(SessionKey.Parcel, parcel.Encode(contents.Keys, [.. contents.SessionRecords, .. contents.CopiedTokens], bytes).Span);
         _store.StoredBytes += bytes;
         _store.Cuts.BeforeDeparture(parcel.Marker.Move.Slots);
-        contents.Keys.ForEach(record => _store.Drop(_store.Table.PlaceOf(record), record));
+        long budget = 2 * contents.Bytes;
+        contents.Keys.ForEach(record => _store.DropAndFree(_store.Table.PlaceOf(record), record, ref budget));
         foreach (Record record in contents.SessionRecords.Concat(contents.EndedMarks))
         {
             _sessions.Remove(record);

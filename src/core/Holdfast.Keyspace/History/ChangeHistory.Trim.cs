@@ -62,8 +62,12 @@ internal sealed unsafe partial class ChangeHistory
     /// <summary>Keeps so many bytes from now on, up to the ceiling.</summary>
     public void Keep(long bytes) => _maxBytes = Math.Min(bytes, _ceilingBytes);
 
-    /// <summary>Sets the ceiling of <see cref="Keep"/>. It is never below the size in the options.</summary>
-    public void SetCeiling(long bytes) => _ceilingBytes = Math.Max(bytes, _shareBytes);
+    /// <summary>Sets the ceiling of <see cref="Keep"/>. It is never below the share.</summary>
+    public void SetLimits(long shareBytes, long ceilingBytes)
+    {
+        _isShrinking = (_isShrinking || shareBytes < _shareBytes) && Bytes > Math.Max(ceilingBytes, shareBytes);
+        (_shareBytes, _ceilingBytes) = (shareBytes, Math.Max(ceilingBytes, shareBytes));
+    }
 
     /// <summary>
     /// Frees changes that were let go while a snapshot walk needed them, and those beyond what is to be kept now. Returns whether there are more.
@@ -87,8 +91,8 @@ internal sealed unsafe partial class ChangeHistory
         return HasTooMany || _oldest < Releasable;
     }
 
-    // At the ceiling, only commands trim the history.
-    private bool HasTooMany => _maxBytes < _ceilingBytes && Bytes > _maxBytes;
+    // At the ceiling, only commands trim the history. But a partition that has given all its slots gets none.
+    private bool HasTooMany => (_maxBytes < _ceilingBytes || _isShrinking) && Bytes > _maxBytes;
 
     // No reader needs what is before this, nor does the walk.
     private long Releasable => _blocks.Settle(Math.Min(_first, _walk?.Needed ?? long.MaxValue));

@@ -17,7 +17,6 @@ internal sealed unsafe partial class ChangeHistory
     private readonly ChangeReader _reader;
     private readonly ValueChains _chains;
     private readonly KeyspaceArena _arena;
-    private readonly long _shareBytes;
     private readonly ulong _maxAgeMs;
     private readonly bool _isScratch;
 
@@ -26,7 +25,9 @@ internal sealed unsafe partial class ChangeHistory
     private long _oldest;
     private HistoryWalk? _walk;
     private long _maxBytes;
+    private long _shareBytes;
     private long _ceilingBytes;
+    private bool _isShrinking;
     private long _droppedBytes;
 
     // The one that was added last, which may be gone.

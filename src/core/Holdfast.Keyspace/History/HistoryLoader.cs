@@ -185,8 +185,8 @@ internal sealed unsafe class HistoryLoader(ChangeHistory history, long maxBytes)
                 hasKey && head.ValueLength is > 0 and <= KeyspaceOptions.MaxValueBytesLimit && head.Base == Revision.None,
             ChangeKind.Delete or ChangeKind.Expire or ChangeKind.Evict => hasKey && head is { ValueLength: 0, DeadlineMs: 0, Base.Value: 0 },
             ChangeKind.Flush => head is { KeyLength: 0, ValueLength: 0, DeadlineMs: 0, Base.Value: 0 },
-            ChangeKind.Slots =>
-                limit.Rules.HasHandOvers && head is { KeyLength: 0, ValueLength: SlotMove.Size + sizeof(ulong), DeadlineMs: 0, Base.Value: 0 },
+            ChangeKind.Slots => limit.Rules.HasHandOvers
+                && head is { KeyLength: 0, ValueLength: SlotMove.Size + sizeof(ulong), DeadlineMs: 0, Base.Value: 0 },
             _ => false,
         };
         isWellFormed &= limit.Rules.RecordsCauses || (head.Stamp == head.TimeMs && head.Kind != ChangeKind.Events);

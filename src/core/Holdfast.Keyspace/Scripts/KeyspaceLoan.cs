@@ -28,7 +28,7 @@ public sealed class KeyspaceLoan : IDisposable
     /// <summary>The lender's revision when the loan started.</summary>
     public Revision Start { get; }
 
-    /// <summary>Whether a slot has come to the lender since <see cref="Start"/>. Its keys are then newer, whatever their revisions.</summary>
+    /// <summary>Whether the lender has taken a slot since <see cref="Start"/>. Its keys are newer, whatever their revisions.</summary>
     public bool HasArrived(Slot slot) => _arrived?.Contains(slot) == true;
 
     /// <summary>Keeps the blocks of one of the lender's values until the loan ends.</summary>

@@ -243,6 +243,18 @@ internal sealed class RecordStore
         Dismiss(record, held, showOld);
     }
 
+    /// <summary>As <see cref="Drop"/>, but a large collection's memory counts as free at once, so that no key is evicted for it.</summary>
+    public void DropAndFree(KeyPlace place, Record record, ref long budget)
+    {
+        (long expected, bool isTree) = (Table.Heap.UsedBytes - record.LogicalBytes, record.IsTree);
+        Drop(place, record);
+        if (isTree)
+        {
+            Table.Records.Blocks.Reclaim(ref budget);
+            Table.EvictedBytes += Math.Max(0, Table.Heap.UsedBytes - expected);
+        }
+    }
+
     /// <summary>Removes all records as one change, in constant time. Snapshots, cuts and long calls continue on the old table.</summary>
     public void Flush()
     {

@@ -2,6 +2,7 @@ using Holdfast.Api;
 using Holdfast.Consensus;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Groups;
+using Holdfast.Runtime.Data.Requests;
 using Holdfast.Runtime.Peers;
 using Holdfast.Wire.Control;
 
@@ -48,6 +49,10 @@ public sealed partial class Engine
 
     /// <inheritdoc cref="EngineClock.IsIdle"/>
     internal bool IsIdle => _clock.IsIdle;
+
+    /// <summary>Opens a session like those of the engine's own requests.</summary>
+    internal IRequestSession OpenForCluster(IReplySink sink) =>
+        new EngineSession(_parts.Requests.Router, sink, isForwarder: false) { IsCounted = false };
 
     internal void ReportNow() => _role.ReportNow();
 

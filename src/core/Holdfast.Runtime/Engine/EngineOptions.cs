@@ -92,7 +92,8 @@ public sealed record EngineOptions
 
     /// <summary>The memory for the cuts of a partition with so many slots. All together get an eighth of the memory for keys.</summary>
     public long MaxCutBytesOf(int slots) => Math.Min(
-        (256L << 20) * LimitShares.OfSlots(slots), MaxMemoryBytes == 0 ? long.MaxValue : (long)((Int128)MaxMemoryBytes / 8 * slots / Slot.Count));
+        (256L << 20) * LimitShares.OfSlots(slots),
+        MaxMemoryBytes == 0 ? long.MaxValue : (long)((Int128)MaxMemoryBytes / 8 * slots / Slot.Count));
 
     /// <summary>The bytes of changes that a partition keeps for watches, for each of its <see cref="LimitShares"/>.</summary>
     public long MaxHistoryBytes { get; init; } = 64L * 1024 * 1024;

@@ -43,7 +43,7 @@ internal static class ClusterService
     {
         (SpaceHeader header, SpaceSize size) = await ReadSizeAsync(call);
         IReadOnlyList<long> activated = await AlarmService.ReadActivatedAsync(call.Space, isStale: true, call.Cancellation);
-        PartitionView? partition = call.Space.Headers.Partition;
+        (PartitionView? partition, ulong offset) = call.Space.Headers.Log;
         uint? self = call.Node.Cluster.Current.Self;
 
         // etcdctl 3.6 divides by the size.
@@ -56,8 +56,9 @@ internal static class ClusterService
             DbSizeInUse = bytes,
             DbSizeQuota = call.Space.Tally.QuotaBytes,
             Leader = partition?.Leader is { } leader ? ResponseHeaders.MemberIdOf(leader) : 0,
-            RaftIndex = partition?.Commit ?? 0,
-            RaftAppliedIndex = partition?.Replicas.FirstOrDefault(replica => replica.Node == self)?.Applied ?? partition?.Commit ?? 0,
+            RaftIndex = offset + (partition?.Commit ?? 0),
+            RaftAppliedIndex =
+                offset + (partition?.Replicas.FirstOrDefault(replica => replica.Node == self)?.Applied ?? partition?.Commit ?? 0),
         };
         response.RaftTerm = response.Header.RaftTerm;
         if (response.Leader == 0)

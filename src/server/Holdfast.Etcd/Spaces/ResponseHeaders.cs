@@ -9,10 +9,17 @@ namespace Holdfast.Etcd;
 /// <summary>Presents the partition of a space as an etcd cluster. Thread-safe.</summary>
 internal sealed class ResponseHeaders(SpaceName space, NodeServices node)
 {
+    private const int IndexBits = 40;
+
     private Identity? _identity;
 
     /// <summary>The space's partition, as this node last saw it; null while the node starts.</summary>
     public PartitionView? Partition => PartitionIn(node.Cluster.Current);
+
+    /// <summary>The partition, and what is added to its log indexes so that they don't fall when the space moves to another log.</summary>
+    public (PartitionView? Partition, ulong IndexOffset) Log => node.Cluster.Current is var view && PartitionIn(view) is { } partition
+        ? (partition, (ulong)(view.Layout?.VersionOf(new(partition.Id)) ?? 0) << IndexBits)
+        : default;
 
     /// <summary>The member ID of a node. etcd's clients take zero for none.</summary>
     public static ulong MemberIdOf(uint nodeId) => nodeId + 1UL;

@@ -38,6 +38,31 @@ public sealed class HistoryPoolTests
         Assert.InRange(states[0].HistoryUse.AddedBytes, 8 * Share, 10 * Share);
     }
 
+    [Fact]
+    public void A_share_follows_the_slots_once_the_changes_from_before_a_resize_are_gone()
+    {
+        const long All = Partitions * Share;
+        using var scene = new ResizeScene(TestCluster.Formed(
+            nodes: 1, partitions: 1, static options => options with { MaxHistoryBytesOfAll = All }, segmentBytes: 16 << 20));
+        TestCluster cluster = scene.Cluster;
+        Write(cluster, partition: 0, 3 * Share);
+
+        cluster.StepMicros = 1_000;
+        scene.Resize(Partitions);
+        cluster.Steps(200);
+        Assert.Equal(Revision.None, StateOf(cluster, 0).HistoryFloor);
+        Assert.Equal([All, Share, Share, Share], Shares());
+
+        Write(cluster, partition: 0, 7 * Share);
+        Assert.Equal([Share, Share, Share, Share], Shares());
+
+        cluster.StepMicros = 1_000;
+        scene.Resize(1);
+        cluster.Until(() => Shares()[0] == All);
+
+        long[] Shares() => [.. Enumerable.Range(0, Partitions).Select(partition => StateOf(cluster, partition).HistoryUse.ShareBytes)];
+    }
+
     private static KeyspaceState StateOf(TestCluster cluster, int partition) =>
         ((PartitionReplica)cluster[0].Engine.FindReplica(new PartitionId((uint)partition).Group)!).Machine.State;
 

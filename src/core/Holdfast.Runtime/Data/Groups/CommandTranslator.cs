@@ -272,7 +272,9 @@ internal sealed class CommandTranslator(PlantedBugs bugs)
     private CommandOrigin OriginOf(in Request request, Slot tokenSlot) =>
         !request.Session.IsNone && !bugs.ForgetsSessions ? CommandOrigin.OfSession(request.Session.Session, request.Session.Sequence, request.Session.LowestOpen)
         : !request.Token.IsEmpty ? CommandOrigin.OfToken(
-            TokenSalt == 0 ? request.Token : (byte[])[.. request.Token, .. BitConverter.GetBytes(TokenSalt)], request.Fingerprint, tokenSlot)
+            TokenSalt == 0 ? request.Token : (byte[])[.. request.Token, .. BitConverter.GetBytes(TokenSalt)],
+            request.Fingerprint,
+            tokenSlot)
         : CommandOrigin.None;
 
     private static CommandFlags FlagsOf(in Request request) =>

@@ -74,6 +74,9 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
     /// </summary>
     public ulong AheadMs => Math.Max(Machine.State.TimeMs, _clock.UnixMs) - _clock.UnixMs;
 
+    /// <summary>Decides its share of the memory for histories.</summary>
+    public HistorySlots HistorySlots { get; } = new();
+
     /// <summary>The commands that take too long for one turn of the engine.</summary>
     public LongWork LongWork { get; }
 

@@ -414,7 +414,8 @@ internal sealed class PartitionLocks(PartitionReplica replica)
     // What an earlier leader proposed may still come into effect: it is in the log that this one goes on from.
     private void BeginTerm()
     {
-        _term = replica.Raft.Term;
+        // A candidate has the term already, but only its log as a leader counts.
+        _term = replica.IsLeader ? replica.Raft.Term : default;
         (_unknownUntil, _awaitsHandOver) = (null, false);
         _proposed.Clear();
         _ending.Clear();

@@ -116,7 +116,7 @@ internal sealed class MemoryManager
     public void Reclaim()
     {
         long budget = ReclaimBytes;
-        _histories.Balance(_groups.Partitions, KeptHistoryBytes(), ref budget);
+        _histories.Balance(_groups.Partitions, KeptHistoryBytes(), _clock.Micros, ref budget);
         foreach (PartitionReplica replica in _groups.Partitions)
         {
             replica.Machine.State.Reclaim(ref budget);
@@ -204,6 +204,14 @@ internal sealed class MemoryManager
         }
     }
 
-    private long KeptHistoryBytes() =>
-        Watches.KeptBytes(_clock.Micros, _groups.Partitions.Count == 0 ? 1 : _groups.Partitions[0].Machine.State.LimitShares);
+    private long KeptHistoryBytes()
+    {
+        int slots = 0;
+        foreach (PartitionReplica replica in _groups.Partitions)
+        {
+            slots = Math.Max(slots, replica.Machine.Slots.Count);
+        }
+
+        return Watches.KeptBytes(_clock.Micros, LimitShares.OfSlots(slots));
+    }
 }

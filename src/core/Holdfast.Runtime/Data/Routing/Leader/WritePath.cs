@@ -223,7 +223,8 @@ internal sealed class WritePath(
 
     /// <summary>These can last for minutes, and a Give that waited for them would stop the whole partition.</summary>
     private static string? FindObstacleToGive(in LeaderRequest give) =>
-        !HandOverRequests.MovesKeys(give.Request) || HandOverRequests.MoveOf(give.Request)?.Id <= give.Replica.Machine.State.SlotVersion ? null
+        !HandOverRequests.MovesKeys(give.Request) ? null
+        : HandOverRequests.MoveOf(give.Request)?.Id <= give.Replica.Machine.State.SlotVersion ? null
         : give.Replica.Cuts.HasReaders ? "a snapshot of the partition is being read; retry later"
         : give.Replica.Machine.State.IsFlushing ? "the partition is being flushed; retry later"
         : null;
