@@ -177,6 +177,13 @@ internal sealed class Cluster : IAsyncDisposable
         }
     }
 
+    /// <summary>Resizes the cluster, and waits until that is done. Nodes may fail meanwhile.</summary>
+    public async Task ResizeAsync(int partitions)
+    {
+        string[] update = ["cluster", "update", $"--partitions={partitions}", "--yes", "--wait"];
+        await UntilAsync($"the cluster has {partitions} partitions", async () => (await HoldfastAsync(id: null, update)).Status == 0);
+    }
+
     /// <summary>Runs a command of the program with this node, or all, as its endpoint.</summary>
     public Task<Ended> HoldfastAsync(int? id, string[] arguments, string? input = null) =>
         Tool.HoldfastAsync([.. arguments, "--endpoint", id is { } one ? AddressOf(one) : string.Join(',', Ids.Select(AddressOf))], input);

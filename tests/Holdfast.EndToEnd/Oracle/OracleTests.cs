@@ -39,6 +39,33 @@ public sealed class OracleTests(ITestOutputHelper output)
         await CompareAsync(cluster, order, seeds, number => number % 2 == 0 ? PauseAsync(cluster, number) : CrashAsync(cluster, number));
     }
 
+    [NewerRedisTheory]
+    [InlineData(3, 1, false, "701-760")]
+    [LongRunData(5, 2, true, "801-880")]
+    public async Task A_cluster_behaves_as_one_Redis_server_while_it_is_resized(int nodes, int engines, bool hasCrashes, string seeds)
+    {
+        await using Cluster cluster = await Cluster.StartAsync(output, nodes, "--partitions=1", $"--engines={engines}");
+        using var stop = new CancellationTokenSource();
+        var resizes = Task.Run(async () =>
+        {
+            for (int number = 0; !stop.IsCancellationRequested; number++)
+            {
+                await cluster.ResizeAsync(number % 2 == 0 ? 2 + (number % 3) : 1);
+            }
+        });
+        try
+        {
+            await cluster.UntilAsync("the first slots have moved", async () =>
+                (await cluster.Clients[0].JsonAsync("/v1/cluster")).GetProperty("partitions").GetInt32() > 1);
+            await CompareAsync(cluster, "strict", seeds, hasCrashes ? _ => CrashAsync(cluster, number: 0) : null);
+        }
+        finally
+        {
+            await stop.CancelAsync();
+            await resizes;
+        }
+    }
+
     private static async Task PauseAsync(Cluster cluster, int number)
     {
         int node = await cluster.LeaderAsync(number % Partitions);
