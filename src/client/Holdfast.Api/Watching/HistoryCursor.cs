@@ -88,7 +88,9 @@ public sealed class HistoryCursor(ReadOnlySpan<Revision> start)
     /// <param name="page">The rest of the reply's payload.</param>
     /// <param name="through">The revision at which the page ends, from <see cref="Reply.Number"/>.</param>
     /// <param name="change">The change.</param>
-    public bool TryRead(int partition, scoped ref ReadOnlySpan<byte> page, Revision through, out ChangeItem change)
+    /// <param name="withMarkers">Whether to return the markers that it passes too.</param>
+    public bool TryRead(
+        int partition, scoped ref ReadOnlySpan<byte> page, Revision through, out ChangeItem change, bool withMarkers = false)
     {
         for (ReadOnlySpan<byte> rest = page; ChangeItem.TryRead(ref rest, out change);)
         {
@@ -105,7 +107,7 @@ public sealed class HistoryCursor(ReadOnlySpan<Revision> start)
                 Advance(partition, change.Revision);
             }
 
-            if (change.Kind != ChangeKind.Slots)
+            if (change.Kind != ChangeKind.Slots || withMarkers)
             {
                 return true;
             }

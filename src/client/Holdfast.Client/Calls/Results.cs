@@ -41,6 +41,9 @@ public sealed record ListItem(byte[] Key, byte[] Value, Revision Revision, TimeS
 
     /// <summary>When its page arrived. <see cref="TimeToLive"/> counts from then, however late the item is consumed.</summary>
     internal DateTimeOffset? Received { get; init; }
+
+    /// <summary>The partition's revision when the page was read; none for a snapshot.</summary>
+    internal Revision ReadAt { get; init; }
 }
 
 /// <summary>What a put did.</summary>

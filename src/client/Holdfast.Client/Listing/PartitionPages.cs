@@ -114,6 +114,7 @@ internal sealed class PartitionPages
                 From = item.Key.SequenceEqual(_rest.Start.Span) ? _collections?.From ?? 0 : 0,
                 Next = item.Next,
                 Received = received,
+                ReadAt = answer.Revision,
             };
             _page.Enqueue(last);
         }

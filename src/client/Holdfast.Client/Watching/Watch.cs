@@ -131,8 +131,15 @@ internal sealed class Watch(Caller caller, ClusterIdentity identity, HoldfastCli
         var partition = new PartitionId((uint)number);
         Revision from = _cursor[number];
         ReadOnlySpan<byte> items = page.Payload;
-        while (_cursor.TryRead(number, ref items, new Revision((ulong)page.Number), out ChangeItem present))
+        while (_cursor.TryRead(number, ref items, new Revision((ulong)page.Number), out ChangeItem present, withMarkers: wanted.Whole))
         {
+            if (present.Kind == ChangeKind.Slots)
+            {
+                SlotMarker? marker = SlotMarker.Read(present.Value);
+                events.Add(Event((WatchEventKind)present.Kind, partition, present.Revision) with { Marker = marker });
+                continue;
+            }
+
             bool isEdit = present.Kind == ChangeKind.Edit;
             events.Add(Event(isEdit ? WatchEventKind.Edit : (WatchEventKind)present.Kind, partition, present.Revision) with
             {

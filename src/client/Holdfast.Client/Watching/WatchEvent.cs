@@ -97,6 +97,9 @@ public sealed record WatchEvent
     /// <summary>Of an edit the <see cref="EditLog"/>, for who asks for it (<see cref="WatchOptions.Whole"/>).</summary>
     internal ReadOnlyMemory<byte> Log { get; init; }
 
+    /// <summary>Set if this is no change but a hand-over, which only a watch with <see cref="WatchOptions.Whole"/> gets.</summary>
+    internal SlotMarker? Marker { get; init; }
+
     /// <summary>When the key expires, in ms since the Unix epoch; zero when never.</summary>
     internal ulong DeadlineMs { get; init; }
 

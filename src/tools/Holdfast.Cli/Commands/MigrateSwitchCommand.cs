@@ -3,6 +3,7 @@ using Holdfast.Api;
 using Holdfast.Cli.Hosting;
 using Holdfast.Cli.Output;
 using Holdfast.Client;
+using Holdfast.Primitives;
 using Holdfast.Transfer.Inventory;
 using Holdfast.Transfer.Migrate;
 using Holdfast.Transfer.Migrate.Changes;
@@ -110,7 +111,15 @@ internal sealed class MigrateSwitchCommand : ClientCommand
         }
 
         var progress = new ProgressLine(call.Host.Error, call.Host.ErrorIsTerminal, call.Host.Clock, "expiration times restored");
-        await new DeadlineRestorer(call.Client, new PostponedDeadlines(record.LaterMs), since).RunAsync(progress.Show, cancellationToken);
+        KeyOwners owners = await KeyOwners.ReadAsync(call.Client, earlier: null, cancellationToken);
+        SlotLayout then = SlotLayout.TryRead(record.SinceLayout, out SlotLayout? stored) ? stored : new SlotLayout(since.Positions.Length);
+        owners = owners with { Layout = then };
+
+        // The layout was read just after the token, so it can have a partition that the token lacks.
+        Revision[] positions = since.Positions.ToArray();
+        Revision LastOf(byte[] key) => owners.Of(key) is var id && id < positions.Length ? positions[id] : positions.Max();
+        await new DeadlineRestorer(call.Client, new PostponedDeadlines(record.LaterMs), LastOf)
+            .RunAsync(progress.Show, cancellationToken);
         progress.Clear();
         await call.Client.PutAsync(Migration.Key, (record with { LaterMs = 0 }).ToBytes(), new WriteOptions { RetryUnknown = true }, cancellationToken);
         call.Say("all keys now have the expiration times that they had on the old server");

@@ -50,6 +50,33 @@ public sealed class HoldfastFollowerTests
         Assert.Contains("has already taken over from holdfast://", late.Error, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(1, 3)]
+    [InlineData(3, 1)]
+    public async Task A_copy_is_complete_although_its_source_is_resized_meanwhile(int before, int after)
+    {
+        await using var old = new HostedNode(options => options with { Partitions = before });
+        await using var node = new HostedNode();
+        await using ServerKeys from = await ServerKeys.OpenAsync(old.Endpoint);
+        await using ServerKeys to = await ServerKeys.OpenAsync(node.Endpoint);
+        string[] pairs = [.. Enumerable.Range(0, 20_000).Select(static number => $"key{number} {number}")];
+        await from.GiveAsync(pairs.Chunk(1_000).Select(static some => $"MSET {string.Join(' ', some)}"));
+
+        var update = new CliRun { HasNodes = true };
+        Task<int> resize = update.RunAsync("cluster", "update", $"--partitions={after}", "--wait", "--endpoint", old.Endpoint.ToString());
+        await FollowAsync(node, $"holdfast://{old.Endpoint}", async () =>
+        {
+            // A change of a list that is lost, repeated or out of order stays visible.
+            for (int round = 0; !resize.IsCompleted; round++)
+            {
+                await from.GiveAsync(Enumerable.Range(0, 100).Select(list => $"RPUSH list{list} {round}").Append($"DEL key{round}"));
+            }
+
+            Assert.True(await resize == 0, update.Error);
+            await SameAsync(from, to);
+        });
+    }
+
     private static async Task SameAsync(ServerKeys from, ServerKeys to)
     {
         using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(20));

@@ -1,3 +1,4 @@
+using Holdfast.Api;
 using Holdfast.Client;
 using Holdfast.Primitives;
 using Holdfast.Transfer.Migrate.Changes;
@@ -57,6 +58,23 @@ public sealed class ChangeBufferTests
 
         buffer.Release([changes]);
         Assert.Equal((3, expected), (buffer.TakePage(out bool isSplit).Count, isSplit));
+    }
+
+    [Fact]
+    public void The_changes_of_a_moved_key_keep_their_order()
+    {
+        var marker = new SlotMarker(new SlotMove(1, Source: new(0), Target: new(1), SlotRange.Of(0, 1)), GivenAt: new Revision(3));
+        var buffer = new ChangeBuffer(new ulong[1], maxChanges: 100, maxBytes: 1 << 20);
+        buffer.Add(Event(WatchEventKind.Put, 0, 1));
+        buffer.Add(Event(WatchEventKind.Put, 0, 2));
+        buffer.Add(Event(default, 0, 3) with { Marker = marker });
+        buffer.Add(Event(default, 1, 4) with { Marker = marker });
+        buffer.Add(Event(WatchEventKind.Put, 1, 5));
+
+        buffer.Release([3, 5]);
+
+        Assert.Equal([1UL, 2, 5], buffer.TakePage(out _).Select(static change => change.Revision.Value));
+        Assert.Equal([3UL, 5], buffer.Taken);
     }
 
     private static WatchEvent Event(WatchEventKind kind, int partition, ulong revision) =>

@@ -59,7 +59,7 @@ internal sealed class FileImport(
 
         if (HasPostponedDeadlines && source.Role != AppendOnlyRole.Continued)
         {
-            await new DeadlineRestorer(_client, PostponedDeadlines.OfImport, since: null)
+            await new DeadlineRestorer(_client, PostponedDeadlines.OfImport, lastOf: null)
                 .RunAsync(done => showStatus($"{done:N0} expiration times"), cancellationToken);
             HasPostponedDeadlines = false;
         }

@@ -43,20 +43,27 @@ internal sealed class ClusterInventory(IHoldfastClient client, HoldfastClientOpt
         };
     }
 
-    /// <summary>The revision of each partition.</summary>
+    /// <summary>The revision of each partition that owns slots.</summary>
     public async Task<long[]> ReadRevisionsAsync(CancellationToken cancellationToken)
     {
         var call = new Call { Operation = Operation.Changes, Flags = RequestFlags.FromNow | _flags };
-        return await InEachPartitionAsync(
-            async partition => (await _caller.CallAsync(call with { Partition = partition }, cancellationToken)).Number, cancellationToken);
+        Answer[] ends = await AllPartitions.ReadAsync(
+            _caller, await ReadLayoutAsync(cancellationToken), static layout => layout.Owners, call, cancellationToken);
+        return [.. ends.Select(static end => end.Number)];
     }
 
     /// <summary>Makes every partition continue above a revision.</summary>
-    public Task RaiseRevisionsAsync(long revision, CancellationToken cancellationToken)
+    public async Task RaiseRevisionsAsync(long revision, CancellationToken cancellationToken)
     {
         var call = new Call { Operation = Operation.RaiseRevision, Revision = new Revision((ulong)revision), Repeatable = true };
-        return InEachPartitionAsync(
-            partition => _caller.CallAsync(call with { Partition = partition }, cancellationToken), cancellationToken);
+        SlotLayout layout = await ReadLayoutAsync(cancellationToken);
+        for (int raised = 0; raised < layout.Partitions; layout = await ReadLayoutAsync(cancellationToken))
+        {
+            // A partition that is added later starts above the one that gives it slots.
+            await Task.WhenAll(AllPartitions.First(layout.Partitions).Skip(raised)
+                .Select(partition => _caller.CallAsync(call with { Partition = partition }, cancellationToken)));
+            raised = layout.Partitions;
+        }
     }
 
     public Task<SpaceReply<SpaceSize>> MeasureKeyspaceAsync(string name, CancellationToken cancellationToken) =>
@@ -95,19 +102,23 @@ internal sealed class ClusterInventory(IHoldfastClient client, HoldfastClientOpt
         await new EtcdImport(keyspace, SendAsync, static _ => { }).RunAsync(cancellationToken);
     }
 
-    private async Task<T[]> InEachPartitionAsync<T>(Func<PartitionId, Task<T>> work, CancellationToken cancellationToken)
-    {
-        int partitions = (await client.GetClusterAsync(cancellationToken)).Partitions;
-        return await Task.WhenAll(Enumerable.Range(0, partitions).Select(partition => work(new PartitionId((uint)partition))));
-    }
+    private async Task<SlotLayout> ReadLayoutAsync(CancellationToken cancellationToken) => client is HoldfastClient native
+        ? await native.GetLayoutAsync(cancellationToken)
+        : new SlotLayout((await client.GetClusterAsync(cancellationToken)).Partitions);
 
     private async Task<IReadOnlyList<InventoryRecord>> ListKeyspacesAsync(CancellationToken cancellationToken)
     {
         IEnumerable<string> names;
         try
         {
-            names = (await InEachPartitionAsync(partition => ListKeyspacesAsync(partition, cancellationToken), cancellationToken))
-                .SelectMany(static some => some);
+            List<string>?[] parts;
+            do
+            {
+                SlotLayout layout = await ReadLayoutAsync(cancellationToken);
+                parts = await Task.WhenAll(layout.Owners.Select(partition => ListKeyspacesAsync(partition, layout, cancellationToken)));
+            }
+            while (parts.Contains(null));
+            names = parts.SelectMany(static some => some!);
         }
         catch (HoldfastException refusal) when (refusal.Code == FaultCode.Forbidden)
         {
@@ -118,26 +129,27 @@ internal sealed class ClusterInventory(IHoldfastClient client, HoldfastClientOpt
         return [.. names.Order(StringComparer.Ordinal).Select(static name => new InventoryRecord(InventoryItem.Etcd, name))];
     }
 
-    private async Task<List<string>> ListKeyspacesAsync(PartitionId partition, CancellationToken cancellationToken)
+    /// <summary>Null if the partition's slots have changed.</summary>
+    private async Task<List<string>?> ListKeyspacesAsync(PartitionId partition, SlotLayout layout, CancellationToken cancellationToken)
     {
         List<string> names = [];
-        var call = new Call
+        Call call = new Call
         {
             Operation = Operation.List,
             Flags = _flags,
-            Partition = partition,
             Key = SpaceName.Prefix.ToArray(),
             Value = KeyRange.EndOfPrefix(SpaceName.Prefix),
             Argument = 1,
             Collections = new CollectionsAsked(WithElements: true) { KnowsDocuments = true, WithSpaces = true },
-        };
-        while (FirstKeyOf((await _caller.CallAsync(call, cancellationToken)).Payload) is { } key)
+        }.For(partition, layout);
+        Answer page;
+        while (!(page = await _caller.CallAsync(call, cancellationToken)).HasMoved && FirstKeyOf(page.Payload) is { } key)
         {
             names.AddRange(SpaceName.OfKey(key) is { } space ? [space.ToString()] : []);
             call = call with { Key = key, Flags = _flags | RequestFlags.AfterStart };
         }
 
-        return names;
+        return page.HasMoved ? null : names;
     }
 
     private static byte[]? FirstKeyOf(ReadOnlySpan<byte> page) => PageItem.TryRead(ref page, out PageItem item) ? item.Key.ToArray() : null;

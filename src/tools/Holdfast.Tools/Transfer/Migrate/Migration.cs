@@ -95,6 +95,9 @@ internal sealed record Migration(string From, MigrationState State, string Place
     /// <summary>Of a cluster that has taken over: the token of a watch that tells all changes since.</summary>
     public string? Since { get; init; }
 
+    /// <summary>The <see cref="Primitives.SlotLayout"/> at <see cref="Since"/>; null if no slot had moved.</summary>
+    public byte[]? SinceLayout { get; init; }
+
     /// <summary>The key that holds it, in the first database.</summary>
     public static byte[] Key { get; } = [.. KeptKeys.Migration];
 

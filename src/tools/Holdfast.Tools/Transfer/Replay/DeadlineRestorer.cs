@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using Holdfast.Api;
 using Holdfast.Client;
 using Holdfast.Primitives;
@@ -8,12 +7,11 @@ namespace Holdfast.Transfer.Replay;
 /// <summary>Undoes <see cref="PostponedDeadlines"/> after a replay, which deletes the keys that have expired. It is safe to repeat.</summary>
 /// <param name="client">The cluster.</param>
 /// <param name="later">How deadlines were moved.</param>
-/// <param name="since">Keys written after this are left alone; null if the range of a deadline shows that it was moved.</param>
-internal sealed class DeadlineRestorer(IHoldfastClient client, PostponedDeadlines later, WatchToken? since)
+/// <param name="lastOf">A key with a later revision than this is left alone; null if the range of a deadline shows that it was moved.</param>
+internal sealed class DeadlineRestorer(IHoldfastClient client, PostponedDeadlines later, Func<byte[], Revision>? lastOf)
 {
     private const int BatchKeys = 200;
     private const int ParallelBatches = 8;
-    private const int MaxAttempts = 60;
     private const int BatchFields = 2_000;
 
     private readonly WriteOptions _options = new() { Timeout = TimeSpan.FromMinutes(1), ExactlyOnce = true };
@@ -26,7 +24,7 @@ internal sealed class DeadlineRestorer(IHoldfastClient client, PostponedDeadline
         var parallel = new ParallelOptions { MaxDegreeOfParallelism = ParallelBatches, CancellationToken = cancellationToken };
 
         // Half of the shift is a wide margin for clocks that differ.
-        long minTimeToLiveMs = since is null ? later.ByMs / 2 : 0;
+        long minTimeToLiveMs = lastOf is null ? later.ByMs / 2 : 0;
         bool hasFieldDeadlines = false;
         bool Expires(ListItem item)
         {
@@ -36,18 +34,18 @@ internal sealed class DeadlineRestorer(IHoldfastClient client, PostponedDeadline
 
         await Parallel.ForEachAsync(ReadAsync(Expires, cancellationToken), parallel, async (page, stop) =>
         {
-            if (!await TrySetAsync(page.Keys, page.Last, stop))
+            if (!await TrySetAsync(page, stop))
             {
-                foreach (byte[] key in page.Keys)
+                foreach (byte[] key in page)
                 {
-                    while (!await TrySetAsync([key], page.Last, stop))
+                    while (!await TrySetAsync([key], stop))
                     {
                         // A client wrote the key between the read and the write.
                     }
                 }
             }
 
-            progress(Interlocked.Add(ref done, page.Keys.Length));
+            progress(Interlocked.Add(ref done, page.Length));
         });
 
         // Fields come last: changing them gives a hash a new revision, after which its own deadline would be left alone.
@@ -55,8 +53,8 @@ internal sealed class DeadlineRestorer(IHoldfastClient client, PostponedDeadline
         {
             await Parallel.ForEachAsync(ReadAsync(HasFieldDeadlines, cancellationToken), parallel, async (page, stop) =>
             {
-                await SetFieldsAsync(page.Keys, stop);
-                progress(Interlocked.Add(ref done, page.Keys.Length));
+                await SetFieldsAsync(page, stop);
+                progress(Interlocked.Add(ref done, page.Length));
             });
         }
     }
@@ -75,47 +73,19 @@ internal sealed class DeadlineRestorer(IHoldfastClient client, PostponedDeadline
         }
     }
 
-    private async IAsyncEnumerable<(byte[][] Keys, Revision? Last)> ReadAsync(
-        Func<ListItem, bool> isWanted, [EnumeratorCancellation] CancellationToken cancellationToken)
-    {
-        int partitions = since?.Positions.Length ?? await CountPartitionsAsync(cancellationToken);
-        for (int number = 0; number < partitions; number++)
-        {
-            var options = new ListOptions { KeysOnly = true, WithElements = true };
-            await foreach (byte[][] keys in client.ListPartitionAsync(new PartitionId((uint)number), options, cancellationToken)
-                .Where(isWanted)
-                .Select(item => item.Key).Chunk(BatchKeys).WithCancellation(cancellationToken))
-            {
-                yield return (keys, since?.Positions[number]);
-            }
-        }
-    }
-
-    /// <summary>The client doesn't retry this call, and an import must outlast a node's failure.</summary>
-    private async Task<int> CountPartitionsAsync(CancellationToken cancellationToken)
-    {
-        for (int attempt = 1; ; attempt++)
-        {
-            try
-            {
-                return (await client.GetClusterAsync(cancellationToken)).Partitions;
-            }
-            catch (HoldfastException failure) when ((failure.Unreachable || failure.Code.Row().IsPassing) && attempt < MaxAttempts)
-            {
-                await Task.Delay(TimeSpan.FromSeconds(1), cancellationToken);
-            }
-        }
-    }
+    private IAsyncEnumerable<byte[][]> ReadAsync(Func<ListItem, bool> isWanted, CancellationToken cancellationToken) =>
+        client.ListAsync(new ListOptions { KeysOnly = true, WithElements = true }, cancellationToken)
+            .Where(isWanted).Select(static item => item.Key).Chunk(BatchKeys);
 
     /// <summary>False if a key has changed meanwhile, and nothing was done.</summary>
-    private async Task<bool> TrySetAsync(byte[][] keys, Revision? last, CancellationToken cancellationToken)
+    private async Task<bool> TrySetAsync(byte[][] keys, CancellationToken cancellationToken)
     {
         BatchResult read = await client.BatchAsync(Batch.OfDeadlines(keys), _options with { ExactlyOnce = false }, cancellationToken);
         var writes = new Batch();
         foreach ((byte[] key, BatchOperationResult found) in keys.Zip(read.Results))
         {
             long deadlineMs = later.MoveBack(found.DeadlineMs);
-            if (deadlineMs != found.DeadlineMs && (last is null || found.Revision <= last.Value))
+            if (deadlineMs != found.DeadlineMs && (lastOf is null || found.Revision <= lastOf(key)))
             {
                 writes.Check(key, found.Revision).ExpireAt(key, deadlineMs);
             }

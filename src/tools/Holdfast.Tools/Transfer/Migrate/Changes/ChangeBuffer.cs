@@ -16,9 +16,9 @@ internal sealed class ChangeBuffer(ulong[] start, int maxChanges, long maxBytes)
     private const int BytesOfEvent = 512;
     private const int MaxHops = 16;
 
-    private readonly Queue<WatchEvent>[] _queues = [.. start.Select(static _ => new Queue<WatchEvent>())];
-    private readonly ulong[] _received = [.. start];
-    private readonly ulong[] _released = [.. start];
+    private readonly List<Queue<WatchEvent>> _queues = [.. start.Select(static _ => new Queue<WatchEvent>())];
+    private readonly List<ulong> _received = [.. start];
+    private readonly List<ulong> _released = [.. start];
 
     /// <summary>For each transaction, the revision of its last change in each partition that still has some.</summary>
     private readonly Dictionary<string, Dictionary<uint, ulong>> _transactions = new(StringComparer.Ordinal);
@@ -35,7 +35,7 @@ internal sealed class ChangeBuffer(ulong[] start, int maxChanges, long maxBytes)
 
     public bool HasTransactions => _transactions.Count > 0;
 
-    public bool HasReleased => Enumerable.Range(0, _queues.Length).Any(partition => HeadOf((uint)partition) is not null);
+    public bool HasReleased => Enumerable.Range(0, _queues.Count).Any(partition => HeadOf((uint)partition) is not null);
 
     /// <summary>The revision of each partition up to which all changes have arrived.</summary>
     public IReadOnlyList<ulong> Received => _received;
@@ -47,13 +47,14 @@ internal sealed class ChangeBuffer(ulong[] start, int maxChanges, long maxBytes)
     public void Add(WatchEvent change)
     {
         uint partition = change.Partition.Value;
+        Grow((int)partition + 1);
         if (change.Kind == WatchEventKind.Progress)
         {
-            _received[partition] = change.Revision.Value;
+            _received[(int)partition] = change.Revision.Value;
             return;
         }
 
-        _queues[partition].Enqueue(change);
+        _queues[(int)partition].Enqueue(change);
         (Count, _bytes) = (Count + 1, _bytes + SizeOf(change));
         if (change.Transaction is { } id)
         {
@@ -62,12 +63,13 @@ internal sealed class ChangeBuffer(ulong[] start, int maxChanges, long maxBytes)
         }
     }
 
-    public bool HasReceived(IReadOnlyList<ulong> revisions) => _received.Zip(revisions).All(static pair => pair.First >= pair.Second);
+    public bool HasReceived(IReadOnlyList<ulong> revisions) =>
+        revisions.Index().All(needed => _received.ElementAtOrDefault(needed.Index) >= needed.Item);
 
     /// <summary>Lets the changes up to received revisions be taken.</summary>
     public void Release(IReadOnlyList<ulong> revisions)
     {
-        for (int partition = 0; partition < _released.Length; partition++)
+        for (int partition = 0; partition < Math.Min(_released.Count, revisions.Count); partition++)
         {
             _released[partition] = Math.Max(_released[partition], revisions[partition]);
         }
@@ -84,20 +86,24 @@ internal sealed class ChangeBuffer(ulong[] start, int maxChanges, long maxBytes)
             : page.Count < PageChanges && bytes < PageBytes && TryChoose(needed);)
         {
             (uint partition, ulong through) = needed.First();
-            if (HeadOf(partition) is not { } change || change.Revision.Value > through)
+            if (HeadOf(partition) is not { } head || head.Revision.Value > through)
             {
                 needed.Remove(partition);
                 continue;
             }
 
+            WatchEvent change = FirstNeededFor(head);
             foreach ((uint other, ulong last) in PartsOf(change))
             {
                 needed[other] = Math.Max(last, needed.GetValueOrDefault(other));
             }
 
             Remove(change);
-            page.Add(change);
-            bytes += SizeOf(change);
+            if (change.Marker is null)
+            {
+                page.Add(change);
+                bytes += SizeOf(change);
+            }
         }
 
         isSplit = needed.Any(part => HeadOf(part.Key)?.Revision.Value <= part.Value);
@@ -107,7 +113,25 @@ internal sealed class ChangeBuffer(ulong[] start, int maxChanges, long maxBytes)
     private static long SizeOf(WatchEvent change) => (long)change.Key.Length + change.Value.Length + change.Log.Length;
 
     private WatchEvent? HeadOf(uint partition) =>
-        _queues[partition].TryPeek(out WatchEvent? head) && head.Revision.Value <= _released[partition] ? head : null;
+        _queues[(int)partition].TryPeek(out WatchEvent? head) && head.Revision.Value <= _released[(int)partition] ? head : null;
+
+    private void Grow(int partitions)
+    {
+        while (_queues.Count < partitions)
+        {
+            _queues.Add(new Queue<WatchEvent>());
+            _received.Add(0);
+            _released.Add(0);
+        }
+    }
+
+    /// <summary>The change itself, unless it is a target's marker. That follows all that the source did before it gave the slots.</summary>
+    private WatchEvent FirstNeededFor(WatchEvent change) =>
+        change.Marker is { } marker && marker.Move.Target == change.Partition
+        && _queues.ElementAtOrDefault((int)marker.Move.Source.Value)?.TryPeek(out WatchEvent? earlier) == true
+        && earlier!.Revision <= marker.GivenAt
+            ? FirstNeededFor(earlier)
+            : change;
 
     private Dictionary<uint, ulong> PartsOf(WatchEvent change) =>
         (change.Transaction is { } id ? _transactions.GetValueOrDefault(id) : null) ?? [];
@@ -116,9 +140,9 @@ internal sealed class ChangeBuffer(ulong[] start, int maxChanges, long maxBytes)
     private bool TryChoose(Dictionary<uint, ulong> needed)
     {
         WatchEvent? choice = null;
-        for (int tried = 0; choice is null && tried < _queues.Length; tried++)
+        for (int tried = 0; choice is null && tried < _queues.Count; tried++)
         {
-            choice = HeadOf(_turn = (_turn + 1) % (uint)_queues.Length);
+            choice = HeadOf(_turn = (_turn + 1) % (uint)_queues.Count);
         }
 
         for (int hops = 0; choice is not null && hops < MaxHops && EarlierThan(choice) is { } earlier; hops++)
@@ -135,7 +159,7 @@ internal sealed class ChangeBuffer(ulong[] start, int maxChanges, long maxBytes)
     private void Remove(WatchEvent change)
     {
         uint partition = change.Partition.Value;
-        _queues[partition].Dequeue();
+        _queues[(int)partition].Dequeue();
         (Count, _bytes) = (Count - 1, _bytes - SizeOf(change));
         if (PartsOf(change) is { Count: > 0 } parts && parts.GetValueOrDefault(partition) == change.Revision.Value
             && parts.Remove(partition) && parts.Count == 0)

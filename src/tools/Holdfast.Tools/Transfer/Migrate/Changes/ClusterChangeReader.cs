@@ -141,7 +141,8 @@ internal sealed class ClusterChangeReader : IAsyncDisposable
         await using (KeptMoment snapshot = await TakeSnapshotAsync(cancellationToken))
         {
             // An old node doesn't report its revision.
-            revisions = [.. buffer.Received.Zip(await snapshot.RevisionsAsync(cancellationToken), Math.Max)];
+            revisions = await snapshot.RevisionsAsync(cancellationToken);
+            revisions = [.. revisions.Select((revision, partition) => Math.Max(revision, buffer.Received.ElementAtOrDefault(partition)))];
         }
 
         return await ReceiveThroughAsync(revisions, () => buffer.MemoryBytes < MaxBufferedBytes, cancellationToken) ? revisions

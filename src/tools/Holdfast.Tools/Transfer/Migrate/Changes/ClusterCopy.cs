@@ -21,6 +21,7 @@ internal sealed class ClusterCopy : IAsyncDisposable
     private readonly CopyTarget _target;
     private readonly Dictionary<byte[], KeyDelta> _deltas = new(BytesComparer.Instance);
     private OrphanKeyScanner? _sweep;
+    private SlotLayout? _layout;
     private Migration _record;
     private EvictionReport? _evictions;
 
@@ -65,7 +66,8 @@ internal sealed class ClusterCopy : IAsyncDisposable
     public long Copied { get; private set; }
 
     /// <summary>Whether it has all that happened up to a place of a watch.</summary>
-    public bool Has(string token) => Place.IsWhole && CopyPosition.PositionsOf(Place.Token).Zip(CopyPosition.PositionsOf(token)).All(position => position.First >= position.Second);
+    public bool Has(string token) => Place.IsWhole && CopyPosition.PositionsOf(Place.Token) is var reached
+        && CopyPosition.PositionsOf(token).Index().All(needed => reached.ElementAtOrDefault(needed.Index) >= needed.Item);
 
     /// <summary>Whether it has stopped while it wrote keys whole, so that the target may have a staging key.</summary>
     public bool MayHaveUnfinished { get; private set; }
@@ -106,7 +108,7 @@ internal sealed class ClusterCopy : IAsyncDisposable
         }
         else if (Place.Left.Count > 0)
         {
-            await CopyAsync(Place.Left[0], cancellationToken);
+            await CopyAsync(cancellationToken);
         }
     }
 
@@ -152,7 +154,7 @@ internal sealed class ClusterCopy : IAsyncDisposable
                 }
 
                 next = next.Anew(partition);
-                _sweep = null;
+                (_sweep, _layout) = (null, null);
             }
             else if (change.Kind is WatchEventKind.Delete or WatchEventKind.Expire || next.Covers(partition, change.Key.Span))
             {
@@ -252,8 +254,7 @@ internal sealed class ClusterCopy : IAsyncDisposable
         }
     }
 
-    private static (uint Partition, byte[] Key)[] KeysOf(IEnumerable<KeyDelta> deltas) =>
-        [.. deltas.Select(static delta => (delta.Partition, delta.Key))];
+    private static byte[][] KeysOf(IEnumerable<KeyDelta> deltas) => [.. deltas.Select(static delta => delta.Key)];
 
     /// <summary>The commands for the deltas, and the deltas whose keys must be copied whole instead.</summary>
     private async Task<(List<KeyCommand> Commands, List<KeyDelta> Unclear)> PlanAsync(CancellationToken cancellationToken)
@@ -306,7 +307,7 @@ internal sealed class ClusterCopy : IAsyncDisposable
     }
 
     /// <summary>Writes keys as they are now, whatever the copy has of them.</summary>
-    private async Task WriteWholeAsync(IReadOnlyList<(uint Partition, byte[] Key)> keys, CancellationToken cancellationToken)
+    private async Task WriteWholeAsync(IReadOnlyList<byte[]> keys, CancellationToken cancellationToken)
     {
         KeyWriter writer = NewWriter([], cancellationToken);
         bool wasUnfinished = MayHaveUnfinished;
@@ -339,12 +340,18 @@ internal sealed class ClusterCopy : IAsyncDisposable
             return false;
         });
 
-    /// <summary>Copies the next keys of a partition.</summary>
-    private async Task CopyAsync(uint partition, CancellationToken cancellationToken)
+    /// <summary>Copies the next keys of the first partition that is left.</summary>
+    private async Task CopyAsync(CancellationToken cancellationToken)
     {
+        KeyOwners owners = await _reader.ReadOwnersAsync(cancellationToken);
+        (Place, _layout) = (Place.Follow(_layout, owners.Layout), owners.Layout);
+        if (await _reader.ReadPageAsync(owners, new PartitionId(Place.Left[0]), Place.After, cancellationToken) is not var (keys, isLast))
+        {
+            return;
+        }
+
         KeyWriter writer = NewWriter(CopyPosition.PositionsOf(Place.Token), cancellationToken);
         MayHaveUnfinished = true;
-        (IReadOnlyList<KeySnapshot> keys, bool isLast) = await _reader.ReadPageAsync(partition, Place.After, cancellationToken);
         foreach (KeySnapshot key in keys)
         {
             if (!MayWrite(key.Key))
@@ -355,7 +362,7 @@ internal sealed class ClusterCopy : IAsyncDisposable
             if (key.Item!.Next > 0)
             {
                 await writer.EndAsync();
-                await WriteWholeAsync([(partition, key.Key)], cancellationToken);
+                await WriteWholeAsync([key.Key], cancellationToken);
             }
             else
             {

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Holdfast.Api;
+using Holdfast.Primitives;
 
 namespace Holdfast.Transfer.Migrate.Changes;
 
@@ -15,6 +16,9 @@ internal sealed record CopyPosition(string Token)
 
     /// <summary>The last key that was copied of the first partition that is left; empty when none was.</summary>
     public byte[] After { get; init; } = [];
+
+    /// <summary>The <see cref="SlotLayout.Version"/> that <see cref="Left"/> is valid for.</summary>
+    public uint LayoutVersion { get; init; }
 
     /// <summary>Whether it has all that the cluster had at <see cref="Token"/>, and nothing else.</summary>
     public bool IsWhole => !HasMore && Left.Count == 0;
@@ -35,12 +39,13 @@ internal sealed record CopyPosition(string Token)
         string[] words = text.Split(' ');
         try
         {
-            return words is [var token, var more, var left, var after]
+            return words is [var token, var more, var left, var after, .. var version]
                 ? new CopyPosition(token)
                 {
                     HasMore = more == "more",
                     Left = [.. left.Split(',', StringSplitOptions.RemoveEmptyEntries).Select(partition => uint.Parse(partition, CultureInfo.InvariantCulture))],
                     After = Convert.FromBase64String(after),
+                    LayoutVersion = version is [var number] ? uint.Parse(number, CultureInfo.InvariantCulture) : 0,
                 }
                 : new CopyPosition(text);
         }
@@ -54,9 +59,34 @@ internal sealed record CopyPosition(string Token)
     public CopyPosition Anew(uint partition) => this with
     {
         HasMore = true,
+        LayoutVersion = 0,
         Left = Left.Contains(partition) ? Left : [.. Left, partition],
         After = Left.Count > 0 && Left[0] == partition ? [] : After,
     };
+
+    /// <summary>The same for a later layout: a partition is left again if it has gained slots from one that is left.</summary>
+    /// <param name="before">The layout of <see cref="LayoutVersion"/>; null if that is not known, so that all partitions are left.</param>
+    /// <param name="now">The later layout.</param>
+    public CopyPosition Follow(SlotLayout? before, SlotLayout now)
+    {
+        if (now.Version == LayoutVersion)
+        {
+            return this;
+        }
+
+        uint[] again = [.. now.Owners
+            .Where(owner => before?.Version != LayoutVersion || before.Runs.Any(run => run.Owner != owner && Left.Contains(run.Owner.Value)
+                && now.SlotsOf(owner).RangeFrom(run.Slots.First)?.First <= run.Slots.Last))
+            .Select(static owner => owner.Value)];
+
+        // They go last, so that a merge's target waits for its sources.
+        return this with
+        {
+            Left = [.. Left.Except(again), .. again],
+            After = again.Contains(Left[0]) ? [] : After,
+            LayoutVersion = now.Version,
+        };
+    }
 
     /// <summary>The same, with all keys to be compared and copied again.</summary>
     public CopyPosition Restart() =>
@@ -78,5 +108,5 @@ internal sealed record CopyPosition(string Token)
 
     /// <inheritdoc/>
     public override string ToString() =>
-        IsWhole ? Token : $"{Token} {(HasMore ? "more" : "-")} {string.Join(',', Left)} {Convert.ToBase64String(After)}";
+        IsWhole ? Token : $"{Token} {(HasMore ? "more" : "-")} {string.Join(',', Left)} {Convert.ToBase64String(After)} {LayoutVersion}";
 }

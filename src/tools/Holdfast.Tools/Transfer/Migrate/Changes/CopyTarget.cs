@@ -169,7 +169,7 @@ internal sealed class CopyTarget : IAsyncDisposable
     public async Task DeleteUnfinishedAsync(CancellationToken cancellationToken)
     {
         // A server without free memory refuses a transaction, but not a plain DEL.
-        foreach ((_, byte[] key) in Ahead.Unfinished)
+        foreach (byte[] key in Ahead.Unfinished)
         {
             (await _link.CallAsync(["SELECT", KeyDatabase.Of(key)], cancellationToken)).OrThrow();
             _database = KeyDatabase.Of(key);

@@ -78,7 +78,7 @@ internal sealed class HoldfastFollower(
 
         // No copied key may get a revision that a client remembers from the old cluster. The switch repeats this, and reports a failure.
         await inventory.RunAsync([InventoryItem.Revision], new Losses(), static () => Task.CompletedTask, cancellationToken);
-        var place = new CopyPosition(await WatchPosition.NowAsync(old, cancellationToken)) { Left = [.. Enumerable.Range(0, from.Partitions).Select(partition => (uint)partition)] };
+        CopyPosition place = new CopyPosition(await WatchPosition.NowAsync(old, cancellationToken)).Restart() with { HasMore = false };
         await target.BeginAsync(new Migration(_from, MigrationState.Copying, place.ToString()), [new KeyCommand([], 0, ["FLUSHALL"])], cancellationToken);
         progress.Log(string.Create(CultureInfo.InvariantCulture,
             $"{(keys > 0 ? $"deleted {Plural.Grouped(keys, "key")}; " : "")}copying {_from}; users are not copied"));

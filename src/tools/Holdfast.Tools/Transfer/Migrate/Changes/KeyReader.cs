@@ -2,7 +2,6 @@ using System.Runtime.CompilerServices;
 using Holdfast.Api;
 using Holdfast.Client;
 using Holdfast.Client.Listing;
-using Holdfast.Placement;
 using Holdfast.Primitives;
 using Holdfast.Redis;
 using Holdfast.RedisClient;
@@ -15,7 +14,14 @@ namespace Holdfast.Transfer.Migrate.Changes;
 /// <param name="Key">It.</param>
 /// <param name="Item">What it holds, or a part of that; null when it is absent.</param>
 /// <param name="DeadlineMs">When it expires, in ms since the Unix epoch; zero when never.</param>
-internal sealed record KeySnapshot(uint Partition, byte[] Key, ListItem? Item, ulong DeadlineMs);
+internal sealed record KeySnapshot(uint Partition, byte[] Key, ListItem? Item, ulong DeadlineMs)
+{
+    /// <summary>
+    /// In a cluster that has moved slots, the partition's revision at the read; otherwise zero. The key's own revision may be from another
+    /// partition, and a position that has passed it could still be before the key's arrival.
+    /// </summary>
+    public ulong AheadUntil { get; init; }
+}
 
 /// <summary>Reads keys of a cluster with all that they hold. Not thread-safe.</summary>
 internal sealed class KeyReader(IHoldfastClient client, RedisLink link) : IAsyncDisposable
@@ -25,29 +31,44 @@ internal sealed class KeyReader(IHoldfastClient client, RedisLink link) : IAsync
     private const long PageBytes = 4 << 20;
     private const long MaxSnapshotBytes = 128 << 20;
 
+    private KeyOwners? _owners;
+
     /// <summary>Some keys as they are now; several times one that is long.</summary>
     public async IAsyncEnumerable<KeySnapshot> ReadAsync(
-        IReadOnlyList<(uint Partition, byte[] Key)> keys, [EnumeratorCancellation] CancellationToken cancellationToken)
+        IReadOnlyList<byte[]> keys, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        foreach ((uint Partition, byte[] Key)[] some in keys.Chunk(AtOnce))
+        foreach (byte[][] some in keys.Chunk(AtOnce))
         {
-            ListItem?[] items = await Task.WhenAll(some.Select(key => FirstAsync(key.Partition, key.Key, cancellationToken)));
-            Dictionary<byte[], ulong> deadlines = await DeadlinesAsync(items.OfType<ListItem>(), cancellationToken);
-            foreach (((uint partition, byte[] key), ListItem? item) in some.Zip(items))
+            KeyOwners owners;
+            ListItem?[] items;
+            do
             {
-                ulong deadlineMs = deadlines.GetValueOrDefault(key);
+                // A partition that no longer owns a key doesn't list it.
+                owners = _owners ?? await ReadOwnersAsync(cancellationToken);
+                items = await Task.WhenAll(some.Select(key => FirstAsync(owners.Of(key), key, cancellationToken)));
+            }
+            while ((await ReadOwnersAsync(cancellationToken)).Layout.Version != owners.Layout.Version);
+
+            Dictionary<byte[], ulong> deadlines = await DeadlinesAsync(items.OfType<ListItem>(), cancellationToken);
+            foreach ((byte[] key, ListItem? item) in some.Zip(items))
+            {
+                KeySnapshot first = Describe(owners, key, item, deadlines);
                 if (item is not { Next: > 0 })
                 {
-                    yield return new KeySnapshot(partition, key, item, deadlineMs);
+                    yield return first;
                     continue;
                 }
 
-                // Its parts have to be of one moment.
+                // Its parts have to be of one moment. Slots don't move while that is kept.
+                await using KeptMoment snapshot = await ((HoldfastClient)client).TakeSnapshotAsync(cancellationToken);
+                owners = await ReadOwnersAsync(cancellationToken);
+                uint partition = owners.Of(key);
+                ulong until = owners.Layout.Version == 0 ? 0 : (await snapshot.RevisionsAsync(cancellationToken))[partition];
                 IAsyncEnumerable<ListItem> parts =
-                    client.ListPartitionAsync(new PartitionId(partition), Only(key) with { Snapshot = true }, cancellationToken);
+                    client.ListPartitionAsync(new PartitionId(partition), Only(key) with { KeptSnapshot = snapshot }, cancellationToken);
                 await foreach (ListItem part in parts.JoinDocumentsAsync(cancellationToken))
                 {
-                    yield return new KeySnapshot(partition, key, part, deadlineMs);
+                    yield return first with { Partition = partition, Item = part, AheadUntil = until };
                 }
             }
         }
@@ -55,7 +76,7 @@ internal sealed class KeyReader(IHoldfastClient client, RedisLink link) : IAsync
 
     /// <summary>The parts of those keys that a snapshot has; null if they are too large for a transaction, or if it is gone.</summary>
     public async Task<ILookup<byte[], KeySnapshot>?> ReadAsync(
-        KeptMoment snapshot, IReadOnlyList<(uint Partition, byte[] Key)> keys, long maxBytes, CancellationToken cancellationToken)
+        KeptMoment snapshot, IReadOnlyList<byte[]> keys, long maxBytes, CancellationToken cancellationToken)
     {
         long bytes = 0;
         maxBytes = Math.Min(maxBytes, MaxSnapshotBytes);
@@ -78,7 +99,8 @@ internal sealed class KeyReader(IHoldfastClient client, RedisLink link) : IAsync
 
         try
         {
-            List<KeySnapshot>[] read = await Task.WhenAll(keys.GroupBy(key => key.Partition, key => key.Key).Select(ReadPartitionAsync));
+            KeyOwners owners = await ReadOwnersAsync(cancellationToken);
+            List<KeySnapshot>[] read = await Task.WhenAll(keys.GroupBy(owners.Of).Select(ReadPartitionAsync));
             KeySnapshot[] all = [.. read.SelectMany(static parts => parts)];
             Dictionary<byte[], ulong> deadlines = await DeadlinesAsync(all.Select(static part => part.Item!), cancellationToken);
             return bytes > maxBytes ? null : all.ToLookup(
@@ -90,35 +112,48 @@ internal sealed class KeyReader(IHoldfastClient client, RedisLink link) : IAsync
         }
     }
 
-    /// <summary>The next keys of a partition, with whether there are no more. The last one may be a long one, of which this is the first part alone.</summary>
-    public async Task<(IReadOnlyList<KeySnapshot> Keys, bool IsLast)> ReadPageAsync(uint partition, byte[] after, CancellationToken cancellationToken)
+    /// <summary>
+    /// The next keys of a partition, and whether they are its last. The last one may be only the first part of a long key. Null if the
+    /// partition no longer has the slots that it has in <paramref name="owners"/>.
+    /// </summary>
+    public async Task<(IReadOnlyList<KeySnapshot> Keys, bool IsLast)?> ReadPageAsync(
+        KeyOwners owners, PartitionId partition, byte[] after, CancellationToken cancellationToken)
     {
         var items = new List<ListItem>();
         long bytes = 0;
         bool isLast = true;
-        await foreach (ListItem item in client.ListPartitionAsync(new PartitionId(partition), new ListOptions { After = after, WithElements = true }, cancellationToken))
+        try
         {
-            items.Add(item);
-            bytes += item.Key.Length + item.Value.Length;
-            if (item.Next > 0 || items.Count == PageKeys || bytes >= PageBytes)
+            var options = new ListOptions { After = after, WithElements = true };
+            await foreach (ListItem item in client.ListPartitionAsync(partition, options, cancellationToken))
             {
-                isLast = false;
-                break;
+                items.Add(item);
+                bytes += item.Key.Length + item.Value.Length;
+                if (item.Next > 0 || items.Count == PageKeys || bytes >= PageBytes)
+                {
+                    isLast = false;
+                    break;
+                }
             }
+        }
+        catch (HoldfastException failure) when (failure.Code == FaultCode.Moved)
+        {
+            await ReadOwnersAsync(cancellationToken);
+            return null;
+        }
+
+        if ((await ReadOwnersAsync(cancellationToken)).Layout.VersionOf(partition) != owners.Layout.VersionOf(partition))
+        {
+            return null;
         }
 
         Dictionary<byte[], ulong> deadlines = await DeadlinesAsync(items, cancellationToken);
-        return ([.. items.Select(item => new KeySnapshot(partition, item.Key, item, deadlines.GetValueOrDefault(item.Key)))], isLast);
+        return ([.. items.Select(item => Describe(owners, item.Key, item, deadlines))], isLast);
     }
 
-    /// <summary>Returns the function that gives the partition of a key.</summary>
-    public async Task<Func<byte[], uint>> GetPartitioningAsync(CancellationToken cancellationToken)
-    {
-        ClusterInfo cluster = await client.GetClusterAsync(cancellationToken);
-        var ranges = new SlotLayout(cluster.Partitions > 0 ? cluster.Partitions : throw new IOException("the node is still starting"));
-        PartitionBy by = cluster.PartitionBy == "first-level" ? PartitionBy.FirstLevel : PartitionBy.Key;
-        return key => ranges.PartitionOf(SlotHash.Of(key, by)).Value;
-    }
+    /// <summary>Which partition owns each key now.</summary>
+    public async Task<KeyOwners> ReadOwnersAsync(CancellationToken cancellationToken) =>
+        _owners = await KeyOwners.ReadAsync(client, _owners, cancellationToken);
 
     /// <summary>Those of some keys that the cluster has not; all are of one database.</summary>
     public async Task<IReadOnlyList<byte[]>> AbsentAsync(IReadOnlyList<byte[]> keys, CancellationToken cancellationToken)
@@ -157,6 +192,12 @@ internal sealed class KeyReader(IHoldfastClient client, RedisLink link) : IAsync
 
         return null;
     }
+
+    private static KeySnapshot Describe(KeyOwners owners, byte[] key, ListItem? item, Dictionary<byte[], ulong> deadlines) =>
+        new(owners.Of(key), key, item, deadlines.GetValueOrDefault(key))
+        {
+            AheadUntil = owners.Layout.Version == 0 ? 0 : item?.ReadAt.Value ?? 0,
+        };
 
     private static ListOptions Only(byte[] key) => new() { Start = key, End = (byte[])[.. key, 0], WithElements = true };
 }

@@ -50,7 +50,7 @@ internal sealed class KeyWriter(KeysAhead ahead, TargetFeatures target, ulong[] 
     /// <summary>Adds a key, or the next part of a long one.</summary>
     public async Task AddAsync(KeySnapshot read)
     {
-        (uint partition, byte[] key, ListItem? item, ulong deadlineMs) = read;
+        (_, byte[] key, ListItem? item, ulong deadlineMs) = read;
         await (_bytes + item?.Value.Length > MaxBytes ? EndAsync() : Task.CompletedTask);
         if (item is not { From: > 0 })
         {
@@ -68,7 +68,7 @@ internal sealed class KeyWriter(KeysAhead ahead, TargetFeatures target, ulong[] 
         }
         else if (_evicted is null)
         {
-            await AddPiecesAsync(partition, key, item, [.. CommandsOf(key, item, deadlineMs).Chunk(MaxCommands)]);
+            await AddPiecesAsync(read, item, [.. CommandsOf(key, item, deadlineMs).Chunk(MaxCommands)]);
         }
 
         if (_commands.Count >= MaxCommands || _bytes >= MaxBytes)
@@ -97,8 +97,9 @@ internal sealed class KeyWriter(KeysAhead ahead, TargetFeatures target, ulong[] 
         _bytes = 0;
     }
 
-    private async Task AddPiecesAsync(uint partition, byte[] key, ListItem item, KeyCommand[][] pieces)
+    private async Task AddPiecesAsync(KeySnapshot read, ListItem item, KeyCommand[][] pieces)
     {
+        (uint partition, byte[] key, _, _) = read;
         foreach (KeyCommand[] piece in pieces.SkipLast(1))
         {
             // A stream takes a command for each entry, which may be more than a transaction can have.
@@ -113,9 +114,9 @@ internal sealed class KeyWriter(KeysAhead ahead, TargetFeatures target, ulong[] 
 
         Add(pieces.LastOrDefault([]));
         _unfinished = item.Next > 0 ? (key, item.Type) : null;
-        ulong revision = item.Next > 0 ? 0 : item.Revision.Value;
-        bool isNewer = positions.Length == 0 || item.Revision.Value > positions[partition];
-        Add(isNewer || item.Next > 0 ? [ahead.Set(key, partition, revision)] : ahead.Forget(key));
+        ulong revision = Math.Max(item.Revision.Value, read.AheadUntil);
+        bool isNewer = revision > positions.ElementAtOrDefault((int)partition);
+        Add(isNewer || item.Next > 0 ? [ahead.Set(key, partition, item.Next > 0 ? 0 : revision)] : ahead.Forget(key));
     }
 
     private List<KeyCommand> CommandsOf(byte[] key, ListItem item, ulong deadlineMs)

@@ -17,7 +17,7 @@ internal sealed class KeysAhead(byte[] hash)
     public int Count => _keys.Count;
 
     /// <summary>The keys that were begun to be written, and may lack a part.</summary>
-    public IEnumerable<(uint Partition, byte[] Key)> Unfinished => _keys.Where(key => key.Value.Revision == 0).Select(key => (key.Value.Partition, key.Key));
+    public IEnumerable<byte[]> Unfinished => _keys.Where(key => key.Value.Revision == 0).Select(key => key.Key);
 
     /// <summary>Takes a field of the hash as it was found.</summary>
     public void Load(byte[] key, string text)
@@ -53,7 +53,7 @@ internal sealed class KeysAhead(byte[] hash)
     {
         foreach ((uint partition, PriorityQueue<byte[], ulong> keys) in _byRevision)
         {
-            while (keys.TryPeek(out byte[]? key, out ulong revision) && revision <= positions[partition])
+            while (keys.TryPeek(out byte[]? key, out ulong revision) && revision <= positions.ElementAtOrDefault((int)partition))
             {
                 keys.Dequeue();
                 if (_keys.TryGetValue(key, out (uint Partition, ulong Revision) ahead) && ahead.Revision == revision)

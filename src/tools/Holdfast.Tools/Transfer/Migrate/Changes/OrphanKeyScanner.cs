@@ -24,10 +24,17 @@ internal sealed class OrphanKeyScanner(CopyTarget target, KeyReader reader, Miss
         return [.. (await SelectCopiedAsync(gone, cancellationToken)).SelectMany(Remove)];
     }
 
-    /// <summary>The keys that flushes of some partitions delete, by partition; null if there are more than a transaction takes.</summary>
+    /// <summary>The keys that flushes of some partitions delete, by partition; null if that is unknown, or too many for a transaction.</summary>
     public async Task<ILookup<uint, byte[]>?> ListAsync(IReadOnlySet<uint> partitions, CancellationToken cancellationToken)
     {
-        Func<byte[], uint> partitionOf = await reader.GetPartitioningAsync(cancellationToken);
+        // The owners at the time of the flush are known only if they have never changed.
+        KeyOwners owners = await reader.ReadOwnersAsync(cancellationToken);
+        if (owners.Layout.Version > 0)
+        {
+            return null;
+        }
+
+        Func<byte[], uint> partitionOf = owners.Of;
         List<byte[]> keys = [];
         while (!IsOver && keys.Count <= target.Support.MaxChanges)
         {

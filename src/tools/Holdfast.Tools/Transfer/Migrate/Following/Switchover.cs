@@ -1,5 +1,6 @@
 using System.Globalization;
 using Holdfast.Client;
+using Holdfast.Primitives;
 using Holdfast.Redis;
 using Holdfast.RedisClient;
 using Holdfast.Transfer.Inventory;
@@ -171,7 +172,11 @@ internal sealed class Switchover(TimeProvider clock, IHoldfastClient client, Hol
 
     private async Task EndAsync(string since, string note, Func<Migration, Migration> change, CancellationToken cancellationToken)
     {
-        await applier.SetAsync(record => change(record) with { State = MigrationState.Switched, Since = since, Note = note }, cancellationToken);
+        SlotLayout layout = (await KeyOwners.ReadAsync(client, earlier: null, cancellationToken)).Layout;
+        byte[]? sinceLayout = layout.Version == 0 ? null : layout.ToBytes();
+        await applier.SetAsync(
+            record => change(record) with { State = MigrationState.Switched, Since = since, SinceLayout = sinceLayout, Note = note },
+            cancellationToken);
         progress.Log($"the cluster has taken over: it {note}");
     }
 

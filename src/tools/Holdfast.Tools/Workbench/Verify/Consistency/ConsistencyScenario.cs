@@ -59,7 +59,7 @@ internal sealed class ConsistencyScenario : IScenario
     {
         HoldfastClientOptions options = _runner.Testbed.Clients;
         IFaults faults = _runner.Testbed.EnableFaults();
-        int partitions = (await _admin.GetClusterAsync(cancellationToken)).Partitions;
+        int partitions = (await _admin.GetPartitionsAsync(cancellationToken)).Count;
         await using IHoldfastClient watcher = _host.Connect(options);
         var watch = new WatchRecorder(watcher, _names, partitions, _runner.Random.Fork());
         await using var reader = new NativeStore(options, _names);
