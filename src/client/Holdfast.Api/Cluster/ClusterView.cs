@@ -105,6 +105,9 @@ public sealed record ClusterView
     /// <summary>What is wrong.</summary>
     public required IReadOnlyList<ProblemView> Problems { get; init; }
 
+    /// <summary>What an operator should know, though nothing is wrong.</summary>
+    public IReadOnlyList<HintView> Hints { get; init; } = [];
+
     /// <summary>The nodes by id.</summary>
     public required IReadOnlyList<NodeView> Nodes { get; init; }
 
@@ -114,6 +117,9 @@ public sealed record ClusterView
     /// <summary>The number of partitions that own slots, which is the count that operators see.</summary>
     [JsonIgnore]
     public int ActivePartitions => Partitions.Count(static partition => !partition.IsIdle);
+
+    /// <summary>Whether the cluster splits by itself when it grows. Otherwise the number of partitions is pinned.</summary>
+    public bool AutoPartitions { get; init; }
 
     /// <summary>The owners of the slots; null until the node knows its cluster.</summary>
     [JsonIgnore]
@@ -133,7 +139,7 @@ public sealed record ClusterView
     public IReadOnlyList<ClusterEvent> Events { get; init; } = [];
 
     /// <summary>Whether all is well, some redundancy or partitions are missing, or no partition can be served.</summary>
-    public ClusterHealth Health => Partitions.Count == 0 || Partitions.All(p => p.State == PartitionState.NoLeader)
+    public ClusterHealth Health => Partitions.All(p => p.IsIdle || p.State == PartitionState.NoLeader)
         ? ClusterHealth.Unavailable
         : Problems.Count > 0 || Partitions.Any(p => p.State != PartitionState.Ok) ? ClusterHealth.Degraded : ClusterHealth.Ok;
 }
@@ -206,6 +212,12 @@ public sealed record ProblemView(string Code, DateTimeOffset Since, string What,
     [JsonIgnore]
     public bool RefusesWrites { get; init; }
 }
+
+/// <summary>Something that an operator should know. Unlike a problem, it doesn't affect the cluster's health.</summary>
+/// <param name="Code">A stable name: <c>split-planned</c> or <c>merge-suggested</c>.</param>
+/// <param name="What">What will happen, or could be better.</param>
+/// <param name="Do">What the operator can do.</param>
+public sealed record HintView(string Code, string What, string Do);
 
 /// <summary>Whether a node takes part.</summary>
 public enum NodeState

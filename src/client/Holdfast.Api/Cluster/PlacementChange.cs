@@ -95,9 +95,13 @@ public sealed record PlacementChange
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public UnfinishedRestore? Restore { get; init; }
 
-    /// <summary>The wanted number of partitions for <see cref="PlacementChangeKind.Resize"/>, 1 to 1024.</summary>
+    /// <summary>The wanted number of partitions for <see cref="PlacementChangeKind.Resize"/>, 1 to 1024. It stays pinned.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? Partitions { get; init; }
+
+    /// <summary>With a resize, instead of <see cref="Partitions"/>: take the number that suits the nodes, and split as they grow.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsAuto { get; init; }
 
     /// <summary>With a resize: a slot with more bytes stays where it is. Null is 32 MiB. The nodes' buffers may allow less.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]

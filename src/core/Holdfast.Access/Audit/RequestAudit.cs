@@ -100,6 +100,7 @@ public static class RequestAudit
         { Kind: PlacementChangeKind.BeginRestore or PlacementChangeKind.EndRestore } => "The list of unfinished restores was changed",
         { Kind: PlacementChangeKind.PlaceLeaders } => $"The leader mode was set to {change.Leaders?.ToString().ToLowerInvariant()}",
         { Kind: PlacementChangeKind.RaiseValueLimit } => $"The limit for values was raised to {change.MaxValueBytes} bytes",
+        { Kind: PlacementChangeKind.Resize, IsAuto: true } => "The wanted number of partitions was set to auto",
         { Kind: PlacementChangeKind.Resize } => $"The wanted number of partitions was set to {change.Partitions}",
         { Kind: PlacementChangeKind.ChangeReplicas } => $"The wanted number of replicas was set to {change.Replicas}",
         { Name.Length: > 0 } => $"The cluster was named {Deed.Quote(change.Name)}",

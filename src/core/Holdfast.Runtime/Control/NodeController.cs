@@ -39,6 +39,7 @@ internal sealed class NodeController : INodeRole, IReplicaListener
     private readonly SystemFollower _follower;
     private readonly PlacementDriver _placement;
     private readonly ResizeDriver _resize;
+    private readonly AutoSplitter _splitter;
     private readonly ProxyService _proxies;
     private readonly NodeViewBuilder _view;
     private readonly ControlReceiver _receiver;
@@ -94,6 +95,7 @@ internal sealed class NodeController : INodeRole, IReplicaListener
         View = new ClusterViewSource(_view.Build);
         requests.SystemRequests.Placement!.BuildView = _view.Build;
         _resize = new ResizeDriver(parts, describer.Resize, View, announcer);
+        _splitter = new AutoSplitter(parts, View);
         _unwatched = new UnwatchedMark(manifest);
     }
 
@@ -221,11 +223,15 @@ internal sealed class NodeController : INodeRole, IReplicaListener
         _levels.Advance();
     }
 
-    /// <summary>Every 100 ms: updates the proxies and, on the leader of group 0, moves replicas.</summary>
+    /// <summary>Every 100 ms: updates the proxies and, on the leader of group 0, moves replicas and plans splits.</summary>
     public void AdvanceCluster(bool isSecond)
     {
         _proxies.AnnounceChanges();
         _placement.Tick(isSecond);
+        if (isSecond)
+        {
+            _splitter.Tick();
+        }
     }
 
     /// <summary>In every loop iteration of a cluster that has been resized.</summary>

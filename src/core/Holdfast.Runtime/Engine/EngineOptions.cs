@@ -12,6 +12,9 @@ namespace Holdfast.Runtime;
 /// <summary>What a node is started with. Immutable.</summary>
 public sealed record EngineOptions
 {
+    /// <summary>The value of <see cref="Partitions"/> that lets the number follow the nodes.</summary>
+    public const int AutoPartitions = 0;
+
     /// <summary>The length of a tick in µs: what <see cref="RaftOptions"/> counts in.</summary>
     public const long TickMicros = RaftOptions.TickMicros;
 
@@ -39,8 +42,11 @@ public sealed record EngineOptions
     /// <summary>How many engines the node is to run. Recovery says how many its directory allows.</summary>
     public int Engines { get; init; } = 1;
 
-    /// <summary>The number of partitions of a new cluster.</summary>
+    /// <summary>The number of partitions of a new cluster, or <see cref="AutoPartitions"/>.</summary>
     public int Partitions { get; init; } = 16;
+
+    /// <summary>How long an automatic split is announced. That leaves time to replace a node by adding its successor first.</summary>
+    public long SplitAfterMs { get; init; } = 3_600_000;
 
     /// <summary>The number of replicas of a partition of a new cluster.</summary>
     public int Replicas { get; init; } = 3;

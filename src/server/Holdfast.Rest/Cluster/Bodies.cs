@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization;
 using Holdfast.Api;
+using Holdfast.Rest.Json;
 
 namespace Holdfast.Rest.Cluster;
 
@@ -11,6 +12,7 @@ internal sealed record ClusterBody(
     ulong Epoch,
     string Version,
     int Partitions,
+    bool AutoPartitions,
     int Replicas,
     int WantedReplicas,
     int ToleratedFailures,
@@ -18,6 +20,7 @@ internal sealed record ClusterBody(
     int MaxValueBytes,
     ClusterHealth Health,
     IReadOnlyList<ProblemView> Problems,
+    IReadOnlyList<HintView> Hints,
     SystemView System,
     LeadersView Leaders,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] FeatureLevelView? FeatureLevel,
@@ -28,7 +31,7 @@ internal sealed record ClusterBody(
 
 /// <summary>The body of <c>PATCH /v1/cluster</c>.</summary>
 internal sealed record ClusterUpdateBody(
-    string? Name, string? Label, LeaderMode? Leaders, int? MaxValueBytes, int? Replicas, int? Partitions, long? MaxSlotBytes);
+    string? Name, string? Label, LeaderMode? Leaders, int? MaxValueBytes, int? Replicas, WantedPartitions? Partitions, long? MaxSlotBytes);
 
 /// <summary>The answer of <c>GET /v1/events</c>.</summary>
 /// <param name="Events">The newest first.</param>

@@ -54,12 +54,13 @@ internal sealed class ClusterUpdateCalls(IClusterViewSource source, PlacementCha
 
     private static IEnumerable<PlacementChange> ChangesOf(ClusterUpdateBody body)
     {
-        if (body.Partitions is not null)
+        if (body.Partitions is { } partitions)
         {
             yield return new PlacementChange
             {
                 Kind = PlacementChangeKind.Resize,
-                Partitions = body.Partitions,
+                Partitions = partitions.Count,
+                IsAuto = partitions.Count is null,
                 MaxSlotBytes = body.MaxSlotBytes,
             };
         }
@@ -89,5 +90,6 @@ internal sealed class ClusterUpdateCalls(IClusterViewSource source, PlacementCha
         (body.Name is null || body.Name == (view.Name ?? "")) && (body.Label is null || body.Label == (view.Label ?? ""))
         && (body.Leaders is null || body.Leaders == view.Leaders.Mode) && view.MaxValueBytes >= (body.MaxValueBytes ?? 0)
         && (body.Replicas is null || body.Replicas == view.WantedReplicas)
+        && (body.Partitions is not { } partitions || view.AutoPartitions == !partitions.Count.HasValue)
         && (layout?.Resize is not { } resize || resize.To == (view.Resize?.To ?? view.ActivePartitions));
 }

@@ -52,6 +52,25 @@ internal sealed class RevisionConverter : JsonConverter<Revision?>
         writer.WriteNumberValue(value!.Value.Value);
 }
 
+/// <summary>A number of partitions as a body gives it.</summary>
+/// <param name="Count">The number; null for <c>"auto"</c>.</param>
+[JsonConverter(typeof(WantedPartitionsConverter))]
+internal readonly record struct WantedPartitions(int? Count);
+
+/// <summary>Reads a number of partitions: an integer, or <c>"auto"</c>.</summary>
+internal sealed class WantedPartitionsConverter : JsonConverter<WantedPartitions>
+{
+    /// <inheritdoc/>
+    public override WantedPartitions Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
+        reader.TokenType == JsonTokenType.Number && reader.TryGetInt32(out int count) ? new(count)
+        : reader.TokenType == JsonTokenType.String && reader.ValueTextEquals("auto"u8) ? new(null)
+        : throw new BodyException("'partitions' must be an integer or \"auto\".");
+
+    /// <inheritdoc/>
+    public override void Write(Utf8JsonWriter writer, WantedPartitions value, JsonSerializerOptions options) =>
+        throw new NotSupportedException("only requests have it");
+}
+
 /// <summary>A time to live as a body gives it.</summary>
 /// <param name="Milliseconds">The milliseconds; not positive when what was given is none.</param>
 [JsonConverter(typeof(TimeToLiveConverter))]

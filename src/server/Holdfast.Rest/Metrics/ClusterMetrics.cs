@@ -20,6 +20,11 @@ internal static class ClusterMetrics
             view.Partitions.Sum(static partition => partition.Transactions));
         list.Gauge("holdfast_waiting_requests", "Number of requests waiting for keys locked by cross-partition transactions.",
             view.Partitions.Sum(static partition => partition.Waiting));
+        list.Gauge("holdfast_resize_slots_left",
+            "Number of slots that a resize has yet to move. If it stops falling, the resize is waiting.",
+            view.Resize?.SlotsLeft ?? 0);
+        list.Gauge("holdfast_resize_heavy_slots", "Number of slots that the latest resize left in place, because they are too large.",
+            view.Resize?.HeavySlots.Count ?? 0);
         if (view.ClockSkewMs is { } skew)
         {
             list.Gauge("holdfast_clock_offset_seconds",

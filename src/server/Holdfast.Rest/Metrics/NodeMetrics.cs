@@ -138,8 +138,11 @@ public sealed class NodeMetrics
     {
         text.Begin("holdfast_nodes", "gauge", "Number of cluster nodes by state, as seen by this node.");
         Count(text, view.Nodes.Select(static node => node.State));
-        text.Begin("holdfast_partitions", "gauge", "Number of partitions by state, as seen by this node.");
-        Count(text, view.Partitions.Select(static partition => partition.State));
+        text.Begin("holdfast_partitions", "gauge",
+            "Number of partitions by state, as seen by this node. Healthy idle ones don't count.");
+        Count(text, from partition in view.Partitions
+                    where partition is not { IsIdle: true, State: PartitionState.Ok }
+                    select partition.State);
         text.Begin("holdfast_problems", "gauge", "Cluster problems seen by this node, labelled with the problem codes of GET /v1/cluster.");
         foreach (IGrouping<string, ProblemView> problems in view.Problems.GroupBy(static problem => problem.Code))
         {
@@ -157,7 +160,8 @@ public sealed class NodeMetrics
         }
     }
 
-    private static PartitionView[] LedBy(ClusterView view) => [.. view.Partitions.Where(partition => partition.Leader is { } leader && leader == view.Self)];
+    private static PartitionView[] LedBy(ClusterView view) =>
+        [.. view.Partitions.Where(partition => !partition.IsIdle && partition.Leader is { } leader && leader == view.Self)];
 
     private static string NameOf<T>(T value)
         where T : struct, Enum => JsonNamingPolicy.KebabCaseLower.ConvertName(value.ToString());

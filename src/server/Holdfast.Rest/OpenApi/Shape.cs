@@ -69,6 +69,7 @@ internal sealed class Shape
             return type == typeof(TimeToLive) ? JsonNode.Parse("""{"type":["integer","string"],"description":"Milliseconds, or text such as 30s"}""")!
                 : type == typeof(DateTimeOffset) ? JsonNode.Parse(context.TypeInfo.Type == type ? """{"type":"string","format":"date-time"}""" : """{"type":["string","null"],"format":"date-time"}""")!
                 : type == typeof(Revision) ? JsonNode.Parse("""{"type":"integer","minimum":0}""")!
+                : type == typeof(WantedPartitions) ? JsonNode.Parse("""{"type":["integer","string"],"description":"1 to 1024, or auto"}""")!
                 : type == typeof(byte[]) ? JsonNode.Parse("""{"type":"string"}""")!
                 : schema;
         }

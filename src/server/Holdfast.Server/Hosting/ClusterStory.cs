@@ -14,6 +14,8 @@ internal sealed class ClusterStory(ILogger log)
     private readonly Dictionary<uint, bool> _isUp = [];
     private readonly Dictionary<string, ProblemView> _problems = [];
     private readonly Dictionary<uint, (uint Leader, ulong Term)> _leaders = [];
+    private IReadOnlyList<HintView> _hints = [];
+    private int? _resizingTo;
     private string? _waitingFor;
     private string? _saidWaitingFor;
     private bool _isReady;
@@ -54,6 +56,13 @@ internal sealed class ClusterStory(ILogger log)
         _isReady = view.WaitingFor is null;
         _waitingFor = view.WaitingFor;
         LookAtProblems(view, now);
+        LogResize(view);
+        foreach (HintView hint in view.Hints.Except(_hints))
+        {
+            log.Hint(hint.What, hint.Do, hint.Code);
+        }
+
+        _hints = view.Hints;
         if (view.Timing?.ElectionTimeout is { Reason: { } reason } timeout && timeout.Milliseconds != _electionTimeoutMs)
         {
             _electionTimeoutMs = timeout.Milliseconds;
@@ -63,6 +72,20 @@ internal sealed class ClusterStory(ILogger log)
         if (log.IsEnabled(LogLevel.Debug))
         {
             LogLeaderChanges(view);
+        }
+    }
+
+    private void LogResize(ClusterView view)
+    {
+        if (view.Resize is { SlotsLeft: > 0 } running && running.To != _resizingTo)
+        {
+            _resizingTo = running.To;
+            log.ResizeStarted(running.From, running.To);
+        }
+        else if (view.Resize is { SlotsLeft: 0 } finished && _resizingTo is not null)
+        {
+            _resizingTo = null;
+            log.ResizeFinished(view.ActivePartitions, finished.HeavySlots.Count);
         }
     }
 

@@ -70,7 +70,7 @@ internal static class NodeSettings
             Zone = options.Zone,
             Weight = options.Weight,
             DeadAfterMs = (long)(options.DeadAfter?.TotalMilliseconds ?? 0),
-            Partitions = options.Partitions,
+            Partitions = options.Partitions ?? EngineOptions.AutoPartitions,
             Replicas = options.Replicas,
             PartitionBy = options.PartitionBy,
             MaxValueBytes = options.MaxValueBytes,

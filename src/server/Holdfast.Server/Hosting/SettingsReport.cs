@@ -56,7 +56,7 @@ internal static class SettingsReport
         ("dead-after", options.DeadAfter ?? (object)"off"),
         ("heartbeat-interval", options.Timing.HeartbeatInterval),
         ("election-timeout", options.Timing.ElectionTimeout),
-        ("partitions", options.Partitions),
+        ("partitions", options.Partitions ?? (object)"auto"),
         ("replicas", options.Replicas),
         ("engines", NodeSettings.EnginesOf(options)),
         ("read-mode", options.ReadMode == ReadMode.Lease ? "lease" : "read-index"),

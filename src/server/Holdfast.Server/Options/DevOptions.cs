@@ -38,8 +38,8 @@ public sealed record DevOptions
     /// <summary>The heartbeat interval and the election timeout of all nodes.</summary>
     public TimingOptions Timing { get; init; } = TimingOptions.Default;
 
-    /// <summary>The number of partitions, 1 to 1,024; counts when the cluster is created, and never again.</summary>
-    public int Partitions { get; init; } = 16;
+    /// <summary>The number of partitions of a new cluster, 1 to 1,024; null lets it follow the number of nodes.</summary>
+    public int? Partitions { get; init; } = 16;
 
     /// <summary>What of a key decides its partition; counts when the cluster is created.</summary>
     public PartitionBy PartitionBy { get; init; }

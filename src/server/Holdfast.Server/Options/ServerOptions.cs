@@ -35,8 +35,8 @@ public sealed record ServerOptions : FrontOptions
     /// <summary>If set, the node serves only clients with this secret, and no peers. It stores no users.</summary>
     internal string? PrivateSecret { get; init; }
 
-    /// <summary>The number of partitions, 1 to 1,024; counts when a cluster is created, and never again.</summary>
-    public int Partitions { get; init; } = 16;
+    /// <summary>The number of partitions of a new cluster, 1 to 1,024; null lets it follow the number of nodes.</summary>
+    public int? Partitions { get; init; } = 16;
 
     /// <summary>The number of replicas of a partition, odd.</summary>
     public int Replicas { get; init; } = 3;

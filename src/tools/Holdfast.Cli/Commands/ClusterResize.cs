@@ -5,7 +5,6 @@ using Holdfast.Cli.Output;
 using Holdfast.Cli.Settings;
 using Holdfast.Cli.Shell;
 using Holdfast.Client;
-using Holdfast.Primitives;
 using Holdfast.Server;
 
 namespace Holdfast.Cli.Commands;
@@ -13,9 +12,9 @@ namespace Holdfast.Cli.Commands;
 /// <summary><c>cluster update --partitions</c>: shows what a resize will do, and then starts it.</summary>
 internal static class ClusterResize
 {
-    public static readonly Option<int?> Partitions = Switches.Parsed(
-        "--partitions", "Number of partitions; the data moves while clients keep running", "n",
-        Parsers.Between(1, SlotLayout.MaxPartitions), "a number from 1 to 1024");
+    public static readonly Option<Wanted?> Partitions = Switches.Parsed<Wanted>(
+        "--partitions", "Number of partitions, or auto to follow the number of nodes; the data moves while clients keep running", "n",
+        TryParse, Parsers.ExpectedPartitions);
 
     public static readonly Option<int?> MaxSlotBytes = Switches.Parsed(
         "--max-slot-bytes", "Also move slots up to this size, whose keys are unavailable meanwhile (default: 32MiB)", "size",
@@ -23,12 +22,13 @@ internal static class ClusterResize
 
     public static readonly Option<bool> Yes = new("--yes") { Description = "Start a resize without asking for confirmation" };
 
-    public static async Task RunAsync(Invocation call, CancellationToken cancellationToken)
+    public static async Task RunAsync(Invocation call, Wanted wanted, CancellationToken cancellationToken)
     {
         var change = new PlacementChange
         {
             Kind = PlacementChangeKind.Resize,
-            Partitions = call.Flags.GetValue(Partitions),
+            Partitions = wanted.Count,
+            IsAuto = wanted.Count is null,
             MaxSlotBytes = call.Flags.GetValue(MaxSlotBytes),
         };
         bool isDryRun = call.Flags.GetValue(PlacementOperation.DryRun);
@@ -37,6 +37,9 @@ internal static class ClusterResize
         if (!call.Json)
         {
             SayAll(call, ResizeReport.DescribePlan(plan));
+            call.Say(change.IsAuto
+                ? "the cluster will split by itself when it gets more nodes"
+                : "the number will stay pinned until you choose --partitions auto");
         }
         else if (isDryRun)
         {
@@ -93,4 +96,15 @@ internal static class ClusterResize
             call.Say(line);
         }
     }
+
+    private static bool TryParse(string text, out Wanted value)
+    {
+        bool isValid = Parsers.Partitions(text, out int? count);
+        value = new Wanted(count);
+        return isValid;
+    }
+
+    /// <summary>The value of <c>--partitions</c>.</summary>
+    /// <param name="Count">The number; null for <c>auto</c>.</param>
+    internal readonly record struct Wanted(int? Count);
 }

@@ -93,9 +93,9 @@ internal sealed class ClusterUpdateCommand : ClientCommand
     protected override async Task<int> RunAsync(Invocation call, CancellationToken cancellationToken)
     {
         await ChangeSettingsAsync(call, cancellationToken);
-        if (call.Flags.GetValue(ClusterResize.Partitions) is not null)
+        if (call.Flags.GetValue(ClusterResize.Partitions) is { } partitions)
         {
-            await ClusterResize.RunAsync(call, cancellationToken);
+            await ClusterResize.RunAsync(call, partitions, cancellationToken);
         }
         else if (call.Flags.GetValue(Replicas) is { } replicas)
         {

@@ -1,3 +1,4 @@
+using Holdfast.Api;
 using Holdfast.Client;
 using Holdfast.Primitives;
 using Holdfast.Server;
@@ -41,8 +42,8 @@ internal sealed record StatusReport(ClusterInfo Cluster, IReadOnlyList<NodeInfo>
         string leader = Cluster.System?.Leader is { } id ? $", system leader {id}" : ", no system leader";
         console.Write(Cell($"cluster {DescribeName()}{Cluster.Id ?? "(not formed)"}: ", null));
         console.Write(Cell(Cluster.Health ?? "unknown", Colour(Cluster.Health)));
-        output.WriteLine($", {Plural.Of(Nodes.Count, "node")}, {Plural.Of(Cluster.Partitions, "partition")}, "
-            + $"{Plural.Of(Cluster.Replicas, "replica")}{leader}{DescribeLevel()}");
+        output.WriteLine($", {Plural.Of(Nodes.Count, "node")}, {Plural.Of(Cluster.Partitions, "partition")}"
+            + $"{(Cluster.AutoPartitions ? " (auto)" : "")}, {Plural.Of(Cluster.Replicas, "replica")}{leader}{DescribeLevel()}");
         if (Cluster is { Partitions: > 0, ToleratedFailures: { } tolerated })
         {
             output.WriteLine($"nodes that may fail without an outage: {tolerated}{DescribeWantedReplicas()}");
@@ -88,6 +89,11 @@ internal sealed record StatusReport(ClusterInfo Cluster, IReadOnlyList<NodeInfo>
         {
             console.Write(Cell(problem.Code, Color.Red));
             output.WriteLine($": {problem.What}{(problem.Do is null ? string.Empty : "; " + problem.Do)}");
+        }
+
+        foreach (HintView hint in Cluster.Hints ?? [])
+        {
+            output.WriteLine($"hint: {hint.What}; {hint.Do}");
         }
     }
 

@@ -3,6 +3,7 @@ using System.Net;
 using System.Text.RegularExpressions;
 using Holdfast.Backup.Stores;
 using Holdfast.Client;
+using Holdfast.Primitives;
 using Holdfast.Server;
 using Holdfast.Transfer.Formatting;
 
@@ -11,6 +12,9 @@ namespace Holdfast.Cli.Settings;
 /// <summary>How the texts of settings and flags are read.</summary>
 internal static partial class Parsers
 {
+    /// <summary>What <see cref="Partitions"/> accepts.</summary>
+    public const string ExpectedPartitions = "a number from 1 to 1024, or auto";
+
     /// <summary>A whole number within bounds.</summary>
     public static SettingParser<int> Between(int least, int most) => (string text, out int value) =>
         int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out value) && value >= least && value <= most;
@@ -40,6 +44,10 @@ internal static partial class Parsers
     }
 
     public static bool Odd(string text, out int value) => Between(1, 99)(text, out value) && int.IsOddInteger(value);
+
+    /// <summary>A number of partitions; <c>auto</c> is null.</summary>
+    public static bool Partitions(string text, out int? value) =>
+        Word(text, out value, ("auto", null)) || Optional(Between(1, SlotLayout.MaxPartitions))(text, out value);
 
     public static bool Id(string text, out uint value) =>
         uint.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out value);

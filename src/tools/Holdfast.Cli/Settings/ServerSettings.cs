@@ -77,9 +77,9 @@ internal static class ServerSettings
         "data", new(Subject.Storage, "directory", "Directory that holds the nodes' data directories", "data"),
         "data", Parsers.Text, "a directory");
 
-    private static readonly Setting<int> Partitions = new(
-        "partitions", new(Subject.NewCluster, "n", "Number of partitions, 1 to 1024", "16"),
-        16, Parsers.Between(1, 1024), "a number from 1 to 1024");
+    private static readonly Setting<int?> Partitions = new(
+        "partitions", new(Subject.NewCluster, "n", "Number of partitions, 1 to 1024, or auto to follow the number of nodes", "16"),
+        16, Parsers.Partitions, Parsers.ExpectedPartitions);
 
     private static readonly Setting<int> Replicas = new(
         "replicas", new(Subject.NewCluster, "n", "Number of replicas per partition; must be odd", "3"),

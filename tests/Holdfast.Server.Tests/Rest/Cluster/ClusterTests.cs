@@ -19,7 +19,7 @@ public sealed class ClusterTests : HostedTest
 
         Assert.Equal((200, "application/json"), (answer.Status, answer.ContentType));
         Assert.Equal(
-            """{"id":"a1b2","name":null,"label":null,"epoch":1,"version":"0.1.0","partitions":2,"replicas":3,"wanted_replicas":3,"tolerated_failures":0,"partition_by":"key","max_value_bytes":0,"health":"degraded","problems":[{"code":"disk-full","since":"2026-03-04T03:06:07Z","what":"Full.","do":"Free space."}],"system":{"leader":1,"term":4,"voters":[0,1,2]},"leaders":{"mode":"auto","gathered_at":null}}""",
+            """{"id":"a1b2","name":null,"label":null,"epoch":1,"version":"0.1.0","partitions":2,"auto_partitions":false,"replicas":3,"wanted_replicas":3,"tolerated_failures":0,"partition_by":"key","max_value_bytes":0,"health":"degraded","problems":[{"code":"disk-full","since":"2026-03-04T03:06:07Z","what":"Full.","do":"Free space."}],"hints":[],"system":{"leader":1,"term":4,"voters":[0,1,2]},"leaders":{"mode":"auto","gathered_at":null}}""",
             answer.Text);
     }
 
@@ -29,7 +29,7 @@ public sealed class ClusterTests : HostedTest
         Host.Cluster.Current = Host.Cluster.Current with { Id = null, System = new SystemView(null, 0, []) };
 
         Assert.Equal(
-            """{"id":null,"name":null,"label":null,"epoch":1,"version":"0.1.0","partitions":0,"replicas":3,"wanted_replicas":3,"tolerated_failures":0,"partition_by":"key","max_value_bytes":0,"health":"unavailable","problems":[],"system":{"leader":null,"term":0,"voters":[]},"leaders":{"mode":"auto","gathered_at":null}}""",
+            """{"id":null,"name":null,"label":null,"epoch":1,"version":"0.1.0","partitions":0,"auto_partitions":false,"replicas":3,"wanted_replicas":3,"tolerated_failures":0,"partition_by":"key","max_value_bytes":0,"health":"unavailable","problems":[],"hints":[],"system":{"leader":null,"term":0,"voters":[]},"leaders":{"mode":"auto","gathered_at":null}}""",
             (await Host.SendAsync("GET", "/v1/cluster")).Text);
     }
 

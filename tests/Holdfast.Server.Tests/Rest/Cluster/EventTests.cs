@@ -135,8 +135,16 @@ public sealed class EventTests : HostedTest
             Assert.Single(Gate.Placed));
     }
 
+    [Fact]
+    public async Task The_number_of_partitions_can_be_auto()
+    {
+        Assert.Equal(200, (await Host.SendAsync("PATCH", "/v1/cluster?dry_run=true", Bytes("""{"partitions":"auto"}"""))).Status);
+        Assert.Equal(new PlacementChange { Kind = PlacementChangeKind.Resize, IsAuto = true, IsDryRun = true }, Assert.Single(Gate.Placed));
+    }
+
     [Theory]
     [InlineData("""{"partitions":4,"replicas":3}""")]
+    [InlineData("""{"partitions":"many"}""")]
     [InlineData("""{"name":"shop","max_slot_bytes":1000}""")]
     public async Task A_contradictory_change_of_the_layout_is_refused(string body)
     {

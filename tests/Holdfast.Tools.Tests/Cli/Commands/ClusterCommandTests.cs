@@ -83,9 +83,9 @@ public sealed class ClusterCommandTests
         var plan = new ResizeView { From = 16, To = 1, SlotsLeft = 15360, Refusal = "node 2 would need more memory" };
         _cli.Client.Operations.Enqueue(new OperationInfo { Id = "0", Kind = "resize", State = "pending", Resize = plan });
 
-        Assert.Equal(3, await _cli.RunAsync("cluster", "update", "--partitions", "1"));
+        Assert.Equal(3, await _cli.RunAsync("cluster", "update", "--partitions", "auto"));
 
-        Assert.True(Assert.Single(_cli.Client.Changes).IsDryRun);
+        Assert.Equal([new PlacementChange { Kind = PlacementChangeKind.Resize, IsAuto = true, IsDryRun = true }], _cli.Client.Changes);
     }
 
     [Theory]

@@ -45,5 +45,7 @@ internal static class FormationFaults
 
     private static string Describe(ClusterSettings settings, int peers) => string.Create(
         CultureInfo.InvariantCulture,
-        $"{peers + 1} nodes, {settings.Partitions} partitions, {settings.Replicas} replicas, partitioned by {(settings.PartitionByFirstLevel ? "first-level" : "key")}, values up to {settings.MaxValueBytes} bytes");
+        $"{peers + 1} nodes, {(settings.AutoPartitions ? "--partitions auto" : $"{settings.Partitions} partitions")}, "
+        + $"{settings.Replicas} replicas, partitioned by {(settings.PartitionByFirstLevel ? "first-level" : "key")}, "
+        + $"values up to {settings.MaxValueBytes} bytes");
 }

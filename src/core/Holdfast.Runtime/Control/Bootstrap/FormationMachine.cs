@@ -51,7 +51,7 @@ internal sealed class FormationMachine
         Formed = manifest.Formation;
         _isForming = Formed is not null;
         _hasJoined = manifest.HasJoined;
-        _settings = _proposed?.Settings ?? Formations.SettingsOf(options);
+        _settings = _proposed is null ? Formations.SettingsOf(options) : Formations.SettingsOf(_proposed);
         _questions = new HelloTokens(manifest.Mark?.Start ?? 0);
         IEnumerable<string> peers = manifest.ConfiguredPeers.Count > 0 ? manifest.ConfiguredPeers : options.Peers;
         _list = new PeerList(_self, peers.Concat(Formed?.Members.Select(member => member.Address) ?? []));

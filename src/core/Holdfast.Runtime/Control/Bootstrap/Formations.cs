@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using Google.Protobuf;
 using Holdfast.Api;
+using Holdfast.Placement;
 using Holdfast.Primitives;
 using Holdfast.Wire.Control;
 
@@ -10,13 +11,30 @@ namespace Holdfast.Runtime.Control.Bootstrap;
 internal static class Formations
 {
     /// <summary>The cluster of these members, who are given by id.</summary>
-    public static Formation Of(Member[] members, ClusterSettings settings) =>
-        new() { ClusterId = ByteString.CopyFrom(IdOf(members)), Settings = settings, Members = { members } };
+    public static Formation Of(Member[] members, ClusterSettings settings)
+    {
+        ClusterSettings formed = settings.Clone();
+        if (settings.AutoPartitions)
+        {
+            formed.Partitions = (uint)PartitionCount.For(members.Length, (int)settings.Replicas, ClusterMaps.PartitionByOf(settings));
+        }
+
+        return new() { ClusterId = ByteString.CopyFrom(IdOf(members)), Settings = formed, Members = { members } };
+    }
+
+    /// <summary>What the members of a formation were started with.</summary>
+    public static ClusterSettings SettingsOf(Formation formation)
+    {
+        ClusterSettings given = formation.Settings.Clone();
+        given.Partitions = given.AutoPartitions ? EngineOptions.AutoPartitions : given.Partitions;
+        return given;
+    }
 
     /// <summary>What all members must have been started with.</summary>
     public static ClusterSettings SettingsOf(EngineOptions options) => new()
     {
         Partitions = (uint)options.Partitions,
+        AutoPartitions = options.Partitions == EngineOptions.AutoPartitions,
         Replicas = (uint)options.Replicas,
         PartitionByFirstLevel = options.PartitionBy == PartitionBy.FirstLevel,
         MaxValueBytes = (uint)Math.Min(options.MaxValueBytes, Limits.MaxSmallValueBytes),

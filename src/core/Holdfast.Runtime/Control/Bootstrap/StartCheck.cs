@@ -32,9 +32,9 @@ internal static class StartCheck
             yield return Ignored(options, "partition-by", $"is {Text(isByFirstLevel)}, but the cluster was formed with {formed}");
         }
 
-        // A flag that was right once stays right after an operator has changed the cluster's value.
+        // A flag that was right once stays right after an operator has changed the cluster's value. Auto names no number.
         uint partitions = map?.Resize?.To ?? settings.Partitions;
-        uint[] knownPartitions = [partitions, settings.Partitions, .. map?.Resize?.FormerCounts ?? []];
+        uint[] knownPartitions = [EngineOptions.AutoPartitions, partitions, settings.Partitions, .. map?.Resize?.FormerCounts ?? []];
         if (options.Given.Contains("partitions") && !knownPartitions.Contains((uint)options.Partitions))
         {
             string origin = map?.Resize is null ? "formed with" : "resized to";

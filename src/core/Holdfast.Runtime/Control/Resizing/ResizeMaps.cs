@@ -17,6 +17,7 @@ internal static class ResizeMaps
         ClusterMap next = ClusterMaps.After(map, formation);
         SlotLayout layout = ClusterMaps.LayoutOf(map);
         next.Layout = ByteString.CopyFrom(layout.WithPartitions(Math.Max(partitions, layout.Partitions)).ToBytes());
+        next.SplitAtMs = 0;
         next.Resize = new ResizeRecord
         {
             Id = next.Version,

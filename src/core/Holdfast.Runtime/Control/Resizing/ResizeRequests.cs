@@ -1,6 +1,7 @@
 using System.Globalization;
 using Holdfast.Api;
 using Holdfast.Primitives;
+using Holdfast.Runtime.Control.Bootstrap;
 using Holdfast.Runtime.Control.Membership;
 using Holdfast.Wire.Control;
 
@@ -19,7 +20,13 @@ internal static class ResizeRequests
     public static WishResult Apply(
         PlacementChange change, ClusterMap map, ClusterMap? proposed, Formation formation, ClusterView view, long clusterMs)
     {
-        if (change.Partitions is not (>= 1 and <= SlotLayout.MaxPartitions and int partitions))
+        if (change is { IsAuto: true, Partitions: not null })
+        {
+            return WishResult.Refused(FaultCode.BadRequest, $"the number of partitions can't be both automatic and given");
+        }
+
+        int? wanted = change.IsAuto ? AutoPartitions.SuitedCount(map, formation) : change.Partitions;
+        if (wanted is not (>= 1 and <= SlotLayout.MaxPartitions and int partitions))
         {
             return WishResult.Refused(FaultCode.BadRequest, $"the number of partitions must be from 1 to {SlotLayout.MaxPartitions}");
         }
@@ -37,13 +44,17 @@ internal static class ResizeRequests
         }
 
         long maxSlotBytes = change.MaxSlotBytes ?? ResizePlan.DefaultMaxSlotBytes;
-        if (IsRecorded(map, proposed, partitions, maxSlotBytes))
+        bool hasCount = IsRecorded(map, proposed, partitions, maxSlotBytes);
+        if (hasCount && AutoPartitions.IsOn(map, formation) == change.IsAuto)
         {
             return WishResult.Done;
         }
 
-        ClusterMap next = ResizeMaps.Begin(map, formation, partitions, maxSlotBytes, clusterMs);
-        return !change.IsDryRun && FindRefusal(new ResizePlan(next), view) is { } refusal
+        ClusterMap next = hasCount
+            ? ClusterMaps.After(map, formation)
+            : ResizeMaps.Begin(map, formation, partitions, maxSlotBytes, clusterMs);
+        (next.AutoPartitions, next.SplitAtMs) = (change.IsAuto, 0);
+        return !hasCount && !change.IsDryRun && FindRefusal(new ResizePlan(next), view) is { } refusal
             ? WishResult.Refused(FaultCode.BadRequest, $"{refusal}")
             : WishResult.Record(next);
     }
@@ -61,7 +72,8 @@ internal static class ResizeRequests
             return operation with { Resize = new ResizeView { From = count, To = count, MaxSlotBytes = ResizePlan.DefaultMaxSlotBytes } };
         }
 
-        ResizeView resize = plan.Describe(view.Partitions) with { Refusal = planned is null ? null : FindRefusal(plan, view) };
+        bool isNew = plan.Map.Resize.Id != map.Resize?.Id;
+        ResizeView resize = plan.Describe(view.Partitions) with { Refusal = isNew ? FindRefusal(plan, view) : null };
         return operation with
         {
             Resize = resize,
@@ -71,6 +83,9 @@ internal static class ResizeRequests
             Error = resize.Refusal,
         };
     }
+
+    /// <summary>Why a resize must not start; null if it may.</summary>
+    public static string? FindRefusal(ResizePlan plan, ClusterView view) => FindMissingQuorum(plan, view) ?? FindFullNode(plan, view);
 
     /// <summary>The same request after the end of a resize tries the heavy slots again, which may have shrunk.</summary>
     private static bool IsRecorded(ClusterMap map, ClusterMap? proposed, int partitions, long maxSlotBytes)
@@ -83,10 +98,8 @@ internal static class ResizeRequests
         ResizeRecord resize = map.Resize;
         bool isSameLimit = resize.MaxSlotBytes == maxSlotBytes;
         return resize.To == partitions
-            && (plan.SlotsLeft > 0 ? isSameLimit : resize.Heavy.Count == 0 || (isSameLimit && proposed?.Resize.Id <= resize.Id));
+            && (plan.SlotsLeft > 0 ? isSameLimit : resize.Heavy.Count == 0 || (isSameLimit && proposed?.Resize?.Id <= resize.Id));
     }
-
-    private static string? FindRefusal(ResizePlan plan, ClusterView view) => FindMissingQuorum(plan, view) ?? FindFullNode(plan, view);
 
     /// <summary>Flushes and exports need every partition, so even an idle one without a quorum would stop them.</summary>
     private static string? FindMissingQuorum(ResizePlan plan, ClusterView view)

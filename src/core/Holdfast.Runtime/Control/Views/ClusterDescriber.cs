@@ -57,9 +57,12 @@ internal sealed class ClusterDescriber(
         SystemView system = DescribeSystem();
         var missing = new MissingReplicas(Partitions: 0, PossibleReplicas(level), ClusterMaps.NewestOf(manifest())?.IsPaused ?? false);
         (int? fewestReplicas, int toleratedFailures) = (null, 0);
+        (bool isAuto, IReadOnlyList<HintView> hints) = (false, []);
         if (ClusterMaps.NewestOf(manifest()) is { } map && table.Layout is { } ranges)
         {
             toleratedFailures = Redundancy.Of(system, nodes);
+            isAuto = AutoPartitions.IsOn(map, manifest().Formation);
+            hints = AutoPartitions.FindHints(map, manifest().Formation, nodes, level?.Active ?? 0);
             NoteGrowth(map.Partitions.Count);
             for (int i = 0; i < map.Partitions.Count; i++)
             {
@@ -102,7 +105,9 @@ internal sealed class ClusterDescriber(
             System = system,
             Restores = restores,
             Problems = [.. problems, .. RestoreRecords.ProblemsOf(restores)],
-            Nodes = nodes,
+            Hints = hints,
+            Nodes = WithoutUnused(nodes, partitions, ClusterMaps.CountActivePartitions(manifest())),
+            AutoPartitions = isAuto,
             Partitions = partitions,
             Resize = table.Layout is null ? null : Resize.Describe(ClusterMaps.NewestOf(manifest()), nodes, partitions),
             Layout = table.Layout,
@@ -132,6 +137,17 @@ internal sealed class ClusterDescriber(
 
     private static LeadersView DescribeLeaders(ClusterMap map) =>
         new(LeaderGathering.ModeOf(map), map.GatherOrder.Count > 0 ? map.GatherOrder[0] : null);
+
+    /// <summary>Nodes report all their groups, but partitions that a merge has emptied mean neither data nor load.</summary>
+    private static List<NodeView> WithoutUnused(List<NodeView> nodes, List<PartitionView> partitions, int wantedPartitions)
+    {
+        List<PartitionView> used = partitions.FindAll(partition => !partition.IsIdle || partition.Id < wantedPartitions);
+        return used.Count == partitions.Count ? nodes : nodes.ConvertAll(node => node with
+        {
+            Leaders = Math.Min(node.Leaders, used.Count(partition => partition.Leader == node.Id)),
+            Replicas = used.Count(partition => partition.Replicas.Any(replica => replica.Node == node.Id)),
+        });
+    }
 
     private int PossibleReplicas(FeatureLevelView? level)
     {

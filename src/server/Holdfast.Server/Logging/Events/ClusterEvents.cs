@@ -31,4 +31,13 @@ internal static partial class ClusterEvents
 
     [LoggerMessage(3008, LogLevel.Information, "the election timeout is now {Milliseconds} ms, because {Reason}")]
     public static partial void ElectionTimeoutChanged(this ILogger log, int milliseconds, string reason);
+
+    [LoggerMessage(3009, LogLevel.Information, "hint: {Hint}; {Advice} ({Code})")]
+    public static partial void Hint(this ILogger log, string hint, string advice, string code);
+
+    [LoggerMessage(3010, LogLevel.Information, "the number of partitions is changing from {From} to {To}")]
+    public static partial void ResizeStarted(this ILogger log, int from, int to);
+
+    [LoggerMessage(3011, LogLevel.Information, "the resize has finished; partitions: {Partitions}, slots too large to move: {HeavySlots}")]
+    public static partial void ResizeFinished(this ILogger log, int partitions, int heavySlots);
 }

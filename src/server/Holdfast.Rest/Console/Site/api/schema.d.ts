@@ -1,6 +1,6 @@
 // Generated from the OpenAPI document. To update it, run:
 // HOLDFAST_REWRITE=1 dotnet test tests/Holdfast.Server.Tests --filter ConsoleTypes
-// Checksum: 62b84749774a3d4ae63b2757764797d5fc6cd151f1bb4b72c22e54574d481ad1
+// Checksum: ce1d5fa17e0e46d203eb76c9086bbd757073fb6c52177a77657ea2b0b3518cdd
 
 export type paths = Record<string, never>;
 export type webhooks = Record<string, never>;
@@ -233,6 +233,7 @@ export interface components {
             readonly epoch: number;
             readonly version: string;
             readonly partitions: number;
+            readonly auto_partitions: boolean;
             readonly replicas: number;
             readonly wanted_replicas: number;
             readonly tolerated_failures: number;
@@ -247,6 +248,11 @@ export interface components {
                 readonly what: string;
                 readonly do: string;
                 readonly node?: number;
+            }[];
+            readonly hints: readonly {
+                readonly code: string;
+                readonly what: string;
+                readonly do: string;
             }[];
             readonly system: {
                 readonly leader: number | null;
@@ -352,7 +358,8 @@ export interface components {
             readonly leaders?: "auto" | "spread" | "together" | null;
             readonly max_value_bytes?: number | null;
             readonly replicas?: number | null;
-            readonly partitions?: number | null;
+            /** @description 1 to 1024, or auto */
+            readonly partitions?: number | string;
             readonly max_slot_bytes?: number | null;
         };
         readonly Load: {
