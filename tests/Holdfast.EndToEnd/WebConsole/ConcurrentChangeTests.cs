@@ -122,12 +122,25 @@ public sealed class ConcurrentChangeTests(SteadyCluster steady, Browser browser,
     {
         await using Cluster cluster = await Cluster.StartAsync(output, nodes: 3, "--partitions", "2", "--replicas", "1");
         IPage page = await browser.OpenAsync(cluster, 0, "nodes");
-        await page.GetByRole(AriaRole.Link, new() { Name = "Change the layout…" }).ClickAsync();
+        await page.GetByRole(AriaRole.Link, new() { Name = "Change the replicas…" }).ClickAsync();
         await page.GetByLabel("Replicas", new() { Exact = true }).FillAsync("5");
         await Expect(page.GetByText("The number rises to 5 as nodes are added.")).ToBeVisibleAsync();
 
-        await PressAsync(page, "Change the layout");
+        await PressAsync(page, "Change the replicas");
         await Expect(page.GetByText("Each partition has 3 replicas.")).ToBeVisibleAsync();
+    }
+
+    [FactNeeding(Browser.Program)]
+    public async Task Partitions_are_merged_after_a_preview()
+    {
+        await using Cluster cluster = await Cluster.StartAsync(output, nodes: 1, "--partitions", "4");
+        IPage page = await browser.OpenAsync(cluster, 0, "nodes");
+        await page.GetByRole(AriaRole.Link, new() { Name = "Change the partitions…" }).ClickAsync();
+        await page.GetByRole(AriaRole.Textbox, new() { Name = "Partitions", Exact = true }).FillAsync("auto");
+        await Expect(page.GetByText("Resize from 4 to 1 partition")).ToBeVisibleAsync();
+
+        await PressAsync(page, "Change the partitions");
+        await Expect(page.GetByText("1 partition has 1 replica").First).ToBeVisibleAsync();
     }
 
     [FactNeeding(Browser.Program)]

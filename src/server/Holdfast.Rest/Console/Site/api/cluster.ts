@@ -14,6 +14,7 @@ export type ReplicaBody = PartitionBody['replicas'][number];
 export type MovesBody = Schemas['Moves'];
 export type MoveBody = MovesBody['moves'][number];
 export type OperationBody = Schemas['OperationView'];
+export type ResizeBody = NonNullable<ClusterBody['resize']>;
 
 const PATH = 'v1/cluster';
 

@@ -8,7 +8,9 @@ import type { Question } from '../api/http.js';
 export class Cluster {
   readonly nodes: readonly NodeBody[];
   readonly problems: readonly ProblemBody[];
+  /** Without those that a resize has left idle, unless they lack a leader. So an index is not an id. */
   readonly partitions: readonly PartitionBody[];
+  private readonly byId: readonly PartitionBody[];
 
   constructor(
     readonly heard: Date,
@@ -20,7 +22,8 @@ export class Cluster {
   ) {
     this.nodes = nodes.filter((node) => node.state !== 'removed');
     this.problems = about.problems;
-    this.partitions = partitions.map((partition) => (isServed(partition) ? partition : { ...partition, leader: null }));
+    this.byId = partitions.map((partition) => (isServed(partition) ? partition : { ...partition, leader: null }));
+    this.partitions = this.byId.filter(({ slots, state }) => slots.length > 0 || state === 'no-leader');
   }
 
   get name(): string {
@@ -46,6 +49,10 @@ export class Cluster {
 
   node(id: number): NodeBody | undefined {
     return this.nodes.find((node) => node.id === id);
+  }
+
+  partition(id: number): PartitionBody | undefined {
+    return this.byId[id];
   }
 
   heldBy(node: number): readonly PartitionBody[] {

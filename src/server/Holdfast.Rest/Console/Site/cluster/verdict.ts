@@ -45,6 +45,8 @@ const needs = ({ problems }: Cluster): string => (problems.length === 1
   ? '1 problem needs attention.'
   : `${problems.length} problems need attention.`);
 
+const share = (some: number, all: number): string => (all === 1 ? '1 partition has' : `${some} of ${all} partitions have`);
+
 function outage(cluster: Cluster): Verdict {
   const all = cluster.partitions.length;
   const without = cluster.withoutLeader.length;
@@ -60,7 +62,7 @@ function risk(cluster: Cluster): Verdict {
   return {
     level: 'warn',
     word: 'At risk',
-    text: `all keys are available, but ${short.length} of ${partitions.length} partitions have only ${least} of ${replicas} replicas`,
+    text: `all keys are available, but ${share(short.length, partitions.length)} only ${least} of ${replicas} replicas`,
     more: `No data is lost. ${problems.length > 0 ? needs(cluster) : isDown ? '' : 'The other replicas are catching up.'}`,
   };
 }
@@ -68,7 +70,7 @@ function risk(cluster: Cluster): Verdict {
 function fine(cluster: Cluster): Verdict {
   const all = cluster.partitions.length;
   const leaving = cluster.nodes.filter((node) => node.state === 'draining' && node.replicas > 0).map((node) => `, node ${node.id} is leaving`).join('');
-  const text = `${all} of ${all} partitions have ${plural(cluster.about.replicas, 'replica')}${leaving}`;
+  const text = `${share(all, all)} ${plural(cluster.about.replicas, 'replica')}${leaving}`;
   return cluster.problems.length > 0 ? { level: 'warn', word: 'Needs attention', text, more: needs(cluster) }
     : { level: 'ok', word: 'Healthy', text, more: spare(cluster) };
 }

@@ -40,7 +40,7 @@ function row(cluster: Cluster, key: string, moves: readonly MoveBody[]): Child {
   const first = moves[0];
   if (!first) return null;
   const stage = stageOf(first);
-  const size = moves.reduce((sum, move) => sum + (cluster.partitions[move.partition]?.bytes ?? 0), 0);
+  const size = moves.reduce((sum, move) => sum + (cluster.partition(move.partition)?.bytes ?? 0), 0);
   const done = (first.percent ?? 0) / 100;
   const left = stage === 'running' ? timeLeft(key, done) : null;
   return h('tr', { key },

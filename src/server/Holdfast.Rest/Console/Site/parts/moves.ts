@@ -12,6 +12,7 @@ import { button, command, go } from './buttons.js';
 import { moveTable, stageOf } from './moverows.js';
 import { bar, panel } from './panels.js';
 import { attempt, inset } from './failures.js';
+import { resizeProgress } from './resize.js';
 
 const isOpen = (operation: OperationBody): boolean => operation.state === 'running' || operation.state === 'pending';
 
@@ -26,15 +27,20 @@ export const openOperations = (cluster: Cluster): readonly OperationBody[] => cl
 export function movesPanel(page: Page): HTMLElement | null {
   const { placement } = page.cluster;
   const operations = openOperations(page.cluster);
-  if (placement.moves.length === 0 && operations.length === 0 && !placement.paused) return null;
+  const { resize } = page.cluster.about;
+  const resizing = resize !== undefined && resize.slots_left > 0 && resizeProgress(resize);
+  if (placement.moves.length === 0 && operations.length === 0 && !placement.paused && !resizing) return null;
   const mayChange = may(page.session, 'admin');
   const toggle = async (): Promise<void> => {
     await attempt(placement.paused ? 'Resume the moves' : 'Pause the moves', () => letMove(placement.paused));
     await refresh();
   };
   const tools = mayChange && button(placement.paused ? 'Resume moves' : 'Pause moves', { kind: 'small', mark: placement.paused ? 'play' : 'pause', onclick: () => void toggle() });
-  return panel('Moves', { text: countMoves(placement.moves) || (operations.length > 0 ? 'About to start' : 'No moves pending'), tools },
-    stopped(page.cluster), operations.map((operation) => progress(page, operation, mayChange)), placement.moves.length > 0 && moveTable(page.cluster));
+  const text = countMoves(placement.moves)
+    || (resizing ? 'Slots are moving' : operations.length > 0 ? 'About to start' : 'No moves pending');
+  return panel('Moves', { text, tools },
+    stopped(page.cluster), resizing, operations.map((operation) => progress(page, operation, mayChange)),
+    placement.moves.length > 0 && moveTable(page.cluster));
 }
 
 function countMoves(moves: readonly MoveBody[]): string {

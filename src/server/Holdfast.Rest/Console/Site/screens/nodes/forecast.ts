@@ -20,7 +20,8 @@ interface Share {
   readonly gets: number;
 }
 
-const sizeOf = (cluster: Cluster, moves: readonly MoveBody[]): number => moves.reduce((sum, move) => sum + (cluster.partitions[move.partition]?.bytes ?? 0), 0);
+const sizeOf = (cluster: Cluster, moves: readonly MoveBody[]): number =>
+  moves.reduce((sum, move) => sum + (cluster.partition(move.partition)?.bytes ?? 0), 0);
 
 function shares(cluster: Cluster, plan: readonly MoveBody[]): readonly Share[] {
   const ids = new Set(plan.flatMap((move) => [move.from, move.to]).filter((id) => id !== null));
@@ -54,8 +55,8 @@ export function forecast(cluster: Cluster, plan: readonly MoveBody[]): Child {
   return h('div.panel', table(['Node', ['Replicas now', 'r'], ['After', 'r'], ['Receives', 'r'], ['Disk free now', 'r desk']], rows));
 }
 
-const good = (text: Child): Child => h('li', icon('ok'), h('span', text));
-const warn = (text: Child): Child => h('li.warn', icon('warn'), h('span', text));
+export const good = (text: Child): Child => h('li', icon('ok'), h('span', text));
+export const warn = (text: Child): Child => h('li.warn', icon('warn'), h('span', text));
 
 /** What stays true while it runs, and what doesn't. `leaving` is the node that gives up its replicas. */
 export function promises(cluster: Cluster, plan: readonly MoveBody[], leaving?: NodeBody): Child {
@@ -79,7 +80,8 @@ export function promises(cluster: Cluster, plan: readonly MoveBody[], leaving?: 
 function silence(cluster: Cluster, plan: readonly MoveBody[], leaving?: NodeBody): Child {
   const down = cluster.nodes.filter((node) => node.state === 'down' && node.id !== leaving?.id);
   return down.map((node) => {
-    const held = plan.filter((move) => move.to === node.id || cluster.partitions[move.partition]?.replicas.some((replica) => replica.node === node.id && move.from !== node.id));
+    const held = plan.filter((move) => move.to === node.id
+      || cluster.partition(move.partition)?.replicas.some((replica) => replica.node === node.id && move.from !== node.id));
     return held.length > 0 && warn(`Node ${node.id} is down: ${held.length === plan.length ? 'nothing moves' : `${held.length} of ${plan.length} moves wait`} until it is back.`);
   });
 }

@@ -14,8 +14,9 @@ import { h } from '../../view/elements.js';
 import { plural, sentence } from '../../view/text.js';
 import { nodeDetail } from './detail.js';
 import { history } from './history.js';
-import { layout } from './layout.js';
 import { departure, titleOf } from './plan.js';
+import { replicaCount } from './replicas.js';
+import { resize } from './resize.js';
 import { nodeTable } from './rows.js';
 import { add, update } from './settings.js';
 
@@ -33,8 +34,9 @@ export function nodes(page: Page): Screen {
       const { cluster } = page;
       const chosen = cluster.node(chosenIn(page) ?? -1);
       const addOne = isAdmin ? go('Add a node…', link('nodes', { plan: 'add' }), { kind: 'primary', mark: 'plus' }) : locked(page.session, 'change nodes');
-      const changeLayout = isAdmin && go('Change the layout…', link('nodes', { plan: 'layout' }));
-      return h('div.page', head('Nodes', about(cluster), changeLayout, addOne),
+      const changeReplicas = isAdmin && go('Change the replicas…', link('nodes', { plan: 'replicas' }));
+      const changePartitions = isAdmin && go('Change the partitions…', link('nodes', { plan: 'partitions' }));
+      return h('div.page', head('Nodes', about(cluster), changePartitions, changeReplicas, addOne),
         movesPanel(page), nodeTable(cluster, chosen?.id ?? null, isAdmin), chosen && nodeDetail(chosen), history(cluster));
     },
     moved: follow,
@@ -68,7 +70,8 @@ function openPlan(page: Page): Live | null {
   };
   const kind = page.ask.get('plan');
   if (kind === 'add') return liveDialog('Add a node', (live) => add(page, live), { closed, wide: true });
-  if (kind === 'layout') return liveDialog('Layout of the data', (live) => layout(page, live), { closed, wide: true });
+  if (kind === 'replicas') return liveDialog('Number of replicas', (live) => replicaCount(page, live), { closed, wide: true });
+  if (kind === 'partitions') return liveDialog('Number of partitions', (live) => resize(page, live), { closed, wide: true });
   if (node === null) return null;
   if (kind === 'update') return liveDialog(`Zone and weight of node ${node}`, (live) => update(page, node, live), { closed, wide: true });
   if (kind !== 'drain' && kind !== 'remove' && kind !== 'replace' && kind !== 'keep') return null;

@@ -11,7 +11,9 @@ import { h } from '../../view/elements.js';
 import { num } from '../../view/text.js';
 
 export function nodesPanel(cluster: Cluster, load: LoadBody | null): HTMLElement {
-  const columns: readonly Column[] = ['Node', 'State', ['Leads', 'r'], [cluster.isLarge || cluster.partitions.length === 0 ? 'Partitions held' : `Partitions 0 to ${cluster.partitions.length - 1}`, 'desk'],
+  const last = cluster.partitions.length - 1;
+  const isNumbered = !cluster.isLarge && last > 0 && cluster.partitions[last]?.id === last;
+  const columns: readonly Column[] = ['Node', 'State', ['Leads', 'r'], [isNumbered ? `Partitions 0 to ${last}` : 'Partitions held', 'desk'],
     ['Operations/s', 'r desk'], ['Operations over time', 'roomy said'], ['Memory', 'desk'], ...(hasEviction(cluster) ? [['Evicted', 'r desk'] as const] : []), 'Disk'];
   return panel('Nodes', { tools: h('span.desk', legend(cluster)) }, table(columns, cluster.nodes.map((node) => row(cluster, node, load))));
 }

@@ -8,6 +8,7 @@ import { link, type Page, type Screen } from '../../frame/page.js';
 import { loggedOutSince } from '../../frame/session.js';
 import { command, go } from '../../parts/buttons.js';
 import { panel } from '../../parts/panels.js';
+import { hintsPanel } from '../../parts/resize.js';
 import { h, type Child } from '../../view/elements.js';
 import { now } from '../../cluster/live.js';
 import { home } from '../../api/nodes.js';
@@ -44,7 +45,7 @@ export function overview(page: Page): Screen {
     render: () => {
       const { cluster } = page;
       const verdict = judge(cluster, now());
-      return h('div.page', speak(verdict), troublesOf(cluster).map(trouble),
+      return h('div.page', speak(verdict), troublesOf(cluster).map(trouble), hintsPanel(page),
         cluster.isEmpty && keyspaces.length === 0 && verdict.level === 'ok' ? firstKey(page) : null,
         figures(cluster, load, now().silentSince !== null || loggedOutSince() !== null, span, choose), nodesPanel(cluster, load),
         keyspacesPanel(keyspaces));

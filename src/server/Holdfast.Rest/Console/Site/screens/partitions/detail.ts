@@ -16,12 +16,17 @@ const STATES: Readonly<Record<ReplicaBody['state'], readonly [Level, string]>> =
 
 export function detail(cluster: Cluster, partition: PartitionBody, mayChange: boolean): HTMLElement {
   const facts: readonly (readonly [string, string])[] = [
-    ['Slots', partition.slots.join(' to ')], ['Keys', num(partition.keys)], ['Size', bytes(partition.bytes)], ['Term', num(partition.term)],
+    ['Slots', rangesOf(partition)], ['Keys', num(partition.keys)], ['Size', bytes(partition.bytes)], ['Term', num(partition.term)],
   ];
   return panel(`Partition ${partition.id}`, {}, partition.leader === null && h('div.in', inset('bad', silence(cluster, partition))),
     table(['Node', 'Role', 'State', ['Entries behind', 'r desk'], ...(mayChange ? [ACTIONS] : [])],
       partition.replicas.map((replica) => row(cluster, partition, replica, mayChange))),
     h('div.in', h('dl.facts', facts.map(([name, value]) => h('div', h('dt', name), h('dd.num', value))))));
+}
+
+function rangesOf({ slots }: PartitionBody): string {
+  const ranges = slots.flatMap((first, at) => (at % 2 === 0 ? `${first} to ${slots[at + 1]}` : []));
+  return ranges.join(', ') || 'None: it is idle until a split';
 }
 
 function silence(cluster: Cluster, partition: PartitionBody): string {

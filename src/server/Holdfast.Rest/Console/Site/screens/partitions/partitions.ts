@@ -39,7 +39,7 @@ export function partitions(page: Page): Screen {
       // Once its place is on the page.
       queueMicrotask(draw);
       const { cluster } = page;
-      const chosen = cluster.partitions[chosenIn(page)];
+      const chosen = cluster.partition(chosenIn(page));
       return h('div.page', head('Partitions', about(cluster), !isAdmin && locked(page.session, 'move partitions')),
         chosen && panel('Leaders and replicas', { tools: legend(cluster) }, h('div.in', h('div.map', { 'data-own': true, onclick: choose, onkeydown: stepInMap }))),
         chosen && detail(cluster, chosen, isAdmin), movesPanel(page));
@@ -52,7 +52,7 @@ export function partitions(page: Page): Screen {
 /** What the address names, or else the one that needs an eye most. */
 function chosenIn({ ask, cluster }: Page): number {
   const asked = Number(ask.get('p') ?? -1);
-  return cluster.partitions[asked] ? asked : (cluster.withoutLeader[0] ?? cluster.short[0])?.id ?? 0;
+  return cluster.partition(asked) ? asked : (cluster.withoutLeader[0] ?? cluster.short[0] ?? cluster.partitions[0])?.id ?? 0;
 }
 
 function about(cluster: Cluster): string {
@@ -60,8 +60,9 @@ function about(cluster: Cluster): string {
   const zones = cluster.zones.length > 0 && cluster.nodes.every((node) => node.zone !== null) ? ` in ${plural(cluster.zones.length, 'zone')}` : '';
   const replicas = Math.min(cluster.about.replicas, cluster.nodes.length);
   const nodes = plural(cluster.nodes.length, 'node');
-  return `${plural(cluster.partitions.length, 'partition')} with ${plural(replicas, 'replica')} each, over ${nodes}${zones}. `
-    + `${leaders(cluster)} Choose a partition to see its replicas.`;
+  const each = cluster.partitions.length > 1 ? ' each' : '';
+  return `${plural(cluster.partitions.length, 'partition')} with ${plural(replicas, 'replica')}${each}, `
+    + `over ${nodes}${zones}. ${leaders(cluster)} Choose a partition to see its replicas.`;
 }
 
 function leaders({ about: { leaders: { mode, gathered_at: node } } }: Cluster): string {

@@ -28,7 +28,7 @@ export function lead(page: Page, id: number, to: number, live: Live): () => Chil
     await refresh();
   };
   return () => {
-    const partition = page.cluster.partitions[id];
+    const partition = page.cluster.partition(id);
     if (!partition?.replicas.some((replica) => replica.node === to)) return [inset('bad', `Node ${to} has no replica of partition ${id}.`), acts(close(live))];
     if (page.cluster.placement.paused) return paused(live);
     const what = partition.leader === null ? `Partition ${id} has no leader now.`
@@ -57,7 +57,7 @@ export function move(page: Page, id: number, from: number, live: Live): () => Ch
   };
   return () => {
     const { cluster } = page;
-    const partition = cluster.partitions[id];
+    const partition = cluster.partition(id);
     if (!partition?.replicas.some((replica) => replica.node === from)) return [inset('bad', `Node ${from} has no replica of partition ${id}.`), acts(close(live))];
     if (cluster.placement.paused) return paused(live);
     const free = cluster.nodes.filter((node) => node.state === 'up' && !partition.replicas.some((replica) => replica.node === node.id));

@@ -1,5 +1,5 @@
-// The dialog that changes the layout of the cluster's data, with a preview of the moves.
-import { change, type Layout, type NodeChange } from '../../api/placement.js';
+// The dialog that changes the number of replicas, with a preview of the moves.
+import { change, type NodeChange } from '../../api/placement.js';
 import { refresh } from '../../cluster/live.js';
 import type { Page } from '../../frame/page.js';
 import { button } from '../../parts/buttons.js';
@@ -13,36 +13,35 @@ import type { Answer } from './plan.js';
 import { planner, showAnswer } from './settings.js';
 
 const MAX_REPLICAS = 99;
-const LABEL = 'Change the layout';
+const LABEL = 'Change the replicas';
 
-export function layout(page: Page, live: Live): () => Child {
-  const before: Layout = { replicas: page.cluster.about.wanted_replicas };
+export function replicaCount(page: Page, live: Live): () => Child {
+  const before = page.cluster.about.wanted_replicas;
   let wanted = before;
   const plan = planner(page, live);
-  const request = (): NodeChange => ({ kind: 'layout', layout: wanted });
-  const isChanged = (): boolean => wanted.replicas !== before.replicas;
-  const edit = (changes: Partial<Layout>): void => {
-    wanted = { ...wanted, ...changes };
+  const request = (): NodeChange => ({ kind: 'layout', layout: { replicas: wanted } });
+  const isChanged = (): boolean => wanted !== before;
+  const onreplicas = (event: Event): void => {
+    wanted = Number((event.currentTarget as HTMLInputElement).value);
     plan.ask(isChanged() ? request() : null);
   };
   const run = async (): Promise<void> => {
     live.close();
-    if (await attempt(LABEL, () => change(request()))) toast('The layout change has started');
+    if (await attempt(LABEL, () => change(request()))) toast('The number of replicas is changing');
     await refresh();
   };
-  const onreplicas = (event: Event): void => edit({ replicas: Number((event.currentTarget as HTMLInputElement).value) });
 
   return () => {
     const answer = plan.answer();
     const hasPlan = isChanged() && answer !== null && 'plan' in answer;
     const input = h('input', {
-      id: 'layout-replicas', type: 'number', min: 1, max: MAX_REPLICAS, step: 2, value: before.replicas, oninput: onreplicas,
+      id: 'layout-replicas', type: 'number', min: 1, max: MAX_REPLICAS, step: 2, value: before, oninput: onreplicas,
     });
     return [
       field('Replicas', input, { hint: 'An odd number. Each partition has a replica on every node, up to this number' }),
       effect(answer, wanted), showAnswer(answer),
       // Dropping replicas gives up safety, so it is confirmed by typing.
-      hasPlan && wanted.replicas < page.cluster.about.replicas
+      hasPlan && wanted < page.cluster.about.replicas
         ? typed('fewer replicas', LABEL, () => void run(), live.close)
         : acts(button('Cancel', { onclick: live.close }),
           button(LABEL, { kind: 'primary', disabled: !hasPlan, onclick: () => void run() })),
@@ -50,9 +49,9 @@ export function layout(page: Page, live: Live): () => Child {
   };
 }
 
-function effect(answer: Answer, wanted: Layout): Child {
+function effect(answer: Answer, wanted: number): Child {
   if (!answer || 'refusal' in answer || answer.plan.replicas === undefined) return null;
   const { replicas } = answer.plan;
-  const text = redundancy(replicas) + (replicas < wanted.replicas ? ` The number rises to ${wanted.replicas} as nodes are added.` : '');
+  const text = redundancy(replicas) + (replicas < wanted ? ` The number rises to ${wanted} as nodes are added.` : '');
   return replicas < answer.cluster.about.replicas ? inset('warn', text) : h('p', text);
 }
