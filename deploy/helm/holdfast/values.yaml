@@ -31,7 +31,7 @@ serviceAccountName: ""    # defaults to the namespace's default service account
 env: []                   # such as [{ name: AWS_REGION, value: eu-central-1 }]
 envFrom: []               # such as [{ secretRef: { name: backup-credentials } }]
 
-# Flags for 'holdfast server', such as --partitions=64. Flags in the "New cluster" group of --help can't be changed later.
+# Flags for 'holdfast server', such as --partitions=64. Flags in the "New cluster" group of --help apply only when it forms.
 args: []
 # Host names that HTTP clients use to reach the nodes, in addition to the service names.
 allowedHosts: []
