@@ -36,8 +36,8 @@ internal static class ResizeReport
         {
             yield return $"{Plural.Of(resize.HeavySlots.Count, "slot was", "slots were")} too large to move; the largest is slot "
                 + $"{largest.Slot} in partition {largest.Partition}, with {Units.Size(largest.Bytes)}";
-            yield return $"to move such slots, and accept a pause for their keys, run '{ProgramName.Typed} cluster update --partitions "
-                + $"{resize.To} --max-slot-bytes SIZE'";
+            yield return $"to move such slots, and accept a pause for their keys, repeat '{ProgramName.Typed} cluster update "
+                + "--partitions' with a higher --max-slot-bytes";
         }
     }
 
