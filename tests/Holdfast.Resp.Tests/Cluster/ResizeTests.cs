@@ -198,6 +198,18 @@ public sealed class ResizeTests : IDisposable
         Assert.Equal(":0\r\n", _client.Send("DBSIZE\r\n"));
     }
 
+    [Fact]
+    public void A_listing_in_a_transaction_on_the_cluster_port_follows_the_move_that_it_waits_for()
+    {
+        string[] own = KeysIn(_cluster.Send("KEYS *\r\n"));
+        Gate.Layout = Gate.Layout!.WithPartitions(3).WithMove(SlotRange.Of(5461, 512), new PartitionId(1));
+        _cluster.Send("MULTI\r\nKEYS *\r\n");
+        Gate.Layout = Gate.Resize(3);
+
+        Assert.Empty(own.Except(KeysIn(_cluster.Send("EXEC\r\n"))));
+        Assert.NotEqual(own, KeysIn(_cluster.Send("KEYS *\r\n")));
+    }
+
     private static string[] KeysIn(string reply) =>
         [.. reply.Split("\r\n").Where(static line => line.StartsWith("key", StringComparison.Ordinal)).Order()];
 

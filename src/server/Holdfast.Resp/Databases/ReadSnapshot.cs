@@ -10,7 +10,7 @@ namespace Holdfast.Resp.Databases;
 /// <param name="Partitions">How many partitions keep it.</param>
 internal readonly record struct ReadSnapshot(TransactionId Id, int Partitions)
 {
-    /// <summary>Reads the reply to an <see cref="Operation.Cut"/>. Earlier releases give no count, but their partitions never change.</summary>
+    /// <summary>Reads the reply to an <see cref="Operation.Cut"/>. Nodes of 0.4.0 give no count, but then it is fixed.</summary>
     public static ReadSnapshot Of(in Reply reply, SlotLayout layout) =>
         new(TransactionId.Read(reply.Payload), reply.Number > 0 ? (int)reply.Number : layout.Partitions);
 
