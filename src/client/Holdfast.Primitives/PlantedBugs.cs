@@ -200,6 +200,15 @@ public sealed record PlantedBugs
     /// <summary>A snapshot in progress takes the keys of arriving slots for old ones, because their revisions are low.</summary>
     public bool SnapshotsReturnedSlots { get => Enabled && field; init; }
 
+    /// <summary>A partition serves reads of keys that it has given away, and takes them for absent.</summary>
+    public bool ReadsGivenSlots { get => Enabled && field; init; }
+
+    /// <summary>A retry is refused because its key has moved, although the partition has its stored result.</summary>
+    public bool ChecksSlotsBeforeResults { get => Enabled && field; init; }
+
+    /// <summary>A request for all keys of a partition is served whichever version it names.</summary>
+    public bool IgnoresSlotVersions { get => Enabled && field; init; }
+
     /// <summary>Called at points of the write path, where the simulator throws exceptions.</summary>
     public Action? FailurePoint { get => Enabled ? field : null; init; }
 }

@@ -35,6 +35,9 @@ internal sealed class Persistence
         _openingPolicy = new RetryPolicy(new RetryRules(IsWrite: false, Repeatable: true, RetryUnreachable: true, _deadlineMs), random.NextUInt64());
     }
 
+    /// <summary>Whether an attempt can be delayed for longer than a move and the move back take.</summary>
+    public bool HasDelayedAttempts { get; init; } = true;
+
     /// <summary>Whether the last attempt only opens a session.</summary>
     public bool IsOpening { get; private set; }
 
@@ -101,7 +104,7 @@ internal sealed class Persistence
         {
             // It gets a number in another partition, unless a delayed attempt can still be applied here once the slot is back.
             _identity = default;
-            again &= decision.Fault.Outcome == Outcome.NotApplied;
+            again &= decision.Fault.Outcome == Outcome.NotApplied || !HasDelayedAttempts;
         }
 
         return again ? null : Ended(told, Outcomes(decision.Fault.Outcome));

@@ -125,7 +125,10 @@ internal sealed class SimClient : IClient
 
         bool inSession = operation.Repetition == Repetition.Session;
         string? token = inSession ? null : string.Create(CultureInfo.InvariantCulture, $"c{Number}/{_tokens++}");
-        _persistence = new Persistence(operation, inSession ? () => SessionFor(operation.Key) : null, token, _random, Slowness);
+        _persistence = new Persistence(operation, inSession ? () => SessionFor(operation.Key) : null, token, _random, Slowness)
+        {
+            HasDelayedAttempts = !_world.Options.IsHealthy,
+        };
         TryAgain();
     }
 

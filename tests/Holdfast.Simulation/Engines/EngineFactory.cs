@@ -84,6 +84,7 @@ public sealed class EngineFactory : ISimNodeFactory
                 MaxTrailingBytes = environment.Random.Chance(0.7) ? 1024 : 0,
             },
         };
+        options = environment.SkipsDrains ? options with { DrainTimeoutMicros = 0 } : options;
         options = environment.HasMixedTiming ? DrawTiming(options, environment.Random) : options;
         options = environment.Budget is { } budget ? options with { Budget = budget } : options;
         options = environment.Limits?.Apply(options) ?? options;
@@ -185,5 +186,8 @@ public sealed class EngineFactory : ISimNodeFactory
         LosesIndexMarksOnUndo = bug == PlantedBug.LosesIndexMarksOnUndo,
         KeepsRevisionOnTake = bug == PlantedBug.KeepsRevisionOnTake,
         SnapshotsReturnedSlots = bug == PlantedBug.SnapshotsReturnedSlots,
+        ReadsGivenSlots = bug == PlantedBug.ReadsGivenSlots,
+        ChecksSlotsBeforeResults = bug == PlantedBug.ChecksSlotsBeforeResults,
+        IgnoresSlotVersions = bug == PlantedBug.IgnoresSlotVersions,
     };
 }

@@ -216,6 +216,15 @@ public enum PlantedBug
     /// <summary>The target of a hand-over doesn't raise its revision above the source's.</summary>
     KeepsRevisionOnTake,
 
-    /// <summary>A snapshot includes the keys of a slot that left and returned while it was written.</summary>
+    /// <summary>A snapshot in progress takes the keys of arriving slots for old ones.</summary>
     SnapshotsReturnedSlots,
+
+    /// <summary>A partition serves reads of keys that it has given away, and takes them for absent.</summary>
+    ReadsGivenSlots,
+
+    /// <summary>A retry is refused because its key has moved, although the partition has its stored result.</summary>
+    ChecksSlotsBeforeResults,
+
+    /// <summary>A request for all keys of a partition is served whichever version it names.</summary>
+    IgnoresSlotVersions,
 }

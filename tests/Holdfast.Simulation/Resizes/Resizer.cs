@@ -49,8 +49,8 @@ internal sealed class Resizer(World world, FaultPlan plan, Action onNewLayout) :
 
         // An earlier request may still be queued at a node, and would replace the last one.
         world.Run(world.Now + RetryMicros + RetryMicros);
-        return SendUntilAccepted(new PlacementChange { Kind = PlacementChangeKind.Resume }, deadline)
-            && SendUntilAccepted(new PlacementChange { Kind = PlacementChangeKind.Resize, Partitions = _wanted }, deadline)
+        return SendUntilAccepted(() => new PlacementChange { Kind = PlacementChangeKind.Resume }, deadline)
+            && SendUntilAccepted(() => new PlacementChange { Kind = PlacementChangeKind.Resize, Partitions = _wanted }, deadline)
             && world.RunUntil(IsFinishedEverywhere, deadline);
     }
 
@@ -140,12 +140,12 @@ internal sealed class Resizer(World world, FaultPlan plan, Action onNewLayout) :
         world.After(_random.Next(50_000, 1_000_000), ChangeGoal);
     }
 
-    private bool SendUntilAccepted(PlacementChange change, long deadline)
+    private bool SendUntilAccepted(Func<PlacementChange> change, long deadline)
     {
         bool isAccepted = false;
         while (!isAccepted && world.Now < deadline && world.Violation is null)
         {
-            Send(change, () => isAccepted = true);
+            Send(change(), () => isAccepted = true);
             world.RunUntil(() => isAccepted, world.Now + RetryMicros);
         }
 
@@ -175,6 +175,11 @@ internal sealed class Resizer(World world, FaultPlan plan, Action onNewLayout) :
             else
             {
                 _lastRefusal = Encoding.UTF8.GetString(reply.Payload);
+                if (change.Partitions == _wanted && _lastRefusal.Contains("--max-memory", StringComparison.Ordinal))
+                {
+                    // A full cache doesn't fit into every layout.
+                    _wanted = (_wanted % MaxPartitions) + 1;
+                }
             }
         });
     }

@@ -278,6 +278,7 @@ public sealed class SeedRunner : IDisposable
     // So has one who waits at a node that has left the cluster, when its process ends.
     private bool MayBeRefused(ClientOperation operation) =>
         operation.Fault == FaultCode.SnapshotGone
+        || (operation.Fault == FaultCode.Moved && _world.SkipsDrains)
         || (_world.Limits is not null && operation.Fault is FaultCode.ValueTooLarge or FaultCode.InvalidArgument)
         || operation is { Operation: Operation.Await, Fault: FaultCode.NoLeader }
         || _clients.Exists(client => client.WaitsAtLeftNodes.Contains(operation))

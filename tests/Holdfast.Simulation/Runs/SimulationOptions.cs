@@ -98,6 +98,7 @@ public sealed record SimulationOptions
         >= PlantedBug.SkipsIndexDrain and <= PlantedBug.LosesIndexMarksOnUndo => Searching(),
         PlantedBug.ContinuesAfterLimits => WithSmallLimits(),
         PlantedBug.StretchesLeases => MixingTiming(),
+        PlantedBug.ChecksSlotsBeforeResults => Resizing().Healthy(),
         >= PlantedBug.PassesMarkersEarly => Resizing(),
         >= PlantedBug.ReportsProgressEarly and <= PlantedBug.ProlongsLeasesForever => WithEtcd(),
 
@@ -173,6 +174,9 @@ public sealed record SimulationOptions
                 [FaultKind.ConnectionBreak, FaultKind.LeadershipTransfer],
             PlantedBug.TellsLastChangeAlone => [FaultKind.Clog, FaultKind.FrameLoss],
             PlantedBug.KeepsFailedCommands => [FaultKind.ThrownException],
+            PlantedBug.SnapshotsReturnedSlots => [FaultKind.ForcedSnapshot, FaultKind.SlowDisk, FaultKind.Crash],
+            PlantedBug.PassesMarkersEarly or PlantedBug.KeepsRevisionOnTake => [],
+            PlantedBug.ReadsGivenSlots or PlantedBug.IgnoresSlotVersions => [FaultKind.Clog, FaultKind.Pause],
             PlantedBug.PreparedTooSoon => [FaultKind.Upgrade],
             PlantedBug.LosesLocksInSnapshots or PlantedBug.TakesOpenForCommitted or PlantedBug.TakesOpenForAborted => [FaultKind.CrashInTransaction, FaultKind.ForcedSnapshot],
             _ => Faults,

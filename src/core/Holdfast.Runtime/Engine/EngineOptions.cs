@@ -186,6 +186,9 @@ public sealed record EngineOptions
     /// <summary>The most slots that one move of a resize announces. Requests for all of them wait, even if fewer are given.</summary>
     public int MaxMoveSlots { get; init; } = 512;
 
+    /// <summary>How long a move waits for nodes and proxies to finish their requests for its slots. Safety doesn't depend on it.</summary>
+    public long DrainTimeoutMicros { get; init; } = 2_000_000;
+
     /// <summary>The most requests that may wait for an answer at once.</summary>
     public int MaxPendingRequests { get; init; } = BufferBudget.AmplePendingRequests;
 

@@ -16,8 +16,8 @@ internal sealed class ResizeDriver(EngineParts parts, ResizeStatus status, IClus
 {
     private const long GoalBytes = 2 << 20;
 
-    /// <summary>How long a move waits for nodes and proxies to finish their requests for its slots.</summary>
-    private const long DrainTimeoutMicros = 2_000_000;
+    /// <summary>After a move, the driver rests for as long as the move took, up to this.</summary>
+    private const long MaxRestMicros = 2_000_000;
 
     /// <summary>The interval of checks while something is in the way, and of proposals that have had no effect.</summary>
     private const long RetryMicros = 100_000;
@@ -65,7 +65,7 @@ internal sealed class ResizeDriver(EngineParts parts, ResizeStatus status, IClus
         if (_move is var (_, sinceMicros) && _handOver?.Result is var (slots, bytes))
         {
             bool wasCancelled = slots == 0 && bytes == 0;
-            _nextMicros = NowMicros + (wasCancelled ? 2 * BackOffMicros : Math.Min(NowMicros - sinceMicros, DrainTimeoutMicros));
+            _nextMicros = NowMicros + (wasCancelled ? 2 * BackOffMicros : Math.Min(NowMicros - sinceMicros, MaxRestMicros));
             _width = slots > 0 ? WidthFor((double)bytes / slots) : _width;
         }
 
@@ -102,7 +102,7 @@ internal sealed class ResizeDriver(EngineParts parts, ResizeStatus status, IClus
 
     private void Continue(ResizePlan plan, uint id, long sinceMicros)
     {
-        if (_handOver is null && (IsDrained(id) || NowMicros - sinceMicros >= DrainTimeoutMicros))
+        if (_handOver is null && (IsDrained(id) || NowMicros - sinceMicros >= parts.Options.DrainTimeoutMicros))
         {
             _handOver = new HandOver(plan, Math.Min(GoalBytes, plan.MaxSlotBytes), parts.Requests.Router, parts.Clock);
         }

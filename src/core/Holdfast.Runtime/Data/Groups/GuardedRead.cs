@@ -19,7 +19,8 @@ internal static class GuardedRead
         {
             return request.Operation switch
             {
-                _ when !machine.Serves(request, slot) => Replies.Moved(machine.Self, request.Id, machine.Partition),
+                _ when !machine.Serves(request, slot) && !(machine.Bugs.ReadsGivenSlots && request.Operation.HasKey()) =>
+                    Replies.Moved(machine.Self, request.Id, machine.Partition),
                 Operation.Query => machine.BeginQuery(request, slot, out rest, notesUses),
                 Operation.ReadBatch => machine.BeginBatch(request, out rest),
                 Operation.Search => machine.BeginSearch(request, out rest),

@@ -20,7 +20,7 @@ internal static class SlotCheck
 
     private static bool ServesAll(PartitionMachine machine, in Request request)
     {
-        bool isSameVersion = (request.SlotVersion ?? 0) == machine.State.SlotVersion;
+        bool isSameVersion = (request.SlotVersion ?? 0) == machine.State.SlotVersion || machine.Bugs.IgnoresSlotVersions;
         if (request.Operation == Operation.Changes)
         {
             // A reader that knows markers can continue anywhere. But it must start in all partitions between the same two moves.

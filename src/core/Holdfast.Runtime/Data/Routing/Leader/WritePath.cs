@@ -248,7 +248,7 @@ internal sealed class WritePath(
     /// <summary>A retry still gets its stored result.</summary>
     private Disposition? Moved(in LeaderRequest write)
     {
-        if (write.Replica.Machine.IsRetry(write.Request))
+        if (write.Replica.Machine.IsRetry(write.Request) && !_options.Bugs.ChecksSlotsBeforeResults)
         {
             return null;
         }
