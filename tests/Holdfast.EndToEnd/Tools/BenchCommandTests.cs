@@ -139,6 +139,7 @@ public sealed partial class BenchCommandTests : IDisposable
         // A stall can leave either second without a reply.
         new(OnCluster("steady --seconds 2 --past 1000 --nodes 1 --svg steady.svg"), $@"^(?=.*\n\| 2 \| ).*({Row("1")}|{Row("2")})"),
         new(OnCluster($"commands --loads set-c4,lightget-c2-p16 --keys 1000 {ShortRounds}"), Row("SET c4") + Row("LIGHTGET c2 P16")),
+        new(OnCluster("resize --megabytes 1 --seconds 1 --partitions 2 --nodes 1"), Row("Split") + Row("Merge")),
         new(OnCluster("large --mebibytes 1 --seconds 0.05 --nodes 1"), Row("Read 1 MiB | HTTP") + Row("Write 1 MiB | Redis")),
         new(
             ["instructions", "--program", Repository.BenchProgram("Holdfast.Bench.Micro")],
