@@ -9,7 +9,7 @@ internal static class AllPartitions
     /// <summary>The partitions with the first so many numbers.</summary>
     public static PartitionId[] First(int count) => [.. Enumerable.Range(0, count).Select(static id => new PartitionId((uint)id))];
 
-    /// <summary>Sends a read to each partition that <paramref name="select"/> picks from a layout, and returns the replies in that order.</summary>
+    /// <summary>Sends a read to each partition that <paramref name="select"/> picks, and returns the replies in that order.</summary>
     public static async Task<Answer[]> ReadAsync(
         Caller caller, SlotLayout layout, Func<SlotLayout, IEnumerable<PartitionId>> select, Call call, CancellationToken cancellationToken)
     {
@@ -56,7 +56,7 @@ internal static class AllPartitions
         }
     }
 
-    /// <summary>Runs steps until the partition is done or has moved. The bound of the first step spares keys that are written meanwhile.</summary>
+    /// <summary>Runs steps until the partition is done or has moved. The first step's bound spares keys written meanwhile.</summary>
     private static async Task<long> ClearPartitionAsync(
         Caller caller, PartitionProgress<ClearPosition> progress, PartitionId partition, Call call, CancellationToken cancellationToken)
     {

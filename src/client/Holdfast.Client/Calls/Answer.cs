@@ -35,7 +35,7 @@ internal sealed record Answer
 
     public byte[] Payload { get; }
 
-    /// <summary>Whether the call was not run because its <see cref="Call.SlotVersion"/> is not that of <see cref="Caller.Layout"/>.</summary>
+    /// <summary>Whether the call failed because its <see cref="Call.SlotVersion"/> is not that of <see cref="Caller.Layout"/>.</summary>
     public bool HasMoved => Fault == FaultCode.Moved;
 
     public bool Found => (Flags & ReplyFlags.Found) != ReplyFlags.None;

@@ -5,7 +5,7 @@ using Holdfast.Primitives;
 
 namespace Holdfast.Client.Cluster;
 
-/// <summary>Identifies a cluster. Its id never changes, its epoch changes with a recovery, and a resize can add partitions. Thread-safe.</summary>
+/// <summary>Identifies a cluster. Its id never changes, but a recovery changes its epoch, and a resize its partitions. Thread-safe.</summary>
 internal sealed class ClusterIdentity(ClusterApi api, HoldfastClientOptions options)
 {
     private volatile SlotLayout? _firstLayout;

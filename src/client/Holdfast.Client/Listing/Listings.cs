@@ -46,7 +46,7 @@ internal static class Listings
         }
     }
 
-    /// <summary>All pairs in the order of unsigned bytes. After a move, its partitions continue after the last pair that was returned.</summary>
+    /// <summary>All pairs in the order of unsigned bytes. The partitions of a move continue after the last returned pair.</summary>
     public static async IAsyncEnumerable<ListItem> Merged(
         Caller caller, SlotLayout layout, ListOptions options, [EnumeratorCancellation] CancellationToken cancellationToken)
     {

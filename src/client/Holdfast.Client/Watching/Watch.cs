@@ -93,7 +93,7 @@ internal sealed class Watch(Caller caller, ClusterIdentity identity, HoldfastCli
         }
     }
 
-    /// <summary>The last revision of each partition in one layout. Idle ones are included, or the watch would read their old history.</summary>
+    /// <summary>The ends of all partitions in one layout. Idle ones are included, or the watch would read their old history.</summary>
     private async Task<Revision[]> ReadEndsAsync(int partitions, CancellationToken cancellationToken)
     {
         SlotLayout layout = caller.Layout ?? new SlotLayout(partitions);

@@ -287,7 +287,7 @@ internal sealed class ChangeFeed(IRequestGate gate, IRespClock clock, Incidents 
 
         public bool IsChecking { get; set; }
 
-        /// <summary>Whether the partition has refused the node's layout. A check would succeed at once, so the retry follows a pause.</summary>
+        /// <summary>Whether it has refused the node's layout. A check would succeed at once, so the retry follows a pause.</summary>
         public bool HasMoved { get; private set; }
 
         public long CheckedMs { get; set; } = beganMs;

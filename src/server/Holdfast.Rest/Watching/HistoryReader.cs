@@ -85,7 +85,8 @@ internal sealed class HistoryReader(GateCallPool calls, WatchHubOptions options)
         }
 
         ReadOnlyMemory<byte> rest = call.Payload;
-        using var timeout = new CancellationTokenSource(Patience + TimeSpan.FromSeconds(rest.Length / SlowestBytesPerSecond), options.Clock);
+        TimeSpan limit = Patience + TimeSpan.FromSeconds(rest.Length / SlowestBytesPerSecond);
+        using var timeout = new CancellationTokenSource(limit, options.Clock);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellation);
         while (TryWriteNext(output, partition, ref rest, end))
         {

@@ -59,7 +59,7 @@ internal sealed class PartitionEnds(IRequestGate gate, GateCallPool calls)
         return new EndsAnswer(all, isExact, fault is { } failure ? Problem.Of(failure) : null);
     }
 
-    /// <summary>Reads the ends that are not known yet, again whenever the layout has changed meanwhile. Returns why some are missing.</summary>
+    /// <summary>Reads the missing ends, and repeats that if the layout has changed. Returns why some are still missing.</summary>
     private async Task<Fault?> ReadMissingAsync(PartitionProgress<Revision?> ends, RequestFlags flags)
     {
         while (true)

@@ -211,15 +211,17 @@ internal sealed class WatchHub : IDisposable
     /// <summary>Continues from the ends of all partitions, since a lost marker leaves the order of the others unknown.</summary>
     private async Task RestartAsync(WatchFeed feed)
     {
-        Task<EndsAnswer> reading = _ends.AskAsync();
-        await ((Task)reading).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (reading is { IsCompletedSuccessfully: true, Result.Problem: not null })
+        try
         {
-            await Task.Delay(Heartbeat, _options.Clock, Stopped).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            EndsAnswer answer = await _ends.AskAsync();
+            await Task.Delay(answer.Problem is null ? TimeSpan.Zero : Heartbeat, _options.Clock, Stopped);
+            _inputs.Writer.TryWrite(() => EndRestart(feed, answer));
         }
-
-        // The pump gets the exception, if there is one.
-        _inputs.Writer.TryWrite(() => EndRestart(feed, reading.GetAwaiter().GetResult()));
+        catch (Exception failure)
+        {
+            // The pump fails with it, unless it has already stopped.
+            _inputs.Writer.TryComplete(failure);
+        }
     }
 
     private void EndRestart(WatchFeed feed, EndsAnswer answer)

@@ -73,8 +73,8 @@ internal sealed class WatchOutput(
     }
 
     /// <summary>
-    /// Writes a gap for each partition, skips to <paramref name="ends"/>, and writes the progress. The gaps have no ids, since a client that
-    /// has got only some must get all again.
+    /// Writes a gap for each partition, skips to <paramref name="ends"/>, and writes the progress. The gaps have no ids, since a
+    /// client that has got only some must get all again.
     /// </summary>
     public void WriteGaps(ReadOnlySpan<Revision> from, ReadOnlySpan<Revision> ends, string reason)
     {
