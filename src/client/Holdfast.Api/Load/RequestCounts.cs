@@ -99,7 +99,8 @@ public sealed class RequestCounts
         { IsRequest: false } or { IsAdmin: true, HasKey: false } or { IsOfChannels: true } => RequestKind.Other,
 
         // Polls wait by intent, and the others are what nodes and connections ask for themselves.
-        _ when operation is Operation.Changes or Operation.Await or Operation.AwaitAbsence or Operation.ReadIndex or Operation.LogIn or Operation.Cut or Operation.EndCut => RequestKind.Other,
+        _ when operation is Operation.Changes or Operation.Await or Operation.AwaitAbsence or Operation.ReadIndex or Operation.LogIn
+            or Operation.Layout or Operation.Cut or Operation.EndCut => RequestKind.Other,
         { IsWrite: true } => RequestKind.Write,
         _ => RequestKind.Read,
     };

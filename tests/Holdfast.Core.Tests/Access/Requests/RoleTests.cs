@@ -34,6 +34,7 @@ public sealed class RoleTests : IAccessClock, IAccessLog
         describe: reader writer admin
         digest: reader writer admin
         draft: admin
+        drop-parcel: admin
         edit: writer admin
         effects: admin
         end-cut: reader writer admin
@@ -56,6 +57,7 @@ public sealed class RoleTests : IAccessClock, IAccessLog
         get: reader writer admin
         getbit: reader writer admin
         getrange: reader writer admin
+        give-slots: admin
         hdel: writer admin
         hexists: reader writer admin
         hexpire: writer admin
@@ -212,6 +214,7 @@ public sealed class RoleTests : IAccessClock, IAccessLog
         subscribe: reader writer admin
         sunion: reader writer admin
         sunionstore: writer admin
+        take-slots: admin
         touch: reader writer admin
         unlock: writer admin
         unsubscribe: reader writer admin
