@@ -17,7 +17,7 @@ internal static class KeptAnswer
     /// <summary>The first byte of a whole reply.</summary>
     private const byte ReplyMark = 1;
 
-    /// <summary>The first byte of a list with an entry for each operation: <see cref="AtHome"/>, or <see cref="Elsewhere"/> and its item.</summary>
+    /// <summary>The first byte of one entry per operation: <see cref="AtHome"/>, or <see cref="Elsewhere"/> and its item.</summary>
     private const byte OperationsMark = 2;
 
     private const byte AtHome = 0;

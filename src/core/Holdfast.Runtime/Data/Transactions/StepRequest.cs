@@ -36,7 +36,7 @@ internal static class StepRequest
         };
     }
 
-    /// <summary>Whether a step fits into one request, together with its header, a token with its key, and its operations and messages.</summary>
+    /// <summary>Whether a step fits into one request with its header, a token and its key, and its operations and messages.</summary>
     public static bool Fits(in TransactionBody body, long otherBytes) =>
         body.EncodedBytes + otherBytes + 4096 + Limits.MaxKeyBytes <= NativeProtocol.MaxMessageBytes;
 
