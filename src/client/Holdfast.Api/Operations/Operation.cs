@@ -143,7 +143,7 @@ public enum Operation : byte
     /// Keeps all partitions as they are at one moment, to be read with <see cref="List"/>, <see cref="Scan"/> and <see cref="Count"/>: the reply's payload is the
     /// <see cref="TransactionId"/> that <see cref="Request.Cut"/> then names. Any partition may be named. In a batch, wherever it stands, it is the moment before the batch. A
     /// partition gives it up soon after it was read to its end, with <see cref="EndCut"/>, when nobody has read it for minutes, or when too much changed meanwhile.
-    /// The reply's number is that of the partitions, or -1 from nodes of 0.4.0.
+    /// The reply's number is that of the partitions, or -1 from nodes of 0.4.0. Its revision is the version of the layout.
     /// </summary>
     Cut = 31,
 

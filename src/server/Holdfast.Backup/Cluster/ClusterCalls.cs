@@ -1,5 +1,7 @@
 using System.Buffers;
 using Holdfast.Api;
+using Holdfast.Backup.Format;
+using Holdfast.Placement;
 using Holdfast.Primitives;
 using Holdfast.Search;
 
@@ -13,18 +15,19 @@ internal sealed class ClusterCalls(IBackupCluster cluster, TimeProvider clock)
 
     private static readonly TimeSpan RetryTimeout = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan LayoutPoll = TimeSpan.FromMilliseconds(5);
 
     /// <summary>A leader estimates other nodes' memory between their reports, so a restore that fits can be refused briefly.</summary>
     private static readonly TimeSpan MemoryRetryTimeout = TimeSpan.FromSeconds(3);
 
+    // Null until it is needed: the node may not know its cluster yet.
+    private PartitionBy? PartitionBy => field ??= cluster.PartitionBy;
+
     /// <summary>The cluster.</summary>
     public IBackupCluster Cluster => cluster;
 
-    /// <summary>How many partitions there are.</summary>
-    public int Partitions => cluster.View.Partitions.Count;
-
-    /// <summary>The owners of the slots.</summary>
-    public SlotLayout Layout => cluster.View.Layout ?? new SlotLayout(Partitions);
+    /// <inheritdoc cref="IBackupCluster.Layout"/>
+    public SlotLayout Layout => cluster.Layout;
 
     /// <summary>
     /// The longest string to read from a history. Longer ones are read in parts from a kept moment, which loses the points in between, so
@@ -38,10 +41,23 @@ internal sealed class ClusterCalls(IBackupCluster cluster, TimeProvider clock)
     /// <summary>Keeps the reply empty where the changes themselves aren't needed.</summary>
     private static ReadOnlySpan<byte> UnlikelyPrefix => [0, 0xFF, 0, 0xFF];
 
+    /// <summary>The slot of a key.</summary>
+    public Slot SlotOf(ReadOnlySpan<byte> key) => SlotHash.Of(key, PartitionBy.GetValueOrDefault());
+
+    /// <summary>The present owner of a key. It is only good for grouping keys, since it can change at any time.</summary>
+    public PartitionId PartitionOf(ReadOnlySpan<byte> key) => Layout.PartitionOf(SlotOf(key));
+
     /// <summary>The revision of each partition, which is that of the last write that was acknowledged, or later.</summary>
-    public Task<ulong[]> ReadPositionsAsync(CancellationToken cancellation) => AskAllAsync(
-        partition => new Request { Operation = Operation.Changes, Flags = RequestFlags.FromNow, Partition = partition },
-        static answer => (ulong)ReplyOf(answer).Number,
+    public Task<ulong[]> ReadPositionsAsync(CancellationToken cancellation) =>
+        WithLayoutAsync(layout => ReadPositionsAsync(layout, cancellation), cancellation);
+
+    /// <summary>For each slot, a revision that its changes until now don't exceed, and that all later ones do.</summary>
+    public Task<Func<Slot, ulong>> ReadSlotPositionsAsync(CancellationToken cancellation) => WithLayoutAsync<Func<Slot, ulong>>(
+        async layout =>
+        {
+            ulong[] positions = await ReadPositionsAsync(layout, cancellation);
+            return slot => positions[layout.PartitionOf(slot).Value];
+        },
         cancellation);
 
     /// <summary>Each partition's revision, and its flushes and deletions by prefix that started at the given revision or later.</summary>
@@ -54,8 +70,7 @@ internal sealed class ClusterCalls(IBackupCluster cluster, TimeProvider clock)
             {
                 Operation = Operation.Changes,
                 Flags = RequestFlags.FromNow,
-                Partition = partition,
-                Revision = new Revision(since?[partition.Value] ?? 0),
+                Revision = new Revision(since?.At((int)partition.Value) ?? 0),
                 Value = BulkDeletion.Query,
             },
             static answer => ((ulong)ReplyOf(answer).Number, BulkDeletion.ReadAll(ReplyOf(answer).Payload)),
@@ -63,8 +78,7 @@ internal sealed class ClusterCalls(IBackupCluster cluster, TimeProvider clock)
 
     /// <summary>Each partition's revision, and how much its leader has added to its history.</summary>
     public Task<(ulong Position, HistoryUse Use)[]> ReadHistoryUseAsync(CancellationToken cancellation) => AskAllAsync(
-        static partition =>
-            new Request { Operation = Operation.Changes, Flags = RequestFlags.FromNow, Partition = partition, Value = HistoryUse.Query },
+        static _ => new Request { Operation = Operation.Changes, Flags = RequestFlags.FromNow, Value = HistoryUse.Query },
         static answer => ((ulong)ReplyOf(answer).Number, HistoryUse.Read(ReplyOf(answer).Payload)),
         cancellation);
 
@@ -73,7 +87,8 @@ internal sealed class ClusterCalls(IBackupCluster cluster, TimeProvider clock)
     /// indexes.
     /// </summary>
     public async Task<IndexCatalog> ReadIndexesAsync(CancellationToken cancellation) =>
-        IndexCatalog.Read(ReplyOf(await AskAsync(CatalogRequests.Read(Layout), cancellation)).Payload)
+        IndexCatalog.Read(ReplyOf(await WithLayoutAsync(
+            layout => AskAsync(layout, layout.Owners[0], CatalogRequests.Read(layout), cancellation), cancellation)).Payload)
             ?? throw Invariant.Unreachable("a partition stores only catalogs that decode");
 
     /// <summary>Whether all partitions still have their changes after the given revisions.</summary>
@@ -82,8 +97,7 @@ internal sealed class ClusterCalls(IBackupCluster cluster, TimeProvider clock)
         {
             Operation = Operation.Changes,
             Flags = RequestFlags.Stale,
-            Partition = partition,
-            Revision = new Revision(positions[partition.Value]),
+            Revision = new Revision(positions.At((int)partition.Value)),
             Key = UnlikelyPrefix,
         },
         static answer => (ReplyOf(answer).Flags & ReplyFlags.Gap) != ReplyFlags.None,
@@ -95,18 +109,16 @@ internal sealed class ClusterCalls(IBackupCluster cluster, TimeProvider clock)
         while (true)
         {
             DateTimeOffset before = clock.GetUtcNow();
-            byte[] taken = await AskAsync(new Request { Operation = Operation.Cut }, cancellation);
-            TransactionId id = TransactionId.Read(ReplyOf(taken).Payload);
-            long? keys = countKeys ? (await CountAsync(id, cancellation))?.Sum(static count => count.Keys) : null;
-            Position[] positions = await AskAllAsync(
-                partition => new Request { Operation = Operation.EndCut, Partition = partition, Cut = id }, static answer => Position.Of(ReplyOf(answer)), cancellation);
-            if (positions.All(static position => position.IsKnown))
+            (TransactionId id, SlotLayout layout, bool isSameLayout) = await CutAsync(cancellation);
+            long? keys = countKeys ? (await CountAsync(id, layout, cancellation))?.Sum(static count => count.Keys) : null;
+            Position[] positions = await EndCutAsync(id, layout, cancellation);
+            if (isSameLayout && positions.All(static position => position.IsKnown))
             {
                 ulong[] revisions = [.. positions.Select(static position => position.Revision)];
-                return new Moment(before, revisions, positions.Max(static position => position.TimeMs)) { Keys = keys };
+                return new Moment(before, revisions, positions.Max(static position => position.TimeMs)) { Keys = keys, Layout = layout };
             }
 
-            // A partition got another leader in between, which doesn't know the moment.
+            // A partition got another leader in between, which doesn't know the moment, or the layout has changed.
             await Task.Delay(Pause, clock, cancellation);
         }
     }
@@ -120,14 +132,19 @@ internal sealed class ClusterCalls(IBackupCluster cluster, TimeProvider clock)
         while (true)
         {
             DateTimeOffset before = clock.GetUtcNow();
-            byte[] taken = await AskAsync(new Request { Operation = Operation.Cut }, cancellation);
-            TransactionId id = TransactionId.Read(ReplyOf(taken).Payload);
-            if (await CountAsync(id, cancellation) is { } counts)
+            (TransactionId id, SlotLayout layout, bool isSameLayout) = await CutAsync(cancellation);
+            if (isSameLayout && await CountAsync(id, layout, cancellation) is { } counts)
             {
-                ulong[] revisions = [.. counts.Select(static count => count.Revision)];
-                return new Moment(before, revisions, ClusterMs: 0) { Kept = id, Keys = counts.Sum(static count => count.Keys) };
+                return new Moment(before, [.. counts.Select(static count => count.Revision)], ClusterMs: 0)
+                {
+                    Kept = id,
+                    Layout = layout,
+                    Keys = counts.Sum(static count => count.Keys),
+                };
             }
 
+            // Hand-overs would wait for it.
+            await EndCutAsync(id, layout, cancellation);
             await Task.Delay(Pause, clock, cancellation);
         }
     }
@@ -142,7 +159,7 @@ internal sealed class ClusterCalls(IBackupCluster cluster, TimeProvider clock)
 
         try
         {
-            await AskAllAsync(partition => new Request { Operation = Operation.EndCut, Partition = partition, Cut = moment.Kept }, static _ => true, CancellationToken.None);
+            await EndCutAsync(moment.Kept, moment.Layout!, CancellationToken.None);
         }
         catch (BackupRefusedException)
         {
@@ -150,21 +167,18 @@ internal sealed class ClusterCalls(IBackupCluster cluster, TimeProvider clock)
         }
     }
 
-    /// <summary>A page of a partition's pairs: as they are, from the nearest replica, or as they were at a kept moment.</summary>
-    public Task<byte[]> ListAsync(
-        int partition, ListPlace place, TransactionId moment, bool isOneKey, CancellationToken cancellation) => AskAsync(
-        new Request
-        {
-            Operation = Operation.List,
-            Flags = place.IsAfter ? RequestFlags.AfterStart : RequestFlags.None,
-            Partition = new PartitionId((uint)partition),
-            Key = place.Key,
-            Argument = isOneKey ? 1 : 0,
-            MaxStalenessMs = moment.IsNone ? 0 : null,
-            Cut = moment,
-            Collections = place.Collections with { WithStringParts = !place.WithWholeStrings },
-        },
-        cancellation);
+    /// <summary>A page of a partition's pairs at a kept moment.</summary>
+    public Task<byte[]> ListAsync(int partition, ListPlace place, Moment kept, CancellationToken cancellation) =>
+        AskAsync(kept.Layout!, new PartitionId((uint)partition), place.ToRequest() with { Cut = kept.Kept }, cancellation);
+
+    /// <summary>A page with only the key at a place: from a kept moment, or else from the nearest replica of its owner.</summary>
+    public Task<byte[]> ListKeyAsync(ListPlace place, Moment? kept, CancellationToken cancellation)
+    {
+        Task<byte[]> ListAsync(SlotLayout layout) => AskAsync(
+            layout, layout.PartitionOf(SlotOf(place.Key)),
+            place.ToRequest() with { Argument = 1, MaxStalenessMs = kept is null ? 0 : null, Cut = kept?.Kept ?? default }, cancellation);
+        return kept is null ? WithLayoutAsync(ListAsync, cancellation) : ListAsync(kept.Layout!);
+    }
 
     /// <summary>
     /// A page of a partition's changes after a revision, and the revision that it reaches. Waits briefly for a replica that lags.
@@ -182,11 +196,12 @@ internal sealed class ClusterCalls(IBackupCluster cluster, TimeProvider clock)
         int partition, ulong after, StringFilter filter, int waitMs, CancellationToken cancellation)
     {
         byte[] answer = await AskAsync(
+            Layout,
+            new PartitionId((uint)partition),
             new Request
             {
                 Operation = Operation.Changes,
                 Flags = RequestFlags.Stale,
-                Partition = new PartitionId((uint)partition),
                 Revision = new Revision(after),
                 Argument = waitMs,
                 Value = ChangeItem.AndFieldExpiry(filter.AddTo(ChangeItem.AskForEdits)),
@@ -203,30 +218,53 @@ internal sealed class ClusterCalls(IBackupCluster cluster, TimeProvider clock)
         return (hasPayload ? answer.AsMemory(start, reply.Payload.Length) : default, (ulong)reply.Number);
     }
 
-    /// <summary>Asks one thing of each partition.</summary>
-    public async Task<T[]> AskAllAsync<T>(PartitionRequest request, Func<byte[], T> read, CancellationToken cancellation)
+    /// <summary>Sends a request to each partition, also the idle ones. All replies are from between the same two hand-overs.</summary>
+    public Task<T[]> AskAllAsync<T>(PartitionRequest request, Func<byte[], T> read, CancellationToken cancellation) =>
+        WithLayoutAsync(layout => AskAllAsync(layout, request, read, cancellation), cancellation);
+
+    /// <summary>Runs requests that depend on the layout, and repeats them with the next one if slots have moved.</summary>
+    public async Task<T> WithLayoutAsync<T>(Func<SlotLayout, Task<T>> requests, CancellationToken cancellation)
     {
-        byte[][] answers = await Task.WhenAll(Enumerable.Range(0, Partitions).Select(partition => AskAsync(request(new PartitionId((uint)partition)), cancellation)));
-        return [.. answers.Select(read)];
+        long began = clock.GetTimestamp();
+        while (true)
+        {
+            SlotLayout layout = Layout;
+            try
+            {
+                return await requests(layout);
+            }
+            catch (BackupRefusedException moved) when (moved.Fault.Code == FaultCode.Moved && clock.GetElapsedTime(began) <= RetryTimeout)
+            {
+                // Any delay would let the next hand-over begin first.
+                await (Layout.Version == layout.Version ? Task.Delay(Pause, clock, cancellation) : Task.CompletedTask);
+            }
+        }
     }
 
-    /// <summary>Asks one thing, and gives the encoded reply. It is done.</summary>
-    /// <exception cref="BackupRefusedException">It wasn't.</exception>
-    public Task<byte[]> AskAsync(Request request, CancellationToken cancellation)
+    /// <summary>Sends a request to a partition. If it depends on the slots there, they must be those of the layout.</summary>
+    public Task<byte[]> AskAsync(SlotLayout layout, PartitionId partition, Request request, CancellationToken cancellation) =>
+        AskAsync(request with { Partition = partition, SlotVersion = layout.VersionOf(partition) }, cancellation);
+
+    /// <summary>Sends a request, and returns the encoded reply.</summary>
+    /// <exception cref="BackupRefusedException">It failed.</exception>
+    public Task<byte[]> AskAsync(Request request, CancellationToken cancellation) =>
+        AskAsync(Encode(request), isTied: request.SlotVersion is not null || request.Binding != Binding.None, cancellation);
+
+    /// <summary>Makes a call on a space that is safe to repeat.</summary>
+    /// <exception cref="BackupRefusedException">It was refused.</exception>
+    public async Task<SpaceReply<T>> CallAsync<T>(SpaceCall<T> call, CancellationToken cancellation) =>
+        Read(call, await AskAsync(call.ToRequest(), cancellation));
+
+    /// <summary>Decodes the reply to a call on a space.</summary>
+    public static SpaceReply<T> Read<T>(SpaceCall<T> call, byte[] answer) => call.Read(ReplyOf(answer).Payload.ToArray());
+
+    /// <summary>Encodes a request.</summary>
+    public static ReadOnlyMemory<byte> Encode(Request request)
     {
-        request.Id = 1;
-        request.TimeoutMs = TimeoutMs;
+        (request.Id, request.TimeoutMs) = (1, TimeoutMs);
         var encoded = new ArrayBufferWriter<byte>(request.EncodedBytes);
         request.Write(encoded);
-        return AskAsync(encoded.WrittenMemory, cancellation);
-    }
-
-    /// <summary>Makes a call on a space. A write needs a session to be applied only once.</summary>
-    /// <exception cref="BackupRefusedException">It was refused.</exception>
-    public async Task<SpaceReply<T>> CallAsync<T>(SpaceCall<T> call, SessionNumber session, CancellationToken cancellation)
-    {
-        byte[] answer = await AskAsync(call.ToRequest() with { Session = session }, cancellation);
-        return call.Read(ReplyOf(answer).Payload.ToArray());
+        return encoded.WrittenMemory;
     }
 
     /// <summary>A reply that was read whole.</summary>
@@ -237,15 +275,49 @@ internal sealed class ClusterCalls(IBackupCluster cluster, TimeProvider clock)
         return reply;
     }
 
+    private async Task<T[]> AskAllAsync<T>(
+        SlotLayout layout, PartitionRequest request, Func<byte[], T> read, CancellationToken cancellation)
+    {
+        byte[][] answers = await Task.WhenAll(Enumerable.Range(0, layout.Partitions).Select(static id => new PartitionId((uint)id))
+            .Select(partition => AskAsync(layout, partition, request(partition), cancellation)));
+        return [.. answers.Select(read)];
+    }
+
+    private Task<ulong[]> ReadPositionsAsync(SlotLayout layout, CancellationToken cancellation) => AskAllAsync(
+        layout,
+        static _ => new Request { Operation = Operation.Changes, Flags = RequestFlags.FromNow },
+        static answer => (ulong)ReplyOf(answer).Number,
+        cancellation);
+
+    /// <summary>Takes a cut. Returns a layout with all its partitions, and whether they had these slots at the cut.</summary>
+    private async Task<(TransactionId Id, SlotLayout Layout, bool IsSame)> CutAsync(CancellationToken cancellation)
+    {
+        byte[] taken = await AskAsync(new Request { Operation = Operation.Cut }, cancellation);
+        (ulong version, long partitions) = (ReplyOf(taken).Revision.Value, ReplyOf(taken).Number);
+        for (long began = clock.GetTimestamp(); ; await Task.Delay(LayoutPoll, clock, cancellation))
+        {
+            SlotLayout layout = Layout;
+            bool isKnown = layout.Version >= version && layout.Partitions >= partitions;
+            if (isKnown || clock.GetElapsedTime(began) > RetryTimeout)
+            {
+                return (TransactionId.Read(ReplyOf(taken).Payload), layout, isKnown && layout.Version == version);
+            }
+        }
+    }
+
+    private Task<Position[]> EndCutAsync(TransactionId id, SlotLayout layout, CancellationToken cancellation) => AskAllAsync(
+        layout, _ => new Request { Operation = Operation.EndCut, Cut = id }, static answer => Position.Of(ReplyOf(answer)), cancellation);
+
     /// <summary>
     /// Each partition's revision and number of keys at a moment; null when one got another leader, which doesn't know the moment.
     /// </summary>
-    private async Task<(ulong Revision, long Keys)[]?> CountAsync(TransactionId moment, CancellationToken cancellation)
+    private async Task<(ulong Revision, long Keys)[]?> CountAsync(TransactionId moment, SlotLayout layout, CancellationToken cancellation)
     {
         try
         {
             return await AskAllAsync(
-                partition => new Request { Operation = Operation.Count, Partition = partition, Cut = moment },
+                layout,
+                _ => new Request { Operation = Operation.Count, Cut = moment },
                 static answer => (ReplyOf(answer).Revision.Value, ReplyOf(answer).Number),
                 cancellation);
         }
@@ -255,7 +327,8 @@ internal sealed class ClusterCalls(IBackupCluster cluster, TimeProvider clock)
         }
     }
 
-    private async Task<byte[]> AskAsync(ReadOnlyMemory<byte> request, CancellationToken cancellation)
+    /// <summary>A request that is tied to a layout would only fail again once its slots have moved.</summary>
+    private async Task<byte[]> AskAsync(ReadOnlyMemory<byte> request, bool isTied, CancellationToken cancellation)
     {
         long began = clock.GetTimestamp();
         while (true)
@@ -267,7 +340,7 @@ internal sealed class ClusterCalls(IBackupCluster cluster, TimeProvider clock)
                 return answer;
             }
 
-            if (!ShouldRetry(fault.Code, clock.GetElapsedTime(began)))
+            if ((isTied && fault.Code == FaultCode.Moved) || !ShouldRetry(fault.Code, clock.GetElapsedTime(began)))
             {
                 throw new BackupRefusedException(Explain(fault, request.Span));
             }
@@ -299,7 +372,7 @@ internal sealed class ClusterCalls(IBackupCluster cluster, TimeProvider clock)
     }
 }
 
-/// <summary>Makes the request for one partition.</summary>
+/// <summary>Creates the request for one partition, without its partition and version.</summary>
 internal delegate Request PartitionRequest(PartitionId partition);
 
 /// <summary>One moment of all partitions.</summary>
@@ -310,6 +383,12 @@ internal sealed record Moment(DateTimeOffset Time, ulong[] Positions, ulong Clus
 {
     /// <summary>What requests that read it name; none when the partitions keep it no longer.</summary>
     public TransactionId Kept { get; init; }
+
+    /// <summary>The slots of the partitions; null unless the moment was just taken.</summary>
+    public SlotLayout? Layout { get; init; }
+
+    /// <summary>The partitions that had slots; null if that is not known.</summary>
+    public IReadOnlyList<PartitionId>? Owners { get => field ?? Layout?.Owners; init; }
 
     /// <summary>The number of keys; null when they weren't counted.</summary>
     public long? Keys { get; init; }

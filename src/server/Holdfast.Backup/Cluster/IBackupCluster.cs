@@ -1,5 +1,6 @@
 using Holdfast.Api;
 using Holdfast.Backup.Format;
+using Holdfast.Primitives;
 
 namespace Holdfast.Backup.Cluster;
 
@@ -18,8 +19,11 @@ public interface IBackupCluster
     /// <summary>The settings that it stores for all nodes.</summary>
     SharedSettings Settings { get; }
 
-    /// <summary>The partition that a key is in.</summary>
-    int PartitionOf(ReadOnlySpan<byte> key);
+    /// <summary>The newest layout that the node knows.</summary>
+    SlotLayout Layout { get; }
+
+    /// <summary>Which part of a key decides its slot.</summary>
+    PartitionBy PartitionBy { get; }
 
     /// <summary>Asks one thing, and gives the encoded <see cref="Reply"/>.</summary>
     /// <param name="request">The encoded <see cref="Request"/>.</param>

@@ -14,6 +14,25 @@ internal readonly record struct ListPlace(byte[] Key, bool IsAfter, CollectionsA
     /// <summary>Whether a long string is requested in one reply.</summary>
     public bool WithWholeStrings { get; init; }
 
+    /// <summary>Orders the places between keys.</summary>
+    public static Comparer<ListPlace> Order { get; } = Comparer<ListPlace>.Create(static (one, other) =>
+        one.Key.AsSpan().SequenceCompareTo(other.Key) is not 0 and int order ? order : one.IsAfter.CompareTo(other.IsAfter));
+
+    /// <summary>Whether it is inside a collection or a long string.</summary>
+    public bool IsInsideKey => Collections.From != 0;
+
+    /// <summary>Whether a listing from here leaves a key out.</summary>
+    public bool HasPassed(ReadOnlySpan<byte> key) => key.SequenceCompareTo(Key) < (IsAfter ? 1 : 0);
+
+    /// <summary>The request for a page of whole pairs from here.</summary>
+    public Request ToRequest() => new()
+    {
+        Operation = Operation.List,
+        Flags = IsAfter ? RequestFlags.AfterStart : RequestFlags.None,
+        Key = Key,
+        Collections = Collections with { WithStringParts = !WithWholeStrings },
+    };
+
     /// <summary>At a key.</summary>
     public static ListPlace At(byte[] key) => new(key, IsAfter: false, Everything);
 

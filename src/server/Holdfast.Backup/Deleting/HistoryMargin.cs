@@ -27,19 +27,24 @@ internal sealed class HistoryMargin(ClusterCalls calls, ulong[] saved, HistoryUs
         await Task.WhenAll(reading, probing, measuring);
         ((ulong Position, HistoryUse Use)[] now, double[][] deleted) = (await reading, await measuring);
 
+        if (now.Length != useBefore.Length || deleted.Any(range => range.Length != now.Length))
+        {
+            // Partitions were added.
+            return null;
+        }
+
         // A new leader may have a lower count.
         bool Fits(int partition) => now[partition].Use.AddedBytes - useBefore[partition].AddedBytes is >= 0 and var unread
             && unread + deleted.Sum(range => range[partition]) < now[partition].Use.ShareBytes / (double)Parts;
-        return await probing && Enumerable.Range(0, saved.Length).All(Fits) ? [.. now.Select(static one => one.Position)] : null;
+        return await probing && Enumerable.Range(0, now.Length).All(Fits) ? [.. now.Select(static one => one.Position)] : null;
     }
 
     /// <summary>The bytes that the deletion of a range would add to each partition's history.</summary>
     private Task<double[]> MeasureAsync(byte[] start, byte[] end, CancellationToken cancellation) => calls.AskAllAsync(
-        partition => new Request
+        _ => new Request
         {
             Operation = Operation.List,
             Flags = RequestFlags.KeysOnly,
-            Partition = partition,
             Key = start,
             Value = end,
             Argument = MaxKeys,

@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization;
 using Holdfast.Api;
+using Holdfast.Primitives;
 using Holdfast.Redis;
 using Holdfast.Search;
 
@@ -27,8 +28,11 @@ public enum BackupKind
 /// </summary>
 public sealed record BackupManifest
 {
-    /// <summary>The format that this version writes. It also reads all earlier ones.</summary>
-    public const int NewestFormat = 6;
+    /// <summary>The format of a cluster that was resized. This version also reads all earlier ones.</summary>
+    public const int NewestFormat = 7;
+
+    /// <summary>The format of other clusters, which 0.4.0 can restore.</summary>
+    public const int UnresizedFormat = 6;
 
     /// <summary>The format of the files, so that older versions refuse what they can't restore.</summary>
     public int Format { get; init; } = 1;
@@ -65,6 +69,12 @@ public sealed record BackupManifest
 
     /// <summary>Of changes: for each partition the revision at which all its keys were deleted last; zero where they weren't.</summary>
     public IReadOnlyList<ulong> Flushed { get; init; } = [];
+
+    /// <summary>Which part of a key decides its slot; null below format 7, where the partitions have even ranges.</summary>
+    public PartitionBy? PartitionBy { get; init; }
+
+    /// <summary>From format 7 on: the flushes, of which those up to <see cref="Flushed"/> count; null if there are none.</summary>
+    public IReadOnlyList<SlotFlush>? SlotFlushes { get; init; }
 
     /// <summary>
     /// Of changes: the partitions whose history had overflowed; null when none had. Each is stored as a flush just before

@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using Holdfast.Api;
 using Holdfast.Backup.Cluster;
 using Holdfast.Backup.Stores;
+using Holdfast.Primitives;
 
 namespace Holdfast.Backup.Format;
 
@@ -12,9 +13,12 @@ internal static class ManifestFiles
     public static BackupManifest New(IBackupCluster cluster, BackupKind kind, DateTimeOffset time)
     {
         ClusterView view = cluster.View;
+        SlotLayout layout = cluster.Layout;
+        bool isResized = layout.HasChanged || layout.Owners.Count < layout.Partitions;
         return new BackupManifest
         {
-            Format = BackupManifest.NewestFormat,
+            Format = isResized ? BackupManifest.NewestFormat : BackupManifest.UnresizedFormat,
+            PartitionBy = isResized ? cluster.PartitionBy : null,
             Kind = kind,
             Cluster = view.Id!,
             Name = view.Name,
@@ -27,9 +31,11 @@ internal static class ManifestFiles
     }
 
     /// <summary>The revision of each space. Clients may still hold revisions of an empty one.</summary>
+    /// <remarks>Two partitions can report a space that is moving.</remarks>
     public static Dictionary<string, long> SpaceRevisionsIn(ClusterView view) =>
         view.Partitions.SelectMany(static partition => partition.Spaces.Concat(partition.EmptySpaces))
-            .ToDictionary(static space => space.Name, static space => space.Revision);
+            .GroupBy(static space => space.Name, static space => space.Revision)
+            .ToDictionary(static reports => reports.Key, static reports => reports.Max());
 
     /// <summary>Writes a manifest, whose files are all there, and reads back what was written.</summary>
     /// <exception cref="DamagedBackupException">The store gives something else.</exception>

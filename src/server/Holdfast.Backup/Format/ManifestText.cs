@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Holdfast.Api;
+using Holdfast.Primitives;
 
 namespace Holdfast.Backup.Format;
 
@@ -59,6 +60,6 @@ public sealed class DamagedBackupException(string file, string why) : Exception(
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower,
     DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
-    Converters = [typeof(KebabCase<BackupKind>), typeof(KebabCase<UserChangeKind>)])]
+    Converters = [typeof(KebabCase<BackupKind>), typeof(KebabCase<UserChangeKind>), typeof(KebabCase<PartitionBy>)])]
 [JsonSerializable(typeof(BackupManifest))]
 internal sealed partial class ManifestJson : JsonSerializerContext;

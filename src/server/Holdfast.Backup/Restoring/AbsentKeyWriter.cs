@@ -1,5 +1,6 @@
 using Holdfast.Api;
 using Holdfast.Backup.Cluster;
+using Holdfast.Primitives;
 
 namespace Holdfast.Backup.Restoring;
 
@@ -8,7 +9,7 @@ internal sealed class AbsentKeyWriter(ClusterCalls calls, TimeProvider clock)
 {
     private const int MaxBufferedBytes = 1 << 20;
 
-    private readonly WriteSession[] _sessions = [.. Enumerable.Range(0, calls.Partitions).Select(_ => new WriteSession(clock))];
+    private readonly Dictionary<PartitionId, WriteSession> _sessions = [];
     private readonly List<NewKey> _keys = [];
     private long _bytes;
 
@@ -34,12 +35,15 @@ internal sealed class AbsentKeyWriter(ClusterCalls calls, TimeProvider clock)
     /// <summary>Writes the added keys.</summary>
     public async Task SendAsync(CancellationToken cancellation)
     {
-        long[] kept = await Task.WhenAll(_keys.GroupBy(key => calls.Cluster.PartitionOf(key.Name))
-            .Select(keys => WriteAsync(keys, _sessions[keys.Key], cancellation)));
+        long[] kept = await Task.WhenAll(_keys.GroupBy(key => calls.PartitionOf(key.Name))
+            .Select(keys => WriteAsync(keys, SessionOf(keys.Key), cancellation)));
         Kept += kept.Sum();
         _keys.Clear();
         _bytes = 0;
     }
+
+    private WriteSession SessionOf(PartitionId partition) =>
+        _sessions[partition] = _sessions.GetValueOrDefault(partition) ?? new WriteSession(calls, clock);
 
     private async Task<long> WriteAsync(IEnumerable<NewKey> keys, WriteSession session, CancellationToken cancellation)
     {
@@ -80,7 +84,7 @@ internal sealed class AbsentKeyWriter(ClusterCalls calls, TimeProvider clock)
 
         try
         {
-            await calls.AskAsync(batch.ToRequest(keys[0].Name, anySlot: true) with { Session = session.Next() }, cancellation);
+            await session.WriteAsync(batch.ToRequest(keys[0].Name, anySlot: true), cancellation);
             return true;
         }
         catch (BackupRefusedException refused) when (refused.Fault.Code == FaultCode.ConditionFailed)

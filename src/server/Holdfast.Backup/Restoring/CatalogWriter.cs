@@ -1,6 +1,5 @@
 using Holdfast.Api;
 using Holdfast.Backup.Cluster;
-using Holdfast.Placement;
 using Holdfast.Primitives;
 using Holdfast.Search;
 
@@ -27,13 +26,12 @@ internal sealed class CatalogWriter(ClusterCalls calls, byte[] encoded, bool kee
             try
             {
                 await calls.AskAsync(
-                    CatalogRequests.Replace(current, Merge(current), calls.Layout, static key => SlotHash.Of(key)),
-                    cancellation);
+                    CatalogRequests.Replace(current, Merge(current), calls.Layout, key => calls.SlotOf(key)), cancellation);
                 return;
             }
             catch (BackupRefusedException changed) when (changed.Fault.Code == FaultCode.ConditionFailed && attempt < MaxAttempts)
             {
-                // A client changed the catalog, or the reply to an applied request was lost.
+                // A client changed the catalog, slots have moved, or the reply to an applied request was lost.
             }
         }
     }

@@ -9,7 +9,7 @@ internal static class KeyBatches
     /// <summary>The maximum number of keys in one batch.</summary>
     public const int MaxKeys = 1_000;
 
-    /// <summary>Returns whether each key exists. All keys must be in one partition.</summary>
+    /// <summary>Returns whether each key exists. This is fastest if all are in one partition.</summary>
     public static async Task<List<bool>> FindAsync(this ClusterCalls calls, IReadOnlyList<byte[]> keys, CancellationToken cancellation)
     {
         var batch = new BatchBuilder();

@@ -46,7 +46,7 @@ internal sealed class MissingKeys(ClusterCalls calls, TableStorage storage) : ID
     {
         byte[][][] batches =
         [
-            .. _unchecked.Keys.GroupBy(name => calls.Cluster.PartitionOf(name)).SelectMany(static names => names.Chunk(KeyBatches.MaxKeys)),
+            .. _unchecked.Keys.GroupBy(name => calls.PartitionOf(name)).SelectMany(static names => names.Chunk(KeyBatches.MaxKeys)),
         ];
         List<bool>[] found = await Task.WhenAll(batches.Select(names => calls.FindAsync(names, cancellation)));
         foreach (byte[] name in batches.SelectMany((names, batch) => names.Where((_, i) => !found[batch][i])))

@@ -8,6 +8,7 @@ namespace Holdfast.Backup.Restoring;
 /// <summary>
 /// Writes what is restored to one partition, in order and in batches. A write that builds on an earlier one takes effect only if its key
 /// still exists. Once a key is evicted, such writes are skipped until the backup replaces or deletes the key.
+/// A key keeps its writer when its slot moves, so that its writes stay in order. The batches then span partitions.
 /// </summary>
 internal sealed class PartitionWriter(ClusterCalls calls, EvictionCounter evictions, TimeProvider clock)
 {
@@ -17,7 +18,7 @@ internal sealed class PartitionWriter(ClusterCalls calls, EvictionCounter evicti
     // A node extends a string of this length in place. It would build a shorter or absent one on its managed heap.
     private const int SeedBytes = 4 << 10;
 
-    private readonly WriteSession _session = new(clock);
+    private readonly WriteSession _session = new(calls, clock);
     private readonly Queue<(List<Write> Writes, long Bytes)> _full = new();
     private List<Write> _next = [];
     private long _nextBytes;
@@ -260,8 +261,7 @@ internal sealed class PartitionWriter(ClusterCalls calls, EvictionCounter evicti
         }
 
         Request request = batch.ToRequest(writes[0].Key, anySlot: true);
-        request.Session = hasSession ? _session.Next() : default;
-        return calls.AskAsync(request, cancellation);
+        return hasSession ? _session.WriteAsync(request, cancellation) : calls.AskAsync(request, cancellation);
     }
 
     private readonly record struct Write(Operation Operation, byte[] Key, byte[] Value)

@@ -7,7 +7,7 @@ namespace Holdfast.Backup.Restoring;
 
 /// <summary>Some changes on the way to a moment.</summary>
 /// <param name="Block">The changes.</param>
-/// <param name="After">Only those with a later revision count: the others came before, or are of keys that were all deleted later.</param>
+/// <param name="After">Only those with a later revision count: an earlier part had the others.</param>
 /// <param name="Through">Only those up to this revision count: the restore may end inside a part.</param>
 /// <param name="IsCopy">Whether they are of the copy of all pairs.</param>
 /// <param name="Done">How many files have been read.</param>
@@ -16,8 +16,12 @@ internal readonly record struct ReplayedBlock(DataBlock Block, ulong After, ulon
     /// <summary>Rises from block to block in the order in which they are applied, whatever the order in which they are read.</summary>
     public long Position { get; init; }
 
+    /// <summary>The changes that don't count because all their keys were deleted later.</summary>
+    public required FlushedKeys Flushed { get; init; }
+
     /// <summary>Whether a change of the block counts.</summary>
-    public bool Includes(in ChangeItem change) => change.Revision.Value > After && change.Revision.Value <= Through;
+    public bool Includes(in ChangeItem change) =>
+        change.Revision.Value > After && change.Revision.Value <= Through && !Flushed.Contains(Block.Partition, change);
 }
 
 /// <summary>Reads what a moment is restored from.</summary>
@@ -28,8 +32,8 @@ internal static class Replay
     public static async IAsyncEnumerable<ReplayedBlock> ReadAsync(
         IBackupStore store, RestorePlan plan, bool copyLast, [EnumeratorCancellation] CancellationToken cancellation)
     {
-        ulong[] flushed = plan.Flushed;
-        ulong[] reached = new ulong[flushed.Length];
+        var flushed = new FlushedKeys(plan);
+        IReadOnlyList<ulong> reached = [];
         int done = 0;
         (long copyPosition, long changePosition) = (long.MinValue, 0);
         foreach (ReadPart part in copyLast ? plan.Changes.Append(plan.Copy) : plan.Parts)
@@ -42,14 +46,13 @@ internal static class Replay
                 await foreach (DataBlock block in DataReader.ReadAsync(store, file, cancellation))
                 {
                     count += CountOf(block, file);
-                    int partition = block.Partition;
-                    yield return isCopy
-                        ? new ReplayedBlock(block, flushed[partition], ulong.MaxValue, IsCopy: true, done) { Position = ++copyPosition }
-                        : new ReplayedBlock(
-                            block, Math.Max(flushed[partition], reached[partition]), part.Manifest.To[partition], IsCopy: false, done)
-                        {
-                            Position = ++changePosition,
-                        };
+                    (ulong after, ulong through) =
+                        isCopy ? (0, ulong.MaxValue) : (reached.At(block.Partition), part.Manifest.To.At(block.Partition));
+                    yield return new ReplayedBlock(block, after, through, isCopy, done)
+                    {
+                        Position = isCopy ? ++copyPosition : ++changePosition,
+                        Flushed = flushed,
+                    };
                 }
             }
 
@@ -59,7 +62,7 @@ internal static class Replay
                     $"its files contain {count} changes, but the manifest lists {part.Manifest.Count}");
             }
 
-            reached = isCopy ? reached : [.. part.Manifest.To];
+            reached = isCopy ? reached : part.Manifest.To;
         }
     }
 

@@ -48,15 +48,6 @@ internal sealed record RestorePlan
     /// <summary>The revisions of the cluster at that moment.</summary>
     public IReadOnlyList<ulong> Positions => Parts.Last().Manifest.To;
 
-    /// <summary>For each partition the revision at which all its keys were deleted last: what is older is gone.</summary>
-    /// <remarks>A part that adds nothing to a partition doesn't count: the keys that follow its flush would be skipped.</remarks>
-    public ulong[] Flushed =>
-    [
-        .. Enumerable.Range(0, Positions.Count).Select(partition => Changes
-            .Where((part, i) => i == 0 || Changes[i - 1].Manifest.To[partition] < part.Manifest.To[partition])
-            .Select(part => part.Manifest.Flushed[partition]).DefaultIfEmpty().Max()),
-    ];
-
     /// <summary>The newest users on record at that moment; null when there were none.</summary>
     public BackupUsers? Users => Parts.LastOrDefault(static part => part.Manifest.Users is not null)?.Manifest.Users;
 

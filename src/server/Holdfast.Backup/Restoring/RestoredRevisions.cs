@@ -35,20 +35,23 @@ internal sealed class RestoredRevisions(ClusterCalls calls, TimeProvider clock, 
     }
 
     /// <summary>Raises the revisions of ordinary keys, and with them those of all spaces that don't exist yet.</summary>
-    public Task RaisePartitionsAsync(CancellationToken cancellation)
+    public async Task RaisePartitionsAsync(CancellationToken cancellation)
     {
         var revision = new Revision(HighestPosition + Revision.MaxLost);
-        return !IsOtherCluster ? Task.CompletedTask : calls.AskAllAsync(
-            partition => new Request { Operation = Operation.RaiseRevision, Partition = partition, Revision = revision },
-            static _ => true,
-            cancellation);
+
+        // A partition that is added meanwhile may take slots from one that is not raised yet.
+        for (int raised = 0; IsOtherCluster && raised < calls.Layout.Partitions;)
+        {
+            raised = (await calls.AskAllAsync(
+                _ => new Request { Operation = Operation.RaiseRevision, Revision = revision }, static _ => true, cancellation)).Length;
+        }
     }
 
     /// <summary>The revision after which a space must continue; zero if its own revision is high enough.</summary>
     public async Task<long> FindFloorAsync(SpaceName space, CancellationToken cancellation)
     {
         long recorded = manifests.Max(manifest => manifest.SpaceRevisions?.GetValueOrDefault(space.ToString())) ?? 0;
-        long current = (await calls.CallAsync(SpaceCalls.Size(space), session: default, cancellation)).Header.Revision;
+        long current = (await calls.CallAsync(SpaceCalls.Size(space), cancellation)).Header.Revision;
 
         // The partitions' revisions stand in for a space that the backups don't record, as in a recovery.
         long floor = Math.Max(recorded, (long)HighestPosition) + (long)Revision.MaxLost;
@@ -67,7 +70,7 @@ internal sealed class RestoredRevisions(ClusterCalls calls, TimeProvider clock, 
         foreach (string name in names.Except(restored.Select(static space => space.ToString())))
         {
             if (SpaceName.TryParse(name, out SpaceName? space) && await FindFloorAsync(space, cancellation) is > 0 and long floor
-                && !(await calls.CallAsync(SpaceCalls.Size(space), session: default, cancellation)).Result.IsInUse)
+                && !(await calls.CallAsync(SpaceCalls.Size(space), cancellation)).Result.IsInUse)
             {
                 var empty = new SpaceWriter(calls, clock, space);
                 await empty.SendAsync(cancellation);

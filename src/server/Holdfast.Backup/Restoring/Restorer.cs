@@ -38,6 +38,9 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
     private EditedKeys _edited = null!;
     private DeferredChanges _deferred = null!;
 
+    // The layout when the writes began. It chooses the writer of each key.
+    private SlotLayout _layout = null!;
+
     // Null unless only missing keys are restored.
     private MissingKeys? _missing;
 
@@ -148,7 +151,7 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
         CancellationToken cancellation)
     {
         await (place.HasKeys ? revisions.RaisePartitionsAsync(cancellation) : Task.CompletedTask);
-        ulong[] before = await _calls.ReadPositionsAsync(cancellation);
+        Func<Slot, ulong> before = await _calls.ReadSlotPositionsAsync(cancellation);
         await MakeRoomAsync(place, result.ReplacesKeys, before, cancellation);
         var evictions = new EvictionCounter(cluster, clock);
         (long written, long kept) = await WriteAsync(plan, place, evictions, cancellation);
@@ -207,7 +210,7 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
 
     private async Task<List<SpaceName>> FindUnusedAsync(IReadOnlyList<SpaceName> spaces, CancellationToken cancellation) =>
         await spaces.ToAsyncEnumerable()
-            .Where(async (space, token) => !(await _calls.CallAsync(SpaceCalls.Size(space), session: default, token)).Result.IsInUse)
+            .Where(async (space, token) => !(await _calls.CallAsync(SpaceCalls.Size(space), token)).Result.IsInUse)
             .ToListAsync(cancellation);
 
     private async Task ProtectSpacesAsync(SpaceProtectionPlan protection, CancellationToken cancellation)
@@ -262,7 +265,7 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
     }
 
     /// <summary>Deletes the keys that will be gone in the end. They may be what fills the cluster's memory.</summary>
-    private async Task MakeRoomAsync(RestoredKeys place, bool replaces, ulong[] before, CancellationToken cancellation)
+    private async Task MakeRoomAsync(RestoredKeys place, bool replaces, Func<Slot, ulong> before, CancellationToken cancellation)
     {
         if (replaces || _unfinished.FollowsAttempt)
         {
@@ -276,7 +279,8 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
     private async Task<(long Written, long Kept)> WriteAsync(
         RestorePlan plan, RestoredKeys place, EvictionCounter evictions, CancellationToken cancellation)
     {
-        PartitionWriter[] writers = [.. Enumerable.Range(0, _calls.Partitions).Select(_ => new PartitionWriter(_calls, evictions, clock))];
+        _layout = _calls.Layout;
+        PartitionWriter[] writers = [.. Enumerable.Range(0, _layout.Partitions).Select(_ => new PartitionWriter(_calls, evictions, clock))];
         int all = plan.Parts.Sum(static part => part.Manifest.Files.Count);
         try
         {
@@ -325,7 +329,7 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
             foreach (DeferredChange next in staging.Changes)
             {
                 byte[] name = _staged.NameOf(staging.Name, next.Change, _edited, staging.IsComplete);
-                PartitionWriter writer = writers[cluster.PartitionOf(name)];
+                PartitionWriter writer = WriterOf(name, writers);
                 await SendAsync(writer.Add(name, next.Change, next.Continues) ? writer : null, writers, cancellation);
             }
 
@@ -333,6 +337,8 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
             await PublishIfDueAsync(read.Position - 1, writers, evictions, cancellation);
         }
     }
+
+    private PartitionWriter WriterOf(byte[] name, PartitionWriter[] writers) => writers[_layout.PartitionOf(_calls.SlotOf(name)).Value];
 
     private static async Task SendAsync(PartitionWriter? full, PartitionWriter[] writers, CancellationToken cancellation)
     {
@@ -378,7 +384,7 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
                 }
                 else if (_missing is null)
                 {
-                    PartitionWriter writer = writers[cluster.PartitionOf(name)];
+                    PartitionWriter writer = WriterOf(name, writers);
                     full = writer.Add(name, change, continues) ? writer : null;
                 }
                 else if (_missing.TakeLast(name, change.Revision))
@@ -412,7 +418,7 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
         IEnumerable<DeferredChange> changes = _deferred.Take(change, continues);
         if (overwrites && isComplete && bytes <= MaxSmallKeyBytes && !_edited.IsInParts(change.Key))
         {
-            PartitionWriter writer = writers[cluster.PartitionOf(name)];
+            PartitionWriter writer = WriterOf(name, writers);
             return (writer.Replace(name, [.. changes]) ? writer : null, null);
         }
 

@@ -14,7 +14,7 @@ internal sealed class SpaceWriter(ClusterCalls calls, TimeProvider clock, SpaceN
     private static readonly TimeSpan MaxIdle = TimeSpan.FromMilliseconds(SpaceDraft.LifetimeMs / 10);
 
     private readonly SpaceDraft _draft = new(space, (ulong)Random.Shared.NextInt64());
-    private readonly WriteSession _session = new(clock);
+    private readonly WriteSession _session = new(calls, clock);
 
     // The steps of consecutive changes form one log.
     private readonly ArrayBufferWriter<byte> _log = new();
@@ -40,7 +40,7 @@ internal sealed class SpaceWriter(ClusterCalls calls, TimeProvider clock, SpaceN
     {
         foreach (byte[] part in EditCalls.Split(_log.WrittenCount > 0 ? _log.WrittenSpan : [(byte)KeyType.Space]))
         {
-            await calls.CallAsync(SpaceAdminCalls.Load(_draft, isFirst: !_hasDraft, part), _session.Next(), cancellation);
+            await _session.CallAsync(SpaceAdminCalls.Load(_draft, isFirst: !_hasDraft, part), cancellation);
             _hasDraft = true;
         }
 
@@ -49,7 +49,7 @@ internal sealed class SpaceWriter(ClusterCalls calls, TimeProvider clock, SpaceN
 
     /// <summary>Frees the draft after a failure, because it may fill the cluster's memory.</summary>
     public Task DiscardAsync(CancellationToken cancellation) =>
-        calls.CallAsync(SpaceAdminCalls.Discard(_draft), session: default, cancellation);
+        calls.CallAsync(SpaceAdminCalls.Discard(_draft), cancellation);
 
     /// <summary>Replaces the space by the draft, to which everything was sent.</summary>
     /// <param name="replaces">Whether the space may be in use.</param>
@@ -60,11 +60,11 @@ internal sealed class SpaceWriter(ClusterCalls calls, TimeProvider clock, SpaceN
         try
         {
             SpaceReply<bool> published =
-                await calls.CallAsync(SpaceAdminCalls.Publish(_draft, replaces, floor), _session.Next(), cancellation);
+                await _session.CallAsync(SpaceAdminCalls.Publish(_draft, replaces, floor), cancellation);
             if (floor > 0 && published.Header.Revision > floor + 1)
             {
                 // The draft was above the floor, so no revisions were skipped for the writes that the backup lacks.
-                await calls.CallAsync(SpaceAdminCalls.Bump(space), _session.Next(), cancellation);
+                await _session.CallAsync(SpaceAdminCalls.Bump(space), cancellation);
             }
         }
         catch (BackupRefusedException refused) when (refused.Fault.Code == FaultCode.ConditionFailed)

@@ -1,25 +1,45 @@
 using Holdfast.Api;
+using Holdfast.Backup.Cluster;
+using Holdfast.Primitives;
 
 namespace Holdfast.Backup.Restoring;
 
-/// <summary>Numbers the writes to one partition, which are sent one at a time, so that a retry is not applied twice.</summary>
-internal sealed class WriteSession(TimeProvider clock)
+/// <summary>Numbers writes, which are sent one at a time, so that a retry is not applied twice.</summary>
+internal sealed class WriteSession(ClusterCalls calls, TimeProvider clock)
 {
     /// <summary>The partition forgets a session after ten idle minutes.</summary>
     private static readonly TimeSpan MaxIdle = TimeSpan.FromMinutes(5);
 
     private SessionNumber _last;
+    private PartitionId _home;
     private long _usedAt;
 
     /// <summary>The time since the last write.</summary>
     public TimeSpan Idle => clock.GetElapsedTime(_usedAt);
 
-    /// <summary>The number of the next write.</summary>
-    public SessionNumber Next()
+    /// <summary>Returns the encoded reply. Retries go to the partition that may have the result, until that no longer has the key.</summary>
+    /// <exception cref="BackupRefusedException">It failed.</exception>
+    public Task<byte[]> WriteAsync(Request request, CancellationToken cancellation)
     {
-        bool isNew = _last.IsNone || Idle > MaxIdle;
+        Slot slot = calls.SlotOf(request.Key);
+        request.Binding = Binding.Home;
+        ReadOnlyMemory<byte> encoded = ClusterCalls.Encode(request);
+        return calls.WithLayoutAsync(layout => SendAsync(encoded, layout.PartitionOf(slot), cancellation), cancellation);
+    }
+
+    /// <summary>Makes a call that writes to a space.</summary>
+    /// <exception cref="BackupRefusedException">It failed.</exception>
+    public async Task<SpaceReply<T>> CallAsync<T>(SpaceCall<T> call, CancellationToken cancellation) =>
+        ClusterCalls.Read(call, await WriteAsync(call.ToRequest(), cancellation));
+
+    private Task<byte[]> SendAsync(ReadOnlyMemory<byte> encoded, PartitionId home, CancellationToken cancellation)
+    {
+        // Only one partition knows a session.
+        bool isNew = _last.IsNone || Idle > MaxIdle || home != _home;
         ulong sequence = isNew ? 1 : _last.Sequence + 1;
-        _usedAt = clock.GetTimestamp();
-        return _last = new SessionNumber(isNew ? (ulong)Random.Shared.NextInt64(1, long.MaxValue) : _last.Session, sequence, sequence);
+        _last = new SessionNumber(isNew ? (ulong)Random.Shared.NextInt64(1, long.MaxValue) : _last.Session, sequence, sequence);
+        (_home, _usedAt) = (home, clock.GetTimestamp());
+        _ = Request.TryRead(encoded.Span, out Request request, out _);
+        return calls.AskAsync(request with { Session = _last, Partition = home }, cancellation);
     }
 }

@@ -83,7 +83,7 @@ internal sealed class ChangeStream(ClusterCalls calls, IBackupStore store, TimeP
         {
             // The cluster went back, as after the recovery from a lost majority.
             throw new ChangesLostException(
-                Enumerable.Range(0, now.Length).First(partition => now[partition] < Reached.Positions[partition]));
+                Enumerable.Range(0, Reached.Positions.Length).First(partition => now.At(partition) < Reached.Positions[partition]));
         }
 
         Overflows? overflows = null;
@@ -92,7 +92,7 @@ internal sealed class ChangeStream(ClusterCalls calls, IBackupStore store, TimeP
             // A moment that is kept takes memory, and hardly any backup needs it.
             Moment moment =
                 await (attempt == 1 ? calls.TakeMomentAsync(countKeys: true, cancellation) : calls.KeepMomentAsync(cancellation));
-            overflows ??= new Overflows(calls.Cluster.View, ClusterClock.At(moment, clock));
+            overflows ??= new Overflows(moment.Layout!.Owners.Count, ClusterClock.At(moment, clock));
             try
             {
                 int maxStringBytes = attempt == WholeStringsAttempt ? calls.MaxWholeStringBytes : calls.MaxChangedStringBytes;
@@ -128,7 +128,7 @@ internal sealed class ChangeStream(ClusterCalls calls, IBackupStore store, TimeP
         CancellationToken cancellation)
     {
         IReadOnlyList<Sample> samples = Sampler?.Between(Reached, moment) ?? [];
-        Moment[] moments = [Reached, .. samples.Select(static sample => new Moment(sample.Time, sample.Positions, ClusterMs: 0)), moment];
+        Moment[] moments = [Reached, .. samples.Select(static sample => sample.ToMoment()), moment];
         List<NamedPoint> named = await DeletionPoints.FindAsync(calls, moments, Releases, cancellation);
         string id = BackupNames.NewId(moment.Time);
         await using var writer = new DataWriter(store, calls.Cluster.View.Id!, id);
@@ -163,7 +163,11 @@ internal sealed class ChangeStream(ClusterCalls calls, IBackupStore store, TimeP
             Files = await writer.CompleteAsync(cancellation),
             Indexes = HasNewIndexes(moment.Indexes, samples) ? moment.Indexes?.Encoded : null,
         };
-        manifest = manifest with { TotalBytes = Sampler is null ? null : TotalBytes + manifest.Bytes };
+        manifest = manifest with
+        {
+            TotalBytes = Sampler is null ? null : TotalBytes + manifest.Bytes,
+            SlotFlushes = manifest.PartitionBy is not null && part.DescribeFlushes().ToArray() is [_, ..] flushes ? flushes : null,
+        };
         await ManifestFiles.WriteAsync(store, manifest, id, cancellation);
         foreach (NamedPoint point in named)
         {

@@ -2,6 +2,7 @@ using System.Text;
 using Holdfast.Api;
 using Holdfast.Backup.Cluster;
 using Holdfast.Backup.Format;
+using Holdfast.Primitives;
 using Holdfast.Search;
 
 namespace Holdfast.Backup.Taking;
@@ -123,9 +124,12 @@ internal static class DeletionPoints
     private static NamedPoint Place(Deletion deletion, Moment before, Moment after, List<NamedPoint> others)
     {
         // A partition without a report has restarted, or wasn't part of the deletion. The moment before is safe there.
-        ulong[] positions = [.. deletion.Reports.Select((report, partition) =>
-            Math.Clamp(report?.Before ?? 0, before.Positions[partition], after.Positions[partition]))];
-        bool isComplete = deletion.Reports.All(static report => report is not null);
+        ulong[] positions = [.. after.Positions.Select((end, partition) =>
+            Math.Clamp(deletion.Reports[partition]?.Before ?? 0, before.Positions.At(partition), end))];
+
+        // A partition that was idle before needs no report. If it took slots in time, the point moves back to before that hand-over.
+        bool isComplete = deletion.Reports.Index().All(report => report.Item is not null || report.Index >= before.Positions.Length
+            || before.Owners?.Contains(new PartitionId((uint)report.Index)) == false);
         string cause = CauseOf(deletion.First.Kind);
         var time = DateTimeOffset.FromUnixTimeMilliseconds((long)deletion.First.TimeMs);
         while (others.Exists(other => other.Id == BackupNames.PointId(time, cause)))
@@ -133,7 +137,7 @@ internal static class DeletionPoints
             time = time.AddMilliseconds(1);
         }
 
-        long? keys = isComplete ? deletion.Reports.Sum(static report => report!.Keys) : null;
+        long? keys = isComplete ? deletion.Reports.Sum(static report => report?.Keys ?? 0) : null;
         return new NamedPoint(
             BackupNames.PointId(time, cause), Encoding.UTF8.GetString(deletion.First.Scope), time, positions, keys, isComplete);
     }
@@ -141,16 +145,17 @@ internal static class DeletionPoints
     /// <summary>
     /// Moves a point back until it has all or none of the changes of each transaction ID. A deletion doesn't lock all keys, so a
     /// transaction can be before it in one partition and after it in another. And a large flush has other changes between its own.
+    /// The two markers of a hand-over count as one transaction.
     /// </summary>
     private static async Task<NamedPoint> KeepTransactionsWholeAsync(
         ClusterCalls calls, NamedPoint point, Moment before, Moment after, CancellationToken cancellation)
     {
-        var transactions = new Dictionary<TransactionId, List<Part>>();
+        var transactions = new Dictionary<(TransactionId, uint Move), List<Part>>();
         try
         {
             for (int partition = 0; partition < after.Positions.Length; partition++)
             {
-                for (ulong position = before.Positions[partition]; position < after.Positions[partition];)
+                for (ulong position = before.Positions.At(partition); position < after.Positions[partition];)
                 {
                     (ReadOnlyMemory<byte> page, position) =
                         await calls.ReadChangesAsync(partition, position, StringFilter.NoValues, cancellation);
@@ -181,18 +186,20 @@ internal static class DeletionPoints
             : point with { Positions = positions, Keys = null, IsExact = false };
     }
 
-    private static void AddParts(ReadOnlySpan<byte> page, int partition, ulong end, Dictionary<TransactionId, List<Part>> transactions)
+    private static void AddParts(
+        ReadOnlySpan<byte> page, int partition, ulong end, Dictionary<(TransactionId, uint Move), List<Part>> transactions)
     {
         while (ChangeItem.TryRead(ref page, out ChangeItem change) && change.Revision.Value <= end)
         {
-            if (change.Transaction.IsNone)
+            uint move = change.Kind == ChangeKind.Slots ? SlotMarker.Read(change.Value)!.Value.Move.Id : 0;
+            if (change.Transaction.IsNone && move == 0)
             {
                 continue;
             }
 
-            if (!transactions.TryGetValue(change.Transaction, out List<Part>? parts))
+            if (!transactions.TryGetValue((change.Transaction, move), out List<Part>? parts))
             {
-                transactions[change.Transaction] = parts = [];
+                transactions[(change.Transaction, move)] = parts = [];
             }
 
             if (parts.Count == 0 || parts[^1].Partition != partition)
@@ -213,6 +220,6 @@ internal static class DeletionPoints
     private sealed record Deletion(BulkDeletion First, BulkDeletion?[] Reports)
     {
         public bool HasStartedBy(ulong[] positions) =>
-            Reports.Where((report, partition) => report is { HasDeleted: true } && report.Before < positions[partition]).Any();
+            Reports.Where((report, partition) => report is { HasDeleted: true } && report.Before < positions.At(partition)).Any();
     }
 }

@@ -1,8 +1,8 @@
 using System.Buffers;
 using System.Buffers.Binary;
-using System.Text;
 using Holdfast.Api;
 using Holdfast.Backup.Format;
+using Holdfast.Primitives;
 
 namespace Holdfast.Backup.Taking;
 
@@ -20,12 +20,10 @@ internal sealed class LastChanges : IEqualityComparer<int>
     // Where the change before begins that a change builds on.
     private readonly Dictionary<int, int> _before = [];
 
-    // Names as Latin-1, whose order is that of the bytes.
-    private readonly SortedDictionary<string, UntoldKey> _untold = new(StringComparer.Ordinal);
-    private readonly List<(ulong From, ulong Until)> _replacedGaps = [];
-    private readonly List<ulong> _flushes = [];
+    private readonly int _partition;
+    private readonly UntoldKeys _untold;
 
-    public LastChanges() => _last = new HashSet<int>(this);
+    public LastChanges(int partition, UntoldKeys untold) => (_partition, _untold, _last) = (partition, untold, new HashSet<int>(this));
 
     /// <summary>Whether there are any.</summary>
     public bool IsEmpty => _last.Count == 0;
@@ -33,34 +31,31 @@ internal sealed class LastChanges : IEqualityComparer<int>
     /// <summary>The bytes that are held, those of changes that others have followed too.</summary>
     public int HeldBytes => _changes.WrittenCount;
 
-    /// <summary>The revisions at which all keys were deleted.</summary>
-    public IReadOnlyList<ulong> Flushes => _flushes;
-
-    /// <summary>The keys whose content the changes lack, in order, each with its last revision and its deadline.</summary>
-    public IReadOnlyList<(byte[] Key, ulong Last, ulong DeadlineMs)> Untold =>
-        [.. _untold.Select(static key => (Encoding.Latin1.GetBytes(key.Key), key.Value.Last, key.Value.DeadlineMs))];
+    /// <summary>The last revision at which all keys were deleted; zero if they weren't.</summary>
+    public ulong LastFlush { get; private set; }
 
     /// <summary>
-    /// The revisions that can't be restored, each range without its end: a key had content then that the changes lack, and it
-    /// changed again before it could be read.
+    /// Takes the changes of a page up to a revision, or up to the first marker of a hand-over. Returns the number of bytes that are left.
     /// </summary>
-    public IReadOnlyList<(ulong From, ulong Until)> Gaps =>
-        [.. _replacedGaps, .. _untold.Values.Select(static key => (key.Since, key.Last))];
-
-    /// <summary>Takes the changes of a page up to a revision. Returns the number of bytes that are left of the page.</summary>
-    public int Take(ReadOnlySpan<byte> page, ulong upTo)
+    public int Take(ReadOnlySpan<byte> page, ulong upTo, out (ulong Revision, SlotMarker Marker)? marker)
     {
+        marker = null;
         ReadOnlySpan<byte> rest = page;
         while (ChangeItem.TryRead(ref rest, out ChangeItem change) && change.Revision.Value <= upTo)
         {
             page = rest;
+            if (change.Kind == ChangeKind.Slots)
+            {
+                SlotMarker read = SlotMarker.Read(change.Value) ?? throw Invariant.Unreachable("a history has valid markers");
+                marker = (change.Revision.Value, read);
+                break;
+            }
+
             if (change.Kind == ChangeKind.Flush)
             {
-                ulong revision = change.Revision.Value;
                 Clear();
-                _replacedGaps.AddRange(_untold.Values.Select(key => (key.Since, revision)));
-                _untold.Clear();
-                _flushes.Add(revision);
+                LastFlush = change.Revision.Value;
+                _untold.AddFlush(new HistoryPlace(_partition, LastFlush));
                 continue;
             }
 
@@ -81,7 +76,7 @@ internal sealed class LastChanges : IEqualityComparer<int>
 
             _last.Remove(place);
             _last.Add(place);
-            NoteUntold(change, scope);
+            _untold.Add(_partition, change, scope);
         }
 
         return page.Length;
@@ -125,27 +120,6 @@ internal sealed class LastChanges : IEqualityComparer<int>
         return hash.ToHashCode();
     }
 
-    private void NoteUntold(in ChangeItem change, EditScope scope)
-    {
-        if (scope != EditScope.Untold && _untold.Count == 0)
-        {
-            return;
-        }
-
-        string key = Encoding.Latin1.GetString(change.Key);
-        ulong revision = change.Revision.Value;
-        bool isKnown = _untold.TryGetValue(key, out UntoldKey known);
-        if (scope == EditScope.Whole && isKnown)
-        {
-            _untold.Remove(key);
-            _replacedGaps.Add((known.Since, revision));
-        }
-        else if (scope == EditScope.Untold || isKnown)
-        {
-            _untold[key] = new UntoldKey(isKnown ? known.Since : revision, revision, change.DeadlineMs);
-        }
-    }
-
     private ReadOnlySpan<byte> KeyAt(int place)
     {
         ReadOnlySpan<byte> change = _changes.WrittenSpan[place..];
@@ -158,6 +132,4 @@ internal sealed class LastChanges : IEqualityComparer<int>
         _before.Clear();
         _changes.ResetWrittenCount();
     }
-
-    private readonly record struct UntoldKey(ulong Since, ulong Last, ulong DeadlineMs);
 }

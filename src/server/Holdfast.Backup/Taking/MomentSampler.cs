@@ -1,6 +1,7 @@
 using Holdfast.Api;
 using Holdfast.Backup.Cluster;
 using Holdfast.Backup.Format;
+using Holdfast.Primitives;
 using Holdfast.Search;
 
 namespace Holdfast.Backup.Taking;
@@ -11,6 +12,12 @@ internal sealed record Sample(
 {
     /// <summary>The last time at which nothing had changed since.</summary>
     public DateTimeOffset CurrentUntil { get; set; } = Time;
+
+    /// <inheritdoc cref="Moment.Owners"/>
+    public IReadOnlyList<PartitionId>? Owners { get; init; }
+
+    /// <summary>Its moment.</summary>
+    public Moment ToMoment() => new(Time, Positions, ClusterMs: 0) { Owners = Owners };
 }
 
 /// <summary>
@@ -84,7 +91,7 @@ internal sealed class MomentSampler(ClusterCalls calls, TimeProvider clock)
         Moment moment = await calls.TakeMomentAsync(countKeys: false, cancellation);
         if (clock.GetUtcNow() - moment.Time <= MaxDuration)
         {
-            var sample = new Sample(ToMilliseconds(moment.Time), moment.Positions, users, libraries, indexes);
+            var sample = new Sample(ToMilliseconds(moment.Time), moment.Positions, users, libraries, indexes) { Owners = moment.Owners };
             Add(sample);
 
             // The earlier positions, so that a deletion that started between the two requests is seen next time.

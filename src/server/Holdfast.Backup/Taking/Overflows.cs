@@ -1,11 +1,9 @@
-using Holdfast.Api;
-
 namespace Holdfast.Backup.Taking;
 
-/// <summary>The partitions whose history has overflowed since the last step. The step copies them whole, and no others.</summary>
-/// <param name="view">The cluster.</param>
+/// <summary>The partitions that a step copies whole: those whose history has overflowed, and those that took slots from them.</summary>
+/// <param name="owners">The number of partitions with slots.</param>
 /// <param name="clock">The cluster's time.</param>
-internal sealed class Overflows(ClusterView view, ClusterClock clock)
+internal sealed class Overflows(int owners, ClusterClock clock)
 {
     /// <summary>For more data in most partitions a full backup is better: it pauses regularly, and needs no consistent view.</summary>
     private const long MaxBytesOfMost = 1L << 30;
@@ -20,5 +18,5 @@ internal sealed class Overflows(ClusterView view, ClusterClock clock)
 
     /// <summary>Adds a partition, given the bytes copied of the others. Returns false if it takes a full backup instead.</summary>
     public bool TryAdd(int partition, long copiedBytes) =>
-        (_partitions.Count < Math.Max(1, view.Partitions.Count / 2) || copiedBytes <= MaxBytesOfMost) && _partitions.Add(partition);
+        (_partitions.Count < Math.Max(1, owners / 2) || copiedBytes <= MaxBytesOfMost) && _partitions.Add(partition);
 }

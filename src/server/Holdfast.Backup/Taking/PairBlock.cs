@@ -43,7 +43,7 @@ internal sealed class PairBlock(DataWriter writer, int partition)
         Add(new ChangeItem { Kind = ChangeKind.Expire, Revision = revision, Key = key });
 
     /// <summary>Adds the pairs of a listing's reply. Returns where the listing continues; null at its end.</summary>
-    public ListPlace? AddPage(byte[] answer, Func<ulong, ulong> deadlineOf)
+    public ListPlace? AddPage(byte[] answer, Func<ulong, ulong> deadlineOf, KeyWalk.Pass? pass = null)
     {
         Reply reply = ClusterCalls.ReplyOf(answer);
         if (reply.Number == 0 && (reply.Flags & ReplyFlags.More) != ReplyFlags.None)
@@ -56,26 +56,33 @@ internal sealed class PairBlock(DataWriter writer, int partition)
         PageItem last = default;
         while (PageItem.TryRead(ref page, out PageItem pair))
         {
-            Add(pair, deadlineOf(pair.TimeToLiveMs));
             last = pair;
+            if (pass?.Includes(pair.Key) == false)
+            {
+                last.Next = 0;
+                continue;
+            }
+
+            Add(pair, deadlineOf(pair.TimeToLiveMs));
         }
 
         return (reply.Flags & ReplyFlags.More) == ReplyFlags.None ? null : ListPlace.After(last);
     }
 
-    /// <summary>Adds what a key held at a moment that the partitions keep, however much that is.</summary>
-    /// <param name="calls">Asks the cluster.</param>
-    /// <param name="moment">The moment.</param>
-    /// <param name="key">The key.</param>
+    /// <summary>Adds the rest of one key, however much that is.</summary>
+    /// <param name="calls">The cluster.</param>
+    /// <param name="kept">The moment to read; null for the present.</param>
+    /// <param name="start">The key, or a place inside it.</param>
     /// <param name="deadlineOf">When it expires, by what is left of its time in ms.</param>
     /// <param name="cancellation">Ends it.</param>
-    /// <exception cref="BackupRefusedException">The moment isn't kept any more.</exception>
-    public async Task AddAsync(ClusterCalls calls, TransactionId moment, byte[] key, Func<ulong, ulong> deadlineOf, CancellationToken cancellation)
+    /// <exception cref="BackupRefusedException">The moment isn't kept any more, or the key has changed.</exception>
+    public async Task AddAsync(
+        ClusterCalls calls, Moment? kept, ListPlace start, Func<ulong, ulong> deadlineOf, CancellationToken cancellation)
     {
-        ListPlace? next = ListPlace.At(key);
+        ListPlace? next = start;
         while (next is { } place)
         {
-            next = Take(await calls.ListAsync(partition, place, moment, isOneKey: true, cancellation), key, deadlineOf);
+            next = Take(await calls.ListKeyAsync(place, kept, cancellation), start.Key, deadlineOf);
             await WriteAsync(isLast: false, cancellation);
         }
     }
@@ -87,7 +94,7 @@ internal sealed class PairBlock(DataWriter writer, int partition)
         try
         {
             ListPlace place = ListPlace.At(key) with { WithWholeStrings = true };
-            answer = await calls.ListAsync(partition, place, moment: default, isOneKey: true, cancellation);
+            answer = await calls.ListKeyAsync(place, kept: null, cancellation);
         }
         catch (BackupRefusedException refused) when (refused.Fault.Code == FaultCode.ValueTooLarge)
         {

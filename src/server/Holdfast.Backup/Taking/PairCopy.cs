@@ -28,9 +28,13 @@ internal sealed class PairCopy(ClusterCalls calls, IBackupStore store, TimeProvi
         string id = BackupNames.NewId(began.Time);
         _clusterClock = ClusterClock.At(began, clock);
         await using var writer = new DataWriter(store, calls.Cluster.View.Id!, id);
-        for (int partition = 0; partition < began.Positions.Length; partition++)
+        var walk = new KeyWalk(calls, ListPlace.At([]));
+        while (walk.NextPasses() is [_, ..] passes)
         {
-            await CopyAsync(writer, partition, cancellation);
+            foreach (KeyWalk.Pass pass in passes)
+            {
+                await CopyAsync(writer, pass, cancellation);
+            }
         }
 
         BackupManifest manifest = ManifestFiles.New(calls.Cluster, BackupKind.Pairs, began.Time) with
@@ -49,23 +53,22 @@ internal sealed class PairCopy(ClusterCalls calls, IBackupStore store, TimeProvi
         return (id, manifest);
     }
 
-    private async Task CopyAsync(DataWriter writer, int partition, CancellationToken cancellation)
+    private async Task CopyAsync(DataWriter writer, KeyWalk.Pass pass, CancellationToken cancellation)
     {
         (long count, long bytes) = (_count, _bytes);
-        var block = new PairBlock(writer, partition);
-        ListPlace? next = ListPlace.At([]);
+        var block = new PairBlock(writer, pass.Partition);
+        ListPlace? next = pass.Start;
         while (next is { } place)
         {
-            try
+            if (place.IsInsideKey)
             {
-                byte[] page = await calls.ListAsync(partition, place, moment: default, isOneKey: false, cancellation);
-                next = block.AddPage(page, _clusterClock.DeadlineOf);
-            }
-            catch (BackupRefusedException changed) when (changed.Fault.Code == FaultCode.SnapshotGone)
-            {
-                // It changes faster than it can be read.
-                await CopyKeptAsync(block, partition, place.Key, cancellation);
+                await FinishKeyAsync(block, place, cancellation);
                 next = ListPlace.After(place.Key);
+            }
+            else
+            {
+                byte[]? page = await pass.ReadAsync(place, static at => at.ToRequest() with { MaxStalenessMs = 0 }, cancellation);
+                next = page is null ? null : block.AddPage(page, _clusterClock.DeadlineOf, pass);
             }
 
             await block.WriteAsync(isLast: next is null, cancellation);
@@ -73,9 +76,25 @@ internal sealed class PairCopy(ClusterCalls calls, IBackupStore store, TimeProvi
             Volatile.Write(ref _bytes, bytes + block.Bytes);
             await _stints.RestAsync(cancellation);
         }
+
+        pass.Finish();
     }
 
-    private async Task CopyKeptAsync(PairBlock block, int partition, byte[] key, CancellationToken cancellation)
+    /// <summary>The parts of a key must be adjacent, so this follows its slot if that moves.</summary>
+    private async Task FinishKeyAsync(PairBlock block, ListPlace place, CancellationToken cancellation)
+    {
+        try
+        {
+            await block.AddAsync(calls, kept: null, place, _clusterClock.DeadlineOf, cancellation);
+        }
+        catch (BackupRefusedException changed) when (changed.Fault.Code == FaultCode.SnapshotGone)
+        {
+            // It changes faster than it can be read.
+            await CopyKeptAsync(block, place.Key, cancellation);
+        }
+    }
+
+    private async Task CopyKeptAsync(PairBlock block, byte[] key, CancellationToken cancellation)
     {
         for (int attempt = 1; ; attempt++)
         {
@@ -83,11 +102,11 @@ internal sealed class PairCopy(ClusterCalls calls, IBackupStore store, TimeProvi
             try
             {
                 long before = block.Count;
-                await block.AddAsync(calls, moment.Kept, key, _clusterClock.DeadlineOf, cancellation);
+                await block.AddAsync(calls, moment, ListPlace.At(key), _clusterClock.DeadlineOf, cancellation);
                 if (block.Count == before)
                 {
                     // This cancels the parts that were added. The changes lack an expiry until the key is removed.
-                    block.AddExpiry(key, new Revision(moment.Positions[partition]));
+                    block.AddExpiry(key, new Revision(moment.Positions[moment.Layout!.PartitionOf(calls.SlotOf(key)).Value]));
                 }
 
                 return;

@@ -2,13 +2,14 @@ using Holdfast.Access;
 using Holdfast.Api;
 using Holdfast.Backup.Cluster;
 using Holdfast.Backup.Format;
+using Holdfast.Primitives;
 using Holdfast.Server.Hosting;
 
 namespace Holdfast.Server.Backups;
 
 /// <summary>This node's cluster, as backups need it.</summary>
 internal sealed class BackedUpNode(
-    IRequestGate gate, IRouteMap routes, IClusterViewSource views, AccessControl access, Func<FunctionLibraries> libraries,
+    IRequestGate gate, IClusterViewSource views, AccessControl access, Func<FunctionLibraries> libraries,
     Func<SharedSettings> settings) : IBackupCluster
 {
     /// <inheritdoc/>
@@ -26,7 +27,11 @@ internal sealed class BackedUpNode(
     public SharedSettings Settings => settings();
 
     /// <inheritdoc/>
-    public int PartitionOf(ReadOnlySpan<byte> key) => (int)routes.PartitionOf(routes.SlotOf(key)).Value;
+    public SlotLayout Layout => gate.Layout
+        ?? throw new BackupRefusedException(new Fault(FaultCode.NoLeader, Outcome.NotApplied, "the node has not joined its cluster yet"));
+
+    /// <inheritdoc/>
+    public PartitionBy PartitionBy => View.PartitionBy == "first-level" ? PartitionBy.FirstLevel : PartitionBy.Key;
 
     /// <inheritdoc/>
     public Task<byte[]> AskAsync(ReadOnlyMemory<byte> request, CancellationToken cancellation) => GateQuestion.AskAsync(gate, request).WaitAsync(cancellation);

@@ -121,7 +121,7 @@ internal sealed class FrontEnds : IAsyncDisposable
         };
         string scratchDirectory = files?.Directory ?? Path.GetTempPath();
         _backups = new BackupService(
-            new BackedUpNode(gate, engine.Routes, engine.View, _access, () => engine.Libraries, () => engine.Settings),
+            new BackedUpNode(gate, engine.View, _access, () => engine.Libraries, () => engine.Settings),
             options.Backups is { } place ? BackupStores.Open(place) : null, TimeProvider.System, log.Report,
             shown => engine.Backup = shown)
         {

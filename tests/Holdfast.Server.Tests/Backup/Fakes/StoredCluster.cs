@@ -4,7 +4,6 @@ using System.Text.Json;
 using Holdfast.Api;
 using Holdfast.Backup.Cluster;
 using Holdfast.Backup.Format;
-using Holdfast.Placement;
 using Holdfast.Primitives;
 using Holdfast.Search;
 using Holdfast.TestKit.Nodes;
@@ -17,23 +16,30 @@ internal sealed class StoredCluster : IBackupCluster, IDisposable
     private readonly MemoryStore _store;
     private readonly Lock _lock = new();
     private readonly string _id;
+    private SlotLayout? _wanted;
     private ulong _raised;
     private bool _isDisposed;
     private volatile bool _dropsAllMoments;
     private long _nowMs = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
 
-    public StoredCluster(int partitions, string id = "0123456789abcdef0123456789abcdef")
+    public StoredCluster(int partitions, string id = "0123456789abcdef0123456789abcdef", PartitionBy partitionBy = PartitionBy.Key)
     {
-        _store = new MemoryStore(partitions, () => _nowMs);
-        _id = id;
+        _store = new MemoryStore(partitions, () => _nowMs, options => options with { PartitionBy = partitionBy });
+        (_id, PartitionBy) = (id, partitionBy);
         while (View.FeatureLevel?.Active != FeatureLevels.Newest)
         {
-            _nowMs += 1_000;
-            Carry(new Request { Operation = Operation.Count });
+            Tick(1_000);
         }
     }
 
     public ClusterView View => ChangeView(_store.View with { Id = _id });
+
+    public SlotLayout Layout => _store.Layout;
+
+    public PartitionBy PartitionBy { get; }
+
+    /// <summary>Whether slots have yet to move. They do so as time passes, which each request makes it do.</summary>
+    public bool IsResizing => _wanted is { } wanted && !Layout.Runs.SequenceEqual(wanted.Runs);
 
     /// <summary>Changes what the node knows of its cluster.</summary>
     public Func<ClusterView, ClusterView> ChangeView { get; set; } = static view => view;
@@ -114,8 +120,7 @@ internal sealed class StoredCluster : IBackupCluster, IDisposable
             {
                 // The view is rebuilt only as time passes.
                 _ = View;
-                _nowMs += 1_000;
-                Carry(new Request { Operation = Operation.Count });
+                Tick(1_000);
             }
 
             LargestMessageBytes = Math.Max(LargestMessageBytes, Math.Max(request.Length, answer.Length));
@@ -157,7 +162,7 @@ internal sealed class StoredCluster : IBackupCluster, IDisposable
     {
         IEnumerable<CatalogEntry> entries = indexes.Select(static index => Array.ConvertAll(index.Split(' '), Encoding.UTF8.GetBytes))
             .Select(static words => new CatalogEntry(words[0], [[.. "SCHEMA"u8], words[1], [.. "TAG"u8]], words[2..]));
-        Done(CatalogRequests.Replace(ReadCatalog(), IndexCatalog.Of(entries), new SlotLayout(View.Partitions.Count), key => SlotHash.Of(key)));
+        Done(CatalogRequests.Replace(ReadCatalog(), IndexCatalog.Of(entries), Layout, key => new Slot((ushort)_store.Routes.SlotOf(key))));
     }
 
     public void Delete(string key) => Done(new Request { Operation = Operation.Delete, Key = Encoding.UTF8.GetBytes(key) });
@@ -168,6 +173,35 @@ internal sealed class StoredCluster : IBackupCluster, IDisposable
         lock (_lock)
         {
             calls();
+        }
+    }
+
+    /// <summary>Requests a resize, and doesn't wait for it.</summary>
+    public void BeginResize(int partitions)
+    {
+        var change = new PlacementChange { Kind = PlacementChangeKind.Resize, Partitions = partitions };
+        Done(new Request
+        {
+            Operation = Operation.Place,
+            Value = JsonSerializer.SerializeToUtf8Bytes(change, PlacementJson.Default.PlacementChange),
+        });
+        _wanted = new SlotLayout(partitions);
+    }
+
+    public void Resize(int partitions)
+    {
+        BeginResize(partitions);
+        Move(int.MaxValue);
+    }
+
+    /// <summary>Lets time pass until some hand-overs have ended, or the resize has.</summary>
+    public void Move(int handOvers)
+    {
+        (long goal, long deadlineMs) = (Layout.Version + (long)handOvers, _nowMs + 120_000);
+        while (IsResizing && Layout.Version < goal)
+        {
+            Assert.True(_nowMs < deadlineMs, View.Resize?.WaitingFor);
+            Tick(5);
         }
     }
 
@@ -225,9 +259,9 @@ internal sealed class StoredCluster : IBackupCluster, IDisposable
 
     public void Flush()
     {
-        for (int partition = 0; partition < View.Partitions.Count; partition++)
+        for (int partition = 0; partition < Layout.Partitions; partition++)
         {
-            Done(new Request { Operation = Operation.Flush, Partition = new PartitionId((uint)partition) });
+            DoneIn(partition, new Request { Operation = Operation.Flush });
         }
     }
 
@@ -252,10 +286,9 @@ internal sealed class StoredCluster : IBackupCluster, IDisposable
     public void Clear(string prefix, params int[] partitions)
     {
         byte[] start = Encoding.UTF8.GetBytes(prefix);
-        foreach (int partition in partitions.Length > 0 ? partitions : Enumerable.Range(0, View.Partitions.Count))
+        foreach (int partition in partitions.Length > 0 ? partitions : Layout.Owners.Select(static owner => (int)owner.Value))
         {
-            var id = new PartitionId((uint)partition);
-            Done(new Request { Operation = Operation.Clear, Partition = id, Key = start, Value = KeyRange.EndOfPrefix(start) });
+            DoneIn(partition, new Request { Operation = Operation.Clear, Key = start, Value = KeyRange.EndOfPrefix(start) });
         }
     }
 
@@ -291,9 +324,9 @@ internal sealed class StoredCluster : IBackupCluster, IDisposable
     public void LoseHistory(params int[] partitions)
     {
         var revision = new Revision(_raised += 1_000_000);
-        foreach (int partition in partitions.Length > 0 ? partitions : Enumerable.Range(0, View.Partitions.Count))
+        foreach (int partition in partitions.Length > 0 ? partitions : Enumerable.Range(0, Layout.Partitions))
         {
-            Done(new Request { Operation = Operation.RaiseRevision, Partition = new PartitionId((uint)partition), Revision = revision });
+            DoneIn(partition, new Request { Operation = Operation.RaiseRevision, Revision = revision });
         }
     }
 
@@ -304,7 +337,9 @@ internal sealed class StoredCluster : IBackupCluster, IDisposable
     public IReadOnlyList<string> All()
     {
         var all = new List<string>();
-        for (int partition = 0; partition < View.Partitions.Count; partition++)
+        TransactionId cut = _wanted is null ? default
+            : TransactionId.Read(ClusterCalls.ReplyOf(Carry(new Request { Operation = Operation.Cut })).Payload);
+        for (int partition = 0; partition < Layout.Partitions; partition++)
         {
             var elements = new List<string>();
             ListPlace? next = ListPlace.At([]);
@@ -314,12 +349,19 @@ internal sealed class StoredCluster : IBackupCluster, IDisposable
                 {
                     Operation = Operation.List,
                     Partition = new PartitionId((uint)partition),
+                    Cut = cut,
+                    SlotVersion = 0,
                     Key = place.Key,
                     Flags = place.IsAfter ? RequestFlags.AfterStart : RequestFlags.None,
                     Collections = place.Collections with { WithSpaces = false },
                 });
                 next = Take(answer, all, elements);
             }
+        }
+
+        for (int partition = 0; partition < Layout.Partitions && !cut.IsNone; partition++)
+        {
+            DoneIn(partition, new Request { Operation = Operation.EndCut, Cut = cut });
         }
 
         all.Sort(StringComparer.Ordinal);
@@ -333,8 +375,7 @@ internal sealed class StoredCluster : IBackupCluster, IDisposable
     /// <summary>The memory of the keys, after the node has had time to free replaced collections.</summary>
     public long MeasureMemory()
     {
-        Pass(TimeSpan.FromMilliseconds(100));
-        Carry(new Request { Operation = Operation.Count });
+        Tick(100);
         return _store.UsedMemoryBytes;
     }
 
@@ -399,7 +440,25 @@ internal sealed class StoredCluster : IBackupCluster, IDisposable
         return changed.WrittenSpan.ToArray();
     }
 
-    private IndexCatalog ReadCatalog() => IndexCatalog.Read(ClusterCalls.ReplyOf(Carry(CatalogRequests.Read(new SlotLayout(1)))).Payload)!;
+    private IndexCatalog ReadCatalog() => IndexCatalog.Read(ClusterCalls.ReplyOf(Carry(CatalogRequests.Read(Layout))).Payload)!;
+
+    private void Tick(int milliseconds)
+    {
+        _nowMs += milliseconds;
+        Carry(new Request { Operation = Operation.Count });
+    }
+
+    private void DoneIn(int partition, Request request)
+    {
+        request.Partition = new PartitionId((uint)partition);
+        FaultCode fault = FaultCode.Moved;
+        while (fault == FaultCode.Moved)
+        {
+            fault = ClusterCalls.ReplyOf(Carry(request with { SlotVersion = Layout.VersionOf(request.Partition) })).Fault;
+        }
+
+        Assert.Equal(FaultCode.None, fault);
+    }
 
     private void Done(in Request request)
     {

@@ -1,6 +1,7 @@
 using Holdfast.Api;
 using Holdfast.Backup.Cluster;
 using Holdfast.Backup.Format;
+using Holdfast.Primitives;
 
 namespace Holdfast.Rest.Tests.Fakes;
 
@@ -15,7 +16,9 @@ internal sealed class NoBackups(IClusterViewSource source) : IBackupCluster
 
     public SharedSettings Settings => SharedSettings.None;
 
-    public int PartitionOf(ReadOnlySpan<byte> key) => 0;
+    public SlotLayout Layout { get; } = new(1);
+
+    public PartitionBy PartitionBy => PartitionBy.Key;
 
     public Task<byte[]> AskAsync(ReadOnlyMemory<byte> request, CancellationToken cancellation) => throw new InvalidOperationException("nothing is backed up");
 }

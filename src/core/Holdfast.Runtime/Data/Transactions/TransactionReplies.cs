@@ -152,15 +152,17 @@ internal sealed class TransactionReplies(NodeId self, CommitPublisher publisher)
     {
         byte[] id = new byte[TransactionId.Size];
         transaction.Id.Write(id);
-        return SuccessOf(transaction, id, transaction.Layout.Partitions);
+        return SuccessOf(transaction, id, transaction.Layout.Partitions, new Revision(transaction.Layout.Version));
     }
 
     /// <summary>Encodes a successful reply.</summary>
-    public ReadOnlyMemory<byte> SuccessOf(Transaction transaction, ReadOnlySpan<byte> payload, long number = -1)
+    public ReadOnlyMemory<byte> SuccessOf(
+        Transaction transaction, ReadOnlySpan<byte> payload, long number = -1, Revision revision = default)
     {
         var encoded = new ArrayBufferWriter<byte>();
         PartitionId home = transaction.Home.Group.Partition;
-        new Reply { Id = transaction.Request.Id, Number = number, ServedBy = self, Partition = home, Payload = payload }.Write(encoded);
+        ulong id = transaction.Request.Id;
+        new Reply { Id = id, Number = number, Revision = revision, ServedBy = self, Partition = home, Payload = payload }.Write(encoded);
         return encoded.WrittenMemory;
     }
 
