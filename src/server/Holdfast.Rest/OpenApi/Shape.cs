@@ -123,7 +123,8 @@ internal sealed class Shape
 
         if (schema["$ref"] is JsonValue path)
         {
-            schema.ReplaceWith(((string)path!).Split('/').Skip(1).Aggregate(root, static (parent, name) => parent[name]!).DeepClone());
+            JsonNode target = ((string)path!).Split('/').Skip(1).Aggregate(root, static (parent, name) => parent[name]!);
+            schema.Parent![schema.GetPropertyName()] = target.DeepClone();
             return;
         }
 
