@@ -73,6 +73,12 @@ internal sealed class SimClient : IClient
                 return;
             }
 
+            // The reply is lost, so that the retry may follow a move.
+            if (_world.Options.HasResizes && _persistence is { IsOpening: false } && _random.Chance(0.1))
+            {
+                return;
+            }
+
             if (attempt.IsOfOneMoment && answer.Fault == FaultCode.None && GoOn(attempt, answer) is { } next)
             {
                 Send(host, next, default, TimeoutMs, PatienceMicros);

@@ -85,6 +85,7 @@ public sealed class EngineFactory : ISimNodeFactory
             },
         };
         options = environment.SkipsDrains ? options with { DrainTimeoutMicros = 0 } : options;
+        options = environment.HasResizes && environment.Random.Chance(0.5) ? options with { SnapshotStepBytes = 256 } : options;
         options = environment.HasMixedTiming ? DrawTiming(options, environment.Random) : options;
         options = environment.Budget is { } budget ? options with { Budget = budget } : options;
         options = environment.Limits?.Apply(options) ?? options;

@@ -28,6 +28,9 @@ public sealed record NodeEnvironment
     /// <summary>How many partitions the cluster has.</summary>
     public required int Partitions { get; init; }
 
+    /// <inheritdoc cref="WorldOptions.HasResizes"/>
+    public bool HasResizes { get; init; }
+
     /// <inheritdoc cref="World.SkipsDrains"/>
     public bool SkipsDrains { get; init; }
 

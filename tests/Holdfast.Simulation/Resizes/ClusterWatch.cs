@@ -24,6 +24,8 @@ internal sealed class ClusterWatch(World world) : ISideWork
     private readonly List<ulong> _polls = [];
     private int _waits;
 
+    private bool IgnoresMarkers => world.Options.Bug == PlantedBug.PassesMarkersEarly;
+
     /// <inheritdoc/>
     public void Start()
     {
@@ -57,7 +59,7 @@ internal sealed class ClusterWatch(World world) : ISideWork
     {
         ulong number = ++_polls[partition];
         SimHost[] up = [.. world.Hosts.Where(host => host is { Node: not null, IsKnown: true, HasLeft: false })];
-        if (up.Length == 0 || _cursor.IsWaiting(partition))
+        if (up.Length == 0 || (_cursor.IsWaiting(partition) && !IgnoresMarkers))
         {
             PollLater(partition, Resizer.LayoutPollMicros);
             return;
@@ -115,7 +117,7 @@ internal sealed class ClusterWatch(World world) : ISideWork
                 Deliver(partition, change);
             }
         }
-        while (world.Options.Bug == PlantedBug.PassesMarkersEarly && ChangeItem.TryRead(ref page, out _));
+        while (IgnoresMarkers && ChangeItem.TryRead(ref page, out _));
 
         _waits += _cursor.IsWaiting(partition) ? 1 : 0;
         Start();

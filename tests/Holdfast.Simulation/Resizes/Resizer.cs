@@ -24,6 +24,8 @@ internal sealed class Resizer(World world, FaultPlan plan, Action onNewLayout) :
 
     private const long RetryMicros = 500 * VirtualTime.Millisecond;
 
+    private static readonly TransportLane[] MapLanes = [TransportLane.Liveness, TransportLane.Entries, TransportLane.Bulk];
+
     private readonly SeededRandom _random = world.Random.Fork();
     private readonly WorkCounts _work = new();
     private int _wanted = world.FirstPartitions;
@@ -99,6 +101,10 @@ internal sealed class Resizer(World world, FaultPlan plan, Action onNewLayout) :
             {
                 world.After(_random.Next(_random.Chance(0.7) ? 10_000 : 100_000), plan.Inject);
             }
+            else if (newest.Move is null && _random.Chance(0.2) && plan.Allows(FaultKind.Clog))
+            {
+                DelayOneHost();
+            }
 
             if (_reached != _wanted && HasEvenRanges(newest, _wanted))
             {
@@ -108,6 +114,18 @@ internal sealed class Resizer(World world, FaultPlan plan, Action onNewLayout) :
         }
 
         world.After(LayoutPollMicros, PollLayout);
+    }
+
+    /// <summary>Makes a host miss the next moves while its requests still pass, or delays its requests past these moves.</summary>
+    private void DelayOneHost()
+    {
+        (int host, long delayMicros) = (_random.Next(world.Hosts.Count), _random.Next(20_000, 250_000));
+        LinkFault[] faults = _random.Chance(0.6)
+            ? [.. MapLanes.Select(lane => new LinkFault((_, to) => to == host, Cuts: false, delayMicros, lane))]
+            : [new LinkFault((from, _) => from == host, Cuts: false, delayMicros, TransportLane.Requests)];
+        world.Count(FaultKind.Clog);
+        Array.ForEach(faults, world.Network.Add);
+        world.After(delayMicros, () => Array.ForEach(faults, world.Network.Remove));
     }
 
     private void ChangeGoal()

@@ -19,6 +19,7 @@ internal sealed class SlotOwnership : IWorldInvariant
         from machine in MachinesOf(host)
         let problem = !machine.Slots.Ranges.SequenceEqual(world.Layout.SlotsOf(machine.Partition).Ranges)
             ? $"it owns {Describe(machine.Slots)}, but the map gives it {Describe(world.Layout.SlotsOf(machine.Partition))}"
+            : machine.State.ParcelSlots is not null ? "it has not freed its parcel"
             : FindForeignKey(machine)
         where problem is not null
         select $"n{host.Index}, partition {machine.Partition}: {problem}").FirstOrDefault();

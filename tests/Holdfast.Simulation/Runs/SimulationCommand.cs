@@ -43,6 +43,9 @@ public static class SimulationCommand
     // expect a local network.
     private const int TimingEach = 11;
 
+    // In five of so many, the cluster is resized. It is a prime, so that resizes meet every other option.
+    private const int ResizesEach = 17;
+
     /// <summary>Runs seeds and prints their counts. 0: all rules held; 1: one was broken, and the report says how to see it again; 2: bad usage.</summary>
     public static int Run(IReadOnlyList<string> args, ISimNodeFactory factory, TextWriter output)
     {
@@ -85,6 +88,7 @@ public static class SimulationCommand
             options = WithFaults(options, rare.Next([.. FaultPlan.DefaultKinds, FaultKind.ThrownException]));
         }
 
+        options = IsOpen("--resizes") && IsOpen("--plant") && seed % ResizesEach < 5 ? options.Resizing() : options;
         options = IsOpen("--engines") && IsOpen("--plant") && seed % EnginesEach == 1 ? WithEngines(options, MostEngines) : options;
         options = IsOpen("--loading") && IsOpen("--plant") && seed % LoadingEach == 1 ? LoadingSlowly(options) : options;
         if (options.World.HasMixedTiming || (IsOpen("--timing") && IsOpen("--plant") && seed % TimingEach == 2))

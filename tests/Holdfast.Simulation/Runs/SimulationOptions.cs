@@ -176,7 +176,7 @@ public sealed record SimulationOptions
             PlantedBug.KeepsFailedCommands => [FaultKind.ThrownException],
             PlantedBug.SnapshotsReturnedSlots => [FaultKind.ForcedSnapshot, FaultKind.SlowDisk, FaultKind.Crash],
             PlantedBug.PassesMarkersEarly or PlantedBug.KeepsRevisionOnTake => [],
-            PlantedBug.ReadsGivenSlots or PlantedBug.IgnoresSlotVersions => [FaultKind.Clog, FaultKind.Pause],
+            PlantedBug.ReadsGivenSlots or PlantedBug.IgnoresSlotVersions => [FaultKind.Clog],
             PlantedBug.PreparedTooSoon => [FaultKind.Upgrade],
             PlantedBug.LosesLocksInSnapshots or PlantedBug.TakesOpenForCommitted or PlantedBug.TakesOpenForAborted => [FaultKind.CrashInTransaction, FaultKind.ForcedSnapshot],
             _ => Faults,

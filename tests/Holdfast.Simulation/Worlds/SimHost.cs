@@ -142,6 +142,7 @@ public sealed class SimHost
             IsProxy = IsProxy,
             MaxFeatureLevel = MaxFeatureLevel,
             Partitions = _world.FirstPartitions,
+            HasResizes = _world.Options.HasResizes,
             SkipsDrains = _world.SkipsDrains,
             Transport = new SimTransport(_world, this, _random.Fork()),
             HistoryBytes = _world.HistoryBytes,

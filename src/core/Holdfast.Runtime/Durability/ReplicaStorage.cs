@@ -24,7 +24,10 @@ internal sealed class ReplicaStorage : IDisposable
         Log = new LogPipeline(recovered.Log, lanes, clock, options.MaxCommitDelayMicros, groups.MarkDirty);
         var space = new DiskSpace(recovered.Log.SegmentBytes, recovered.Log.SmallSegmentBytes, SnapshotReserveBytes);
         recovered.Log.Space = space;
-        Snapshots = new SnapshotTaker(_store, Bulk, space, options.ReplicationBytes, OnSnapshotTaken, OnSnapshotFailed);
+        Snapshots = new SnapshotTaker(_store, Bulk, space, options.ReplicationBytes, OnSnapshotTaken, OnSnapshotFailed)
+        {
+            StepBytes = options.SnapshotStepBytes,
+        };
         Sender = new SnapshotSender(_store, Bulk, Snapshots, () => options.MaxSnapshotPieceBytesOf(groups.All.Count), groups.MarkDirty);
         Receiver = new SnapshotReceiver(_store, Bulk, space, options.ReplicationBytes, clock, groups.MarkDirty);
         LogSender = new LogSender(recovered.Log, Bulk, (int)Math.Min(options.ReplicationBytes / 4, int.MaxValue), OnLogUnreadable);

@@ -149,6 +149,9 @@ public sealed record EngineOptions
     /// <summary>How much a group's log grows, in bytes, before a snapshot is taken. A large state allows more.</summary>
     public long SnapshotLogBytes { get; init; } = 64L * 1024 * 1024;
 
+    /// <summary>Lowers how much of a snapshot is written at a time, so that even a small state changes in between.</summary>
+    public int SnapshotStepBytes { get; init; } = int.MaxValue;
+
     /// <summary>Partitions with no more bytes than this on the disk, all together, are loaded before the engine runs: that takes less time than an election.</summary>
     public long LoadedFirstBytes { get; init; } = 32L * 1024 * 1024;
 

@@ -108,6 +108,9 @@ internal sealed class SnapshotTaker(
         Step(taking);
     }
 
+    /// <inheritdoc cref="EngineOptions.SnapshotStepBytes"/>
+    public int StepBytes { get; init; } = int.MaxValue;
+
     /// <summary>The description that stands in a snapshot's file.</summary>
     public static byte[] Describe(SnapshotMeta meta) => new SnapshotHeader
     {
@@ -122,7 +125,7 @@ internal sealed class SnapshotTaker(
         while (!taking.IsWritten && taking.OnDisk < (taking.State.HeldBytes > _maxHeldBytes ? _piecesAheadUnderPressure : PiecesAhead))
         {
             _piece.ResetWrittenCount();
-            taking.IsWritten = taking.State.Step(PieceBytes, _piece);
+            taking.IsWritten = taking.State.Step(Math.Min(StepBytes, PieceBytes), _piece);
             if (_piece.WrittenCount > 0)
             {
                 int bytes = _piece.WrittenCount;
