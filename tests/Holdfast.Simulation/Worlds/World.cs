@@ -36,7 +36,8 @@ public sealed class World : IDisposable
         }
 
         // Watches alone know which keys were evicted, and in which order pipelined commands took effect.
-        KeepsAllHistory = random.Chance(0.7) || options.HasEviction || options.HasPipelines;
+        KeepsAllHistory = random.Chance(0.7) || options.HasEviction || options.HasPipelines
+            || options.Bug == PlantedBug.PassesMarkersEarly;
         if (random.Chance(0.2))
         {
             // Wrong from the start, which no jump tells anyone.
