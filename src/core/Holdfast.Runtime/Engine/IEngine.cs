@@ -67,7 +67,7 @@ public interface IEngine : IDisposable
     /// <summary>When <see cref="Tick"/> and <see cref="Flush"/> must be called next, unless there is an input before.</summary>
     long NextTickMicros { get; }
 
-    /// <summary>Opens a session. Its requests and replies belong to the engine's thread.</summary>
+    /// <summary>Opens a session, on any thread. Its requests, replies and disposal belong to the engine's thread.</summary>
     IRequestSession Open(IReplySink sink);
 
     /// <summary>Tells the time to the inputs that follow.</summary>

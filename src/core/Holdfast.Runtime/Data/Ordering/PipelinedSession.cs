@@ -34,6 +34,7 @@ internal sealed class PipelinedSession : IRequestSession, IReplySink, IBudgetedS
     private int _packed;
     private int _pause;
     private bool _holdsForMove;
+    private bool _hasSubmitted;
     private bool _isDisposed;
 
     // The request that ran alone, while its reply is delivered. If the front end retries it at once, the retry keeps its place.
@@ -45,7 +46,6 @@ internal sealed class PipelinedSession : IRequestSession, IReplySink, IBudgetedS
         (_sink, _sessions) = (sink, sessions);
         _target = open(this);
         _held = new HeldPipeline(_target);
-        sessions?.Add(this);
     }
 
     /// <inheritdoc/>
@@ -67,6 +67,13 @@ internal sealed class PipelinedSession : IRequestSession, IReplySink, IBudgetedS
     /// <inheritdoc/>
     public void Submit(ReadOnlySpan<byte> requests)
     {
+        // Not in the constructor: any thread may open a session, and only the engine's thread may change the set.
+        if (!_hasSubmitted && !_isDisposed)
+        {
+            _hasSubmitted = true;
+            _sessions?.Add(this);
+        }
+
         RequestOrder order = Order;
 
         // If nothing is ahead of them, the first requests can still join a pack when a later one leaves their lane.
