@@ -4,6 +4,7 @@ using System.Net.Sockets;
 using System.Text;
 using System.Text.Json.Nodes;
 using Holdfast.Api;
+using Holdfast.Client.Calls;
 using Holdfast.Extensions.Tests;
 using Holdfast.Primitives;
 
@@ -95,6 +96,23 @@ public sealed class ResizeTests(OneNode node) : IClassFixture<OneNode>, IDisposa
         await ResizeAsync((await Client.GetLayoutAsync(_timeout.Token)).Partitions + 2);
 
         Assert.Equal(Keys, await other.ListAsync(new ListOptions { Prefix = "s"u8.ToArray(), Snapshot = true }).CountAsync());
+    }
+
+    [Fact]
+    public async Task A_client_that_sends_no_slot_version_is_told_to_upgrade()
+    {
+        await ResizeAsync(2, 1);
+        await using var caller = new Caller(node.Options);
+
+        foreach (Operation operation in (Operation[])[Operation.Changes, Operation.List, Operation.Count, Operation.Clear])
+        {
+            HoldfastException failure = await Assert.ThrowsAsync<HoldfastException>(
+                () => caller.CallAsync(new Call { Operation = operation }, _timeout.Token));
+
+            // A watch of 0.4.0 ends at this code, and retries any that it doesn't know.
+            Assert.Equal(FaultCode.Unsupported, failure.Code);
+            Assert.Contains("need a client of 0.5.0 or later", failure.Message, StringComparison.Ordinal);
+        }
     }
 
     private static ValueTask<string[]> KeysOf(IAsyncEnumerable<ListItem> items) =>

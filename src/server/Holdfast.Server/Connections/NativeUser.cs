@@ -28,7 +28,7 @@ internal sealed class NativeUser(
     public bool Lets(in Request request) =>
         Current is { IsUnchecked: true, IsOutsider: false }
         && request.Operation is not (Operation.LogIn or Operation.Layout or Operation.Clear or Operation.Flush)
-        && RequestAudit.Describe(request) is null && !ReadablePages.MayBeEmpty(request);
+        && RequestAudit.Describe(request) is null && !ReadablePages.MayBeEmpty(request) && !IsUnawareOfResize(request);
 
     /// <summary>Whether replies may pass as they are.</summary>
     public bool LetsReplies => Current is { IsUnchecked: true } && _audited.Count == 0 && _pages.IsIdle;
@@ -77,6 +77,11 @@ internal sealed class NativeUser(
 
             Answer(request.Id, refusal, output);
         }
+        else if (IsUnawareOfResize(request))
+        {
+            Answer(request.Id, new Fault(FaultCode.Unsupported, Outcome.NotApplied,
+                "after a resize, listings, counts, deletions by prefix and watches need a client of 0.5.0 or later"), output);
+        }
         else if (RequestAudit.Describe(request) is { } deed)
         {
             _audited[request.Id] = (login, deed);
@@ -116,6 +121,11 @@ internal sealed class NativeUser(
 
     /// <summary>The client is gone.</summary>
     public void Leave() => _connectedAs.Disconnect();
+
+    /// <summary>A partition would reply <see cref="FaultCode.Moved"/>, which a watch of 0.4.0 retries silently and forever.</summary>
+    private bool IsUnawareOfResize(in Request request) =>
+        request is { Operation: Operation.Changes or Operation.List or Operation.Count or Operation.Clear, SlotVersion: null }
+        && gate.Layout is { HasChanged: true };
 
     private void Submit(in Request request, ReadOnlySpan<byte> encoded) =>
         (request.Operation is Operation.Clear or Operation.Flush ? submitDeletion : submit)(encoded);
