@@ -11,6 +11,9 @@ public sealed record KeyspaceOptions
     /// <summary>The longest key that the record format can hold, in bytes.</summary>
     public const int MaxKeyBytesLimit = Api.Limits.MaxKeyBytes;
 
+    /// <summary>About twice what one partly filled page of each size class takes.</summary>
+    public const long DefaultMinCompactedBytes = 2 << 20;
+
     /// <summary>The longest value that the record format can hold, in bytes.</summary>
     public const int MaxValueBytesLimit = 512 << 20;
 
@@ -59,6 +62,11 @@ public sealed record KeyspaceOptions
     /// The steps, about 20 ns each, after which a <see cref="LongCall"/> lets other work run. It changes no result, so replicas may differ.
     /// </summary>
     public int SliceSteps { get; init; } = DefaultSliceSteps;
+
+    /// <summary>
+    /// A heap with less unused memory is not compacted. Zero, for tests, moves all pieces in every pass. Replicas may differ in it.
+    /// </summary>
+    public long MinCompactedBytes { get; init; } = DefaultMinCompactedBytes;
 
     /// <summary>
     /// Whether the keyspace holds temporary copies for a script or a transaction, and is never replicated or stored. It can borrow values,

@@ -60,7 +60,8 @@ public sealed class KeyspaceState : IDisposable
         Effects = new EffectsRunner(Store, sessions, _reader, _operations);
         Batches = new BatchRunner(Store, sessions, Scope, _operations, Effects, new ListingRunner(Store, _reader, Lookahead));
         _transactions = new TransactionParticipant(Store, sessions, _locks, Batches, Effects, _deleter);
-        _handOvers = new HandOverRunner(Store, sessions, Locks);
+        Compactor = new KeyspaceCompactor(Store, Indexes);
+        _handOvers = new HandOverRunner(Store, sessions, Locks, Compactor);
         _commands = new CommandRunner(
             Store, sessions, _operations, Effects, Batches, _transactions, _deleter, _expiry, Eviction, _handOvers);
         _retries = new RetryFilter(sessions, Store, _commands);
@@ -225,6 +226,8 @@ public sealed class KeyspaceState : IDisposable
 
     internal BatchRunner Batches { get; }
 
+    internal KeyspaceCompactor Compactor { get; }
+
     private Borrower Borrower => _borrower ?? throw Invariant.Unreachable("only a scratch keyspace borrows values");
 
     /// <summary>Applies a stored command. One that can't be decoded stops the node, since skipping it would make replicas differ.</summary>
@@ -377,6 +380,12 @@ public sealed class KeyspaceState : IDisposable
         return (Indexes.Reclaim(ref budget) | Store.Reclaim(ref budget)) || Sessions.State.HasGarbage;
     }
 
+    /// <summary>
+    /// Moves keys closer together if much memory lies unused between them, until the budget is used up. Returns whether there is more to
+    /// do. Like a command, it invalidates views and the last result.
+    /// </summary>
+    public bool Compact(ref long budget) => Compactor.Step(ref budget);
+
     /// <summary>Drops the reusable buffers that are larger than this. The last result stays valid.</summary>
     public void ReleaseScratch(int keptBytes)
     {
@@ -396,6 +405,7 @@ public sealed class KeyspaceState : IDisposable
         Lookahead.Clear();
         Array.ForEach([.. Scope.CopyHolders], static holder => holder.Dispose());
         _lastSnapshot?.Dispose();
+        Compactor.Close();
         Indexes.Close();
         Store.Close();
         Locks.Clear();

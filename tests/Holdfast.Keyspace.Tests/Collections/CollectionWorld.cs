@@ -22,10 +22,10 @@ internal sealed class CollectionWorld : IDisposable
     private ulong _stamp = 1;
     private int _lastEntry = 1;
 
-    public CollectionWorld(ulong seed, int elements, int longest)
+    public CollectionWorld(ulong seed, int elements, int longest, KeyspaceOptions? options = null)
     {
         (_random, _elements, _longest) = (new SeededRandom(seed), elements, longest);
-        Keyspace = new KeyspaceState(Arena, Collect.Options);
+        Keyspace = new KeyspaceState(Arena, options ?? Collect.Options);
         Twin = new KeyspaceState(Arena, Collect.Options);
         Apply(Command.Level(FeatureLevels.Newest));
     }

@@ -1,4 +1,5 @@
 using Holdfast.Api;
+using Holdfast.Keyspace.Tests.Support;
 using Holdfast.Primitives;
 using Holdfast.Search;
 using static Holdfast.Keyspace.Tests.Indexes.IndexedPartitions;
@@ -71,6 +72,7 @@ internal sealed class IndexWorld : IDisposable
         (int number, int other) = (_random.Next(_keys), _random.Next(_keys));
         (int partition, string key, string name) = (PartitionOf(number), KeyOf(number), Names[_random.Next(Names.Length)]);
         ulong lifetimeMs = (ulong)_random.Next(1, 30);
+        Partitions.States[partition].CompactFor(50_000);
         switch (_model.TryGetValue(key, out ModelKey? stored) ? _random.Next(14) : -1)
         {
             case 0:

@@ -17,7 +17,7 @@ internal sealed class IndexedPartitions : IDisposable
     public IndexedPartitions(
         string definition, int partitions = 1, int sliceSteps = KeyspaceOptions.DefaultSliceSteps, int resultLimit = 0, int limitShares = 1)
     {
-        _options = Collect.Options with { SliceSteps = sliceSteps, ReadResultLimit = resultLimit, LimitShares = limitShares };
+        _options = Collect.Moving with { SliceSteps = sliceSteps, ReadResultLimit = resultLimit, LimitShares = limitShares };
         States = [.. Enumerable.Range(0, partitions).Select(_ => new KeyspaceState(_arena, _options))];
         Catalog = IndexCatalog.Of([new CatalogEntry(Bytes("index"), Bytes(definition.Split(' ')), [])]);
         ApplyToAll(Command.Level(FeatureLevels.Newest));

@@ -25,6 +25,11 @@ internal static class Collect
     /// <summary>For what is told of keys, sessions and their memory alone.</summary>
     public static readonly KeyspaceOptions NoHistory = Options with { MaxHistoryBytes = 0 };
 
+    /// <summary>Every pass of compaction moves all pieces.</summary>
+    public static readonly KeyspaceOptions Moving = Options with { MinCompactedBytes = 0 };
+
+    public static bool CompactFor(this KeyspaceState keyspace, long budget) => keyspace.Compact(ref budget);
+
     public static List<Pair> ListAll(this KeyspaceState keyspace)
     {
         var collector = new Collector();

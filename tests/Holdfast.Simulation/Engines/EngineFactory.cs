@@ -44,6 +44,9 @@ public sealed class EngineFactory : ISimNodeFactory
             // One node runs the commands of large collections in slices. Its state is compared with the others'.
             SliceSteps = environment.Id.Value == 1 ? 300 : int.MaxValue,
 
+            // The same node keeps moving all its keys in memory.
+            MinCompactedBytes = environment.Id.Value == 1 ? 0 : long.MaxValue,
+
             // Another node coordinates transactions of more than three keys in waves.
             WaveKeys = environment.Id.Value == 2 ? 3 : int.MaxValue,
 

@@ -231,6 +231,9 @@ public sealed class RaftNode
     /// <summary>Forgets the entries in memory up to <paramref name="upTo"/>, which must be applied.</summary>
     public void Compact(LogIndex upTo) => _replica.Compact(upTo);
 
+    /// <summary>Replaces <see cref="RaftOptions.MinLogBytes"/> and <see cref="RaftOptions.MaxLogBytes"/>.</summary>
+    public void LimitLog(long minBytes, long maxBytes) => _replica.LimitLog(minBytes, maxBytes);
+
     /// <summary>The disk no longer has the entries up to <paramref name="upTo"/>. A follower that needs them gets a snapshot.</summary>
     public void ForgetStored(LogIndex upTo) => _replica.Log.ForgetStored(upTo);
 

@@ -48,7 +48,7 @@ internal sealed class RaftReplica
         Role.Enter();
     }
 
-    public RaftOptions Options { get; }
+    public RaftOptions Options { get; private set; }
 
     public ReplicaId Id { get; }
 
@@ -291,6 +291,9 @@ internal sealed class RaftReplica
         Log.AppliedTo(index);
         Compact(Log.IndexToForget(HeldByAll, Options.MinLogBytes, Options.MaxLogBytes));
     }
+
+    /// <summary>Changes the bounds of the log in memory.</summary>
+    public void LimitLog(long minBytes, long maxBytes) => Options = Options with { MinLogBytes = minBytes, MaxLogBytes = maxBytes };
 
     /// <summary>Forgets entries in memory.</summary>
     public void Compact(LogIndex upTo)

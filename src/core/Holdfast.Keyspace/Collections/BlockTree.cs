@@ -33,6 +33,15 @@ internal sealed unsafe partial class BlockTree
     /// <summary>Copies the root, if others have it, too.</summary>
     public void Own() => Root = Root.IsNone ? Root : _blocks.Own(Root);
 
+    /// <summary>Moves blocks out of retired pages, from an item on until the budget is used up. Returns whether it is done.</summary>
+    public bool Evacuate(SlabHeap heap, ref long next, ref long budget)
+    {
+        byte* root = Root.Address;
+        bool isDone = BlockMover.Continue(heap, ref root, ref next, ref budget);
+        Root = new Block(root);
+        return isDone;
+    }
+
     /// <summary>An item; good until the next change.</summary>
     public ReadOnlySpan<byte> this[long index] => LeafOf(Root, index, out int at)[at];
 

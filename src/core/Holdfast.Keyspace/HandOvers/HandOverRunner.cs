@@ -13,11 +13,12 @@ internal sealed class HandOverRunner
     private readonly RecordStore _store;
     private readonly SessionTable _sessions;
     private readonly NameLocks _locks;
+    private readonly KeyspaceCompactor _compactor;
 
     /// <summary>Takes over the slots that a snapshot has restored.</summary>
-    public HandOverRunner(RecordStore store, SessionTable sessions, NameLocks locks)
+    public HandOverRunner(RecordStore store, SessionTable sessions, NameLocks locks, KeyspaceCompactor compactor)
     {
-        (_store, _sessions, _locks) = (store, sessions, locks);
+        (_store, _sessions, _locks, _compactor) = (store, sessions, locks, compactor);
         store.Ownership = sessions.Find(SessionKey.Slots) is { IsNone: false } record ? SlotOwnership.Read(record.Value) : null;
     }
 
@@ -176,6 +177,7 @@ internal sealed class HandOverRunner
         _store.Cuts.BeforeDeparture(parcel.Marker.Move.Slots);
         long budget = 2 * contents.Bytes;
         contents.Keys.ForEach(record => _store.DropAndFree(_store.Table.PlaceOf(record), record, ref budget));
+        _compactor.NoteGiven(contents.Keys.Count, contents.Bytes);
         foreach (Record record in contents.SessionRecords.Concat(contents.EndedMarks))
         {
             _sessions.Remove(record);

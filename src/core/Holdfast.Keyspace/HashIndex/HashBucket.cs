@@ -76,6 +76,10 @@ internal unsafe struct HashBucket
     public static HashBucket* Compacted(SlabHeap heap, HashBucket* bucket) =>
         !SlabHeap.IsLarge(SizeOf(bucket->_capacity)) && heap.IsWorthMoving((byte*)bucket) ? Move(heap, bucket, bucket->_capacity) : bucket;
 
+    /// <summary>The bucket, moved if its page is retired.</summary>
+    public static HashBucket* Evacuated(SlabHeap heap, HashBucket* bucket, ref long budget) =>
+        SlabHeap.IsLarge(SizeOf(bucket->_capacity)) ? bucket : (HashBucket*)heap.Evacuate((byte*)bucket, ref budget);
+
     public void Add(ulong entry)
     {
         Invariant.Require(Count < _capacity, "an entry is added where there is room");

@@ -126,6 +126,34 @@ internal sealed unsafe partial class HashTrie(SlabHeap heap, SipHash13 hasher)
         return count;
     }
 
+    /// <summary>Moves the nodes and the bucket that an order leads to out of retired pages, and returns the bucket's entries.</summary>
+    /// <param name="order">The order.</param>
+    /// <param name="next">The first order after the bucket's; null if there is none.</param>
+    /// <param name="budget">The work that may be done, in bytes.</param>
+    public Span<ulong> EvacuatePath(ulong order, out ulong? next, ref long budget)
+    {
+        ulong last = ulong.MaxValue;
+        fixed (HashChild* root = &_root)
+        {
+            HashChild* at = root;
+            for (int shift = HashNode.FirstShift; at->IsNode; shift -= HashNode.Bits)
+            {
+                at->Node = (HashNode*)heap.Evacuate((byte*)at->Node, ref budget);
+                at = at->Node->ChildAt(order, shift);
+                last = order | ((1UL << shift) - 1);
+            }
+
+            next = last == ulong.MaxValue ? null : last + 1;
+            if (at->IsNone)
+            {
+                return default;
+            }
+
+            at->Bucket = HashBucket.Evacuated(heap, at->Bucket, ref budget);
+            return new Span<ulong>(at->Bucket->Entries, at->Bucket->Count);
+        }
+    }
+
     private static HashChild* DescendCounting(HashChild* at, ulong order, ref int shift)
     {
         while (at->IsNode)

@@ -62,6 +62,8 @@ public sealed class IndexSet
 
     internal long StepsBeforeRead { get; set; }
 
+    internal SlabHeap Heap => _heap;
+
     internal long MemoryBytes => _heap.Bytes;
 
     private long RoomBytes => _maxBytes - UsedBytes;
@@ -175,6 +177,8 @@ public sealed class IndexSet
         return _blocks.HasEnded;
     }
 
+    internal IPieceWalk NewPieceWalk() => new PieceWalk(this);
+
     /// <summary>Drops everything, and leaves the memory for the store to free. No query may be running.</summary>
     internal void Close()
     {
@@ -267,6 +271,28 @@ public sealed class IndexSet
         {
             Index?.Dispose();
             Index = null;
+        }
+    }
+
+    private sealed class PieceWalk(IndexSet indexes) : IPieceWalk
+    {
+        private int _member;
+        private long _nextItem;
+
+        public void Restart() => (_member, _nextItem) = (0, 0);
+
+        public bool Continue(ref long budget)
+        {
+            for (; _member < indexes._members.Length; (_member, _nextItem) = (_member + 1, 0))
+            {
+                if (indexes._members[_member].Index is { IsUpdating: false } index
+                    && !index.Tree.Evacuate(indexes._heap, ref _nextItem, ref budget))
+                {
+                    return false;
+                }
+            }
+
+            return true;
         }
     }
 }

@@ -44,6 +44,13 @@ internal sealed class IndexTree : IItemTree, IDisposable
 
     public void Remove(ReadOnlySpan<byte> name) => (Bytes, _leaf) = (Bytes - _items.Remove(name), Block.None);
 
+    /// <inheritdoc cref="BlockTree.Evacuate"/>
+    public bool Evacuate(SlabHeap heap, ref long next, ref long budget)
+    {
+        _leaf = Block.None;
+        return _items.Evacuate(heap, ref next, ref budget);
+    }
+
     public IndexTree Snapshot()
     {
         var snapshot = new IndexTree(_blocks);

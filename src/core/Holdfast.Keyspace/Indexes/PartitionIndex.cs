@@ -43,6 +43,9 @@ internal sealed class PartitionIndex : IDisposable
 
     public bool HasWork => IsBuilding || _dirty.Count > 0 || _host.IsSuspended || HasOverflowed;
 
+    /// <summary>Whether an update waits for its next slice. It may point into the tree.</summary>
+    public bool IsUpdating => _host.IsSuspended;
+
     /// <summary>Whether it has lost track of the changed keys, because too many waited. It must then be built again.</summary>
     public bool HasOverflowed { get; private set; }
 

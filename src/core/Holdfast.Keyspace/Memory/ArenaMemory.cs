@@ -20,6 +20,11 @@ internal sealed unsafe class ArenaMemory
     private long _mostLargeBytes;
     private long _strandedBytes;
     private long _unannouncedBytes;
+    private long _chunksTaken;
+    private long _livePages;
+
+    // The least free memory in chunks since the last drain. What that couldn't free is no reason for another.
+    private long _leastFreeBytes;
 
     /// <summary>The bytes taken from the operating system.</summary>
     public long AllocatedBytes { get; private set; }
@@ -32,6 +37,9 @@ internal sealed unsafe class ArenaMemory
 
     /// <inheritdoc cref="KeyspaceArena.BeforeGrowth"/>
     public Action<long>? BeforeGrowth { get; set; }
+
+    /// <inheritdoc cref="KeyspaceArena.Drains"/>
+    public long Drains { get; private set; }
 
     /// <summary>Gives the chunk back that is kept though it is free.</summary>
     public void FreeSpare()
@@ -65,6 +73,8 @@ internal sealed unsafe class ArenaMemory
         }
 
         AllocatedBytes += other.AllocatedBytes;
+        _chunksTaken = Math.Max(_chunksTaken, other._chunksTaken);
+        _livePages += other._livePages;
         _largeBytes += other._largeBytes;
         _mostLargeBytes += other._mostLargeBytes;
         while (other._borrowed != null)
@@ -85,6 +95,37 @@ internal sealed unsafe class ArenaMemory
         _strandedBytes = 0;
         SystemHeap.Trim();
         return true;
+    }
+
+    /// <inheritdoc cref="KeyspaceArena.DrainSparseChunks"/>
+    public void DrainSparseChunks(long leastBytes)
+    {
+        long liveBytes = _livePages * Page.Size;
+        long freeBytes = AllocatedBytes - _largeBytes - liveBytes - (_spare == null ? 0 : Chunk.Size);
+        _leastFreeBytes = Math.Min(_leastFreeBytes, freeBytes);
+        if (freeBytes - _leastFreeBytes <= Math.Max(leastBytes, liveBytes / 8))
+        {
+            return;
+        }
+
+        List<nint> chunks = [];
+        for (Chunk* chunk = _withFreePages; chunk != null; chunk = chunk->Next)
+        {
+            chunks.Add((nint)chunk);
+        }
+
+        // The fullest chunks end up first in the list, and have room for the pages of all that are drained.
+        long drained = freeBytes / Chunk.Size;
+        _withFreePages = null;
+        foreach (nint address in chunks.OrderBy(static address => ((Chunk*)address)->LivePages))
+        {
+            var chunk = (Chunk*)address;
+            chunk->IsDraining = drained-- > 0;
+            Link(chunk);
+        }
+
+        _leastFreeBytes = freeBytes;
+        Drains++;
     }
 
     public Page* TakePage()
@@ -117,7 +158,9 @@ internal sealed unsafe class ArenaMemory
             chunk->FreshPages++;
         }
 
+        chunk->IsDraining = false;
         chunk->LivePages++;
+        _livePages++;
         if (chunk->LivePages == Chunk.Pages)
         {
             Unlink(chunk);
@@ -140,6 +183,7 @@ internal sealed unsafe class ArenaMemory
         page->NextOfHeap = chunk->FreePages;
         chunk->FreePages = page;
         chunk->LivePages--;
+        _livePages--;
         if (chunk->LivePages == Chunk.Pages - 1)
         {
             Link(chunk);
@@ -208,6 +252,7 @@ internal sealed unsafe class ArenaMemory
         Announce(Chunk.Size);
         var chunk = (Chunk*)NativeMemory.AllocZeroed((nuint)sizeof(Chunk));
         chunk->Memory = Checked(HugeMemory.Take());
+        chunk->Number = _chunksTaken++;
         AllocatedBytes += Chunk.Size;
         return chunk;
     }

@@ -32,6 +32,9 @@ public sealed unsafe class KeyspaceArena : IDisposable
     /// <summary>The free pages that a branch has borrowed.</summary>
     internal long BorrowedBytes => _memory.BorrowedBytes;
 
+    /// <summary>How often <see cref="DrainSparseChunks"/> has chosen chunks.</summary>
+    internal long Drains => _memory.Drains;
+
     /// <summary>The memory that is ready for the command that is applied next.</summary>
     internal PrefaultedMemory? Prefaulted { get; set; }
 
@@ -71,6 +74,12 @@ public sealed unsafe class KeyspaceArena : IDisposable
     /// not worth it. Returns whether it did.
     /// </summary>
     public bool Trim(long leastBytes) => _memory.Trim(leastBytes);
+
+    /// <summary>
+    /// Marks the emptiest chunks for <see cref="KeyspaceState.Compact"/> to move out of, once the free pages in chunks have grown by so
+    /// many bytes, and by an eighth of the used ones. Keyspaces share chunks, so one that shrinks may free no whole chunk.
+    /// </summary>
+    public void DrainSparseChunks(long leastBytes) => _memory.DrainSparseChunks(leastBytes);
 
     internal Page* TakePage() => _memory.TakePage();
 

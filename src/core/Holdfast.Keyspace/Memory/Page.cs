@@ -30,7 +30,12 @@ internal unsafe struct Page
     /// <summary>Within a branch of an arena: whether the page's chunk is that arena's, which another thread uses.</summary>
     public bool IsBorrowed;
 
+    /// <summary>Whether a compaction is emptying it. It then gives out no pieces, and is in no list of pages with room.</summary>
+    public bool IsRetired;
+
     public readonly int Class => _class;
+
+    public readonly int LivePieces => _live;
 
     public readonly bool IsEmpty => _live == 0;
 
@@ -48,6 +53,7 @@ internal unsafe struct Page
         _free = null;
         _fresh = HeadSize;
         _live = 0;
+        IsRetired = false;
         _class = (ushort)sizeClass;
     }
 
@@ -90,4 +96,10 @@ internal unsafe struct Chunk
     public Page* FreePages;
     public int FreshPages;
     public int LivePages;
+
+    /// <summary>How many chunks its arena had taken before it.</summary>
+    public long Number;
+
+    /// <summary>Whether heaps should move out of it (<see cref="KeyspaceArena.DrainSparseChunks"/>).</summary>
+    public bool IsDraining;
 }

@@ -13,6 +13,7 @@ internal sealed unsafe class SlabHeap(KeyspaceArena arena)
     // By size class, the pages that have room.
     private readonly Page*[] _withRoom = new Page*[SizeClasses.Count];
     private Page* _pages;
+    private Page* _nextPage;
     private long _pageCount;
     private long _pieceBytes;
 
@@ -21,6 +22,12 @@ internal sealed unsafe class SlabHeap(KeyspaceArena arena)
 
     /// <summary>The bytes of the pieces given out: without the room that pages have for more.</summary>
     public long UsedBytes => _pieceBytes + _large.Bytes;
+
+    /// <summary>The part of <see cref="UsedBytes"/> that lies in pages.</summary>
+    public long PieceBytes => _pieceBytes;
+
+    /// <summary>The room that pages have for more.</summary>
+    public long UnusedBytes => (_pageCount * Page.Size) - _pieceBytes;
 
     /// <summary>Whether a piece of so many bytes is a block of its own.</summary>
     public static bool IsLarge(int size) => size > SizeClasses.Largest;
@@ -77,22 +84,64 @@ internal sealed unsafe class SlabHeap(KeyspaceArena arena)
         }
 
         Page* page = Page.Of(piece);
-        bool wasFull = page->IsFull;
+        bool isListed = !page->IsFull && !page->IsRetired;
         _pieceBytes -= SizeClasses.SizeOf(page->Class);
         page->Return(piece);
         if (page->IsEmpty)
         {
-            if (!wasFull)
+            if (isListed)
             {
                 UnlinkRoom(page);
             }
 
             FreePage(page);
         }
-        else if (wasFull)
+        else if (!isListed && !page->IsRetired)
         {
             LinkRoom(page);
         }
+    }
+
+    /// <summary>Starts <see cref="NextPage"/> at the first page.</summary>
+    public void RewindPages() => _nextPage = _pages;
+
+    /// <summary>Visits the pages while the heap changes, but not those that were added since the start. Null at the end.</summary>
+    public Page* NextPage()
+    {
+        Page* page = _nextPage;
+        _nextPage = page == null ? null : page->NextOfHeap;
+        return page;
+    }
+
+    /// <summary>Changes <see cref="Page.IsRetired"/>.</summary>
+    public void SetRetired(Page* page, bool isRetired)
+    {
+        Invariant.Require(page->IsRetired != isRetired, "a page is retired and restored in turn");
+        page->IsRetired = isRetired;
+        if (!page->IsFull && isRetired)
+        {
+            UnlinkRoom(page);
+        }
+        else if (!page->IsFull)
+        {
+            LinkRoom(page);
+        }
+    }
+
+    /// <summary>Moves a small piece if its page is retired, and returns where it is. It keeps its capacity.</summary>
+    public byte* Evacuate(byte* piece, ref long budget)
+    {
+        if (!Page.Of(piece)->IsRetired)
+        {
+            return piece;
+        }
+
+        int size = CapacityOf(piece, large: false);
+        byte* moved = Allocate(size);
+        Buffer.MemoryCopy(piece, moved, size, size);
+        Free(piece, large: false);
+        budget -= size;
+        return moved;
     }
 
     /// <summary>Gives a large piece to another heap of the same arena; it stays where it is.</summary>
@@ -171,6 +220,7 @@ internal sealed unsafe class SlabHeap(KeyspaceArena arena)
             page->NextOfHeap->PreviousOfHeap = page->PreviousOfHeap;
         }
 
+        _nextPage = _nextPage == page ? page->NextOfHeap : _nextPage;
         _pageCount--;
         arena.ReturnPage(page);
     }

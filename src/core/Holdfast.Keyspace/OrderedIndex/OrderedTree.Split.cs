@@ -23,17 +23,17 @@ internal sealed unsafe partial class OrderedTree<TOrder>
             return false;
         }
 
-        BalanceLeaves(step, roomBefore > roomAfter ? step.Index - 1 : step.Index);
+        int at = roomBefore > roomAfter ? step.Index - 1 : step.Index;
+        ShiftRecords(step, at, toLeft: (parent->ChildAt(at + 1)->Count - parent->ChildAt(at)->Count) / 2);
         return true;
     }
 
-    // Divides the records of a leaf and the next one evenly.
-    private void BalanceLeaves(in TreePath.Step step, int index)
+    // Moves records to a leaf from the next one, or the other way if their number is negative.
+    private void ShiftRecords(in TreePath.Step step, int index, int toLeft)
     {
         TreeInner* parent = step.Inner;
         var left = (TreeLeaf*)parent->ChildAt(index);
         var right = (TreeLeaf*)parent->ChildAt(index + 1);
-        int toLeft = (right->Node.Count - left->Node.Count) / 2;
         TreeLeaf* giver = toLeft > 0 ? right : left;
         int cut = toLeft > 0 ? toLeft : left->Node.Count + toLeft;
         Separator.Free(heap, parent->SeparatorAt(index + 1));

@@ -65,6 +65,10 @@ internal sealed unsafe partial class OrderedTree<TOrder>(SlabHeap heap)
         return at;
     }
 
+    /// <summary>As <see cref="LinkOf"/>, for a record that may be missing. Its link then points at nothing.</summary>
+    public TreeCursor FindLink(Record record) =>
+        _postponed is null && Seek(TOrder.KeyOf(record), exclusive: false) is var at && at.Current.Equals(record) ? at : default;
+
     /// <summary>Adds a record whose key is not in the index.</summary>
     public void Insert(Record record)
     {

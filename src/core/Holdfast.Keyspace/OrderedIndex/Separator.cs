@@ -23,8 +23,9 @@ internal unsafe struct Separator
         return separator;
     }
 
-    public static void Free(SlabHeap heap, Separator* separator) =>
-        heap.Free((byte*)separator, SlabHeap.IsLarge(HeadSize + separator->_length));
+    public static void Free(SlabHeap heap, Separator* separator) => heap.Free((byte*)separator, IsLarge(separator));
+
+    public static bool IsLarge(Separator* separator) => SlabHeap.IsLarge(HeadSize + separator->_length);
 
     public static ReadOnlySpan<byte> KeyOf(Separator* separator) => new((byte*)separator + HeadSize, separator->_length);
 }

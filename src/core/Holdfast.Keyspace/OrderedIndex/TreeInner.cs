@@ -94,6 +94,18 @@ internal unsafe struct TreeInner
         SetHeads(index, 1);
     }
 
+    /// <summary>Moves a child and the separator before it out of retired pages, and returns the child.</summary>
+    public TreeNode* EvacuateChild(SlabHeap heap, int index, ref long budget)
+    {
+        if (index > 0 && !Separator.IsLarge(SeparatorAt(index)))
+        {
+            _separators[index] = (ulong)heap.Evacuate((byte*)_separators[index], ref budget);
+        }
+
+        _children[index] = (ulong)heap.Evacuate((byte*)_children[index], ref budget);
+        return ChildAt(index);
+    }
+
     /// <summary>Removes a child and the separator before it, which the caller frees.</summary>
     public void RemoveAt(int index)
     {

@@ -77,6 +77,9 @@ internal sealed class StateWalk
         return false;
     }
 
+    /// <summary>Whether it is in the middle of a record, and so points at it and into its blocks.</summary>
+    public bool IsAt(Record record) => record.Equals(_current);
+
     /// <summary>Whether a record still has to be written.</summary>
     public bool Needs(KeyPlace place, Record record) =>
         !IsDetached && IsOfBeginning(record) && (record.Equals(_current) || (!_allVisited && place.Order >= _frontier));

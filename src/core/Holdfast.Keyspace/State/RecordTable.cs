@@ -274,6 +274,25 @@ internal sealed class RecordTable
     public RecordLinks LinksOf(KeyPlace place, Record record) => new(
         Hashes.LinkOf(place, record), _keys.LinkOf(record), record.HasDeadline ? _deadlines.LinkOf(record) : default);
 
+    /// <summary>Moves a small record out of its retired page. The caller updates the hash index.</summary>
+    public unsafe Record Evacuate(Record record, ref long budget)
+    {
+        // A suspended record is missing from the order of deadlines.
+        TreeCursor key = _keys.LinkOf(record);
+        TreeCursor deadline = record.HasDeadline ? _deadlines.FindLink(record) : default;
+        budget -= HeapCompactor.SearchCost * (record.HasDeadline ? 2 : 1);
+        var moved = new Record(Heap.Evacuate(record.Address, ref budget));
+        key.PointTo(moved);
+        deadline.PointTo(moved);
+        return moved;
+    }
+
+    /// <inheritdoc cref="OrderedTree{TOrder}.Compact"/>
+    public byte[]? CompactKeyOrder(byte[] from, ref long budget) => _keys.Compact(from, ref budget);
+
+    /// <inheritdoc cref="OrderedTree{TOrder}.Compact"/>
+    public byte[]? CompactDeadlineOrder(byte[] from, ref long budget) => _deadlines.Compact(from, ref budget);
+
     /// <summary>Counts a record into the sums. It is hashed, unless its <see cref="Record.Sum"/> is right already.</summary>
     public void Include(KeyPlace place, Record record, bool hasSum = false)
     {

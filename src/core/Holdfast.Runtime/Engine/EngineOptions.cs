@@ -180,6 +180,9 @@ public sealed record EngineOptions
     /// <summary>The steps, about 20 ns each, after which a long command lets other work run (docs/adr/0052).</summary>
     public int SliceSteps { get; init; } = Keyspace.KeyspaceOptions.DefaultSliceSteps;
 
+    /// <summary>See <see cref="Keyspace.KeyspaceOptions.MinCompactedBytes"/>.</summary>
+    public long MinCompactedBytes { get; init; } = Keyspace.KeyspaceOptions.DefaultMinCompactedBytes;
+
     /// <summary>A transaction or a flush with more keys is carried out in waves of about this many keys (docs/adr/0052).</summary>
     public int WaveKeys { get; init; } = 16_384;
 
@@ -328,6 +331,7 @@ public sealed record EngineOptions
         // Part of what the log means, so it must not follow the map, which gains partitions.
         LimitShares = LimitShares.Of((int)formed.Partitions),
         SliceSteps = SliceSteps,
+        MinCompactedBytes = MinCompactedBytes,
         MaxValueBytes = (int)formed.MaxValueBytes,
         MaxReplyBytes = MaxReplyBytes,
         ReadResultLimit = ResultLimit,

@@ -226,6 +226,7 @@ internal sealed class PeriodicTasks(
         parts.Timing.EverySecond();
         parts.PeerTracker.ForgetMemoryOfDownPeers();
         parts.Memory.TrimIdle();
+        parts.Memory.ShareLogMemory();
         parts.Memory.Measure();
         parts.LogMemory.Report();
         role.EverySecond();

@@ -89,6 +89,9 @@ internal sealed class FieldSchedule
         return record;
     }
 
+    /// <inheritdoc cref="BlockTree.Evacuate"/>
+    public bool Evacuate(ref long next, ref long budget) => _hashes.Evacuate(_table.Heap, ref next, ref budget);
+
     private ReadOnlySpan<byte> ItemOf(Record record)
     {
         int size = KeyAt + record.Key.Length;

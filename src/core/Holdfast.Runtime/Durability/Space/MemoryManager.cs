@@ -25,6 +25,7 @@ internal sealed class MemoryManager
     private MemorySettings _own;
     private SharedSettings _shared = SharedSettings.None;
     private long _tickArenaBytes;
+    private int _logPartitions;
 
     public MemoryManager(EngineOptions options, GroupSet groups, KeyspaceArena arena, RaftClock clock)
     {
@@ -112,7 +113,7 @@ internal sealed class MemoryManager
         return isWatched && !wasWatched;
     }
 
-    /// <summary>Shortens histories that no watch needs, and frees a bounded amount of unused memory.</summary>
+    /// <summary>Shortens histories that no watch needs, and frees and compacts a bounded amount of memory.</summary>
     public void Reclaim()
     {
         long budget = ReclaimBytes;
@@ -122,7 +123,14 @@ internal sealed class MemoryManager
             replica.Machine.State.Reclaim(ref budget);
         }
 
-        IsReclaiming = budget <= 0;
+        _arena.DrainSparseChunks(ReclaimBytes / 2);
+        bool isCompacting = false;
+        foreach (PartitionReplica replica in _groups.Partitions)
+        {
+            isCompacting |= replica.Machine.State.Compact(ref budget);
+        }
+
+        IsReclaiming = budget <= 0 || isCompacting;
         _arena.Trim(4 * ReclaimBytes);
     }
 
@@ -131,6 +139,20 @@ internal sealed class MemoryManager
     {
         _idle.Shrink(_groups.Partitions, KeptHistoryBytes(), _clock.Micros);
         _arena.Trim(ReclaimBytes / 2);
+    }
+
+    /// <summary>Gives each group its share of the memory for log entries, if a resize has changed the number of partitions.</summary>
+    public void ShareLogMemory()
+    {
+        if (_options.CountPartitions?.Invoke() is > 0 and int partitions && partitions != _logPartitions)
+        {
+            _logPartitions = partitions;
+            RaftOptions raft = _options.RaftOptionsOfOne(groups: (uint)partitions + 1);
+            foreach (Replica replica in _groups.All)
+            {
+                replica.Raft.LimitLog(raft.MinLogBytes, raft.MaxLogBytes);
+            }
+        }
     }
 
     /// <summary>Updates <see cref="Measured"/>.</summary>

@@ -124,7 +124,9 @@ internal sealed class GroupLoad(GroupId group, RecoveredGroup? recovered, Snapsh
         PeakBytes = Math.Max(PeakBytes, Keyspace?.UsedBytes ?? 0);
 
         // What a flush or a deleted collection left would otherwise add up over the whole log.
-        Keyspace?.Reclaim(long.MaxValue);
+        long budget = long.MaxValue;
+        Keyspace?.Reclaim(ref budget);
+        Keyspace?.Compact(ref budget);
     }
 
     /// <summary>Lets go of the snapshot's file. On the engine's thread.</summary>
