@@ -88,12 +88,21 @@ public sealed class OldBackupTests : IDisposable
     public async Task A_backup_of_format_6_has_a_string_in_parts() => Assert.Equal(
         [$"long={string.Concat(Enumerable.Repeat("0123456789", 250_000))}"], await RestoreAsync("backup-97865dc.tar.gz"));
 
+    [Fact]
+    public async Task A_backup_of_format_7_has_a_flush_between_a_split_and_a_merge()
+    {
+        // The full backup has the old keys, in two partitions. Each list got one element before the merge, and one after it.
+        Assert.Equal(Enumerable.Range(0, 4).Select(static i => $"list{i}=list x y"), await RestoreAsync("backup-35554f7.tar.gz"));
+        Assert.Equal(
+            Enumerable.Range(0, 10).Select(static i => $"old{i}=1"), await RestoreAsync("backup-35554f7.tar.gz", point: "before-flushall"));
+    }
+
     private async Task<IReadOnlyList<string>> RestoreAsync(string fixture, Action<StoredCluster>? afterwards = null, string? point = null)
     {
         await using (FileStream file = File.OpenRead(Path.Combine(FixturesFolder(), fixture)))
         {
             await using var unpacked = new GZipStream(file, CompressionMode.Decompress);
-            await TarFile.ExtractToDirectoryAsync(unpacked, _folder, overwriteFiles: false);
+            await TarFile.ExtractToDirectoryAsync(unpacked, _folder, overwriteFiles: true);
         }
 
         using var cluster = new StoredCluster(3);
