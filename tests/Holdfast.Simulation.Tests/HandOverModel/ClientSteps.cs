@@ -1,6 +1,6 @@
 namespace Holdfast.Simulation.Tests.HandOverModel;
 
-/// <summary>The steps of one connection that pipelines at most two requests through a router, and of the partitions that serve it.</summary>
+/// <summary>The steps of one connection that pipelines two requests through a router, and of the partitions that serve it.</summary>
 internal sealed class ClientSteps(CallKind[] script, HandOverSteps handOvers, Rule? without)
 {
     public static char LetterOf(int call) => (char)('a' + call);

@@ -101,7 +101,8 @@ internal enum Result
 }
 
 /// <summary>A client's request: the layout that it was sent with, each partition's reply to a round, and the keys counted so far.</summary>
-internal readonly record struct Call(CallKind Kind, Layout Layout, Result Result = Result.None, Pair<bool> HasReplied = default, int Keys = 0);
+internal readonly record struct Call(
+    CallKind Kind, Layout Layout, Result Result = Result.None, Pair<bool> HasReplied = default, int Keys = 0);
 
 internal enum CallKind
 {

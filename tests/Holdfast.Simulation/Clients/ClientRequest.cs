@@ -22,7 +22,9 @@ internal static class ClientRequest
 
         request.Id = id;
         request.TimeoutMs = timeoutMs;
-        request.Partition = operation.IsOfOneMoment ? new PartitionId(operation.ShownBy) : identity.Home ?? world.PartitionOf(operation.Key);
+        request.Partition = operation.IsOfOneMoment
+            ? new PartitionId(operation.ShownBy)
+            : identity.Home ?? world.PartitionOf(operation.Key);
         if (world.Options.HasResizes)
         {
             request.SlotVersion = request.Operation != Operation.List ? null

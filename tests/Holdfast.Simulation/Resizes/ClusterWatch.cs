@@ -132,7 +132,7 @@ internal sealed class ClusterWatch(World world) : ISideWork
 
         (string key, ulong revision) = (Encoding.Latin1.GetString(change.Key), change.Revision.Value);
         ulong last = _lastRevisions.GetValueOrDefault(key);
-        world.Expect(OrderRule, revision > last ? null : $"'{key}' changed at revision {last}, and then at {revision} in partition {partition}");
+        world.Expect(OrderRule, revision > last ? null : $"'{key}' changed at {last}, then at {revision} in partition {partition}");
         _lastRevisions[key] = revision;
         _delivered.Add((key, revision));
     }

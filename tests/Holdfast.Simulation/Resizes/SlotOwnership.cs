@@ -12,7 +12,7 @@ internal sealed class SlotOwnership : IWorldInvariant
     /// <summary>For each partition, the newest version that any of its replicas has reached.</summary>
     private readonly Dictionary<PartitionId, (uint Version, SlotSet Slots)> _newest = [];
 
-    /// <summary>After the last resize: a replica that differs from the layout, or has not freed what it gave; null if there is none.</summary>
+    /// <summary>After the last resize: a replica that differs from the layout, or keeps what it gave; null if there is none.</summary>
     public static string? FindLeftOver(World world) => (
         from host in world.Hosts
         where host is { Node.HasStopped: false, HasLeft: false }

@@ -268,7 +268,8 @@ public sealed class SeedRunner : IDisposable
 
     /// <summary>
     /// A client that abandoned an attempt can't learn its outcome without the session. Sessions expire when most clocks jump, and some
-    /// clients deliberately use a session that they never opened, which the partition must refuse. A session also stays behind when its keys move.
+    /// clients deliberately use a session that they never opened, which the partition must refuse.
+    /// A session also stays behind when its keys move.
     /// </summary>
     private bool EndedWithItsSession(ClientOperation operation) =>
         (operation.Fault == FaultCode.SessionExpired && (_world.ClocksLostAt != long.MaxValue || operation.InUnknownSession))

@@ -7,7 +7,8 @@ namespace Holdfast.Simulation;
 /// <summary>What the program takes: see <see cref="Usage"/>.</summary>
 public static class SimulationCommand
 {
-    private const string Usage = "usage: --seed N | --seeds A..B | --soak 10m [--from N]  [--plant BUG] [--faults KIND,KIND|none] [--proxies N] [--types all|strings] [--locks yes|no]"
+    private const string Usage = "usage: --seed N | --seeds A..B | --soak 10m [--from N]  [--plant BUG] [--faults KIND,KIND|none]"
+        + " [--proxies N] [--types all|strings] [--locks yes|no]"
         + " [--streams yes|no] [--pipelines yes|no] [--eviction yes|no] [--engines N] [--loading yes|no] [--bursts yes|no]"
         + " [--limits small|real] [--timing mixed|fixed] [--etcd yes|no] [--claims yes|no] [--search yes|no] [--resizes yes|no]";
 

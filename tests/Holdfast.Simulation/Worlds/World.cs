@@ -50,7 +50,8 @@ public sealed class World : IDisposable
         Limits = options.HasSmallLimits ? SmallLimits.Draw(random) : null;
         FirstPartitions = options.HasResizes ? 1 + random.Next(options.Partitions) : options.Partitions;
         Layout = new SlotLayout(FirstPartitions);
-        SkipsDrains = options is { HasResizes: true, IsHealthy: false } && (random.Chance(0.5) || options.Bug == PlantedBug.ReadsGivenSlots);
+        SkipsDrains = options is { HasResizes: true, IsHealthy: false }
+            && (random.Chance(0.5) || options.Bug == PlantedBug.ReadsGivenSlots);
     }
 
     /// <summary>Whether moves don't wait for the requests in flight. Clients then get errors, but no wrong results.</summary>

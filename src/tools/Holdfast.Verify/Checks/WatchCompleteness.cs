@@ -80,7 +80,8 @@ internal static class WatchCompleteness
     private static WatchedChange? FindInPlaceOf(ClientOperation write, IReadOnlyList<WatchedPartition> watches, KeyChanges changes)
     {
         WatchedPartition? watch = watches is [var only] ? only
-            : changes.Of(write.Key).FirstOrDefault() is { } first ? watches[(int)changes.At(first.Key, first.Revision)!.Value.Partition.Value]
+            : changes.Of(write.Key).FirstOrDefault() is { } first
+                ? watches[(int)changes.At(first.Key, first.Revision)!.Value.Partition.Value]
             : null;
         return watch is { MarkerRevisions: null } ? watch.Changes.FirstOrDefault(change => change.Revision == write.Revision) : null;
     }
