@@ -52,7 +52,7 @@ def add_cluster(parser: argparse.ArgumentParser, nodes: int | None = 3) -> None:
     """Without a default number of nodes, the subcommand has no --nodes."""
     add = parser.add_argument
     add("--program", action="append", metavar="PATH", help="an executable or holdfast.dll (default: this checkout's native executable)")
-    add("--flags", action="append", type=shlex.split, help="more flags for each node, as in --flags='--partitions 1'")
+    add("--flags", action="append", type=shlex.split, help="more flags for each node, as in --flags='--partitions 16'")
     if nodes:
         add("--nodes", type=positive, default=nodes, help="Holdfast processes (default: %(default)s)")
     add_location(parser)

@@ -297,6 +297,11 @@ class Etcd(Server):
         self.name = f"etcd {json.loads(http_get(self.ports[0], '/version'))['etcdserver']}"
 
 
+def several_partitions(build: Build) -> list[str]:
+    """Flags for a benchmark that needs more than the default of one partition, unless the user has chosen a number."""
+    return [] if any(flag.startswith("--partitions") for flag in build.flags) else ["--partitions", "16"]
+
+
 class Holdfast(Server):
     """A cluster with one process for each node."""
 

@@ -17,7 +17,7 @@ from harness.options import Build, add_cluster, only_build, seconds
 from harness.protocol import Connection, encode, expect
 from harness.redis_benchmark import VALUE
 from harness.relay import Relay
-from harness.servers import Holdfast, Testbed, partition_of
+from harness.servers import Holdfast, Testbed, partition_of, several_partitions
 
 NODES = 3
 KEYS = [redis_benchmark.key(number) for number in range(10_000)]
@@ -55,7 +55,7 @@ class RelayedCluster(Holdfast):
     """Nodes that reach each other only through a relay."""
 
     def __init__(self, bed: Testbed, build: Build, options: argparse.Namespace) -> None:
-        super().__init__(bed, build, NODES)
+        super().__init__(bed, build, NODES, *several_partitions(build))
         self.round_trip = multiprocessing.Value("d", 0.0)
         routes = dict(zip(bed.take_ports(NODES), self.ports, strict=True))
         self.addresses = [f"127.0.0.1:{port}" for port in routes]

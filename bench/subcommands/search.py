@@ -16,7 +16,7 @@ from harness.load import Request, Run
 from harness.meters import Meter, cpu_seconds
 from harness.options import add_cluster, add_rounds, only_build, positive
 from harness.protocol import BenchmarkError, Connection, encode, expect
-from harness.servers import START_SECONDS, Holdfast, Testbed, partition_of, redis_info
+from harness.servers import START_SECONDS, Holdfast, Testbed, partition_of, redis_info, several_partitions
 from workloads import search
 from workloads.neighbors import Neighbors
 from workloads.workload import Workload, pool
@@ -218,7 +218,8 @@ def measure_stalls(node: Holdfast, keys: int) -> None:
 @contextlib.contextmanager
 def new_cluster(options: argparse.Namespace, nodes: int) -> Iterator[Holdfast]:
     with Testbed(options) as bed:
-        cluster = bed.start(Holdfast(bed, only_build(options), nodes))
+        build = only_build(options)
+        cluster = bed.start(Holdfast(bed, build, nodes, *several_partitions(build)))
         cluster.wait_until_balanced()
         yield cluster
 

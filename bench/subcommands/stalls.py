@@ -11,7 +11,7 @@ from harness import tables
 from harness.meters import cpu_seconds
 from harness.options import add_cluster, only_build, positive, seconds
 from harness.protocol import Argument, BenchmarkError, Connection, encode
-from harness.servers import Holdfast, Testbed
+from harness.servers import Holdfast, Testbed, several_partitions
 
 Command = Sequence[object]
 CHUNK = 10_000
@@ -184,7 +184,8 @@ def describe_reply(client: Client) -> str:
 
 def run(options: argparse.Namespace) -> None:
     with Testbed(options) as bed:
-        cluster = bed.start(Holdfast(bed, only_build(options), options.nodes))
+        build = only_build(options)
+        cluster = bed.start(Holdfast(bed, build, options.nodes, *several_partitions(build)))
         probes = [Probe(bed, cluster.ports[0], key) for key in ("{d}probe", "{a}probe")]
         client, longest = Client(cluster.ports[0]), 0.0
         tables.header("Command", "CPU s", "Until the reply, s", "Wait in another partition, s", "Wait in the same partition, s", "Reply")

@@ -22,7 +22,8 @@ public sealed class OneNode : IAsyncLifetime, IDisposable
         free.Start();
         int port = ((IPEndPoint)free.LocalEndpoint).Port;
         free.Stop();
-        _node = ServerProgram.RunAsync(new ServerOptions { Port = port, RespClusterPort = 0, Data = _data.FullName, Replicas = 1 }, _stop.Token);
+        var options = new ServerOptions { Port = port, RespClusterPort = 0, Data = _data.FullName, Partitions = 16, Replicas = 1 };
+        _node = ServerProgram.RunAsync(options, _stop.Token);
         Options = new HoldfastClientOptions
         {
             Endpoints = [new Endpoint("127.0.0.1", port)],

@@ -18,7 +18,7 @@ public sealed class CollectionCopyTests(ITestOutputHelper output)
         string place = folder["backups"];
         string id;
         SortedDictionary<string, string> all;
-        await using (Cluster cluster = await Cluster.StartAsync(output, 3, "--backups", place))
+        await using (Cluster cluster = await Cluster.StartDefaultAsync(output, 3, "--backups", place))
         {
             await using ConnectionMultiplexer redis = await ConnectionMultiplexer.ConnectAsync(cluster.AddressOf(0));
             IDatabase keys = redis.GetDatabase();

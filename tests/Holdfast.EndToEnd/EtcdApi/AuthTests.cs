@@ -234,7 +234,7 @@ public sealed class AuthTests : IDisposable
     private async Task<Cluster> StartAsync(int nodes, bool hasSecret = true)
     {
         string[] secret = hasSecret ? ["--cluster-secret-file", _folder["secret"]] : [];
-        Cluster cluster = await Cluster.StartAsync(null, nodes, [.. secret, "--backups", _folder["backups"]]);
+        Cluster cluster = await Cluster.StartDefaultAsync(null, nodes, [.. secret, "--backups", _folder["backups"]]);
         foreach (int id in cluster.Ids)
         {
             var client = new GatewayClient(_http, cluster.PortOf(id));

@@ -11,7 +11,7 @@ public sealed class MemberTests
     public async Task Nodes_agree_on_the_cluster_id_and_the_last_one_still_serves_large_serializable_reads()
     {
         using var http = new HttpClient();
-        await using Cluster cluster = await Cluster.StartAsync(null, nodes: 3, "--resp-cluster-port", "off");
+        await using Cluster cluster = await Cluster.StartDefaultAsync(null, nodes: 3, "--resp-cluster-port", "off");
         GatewayClient[] nodes = [.. cluster.Ids.Select(id => new GatewayClient(http, cluster.PortOf(id)))];
         await cluster.UntilAsync("the cluster takes etcd writes", () => nodes[0].AcceptsAsync("kv/put", new { key = Utf8("old") }));
         string before = await ClusterIdAtAsync(nodes[1]);

@@ -35,9 +35,19 @@ internal sealed class Cluster : IAsyncDisposable
     /// <summary>Where the nodes have their data, when that is not for the cluster to choose.</summary>
     public IReadOnlyList<string>? DataFolders { get => _processes.DataFolders; set => _processes.DataFolders = value; }
 
+    /// <summary>Whether the nodes get no <c>--partitions</c>. Otherwise a new cluster has 16, unless the test gives a number.</summary>
+    public bool HasDefaultPartitions { get; init; }
+
     public int Count => Clients.Count;
 
     public IEnumerable<int> Ids => _processes.Ids;
+
+    /// <summary>Decided at the first start, when only a cluster from a fixture has data.</summary>
+    private string[] PartitionFlags => field ??= HasDefaultPartitions
+        || _extra.Any(static flag => flag.StartsWith("--partitions", StringComparison.Ordinal))
+        || Ids.Select(DataOf).Any(static data => Directory.Exists(data) && Directory.EnumerateFiles(data).Any())
+            ? []
+            : ["--partitions", "16"];
 
     public NodeProcess this[int id] => new(_processes[id] ?? throw new InvalidOperationException($"node {id} does not run"));
 
@@ -49,27 +59,19 @@ internal sealed class Cluster : IAsyncDisposable
     public string DataOf(int id) => _processes.DataOf(id);
 
     /// <summary>The arguments of a node, as an operator types them.</summary>
-    public string[] ArgumentsOf(int id) => [.. _processes.ServerArguments(id), .. _extra];
+    public string[] ArgumentsOf(int id) => [.. _processes.ServerArguments(id), .. PartitionFlags, .. _extra];
 
     /// <summary>A cluster whose data directories already name its ports.</summary>
     public static Cluster AtPorts(ITestOutputHelper output, int nodes, int firstPort, params string[] extra) =>
         new(output, nodes, firstPort, extra);
 
     /// <summary>A cluster that runs and is ready.</summary>
-    public static async Task<Cluster> StartAsync(ITestOutputHelper? output = null, int nodes = 3, params string[] extra)
-    {
-        var cluster = new Cluster(output, nodes, extra);
-        try
-        {
-            await cluster.StartAllAsync();
-            return cluster;
-        }
-        catch
-        {
-            await cluster.DisposeAsync();
-            throw;
-        }
-    }
+    public static Task<Cluster> StartAsync(ITestOutputHelper? output = null, int nodes = 3, params string[] extra) =>
+        StartOrDisposeAsync(new Cluster(output, nodes, extra));
+
+    /// <summary>The same with the default number of partitions, which is one for up to three nodes.</summary>
+    public static Task<Cluster> StartDefaultAsync(ITestOutputHelper? output = null, int nodes = 3, params string[] extra) =>
+        StartOrDisposeAsync(new Cluster(output, nodes, extra) { HasDefaultPartitions = true });
 
     /// <summary>Starts a node's process, and returns at once.</summary>
     public NodeProcess Start(int id, IReadOnlyList<string>? wrapper = null) => Run(id, [.. wrapper ?? [], .. Repository.Command], []);
@@ -218,6 +220,20 @@ internal sealed class Cluster : IAsyncDisposable
         }
 
         _folder.Dispose();
+    }
+
+    private static async Task<Cluster> StartOrDisposeAsync(Cluster cluster)
+    {
+        try
+        {
+            await cluster.StartAllAsync();
+            return cluster;
+        }
+        catch
+        {
+            await cluster.DisposeAsync();
+            throw;
+        }
     }
 
     private NodeProcess Run(int id, string[] program, string[] flags) =>

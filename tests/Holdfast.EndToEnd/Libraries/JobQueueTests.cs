@@ -96,7 +96,7 @@ public sealed class JobQueueTests(ITestOutputHelper output)
     [FactNeedingJobQueues]
     public async Task BullMQ_RQ_and_a_consumer_group_do_each_job_once_through_kills_of_nodes()
     {
-        await using Cluster cluster = await Cluster.StartAsync(output);
+        await using Cluster cluster = await Cluster.StartDefaultAsync(output);
         await cluster.SettledAsync();
         using Process node = Tool.Start("node", ["-e", OfNode, $"{cluster.PortOf(0)}"], NodeClients.Folder);
         using Process python = Tool.Start(RedisPy.Python, ["-c", OfPython, $"{cluster.PortOf(0)}"]);

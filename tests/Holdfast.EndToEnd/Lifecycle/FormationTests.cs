@@ -12,7 +12,7 @@ public sealed class FormationTests(ITestOutputHelper output)
     [Trait("Tier", "Smoke")]
     public async Task Three_processes_started_in_any_order_form_a_cluster_and_any_serves_what_another_took()
     {
-        await using var cluster = new Cluster(output);
+        await using var cluster = new Cluster(output) { HasDefaultPartitions = true };
         int[] order = [2, 0, 1];
         foreach (int id in order)
         {

@@ -13,7 +13,7 @@ public sealed class PortTests(ITestOutputHelper output) : IDisposable
     [FactNeeding("curl", "redis-cli", "openssl")]
     public async Task Every_client_gets_in_with_tls_and_without_on_one_port()
     {
-        await using Cluster cluster = await Cluster.StartAsync(output, nodes: 1, _certificates.Flags);
+        await using Cluster cluster = await Cluster.StartDefaultAsync(output, nodes: 1, _certificates.Flags);
         int port = cluster.PortOf(0);
         string[] own = ["--cert", _certificates.ClientFile, "--key", _certificates.ClientKeyFile];
         string[] trust = ["--cacert", _certificates.AuthorityFile];
@@ -49,7 +49,8 @@ public sealed class PortTests(ITestOutputHelper output) : IDisposable
     public async Task A_certificate_is_a_login_over_every_protocol()
     {
         using var folder = new TemporaryFolder();
-        await using Cluster cluster = await Cluster.StartAsync(output, nodes: 1, [.. _certificates.Flags, "--cluster-secret-file", folder["secret"]]);
+        await using Cluster cluster =
+            await Cluster.StartDefaultAsync(output, nodes: 1, [.. _certificates.Flags, "--cluster-secret-file", folder["secret"]]);
         (await cluster.HoldfastAsync(0, ["put", "app/a", "1"])).Succeeded();
         (await cluster.HoldfastAsync(0, ["user", "add", "ada", "--role", "reader", "--prefix", "app/", "--rule", "cert"])).Succeeded();
         (await cluster.HoldfastAsync(0, ["user", "set", "default", "--off", "--yes"])).Succeeded();
@@ -92,7 +93,7 @@ public sealed class PortTests(ITestOutputHelper output) : IDisposable
     [Trait("Tier", "Extended")]
     public async Task A_client_with_tls_is_told_that_the_node_has_no_certificate()
     {
-        await using Cluster cluster = await Cluster.StartAsync(output, nodes: 1);
+        await using Cluster cluster = await Cluster.StartDefaultAsync(output, nodes: 1);
         Ended refused = await cluster.HoldfastAsync(0, ["get", "key", "--tls"]);
         Assert.Contains("check that the node uses TLS on this port", refused.Error, StringComparison.Ordinal);
         Assert.Contains("it uses TLS, but this node has no certificate", cluster[0].Log, StringComparison.Ordinal);

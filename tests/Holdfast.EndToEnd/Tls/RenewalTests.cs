@@ -16,7 +16,7 @@ public sealed class RenewalTests(ITestOutputHelper output) : IDisposable
     [Fact]
     public async Task A_new_certificate_is_taken_under_load_without_an_error_and_an_unfit_one_is_not()
     {
-        await using Cluster cluster = await Cluster.StartAsync(output, nodes: 1, _certificates.Flags);
+        await using Cluster cluster = await Cluster.StartDefaultAsync(output, nodes: 1, _certificates.Flags);
         var seen = new ConcurrentQueue<string>();
         using HttpClient https = _certificates.CreateClient(seen.Enqueue);
         using var over = new CancellationTokenSource();
@@ -56,7 +56,7 @@ public sealed class RenewalTests(ITestOutputHelper output) : IDisposable
     [FactNeeding("redis-cli")]
     public async Task A_new_bundle_of_authorities_decides_which_clients_get_in()
     {
-        await using Cluster cluster = await Cluster.StartAsync(output, nodes: 1, _certificates.Flags);
+        await using Cluster cluster = await Cluster.StartDefaultAsync(output, nodes: 1, _certificates.Flags);
         using var other = TestAuthority.Create("another authority");
         using var folder = new TemporaryFolder();
         using (X509Certificate2 eve = other.Issue("eve"))

@@ -20,7 +20,7 @@ public sealed class ClosedNode : IAsyncLifetime, IDisposable
     /// <inheritdoc/>
     public async Task InitializeAsync()
     {
-        _cluster = await Cluster.StartAsync(null, nodes: 1, [.. _certificates.Flags, "--cluster-secret-file", _folder["secret"]]);
+        _cluster = await Cluster.StartDefaultAsync(null, nodes: 1, [.. _certificates.Flags, "--cluster-secret-file", _folder["secret"]]);
         Secret = (await _cluster.HoldfastAsync(0, ["user", "add", "shop", "--role", "writer", "--prefix", "shop/"])).Succeeded().Out.Trim();
         (await _cluster.HoldfastAsync(0, ["user", "set", "default", "--off", "--yes"])).Succeeded();
     }

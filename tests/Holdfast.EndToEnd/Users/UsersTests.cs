@@ -11,7 +11,7 @@ public sealed class UsersTests
     public async Task A_cluster_is_closed_while_it_runs_and_who_was_locked_out_gets_in_again()
     {
         using var folder = new TemporaryFolder();
-        await using Cluster cluster = await Cluster.StartAsync(null, 3, "--cluster-secret-file", folder["secret"]);
+        await using Cluster cluster = await Cluster.StartDefaultAsync(null, 3, "--cluster-secret-file", folder["secret"]);
         string ops = await AddAsync(cluster, "ops", "--role", "admin");
         string shop = await AddAsync(cluster, "shop", "--role", "writer", "--prefix", "shop/");
         await cluster.PutAsync(0, "shop/a", "1");

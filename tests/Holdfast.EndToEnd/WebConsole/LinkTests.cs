@@ -44,5 +44,5 @@ public sealed class LinkTests(Browser browser)
         log.Split('\n').FirstOrDefault(line => line.StartsWith(Before, StringComparison.Ordinal))?[Before.Length..].Trim();
 
     private static Task ExpectOverviewAsync(IPage page) =>
-        Expect(page.GetByRole(AriaRole.Heading, new() { Name = "16 of 16 partitions have 3 replicas" })).ToBeVisibleAsync();
+        Expect(page.GetByRole(AriaRole.Heading, new() { Name = "1 partition has 3 replicas" })).ToBeVisibleAsync();
 }

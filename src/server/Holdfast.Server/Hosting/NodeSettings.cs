@@ -31,7 +31,7 @@ internal static class NodeSettings
     /// <summary>An engine keeps a core busy, and its log, the kernel's network and HTTP need some beside it.</summary>
     private const int CoresAnEngine = 4;
 
-    /// <summary>With more, each would have a single one of the usual 16 partitions.</summary>
+    /// <summary>With more, each would have a single one of the 16 partitions of a split cluster.</summary>
     private const int MostEnginesByCores = 8;
 
     /// <summary>Each engine has its own buffers for the log and the network.</summary>

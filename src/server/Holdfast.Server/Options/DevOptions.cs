@@ -39,7 +39,7 @@ public sealed record DevOptions
     public TimingOptions Timing { get; init; } = TimingOptions.Default;
 
     /// <summary>The number of partitions of a new cluster, 1 to 1,024; null lets it follow the number of nodes.</summary>
-    public int? Partitions { get; init; } = 16;
+    public int? Partitions { get; init; }
 
     /// <summary>What of a key decides its partition; counts when the cluster is created.</summary>
     public PartitionBy PartitionBy { get; init; }

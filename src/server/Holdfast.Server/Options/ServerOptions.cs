@@ -36,7 +36,7 @@ public sealed record ServerOptions : FrontOptions
     internal string? PrivateSecret { get; init; }
 
     /// <summary>The number of partitions of a new cluster, 1 to 1,024; null lets it follow the number of nodes.</summary>
-    public int? Partitions { get; init; } = 16;
+    public int? Partitions { get; init; }
 
     /// <summary>The number of replicas of a partition, odd.</summary>
     public int Replicas { get; init; } = 3;

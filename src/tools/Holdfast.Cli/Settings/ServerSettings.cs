@@ -78,8 +78,8 @@ internal static class ServerSettings
         "data", Parsers.Text, "a directory");
 
     private static readonly Setting<int?> Partitions = new(
-        "partitions", new(Subject.NewCluster, "n", "Number of partitions, 1 to 1024, or auto to follow the number of nodes", "16"),
-        16, Parsers.Partitions, Parsers.ExpectedPartitions);
+        "partitions", new(Subject.NewCluster, "n", "Number of partitions, 1 to 1024, or auto to follow the number of nodes", "auto"),
+        null, Parsers.Partitions, Parsers.ExpectedPartitions);
 
     private static readonly Setting<int> Replicas = new(
         "replicas", new(Subject.NewCluster, "n", "Number of replicas per partition; must be odd", "3"),

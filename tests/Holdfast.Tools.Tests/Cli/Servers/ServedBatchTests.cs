@@ -23,7 +23,8 @@ public sealed class ServedBatchTests : IAsyncLifetime, IDisposable
     {
         int port = PortRange.Default.FindFree();
         _node = ServerProgram.RunAsync(
-            new ServerOptions { Port = port, RespClusterPort = 0, Data = _directory.PathOf("data"), Replicas = 1 }, _stop.Token);
+            new ServerOptions { Port = port, RespClusterPort = 0, Data = _directory.PathOf("data"), Partitions = 16, Replicas = 1 },
+            _stop.Token);
         _client = new HoldfastClient(new HoldfastClientOptions
         {
             Endpoints = [new Endpoint("127.0.0.1", port)],

@@ -363,7 +363,7 @@ public sealed class SettingTests : IDisposable
     public async Task Dev_takes_its_defaults_from_the_contract()
     {
         await _cli.RunAsync("dev");
-        Assert.Equal(new DevOptions { Nodes = 3, Port = 8000, Data = "data", Partitions = 16 }, _cli.Dev);
+        Assert.Equal(new DevOptions { Nodes = 3, Port = 8000, Data = "data", Partitions = null }, _cli.Dev);
 
         await _cli.RunAsync("dev", "--nodes", "5", "--port", "9000", "--resp-cluster-port", "9100", "--data", "d", "--partitions", "4", "--cluster-secret-file", "f");
         Assert.Equal(new DevOptions { Nodes = 5, Port = 9000, RespClusterPort = 9100, Data = "d", Partitions = 4, ClusterSecretFile = "f" }, _cli.Dev);

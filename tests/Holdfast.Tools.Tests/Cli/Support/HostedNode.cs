@@ -16,7 +16,15 @@ internal sealed class HostedNode : IAsyncDisposable
     {
         port = port == 0 ? PortRange.Default.FindFree() : port;
         Endpoint = new Endpoint("127.0.0.1", port);
-        var options = new ServerOptions { Port = port, RespClusterPort = 0, Data = _directory.PathOf("data"), Replicas = 1, Fsync = false };
+        var options = new ServerOptions
+        {
+            Port = port,
+            RespClusterPort = 0,
+            Data = _directory.PathOf("data"),
+            Partitions = 16,
+            Replicas = 1,
+            Fsync = false,
+        };
         _node = ServerProgram.RunAsync(change?.Invoke(options) ?? options, _stop.Token);
         Client = new HoldfastClient(ServedNode.ClientOptionsFor(Endpoint));
     }

@@ -43,6 +43,7 @@ public sealed class ServedNode : IAsyncLifetime, IDisposable
             Port = Endpoint.Port,
             RespClusterPort = 0,
             Data = _directory.PathOf("data"),
+            Partitions = 16,
             Replicas = 1,
             MaxValueBytes = 16 << 20,
         };

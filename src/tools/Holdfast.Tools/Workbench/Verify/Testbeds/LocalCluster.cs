@@ -99,7 +99,12 @@ internal sealed class LocalCluster : ITestbed
         string diskFaults = Path.Combine(Folder, $"disk-{id}");
         IReadOnlyList<string> founders = _network?.Addresses ?? [.. _processes.Ids.Take(options.Nodes).Select(_processes.AddressOf)];
         string[] faults = _network is null ? [] : ["--advertise", founders[id], "--disk-faults", diskFaults];
-        string[] arguments = [.. _processes.ServerArguments(id, founders), .. NoClusterPort, .. faults, .. options.NodeFlags];
+
+        // With the default of one partition, no transaction would span partitions.
+        bool hasCount = options.NodeFlags.Any(static flag => flag.StartsWith("--partitions", StringComparison.Ordinal));
+        string[] partitions = hasCount ? [] : ["--partitions", "16"];
+        string[] arguments =
+            [.. _processes.ServerArguments(id, founders), .. NoClusterPort, .. faults, .. partitions, .. options.NodeFlags];
         return new LocalNode(_processes, id, _program.Append(arguments), diskFaults);
     }
 }
