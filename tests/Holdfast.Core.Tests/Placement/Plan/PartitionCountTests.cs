@@ -11,7 +11,8 @@ public sealed class PartitionCountTests
     [InlineData(2, 1, 16)]
     [InlineData(4, 3, 16)]
     [InlineData(5, 3, 16)]
-    [InlineData(6, 3, 18)]
+    [InlineData(6, 3, 32)]
+    [InlineData(10, 3, 32)]
     [InlineData(400, 3, 1024)]
     public void A_cluster_is_split_only_if_it_has_more_nodes_than_replicas(int nodes, int replicas, int partitions) =>
         Assert.Equal(partitions, PartitionCount.For(nodes, replicas, PartitionBy.Key));
