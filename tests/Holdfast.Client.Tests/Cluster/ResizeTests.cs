@@ -158,6 +158,7 @@ public sealed class ResizeTests(OneNode node) : IClassFixture<OneNode>, IDisposa
 
     private async Task ResizeAsync(params int[] sizes)
     {
+        using var polls = new PeriodicTimer(TimeSpan.FromMilliseconds(20));
         foreach (int partitions in sizes)
         {
             var even = new SlotLayout(partitions);
@@ -170,7 +171,7 @@ public sealed class ResizeTests(OneNode node) : IClassFixture<OneNode>, IDisposa
                     isRequested = true;
                 }
 
-                await Task.Delay(20, _timeout.Token);
+                await polls.WaitForNextTickAsync(_timeout.Token);
             }
         }
     }

@@ -95,7 +95,7 @@ public sealed class ResizeDriverTests
         Assert.InRange(scene.Cluster.NowMs - startMs, 0, 1_900);
         scene.AwaitEnd();
         scene.CheckEven(6);
-        Assert.Equal([3, 2, 2], scene.Cluster[0].Engines.Select(engine => engine.Replicas.Count()));
+        Assert.Equal([3, 2, 2], scene.Cluster[0].Engines.Select(engine => engine.Replicas.Count));
 
         Array.ForEach([0U, 1U, 2U], scene.Cluster.Crash);
         scene.Cluster.Restart(0);
@@ -235,7 +235,7 @@ public sealed class ResizeDriverTests
         scene.Cluster.Restart(1);
         scene.AwaitEnd();
         scene.Cluster.Until(() => scene.Cluster.NowMs % 20 == 0 && scene.Cluster[1].Engine.BuildView().WaitingFor is null);
-        Assert.Equal(4, scene.Cluster[1].Engine.Replicas.Count());
+        Assert.Equal(4, scene.Cluster[1].Engine.Replicas.Count);
         scene.CheckEven(3);
     }
 
