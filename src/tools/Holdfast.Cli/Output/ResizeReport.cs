@@ -8,6 +8,8 @@ namespace Holdfast.Cli.Output;
 /// <summary>Describes a change of the number of partitions: its plan, its progress, and the slots that it has left behind.</summary>
 internal static class ResizeReport
 {
+    private const string SlotLimit = "up to a sixteenth of the smallest node's --max-buffer-memory";
+
     /// <summary>What a resize will do, and what that means for applications.</summary>
     public static IEnumerable<string> DescribePlan(ResizeView resize)
     {
@@ -20,7 +22,7 @@ internal static class ResizeReport
         yield return $"{Title(resize)}: {Plural.Of(resize.SlotsLeft, "slot")} with about {Units.Size(resize.BytesLeft)} will move, "
             + "while clients keep running";
         yield return $"a slot with more than {Units.Size(resize.MaxSlotBytes)} stays where it is, because its keys would be unavailable "
-            + "for too long; a higher --max-slot-bytes accepts that pause";
+            + "for too long; a higher --max-slot-bytes accepts that pause, " + SlotLimit;
         yield return "update applications that use the .NET client of 0.4.0 first: their listings and watches fail once a resize starts";
     }
 
@@ -37,7 +39,7 @@ internal static class ResizeReport
             yield return $"{Plural.Of(resize.HeavySlots.Count, "slot was", "slots were")} too large to move; the largest is slot "
                 + $"{largest.Slot} in partition {largest.Partition}, with {Units.Size(largest.Bytes)}";
             yield return $"to move such slots, and accept a pause for their keys, repeat '{ProgramName.Typed} cluster update "
-                + "--partitions' with a higher --max-slot-bytes";
+                + "--partitions' with a higher --max-slot-bytes, " + SlotLimit;
         }
     }
 
