@@ -247,8 +247,11 @@ internal sealed class ClusterCalls(IBackupCluster cluster, TimeProvider clock)
 
     /// <summary>Sends a request, and returns the encoded reply.</summary>
     /// <exception cref="BackupRefusedException">It failed.</exception>
-    public Task<byte[]> AskAsync(Request request, CancellationToken cancellation) =>
-        AskAsync(Encode(request), isTied: request.SlotVersion is not null || request.Binding != Binding.None, cancellation);
+    public Task<byte[]> AskAsync(Request request, CancellationToken cancellation) => AskAsync(
+        Encode(request),
+        isTied: request.SlotVersion is not null || request.Binding != Binding.None,
+        isNumbered: !request.Session.IsNone,
+        cancellation);
 
     /// <summary>Makes a call on a space that is safe to repeat.</summary>
     /// <exception cref="BackupRefusedException">It was refused.</exception>
@@ -328,9 +331,10 @@ internal sealed class ClusterCalls(IBackupCluster cluster, TimeProvider clock)
     }
 
     /// <summary>A request that is tied to a layout would only fail again once its slots have moved.</summary>
-    private async Task<byte[]> AskAsync(ReadOnlyMemory<byte> request, bool isTied, CancellationToken cancellation)
+    private async Task<byte[]> AskAsync(ReadOnlyMemory<byte> request, bool isTied, bool isNumbered, CancellationToken cancellation)
     {
         long began = clock.GetTimestamp();
+        Fault? inDoubt = null;
         while (true)
         {
             byte[] answer = await cluster.AskAsync(request, cancellation);
@@ -338,6 +342,13 @@ internal sealed class ClusterCalls(IBackupCluster cluster, TimeProvider clock)
             if (fault.Code == FaultCode.None)
             {
                 return answer;
+            }
+
+            // An earlier attempt may still be applied if the slot returns, so the caller must not repeat the write under a new number.
+            inDoubt = isNumbered && fault.Outcome == Outcome.Unknown ? fault : inDoubt;
+            if (fault.Code == FaultCode.Moved && inDoubt is { } earlier)
+            {
+                throw new BackupRefusedException(earlier);
             }
 
             if ((isTied && fault.Code == FaultCode.Moved) || !ShouldRetry(fault.Code, clock.GetElapsedTime(began)))

@@ -97,7 +97,8 @@ internal sealed class StoredCluster : IBackupCluster, IDisposable
         if ((isDropped ? FaultCode.SnapshotGone : Refusal(asked.Operation)) is not FaultCode.None and var fault)
         {
             var refusal = new ArrayBufferWriter<byte>();
-            new Reply { Id = asked.Id, Fault = fault, Outcome = Outcome.NotApplied }.Write(refusal);
+            Outcome outcome = fault == FaultCode.Timeout ? Outcome.Unknown : Outcome.NotApplied;
+            new Reply { Id = asked.Id, Fault = fault, Outcome = outcome }.Write(refusal);
             return Task.FromResult(refusal.WrittenSpan.ToArray());
         }
 

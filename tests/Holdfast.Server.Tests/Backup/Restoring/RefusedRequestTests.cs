@@ -45,6 +45,19 @@ public sealed class RefusedRequestTests : IDisposable
     }
 
     [Fact]
+    public async Task A_write_whose_outcome_is_unknown_is_not_repeated_in_another_partition()
+    {
+        await BackUpAsync();
+        var faults = new Queue<FaultCode>([FaultCode.Timeout, FaultCode.Moved]);
+        _target.Refusal = operation => operation == Operation.Batch && faults.TryDequeue(out FaultCode fault) ? fault : FaultCode.None;
+
+        BackupRefusedException refused = await Assert.ThrowsAsync<BackupRefusedException>(RestoreAsync);
+
+        Assert.Equal((FaultCode.Timeout, Outcome.Unknown), (refused.Fault.Code, refused.Fault.Outcome));
+        Assert.Empty(_target.All());
+    }
+
+    [Fact]
     public async Task A_backup_explains_how_to_find_a_value_that_is_too_large()
     {
         _cluster.Refusal = operation => operation == Operation.List ? FaultCode.ValueTooLarge : FaultCode.None;
