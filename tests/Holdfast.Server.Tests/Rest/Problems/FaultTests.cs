@@ -34,6 +34,7 @@ public sealed class FaultTests : HostedTest
         { FaultCode.AlreadyExists, 409 },
         { FaultCode.SnapshotGone, 410 },
         { FaultCode.WrongType, 409 },
+        { FaultCode.Moved, 503 },
     };
 
     [Fact]
