@@ -20,7 +20,7 @@ public sealed class GroupLoadTests
     private readonly Manifest _manifest = new()
     {
         Self = new Member(),
-        Formation = new Formation { Settings = new ClusterSettings { MaxValueBytes = 1000 }, Members = { new Member() } },
+        Formation = new Formation { Settings = new ClusterSettings { Partitions = 1, MaxValueBytes = 1000 }, Members = { new Member() } },
         Map = new ClusterMap { Partitions = { new PartitionPlacement { Replicas = { 0 } } } },
     };
 

@@ -23,6 +23,7 @@ public class ControlFormatTests
         BackupReport.until_ms=1 Int64
         Bootstrap.formation=1 Message Formation
         Bootstrap.map=2 Message ClusterMap
+        ClusterMap.auto_partitions=23 Bool
         ClusterMap.backups=15 String
         ClusterMap.former_replicas=22 UInt32 repeated
         ClusterMap.founding_level=18 UInt32
@@ -43,9 +44,11 @@ public class ControlFormatTests
         ClusterMap.resize=31 Message ResizeRecord
         ClusterMap.restores=21 Message RestoreRecord repeated
         ClusterMap.setbacks=11 Message PartitionSetback repeated
+        ClusterMap.split_at_ms=24 Int64
         ClusterMap.system_voters=6 UInt64 repeated
         ClusterMap.version=3 UInt64
         ClusterMap.wish=9 Message WishedPlacement
+        ClusterSettings.auto_partitions=5 Bool
         ClusterSettings.max_value_bytes=4 UInt32
         ClusterSettings.partition_by_first_level=3 Bool
         ClusterSettings.partitions=1 UInt32
