@@ -64,6 +64,8 @@ internal sealed class MemoryNode : IRequestGate, ITransport, IDiskLanes, IRespCl
 
     public int PartitionCount => Engine.PartitionCount;
 
+    public SlotLayout? Layout => Engine.Layout;
+
     public int MaxValueBytes => Engine.MaxValueBytes;
 
     public long UnixTimeMicroseconds => (WallClockOriginMs * 1_000) + _nowMicros;

@@ -12,7 +12,7 @@ public interface IRequestGate
     int PartitionCount { get; }
 
     /// <summary>The owners of the slots, as this gate's engine knows them; null while <see cref="PartitionCount"/> is zero.</summary>
-    SlotLayout? Layout => PartitionCount is > 0 and int partitions ? new SlotLayout(partitions) : null;
+    SlotLayout? Layout { get; }
 
     /// <summary>The largest value that the cluster takes, in bytes.</summary>
     int MaxValueBytes { get; }

@@ -36,6 +36,8 @@ public sealed class FakeGate : IRequestGate, IRouteMap, IDisposable
 
     public int PartitionCount { get; set; } = 16;
 
+    public SlotLayout? Layout => PartitionCount > 0 ? new SlotLayout(PartitionCount) : null;
+
     /// <summary>The partitions' histories, which are apart from their contents.</summary>
     public FakeChanges Changes { get; }
 
