@@ -30,7 +30,9 @@ def commands(cluster: Holdfast) -> int:
 
 def measure(cluster: Holdfast, keys: int, name: str, phase: Callable[[], object]) -> None:
     probes = PacedLoad(cluster, keys, PROBES_PER_SECOND, lambda: cluster.ports[0])
-    load = cluster.bed.spawn(redis_benchmark.command(cluster.ports[0], "SET", 2 * 10**9, keys=keys))
+    # The probes expect this value, and redis-benchmark's own would be random.
+    write = ["SET", "key:__rand_int__", redis_benchmark.VALUE.decode()]
+    load = cluster.bed.spawn([*redis_benchmark.command(cluster.ports[0], "SET", 2 * 10**9, keys=keys), *write])
     began, before, peak = time.monotonic(), commands(cluster), 0
     with ThreadPoolExecutor() as threads:
         running = threads.submit(phase)
