@@ -16,7 +16,7 @@ internal sealed class ResizeDriver(EngineParts parts, ResizeStatus status, IClus
 {
     private const long GoalBytes = 2 << 20;
 
-    /// <summary>After a move, the driver rests for as long as the move took, up to this.</summary>
+    /// <summary>After a move, the driver rests twice as long as the move took, up to this. So clients keep half their throughput.</summary>
     private const long MaxRestMicros = 2_000_000;
 
     /// <summary>The interval of checks while something is in the way, and of proposals that have had no effect.</summary>
@@ -65,7 +65,7 @@ internal sealed class ResizeDriver(EngineParts parts, ResizeStatus status, IClus
         if (_move is var (_, sinceMicros) && _handOver?.Result is var (slots, bytes))
         {
             bool wasCancelled = slots == 0 && bytes == 0;
-            _nextMicros = NowMicros + (wasCancelled ? 2 * BackOffMicros : Math.Min(NowMicros - sinceMicros, MaxRestMicros));
+            _nextMicros = NowMicros + (wasCancelled ? 2 * BackOffMicros : Math.Min(2 * (NowMicros - sinceMicros), MaxRestMicros));
             _width = slots > 0 ? WidthFor((double)bytes / slots) : _width;
         }
 
