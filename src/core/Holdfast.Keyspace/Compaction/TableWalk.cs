@@ -60,13 +60,13 @@ internal sealed unsafe class TableWalk(RecordStore store, RecordTable table) : I
             CacheLine.Fetch((byte*)Page.Of(HashBucket.RecordOf(entry).Address));
         }
 
-        foreach (ref ulong entry in entries)
+        for (int i = 0; i < entries.Length; i++)
         {
-            Record record = HashBucket.RecordOf(entry);
+            Record record = HashBucket.RecordOf(entries[i]);
             if (!record.IsLarge && Page.Of(record.Address)->IsRetired && !IsBeingWritten(record))
             {
                 record = table.Evacuate(record, ref budget);
-                entry = HashBucket.EntryOf(record, HashBucket.TagOf(entry));
+                entries[i] = HashBucket.EntryOf(record, HashBucket.TagOf(entries[i]));
             }
 
             MoveBlocks(record, default, ref budget);

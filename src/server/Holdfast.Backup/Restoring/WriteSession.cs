@@ -17,7 +17,7 @@ internal sealed class WriteSession(ClusterCalls calls, TimeProvider clock)
     /// <summary>The time since the last write.</summary>
     public TimeSpan Idle => clock.GetElapsedTime(_usedAt);
 
-    /// <summary>Returns the encoded reply. Retries go to the partition that may have the result, until that no longer has the key.</summary>
+    /// <summary>Returns the encoded reply. Retries go to the partition that may have the result, while it owns the key.</summary>
     /// <exception cref="BackupRefusedException">It failed.</exception>
     public Task<byte[]> WriteAsync(Request request, CancellationToken cancellation)
     {

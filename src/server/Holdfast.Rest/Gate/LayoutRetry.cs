@@ -4,7 +4,7 @@ using Holdfast.Primitives;
 
 namespace Holdfast.Rest.Gate;
 
-/// <summary>The layout that a call on all keys works with. After <see cref="FaultCode.Moved"/>, it takes the next (docs/adr/0085).</summary>
+/// <summary>The layout of a call on all keys. After <see cref="FaultCode.Moved"/>, it takes the next (docs/adr/0085).</summary>
 internal sealed class LayoutRetry(IRequestGate gate, uint timeoutMs = 0)
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(20);
@@ -14,7 +14,7 @@ internal sealed class LayoutRetry(IRequestGate gate, uint timeoutMs = 0)
 
     public SlotLayout Layout { get; private set; } = gate.Layout ?? throw Invariant.Unreachable("a node that serves calls has a layout");
 
-    /// <summary>Whether to repeat a request that had this fault. It gives up if this node's layout stays the same for the timeout.</summary>
+    /// <summary>Whether to repeat a request that had this fault. It gives up if no newer layout arrives within the timeout.</summary>
     public async ValueTask<bool> ShouldRetryAsync(FaultCode fault, CancellationToken cancellation)
     {
         if (fault != FaultCode.Moved)

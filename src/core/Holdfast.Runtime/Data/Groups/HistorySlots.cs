@@ -17,7 +17,8 @@ internal sealed class HistorySlots
     {
         int owned = machine.Slots.Count;
         _lastGive = owned < _owned ? (machine.State.Revision, nowMicros) : _lastGive;
-        bool hasEarlierChanges = machine.State.HistoryFloor < _lastGive.Revision && (ulong)(nowMicros - _lastGive.Micros) / 1_000 < historyMs;
+        bool hasEarlierChanges = machine.State.HistoryFloor < _lastGive.Revision
+            && (ulong)(nowMicros - _lastGive.Micros) / 1_000 < historyMs;
         (_owned, Count) = (owned, hasEarlierChanges ? Math.Max(Count, owned) : owned);
     }
 }

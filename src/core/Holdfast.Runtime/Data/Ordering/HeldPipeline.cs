@@ -118,7 +118,8 @@ internal sealed class HeldPipeline(IPipelineTarget target)
         var batch = new BatchBuilder();
         batch.Add(new Request { Operation = call.Operation, Key = call.Key, Value = call.Value });
         Request request = batch.ToRequest(call.Key, sequential: true);
-        (request.Id, request.TimeoutMs, request.Flags, request.Fingerprint) = (call.Id, timeoutMs, request.Flags | noTouch, call.Fingerprint);
+        (request.Id, request.TimeoutMs, request.Fingerprint) = (call.Id, timeoutMs, call.Fingerprint);
+        request.Flags |= noTouch;
         request.Token = call.Token;
         SubmitBatch(request);
     }

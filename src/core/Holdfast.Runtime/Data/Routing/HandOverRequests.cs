@@ -9,7 +9,7 @@ internal static class HandOverRequests
 {
     /// <summary>
     /// The source removes the keys of the move's first slots, and stores them as a parcel. The reply's number is how many slots it gave,
-    /// and its revision is their size in bytes, or that of the first slot if it gave none. Its payload is the parcel, until that is dropped.
+    /// and its revision is their size in bytes, or that of the first slot if it gave none. Its payload is the parcel, until Drop.
     /// </summary>
     /// <param name="layout">The layout with the move.</param>
     /// <param name="goalBytes">The source gives no further slot that would take the parcel above this size.</param>

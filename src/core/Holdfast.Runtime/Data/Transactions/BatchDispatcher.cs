@@ -43,7 +43,8 @@ internal sealed class BatchDispatcher(
             return true;
         }
 
-        if (batch.Operation == Operation.ReadBatch || (isDispatched && !session.IsCounted) || batch.Partition.Value >= table.Layout?.Partitions
+        if (batch.Operation == Operation.ReadBatch || (isDispatched && !session.IsCounted)
+            || batch.Partition.Value >= table.Layout?.Partitions
             || StrategyClassifier.Classify(batch, table, reads, out SpreadRead? parts) is not { } strategy)
         {
             return false;

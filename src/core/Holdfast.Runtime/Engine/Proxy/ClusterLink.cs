@@ -117,7 +117,11 @@ internal sealed class ClusterLink(EngineOptions options, Incarnation incarnation
         bool needsWelcome = peers.Find(node) is not { TakesRequests: true };
         var hello = new ProxyHello
         {
-            Address = options.Address, TakesMessages = true, TakesBroadcasts = true, Asks = needsWelcome, DrainedMove = _drainedMove,
+            Address = options.Address,
+            TakesMessages = true,
+            TakesBroadcasts = true,
+            Asks = needsWelcome,
+            DrainedMove = _drainedMove,
         };
         if (eventsVersion is { } version)
         {

@@ -232,8 +232,9 @@ internal sealed class WritePath(
     [MethodImpl(MethodImplOptions.NoInlining)]
     private bool IsOutcomeWithheld(in Request resolve) => transactions.WithholdsOutcome(StepRequest.BodyOf(resolve).Id);
 
-    /// <summary>A hand-over in the log has made the write wait for its keys, so the state has the slots that the write would find.</summary>
-    private Disposition? CheckSlots(in LeaderRequest write) => write.Replica.Machine.Serves(write.Request, write.Slot) ? null : Moved(write);
+    /// <summary>The write has waited for any hand-over in the log, so the state has the slots that it would find.</summary>
+    private Disposition? CheckSlots(in LeaderRequest write) =>
+        write.Replica.Machine.Serves(write.Request, write.Slot) ? null : Moved(write);
 
     /// <summary>The sender may have split a batch by a layout that this node doesn't know yet. A coordinator waits for that.</summary>
     private static bool IsSpreadByState(in LeaderRequest write) =>
