@@ -45,13 +45,14 @@ public sealed class RefusedRequestTests : IDisposable
     }
 
     [Fact]
-    public async Task A_write_whose_outcome_is_unknown_is_not_repeated_in_another_partition()
+    public async Task A_numbered_write_whose_outcome_is_unknown_is_not_repeated_after_its_slot_has_moved()
     {
-        await BackUpAsync();
         var faults = new Queue<FaultCode>([FaultCode.Timeout, FaultCode.Moved]);
-        _target.Refusal = operation => operation == Operation.Batch && faults.TryDequeue(out FaultCode fault) ? fault : FaultCode.None;
+        _target.Refusal = _ => faults.TryDequeue(out FaultCode fault) ? fault : FaultCode.None;
+        var session = new WriteSession(new ClusterCalls(_target, _clock), _clock);
 
-        BackupRefusedException refused = await Assert.ThrowsAsync<BackupRefusedException>(RestoreAsync);
+        BackupRefusedException refused = await Assert.ThrowsAsync<BackupRefusedException>(
+            () => session.WriteAsync(new Request { Operation = Operation.Put, Key = "key"u8, Value = "value"u8 }, default));
 
         Assert.Equal((FaultCode.Timeout, Outcome.Unknown), (refused.Fault.Code, refused.Fault.Outcome));
         Assert.Empty(_target.All());
