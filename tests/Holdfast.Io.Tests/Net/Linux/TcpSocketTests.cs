@@ -44,6 +44,18 @@ public sealed class TcpSocketTests
         Assert.False(IsSelfConnected(client));
     }
 
+    [Fact]
+    public async Task A_listener_that_is_about_to_close_queues_no_new_client_except_on_the_portable_back_end()
+    {
+        int listener = TcpSocket.Listen(new IPEndPoint(IPAddress.Loopback, 0), isDual: false, backlog: 1, out IPEndPoint bound);
+        TcpSocket.ConnectNoMore(listener);
+        using Socket client = TestClient.Create(bound);
+        Task connecting = client.ConnectAsync(bound);
+        await Task.WhenAny(connecting, Task.Delay(Backend.IsPortable ? Eventually.Patience : TimeSpan.FromMilliseconds(100)));
+        Assert.Equal(Backend.IsPortable, connecting.IsCompletedSuccessfully);
+        TcpSocket.Close(listener);
+    }
+
     private static bool IsSelfConnected(Socket socket)
     {
         int fd = TcpSocket.TakeOver(socket);

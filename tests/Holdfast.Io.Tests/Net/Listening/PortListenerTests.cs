@@ -147,37 +147,29 @@ public sealed class PortListenerTests
     }
 
     [Fact]
-    public async Task Who_has_connected_when_the_port_closes_is_served_and_who_comes_later_is_refused_by_the_kernel()
+    public void Clients_that_are_queued_when_the_port_closes_are_served_and_later_ones_are_refused()
     {
-        for (int i = 0; i < 50; i++)
-        {
-            using var test = new TestLoop();
-            PortListener listener = test.Listen(_ => new TestHandler());
-            var served = new TaskCompletionSource();
-            Task connecting = Task.Run(() =>
-            {
-                while (true)
-                {
-                    using Socket client = TestClient.Create(listener.EndPoints[0]);
-                    try
-                    {
-                        client.Connect(listener.EndPoints[0]);
-                    }
-                    catch (SocketException refused)
-                    {
-                        Assert.Equal(SocketError.ConnectionRefused, refused.SocketErrorCode);
-                        return;
-                    }
+        using var test = new TestLoop();
+        PortListener listener = test.Listen(_ => new TestHandler());
+        List<Socket> queued = [];
 
-                    client.Send("*"u8);
-                    Assert.Equal("*"u8, client.ReceiveExactly(1));
-                    served.TrySetResult();
-                }
-            });
-            await served.Task.WaitAsync(Eventually.Patience);
+        // The loop accepts nothing while it runs this, so the clients stay in the kernel's queue.
+        test.OnLoop(() =>
+        {
+            for (int i = 0; i < 2 * AcceptingSocket.MaxAcceptsPerIteration; i++)
+            {
+                queued.Add(TestClient.Connect(listener));
+                queued[i].Send("*"u8);
+            }
+
             listener.Dispose();
-            await connecting.WaitAsync(Eventually.Patience);
-        }
+        });
+
+        Assert.All(queued, client => Assert.Equal("*"u8, client.ReceiveExactly(1)));
+        queued.ForEach(client => client.Dispose());
+        using Socket late = TestClient.Create(listener.EndPoints[0]);
+        SocketException refusal = Assert.Throws<SocketException>(() => late.Connect(listener.EndPoints[0]));
+        Assert.Equal(SocketError.ConnectionRefused, refusal.SocketErrorCode);
     }
 
     [Fact]

@@ -149,8 +149,8 @@ internal static unsafe class TcpSocket
     }
 
     /// <summary>
-    /// Makes a listener ignore who begins to connect (SO_ATTACH_FILTER, socket(7)), while it still accepts who has: they try again within a
-    /// second, and find it closed. Without that some would connect between the last call that accepts and the one that closes, and be reset.
+    /// Makes a listener drop new connection requests (SO_ATTACH_FILTER, socket(7)), so that none is queued between the last accept and the
+    /// close, and then reset. Those clients retry within a second, and are refused. A handshake that is already in flight can still be reset.
     /// </summary>
     internal static void ConnectNoMore(int fd)
     {
