@@ -7,6 +7,7 @@ namespace Holdfast.Resp;
 public sealed partial class RespSession
 {
     private bool _staysAtFirst;
+    private bool _hasMovedForCommand;
 
     /// <summary>The engine that the session is to go to before it takes more input; null while it stays. The host calls <see cref="Leave"/> and <see cref="Arrive"/>.</summary>
     public int? NextEngine { get; set; }
@@ -35,13 +36,17 @@ public sealed partial class RespSession
         }
 
         _staysAtFirst |= spec.RunsAt == RunsAt.FirstEngine;
-        int engine = _staysAtFirst ? 0 : EngineOfKey(spec, command);
+
+        // During a resize, two engines with different layouts may each name the other. So a command moves only once.
+        int engine = _staysAtFirst ? 0 : _hasMovedForCommand ? Server.Engine : EngineOfKey(spec, command);
+        _hasMovedForCommand = false;
         if (engine == Server.Engine)
         {
             return false;
         }
 
         _waitsForPending = Replies.Count > 0;
+        _hasMovedForCommand = !_waitsForPending;
         NextEngine = _waitsForPending ? null : engine;
         return true;
     }
