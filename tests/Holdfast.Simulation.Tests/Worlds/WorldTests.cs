@@ -34,6 +34,17 @@ public class WorldTests
     }
 
     [Fact]
+    public void Work_that_posts_itself_forever_breaks_a_rule_instead_of_hanging_the_seed()
+    {
+        Spin();
+        _world.World.Run(_world.World.Now + 1);
+
+        Assert.Equal("busy loop", _world.World.Violation?.Rule);
+
+        void Spin() => _world.World.After(0, Spin);
+    }
+
+    [Fact]
     public void Ticks_come_about_every_ten_milliseconds_of_the_nodes_own_clock()
     {
         Enumerable.Range(0, 3).ToList().ForEach(i => _world[i].Ticks.Clear());

@@ -11,6 +11,8 @@ namespace Holdfast.Simulation;
 /// </summary>
 public sealed class World : IDisposable
 {
+    private const int MaxEventsPerMoment = 1_000_000;
+
     private readonly EventQueue _events = new();
     private readonly List<SimHost> _hosts = [];
     private readonly List<IWorldInvariant> _invariants = [];
@@ -134,10 +136,16 @@ public sealed class World : IDisposable
     /// <summary>Lets time pass until a moment, or until a rule is broken.</summary>
     public void Run(long until)
     {
+        int eventsOfMoment = 0;
         while (Violation is null && _events.TryTake(until, out long at, out Action action))
         {
+            eventsOfMoment = at == Now ? eventsOfMoment + 1 : 0;
             Now = at;
             action();
+            if (eventsOfMoment == MaxEventsPerMoment)
+            {
+                Fail("busy loop", "work keeps posting more work, and no time passes");
+            }
         }
 
         Now = Violation is null ? Math.Max(Now, until) : Now;
