@@ -171,6 +171,28 @@ public sealed class MovingSlotsTests : IDisposable
         Assert.Equal("1", _batches.Get(node: 0, home));
     }
 
+    [Fact]
+    public void The_retry_of_a_call_whose_keys_were_separated_gets_its_result_and_a_new_call_is_refused()
+    {
+        Start(nodes: 3, delayMs: 0, partitions: 1);
+        (string from, string to) = ($"{{{KeyIn(10_000)}}}", $"{{{KeyIn(1_000)}}}");
+        _commands.Run($"RPush {from} first second");
+        BatchSink Move(string token)
+        {
+            Request call = CommandClient.Parse(["LMove", from, to, "left", "right"]) with { Id = 1, Token = Encoding.UTF8.GetBytes(token) };
+            return _commands.Wait(_batches.Begin(node: 1, Fakes.Requests.Encode(call)));
+        }
+
+        Assert.Equal("first", CommandClient.TextOf(Move("once").Payload));
+
+        _scene.Resize(2);
+
+        BatchSink retry = Move("once");
+        Assert.Equal((FaultCode.None, "first"), (retry.Reply!.Fault, CommandClient.TextOf(retry.Payload)));
+        Assert.Equal(FaultCode.CrossSlot, Move("another").Reply!.Fault);
+        Assert.Equal(["1", "1"], _commands.Run($"LLen {from}", $"LLen {to}"));
+    }
+
     [Theory]
     [InlineData(1)]
     [InlineData(7)]

@@ -261,6 +261,33 @@ public sealed class TransactionTests : IDisposable
         Assert.Equal(("1", ""), (_client.Get(0, _keys[0]), _client.Get(0, _keys[^1])));
     }
 
+    [Theory]
+    [InlineData("text")]
+    [InlineData("\u0002\u0000")]
+    [InlineData("\u0002\u0001")]
+    public void A_token_that_has_returned_an_old_value_is_refused_for_a_batch(string oldValue)
+    {
+        _client.Put(_keys[0], oldValue);
+        var put = new Request { Id = 1, Operation = Operation.Put, Flags = RequestFlags.ReturnOld, Token = "once"u8, Value = "1"u8 };
+        put.Key = Encoding.UTF8.GetBytes(_keys[0]);
+        Assert.Equal(oldValue, _client.Exchange(0, Fakes.Requests.Encode(put)).Payload);
+
+        Assert.Equal(FaultCode.IdempotencyMismatch, _client.Add(Operation.Increment, _keys[0]).Send(0, _keys[0], token: "once").Fault);
+        Assert.Equal("1", _client.Get(0, _keys[0]));
+    }
+
+    [Fact]
+    public void A_token_that_has_returned_the_result_of_a_call_is_refused_for_a_transaction()
+    {
+        Request push = CommandClient.Parse(["RPush", "{list}", "element"]) with { Id = 1, Token = "once"u8 };
+        Assert.Equal(FaultCode.None, _client.Exchange(0, Fakes.Requests.Encode(push)).Fault);
+
+        Array.ForEach(_keys, key => _client.Add(Operation.Increment, key));
+
+        Assert.Equal(FaultCode.IdempotencyMismatch, _client.Send(0, "{list}", token: "once").Fault);
+        Assert.All(_keys, key => Assert.Equal("", _client.Get(0, key)));
+    }
+
     [Fact]
     public void The_retry_of_a_write_that_has_filled_the_memory_gets_its_result()
     {

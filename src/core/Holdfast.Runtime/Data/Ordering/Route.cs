@@ -73,7 +73,9 @@ internal readonly record struct Route(Lane Lane, PartitionId Partition = default
             places.AddOtherKeys(request);
         }
 
-        bool isSplit = places.AreSpread && request.Operation is Operation.Call or Operation.Query && request.Session.IsNone;
+        // A batch stores its result in another form than a call, so a call that may be retried must stay one.
+        bool mayBeRetried = !request.Session.IsNone || !request.Token.IsEmpty;
+        bool isSplit = places.AreSpread && request.Operation is Operation.Call or Operation.Query && !mayBeRetried;
         Lane lane = places.AreMoving ? Lane.Moving
             : isSplit ? Lane.Split
             : order == RequestOrder.None ? (IsLongPoll(request) ? Lane.Exempt : Lane.Unordered)

@@ -10,6 +10,8 @@ namespace Holdfast.Runtime.Data.Routing;
 /// <summary>Whether a request is one that the engine can carry out: front ends check too, but anybody may speak the native protocol.</summary>
 internal static class RequestCheck
 {
+    public const string SpreadCallDetail = "the keys of a command must be in one partition, unless the command is part of a batch";
+
     /// <summary>Users see revisions as numbers of JSON, which are exact below 2^53: much must be left above it.</summary>
     private const ulong MostRaised = 1UL << 52;
 
@@ -76,7 +78,7 @@ internal static class RequestCheck
                 : request.Operation is Operation.Call or Operation.Query && CallBody.KeyCountOf(request.Value) > 1
                     && KeysPlace.Of(request, ranges, partitionBy) is null
                     && !(ranges.HasChanged && request.Binding != Binding.None)
-                ? Fault(FaultCode.CrossSlot, "the keys of a command must be in one partition, unless the command is part of a batch")
+                ? Fault(FaultCode.CrossSlot, SpreadCallDetail)
                 : null);
     }
 

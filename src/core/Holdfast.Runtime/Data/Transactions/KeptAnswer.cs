@@ -7,7 +7,8 @@ namespace Holdfast.Runtime.Data.Transactions;
 
 /// <summary>
 /// What a decision stores for retries, next to the home partition's own results. Slots may move before a retry, which is then split
-/// differently or not at all. So from level 19 on, an answer is complete without the split.
+/// differently or not at all. So from level 19 on, an answer is complete without the split. A client can reuse a token or a session number
+/// for another request, so the bytes that are read as an answer can be any stored result, such as an old value.
 /// </summary>
 internal static class KeptAnswer
 {
@@ -22,6 +23,15 @@ internal static class KeptAnswer
 
     private const byte AtHome = 0;
     private const byte Elsewhere = 1;
+
+    /// <summary>The refusal of a request that a stored result can't belong to.</summary>
+    public static Reply Mismatch => new()
+    {
+        Fault = FaultCode.IdempotencyMismatch,
+        Outcome = Outcome.NotApplied,
+        Flags = ReplyFlags.AsWhole,
+        Payload = "the idempotency key or session number was already used for a different request"u8,
+    };
 
     /// <summary>Writes a transaction's answer; nothing if it needs none.</summary>
     public static void Write(Transaction transaction, IBufferWriter<byte> output)
@@ -57,32 +67,37 @@ internal static class KeptAnswer
     /// <summary>Whether an answer can only be read with the split of its first attempt.</summary>
     public static bool NeedsSplit(ReadOnlySpan<byte> answer) => answer is [PartsMark, ..];
 
-    /// <summary>The items of all operations. Without an answer, the first attempt ran in one partition.</summary>
+    /// <summary>Joins the items of all operations; false if the answer is not valid. An empty one stands for a single partition.</summary>
     /// <param name="answer">An answer that is no whole reply, and needs no split.</param>
     /// <param name="home">The home partition's items.</param>
-    public static ReadOnlyMemory<byte> Merge(ReadOnlyMemory<byte> answer, ReadOnlyMemory<byte> home)
+    /// <param name="items">The result.</param>
+    public static bool TryMerge(ReadOnlyMemory<byte> answer, ReadOnlyMemory<byte> home, out ReadOnlyMemory<byte> items)
     {
-        if (answer.IsEmpty)
+        items = home;
+        if (ReadEntries(answer) is not { } entries)
         {
-            return home;
+            return answer.IsEmpty;
         }
 
-        List<ReadOnlyMemory<byte>> items = [];
-        for (ReadOnlyMemory<byte> rest = answer[1..]; !rest.IsEmpty;)
+        foreach (ref ReadOnlyMemory<byte> entry in entries.AsSpan())
         {
-            items.Add(TakeEntry(ref rest) ?? SpreadBatch.TakeItem(ref home));
+            if (entry.IsEmpty && !SpreadBatch.TryTakeItem(ref home, out entry))
+            {
+                return false;
+            }
         }
 
-        return new ItemJoin([.. items]).Finish();
+        items = new ItemJoin(entries).Finish();
+        return true;
     }
 
     /// <summary>The index in the whole batch of one of the home partition's operations; null if the answer doesn't have it.</summary>
     public static int? IndexInBatch(ReadOnlyMemory<byte> answer, long homeIndex)
     {
-        ReadOnlyMemory<byte> rest = answer.Span is [OperationsMark, ..] ? answer[1..] : default;
-        for (int index = 0; !rest.IsEmpty; index++)
+        ReadOnlyMemory<byte>[] entries = ReadEntries(answer) ?? [];
+        for (int index = 0; index < entries.Length; index++)
         {
-            if (TakeEntry(ref rest) is null && homeIndex-- == 0)
+            if (entries[index].IsEmpty && homeIndex-- == 0)
             {
                 return index;
             }
@@ -108,7 +123,9 @@ internal static class KeptAnswer
         }
         else if (home.Fault == FaultCode.None)
         {
-            home.Payload = Merge(answer, home.Payload.ToArray()).Span;
+            return TryMerge(answer, home.Payload.ToArray(), out ReadOnlyMemory<byte> items)
+                ? home with { Payload = items.Span }
+                : Mismatch with { ServedBy = home.ServedBy, Partition = home.Partition };
         }
         else if (home.Outcome == Outcome.NotApplied)
         {
@@ -118,11 +135,28 @@ internal static class KeptAnswer
         return home;
     }
 
-    // Null for an operation of the home partition.
-    private static ReadOnlyMemory<byte>? TakeEntry(ref ReadOnlyMemory<byte> entries)
+    // The item of each operation, which is empty for those of the home partition. Null if the answer is no such list.
+    private static ReadOnlyMemory<byte>[]? ReadEntries(ReadOnlyMemory<byte> answer)
     {
-        bool isAtHome = entries.Span[0] == AtHome;
-        entries = entries[1..];
-        return isAtHome ? default(ReadOnlyMemory<byte>?) : SpreadBatch.TakeItem(ref entries);
+        if (answer.Span is not [OperationsMark, ..])
+        {
+            return null;
+        }
+
+        List<ReadOnlyMemory<byte>> entries = [];
+        for (ReadOnlyMemory<byte> rest = answer[1..]; !rest.IsEmpty;)
+        {
+            bool isAtHome = rest.Span[0] == AtHome;
+            rest = rest[1..];
+            ReadOnlyMemory<byte> item = default;
+            if (!isAtHome && !SpreadBatch.TryTakeItem(ref rest, out item))
+            {
+                return null;
+            }
+
+            entries.Add(item);
+        }
+
+        return [.. entries];
     }
 }

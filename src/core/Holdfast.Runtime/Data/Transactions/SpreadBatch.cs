@@ -313,16 +313,19 @@ internal sealed class SpreadBatch
         new BatchItem { Flags = BatchItemFlags.HasPayload, Payload = name }.Write(output);
     }
 
-    /// <summary>Takes the first of several encoded items.</summary>
-    public static ReadOnlyMemory<byte> TakeItem(ref ReadOnlyMemory<byte> items)
+    /// <summary>Takes the first of several encoded items; false if there is none.</summary>
+    public static bool TryTakeItem(ref ReadOnlyMemory<byte> items, out ReadOnlyMemory<byte> item)
     {
         ReadOnlySpan<byte> rest = items.Span;
-        bool read = BatchItem.TryRead(ref rest, out _);
-        Invariant.Require(read, "a partition answers each operation that it has carried out");
-        ReadOnlyMemory<byte> item = items[..^rest.Length];
+        bool isRead = BatchItem.TryRead(ref rest, out _);
+        item = items[..^rest.Length];
         items = items[^rest.Length..];
-        return item;
+        return isRead;
     }
+
+    private static ReadOnlyMemory<byte> TakeItem(ref ReadOnlyMemory<byte> items) => TryTakeItem(ref items, out ReadOnlyMemory<byte> item)
+        ? item
+        : throw Invariant.Unreachable("a partition returns an item for each operation");
 
     private static void Place(Part part, ReadOnlyMemory<byte> items, ReadOnlyMemory<byte>[] all) =>
         Invariant.Require(TryPlace(part, items, all), "a partition answers each operation that it has carried out");

@@ -133,9 +133,7 @@ internal sealed class TransactionReplies(NodeId self, CommitPublisher publisher)
         else if (TryClose(transaction))
         {
             // Session numbers have no fingerprint, and a native client chooses that of its token.
-            transaction.Request.Session.Refuse(
-                self, transaction.Request.Id, FaultCode.IdempotencyMismatch, Outcome.NotApplied,
-                "the idempotency key or session number was already used for a different request");
+            transaction.Request.Session.Reply(KeptAnswer.Mismatch with { Id = transaction.Request.Id, ServedBy = self });
         }
     }
 
@@ -174,7 +172,11 @@ internal sealed class TransactionReplies(NodeId self, CommitPublisher publisher)
             return transaction.Batch.TryMerge(home, answer.AsMemory(1), out items);
         }
 
-        items = KeptAnswer.Merge(answer, home);
+        if (!KeptAnswer.TryMerge(answer, home, out items))
+        {
+            return false;
+        }
+
         ReadOnlySpan<byte> unmatched = items.Span;
         ReadOnlySpan<byte> operations = transaction.Request.Decode().Value;
         while (MergeRules.TryTake(ref operations, out _))

@@ -254,6 +254,12 @@ internal sealed class WritePath(
             return null;
         }
 
+        // Its sender knew that the keys are in several partitions, and sent it only in case it is a retry.
+        if (write.Request is { Operation: Operation.Call, Binding: Binding.Home, Token.IsEmpty: false })
+        {
+            return Refuse(write, FaultCode.CrossSlot, RequestCheck.SpreadCallDetail);
+        }
+
         write.Session.RefuseMoved(_options.Self, write.Request.Id);
         return Disposition.Taken;
     }
