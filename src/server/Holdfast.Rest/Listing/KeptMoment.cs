@@ -12,6 +12,9 @@ internal sealed class KeptMoment(IRequestGate gate, Login login, GateCallPool ca
     /// <summary>What pages are to name.</summary>
     public TransactionId Id { get; private set; }
 
+    /// <summary>How many partitions keep it. During a split, this node may know fewer or more.</summary>
+    public int Partitions { get; private set; }
+
     /// <summary>Asks for the present moment; or says why it can't be had.</summary>
     public async ValueTask<Problem?> BeginAsync(uint timeoutMs, CancellationToken cancellation)
     {
@@ -22,7 +25,8 @@ internal sealed class KeptMoment(IRequestGate gate, Login login, GateCallPool ca
             return Problem.Of(call.Reply.ToFault());
         }
 
-        Id = TransactionId.Read(call.Payload.Span);
+        // Nodes of 0.4.0 return no number, but then it can't change.
+        (Id, Partitions) = (TransactionId.Read(call.Payload.Span), call.Reply.Number > 0 ? (int)call.Reply.Number : gate.PartitionCount);
         return null;
     }
 
@@ -31,7 +35,7 @@ internal sealed class KeptMoment(IRequestGate gate, Login login, GateCallPool ca
     {
         if (!Id.IsNone)
         {
-            await Task.WhenAll(Enumerable.Range(0, gate.PartitionCount).Select(EndAsync));
+            await Task.WhenAll(Enumerable.Range(0, Partitions).Select(EndAsync));
         }
     }
 

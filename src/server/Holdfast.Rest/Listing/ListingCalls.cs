@@ -34,7 +34,7 @@ internal sealed class ListingCalls(IRequestGate gate, GateCallPool calls)
                 return unavailable;
             }
 
-            query = query with { Moment = moment.Id };
+            query = query with { Moment = moment.Id, MomentPartitions = moment.Partitions };
         }
 
         using var cursors = new MergedCursors(new LayoutRetry(gate, query.Options.TimeoutMs), query, call, calls);

@@ -29,6 +29,9 @@ internal readonly record struct ListingQuery(ListingRange Range, Folders Folders
     /// <summary>That moment, once the partitions keep it; none: each page shows what is there when it is read.</summary>
     public TransactionId Moment { get; init; }
 
+    /// <inheritdoc cref="KeptMoment.Partitions"/>
+    public int MomentPartitions { get; init; }
+
     /// <summary>The options of its requests.</summary>
     public RequestFlags Flags => Shown == ShownValue.None ? RequestFlags.KeysOnly : RequestFlags.None;
 

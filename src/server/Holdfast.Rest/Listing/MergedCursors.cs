@@ -103,11 +103,9 @@ internal sealed class MergedCursors : IDisposable
         Dispose();
         _heap.Clear();
 
-        // A snapshot can be older than the layout, but it has a part in each partition.
-        SlotLayout layout = _retry.Layout;
-        IReadOnlyList<PartitionId> partitions = _query.Moment.IsNone
-            ? layout.Owners
-            : [.. Enumerable.Range(0, layout.Partitions).Select(static id => new PartitionId((uint)id))];
+        // Nothing moves in a snapshot, so it only needs a layout in which each of its partitions is an owner.
+        SlotLayout layout = _query.Moment.IsNone ? _retry.Layout : new SlotLayout(_query.MomentPartitions);
+        IReadOnlyList<PartitionId> partitions = layout.Owners;
 
         // Of a page of which only some are shown there can be too few.
         ListingQuery query = _query with { Range = _rest };

@@ -34,6 +34,24 @@ public sealed class SnapshotTests : HostedTest
     }
 
     [Theory]
+    [InlineData(2)]
+    [InlineData(8)]
+    public async Task A_snapshot_is_read_from_its_own_partitions_although_the_node_knows_fewer_or_more(int knownPartitions)
+    {
+        Gate.PartitionCount = 4;
+        string[] keys = [.. Enumerable.Range(0, 20).Select(static i => $"k{i:D2}")];
+        Array.ForEach(keys, key => Gate.Seed(Bytes(key), Bytes("value")));
+        Gate.PartitionCount = knownPartitions;
+
+        Answer answer = await Host.SendAsync("GET", "/v1/kv?snapshot=true");
+
+        Assert.Equal(200, answer.Status);
+        JsonElement items = JsonElement.Parse(answer.Text).GetProperty("items");
+        Assert.Equal(keys, items.EnumerateArray().Select(static item => item.GetProperty("key").GetString()));
+        await Eventually.HoldsAsync(() => Gate.Seen.Count(static request => request.Operation == Operation.EndCut) == 4);
+    }
+
+    [Theory]
     [InlineData("snapshot=yes", "'snapshot' must be 'true' or 'false'.")]
     [InlineData("snapshot=true&consistency=stale", "'snapshot' always reads from the leaders and can't be combined with 'consistency', 'max_staleness', 'read_from'.")]
     public async Task A_snapshot_that_can_not_be_had_says_why(string query, string detail)
