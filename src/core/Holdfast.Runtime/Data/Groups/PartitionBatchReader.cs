@@ -14,9 +14,6 @@ internal sealed class PartitionBatchReader(PartitionMachine machine)
     private readonly CommandTranslator _translator = new(PlantedBugs.None);
     private readonly List<int> _longQueries = [];
 
-    // The partition's slot version, and a revision from which on it has had that.
-    private (uint Version, Revision Since) _slots;
-
     /// <summary>The reply that the batch would get from the log. It is valid until the machine's next command or read.</summary>
     /// <remarks>If the batch has long queries, <paramref name="rest"/> adds their results. A pack is refused instead.</remarks>
     public Reply Read(scoped in Request request, ulong nowMs, ResultBuffer results, out ISlicedRead? rest)
@@ -28,7 +25,7 @@ internal sealed class PartitionBatchReader(PartitionMachine machine)
         reply = _longQueries.Count > 0 && PipelinePack.IsPack(request) ? MergeRules.PackRefusal : reply;
         reply.Id = request.Id;
         if (reply.Fault == FaultCode.None && (request.Flags & RequestFlags.IfRevision) != RequestFlags.None
-            && (MayHaveMovedAfter(request.Revision) || BatchReader.HasChanged(machine.State, batch, request.Revision)))
+            && BatchReader.HasChanged(machine.State, batch, request.Revision))
         {
             reply.Flags |= ReplyFlags.More;
         }
@@ -40,18 +37,6 @@ internal sealed class PartitionBatchReader(PartitionMachine machine)
 
         rest = reply.Fault == FaultCode.None && _longQueries.Count > 0 ? new SlicedBatch(machine, request, _longQueries) : null;
         return reply;
-    }
-
-    // What happened to a key in another partition is not in this one's history, and can have any revision.
-    private bool MayHaveMovedAfter(Revision revision)
-    {
-        KeyspaceState state = machine.State;
-        if (_slots.Version != state.SlotVersion || _slots.Since > state.Revision)
-        {
-            _slots = (state.SlotVersion, state.Revision);
-        }
-
-        return revision < _slots.Since;
     }
 
     /// <summary>Gives the items of <see cref="UseReads"/> the results that these have as requests of their own.</summary>
