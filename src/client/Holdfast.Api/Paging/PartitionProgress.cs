@@ -33,7 +33,7 @@ public sealed class PartitionProgress<T>(SlotLayout layout)
     {
         SlotLayout last = Layout;
         Array.Resize(ref _values, Math.Max(_values.Length, next.Partitions));
-        PartitionId[] changed = [.. Enumerable.Range(0, _values.Length).Select(static id => new PartitionId((uint)id))
+        PartitionId[] changed = [.. PartitionId.First(_values.Length)
             .Where(partition => VersionIn(last, partition) != VersionIn(next, partition))];
         T?[] positions = [.. changed.Intersect(last.Owners).Select(partition => this[partition])];
         T? start = earlier is null || positions.Length == 0 ? default : positions.Aggregate(earlier);

@@ -6,9 +6,6 @@ namespace Holdfast.Client.Calls;
 /// <summary>Calls on all keys. Their results belong to one layout, however often slots move meanwhile (docs/adr/0085).</summary>
 internal static class AllPartitions
 {
-    /// <summary>The partitions with the first so many numbers.</summary>
-    public static PartitionId[] First(int count) => [.. Enumerable.Range(0, count).Select(static id => new PartitionId((uint)id))];
-
     /// <summary>Sends a read to each partition that <paramref name="select"/> picks, and returns the replies in that order.</summary>
     public static async Task<Answer[]> ReadAsync(
         Caller caller, SlotLayout layout, Func<SlotLayout, IEnumerable<PartitionId>> select, Call call, CancellationToken cancellationToken)

@@ -26,7 +26,7 @@ internal sealed class KeptMoment : IAsyncDisposable
     /// <summary>The same for all partitions. The snapshot has more than the layout if some were added since.</summary>
     public static ValueTask<KeptMoment> OfAllAsync(
         Caller caller, SlotLayout layout, ListOptions options, CancellationToken cancellationToken) =>
-        BeginAsync(caller, count => AllPartitions.First(count > 0 ? count : layout.Partitions), options, cancellationToken);
+        BeginAsync(caller, count => PartitionId.First(count > 0 ? count : layout.Partitions), options, cancellationToken);
 
     private static async ValueTask<KeptMoment> BeginAsync(
         Caller caller, Func<int, PartitionId[]> select, ListOptions options, CancellationToken cancellationToken)

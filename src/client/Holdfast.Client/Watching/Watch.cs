@@ -100,7 +100,7 @@ internal sealed class Watch(Caller caller, ClusterIdentity identity, HoldfastCli
         Answer[] ends = await AllPartitions.ReadAsync(
             caller,
             layout.WithPartitions(Math.Max(layout.Partitions, partitions)),
-            static current => AllPartitions.First(current.Partitions),
+            static current => PartitionId.First(current.Partitions),
             new Call { Operation = Operation.Changes, Flags = RequestFlags.FromNow },
             cancellationToken).ConfigureAwait(false);
         return Array.ConvertAll(ends, static end => new Revision((ulong)end.Number));
@@ -119,7 +119,7 @@ internal sealed class Watch(Caller caller, ClusterIdentity identity, HoldfastCli
 
     /// <summary>A gap for each partition. They have no tokens: a caller that saw only some of them must see all again.</summary>
     private WatchEvent[] GapsSince(Revision[] from, WatchGapReason reason) => Array.ConvertAll(
-        AllPartitions.First(_cursor.Partitions),
+        PartitionId.First(_cursor.Partitions),
         partition => new WatchEvent(WatchEventKind.Gap, partition, _cursor[(int)partition.Value], token: null)
         {
             Gap = new WatchGap(from.ElementAtOrDefault((int)partition.Value), reason),

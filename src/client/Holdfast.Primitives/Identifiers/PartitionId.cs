@@ -7,6 +7,9 @@ namespace Holdfast.Primitives;
 [JsonConverter(typeof(PartitionIdJsonConverter))]
 public readonly record struct PartitionId(uint Value) : IComparable<PartitionId>
 {
+    /// <summary>The partitions from 0 to <paramref name="count"/> - 1.</summary>
+    public static PartitionId[] First(int count) => [.. Enumerable.Range(0, count).Select(static id => new PartitionId((uint)id))];
+
     /// <inheritdoc/>
     public int CompareTo(PartitionId other) => Value.CompareTo(other.Value);
 

@@ -70,6 +70,9 @@ public sealed class SlotLayout
     /// <summary>The owner of a slot, in constant time.</summary>
     public PartitionId PartitionOf(Slot slot) => new(_owners[slot.Value]);
 
+    /// <summary>The one of <see cref="Runs"/> that includes a slot.</summary>
+    public SlotRange RunOf(Slot slot) => SlotsOf(PartitionOf(slot)).RangeFrom(slot).GetValueOrDefault();
+
     /// <summary>The slots of a partition.</summary>
     public SlotSet SlotsOf(PartitionId partition) => _slots[partition.Value];
 

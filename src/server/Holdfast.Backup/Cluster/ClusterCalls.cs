@@ -281,7 +281,7 @@ internal sealed class ClusterCalls(IBackupCluster cluster, TimeProvider clock)
     private async Task<T[]> AskAllAsync<T>(
         SlotLayout layout, PartitionRequest request, Func<byte[], T> read, CancellationToken cancellation)
     {
-        byte[][] answers = await Task.WhenAll(Enumerable.Range(0, layout.Partitions).Select(static id => new PartitionId((uint)id))
+        byte[][] answers = await Task.WhenAll(PartitionId.First(layout.Partitions)
             .Select(partition => AskAsync(layout, partition, request(partition), cancellation)));
         return [.. answers.Select(read)];
     }

@@ -61,8 +61,7 @@ internal sealed class DatabaseFlush(SlotLayout layout, int database) : Partition
     // Watchers may have filed keys under an idle partition, and clients don't send the command to a node that leads only idle ones.
     private void FlushCovered(RespSession session)
     {
-        IEnumerable<PartitionId> idle = Enumerable.Range(0, Layout.Partitions).Select(static id => new PartitionId((uint)id))
-            .Except(Layout.Owners);
+        IEnumerable<PartitionId> idle = PartitionId.First(Layout.Partitions).Except(Layout.Owners);
         foreach (PartitionId partition in session.Router.CoverageOf(Operation.Flush, Layout).Owners.Concat(idle))
         {
             if (!_flushed.TryGetValue(partition, out uint version) || version != Layout.VersionOf(partition))

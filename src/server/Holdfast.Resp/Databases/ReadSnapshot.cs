@@ -22,17 +22,15 @@ internal readonly record struct ReadSnapshot(TransactionId Id, int Partitions)
     {
         int known = session.Layout.Partitions;
         Coverage coverage = session.Router.CoverageOf(operation, session.Layout);
-        return [.. All().Where(partition => partition.Value >= known || coverage.Includes(partition))];
+        return [.. PartitionId.First(Partitions).Where(partition => partition.Value >= known || coverage.Includes(partition))];
     }
 
     /// <summary>Lets the partitions drop it.</summary>
     public void End(RespSession session)
     {
-        foreach (PartitionId partition in All())
+        foreach (PartitionId partition in PartitionId.First(Partitions))
         {
             session.Send(new Request { Operation = Operation.EndCut, Partition = partition, Cut = Id, Id = RequestId.Unheard });
         }
     }
-
-    private IEnumerable<PartitionId> All() => Enumerable.Range(0, Partitions).Select(static id => new PartitionId((uint)id));
 }

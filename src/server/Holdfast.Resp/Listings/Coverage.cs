@@ -36,7 +36,7 @@ internal readonly struct Coverage(SlotLayout layout, IRouteMap? routes, Operatio
                 return (long)ScanCursor.AtSlot(first).Value;
             }
 
-            slot = layout.SlotsOf(owner).RangeFrom(first)!.Value.Last.Value + 1;
+            slot = layout.RunOf(first).Last.Value + 1;
         }
 
         return null;

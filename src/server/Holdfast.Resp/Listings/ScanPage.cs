@@ -63,7 +63,7 @@ internal sealed class ScanPage(byte[]? pattern, KeyType? type, int count, SlotLa
         }
 
         // After the end of a range, the reply's cursor skips to the partition's next one.
-        Slot last = Layout.SlotsOf(new PartitionId((uint)part)).RangeFrom(NextSlot)!.Value.Last;
+        Slot last = Layout.RunOf(NextSlot).Last;
         _next = reply.Number != 0 && (ulong)reply.Number < ScanCursor.AfterSlot(last).Value
             ? reply.Number
             : session.Router.CoverageOf(Operation.Scan, Layout).FirstPositionFrom(last.Value + 1) ?? 0;

@@ -51,7 +51,7 @@ internal sealed class KeySampler : IKeySampler
     {
         Slot slot = new ScanCursor((ulong)_cursor).Slot;
         PartitionId partition = layout.PartitionOf(slot);
-        _rangeEnd = (long)ScanCursor.AfterSlot(layout.SlotsOf(partition).RangeFrom(slot)!.Value.Last).Value;
+        _rangeEnd = (long)ScanCursor.AfterSlot(layout.RunOf(slot).Last).Value;
         return new Request
         {
             Operation = Operation.Scan,

@@ -106,8 +106,7 @@ internal sealed class PartitionEnds(IRequestGate gate, GateCallPool calls)
     }
 
     // Idle partitions are included, or a watch would read their old history.
-    private static IEnumerable<PartitionId> PartitionsOf(SlotLayout layout) =>
-        Enumerable.Range(0, layout.Partitions).Select(static id => new PartitionId((uint)id));
+    private static PartitionId[] PartitionsOf(SlotLayout layout) => PartitionId.First(layout.Partitions);
 
     private static Request RequestOf(PartitionId partition, SlotLayout layout, RequestFlags flags) => new()
     {

@@ -60,7 +60,7 @@ internal sealed class ClusterInventory(IHoldfastClient client, HoldfastClientOpt
         for (int raised = 0; raised < layout.Partitions; layout = await ReadLayoutAsync(cancellationToken))
         {
             // A partition that is added later starts above the one that gives it slots.
-            await Task.WhenAll(AllPartitions.First(layout.Partitions).Skip(raised)
+            await Task.WhenAll(PartitionId.First(layout.Partitions).Skip(raised)
                 .Select(partition => _caller.CallAsync(call with { Partition = partition }, cancellationToken)));
             raised = layout.Partitions;
         }

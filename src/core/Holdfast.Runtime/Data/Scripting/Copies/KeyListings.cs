@@ -147,7 +147,7 @@ internal sealed class KeyListings(KeySources sources, Workspace workspace)
     {
         var from = new ScanCursor((ulong)request.Argument);
         PartitionId partition = sources.Layout.PartitionOf(from.Slot);
-        ScanCursor end = ScanCursor.AfterSlot(sources.Layout.SlotsOf(partition).RangeFrom(from.Slot)!.Value.Last);
+        ScanCursor end = ScanCursor.AfterSlot(sources.Layout.RunOf(from.Slot).Last);
         var range = new ListedRange(partition, sources.ReplicaOf(partition)) { From = from };
         ScanCursor next;
         if (range.Replica is { } replica)
