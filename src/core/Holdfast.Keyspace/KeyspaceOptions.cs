@@ -11,7 +11,7 @@ public sealed record KeyspaceOptions
     /// <summary>The longest key that the record format can hold, in bytes.</summary>
     public const int MaxKeyBytesLimit = Api.Limits.MaxKeyBytes;
 
-    /// <summary>About twice what one partly filled page of each size class takes.</summary>
+    /// <summary>About twice the size of one partly filled page of each size class.</summary>
     public const long DefaultMinCompactedBytes = 2 << 20;
 
     /// <summary>The longest value that the record format can hold, in bytes.</summary>

@@ -99,7 +99,7 @@ public sealed class ResizeTests(OneNode node) : IClassFixture<OneNode>, IDisposa
     }
 
     [Fact]
-    public async Task A_client_that_sends_no_slot_version_is_told_to_upgrade()
+    public async Task A_client_that_sends_no_slot_version_gets_an_error_that_requests_an_upgrade()
     {
         await ResizeAsync(2, 1);
         await using var caller = new Caller(node.Options);

@@ -69,7 +69,7 @@ internal sealed class Cluster : IAsyncDisposable
     public static Task<Cluster> StartAsync(ITestOutputHelper? output = null, int nodes = 3, params string[] extra) =>
         StartOrDisposeAsync(new Cluster(output, nodes, extra));
 
-    /// <summary>The same with the default number of partitions, which is one for up to three nodes.</summary>
+    /// <summary>A cluster with the default number of partitions, which is one for up to three nodes.</summary>
     public static Task<Cluster> StartDefaultAsync(ITestOutputHelper? output = null, int nodes = 3, params string[] extra) =>
         StartOrDisposeAsync(new Cluster(output, nodes, extra) { HasDefaultPartitions = true });
 

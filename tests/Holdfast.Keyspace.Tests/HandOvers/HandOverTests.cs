@@ -215,7 +215,7 @@ public sealed class HandOverTests : IDisposable
     }
 
     [Fact]
-    public void The_memory_of_a_given_collection_counts_as_free_at_once_although_a_snapshot_holds_it()
+    public void The_memory_of_a_given_collection_counts_as_free_immediately_although_a_snapshot_holds_it()
     {
         byte[][] elements = [.. Enumerable.Range(0, 1_000).Select(static _ => new byte[100])];
         _pair.Apply(Collections.CollectionWorld.Call(Function.RPush, keys: 1, [[1], .. elements]));

@@ -39,7 +39,7 @@ internal sealed class TestCluster : IDisposable
     }
 
     /// <summary>
-    /// While set, batches that write and have no idempotency key are not held during a move, as if their node had not heard of it.
+    /// While set, batches that write and have no idempotency key are not held during a move, as if their node had missed it.
     /// </summary>
     public bool IgnoresMoves { get; set; }
 

@@ -2,7 +2,7 @@ using Xunit.Abstractions;
 
 namespace Holdfast.Simulation.Tests;
 
-/// <summary>As <see cref="EngineSeedTests"/>, while an operator keeps splitting and merging the cluster.</summary>
+/// <summary>Like <see cref="EngineSeedTests"/>, but an operator keeps splitting and merging the cluster.</summary>
 [Trait("Tier", "Extended")]
 public class ResizeSeedTests(ITestOutputHelper output)
 {

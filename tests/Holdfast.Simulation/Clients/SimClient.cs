@@ -79,7 +79,7 @@ internal sealed class SimClient : IClient
                 return;
             }
 
-            if (attempt.IsOfOneMoment && answer.Fault == FaultCode.None && GoOn(attempt, answer) is { } next)
+            if (attempt.IsOfOneMoment && answer.Fault == FaultCode.None && NextPage(attempt, answer) is { } next)
             {
                 Send(host, next, default, TimeoutMs, PatienceMicros);
             }
@@ -259,7 +259,7 @@ internal sealed class SimClient : IClient
     }
 
     /// <summary>What to ask after an answer that shows a part of the moment; null once all partitions have.</summary>
-    private ClientOperation? GoOn(ClientOperation attempt, ClientAnswer answer)
+    private ClientOperation? NextPage(ClientOperation attempt, ClientAnswer answer)
     {
         if (attempt.Moment.IsNone)
         {

@@ -100,7 +100,7 @@ public sealed class FaultPlan
         _world.Record(TraceKind.Heal, -1, note: "all");
     }
 
-    /// <summary>Begins one of the plan's faults now, if the time of faults has begun and is not over.</summary>
+    /// <summary>Injects one of the plan's faults now, if the run is in its fault phase.</summary>
     internal void Inject()
     {
         if (!_hasBegun || _calm || _actions.Count == 0)

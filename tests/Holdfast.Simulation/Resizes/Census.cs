@@ -5,7 +5,7 @@ namespace Holdfast.Simulation;
 
 /// <summary>
 /// A Redis client with a numbered database of its own. It writes some keys, counts, lists and scans them through any node, and flushes
-/// them. Nobody else writes there, so it knows each result.
+/// them. No other client writes there, so it knows each result.
 /// </summary>
 internal sealed class Census(World world) : ISideWork
 {

@@ -44,7 +44,7 @@ public static class SimulationCommand
     // expect a local network.
     private const int TimingEach = 11;
 
-    // In five of so many, the cluster is resized. It is a prime, so that resizes meet every other option.
+    // Five of this many seeds resize the cluster. It is a prime, so that resizes combine with every other option.
     private const int ResizesEach = 17;
 
     /// <summary>Runs seeds and prints their counts. 0: all rules held; 1: one was broken, and the report says how to see it again; 2: bad usage.</summary>

@@ -65,10 +65,10 @@ public sealed record SimulationOptions
     /// <summary>The same with clients that write indexed keys and query them.</summary>
     public SimulationOptions Searching() => this with { World = World with { HasSearch = true } };
 
-    /// <summary>The same with an operator who keeps resizing the cluster.</summary>
+    /// <summary>These options, with an operator who keeps resizing the cluster.</summary>
     public SimulationOptions Resizing() => this with { World = World with { HasResizes = true } };
 
-    /// <summary>The same without any faults.</summary>
+    /// <summary>These options, without any faults.</summary>
     public SimulationOptions Healthy() => this with { World = World with { IsHealthy = true }, Faults = [] };
 
     /// <summary>The same with limits that ordinary requests exceed.</summary>

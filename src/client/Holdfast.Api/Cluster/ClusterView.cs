@@ -105,7 +105,7 @@ public sealed record ClusterView
     /// <summary>What is wrong.</summary>
     public required IReadOnlyList<ProblemView> Problems { get; init; }
 
-    /// <summary>What an operator should know, though nothing is wrong.</summary>
+    /// <summary>Advice for operators that doesn't indicate a problem.</summary>
     public IReadOnlyList<HintView> Hints { get; init; } = [];
 
     /// <summary>The nodes by id.</summary>
@@ -118,7 +118,7 @@ public sealed record ClusterView
     [JsonIgnore]
     public int ActivePartitions => Partitions.Count(static partition => !partition.IsIdle);
 
-    /// <summary>Whether the cluster splits by itself when it grows. Otherwise the number of partitions is pinned.</summary>
+    /// <summary>Whether the cluster splits automatically when it grows. Otherwise the number of partitions is pinned.</summary>
     public bool AutoPartitions { get; init; }
 
     /// <summary>The owners of the slots; null until the node knows its cluster.</summary>
@@ -213,10 +213,10 @@ public sealed record ProblemView(string Code, DateTimeOffset Since, string What,
     public bool RefusesWrites { get; init; }
 }
 
-/// <summary>Something that an operator should know. Unlike a problem, it doesn't affect the cluster's health.</summary>
+/// <summary>Advice for an operator. Unlike a problem, it doesn't affect the cluster's health.</summary>
 /// <param name="Code">A stable name: <c>split-planned</c> or <c>merge-suggested</c>.</param>
-/// <param name="What">What will happen, or could be better.</param>
-/// <param name="Do">What the operator can do.</param>
+/// <param name="What">The upcoming change, or the possible improvement.</param>
+/// <param name="Do">The suggested action.</param>
 public sealed record HintView(string Code, string What, string Do);
 
 /// <summary>Whether a node takes part.</summary>

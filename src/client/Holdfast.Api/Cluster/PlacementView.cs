@@ -48,7 +48,7 @@ public sealed record OperationView
     /// <summary>Its id; of a mere plan, <c>"0"</c>.</summary>
     public required string Id { get; init; }
 
-    /// <summary>What was requested, such as <c>add-node</c>, <c>remove-node</c> or <c>change-replicas</c>.</summary>
+    /// <summary>The kind of request, such as <c>add-node</c>, <c>remove-node</c> or <c>change-replicas</c>.</summary>
     public required string Kind { get; init; }
 
     /// <summary>The node that it is about.</summary>

@@ -30,7 +30,7 @@ public sealed record ResizeView
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? WaitingFor { get; init; }
 
-    /// <summary>In a dry run: what would not fit, so that the request would be refused. Otherwise null.</summary>
+    /// <summary>In a dry run: the reason why the request would be refused. Otherwise null.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Refusal { get; init; }
 }

@@ -3,7 +3,7 @@ using Holdfast.Primitives;
 namespace Holdfast.Api;
 
 /// <summary>
-/// What an operation on all keys has got from each partition, kept across changes of the layout (docs/adr/0085). The caller sends requests
+/// The progress of an operation on all keys in each partition, kept across changes of the layout (docs/adr/0085). The caller sends requests
 /// with the versions of <see cref="Layout"/> and stores the results. After <see cref="FaultCode.Moved"/>, it waits for its other requests,
 /// calls <see cref="Follow"/>, and continues. Not thread-safe, except that different partitions can be set concurrently.
 /// </summary>

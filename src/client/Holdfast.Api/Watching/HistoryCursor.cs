@@ -13,7 +13,7 @@ namespace Holdfast.Api;
 /// <param name="start">The positions of a token, or the ends of all partitions, read with the versions of one layout. Copied.</param>
 public sealed class HistoryCursor(ReadOnlySpan<Revision> start)
 {
-    /// <summary>The <see cref="Request.SlotVersion"/> of a poll. Its presence says that the reader knows markers.</summary>
+    /// <summary>The <see cref="Request.SlotVersion"/> of a poll. Its presence indicates that the reader understands markers.</summary>
     public const uint AnySlotVersion = 0;
 
     private Revision[] _positions = start.ToArray();

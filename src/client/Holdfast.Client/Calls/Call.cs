@@ -59,7 +59,7 @@ internal sealed record Call
         TimeoutMs = timeoutMs,
         Partition = Partition,
 
-        // Slots don't move in a snapshot, so any version will do.
+        // Slots don't move in a snapshot, so any version is accepted.
         SlotVersion = Cut.IsNone ? SlotVersion : 0,
         Revision = Revision,
         Argument = Argument,

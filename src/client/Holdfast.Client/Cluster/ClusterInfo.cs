@@ -23,10 +23,10 @@ public sealed record ClusterInfo
     /// <summary>The number of partitions that own slots; zero until the node knows its cluster.</summary>
     public int Partitions { get; init; }
 
-    /// <summary>Whether the cluster splits by itself when it grows.</summary>
+    /// <summary>Whether the cluster splits automatically when it grows.</summary>
     public bool AutoPartitions { get; init; }
 
-    /// <summary>What an operator should know, though nothing is wrong; null from older servers.</summary>
+    /// <summary>Advice for operators that doesn't indicate a problem; null from older servers.</summary>
     public IReadOnlyList<HintView>? Hints { get; init; }
 
     /// <summary>The resize in progress, or else the last one; null if there never was one.</summary>

@@ -23,7 +23,7 @@ internal sealed class KeptMoment : IAsyncDisposable
         Caller caller, PartitionId partition, ListOptions options, CancellationToken cancellationToken) =>
         BeginAsync(caller, _ => [partition], options, cancellationToken);
 
-    /// <summary>The same for all partitions. The snapshot has more than the layout if some were added since.</summary>
+    /// <summary>Takes a snapshot for a listing of all partitions, including any that were added after the layout.</summary>
     public static ValueTask<KeptMoment> OfAllAsync(
         Caller caller, SlotLayout layout, ListOptions options, CancellationToken cancellationToken) =>
         BeginAsync(caller, count => PartitionId.First(count > 0 ? count : layout.Partitions), options, cancellationToken);

@@ -55,7 +55,7 @@ internal static class Listings
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         try
         {
-            // Nothing moves in a snapshot, so any layout will do in which all its partitions are owners.
+            // Nothing moves in a snapshot, so it only needs a layout in which each of its partitions is an owner.
             var all = new PartitionProgress<PartitionPages>(options.Snapshot ? new SlotLayout(moment.Partitions.Count) : layout);
             long left = options.Limit ?? long.MaxValue;
             ListItem? last = null;

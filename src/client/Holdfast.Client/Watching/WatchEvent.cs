@@ -108,7 +108,7 @@ public sealed record WatchEvent
 
     /// <summary>
     /// Where to go on after this event, at any node and over HTTP as well; null where the last one told stays the one to go on from: in
-    /// clusters of more than 64 partitions, unless the event is a progress, and of gaps that are reported for all partitions at once.
+    /// clusters of more than 64 partitions, unless the event is a progress, and of gaps that are reported for all partitions together.
     /// </summary>
     public string? Token => _token?.Value;
 }

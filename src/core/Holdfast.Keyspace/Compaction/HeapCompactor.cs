@@ -50,7 +50,7 @@ internal sealed unsafe class HeapCompactor(SlabHeap heap, IPieceWalk walk, long 
 
     public SlabHeap Heap => heap;
 
-    /// <summary>How many passes it has begun.</summary>
+    /// <summary>The number of passes started.</summary>
     public long Passes { get; private set; }
 
     /// <summary>Continues a pass, or begins one if that is worthwhile. Returns whether the pass has more to do.</summary>
@@ -138,7 +138,7 @@ internal sealed unsafe class HeapCompactor(SlabHeap heap, IPieceWalk walk, long 
         }
         else
         {
-            // What is shared may stay so for good, so each failure doubles the wait.
+            // Shared blocks may stay shared permanently, so each failure doubles the wait.
             _stuckBytes = _hasRetired ? _stuckBytes : heap.UnusedBytes;
             _retrySteps = _stuckBytes > minBytes ? Math.Clamp(2 * _retrySteps, FirstRetrySteps, MaxRetrySteps) : 0;
             (_stepsToRetry, _choice) = (_retrySteps, null);

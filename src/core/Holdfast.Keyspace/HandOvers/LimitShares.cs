@@ -8,9 +8,9 @@ public static class LimitShares
     /// <summary>Part of what the log means: never changes.</summary>
     private const int SlotsPerShare = 1_024;
 
-    /// <summary>How many times a partition with so many slots gets a limit: once per 1,024 slots, and at least once.</summary>
+    /// <summary>The factor for a partition's limits: one per 1,024 slots, and at least one.</summary>
     public static int OfSlots(int slots) => Math.Max(1, slots / SlotsPerShare);
 
-    /// <summary>The same for each of so many partitions with even ranges.</summary>
+    /// <summary>The factor for each partition of a cluster with even ranges.</summary>
     public static int Of(int partitions) => OfSlots(Slot.Count / partitions);
 }

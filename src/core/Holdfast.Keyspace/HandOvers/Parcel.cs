@@ -5,7 +5,7 @@ using Holdfast.Primitives;
 namespace Holdfast.Keyspace;
 
 /// <summary>
-/// What the source of a hand-over sends to its target (docs/adr/0085), read in place. Little-endian:
+/// The data that the source of a hand-over sends to its target (docs/adr/0085), read in place. Little-endian:
 /// <code>
 /// format u8 (1), feature level u32, group time u64, revision of the source's marker u64, changes of its session table u64,
 /// value limit u32, given slots u16, layout u32+bytes, index catalog u32+bytes, records, footer

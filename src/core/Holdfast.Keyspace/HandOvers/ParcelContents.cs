@@ -8,7 +8,7 @@ namespace Holdfast.Keyspace;
 /// </summary>
 internal sealed class ParcelContents
 {
-    /// <summary>So much of a slot is measured even if less may be given, so that the estimate of its size is of use.</summary>
+    /// <summary>At least this much of a slot is measured, so that its size estimate is useful even under a low limit.</summary>
     private const long MinMeasuredBytes = 1 << 20;
 
     private readonly RecordTable _keys;

@@ -3,7 +3,7 @@ using Holdfast.Primitives;
 namespace Holdfast.Keyspace;
 
 /// <summary>
-/// What a partition's last hand-over has left (docs/adr/0085). It is a record of the session table, so snapshots and checksums cover it:
+/// A partition's slots after its last hand-over (docs/adr/0085). It is in the session table, so snapshots and checksums cover it:
 /// <code> version u32, highest shares u8, given slots u16, given bytes u64, taken at u64, for each range: first u16, last u16</code>
 /// </summary>
 /// <param name="Version">The id of that move.</param>

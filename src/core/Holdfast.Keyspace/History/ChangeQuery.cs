@@ -13,7 +13,7 @@ public readonly ref struct ChangeQuery
     /// <summary>The revision after which to begin.</summary>
     public Revision After { get; init; }
 
-    /// <summary>What keys begin with; a flush and the marker of a hand-over are always given.</summary>
+    /// <summary>The prefix of the keys. Flushes and the markers of hand-overs are always returned.</summary>
     public ReadOnlySpan<byte> Prefix { get; init; }
 
     /// <summary>Whether entries of the kind <see cref="Api.ChangeKind.Events"/> are included.</summary>

@@ -65,7 +65,7 @@ internal sealed unsafe partial class OrderedTree<TOrder>(SlabHeap heap)
         return at;
     }
 
-    /// <summary>As <see cref="LinkOf"/>, for a record that may be missing. Its link then points at nothing.</summary>
+    /// <summary>Like <see cref="LinkOf"/>, but returns an empty link if the record is missing.</summary>
     public TreeCursor FindLink(Record record) =>
         _postponed is null && Seek(TOrder.KeyOf(record), exclusive: false) is var at && at.Current.Equals(record) ? at : default;
 

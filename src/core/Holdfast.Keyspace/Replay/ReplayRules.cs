@@ -85,7 +85,7 @@ internal readonly record struct ReplayRules(uint Level, int Shares = 1)
     /// <summary>Reads and claims of streams are cut short only by a byte limit that the call carries.</summary>
     public bool HasWholeStreamReads => Level >= FeatureLevels.WholeStreamReads;
 
-    /// <summary>A decision that fails in its home partition stores its answer too, which says where the failed operation is.</summary>
+    /// <summary>A decision that fails in its home partition stores its answer too, which locates the failed operation.</summary>
     public bool KeepsAnswersOfFailures => Level >= FeatureLevels.Resizing;
 
     /// <summary>Hashes of up to 512 fields keep their insertion order.</summary>

@@ -58,7 +58,7 @@ public enum ApplyStatus : byte
     /// </summary>
     LimitExceeded = 15,
 
-    /// <summary>A step of a hand-over can't be applied yet: <see cref="ApplyResult.Payload"/> says why.</summary>
+    /// <summary>A step of a hand-over can't be applied yet: <see cref="ApplyResult.Payload"/> has the reason.</summary>
     Busy = 16,
 }
 

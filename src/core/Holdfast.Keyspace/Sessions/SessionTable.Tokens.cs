@@ -20,7 +20,7 @@ internal sealed partial class SessionTable
         return new TokenCall { Key = key, Stored = stored, IsKept = !stored.IsNone && !stored.IsPast(timeMs) };
     }
 
-    /// <summary>Keeps the result of a command that was carried out. Its slot lets a hand-over find it.</summary>
+    /// <summary>Stores the result of an applied command. Its slot lets a hand-over find it.</summary>
     public void Keep(
         in TokenCall call, Slot slot, ulong fingerprint, ulong timeMs, in ApplyResult result, ReadOnlySpan<byte> batchResults)
     {

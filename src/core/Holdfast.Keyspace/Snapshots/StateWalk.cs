@@ -82,7 +82,7 @@ internal sealed class StateWalk
 
     /// <summary>Whether a record still has to be written.</summary>
     public bool Needs(KeyPlace place, Record record) =>
-        !IsDetached && IsOfBeginning(record) && (record.Equals(_current) || (!_allVisited && place.Order >= _frontier));
+        !IsDetached && ExistedAtStart(record) && (record.Equals(_current) || (!_allVisited && place.Order >= _frontier));
 
     /// <summary>Called before a record changes or goes: takes it over if it still has to be written. Then its owner leaves it alone.</summary>
     public bool TryTake(KeyPlace place, Record record)
@@ -150,7 +150,7 @@ internal sealed class StateWalk
         // Records of one order can't be told apart by the frontier, so all but the first are visited by copying them.
         while (_run.TryNextAt(placed.Order, out PlacedRecord other))
         {
-            if (IsOfBeginning(other.Record))
+            if (ExistedAtStart(other.Record))
             {
                 _pending.Enqueue(State.Records.Clone(other.Record));
             }
@@ -158,7 +158,7 @@ internal sealed class StateWalk
 
         _allVisited = placed.Order == ulong.MaxValue;
         _frontier = placed.Order + 1;
-        if (!IsOfBeginning(placed.Record))
+        if (!ExistedAtStart(placed.Record))
         {
             return CostOfSkipping;
         }
@@ -167,5 +167,5 @@ internal sealed class StateWalk
         return 0;
     }
 
-    private bool IsOfBeginning(Record record) => record.Revision <= Beginning.Revision && _arrived?.Contains(record.Slot) != true;
+    private bool ExistedAtStart(Record record) => record.Revision <= Beginning.Revision && _arrived?.Contains(record.Slot) != true;
 }

@@ -62,7 +62,7 @@ internal sealed class RecordStore
         set => (field, History.Causes.IsOn) = (value, History.Causes.IsOn || new ReplayRules(value).RecordsCauses);
     }
 
-    /// <summary>What the last hand-over has left; null before the first.</summary>
+    /// <summary>The slots after the last hand-over; null before the first.</summary>
     public SlotOwnership? Ownership { get; set; }
 
     /// <inheritdoc cref="KeyspaceState.LimitShares"/>
@@ -243,7 +243,7 @@ internal sealed class RecordStore
         Dismiss(record, held, showOld);
     }
 
-    /// <summary>As <see cref="Drop"/>, but a large collection's memory counts as free at once, so that no key is evicted for it.</summary>
+    /// <summary>Like <see cref="Drop"/>, but a large collection's memory counts as free immediately, to avoid evictions.</summary>
     public void DropAndFree(KeyPlace place, Record record, ref long budget)
     {
         (long expected, bool isTree) = (Table.Heap.UsedBytes - record.LogicalBytes, record.IsTree);

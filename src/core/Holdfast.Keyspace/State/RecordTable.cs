@@ -80,7 +80,7 @@ internal sealed class RecordTable
     /// <summary>Whether the scrub still reads a large collection as it was earlier.</summary>
     public bool IsScrubbingTrees => _scrubbedTrees.Count > 0;
 
-    /// <summary>About what evicted or given collections take while a snapshot or a cut has them, or they wait to be freed.</summary>
+    /// <summary>Estimates the memory of evicted or given collections that a snapshot or cut holds, or that are not freed yet.</summary>
     public long EvictedBytes { get; set; }
 
     /// <summary>The memory of the records and their indexes, without what waits to be freed.</summary>

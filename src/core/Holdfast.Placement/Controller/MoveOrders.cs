@@ -86,7 +86,7 @@ internal sealed class MoveOrders
                 "no-quorum", $"partition {group.Partition} has no quorum (reachable replicas: {answering} of {group.Voters.Count})");
         }
 
-        // Whatever the plan says, only an operator lowers the number of failures that a partition tolerates.
+        // Regardless of the plan, only an operator lowers the number of failures that a partition tolerates.
         if (move.Copies < ReplicaCount.Minimum(move.Replicas.Count, _record.Replicas))
         {
             return MoveState.TooFewNodes("more nodes");

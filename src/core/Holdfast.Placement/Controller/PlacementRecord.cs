@@ -89,7 +89,7 @@ public sealed record PlacementRecord(
     public IReadOnlyList<IReadOnlyList<NodeId>> NodesOfPartitions() =>
         [.. Placement.Select(replicas => replicas.Select(replica => replica.Node).ToArray())];
 
-    /// <summary>The record with a new plan for so many active partitions. Missing ones are added where the plan wants them.</summary>
+    /// <summary>The record with a new plan for this many active partitions. Missing ones are added on their planned nodes.</summary>
     public PlacementRecord Resized(int partitions)
     {
         var dead = Wish.Nodes.Where(node => node.Dead).Select(node => node.Id).ToHashSet();

@@ -6,7 +6,7 @@ public static class ReplicaCount
     /// <summary>The highest count that an operator can set.</summary>
     public const int Max = 99;
 
-    /// <summary>The replicas that so many nodes allow.</summary>
+    /// <summary>The number of replicas that this many nodes allow.</summary>
     public static int Possible(int nodes, int wanted) => Math.Min(nodes, Odd(wanted));
 
     /// <summary>

@@ -96,7 +96,7 @@ public sealed record EngineOptions
     /// <summary>How many keys are compared for each that is evicted.</summary>
     public int EvictionSamples { get; init; } = MemorySettings.DefaultSamples;
 
-    /// <summary>The memory for the cuts of a partition with so many slots. All together get an eighth of the memory for keys.</summary>
+    /// <summary>The memory for the cuts of a partition with this many slots. In total, they get an eighth of the memory for keys.</summary>
     public long MaxCutBytesOf(int slots) => Math.Min(
         (256L << 20) * LimitShares.OfSlots(slots),
         MaxMemoryBytes == 0 ? long.MaxValue : (long)((Int128)MaxMemoryBytes / 8 * slots / Slot.Count));
@@ -315,7 +315,7 @@ public sealed record EngineOptions
     internal long MaxHistoryBytesOf(int shares) =>
         MaxHistoryBytesOfAll is null ? MaxHistoryBytes : long.CreateSaturating((Int128)MaxHistoryBytes * shares);
 
-    /// <summary>The history that a partition with so many slots can keep, whatever the others need.</summary>
+    /// <summary>The guaranteed history of a partition with this many slots.</summary>
     internal long HistoryShareOf(int slots) => MaxHistoryBytesOfAll is { } all
         ? Math.Min(MaxHistoryBytesOf(LimitShares.OfSlots(slots)), Math.Max(MinHistoryBytes, (long)((Int128)all * slots / Slot.Count)))
         : MaxHistoryBytes;
@@ -336,7 +336,7 @@ public sealed record EngineOptions
         MaxReplyBytes = MaxReplyBytes,
         ReadResultLimit = ResultLimit,
         MaxBatchWorkBytes = MaxBatchWorkBytes,
-        MaxHistoryBytes = HistoryShareOf(ClusterMaps.MostSlotsIn(map)),
+        MaxHistoryBytes = HistoryShareOf(ClusterMaps.MaxSlotsPerPartition(map)),
         HistoryMs = HistoryMs,
     };
 

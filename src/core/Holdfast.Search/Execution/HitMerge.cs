@@ -11,7 +11,7 @@ public sealed class HitMerge
     private readonly (int Start, int End) _wanted;
     private readonly Part[] _parts;
 
-    /// <summary>Starts a merge for partitions with so many slots each.</summary>
+    /// <summary>Starts a merge, given the number of slots of each partition.</summary>
     public HitMerge(SearchQuery search, int[] slotCounts)
     {
         Shape = search.Shape;

@@ -23,7 +23,7 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
 
     /// <summary>
     /// Changes up to this size overwrite their key in one batch. Staging keys would leave the cluster's indexes half empty, which costs
-    /// small keys a tenth more memory for good. A larger key that overwrites nothing is staged at once, to bound the temporary file.
+    /// small keys a tenth more memory permanently. A larger key that overwrites nothing is staged early, to bound the temporary file.
     /// </summary>
     private const int MaxSmallKeyBytes = 32 << 10;
 

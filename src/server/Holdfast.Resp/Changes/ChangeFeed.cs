@@ -134,7 +134,7 @@ internal sealed class ChangeFeed(IRequestGate gate, IRespClock clock, Incidents 
 
         WarnIfLate(progress, nowMs);
 
-        // A poll that fails may do so at once, so the next one follows a check, which waits for a leader.
+        // A poll may fail immediately, so the next one follows a check, which waits for a leader.
         Continue(progress, mayPoll: kind == TailRequest.End || succeeded, nowMs);
     }
 
@@ -287,7 +287,7 @@ internal sealed class ChangeFeed(IRequestGate gate, IRespClock clock, Incidents 
 
         public bool IsChecking { get; set; }
 
-        /// <summary>Whether it has refused the node's layout. A check would succeed at once, so the retry follows a pause.</summary>
+        /// <summary>Whether it has refused the node's layout. A check would succeed immediately, so the retry follows a pause.</summary>
         public bool HasMoved { get; private set; }
 
         public long CheckedMs { get; set; } = beganMs;

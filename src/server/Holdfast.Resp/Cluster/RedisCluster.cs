@@ -45,7 +45,7 @@ internal sealed record RedisShard(RedisNode? Master, IReadOnlyList<RedisNode> Re
 }
 
 /// <summary>
-/// The cluster in the terms of Redis Cluster: slots and leaders as they are now, the rest as last heard. A leader without a
+/// The cluster in the terms of Redis Cluster: slots and leaders as they are now, the rest as last reported. A leader without a
 /// cluster port can't be named to clients: this node stands for it, and forwards. Immutable.
 /// </summary>
 internal sealed class RedisCluster

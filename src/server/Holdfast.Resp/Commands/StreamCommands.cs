@@ -32,7 +32,7 @@ internal static class StreamCommands
     /// <summary>Whether an XREAD can be one request: it doesn't block, and doesn't read each stream separately.</summary>
     public static bool IsPlainRead(RespSession session, in RespCommand command) => IsPlain(session, command, hasGroup: false);
 
-    /// <summary>The same for XREADGROUP.</summary>
+    /// <summary>Whether an XREADGROUP can be one request, by the same rule.</summary>
     public static bool IsPlainGroupRead(RespSession session, in RespCommand command) => IsPlain(session, command, hasGroup: true);
 
     private static bool IsPlain(RespSession session, in RespCommand command, bool hasGroup)

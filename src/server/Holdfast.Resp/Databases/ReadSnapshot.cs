@@ -14,7 +14,7 @@ internal readonly record struct ReadSnapshot(TransactionId Id, int Partitions)
     public static ReadSnapshot Of(in Reply reply, SlotLayout layout) =>
         new(TransactionId.Read(reply.Payload), reply.Number > 0 ? (int)reply.Number : layout.Partitions);
 
-    /// <summary>The version for a read from a snapshot. Its value doesn't matter: it says that the reader knows of moves.</summary>
+    /// <summary>The version for a read from a snapshot. Its value doesn't matter: it only shows that the reader handles moves.</summary>
     public static uint? SlotVersionFor(RespSession session) => session.Layout.HasChanged ? 0 : null;
 
     /// <summary>The partitions to read. Slots may have had other owners at its moment, so this includes idle ones.</summary>

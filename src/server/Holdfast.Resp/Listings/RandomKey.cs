@@ -49,7 +49,7 @@ internal sealed class RandomKey(ListingQuery query, SlotLayout layout) : Databas
             return;
         }
 
-        long[] keys = KeysLately(session.Server.Cluster.Current.Partitions);
+        long[] keys = RecentKeyCounts(session.Server.Cluster.Current.Partitions);
         long drawn = Random.Shared.NextInt64(keys.Sum());
         for (drawn -= keys[0]; drawn >= 0; drawn -= keys[_index])
         {
@@ -133,6 +133,6 @@ internal sealed class RandomKey(ListingQuery query, SlotLayout layout) : Databas
     });
 
     // One more each, since a partition may have got its first key just now.
-    private long[] KeysLately(IReadOnlyList<PartitionView> views) =>
+    private long[] RecentKeyCounts(IReadOnlyList<PartitionView> views) =>
         [.. _partitions.Select(partition => (views.ElementAtOrDefault((int)partition.Value)?.Keys ?? 0) + 1)];
 }

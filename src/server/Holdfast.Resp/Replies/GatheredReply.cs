@@ -13,7 +13,7 @@ namespace Holdfast.Resp.Replies;
 /// </summary>
 internal abstract class GatheredReply
 {
-    /// <summary>How long to wait after <see cref="FaultCode.Moved"/> for this node to hear of the move.</summary>
+    /// <summary>How long to wait after <see cref="FaultCode.Moved"/> for this node to learn of the move.</summary>
     protected const int MovedRetryMs = 20;
 
     private byte[]? _error;

@@ -45,7 +45,7 @@ internal abstract class PartitionedReply(SlotLayout layout) : GatheredReply
 
         if (session.Layout == Layout && reply.Id != RequestId.Of(Number, RequestId.TimerPart))
         {
-            // This node has not heard of the move yet.
+            // This node has not learned of the move yet.
             (_awaitsTimer, Outstanding) = (true, 1);
             ReplyLater(session, RequestId.TimerPart, MovedRetryMs);
             return;
@@ -75,7 +75,7 @@ internal abstract class PartitionedReply(SlotLayout layout) : GatheredReply
         session.Send(request);
     }
 
-    // As long as the layout changes, a resize makes progress. Otherwise the command times out, or fails at once if it has no timers.
+    // As long as the layout changes, a resize makes progress. Otherwise the command times out, or just fails if it has no timers.
     private bool MayRepeat(RespSession session)
     {
         uint timeoutMs = session.Options.RequestTimeoutMs is > 0 and var own ? own : Limits.DefaultTimeoutMs;

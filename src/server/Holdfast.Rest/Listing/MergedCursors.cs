@@ -85,7 +85,7 @@ internal sealed class MergedCursors : IDisposable
             }
         }
 
-        Fault? fault = await AskAsync([.. used], cursor => cursor.AskPageFromAsync(rest.Start, cancellation), cancellation);
+        Fault? fault = await RequestAsync([.. used], cursor => cursor.AskPageFromAsync(rest.Start, cancellation), cancellation);
         return await RecoverAsync(fault, cancellation);
     }
 
@@ -116,7 +116,7 @@ internal sealed class MergedCursors : IDisposable
         _cursors = _rest.IsEmpty
             ? []
             : [.. partitions.Select(id => new ListingCursor(id, layout.VersionOf(id), query, pageItems, _calls.Rent(_call)))];
-        return AskAsync(_cursors, cursor => cursor.AskFirstPageAsync(cancellation), cancellation);
+        return RequestAsync(_cursors, cursor => cursor.AskFirstPageAsync(cancellation), cancellation);
     }
 
     private async ValueTask<Problem?> ContinueAsync(ListingCursor cursor, CancellationToken cancellation) =>
@@ -138,7 +138,8 @@ internal sealed class MergedCursors : IDisposable
         return null;
     }
 
-    private async ValueTask<Fault?> AskAsync(ListingCursor[] cursors, Converter<ListingCursor, ValueTask> ask, CancellationToken cancellation)
+    private async ValueTask<Fault?> RequestAsync(
+        ListingCursor[] cursors, Converter<ListingCursor, ValueTask> ask, CancellationToken cancellation)
     {
         ValueTask[] asked = Array.ConvertAll(cursors, ask);
         for (int i = 0; i < asked.Length; i++)

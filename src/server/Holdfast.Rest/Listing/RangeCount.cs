@@ -99,7 +99,7 @@ internal sealed class RangeCount
         return request;
     }
 
-    /// <summary>How far a partition is, and what it has counted.</summary>
+    /// <summary>The position and the counts of one partition.</summary>
     private sealed class Part(PartitionId id)
     {
         public PartitionId Id => id;

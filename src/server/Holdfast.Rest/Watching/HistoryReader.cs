@@ -20,7 +20,7 @@ internal sealed class HistoryReader(GateCallPool calls, WatchHubOptions options)
 
     /// <summary>
     /// Writes a watcher's changes up to <paramref name="ends"/>, or further. Returns false if some partition is not there yet: it waits at
-    /// a marker, or its replica lags or doesn't reply. The other partitions were read, and the caller can repeat the call at once.
+    /// a marker, or its replica lags or doesn't reply. The other partitions were read, and the caller can repeat the call immediately.
     /// </summary>
     /// <exception cref="OperationCanceledException">Cancelled, or the client takes nothing.</exception>
     public async Task<bool> TryReadAsync(WatchOutput output, WatchQueue watched, Revision[] ends, CancellationToken cancellation)

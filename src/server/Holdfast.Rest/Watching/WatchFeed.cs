@@ -12,7 +12,7 @@ internal sealed class WatchFeed(WatchOrigin origin, HistoryCursor cursor, WatchH
     private readonly PrefixIndex _index = new();
     private readonly List<WatchQueue> _found = [];
 
-    /// <summary>Up to where all changes were added to the queues.</summary>
+    /// <summary>The position up to which all changes were added to the queues.</summary>
     public HistoryCursor Cursor => cursor;
 
     /// <summary>Adds what comes from now on to a queue, too.</summary>

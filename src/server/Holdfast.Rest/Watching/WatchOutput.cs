@@ -21,7 +21,7 @@ internal sealed class WatchOutput(
     private int _changesSinceProgress;
     private long _lastProgress;
 
-    /// <summary>Up to where the client has got everything.</summary>
+    /// <summary>The position up to which the client has received all changes.</summary>
     public HistoryCursor Cursor => cursor;
 
     /// <summary>Whether the client has not taken yet what it was sent.</summary>

@@ -49,7 +49,7 @@ internal sealed class ClusterUpdateCommand : ClientCommand
     /// <summary>The options that move data, in one operation with a preview and progress.</summary>
     private static readonly Option[] Layout = [ClusterResize.Partitions, Replicas];
 
-    /// <summary>The options that take effect at once.</summary>
+    /// <summary>The options that take effect immediately.</summary>
     private static readonly Option[] Immediate = [ClusterName, Label, Leaders, PipelineOrder, MaxValueBytes];
 
     public ClusterUpdateCommand(CliHost host)

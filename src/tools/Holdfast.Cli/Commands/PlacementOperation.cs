@@ -68,7 +68,7 @@ internal static class PlacementOperation
         return operation;
     }
 
-    /// <summary>What a number of replicas protects against.</summary>
+    /// <summary>Describes the failures that a number of replicas tolerates.</summary>
     public static string DescribeReplicas(int replicas) => replicas switch
     {
         1 => "each partition will have 1 replica: keys are unavailable while their node is down, "

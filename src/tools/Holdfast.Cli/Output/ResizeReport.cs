@@ -10,7 +10,7 @@ internal static class ResizeReport
 {
     private const string SlotLimit = "up to a sixteenth of the smallest node's --max-buffer-memory";
 
-    /// <summary>What a resize will do, and what that means for applications.</summary>
+    /// <summary>Describes the plan of a resize, and its effects on applications.</summary>
     public static IEnumerable<string> DescribePlan(ResizeView resize)
     {
         if (resize.SlotsLeft == 0)

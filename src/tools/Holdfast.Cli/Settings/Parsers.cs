@@ -12,7 +12,7 @@ namespace Holdfast.Cli.Settings;
 /// <summary>How the texts of settings and flags are read.</summary>
 internal static partial class Parsers
 {
-    /// <summary>What <see cref="Partitions"/> accepts.</summary>
+    /// <summary>Describes the values that <see cref="Partitions"/> accepts.</summary>
     public const string ExpectedPartitions = "a number from 1 to 1024, or auto";
 
     /// <summary>A whole number within bounds.</summary>

@@ -148,7 +148,7 @@ public class PlacementPlannerTests
     [InlineData(2, 1, 3, 1)]
     [InlineData(9, 4, 3, 3)]
     public void The_copies_of_a_partition_grow_with_the_nodes_and_tolerate_fewer_failures_only_on_request(
-        int staying, int wished, int had, int copies) => Assert.Equal(copies, ReplicaCount.Planned(staying, wished, had));
+        int staying, int wanted, int had, int copies) => Assert.Equal(copies, ReplicaCount.Planned(staying, wanted, had));
 
     [Fact]
     public void A_small_zone_takes_one_replica_of_each_partition_and_a_heavy_node_no_partition_twice()

@@ -55,7 +55,7 @@ public sealed class AutoPartitionsTests
     }
 
     [Fact]
-    public void A_number_pins_the_partitions_and_auto_splits_at_once()
+    public void A_number_pins_the_partitions_and_auto_splits_immediately()
     {
         using ResizeScene scene = GrowBeyondReplicas();
         Assert.Equal(OperationState.Done, scene.Begin(1).State);

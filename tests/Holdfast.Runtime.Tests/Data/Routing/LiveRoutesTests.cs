@@ -36,7 +36,7 @@ public sealed class LiveRoutesTests : IDisposable
     }
 
     [Fact]
-    public void A_node_has_led_lately_the_partition_to_which_its_slots_have_moved()
+    public void A_node_counts_as_a_recent_leader_of_the_partition_that_took_its_slots()
     {
         using var scene = ResizeScene.Formed(nodes: 3, partitions: 2);
         TestCluster cluster = scene.Cluster;

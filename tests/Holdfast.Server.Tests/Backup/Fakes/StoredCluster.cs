@@ -38,7 +38,7 @@ internal sealed class StoredCluster : IBackupCluster, IDisposable
 
     public PartitionBy PartitionBy { get; }
 
-    /// <summary>Whether slots have yet to move. They do so as time passes, which each request makes it do.</summary>
+    /// <summary>Whether slots have yet to move. They move as time passes, and each request advances the time.</summary>
     public bool IsResizing => _wanted is { } wanted && !Layout.Runs.SequenceEqual(wanted.Runs);
 
     /// <summary>Changes what the node knows of its cluster.</summary>

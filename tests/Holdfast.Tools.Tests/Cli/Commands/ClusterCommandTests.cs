@@ -91,7 +91,7 @@ public sealed class ClusterCommandTests
     [Theory]
     [InlineData(3, "nodes that may fail without an outage: 1\n")]
     [InlineData(5, "nodes that may fail without an outage: 1; the number of replicas rises to 5 as nodes are added\n")]
-    public async Task The_status_says_how_many_nodes_may_fail(int wanted, string line)
+    public async Task The_status_shows_how_many_nodes_may_fail(int wanted, string line)
     {
         _cli.Client.Redundancy = (wanted, 1);
 

@@ -70,8 +70,8 @@ internal static class ClusterMaps
     public static int CountActivePartitions(Manifest manifest) =>
         (int)(NewestOf(manifest)?.Resize?.To ?? manifest.Formation?.Settings.Partitions ?? 0);
 
-    /// <summary>About the slots of the largest partition.</summary>
-    public static int MostSlotsIn(ClusterMap map) => map.Layout.IsEmpty
+    /// <summary>The approximate number of slots of the largest partition.</summary>
+    public static int MaxSlotsPerPartition(ClusterMap map) => map.Layout.IsEmpty
         ? Slot.Count / map.Partitions.Count
         : LayoutOf(map).Runs.GroupBy(static run => run.Owner).Max(static runs => runs.Sum(static run => run.Slots.Count));
 

@@ -22,7 +22,7 @@ internal static class Formations
         return new() { ClusterId = ByteString.CopyFrom(IdOf(members)), Settings = formed, Members = { members } };
     }
 
-    /// <summary>What the members of a formation were started with.</summary>
+    /// <summary>The settings that the members of a formation were started with.</summary>
     public static ClusterSettings SettingsOf(Formation formation)
     {
         ClusterSettings given = formation.Settings.Clone();

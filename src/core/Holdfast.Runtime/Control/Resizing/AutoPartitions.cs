@@ -11,7 +11,7 @@ namespace Holdfast.Runtime.Control.Resizing;
 /// <summary>Applies <see cref="PartitionCount"/> to a cluster's map, and explains the result to operators.</summary>
 internal static class AutoPartitions
 {
-    /// <summary>Whether the cluster splits by itself. Otherwise its number of partitions is pinned.</summary>
+    /// <summary>Whether the cluster splits automatically. Otherwise its number of partitions is pinned.</summary>
     public static bool IsOn(ClusterMap map, Formation formation) =>
         map.HasAutoPartitions ? map.AutoPartitions : formation.Settings.AutoPartitions;
 
@@ -28,7 +28,7 @@ internal static class AutoPartitions
         return PartitionCount.For(nodes, ClusterNodes.WantedReplicas(map, formation), ClusterMaps.PartitionByOf(formation.Settings));
     }
 
-    /// <summary>Announces a planned split, or suggests a merge, which never starts by itself.</summary>
+    /// <summary>Announces a planned split, or suggests a merge, which never starts automatically.</summary>
     public static IReadOnlyList<HintView> FindHints(ClusterMap map, Formation formation, IReadOnlyList<NodeView> nodes, uint level)
     {
         (int current, int suited) = (CurrentCount(map), SuitedCount(map, formation));

@@ -7,7 +7,7 @@ using Holdfast.Runtime.Data.Routing;
 
 namespace Holdfast.Runtime.Control.Resizing;
 
-/// <summary>What the source of a move gave.</summary>
+/// <summary>The slots that the source of a move gave.</summary>
 /// <param name="Slots">How many of the move's first slots.</param>
 /// <param name="Bytes">Their size, or that of the first slot if that was too large. Zero if the move was cancelled.</param>
 internal readonly record struct HandOverResult(int Slots, long Bytes);

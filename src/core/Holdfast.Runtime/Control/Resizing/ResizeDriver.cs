@@ -39,7 +39,7 @@ internal sealed class ResizeDriver(EngineParts parts, ResizeStatus status, IClus
 
     private Formation Formation => parts.Node.Manifest.Formation;
 
-    /// <summary>Takes the next step. Each turn of the engine calls it, so that it reacts to replies, reports and maps at once.</summary>
+    /// <summary>Takes the next step. Each loop iteration calls it, so it reacts to replies, reports and maps without delay.</summary>
     public void Advance()
     {
         _plan = parts.Groups.System is { IsLeader: true, IsCurrent: true } system && parts.Node.Map?.Resize is not null

@@ -8,7 +8,7 @@ namespace Holdfast.Runtime.Control.Resizing;
 /// <summary>Consecutive slots that have to move from one partition to another.</summary>
 internal readonly record struct SlotTransfer(SlotRange Slots, PartitionId Source, PartitionId Target);
 
-/// <summary>What is left of the resize in a map: the difference between its layout and even ranges, without the heavy slots.</summary>
+/// <summary>The remaining moves of a resize: the difference between its layout and even ranges, without the heavy slots.</summary>
 internal sealed class ResizePlan
 {
     /// <summary>The default size above which a slot stays where it is.</summary>

@@ -38,7 +38,7 @@ internal static class ResizeRequests
 
         if (!(view.FeatureLevel?.Active >= FeatureLevels.Resizing))
         {
-            // A proxy of an older version stops by itself at that level.
+            // A proxy of an older version stops automatically at that level.
             return WishResult.Refused(
                 FaultCode.BadRequest, $"a resize needs feature level {FeatureLevels.Resizing}; upgrade all nodes and proxies first");
         }

@@ -7,7 +7,7 @@ using Holdfast.Wire.Control;
 
 namespace Holdfast.Runtime.Control.Resizing;
 
-/// <summary>Finds what keeps the next slots from moving. The driver acts on it, and every node and proxy shows it.</summary>
+/// <summary>Finds the reason why the next slots can't move. The driver acts on it, and every node and proxy shows it.</summary>
 /// <param name="findReport">Finds the last report of a partition's leader.</param>
 internal sealed class ResizeStatus(Func<PartitionId, GroupReport?> findReport)
 {

@@ -37,7 +37,7 @@ internal sealed class ClusterDescriber(
     /// <summary>The number of partitions, how many there were before it last rose, and when that was seen.</summary>
     private (int Count, int Before, long Micros) _growth;
 
-    /// <summary>Finds what a resize waits for.</summary>
+    /// <summary>Finds the reason why a resize is waiting.</summary>
     public ResizeStatus Resize => field ??= new ResizeStatus(FindReport);
 
     /// <summary>Describes it.</summary>
@@ -129,7 +129,7 @@ internal sealed class ClusterDescriber(
         return false;
     }
 
-    /// <summary>What the leader of a partition last said of its group; null where none is known, or its node is down.</summary>
+    /// <summary>The last report of a partition's leader; null if no leader is known, or its node is down.</summary>
     /// <remarks>Group 0, or the reply that admits a node, may name a partition before the routing table has it.</remarks>
     public GroupReport? FindReport(PartitionId partition) => !(partition.Value < table.Layout?.Partitions) ? null
         : table.ReportOfLed(partition)

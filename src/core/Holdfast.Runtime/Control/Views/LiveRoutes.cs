@@ -16,7 +16,7 @@ internal sealed class LiveRoutes(NodeId self, RoutingTable table, Func<long> now
     /// <inheritdoc/>
     public NodeId Self => self;
 
-    private SlotLayout Layout => table.Layout ?? throw Invariant.Unreachable("routes are asked for once the partitions are known");
+    private SlotLayout Layout => table.Layout ?? throw Invariant.Unreachable("routes are used after the partitions are known");
 
     /// <inheritdoc/>
     public int SlotOf(ReadOnlySpan<byte> key) => SlotHash.Of(key, table.PartitionBy).Value;

@@ -24,7 +24,7 @@ internal sealed class Readiness(
     private long? _joinedMicros;
     private bool _hasCaughtUpOnce;
 
-    /// <summary>A partition that a resize has just added starts on all nodes at once. It has nothing to serve or to lose yet.</summary>
+    /// <summary>A partition that a resize has just added starts on all nodes together. It has nothing to serve or to lose yet.</summary>
     private IEnumerable<ReplicaFacts> Needed => totals.Replicas.Where(replica => !IsUnused(replica.Partition));
 
     /// <summary>Completes the sentence "waiting for …"; null if the node is ready.</summary>

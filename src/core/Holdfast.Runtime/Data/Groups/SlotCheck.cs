@@ -14,7 +14,7 @@ internal static class SlotCheck
         request.Operation.HasKey() && !machine.Slots.Contains(slot) && NeedsOwnKey(request) ? request.Binding == Binding.Partition
         : !machine.MayHaveOtherSlots || ServesAll(machine, request);
 
-    /// <summary>The key of a bound batch only says which slot its idempotency key belongs to. Its operations have their own.</summary>
+    /// <summary>The key of a bound batch only names the slot of its idempotency key. Its operations have their own.</summary>
     private static bool NeedsOwnKey(in Request request) =>
         request is not { Operation: Operation.Batch, Binding: not Binding.None, Token.IsEmpty: true };
 

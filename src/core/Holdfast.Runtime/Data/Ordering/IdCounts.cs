@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 
 namespace Holdfast.Runtime.Data.Ordering;
 
-/// <summary>The ids of requests in flight. Requests whose reply nobody reads can share an id.</summary>
+/// <summary>The ids of requests in flight. Requests whose replies are ignored can share an id.</summary>
 internal sealed class IdCounts
 {
     private readonly Dictionary<ulong, int> _counts = [];

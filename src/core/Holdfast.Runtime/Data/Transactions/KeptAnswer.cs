@@ -6,7 +6,7 @@ using Holdfast.Primitives;
 namespace Holdfast.Runtime.Data.Transactions;
 
 /// <summary>
-/// What a decision stores for retries, next to the home partition's own results. Slots may move before a retry, which is then split
+/// The answer that a decision stores for retries, next to the home's own results. Slots may move before a retry, which is then split
 /// differently or not at all. So from level 19 on, an answer is complete without the split. A client can reuse a token or a session number
 /// for another request, so the bytes that are read as an answer can be any stored result, such as an old value.
 /// </summary>

@@ -17,7 +17,7 @@ internal sealed class KeyspaceShape(Manifest manifest, EngineOptions options)
 
     /// <summary>How much of their histories they keep, in bytes.</summary>
     public long HistoryBytes { get; init; } = manifest.Map is not null && UnwatchedMark.IsIn(manifest)
-        ? WatchInterest.UnwatchedBytes * LimitShares.OfSlots(ClusterMaps.MostSlotsIn(manifest.Map))
+        ? WatchInterest.UnwatchedBytes * LimitShares.OfSlots(ClusterMaps.MaxSlotsPerPartition(manifest.Map))
         : long.MaxValue;
 
     /// <summary>The node's limit for keys; zero if it has none.</summary>

@@ -64,7 +64,7 @@ internal sealed record CopyPosition(string Token)
         After = Left.Count > 0 && Left[0] == partition ? [] : After,
     };
 
-    /// <summary>The same for a later layout: a partition is left again if it has gained slots from one that is left.</summary>
+    /// <summary>The position in a later layout. A partition is copied again if it has gained slots from an unfinished one.</summary>
     /// <param name="before">The layout of <see cref="LayoutVersion"/>; null if that is not known, so that all partitions are left.</param>
     /// <param name="now">The later layout.</param>
     public CopyPosition Follow(SlotLayout? before, SlotLayout now)

@@ -42,7 +42,7 @@ export function summary(cluster: Cluster, plan: readonly MoveBody[]): string {
   return `${plural(copies.length, 'replica moves', 'replicas move')} to ${to}: ${bytes(sizeOf(cluster, copies))} to copy.`;
 }
 
-/** What a number of replicas protects against. */
+/** Describes the failures that a number of replicas tolerates. */
 export const redundancy = (replicas: number): string => (replicas === 1
   ? 'Every partition will have a single replica. A key is unavailable while its node is down, and is lost if that node’s disk fails.'
   : `Every partition will have ${replicas} replicas, and stays available while ${Math.floor(replicas / 2) + 1} of its replicas are up.`);
