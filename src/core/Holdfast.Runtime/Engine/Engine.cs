@@ -290,7 +290,7 @@ public sealed partial class Engine : IEngine, IMemoryControl
                 _frames.Receive(batch);
                 break;
             case RepliesLost lost:
-                _requests.Forwarder.Broken(lost.Node);
+                OnConnectionEnded(lost.Node);
                 break;
             case EngineStatus status:
                 _status.Receive(status);
@@ -374,7 +374,7 @@ public sealed partial class Engine : IEngine, IMemoryControl
     {
         if (lane is TransportLane.Entries or TransportLane.Requests && _parts.Peers.Find(handle) is { } peer)
         {
-            _requests.Forwarder.Broken(peer.Id);
+            OnConnectionEnded(peer.Id);
             _outbox?.SendAll(new RepliesLost(peer.Id));
         }
     }
@@ -471,5 +471,14 @@ public sealed partial class Engine : IEngine, IMemoryControl
         }
 
         _controller?.AdvanceResize();
+    }
+
+    private void OnConnectionEnded(NodeId node)
+    {
+        _requests.Forwarder.Broken(node);
+        foreach (PartitionReplica replica in _groups.Partitions)
+        {
+            replica.Cuts.ForgetReaders();
+        }
     }
 }

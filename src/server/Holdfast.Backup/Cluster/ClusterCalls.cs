@@ -150,22 +150,7 @@ internal sealed class ClusterCalls(IBackupCluster cluster, TimeProvider clock)
     }
 
     /// <summary>Nobody reads a moment any more that the partitions keep.</summary>
-    public async Task EndMomentAsync(Moment moment)
-    {
-        if (moment.Kept.IsNone)
-        {
-            return;
-        }
-
-        try
-        {
-            await EndCutAsync(moment.Kept, moment.Layout!, CancellationToken.None);
-        }
-        catch (BackupRefusedException)
-        {
-            // They forget it by themselves after a while.
-        }
-    }
+    public Task EndMomentAsync(Moment moment) => moment.Kept.IsNone ? Task.CompletedTask : ReleaseCutAsync(moment.Kept, moment.Layout!);
 
     /// <summary>A page of a partition's pairs at a kept moment.</summary>
     public Task<byte[]> ListAsync(int partition, ListPlace place, Moment kept, CancellationToken cancellation) =>
@@ -311,6 +296,18 @@ internal sealed class ClusterCalls(IBackupCluster cluster, TimeProvider clock)
     private Task<Position[]> EndCutAsync(TransactionId id, SlotLayout layout, CancellationToken cancellation) => AskAllAsync(
         layout, _ => new Request { Operation = Operation.EndCut, Cut = id }, static answer => Position.Of(ReplyOf(answer)), cancellation);
 
+    private async Task ReleaseCutAsync(TransactionId id, SlotLayout layout)
+    {
+        try
+        {
+            await EndCutAsync(id, layout, CancellationToken.None);
+        }
+        catch (BackupRefusedException)
+        {
+            // They forget it by themselves after a while.
+        }
+    }
+
     /// <summary>
     /// Each partition's revision and number of keys at a moment; null when one got another leader, which doesn't know the moment.
     /// </summary>
@@ -357,6 +354,12 @@ internal sealed class ClusterCalls(IBackupCluster cluster, TimeProvider clock)
             }
 
             await Task.Delay(TimeSpan.FromMilliseconds(Math.Max(fault.RetryAfterMs, Pause.TotalMilliseconds)), clock, cancellation);
+        }
+        catch (Exception failure) when (failure is OperationCanceledException or BackupRefusedException)
+        {
+            // Hand-overs would wait for this reader, as after a change of the node that takes the backups. A shutdown must not wait.
+            _ = ReleaseCutAsync(moment, layout);
+            throw;
         }
     }
 

@@ -3,6 +3,7 @@ using Holdfast.Api;
 using Holdfast.Placement;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Groups;
+using Holdfast.Runtime.Data.Requests;
 using Holdfast.Runtime.Tests.Fakes;
 
 namespace Holdfast.Runtime.Tests.Control.Resizing;
@@ -143,7 +144,9 @@ public sealed class ResizeDriverTests
         scene.Cluster.Until(() => scene.Layout.Version == 1);
         scene.Cluster.Until(() => scene.Layout.Move is not null);
         HeldCuts cuts = scene.ReplicasOf(new PartitionId(0)).Single(replica => replica.IsLeader).Cuts;
+        using IRequestSession reader = scene.Cluster[scene.Cluster.LeaderOf(0)!.Value].Engine.OpenForCluster(new RecordingSink());
         cuts.Begin(new TransactionId(1, 1));
+        cuts.NoteReader(new TransactionId(1, 1), (EngineSession)reader);
         int moved = scene.Layout.SlotsOf(new PartitionId(1)).Count;
 
         scene.Cluster.Until(() => scene.View.Resize!.WaitingFor == "a backup or an export to finish");
@@ -154,6 +157,43 @@ public sealed class ResizeDriverTests
         cuts.End(new TransactionId(1, 1));
         scene.AwaitEnd();
         scene.CheckEven(2);
+    }
+
+    [Theory]
+    [InlineData(false, false)]
+    [InlineData(true, false)]
+    [InlineData(true, true)]
+    public void A_resize_does_not_wait_for_the_cut_of_a_node_that_crashed(bool wasRead, bool restartsAtOnce)
+    {
+        using var scene = ResizeScene.Formed(nodes: 3, partitions: 1);
+        scene.Write(100);
+        uint leader = scene.Cluster.LeaderOf(0)!.Value;
+        uint reader = (leader + 1) % 3;
+        var sink = new BatchSink();
+        scene.Cluster.Submit(reader, Requests.Encode(new Request { Id = 1, Operation = Operation.Cut }), sink);
+        scene.Cluster.Until(() => sink.Reply is not null);
+        HeldCuts cuts = scene.ReplicasOf(new PartitionId(0)).Single(replica => replica.IsLeader).Cuts;
+        if (wasRead)
+        {
+            var count = new Request { Id = 2, Operation = Operation.Count, Cut = TransactionId.Read(sink.Payload) };
+            scene.Cluster.Submit(reader, Requests.Encode(count), new RecordingSink());
+            scene.Cluster.Until(() => cuts.HasReaders);
+        }
+
+        scene.Cluster.Crash(reader);
+        if (restartsAtOnce)
+        {
+            scene.Cluster[leader].Ended(TestCluster.AddressOf(reader));
+        }
+        else
+        {
+            scene.Cluster.Steps(3_000);
+        }
+
+        scene.Cluster.Restart(reader);
+        scene.Resize(2);
+
+        Assert.True(cuts.AreKept);
     }
 
     [Fact]

@@ -125,7 +125,8 @@ public sealed class HandOverStepTests : IDisposable
     [Fact]
     public void While_a_cut_is_read_a_give_is_refused_but_its_move_can_be_cancelled()
     {
-        Assert.Equal(FaultCode.None, _client.Exchange(0, Fakes.Requests.Encode(new Request { Id = 1, Operation = Operation.Cut })).Fault);
+        var cut = TransactionId.Read(Send(0, new Request { Operation = Operation.Cut }).Payload);
+        Assert.Equal(FaultCode.None, Send(0, new Request { Operation = Operation.Count, Cut = cut }).Reply!.Fault);
 
         Assert.Equal(FaultCode.Overloaded, Send(0, Give).Reply!.Fault);
         Assert.True(Send(0, HandOverRequests.Give(Layout, AnyBytes, maxBytes: 0)).Reply is { Fault: FaultCode.None, Number: 0 });

@@ -1,4 +1,5 @@
 using Holdfast.Api;
+using Holdfast.Runtime.Data.Requests;
 
 namespace Holdfast.Runtime.Data.Groups;
 
@@ -18,10 +19,18 @@ internal sealed class HeldCuts(PartitionMachine machine)
     private const int LastPatience = 5;
 
     private readonly Dictionary<TransactionId, int> _patience = [];
+    private readonly Dictionary<TransactionId, (EngineSession Session, long SilentAtMicros)> _readers = [];
     private (int Slots, long Bytes) _limit = (-1, 0);
 
     /// <summary>Whether a client may still read one. Only the leader has them, so they end when leadership moves.</summary>
-    public bool HasReaders => _patience.Count > 0;
+    public bool AreKept => _patience.Count > 0;
+
+    /// <summary>
+    /// Whether one is being read through a node that is still there. Only then do hand-overs wait. A cut survives them while it has memory
+    /// for the keys that leave, so a reader that starts late or returns through another node can continue.
+    /// </summary>
+    public bool HasReaders => _readers.Values.Any(static reader =>
+        !reader.Session.IsForwarder || (!reader.Session.IsClosed && reader.Session.SilentAtMicros == reader.SilentAtMicros));
 
     /// <summary>The most memory that all of them may take, by the slots of the partition.</summary>
     public Func<int, long> MaxBytesOf { get; set; } = static _ => long.MaxValue;
@@ -51,6 +60,18 @@ internal sealed class HeldCuts(PartitionMachine machine)
         }
     }
 
+    /// <summary>Notes the session of a read when it arrives. Its node may be gone by the time of the reply.</summary>
+    public void NoteReader(TransactionId id, EngineSession session)
+    {
+        if (_patience.ContainsKey(id))
+        {
+            _readers[id] = (session, session.SilentAtMicros);
+        }
+    }
+
+    /// <summary>A node may have restarted before it counted as down. The remaining readers return with their next read.</summary>
+    public void ForgetReaders() => _readers.Clear();
+
     /// <summary>Somebody has read some of one.</summary>
     public void Read(TransactionId id, bool isDone)
     {
@@ -64,6 +85,7 @@ internal sealed class HeldCuts(PartitionMachine machine)
     public void End(TransactionId id)
     {
         _patience.Remove(id);
+        _readers.Remove(id);
         machine.State.Cuts.End(id);
     }
 

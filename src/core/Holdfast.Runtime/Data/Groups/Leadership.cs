@@ -34,7 +34,7 @@ internal sealed class Leadership(GroupSet groups, PeerTable peers, RaftClock clo
             }
 
             // A transfer would fail the export or backup that is reading a consistent snapshot.
-            if (!replica.Cuts.HasReaders && FindBetterLeader(replica, map) is { } better && replica.Raft.TransferLeadership(better))
+            if (!replica.Cuts.AreKept && FindBetterLeader(replica, map) is { } better && replica.Raft.TransferLeadership(better))
             {
                 groups.MarkDirty(replica);
                 allowed -= isUsed ? 1 : 0;

@@ -12,6 +12,11 @@ internal sealed class ReadPath(RoutingTable table, LockWaits locks)
     public void Execute(in LeaderRequest read, long nowMicros)
     {
         (EngineSession session, PartitionReplica replica) = (read.Session, read.Replica);
+        if (!read.Request.Cut.IsNone && read.Request.Operation != Operation.EndCut)
+        {
+            replica.Cuts.NoteReader(read.Request.Cut, session);
+        }
+
         if (locks.TryQueueBehindClient(read)
             || (!replica.Locks.IsIdle && !replica.Machine.IgnoresLocks(read.Request) && locks.TryQueueForLocks(read, nowMicros)))
         {
