@@ -232,11 +232,35 @@ internal sealed class ClusterCalls(IBackupCluster cluster, TimeProvider clock)
 
     /// <summary>Sends a request, and returns the encoded reply.</summary>
     /// <exception cref="BackupRefusedException">It failed.</exception>
-    public Task<byte[]> AskAsync(Request request, CancellationToken cancellation) => AskAsync(
-        Encode(request),
-        isTied: request.SlotVersion is not null || request.Binding != Binding.None,
-        isNumbered: !request.Session.IsNone,
-        cancellation);
+    public Task<byte[]> AskAsync(Request request, CancellationToken cancellation) =>
+        AskAsync(Encode(request), isTied: request.SlotVersion is not null || request.Binding != Binding.None, cancellation);
+
+    /// <summary>
+    /// Sends a batch whose check always fails under the number of a refused write (docs/adr/0009). Returns false if it took the number, so
+    /// that no attempt of the write can be applied any more, and true if it found the stored result of one.
+    /// </summary>
+    public async Task<bool> FenceAsync(PartitionId home, SessionNumber number, CancellationToken cancellation)
+    {
+        var batch = new BatchBuilder();
+        var unmet = new Revision(ulong.MaxValue);
+        batch.Add(new Request { Operation = Operation.Check, Key = "0"u8, Flags = RequestFlags.IfRevision, Revision = unmet });
+        Request fence = batch.ToRequest("0"u8, anySlot: true) with { Session = number, Partition = home, Binding = Binding.Home };
+        try
+        {
+            await AskAsync(Encode(fence), isTied: false, cancellation);
+            return true;
+        }
+        catch (BackupRefusedException refused) when (refused.Fault.Code is FaultCode.ConditionFailed or FaultCode.IdempotencyMismatch)
+        {
+            // A fence that runs as a transaction notices that the stored result is not its own.
+            return refused.Fault.Code == FaultCode.IdempotencyMismatch;
+        }
+        catch (BackupRefusedException refused) when (refused.Fault.Code == FaultCode.Moved)
+        {
+            // The caller would take that for permission to repeat the write elsewhere.
+            throw new BackupRefusedException(refused.Fault with { Code = FaultCode.Timeout, Outcome = Outcome.Unknown });
+        }
+    }
 
     /// <summary>Makes a call on a space that is safe to repeat.</summary>
     /// <exception cref="BackupRefusedException">It was refused.</exception>
@@ -328,10 +352,9 @@ internal sealed class ClusterCalls(IBackupCluster cluster, TimeProvider clock)
     }
 
     /// <summary>A request that is tied to a layout would only fail again once its slots have moved.</summary>
-    private async Task<byte[]> AskAsync(ReadOnlyMemory<byte> request, bool isTied, bool isNumbered, CancellationToken cancellation)
+    private async Task<byte[]> AskAsync(ReadOnlyMemory<byte> request, bool isTied, CancellationToken cancellation)
     {
         long began = clock.GetTimestamp();
-        Fault? inDoubt = null;
         while (true)
         {
             byte[] answer = await cluster.AskAsync(request, cancellation);
@@ -339,13 +362,6 @@ internal sealed class ClusterCalls(IBackupCluster cluster, TimeProvider clock)
             if (fault.Code == FaultCode.None)
             {
                 return answer;
-            }
-
-            // An earlier attempt may still be applied if the slot returns, so the caller must not repeat the write under a new number.
-            inDoubt = isNumbered && fault.Outcome == Outcome.Unknown ? fault : inDoubt;
-            if (fault.Code == FaultCode.Moved && inDoubt is { } earlier)
-            {
-                throw new BackupRefusedException(earlier);
             }
 
             if ((isTied && fault.Code == FaultCode.Moved) || !ShouldRetry(fault.Code, clock.GetElapsedTime(began)))

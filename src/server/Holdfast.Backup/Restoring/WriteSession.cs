@@ -32,14 +32,32 @@ internal sealed class WriteSession(ClusterCalls calls, TimeProvider clock)
     public async Task<SpaceReply<T>> CallAsync<T>(SpaceCall<T> call, CancellationToken cancellation) =>
         ClusterCalls.Read(call, await WriteAsync(call.ToRequest(), cancellation));
 
-    private Task<byte[]> SendAsync(ReadOnlyMemory<byte> encoded, PartitionId home, CancellationToken cancellation)
+    private async Task<byte[]> SendAsync(ReadOnlyMemory<byte> encoded, PartitionId home, CancellationToken cancellation)
     {
         // Only one partition knows a session.
         bool isNew = _last.IsNone || Idle > MaxIdle || home != _home;
         ulong sequence = isNew ? 1 : _last.Sequence + 1;
         _last = new SessionNumber(isNew ? (ulong)Random.Shared.NextInt64(1, long.MaxValue) : _last.Session, sequence, sequence);
         (_home, _usedAt) = (home, clock.GetTimestamp());
+        try
+        {
+            return await SendLastAsync(encoded, cancellation);
+        }
+        catch (BackupRefusedException moved) when (moved.Fault.Code == FaultCode.Moved)
+        {
+            // An earlier attempt could still be applied if the slot returns, so the number is closed before the write gets a new one.
+            if (!await calls.FenceAsync(home, _last, cancellation))
+            {
+                throw;
+            }
+
+            return await SendLastAsync(encoded, cancellation);
+        }
+    }
+
+    private Task<byte[]> SendLastAsync(ReadOnlyMemory<byte> encoded, CancellationToken cancellation)
+    {
         _ = Request.TryRead(encoded.Span, out Request request, out _);
-        return calls.AskAsync(request with { Session = _last, Partition = home }, cancellation);
+        return calls.AskAsync(request with { Session = _last, Partition = _home }, cancellation);
     }
 }

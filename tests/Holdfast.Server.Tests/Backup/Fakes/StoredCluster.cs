@@ -74,6 +74,9 @@ internal sealed class StoredCluster : IBackupCluster, IDisposable
     /// <summary>Changes the flushes and deletions by prefix that the partitions report.</summary>
     public Func<BulkDeletion, BulkDeletion> ChangeDeletion { get; set; } = static deletion => deletion;
 
+    /// <summary>The last request that failed with a timeout. A test can deliver it late.</summary>
+    public ReadOnlyMemory<byte> TimedOut { get; private set; }
+
     /// <summary>Whether somebody has read an earlier moment.</summary>
     public bool HasKeptMoments { get; private set; }
 
@@ -98,6 +101,7 @@ internal sealed class StoredCluster : IBackupCluster, IDisposable
         {
             var refusal = new ArrayBufferWriter<byte>();
             Outcome outcome = fault == FaultCode.Timeout ? Outcome.Unknown : Outcome.NotApplied;
+            TimedOut = fault == FaultCode.Timeout ? request : TimedOut;
             new Reply { Id = asked.Id, Fault = fault, Outcome = outcome }.Write(refusal);
             return Task.FromResult(refusal.WrittenSpan.ToArray());
         }

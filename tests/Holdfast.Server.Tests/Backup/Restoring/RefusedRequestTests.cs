@@ -1,3 +1,4 @@
+using System.Text;
 using Holdfast.Api;
 using Holdfast.Backup.Cluster;
 using Holdfast.Backup.Restoring;
@@ -44,18 +45,38 @@ public sealed class RefusedRequestTests : IDisposable
         Assert.StartsWith("the restore is incomplete", refused.Message, StringComparison.Ordinal);
     }
 
-    [Fact]
-    public async Task A_numbered_write_whose_outcome_is_unknown_is_not_repeated_after_its_slot_has_moved()
+    [Theory]
+    [InlineData(false, "a")]
+    [InlineData(false, "b")]
+    [InlineData(true, "a")]
+    [InlineData(true, "b")]
+    public async Task A_write_in_doubt_is_applied_once_though_its_slot_moves_and_returns(bool arrivesBeforeFence, string key)
     {
-        var faults = new Queue<FaultCode>([FaultCode.Timeout, FaultCode.Moved]);
-        _target.Refusal = _ => faults.TryDequeue(out FaultCode fault) ? fault : FaultCode.None;
-        var session = new WriteSession(new ClusterCalls(_target, _clock), _clock);
+        // "b" is in the first partition, and "a" in the second, which becomes idle.
+        using var target = new StoredCluster(2);
+        int requests = 0;
+        Task late = Task.CompletedTask;
+        target.Refusal = _ =>
+        {
+            int request = ++requests;
+            if (request == 3)
+            {
+                late = arrivesBeforeFence ? target.AskAsync(target.TimedOut, default) : late;
+                target.Resize(1);
+            }
 
-        BackupRefusedException refused = await Assert.ThrowsAsync<BackupRefusedException>(
-            () => session.WriteAsync(new Request { Operation = Operation.Put, Key = "key"u8, Value = "value"u8 }, default));
+            return request switch { 1 => FaultCode.Timeout, 2 => FaultCode.Moved, _ => FaultCode.None };
+        };
+        var session = new WriteSession(new ClusterCalls(target, _clock), _clock);
 
-        Assert.Equal((FaultCode.Timeout, Outcome.Unknown), (refused.Fault.Code, refused.Fault.Outcome));
-        Assert.Empty(_target.All());
+        byte[] answer = await session.WriteAsync(
+            new Request { Operation = Operation.Increment, Key = Encoding.UTF8.GetBytes(key), Argument = 1 }, default);
+        await late;
+        target.Resize(2);
+        await target.AskAsync(target.TimedOut, default);
+
+        Assert.Equal(1, ClusterCalls.ReplyOf(answer).Number);
+        Assert.Equal([$"{key}=1"], target.All());
     }
 
     [Fact]
