@@ -84,4 +84,7 @@ public static class FeatureLevels
 
     /// <summary>The first level with even numbers of replicas, and at which the map records changes of the wanted count.</summary>
     public const uint ReplicaChanges = 19;
+
+    /// <summary>The first level at which the changes in a history have their time to the millisecond, and readers can request it.</summary>
+    public const uint ChangeTimes = 19;
 }

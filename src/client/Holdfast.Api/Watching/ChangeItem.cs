@@ -84,7 +84,7 @@ public ref struct ChangeItem
     /// <summary>When the key is to expire; zero when never.</summary>
     public ulong DeadlineMs;
 
-    /// <summary>What was left until then when the reply was made; zero when the key does not expire.</summary>
+    /// <summary>The time left until then at the reply; zero if the key doesn't expire. But see <see cref="AndTimes"/>.</summary>
     public ulong TimeToLiveMs;
 
     /// <summary>The key; empty for a flush.</summary>
@@ -114,6 +114,16 @@ public ref struct ChangeItem
     /// <summary>Whether the value of a request was made by <see cref="AndCauses"/>.</summary>
     public static bool RequestsCauses(ReadOnlySpan<byte> request) =>
         request.Length > StringFilter.End + 1 && request[StringFilter.End + 1] == 1;
+
+    /// <summary>
+    /// Extends the value of a request, as its last option, so that <see cref="TimeToLiveMs"/> holds the cluster's time of each change
+    /// instead, in ms since the Unix epoch. It requires <see cref="FeatureLevels.ChangeTimes"/>.
+    /// </summary>
+    public static byte[] AndTimes(ReadOnlySpan<byte> request) => [.. AndCauses(request)[..^1], 0, 1];
+
+    /// <summary>Whether the value of a request was made by <see cref="AndTimes"/>.</summary>
+    public static bool RequestsTimes(ReadOnlySpan<byte> request) =>
+        request.Length > StringFilter.End + 2 && request[StringFilter.End + 2] == 1;
 
     /// <summary>One of the values above, and which deletes are evictions, too.</summary>
     public static byte[] AndEvictions(ReadOnlySpan<byte> asked) => [asked[0], asked.Length > 1 ? asked[1] : (byte)0, 1];

@@ -23,6 +23,9 @@ public readonly ref struct ChangeView
     /// <summary>After a put: when the key expires, in ms of group time; else 0, as for never.</summary>
     public ulong DeadlineMs => _change.Fields.DeadlineMs;
 
+    /// <summary>The group time at which it was applied.</summary>
+    public ulong TimeMs => _change.Fields.TimeMs;
+
     /// <summary>The cause of the change; zero if that was not recorded.</summary>
     public ChangeCause Cause => _change.Fields.Cause;
 

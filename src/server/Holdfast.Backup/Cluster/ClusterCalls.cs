@@ -169,16 +169,26 @@ internal sealed class ClusterCalls(IBackupCluster cluster, TimeProvider clock)
     /// A page of a partition's changes after a revision, and the revision that it reaches. Waits briefly for a replica that lags.
     /// </summary>
     /// <exception cref="ChangesLostException">The partition no longer has them.</exception>
-    public async Task<(ReadOnlyMemory<byte> Page, ulong Through)> ReadChangesAsync(
-        int partition, ulong after, StringFilter filter, CancellationToken cancellation)
+    public Task<(ReadOnlyMemory<byte> Page, ulong Through)> ReadChangesAsync(
+        int partition, ulong after, StringFilter filter, CancellationToken cancellation) =>
+        ReadChangesAsync(partition, after, ChangeItem.AndFieldExpiry(filter.AddTo(ChangeItem.AskForEdits)), cancellation);
+
+    /// <summary>The same with the times of the changes (<see cref="ChangeItem.AndTimes"/>), and without the values of strings.</summary>
+    /// <exception cref="ChangesLostException">The partition no longer has them.</exception>
+    public Task<(ReadOnlyMemory<byte> Page, ulong Through)> ReadChangeTimesAsync(
+        int partition, ulong after, CancellationToken cancellation) =>
+        ReadChangesAsync(partition, after, ChangeItem.AndTimes(StringFilter.NoValues.AddTo(ChangeItem.AskForEditsInBrief)), cancellation);
+
+    private async Task<(ReadOnlyMemory<byte> Page, ulong Through)> ReadChangesAsync(
+        int partition, ulong after, byte[] options, CancellationToken cancellation)
     {
         // A request that may wait does so whenever its page is empty, even if it has passed revisions without visible changes.
-        (ReadOnlyMemory<byte> Page, ulong Through) read = await ReadChangesAsync(partition, after, filter, waitMs: 0, cancellation);
-        return read.Through > after ? read : await ReadChangesAsync(partition, after, filter, WaitMs, cancellation);
+        (ReadOnlyMemory<byte> Page, ulong Through) read = await ReadChangesAsync(partition, after, options, waitMs: 0, cancellation);
+        return read.Through > after ? read : await ReadChangesAsync(partition, after, options, WaitMs, cancellation);
     }
 
     private async Task<(ReadOnlyMemory<byte> Page, ulong Through)> ReadChangesAsync(
-        int partition, ulong after, StringFilter filter, int waitMs, CancellationToken cancellation)
+        int partition, ulong after, byte[] options, int waitMs, CancellationToken cancellation)
     {
         byte[] answer = await AskAsync(
             Layout,
@@ -189,7 +199,7 @@ internal sealed class ClusterCalls(IBackupCluster cluster, TimeProvider clock)
                 Flags = RequestFlags.Stale,
                 Revision = new Revision(after),
                 Argument = waitMs,
-                Value = ChangeItem.AndFieldExpiry(filter.AddTo(ChangeItem.AskForEdits)),
+                Value = options,
                 Collections = ListPlace.Everything,
             },
             cancellation);
@@ -349,6 +359,12 @@ internal sealed class ClusterCalls(IBackupCluster cluster, TimeProvider clock)
         {
             return null;
         }
+        catch (Exception failure) when (failure is OperationCanceledException or BackupRefusedException)
+        {
+            // Hand-overs would wait for this reader, as after a change of the node that takes the backups. A shutdown must not wait.
+            _ = ReleaseCutAsync(moment, layout);
+            throw;
+        }
     }
 
     /// <summary>A request that is tied to a layout would only fail again once its slots have moved.</summary>
@@ -370,12 +386,6 @@ internal sealed class ClusterCalls(IBackupCluster cluster, TimeProvider clock)
             }
 
             await Task.Delay(TimeSpan.FromMilliseconds(Math.Max(fault.RetryAfterMs, Pause.TotalMilliseconds)), clock, cancellation);
-        }
-        catch (Exception failure) when (failure is OperationCanceledException or BackupRefusedException)
-        {
-            // Hand-overs would wait for this reader, as after a change of the node that takes the backups. A shutdown must not wait.
-            _ = ReleaseCutAsync(moment, layout);
-            throw;
         }
     }
 

@@ -55,6 +55,9 @@ public sealed record BackupManifest
     /// <summary>The revision of each etcd keyspace, as the node last saw it; null in backups of 0.4.0 and earlier.</summary>
     public IReadOnlyDictionary<string, long>? SpaceRevisions { get; init; }
 
+    /// <summary>The cluster's feature level; null in backups of 0.4.0 and earlier.</summary>
+    public uint? FeatureLevel { get; init; }
+
     /// <summary>The version of the program that wrote it.</summary>
     public required string Version { get; init; }
 

@@ -25,6 +25,7 @@ internal static class ManifestFiles
             Label = view.Label,
             Settings = cluster.Settings.Values is { Count: > 0 } settings ? settings : null,
             SpaceRevisions = SpaceRevisionsIn(view),
+            FeatureLevel = view.FeatureLevel?.Active,
             Version = view.Version,
             Time = time,
         };

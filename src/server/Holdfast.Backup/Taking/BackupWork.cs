@@ -78,6 +78,7 @@ internal sealed class BackupWork(IBackupCluster cluster, IBackupStore store, Tim
             BackupManifest newest = last ?? copy.Manifest;
             Start(new Moment(newest.Time, [.. last?.To ?? copy.Manifest.From], ClusterMs: 0) { Keys = newest.Keys });
             _changes!.TotalBytes = last?.TotalBytes ?? 0;
+            _changes.FeatureLevel = last?.FeatureLevel;
             _changes.PreviousGaps = last?.Gaps is null ? last?.PreviousGaps : lastPart!.Id;
             _changes.UnbrokenSince = last?.UnbrokenSince ?? copy.Manifest.Time;
 

@@ -2,6 +2,7 @@ using Holdfast.Api;
 using Holdfast.Backup.Cluster;
 using Holdfast.Backup.Format;
 using Holdfast.Backup.Stores;
+using Holdfast.Primitives;
 using Holdfast.Search;
 
 namespace Holdfast.Backup.Taking;
@@ -57,6 +58,9 @@ internal sealed class ChangeStream(ClusterCalls calls, IBackupStore store, TimeP
     /// <summary>See <see cref="BackupManifest.PreviousGaps"/>.</summary>
     public string? PreviousGaps { get; set; }
 
+    /// <summary>The cluster's feature level at <see cref="Reached"/>; null if it is not known.</summary>
+    public uint? FeatureLevel { get; set; } = calls.Cluster.View.FeatureLevel?.Active;
+
     /// <summary>A full backup may store a catalog that no step sees. The next part then has to supersede it.</summary>
     public void NoteCopy(Moment began) => _indexesId = began.Indexes?.Id == _indexesId ? _indexesId : null;
 
@@ -75,7 +79,7 @@ internal sealed class ChangeStream(ClusterCalls calls, IBackupStore store, TimeP
         if (now.AsSpan().SequenceEqual(Reached.Positions) && users is null && libraries is null && !hasNewIndexes && !IsForUndo
             && settingsVersion == _settingsVersion && !HasUnrecordedSpace())
         {
-            Reached = Reached with { Time = before };
+            (Reached, FeatureLevel) = (Reached with { Time = before }, calls.Cluster.View.FeatureLevel?.Active);
             return null;
         }
 
@@ -87,17 +91,19 @@ internal sealed class ChangeStream(ClusterCalls calls, IBackupStore store, TimeP
         }
 
         Overflows? overflows = null;
+        HistoryMoments? histories = null;
         for (int attempt = 1; ; attempt++)
         {
             // A moment that is kept takes memory, and hardly any backup needs it.
             Moment moment =
                 await (attempt == 1 ? calls.TakeMomentAsync(countKeys: true, cancellation) : calls.KeepMomentAsync(cancellation));
             overflows ??= new Overflows(moment.Layout!.Owners.Count, ClusterClock.At(moment, clock));
+            histories ??= new HistoryMoments(calls, moment, clock.GetUtcNow());
             try
             {
                 int maxStringBytes = attempt == WholeStringsAttempt ? calls.MaxWholeStringBytes : calls.MaxChangedStringBytes;
                 Moment end = moment with { Indexes = indexes };
-                if (await WriteAsync(end, overflows, maxStringBytes, users, libraries, cancellation) is { } manifest)
+                if (await WriteAsync(end, overflows, histories, maxStringBytes, users, libraries, cancellation) is { } manifest)
                 {
                     (_settingsVersion, _spaceRevisions) = (settingsVersion, manifest.SpaceRevisions!);
                     return manifest;
@@ -124,17 +130,18 @@ internal sealed class ChangeStream(ClusterCalls calls, IBackupStore store, TimeP
 
     /// <summary>Writes what has changed until a moment; null when that has to be repeated with a kept moment.</summary>
     private async Task<BackupManifest?> WriteAsync(
-        Moment moment, Overflows overflows, int maxStringBytes, BackupUsers? users, FunctionLibraries? libraries,
+        Moment moment, Overflows overflows, HistoryMoments histories, int maxStringBytes, BackupUsers? users, FunctionLibraries? libraries,
         CancellationToken cancellation)
     {
         IReadOnlyList<Sample> samples = Sampler?.Between(Reached, moment) ?? [];
         Moment[] moments = [Reached, .. samples.Select(static sample => sample.ToMoment()), moment];
         List<NamedPoint> named = await DeletionPoints.FindAsync(calls, moments, Releases, cancellation);
+        List<Moment> found = overflows.Partitions.Count == 0 ? await FillGapsAsync(histories, moments, cancellation) : [];
         string id = BackupNames.NewId(moment.Time);
         await using var writer = new DataWriter(store, calls.Cluster.View.Id!, id);
         var part = new ChangePart(
             calls, writer, Reached.Positions, moment,
-            [.. samples.Select(static one => one.Positions), .. named.Select(static one => one.Positions)], overflows)
+            [.. moments[1..^1].Concat(found).Select(static one => one.Positions), .. named.Select(static one => one.Positions)], overflows)
         {
             MaxStringBytes = maxStringBytes,
         };
@@ -143,8 +150,12 @@ internal sealed class ChangeStream(ClusterCalls calls, IBackupStore store, TimeP
             return null;
         }
 
-        IReadOnlyList<MomentGap>? gaps =
-            Sampler?.FindGaps([Reached, .. moments[1..^1].Where(sample => part.CanRestore(sample.Positions)), moment]);
+        // These can lie inside a hand-over, where the copy of a whole partition would lack the keys in transit.
+        found.RemoveAll(one => overflows.Partitions.Count > 0 || !part.CanRestore(one.Positions));
+        IEnumerable<Moment> restorable = moments[1..^1].Where(sample => part.CanRestore(sample.Positions)).Concat(found);
+        IReadOnlyList<MomentGap>? gaps = Sampler?.FindGaps([Reached, .. restorable.OrderBy(static one => one.Time), moment]);
+        BackupMoment[] described =
+            [.. Describe(samples, part).Concat(found.Select(one => Describe(one, part))).OrderBy(static one => one.Time)];
         BackupManifest manifest = ManifestFiles.New(calls.Cluster, BackupKind.Changes, moment.Time) with
         {
             From = Reached.Positions,
@@ -155,7 +166,7 @@ internal sealed class ChangeStream(ClusterCalls calls, IBackupStore store, TimeP
             Keys = moment.Keys,
             Users = users,
             Libraries = libraries,
-            Moments = samples.Count == 0 ? null : Describe(samples, part),
+            Moments = described is [] ? null : described,
             Gaps = gaps is [] ? null : gaps,
             PreviousGaps = PreviousGaps,
             IsForUndo = IsForUndo,
@@ -178,9 +189,23 @@ internal sealed class ChangeStream(ClusterCalls calls, IBackupStore store, TimeP
 
         (Reached, LastId, TotalBytes) = (moment, id, TotalBytes + manifest.Bytes);
         (_usersVersion, _librariesVersion) = (users?.Version ?? _usersVersion, libraries?.Version ?? _librariesVersion);
-        _indexesId = moment.Indexes?.Id;
+        (_indexesId, FeatureLevel) = (moment.Indexes?.Id, manifest.FeatureLevel);
         PreviousGaps = manifest.Gaps is null ? PreviousGaps : id;
         return manifest;
+    }
+
+    private async Task<List<Moment>> FillGapsAsync(HistoryMoments histories, Moment[] moments, CancellationToken cancellation)
+    {
+        var found = new List<Moment>();
+        foreach ((Moment earlier, Moment later) in moments.Zip(moments.Skip(1)))
+        {
+            if (FeatureLevel >= FeatureLevels.ChangeTimes && Sampler?.HaveGap(earlier, later) == true)
+            {
+                found.AddRange(await histories.FindAsync(earlier, later, cancellation));
+            }
+        }
+
+        return found;
     }
 
     /// <summary>The node's view lags, so the last manifest may lack a space that was just created, or a jump of its revision.</summary>
@@ -190,16 +215,20 @@ internal sealed class ChangeStream(ClusterCalls calls, IBackupStore store, TimeP
     private bool HasNewIndexes(IndexCatalog? now, IReadOnlyList<Sample> samples) =>
         now is not null && (now.Id != _indexesId || samples.Any(sample => sample.Indexes?.Id != now.Id));
 
+    private static BackupMoment Describe(Moment moment, ChangePart part)
+    {
+        ulong[] flushed = part.FlushedBy(moment.Positions);
+        return new BackupMoment(moment.Time, moment.Positions) { Flushed = flushed.Any(static revision => revision > 0) ? flushed : null };
+    }
+
     private List<BackupMoment> Describe(IReadOnlyList<Sample> samples, ChangePart part)
     {
         var moments = new List<BackupMoment>();
         (long usersVersion, ulong librariesVersion, ulong? indexesId) = (_usersVersion, _librariesVersion, _indexesId);
         foreach (Sample sample in samples.Where(sample => part.CanRestore(sample.Positions)))
         {
-            ulong[] flushed = part.FlushedBy(sample.Positions);
-            moments.Add(new BackupMoment(sample.Time, sample.Positions)
+            moments.Add(Describe(sample.ToMoment(), part) with
             {
-                Flushed = flushed.Any(static revision => revision > 0) ? flushed : null,
                 Users = sample.Users?.Version > usersVersion ? sample.Users : null,
                 Libraries = sample.Libraries.Version > librariesVersion ? sample.Libraries : null,
                 Indexes = sample.Indexes?.Id != indexesId ? sample.Indexes?.Encoded : null,

@@ -30,7 +30,7 @@ internal sealed class MomentSampler(ClusterCalls calls, TimeProvider clock)
     private const int MaxSamples = 4_800;
 
     /// <summary>Leaves a quarter of the promised second for taking the moment.</summary>
-    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(750);
+    public static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(750);
 
     /// <summary>A moment that took longer may contain writes from well after its time.</summary>
     private static readonly TimeSpan MaxDuration = TimeSpan.FromSeconds(1);
@@ -117,21 +117,17 @@ internal sealed class MomentSampler(ClusterCalls calls, TimeProvider clock)
         }
     }
 
-    /// <summary>The gaps between some moments, which are in order and start with that of the last <see cref="Between"/>.</summary>
-    public IReadOnlyList<MomentGap> FindGaps(IReadOnlyList<Moment> moments)
-    {
-        var gaps = new List<MomentGap>();
-        foreach ((Moment earlier, Moment later) in moments.Zip(moments.Skip(1)))
-        {
-            if (later.Time - earlier.Time > MaxDistance && !later.Positions.AreUpTo(earlier.Positions)
-                && CurrentUntil(earlier) is var from && later.Time - from > MaxDistance)
-            {
-                gaps.Add(new MomentGap(ToMilliseconds(from), ToMilliseconds(later.Time), moments[0].Keys));
-            }
-        }
+    /// <summary>Whether a restore to a time between two consecutive moments could lack too many writes.</summary>
+    public bool HaveGap(Moment earlier, Moment later) =>
+        later.Time - earlier.Time > MaxDistance && !later.Positions.AreUpTo(earlier.Positions)
+        && later.Time - CurrentUntil(earlier) > MaxDistance;
 
-        return gaps;
-    }
+    /// <summary>The gaps between some moments, which are in order and start with that of the last <see cref="Between"/>.</summary>
+    public IReadOnlyList<MomentGap> FindGaps(IReadOnlyList<Moment> moments) =>
+    [
+        .. moments.Zip(moments.Skip(1)).Where(pair => HaveGap(pair.First, pair.Second))
+            .Select(pair => new MomentGap(ToMilliseconds(CurrentUntil(pair.First)), ToMilliseconds(pair.Second.Time), moments[0].Keys)),
+    ];
 
     private static DateTimeOffset ToMilliseconds(DateTimeOffset time) =>
         DateTimeOffset.FromUnixTimeMilliseconds(time.ToUnixTimeMilliseconds());

@@ -74,8 +74,14 @@ internal sealed class StoredCluster : IBackupCluster, IDisposable
     /// <summary>Changes the flushes and deletions by prefix that the partitions report.</summary>
     public Func<BulkDeletion, BulkDeletion> ChangeDeletion { get; set; } = static deletion => deletion;
 
+    /// <summary>By how many milliseconds the changes of each partition appear to be later than they were.</summary>
+    public Func<PartitionId, ulong> ChangeDelayMs { get; set; } = static _ => 0;
+
     /// <summary>The last request that failed with a timeout. A test can deliver it late.</summary>
     public ReadOnlyMemory<byte> TimedOut { get; private set; }
+
+    /// <summary>The cluster's time, as a node's clock.</summary>
+    public TimeProvider Clock => new OwnClock(this);
 
     /// <summary>Whether somebody has read an earlier moment.</summary>
     public bool HasKeptMoments { get; private set; }
@@ -131,7 +137,8 @@ internal sealed class StoredCluster : IBackupCluster, IDisposable
             LargestMessageBytes = Math.Max(LargestMessageBytes, Math.Max(request.Length, answer.Length));
             WaitingReads += asked is { Operation: Operation.Changes, Argument: > 0 } ? 1 : 0;
             bool hasDeletions = asked.Operation == Operation.Changes && asked.Value.SequenceEqual(BulkDeletion.Query);
-            return Task.FromResult(hasDeletions ? WithChangedDeletions(answer) : answer);
+            bool hasTimes = asked.Operation == Operation.Changes && ChangeItem.RequestsTimes(asked.Value);
+            return Task.FromResult(hasDeletions ? WithChangedDeletions(answer) : hasTimes ? WithDelayedChanges(answer) : answer);
         }
     }
 
@@ -445,6 +452,23 @@ internal sealed class StoredCluster : IBackupCluster, IDisposable
         return changed.WrittenSpan.ToArray();
     }
 
+    private byte[] WithDelayedChanges(byte[] answer)
+    {
+        Reply reply = ClusterCalls.ReplyOf(answer);
+        var changes = new ArrayBufferWriter<byte>();
+        ReadOnlySpan<byte> page = reply.Payload;
+        while (ChangeItem.TryRead(ref page, out ChangeItem change))
+        {
+            change.TimeToLiveMs += ChangeDelayMs(reply.Partition);
+            change.Write(changes);
+        }
+
+        reply.Payload = changes.WrittenSpan;
+        var changed = new ArrayBufferWriter<byte>();
+        reply.Write(changed);
+        return changed.WrittenSpan.ToArray();
+    }
+
     private IndexCatalog ReadCatalog() => IndexCatalog.Read(ClusterCalls.ReplyOf(Carry(CatalogRequests.Read(Layout))).Payload)!;
 
     private void Tick(int milliseconds)
@@ -479,5 +503,10 @@ internal sealed class StoredCluster : IBackupCluster, IDisposable
             _nowMs++;
             return _store.Carry(request);
         }
+    }
+
+    private sealed class OwnClock(StoredCluster cluster) : TimeProvider
+    {
+        public override DateTimeOffset GetUtcNow() => DateTimeOffset.FromUnixTimeMilliseconds(cluster._nowMs);
     }
 }

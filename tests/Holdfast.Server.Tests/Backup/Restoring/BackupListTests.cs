@@ -91,7 +91,7 @@ public sealed class BackupListTests : IAsyncLifetime, IDisposable
     [Theory]
     [InlineData(1)]
     [InlineData(200)]
-    public async Task A_time_whose_moments_were_lost_is_left_out_and_an_idle_time_is_not(int steps)
+    public async Task A_time_whose_changes_were_lost_is_left_out_and_an_idle_time_is_not(int steps)
     {
         var sampler = new MomentSampler(new ClusterCalls(_cluster, _clock), _clock);
         await using var work = new BackupWork(_cluster, _store, _clock) { Sampler = sampler };
@@ -110,6 +110,7 @@ public sealed class BackupListTests : IAsyncLifetime, IDisposable
 
         await WriteAfterIdleTimeAsync(steps);
         _cluster.Put("unsampled", "1");
+        _cluster.LoseHistory();
         _clock.Advance(TimeSpan.FromSeconds(5));
         DateTimeOffset lost = _clock.GetUtcNow();
         _clock.Advance(TimeSpan.FromSeconds(5));

@@ -73,6 +73,60 @@ public sealed class ResizeTests
     public Task Each_moment_is_restored_with_more_seeds(ulong seed) => Each_moment_of_splits_and_merges_is_restored(seed, seed % 3 == 0);
 
     [Theory]
+    [InlineData(3)]
+    [InlineData(4)]
+    public async Task Times_whose_samples_were_lost_with_a_node_are_restored_from_the_histories(ulong seed)
+    {
+        var random = new SeededRandom(seed);
+        using var cluster = new StoredCluster(1);
+        await BackUpAsync(cluster);
+        var moments = new List<(DateTimeOffset Time, IReadOnlyList<string> Pairs)>();
+        for (int round = 1; round <= 9; round++)
+        {
+            if (round > 2 && !cluster.IsResizing)
+            {
+                cluster.BeginResize(cluster.Layout.Owners.Count == 1 ? 3 : 1);
+            }
+
+            Write(cluster, random);
+            cluster.PutAll($"{round}", "a", "b", "c");
+            IReadOnlyList<string> pairs = cluster.All();
+            moments.Add((cluster.Clock.GetUtcNow().AddSeconds(2), pairs));
+            cluster.Pass(TimeSpan.FromSeconds(3));
+            await (round % 3 == 0 ? TakeOverAsync(cluster) : Task.CompletedTask);
+        }
+
+        Assert.InRange(cluster.Layout.Version, 3u, uint.MaxValue);
+        Assert.All(_store.NamesIn("changes"), name => Assert.Null(ManifestText.Read(name, _store.Files[name]).Gaps));
+        foreach ((DateTimeOffset time, IReadOnlyList<string> pairs) in moments)
+        {
+            await AssertRestoredAsync(time, pairs, isExact: true);
+        }
+    }
+
+    [Fact]
+    public async Task A_moment_from_the_histories_may_lie_inside_a_hand_over_but_not_inside_a_transaction()
+    {
+        using var cluster = new StoredCluster(1) { ChangeDelayMs = static partition => partition.Value * 4_000UL };
+        string[] keys = [.. Enumerable.Range(0, 20).Select(static i => $"key{i}")];
+        await BackUpAsync(cluster);
+        cluster.PutAll("1", keys);
+        IReadOnlyList<string> before = cluster.All();
+        cluster.Resize(2);
+        DateTimeOffset given = cluster.Clock.GetUtcNow();
+        cluster.Pass(TimeSpan.FromSeconds(5));
+        cluster.PutAll("2", keys);
+        DateTimeOffset decided = cluster.Clock.GetUtcNow();
+        cluster.Pass(TimeSpan.FromSeconds(6));
+
+        await TakeOverAsync(cluster);
+
+        await AssertRestoredAsync(given.AddSeconds(1), before, isExact: true);
+        await AssertRestoredAsync(decided.AddSeconds(3), before, isExact: false);
+        await AssertRestoredAsync(decided.AddSeconds(5), cluster.All(), isExact: true);
+    }
+
+    [Theory]
     [InlineData(1, 4)]
     [InlineData(4, 1)]
     [InlineData(2, 3)]
@@ -247,6 +301,32 @@ public sealed class ResizeTests
                     break;
             }
         }
+    }
+
+    private async Task BackUpAsync(StoredCluster cluster)
+    {
+        await using var work = new BackupWork(cluster, _store, cluster.Clock);
+        await work.CopyAsync(progress: null, default);
+        cluster.Put("first", "1");
+        await work.StepAsync(default);
+    }
+
+    /// <summary>Another node continues the backups, and has none of the earlier samples.</summary>
+    private async Task TakeOverAsync(StoredCluster cluster)
+    {
+        var sampler = new MomentSampler(new ClusterCalls(cluster, cluster.Clock), cluster.Clock);
+        await using var work = new BackupWork(cluster, _store, cluster.Clock) { Sampler = sampler };
+        await work.ResumeAsync(default);
+        await work.StepAsync(default);
+    }
+
+    private async Task AssertRestoredAsync(DateTimeOffset time, IReadOnlyList<string> pairs, bool isExact)
+    {
+        using var other = new StoredCluster(2, OtherId);
+        var restorer = new Restorer(other, _store, other.Clock, new Progress<BackupProgress>());
+        RestoreResult result = await restorer.RunAsync(new RestoreOptions { At = time }, default);
+        Assert.Equal(pairs, other.All());
+        Assert.Equal(isExact, result.IsExact);
     }
 
     private Task<RestoreResult> RestoreAsync(StoredCluster cluster, RestoreOptions options) =>

@@ -17,7 +17,6 @@ internal sealed class ClusterClock
     /// <summary>What the clocks of healthy nodes and the delay of a report may make up.</summary>
     public const long ToleranceMs = 1_000;
 
-    private const ulong MaxGroupLagMs = 1_000;
     private const long MinStepMs = 100;
     private const long SlewDivisor = 10;
 
@@ -75,10 +74,10 @@ internal sealed class ClusterClock
     public bool IsSlewing { get; private set; }
 
     /// <summary>
-    /// Whether a group's next write is to be stamped, whatever it is. Changes are as old as their group's time when they were applied: after it
-    /// stood still for long, a stamp would make all changes since too old for watches at once.
+    /// Whether a group's next write needs a stamp, given its last one. A change has its group's time, by which the history drops it and
+    /// backups find their points in time.
     /// </summary>
-    public bool IsStampDue(ulong groupMs) => IsSettled && UnixMs > groupMs + MaxGroupLagMs;
+    public bool IsStampDue(ulong lastStampMs) => IsSettled && UnixMs != lastStampMs;
 
     /// <summary>Takes a report. It is dated by the next reading of the clock, because the process may have paused since the last.</summary>
     /// <param name="node">The node.</param>

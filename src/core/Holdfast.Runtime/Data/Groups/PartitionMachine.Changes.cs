@@ -77,6 +77,7 @@ internal sealed partial class PartitionMachine
         {
             WithFieldExpiry = ChangeItem.AsksForFieldExpiry(request.Value),
             WithCauses = query.WithEvents,
+            WithTimes = ChangeItem.RequestsTimes(request.Value),
             WithSpaces = request.Collections is { WithSpaces: true },
             NeedsLongStrings = filter.MaxValueBytes > MaxReadBytes,
         };
@@ -107,6 +108,8 @@ internal sealed partial class PartitionMachine
         public bool WithFieldExpiry { get; init; }
 
         public bool WithCauses { get; init; }
+
+        public bool WithTimes { get; init; }
 
         public bool WithSpaces { get; init; }
 
@@ -164,7 +167,7 @@ internal sealed partial class PartitionMachine
                 LacksValue = change.LacksValue,
                 Revision = change.Revision,
                 DeadlineMs = change.DeadlineMs,
-                TimeToLiveMs = machine.TimeToLive(change.DeadlineMs),
+                TimeToLiveMs = WithTimes ? change.TimeMs : machine.TimeToLive(change.DeadlineMs),
                 Cause = WithCauses ? change.Cause : default,
                 Key = change.Key,
                 Value = value,

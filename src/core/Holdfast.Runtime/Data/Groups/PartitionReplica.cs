@@ -74,6 +74,9 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
     /// </summary>
     public ulong AheadMs => Math.Max(Machine.State.TimeMs, _clock.UnixMs) - _clock.UnixMs;
 
+    /// <summary>The cluster's time when this replica last proposed a write with that time as its stamp.</summary>
+    public ulong LastStampMs { get; set; }
+
     /// <summary>Decides its share of the memory for histories.</summary>
     public HistorySlots HistorySlots { get; } = new();
 

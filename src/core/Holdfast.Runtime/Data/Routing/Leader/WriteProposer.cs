@@ -189,6 +189,11 @@ internal sealed class WriteProposer(RequestPathSetup setup, ReplyRoom replyRoom,
         Translate(write, request, NeedsStamp(replica, request), StartOf(write), _command);
         ProposeResult result = replica.Raft.Propose(_command.Written, out id);
         setup.Options.Bugs.FailurePoint?.Invoke();
+        if (result == ProposeResult.Accepted && request.TimeMs == 0)
+        {
+            replica.LastStampMs = setup.WallClock.UnixMs;
+        }
+
         if (request.Operation is Operation.Prepare or Operation.Decide or Operation.Finish or Operation.Flush
             or Operation.GiveSlots or Operation.TakeSlots && result == ProposeResult.Accepted)
         {
@@ -203,7 +208,7 @@ internal sealed class WriteProposer(RequestPathSetup setup, ReplyRoom replyRoom,
         write.Replica.LongWork.Early is { IsEmpty: false } runs ? runs.RequiredStart(write.RunKey, write.DeadlineMicros) : null;
 
     private bool NeedsStamp(PartitionReplica replica, in Request request) =>
-        CommandTranslator.SpeaksOfTime(request) || setup.WallClock.IsStampDue(replica.Machine.State.TimeMs) || replica.Expiry.MayBeOverdue;
+        CommandTranslator.SpeaksOfTime(request) || setup.WallClock.IsStampDue(replica.LastStampMs) || replica.Expiry.MayBeOverdue;
 
     /// <summary>Encodes a write's command, and checks that it decodes.</summary>
     /// <exception cref="WriteNotEncodedException">That failed, and nothing has changed.</exception>
