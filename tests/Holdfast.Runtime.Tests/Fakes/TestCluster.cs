@@ -115,6 +115,9 @@ internal sealed class TestCluster : IDisposable
 
     public TestNode Restart(uint id) => Start(id, _options[id]);
 
+    /// <summary>The options with which a node was last started.</summary>
+    public EngineOptions OptionsOf(uint id) => _options[id];
+
     /// <summary>Starts a proxy that is told of one node.</summary>
     public TestProxy StartProxy(string address, uint join, Func<EngineOptions, EngineOptions>? change = null)
     {

@@ -66,6 +66,25 @@ public class EngineSeedTests(ITestOutputHelper output)
 
     [Fact]
     [Trait("Tier", "Extended")]
+    public void No_read_of_a_log_fails_once_the_faults_have_ended()
+    {
+        var factory = new EngineFactory
+        {
+            Configure = static options => options with
+            {
+                Raft = options.Raft with { MaxLogBytes = 1 },
+                OnUnreadableLog = static (_, reason) => Assert.Fail(reason),
+            },
+        };
+
+        SeedResult result = SeedRunner.Run(FirstSeed, new SimulationOptions { WarmUpMicros = 0, FaultMicros = 0, Faults = [] }, factory);
+
+        Assert.True(result.Violation is null, result.Report);
+        Assert.True(result.Work[WorkKind.LogRead] > 100, result.ToString());
+    }
+
+    [Fact]
+    [Trait("Tier", "Extended")]
     public void Clients_of_proxies_see_what_those_of_nodes_see()
     {
         var options = new SimulationOptions { World = new WorldOptions { Proxies = 3 } };

@@ -13,14 +13,21 @@ internal sealed class LogReadFaults : IWorldInvariant
     // The first entry that a node was seen to have at an index, at the uncommitted end of its log.
     private readonly Dictionary<(int Host, GroupId Group, LogIndex Index), Term> _tails = [];
     private readonly WorkCounts _counts = new();
+    private bool _isHealed;
+
+    /// <summary>
+    /// Ends the faults. After a failed read, a follower starts over with a snapshot, so one that needs hundreds of reads would never
+    /// catch up.
+    /// </summary>
+    public void Heal() => _isHealed = true;
 
     /// <summary>Some reads take so long that leaders change and segments are freed meanwhile.</summary>
-    public static long DrawDelay(SeededRandom random) => random.Chance(0.1) ? random.Next(300) * VirtualTime.Millisecond : 0;
+    public long DrawDelay(SeededRandom random) => random.Chance(0.1) && !_isHealed ? random.Next(300) * VirtualTime.Millisecond : 0;
 
     /// <summary>Runs a read. It may fail only if the disk has a fault.</summary>
     public void Execute(LogRead read, World world, SimHost host, SeededRandom random)
     {
-        bool isFaulty = random.Chance(0.05);
+        bool isFaulty = random.Chance(0.05) && !_isHealed;
         host.Disk.ReadFaults = isFaulty ? random : null;
         try
         {

@@ -32,7 +32,7 @@ internal sealed class SimDiskLanes(World world, SimHost host, SeededRandom rando
     private void Begin(DiskLane lane)
     {
         long latency = (50 + random.LongTailed(TypicalMicros)) * host.Disk.Slowness;
-        latency += _queues[(int)lane].Peek() is LogRead ? LogReadFaults.DrawDelay(random) : 0;
+        latency += _queues[(int)lane].Peek() is LogRead ? world.LogReads.DrawDelay(random) : 0;
         world.After(latency, () => Run(lane));
     }
 

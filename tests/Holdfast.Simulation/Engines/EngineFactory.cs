@@ -88,12 +88,7 @@ public sealed class EngineFactory : ISimNodeFactory
             },
         };
         options = environment.SkipsDrains ? options with { DrainTimeoutMicros = 0 } : options;
-        if (environment.HasResizes && environment.Random.Chance(0.5) && environment.Limits is null)
-        {
-            // Snapshots then span hand-overs. With small limits, clients write so much that one would take longer than the log lasts.
-            options = options with { SnapshotStepBytes = 256 };
-        }
-
+        options = environment.HasResizes && environment.Random.Chance(0.5) ? options with { SnapshotStepBytes = 256 } : options;
         options = environment.HasMixedTiming ? DrawTiming(options, environment.Random) : options;
         options = environment.Budget is { } budget ? options with { Budget = budget } : options;
         options = environment.Limits?.Apply(options) ?? options;

@@ -86,6 +86,7 @@ public sealed class FaultPlan
         }
 
         _world.Network.Heal();
+        _world.LogReads.Heal();
         foreach (SimHost host in _world.Hosts)
         {
             host.Disk.Heal();

@@ -79,16 +79,7 @@ public sealed class CatchUpTests : IDisposable
     {
         _cluster.Crash(_lagging);
         Write(50);
-        uint third = (_leader + 2) % 3;
-        foreach (uint node in new[] { _leader, third })
-        {
-            _cluster.Crash(node);
-            _cluster.Restart(node);
-        }
-
-        _cluster.Until(() => _cluster.LeaderOf(0) is not null);
-        _leader = _cluster.LeaderOf(0)!.Value;
-        _session = _cluster[_leader].Engine.Open(_sink);
+        RestartOthers();
         _cluster.Restart(_lagging);
         AssertCatchesUp(snapshots: 0);
     }
@@ -116,6 +107,36 @@ public sealed class CatchUpTests : IDisposable
 
         Assert.True(_sent - before > 3 * Keys, $"only {_sent - before} writes");
         Assert.InRange(_longestWriteMs, 1, 20);
+        AssertCatchesUp(snapshots: 1);
+    }
+
+    [Fact]
+    public void One_snapshot_is_enough_although_many_times_the_data_is_written_while_it_is_taken()
+    {
+        _cluster.Crash(_lagging);
+        Write(5);
+        TakeSnapshot();
+        RestartOthers(snapshotStepBytes: ValueBytes);
+        Write(10);
+
+        _cluster.Restart(_lagging);
+        _cluster.Until(() => Leader.Raft.Progress.Any(static follower => follower.State == ProgressState.Snapshot));
+        int before = _sent;
+        _sink.Replies.Clear();
+        _cluster.Until(() =>
+        {
+            for (int i = 0; i < 10; i++)
+            {
+                SubmitWrite();
+            }
+
+            Observe();
+            return _sentSnapshots.Count > 0;
+        });
+        Assert.True(_sink.Replies.Count(static reply => reply.IsDone) > 3 * Keys, $"only {_sink.Replies.Count} writes");
+        _cluster.Until(() => _sink.Replies.Count == _sent - before);
+        Write(until: () => HasCaughtUp);
+
         AssertCatchesUp(snapshots: 1);
     }
 
@@ -182,6 +203,19 @@ public sealed class CatchUpTests : IDisposable
         _cluster.Steps(200);
     }
 
+    private void RestartOthers(int snapshotStepBytes = int.MaxValue)
+    {
+        foreach (uint node in new[] { (_lagging + 2) % 3, (_lagging + 1) % 3 })
+        {
+            _cluster.Crash(node);
+            _cluster.Start(node, _cluster.OptionsOf(node) with { SnapshotStepBytes = snapshotStepBytes });
+        }
+
+        _cluster.Until(() => _cluster.LeaderOf(0) is not null);
+        _leader = _cluster.LeaderOf(0)!.Value;
+        _session = _cluster[_leader].Engine.Open(_sink);
+    }
+
     private void StartSlowTransfer()
     {
         _cluster.Crash(_lagging);
@@ -210,6 +244,8 @@ public sealed class CatchUpTests : IDisposable
         }
     }
 
+    private void SubmitWrite() => _session.Submit(Requests.Put((ulong)++_sent, $"key{_sent % Keys}", new string('v', ValueBytes)));
+
     private void Write(int count)
     {
         int end = _sent + count;
@@ -224,7 +260,7 @@ public sealed class CatchUpTests : IDisposable
             Assert.True(left > 0, "what was waited for did not happen");
             long startMs = _cluster.NowMs;
             _sink.Replies.Clear();
-            _session.Submit(Requests.Put((ulong)++_sent, $"key{_sent % Keys}", new string('v', ValueBytes)));
+            SubmitWrite();
             _cluster.Until(() => _sink.Replies.Count > 0);
             Assert.True(_sink.Replies[0].IsDone, $"{_sink.Replies[0]}");
             _longestWriteMs = Math.Max(_longestWriteMs, _cluster.NowMs - startMs);
