@@ -76,7 +76,7 @@ public static class FeatureLevels
     /// <summary>The first level at which a partition's limits for stored results and absence marks grow with its slots.</summary>
     public const uint ScaledLimits = 19;
 
-    /// <summary>The first level at which every leader coordinates a pack with messages, even if it uses only one partition.</summary>
+    /// <summary>The first level at which every leader coordinates a pack that writes or publishes, even within one partition.</summary>
     public const uint PackedMessages = 19;
 
     /// <summary>The first level at which a pack may begin with checks, or read the idle time or frequency of keys.</summary>

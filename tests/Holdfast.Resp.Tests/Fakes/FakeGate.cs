@@ -134,6 +134,13 @@ public sealed class FakeGate(int partitions = 4) : IRequestGate
         return _store.Layout;
     }
 
+    /// <summary>Sets the <see cref="Layout"/>, and lets the sessions route their held requests by it.</summary>
+    public void Announce(SlotLayout layout)
+    {
+        Layout = layout;
+        _sessions.ForEach(static session => (session.ReplySink as PipelinedSession)?.FollowLayout());
+    }
+
     /// <summary>Replies that wait to be delivered.</summary>
     public int Waiting => _sessions.Sum(session => session.Replies.Count);
 

@@ -309,6 +309,7 @@ public sealed class PipelinePackTests : IDisposable
             "OBJECT REFCOUNT K", "OBJECT ENCODING K", "DUMP K", "SORT K ALPHA", "PING", "SELECT 1", "SELECT 0", "MSET K", "NOSUCH",
             "SORT K", "SORT_RO K BY nosort GET #", "SORT K ALPHA STORE K", "SORT K BY k* ALPHA", "OBJECT FREQ K", "XREAD STREAMS K K 0 0",
             "XGROUP CREATE K g 0 MKSTREAM", "XREADGROUP GROUP g c STREAMS K >", "XREADGROUP GROUP g c COUNT 1 STREAMS K K > >",
+            "XAUTOCLAIM K g d 0 0",
             "MULTI", "MULTI", "MULTI", "EXEC", "EXEC", "EXEC", "EXEC", "EXEC", "EXEC", "DISCARD", "WATCH K", "UNWATCH",
         ];
         var random = new SeededRandom(1);

@@ -5,7 +5,7 @@ namespace Holdfast.Api;
 /// <summary>
 /// What an <see cref="Operation.Measure"/> has as its <see cref="Request.Argument"/> to note a use of the key, or to ask about its uses. Each node knows
 /// only those that it has seen, and all replicas must agree on the results of a batch. So the only batch that can read them is a read-only
-/// <see cref="PipelinePack"/> with <see cref="UseMeasures.NoTouch"/>. Earlier versions ignore it.
+/// <see cref="PipelinePack"/>. Earlier versions ignore it.
 /// </summary>
 public enum UseMeasure : byte
 {

@@ -12,6 +12,9 @@ internal interface ICommandHost
     /// <summary>The client's tracking state; null while tracking is off.</summary>
     TrackingClient? Tracking { get; }
 
+    /// <inheritdoc cref="IReplySink.IsPipelined"/>
+    bool IsPipelined { get; }
+
     /// <summary>Calls a command's handler, with no checks.</summary>
     void InvokeHandler(CommandSpec spec, in RespCommand command);
 

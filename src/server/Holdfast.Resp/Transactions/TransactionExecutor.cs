@@ -57,7 +57,7 @@ internal sealed class TransactionExecutor(
     /// that sends a batch and does nothing else.
     /// </summary>
     public bool IsPlain(CommandSpec spec) => spec.InTransaction != TransactionRule.AtOnce
-        || (spec.Handler == TransactionCommands.Exec && !_hasSelect && !Current.HasDeliveries && Current.Queue!.IsOnlyBatch);
+        || (spec.Handler == TransactionCommands.Exec && !_hasSelect && Current.Queue!.IsOnlyBatch);
 
     /// <summary>Queues a command and replies QUEUED, or replies with an error and makes EXEC fail.</summary>
     public void Queue(CommandSpec spec, in RespCommand command)
@@ -301,7 +301,8 @@ internal sealed class TransactionExecutor(
             Current.LimitEachStream(ReplyBytesLimit);
         }
 
-        replies.Add(reply, exclusive: _hasSelect || mayResend);
+        // In a pipeline, the engine's session keeps the place of the retry.
+        replies.Add(reply, exclusive: _hasSelect || (mayResend && !host.IsPipelined));
         host.SendBatch(batch, Current.IsOverPartitions);
         ApplyQueuedDatabase();
     }

@@ -28,7 +28,7 @@ internal sealed class TransactionReply(TransactionExecutor executor, Transaction
     /// <summary>Starts the <see cref="Run"/>.</summary>
     public void Start(RespSession session) => session.Scripts.Run(Number, Run!, RunKeys);
 
-    /// <summary>Copies a batch to send instead if a limit refuses the transaction. Later commands must wait for this reply.</summary>
+    /// <summary>Copies a batch to send instead if a limit refuses the transaction. No later command may run before it.</summary>
     public void SetFallback(in Request batch)
     {
         _fallback = new ArrayBufferWriter<byte>(batch.EncodedBytes);

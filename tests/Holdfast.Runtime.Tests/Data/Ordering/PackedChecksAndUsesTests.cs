@@ -63,6 +63,29 @@ public sealed class PackedChecksAndUsesTests : IDisposable
     }
 
     [Fact]
+    public void A_pack_with_idle_times_counts_its_other_reads_as_uses()
+    {
+        _scene.Client.Put(_one, "v", node: 0);
+        _scene.Client.Put(_two, "v", node: 0);
+        long start = _scene.Cluster.NowMs;
+        _scene.Cluster.Until(() => _scene.Cluster.NowMs > start + 3_000);
+        byte[] deadline = Fakes.Requests.Encode(new Request { Id = 1, Operation = Operation.Deadline, Key = Encoding.UTF8.GetBytes(_one) });
+
+        RecordingSink sink = Submit(
+            node: 0,
+            [
+                .. deadline, .. Measure(2, _one, UseMeasure.IdleTime), .. Fakes.Requests.Get(3, _two),
+                .. Measure(4, _two, UseMeasure.IdleTime), .. Measure(5, _one, UseMeasure.IdleTime),
+            ]);
+
+        _scene.Cluster.Until(() => sink.Replies.Count == 5);
+        Assert.Equal(3, sink.MostAtOnce);
+        Assert.All([sink.Find(2)!, sink.Find(5)!], static reply => Assert.True(reply is { Payload: "told", Number: >= 2 }, $"{reply}"));
+        Assert.Equal("v", sink.Find(3)!.Payload);
+        Assert.True(sink.Find(4) is { Payload: "told", Number: <= 1 });
+    }
+
+    [Fact]
     public void Idle_times_are_read_separately_while_their_keys_keep_changing()
     {
         List<RecordingSink> sinks = [];

@@ -30,7 +30,7 @@ internal sealed class PartitionBatchReader(PartitionMachine machine)
             reply.Flags |= ReplyFlags.More;
         }
 
-        if (reply.Fault == FaultCode.None && (request.Flags & UseMeasures.NoTouch) != RequestFlags.None && PipelinePack.IsPack(request))
+        if (reply.Fault == FaultCode.None && PipelinePack.IsPack(request))
         {
             reply.Payload = AddUses(request.Value, reply.Payload);
         }

@@ -12,6 +12,7 @@ internal sealed class HeldPipeline(IPipelineTarget target)
     private const int KeptRequests = 32;
 
     private readonly Queue<HeldRequest> _requests = new();
+    private bool _packReadsUses;
 
     public int Count => _requests.Count;
 
@@ -27,6 +28,15 @@ internal sealed class HeldPipeline(IPipelineTarget target)
         Packing packing = PackingOf(request, encoded.Length, route);
         _requests.Enqueue(new HeldRequest(kept, route, keys, packing, PackRules.HasChecks(request), deadlineMicros));
         Bytes += encoded.Length;
+    }
+
+    /// <summary>Moves the request that was added last to the front.</summary>
+    public void MoveLastToFront()
+    {
+        for (int i = 1; i < Count; i++)
+        {
+            _requests.Enqueue(_requests.Dequeue());
+        }
     }
 
     /// <summary>Finds the routes again after the layout has changed, except for those of a pack in flight.</summary>
@@ -65,20 +75,25 @@ internal sealed class HeldPipeline(IPipelineTarget target)
     {
         HeldRequest first = First;
         (int count, int bytes, int packable, int inLane) = (0, 0, 0, 1);
-        Packing kind = first.Packing;
+        Packing kind = first.IsNeutral ? Packing.Neutral : first.Packing;
+        PackedUses? uses = null;
         foreach (HeldRequest next in _requests)
         {
-            kind = kind == Packing.Neutral && next.Packing is not (Packing.Neutral or Packing.NoTouch) ? Packing.Plain
-                : kind == Packing.Neutral ? next.Packing
-                : kind;
-            Packing packing = next.Packing != Packing.Neutral ? next.Packing : kind == Packing.Planned ? Packing.Plain : kind;
+            if (kind == Packing.Neutral && !next.IsNeutral)
+            {
+                kind = next.Packing == Packing.NoTouch ? Packing.NoTouch : Packing.Plain;
+            }
+
+            Packing packing = !next.IsNeutral ? next.Packing : kind == Packing.Planned ? Packing.Plain : kind;
+            uses ??= next.Packing == Packing.UseRead ? new PackedUses(_requests.Take(count)) : null;
 
             // A pack with a plan holds its locks longer and is not merged, so it starts and ends with requests that need the plan. Those
             // between them would get no revisions. Messages delay the partition's other replies, so they too are packed only in between.
             bool fits = packing == kind
                 || (kind == Packing.Plain && packing == Packing.Message)
                 || (kind == Packing.Planned && packing == Packing.Plain && !needsRevisions);
-            if (!fits || packing == Packing.Never || (next.HasChecks && count > 0) || (bytes += next.Encoded.Count) > PipelinePack.MaxBytes)
+            if (!fits || packing == Packing.Never || (next.HasChecks && count > 0) || (bytes += next.Encoded.Count) > PipelinePack.MaxBytes
+                || uses?.TryAdd(next) == false)
             {
                 break;
             }
@@ -97,9 +112,11 @@ internal sealed class HeldPipeline(IPipelineTarget target)
         var pack = new PipelinePack((int)Math.Min(Bytes, PipelinePack.MaxBytes));
         Queue<HeldRequest>.Enumerator requests = _requests.GetEnumerator();
         bool isNoTouch = false;
+        _packReadsUses = false;
         for (; count > 0 && requests.MoveNext(); count--)
         {
             isNoTouch |= requests.Current.Packing == Packing.NoTouch;
+            _packReadsUses |= requests.Current.Packing == Packing.UseRead;
             pack.Add(requests.Current.Decode());
         }
 
@@ -127,17 +144,16 @@ internal sealed class HeldPipeline(IPipelineTarget target)
     /// <summary>Whether a pack's results lack an idle time or frequency, because its keys kept changing and it took the log.</summary>
     public bool LacksUses(int count, ReadOnlySpan<byte> items)
     {
-        ReadOnlySpan<byte> receivers = default;
-        foreach (HeldRequest next in _requests)
+        if (!_packReadsUses)
         {
-            if (count-- == 0 || next.Packing is not (Packing.NoTouch or Packing.Neutral))
-            {
-                break;
-            }
+            return false;
+        }
 
-            Request request = next.Decode();
-            Reply own = PackRules.TakeReply(request, ref items, ref receivers);
-            if (UseReads.IsOne(request) && UseReads.LacksResult(own))
+        ReadOnlySpan<byte> receivers = default;
+        foreach (HeldRequest next in _requests.Take(count))
+        {
+            Reply own = PackRules.TakeReply(next.Decode(), ref items, ref receivers);
+            if (next.Packing == Packing.UseRead && UseReads.LacksResult(own))
             {
                 return true;
             }
@@ -165,7 +181,7 @@ internal sealed class HeldPipeline(IPipelineTarget target)
     }
 
     private Packing PackingOf(in Request request, int bytes, Route route) =>
-        bytes > PipelinePack.MaxBytes ? Packing.Never : PackRules.Classify(request, route.Lane, target);
+        bytes > PipelinePack.MaxBytes ? Packing.Never : PackRules.Classify(request, route, target);
 
     private void SubmitBatch(Request batch)
     {
@@ -183,6 +199,8 @@ internal sealed class HeldPipeline(IPipelineTarget target)
 internal readonly record struct HeldRequest(
     ArraySegment<byte> Encoded, Route Route, KeySet Keys, Packing Packing, bool HasChecks, long DeadlineMicros)
 {
+    public bool IsNeutral => Packing is Packing.Neutral or Packing.UseRead;
+
     public Request Decode()
     {
         _ = Request.TryRead(Encoded.AsSpan(), out Request request, out _);

@@ -9,7 +9,10 @@ namespace Holdfast.Runtime.Data.Ordering;
 /// </summary>
 internal readonly record struct Lane(int Number)
 {
-    /// <summary>For a request that routing orders with no other, so that it is sent alone: a batch across partitions.</summary>
+    /// <summary>
+    /// For a request that is sent alone or in a pack: a batch across partitions, which routing orders with no other request, or a batch
+    /// with stream reads, whose retry must keep its place.
+    /// </summary>
     public static Lane None => new(-1);
 
     public static Lane Messages => new(-2);

@@ -13,14 +13,14 @@ internal enum Packing : byte
     Never,
     Plain,
 
-    /// <summary>
-    /// A read after CLIENT NO-TOUCH ON, which only a whole pack can say. Or a read of a key's uses: a pack may be tried several times, so
-    /// none of its requests may count as a use.
-    /// </summary>
+    /// <summary>A read after CLIENT NO-TOUCH ON, which only a whole pack can say.</summary>
     NoTouch,
 
     /// <summary>A read that never counts as a use, such as TYPE, so it fits both kinds above.</summary>
     Neutral,
+
+    /// <summary>A read of a key's idle time or frequency. It is neutral, as far as <see cref="PackedUses"/> allows.</summary>
+    UseRead,
 
     /// <summary>One of its operations has keys in several partitions, so that its writes depend on remote reads.</summary>
     Planned,
@@ -35,9 +35,12 @@ internal enum Packing : byte
 /// </summary>
 internal static class PackRules
 {
-    public static Packing Classify(in Request request, Lane lane, IPipelineTarget target)
+    public static Packing Classify(in Request request, Route route, IPipelineTarget target)
     {
-        if (!lane.IsOrdered)
+        // A batch with stream reads can make a pack within one partition.
+        Lane lane = route.Lane;
+        if (!lane.IsOrdered
+            || (lane == Lane.None && route.Binding == Binding.AllKeys && target.FeatureLevel < FeatureLevels.PackedMessages))
         {
             return Packing.Never;
         }
@@ -49,7 +52,7 @@ internal static class PackRules
 
         if (UseReads.IsOne(request))
         {
-            return target.FeatureLevel >= FeatureLevels.PackedChecksAndUses ? Packing.NoTouch : Packing.Never;
+            return target.FeatureLevel >= FeatureLevels.PackedChecksAndUses ? Packing.UseRead : Packing.Never;
         }
 
         bool canPack = request.Operation switch

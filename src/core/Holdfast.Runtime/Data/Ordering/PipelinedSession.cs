@@ -262,6 +262,10 @@ internal sealed class PipelinedSession : IRequestSession, IReplySink, IBudgetedS
         {
             _held.Add(encoded, request, route, keys, deadlineMicros);
             _holdsForMove |= IsDraining || !route.Lane.IsOrdered;
+            if (request.Id == _retryableId)
+            {
+                _held.MoveLastToFront();
+            }
         }
         else
         {

@@ -79,7 +79,7 @@ internal readonly record struct Route(Lane Lane, PartitionId Partition = default
         Lane lane = places.AreMoving ? Lane.Moving
             : isSplit ? Lane.Split
             : order == RequestOrder.None ? (IsLongPoll(request) ? Lane.Exempt : Lane.Unordered)
-            : places.AreSpread ? Lane.None
+            : places.AreSpread || (places.HasStreamReads && order != RequestOrder.SharedKeys) ? Lane.None
             : order == RequestOrder.Strict ? Lane.Of(places.Home)
             : Lane.Shared;
 
@@ -121,6 +121,9 @@ internal readonly record struct Route(Lane Lane, PartitionId Partition = default
 
         public bool AreMoving { get; private set; }
 
+        /// <summary>Whether it is a batch that the Redis front end retries with smaller byte limits if its reply is too long.</summary>
+        public bool HasStreamReads { get; private set; }
+
         public void Start(ReadOnlySpan<byte> key) => Home = Locate(key);
 
         public void Expect(PartitionId home) => (AreSpread, Home) = (home != Home, home);
@@ -133,6 +136,8 @@ internal readonly record struct Route(Lane Lane, PartitionId Partition = default
                 {
                     Add(operation.Key);
                     AddOtherKeys(operation);
+                    HasStreamReads |= operation.Operation is Operation.Call or Operation.Query && CallBody.FunctionOf(operation.Value)
+                        is Function.XRead or Function.XReadGroup or Function.XClaim or Function.XAutoClaim;
                 }
                 else
                 {

@@ -35,8 +35,8 @@ internal static class BatchCheck
             isSpread = false;
         }
 
-        // Messages make packs within one partition too. Only a coordinator keeps a pack's requests apart, and limits their work.
-        isSpread |= !batch.Messages.IsEmpty && PipelinePack.IsPack(batch);
+        // A pack can be within one partition too. Only a coordinator keeps its writes apart, and limits their work.
+        isSpread = isSpread || (PipelinePack.IsPack(batch) && !OnlyReads(batch));
         return fault;
     }
 
