@@ -17,6 +17,7 @@ internal static class PlacementOperation
     public static readonly Option<bool> Wait = new("--wait") { Description = "Wait until the operation finishes" };
 
     private static readonly TimeSpan PollPeriod = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan LogPeriod = TimeSpan.FromSeconds(10);
 
     /// <summary>Prints the result of a dry run, with a line on what the change would mean.</summary>
     public static void PrintPlan(Invocation call, OperationInfo operation, string? effect)
@@ -85,7 +86,7 @@ internal static class PlacementOperation
         HoldfastClientOptions options = ClientSettings.Options(call.Settings, patient: false);
         IEnumerable<Endpoint> known = nodes.Where(node => node.State == "up").Select(node => Endpoint.Parse(node.Address));
         await using ClientLease lease = call.Host.Connect(options with { Endpoints = [.. options.Endpoints.Union(known)] });
-        var progress = new ProgressLine(call.Host.Error, call.Host.ErrorIsTerminal, call.Host.Clock);
+        var progress = new ProgressLine(call.Host.Error, call.Host.ErrorIsTerminal, call.Host.Clock) { LogPeriod = LogPeriod };
         try
         {
             while (operation.State is "pending" or "running")

@@ -2,7 +2,7 @@ using Holdfast.Primitives;
 
 namespace Holdfast.Cli.Output;
 
-/// <summary>One line on a terminal that says how far long work has come; nothing when it isn't a terminal. Used by one thread.</summary>
+/// <summary>One line on a terminal that shows the progress of long work. Used by one thread.</summary>
 internal sealed class ProgressLine(TextWriter output, bool isTerminal, TimeProvider clock, string unit = "")
 {
     private static readonly TimeSpan Pace = TimeSpan.FromMilliseconds(200);
@@ -10,6 +10,9 @@ internal sealed class ProgressLine(TextWriter output, bool isTerminal, TimeProvi
     private readonly long _began = clock.GetTimestamp();
     private TimeSpan _last;
     private bool _shown;
+
+    /// <summary>How often it prints a whole line if the output isn't a terminal; null for never.</summary>
+    public TimeSpan? LogPeriod { get; init; }
 
     /// <summary>The time since the work began.</summary>
     public TimeSpan Elapsed => clock.GetElapsedTime(_began);
@@ -45,16 +48,17 @@ internal sealed class ProgressLine(TextWriter output, bool isTerminal, TimeProvi
 
     private bool IsDue()
     {
-        TimeSpan now = isTerminal ? Elapsed : TimeSpan.Zero;
-        bool isDue = now - _last >= Pace;
+        TimeSpan? period = isTerminal ? Pace : LogPeriod;
+        TimeSpan now = period is null ? TimeSpan.Zero : Elapsed;
+        bool isDue = now - _last >= period;
         _last = isDue ? now : _last;
         return isDue;
     }
 
     private void Write(string text)
     {
-        _shown = true;
-        SafeWriter.Unwrap(output).Write($"\r{SafeText.Escape(text)}\u001b[K");
+        _shown = isTerminal;
+        SafeWriter.Unwrap(output).Write(isTerminal ? $"\r{SafeText.Escape(text)}\u001b[K" : $"{SafeText.Escape(text)}\n");
         output.Flush();
     }
 }
