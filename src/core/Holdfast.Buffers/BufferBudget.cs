@@ -63,6 +63,9 @@ public sealed class BufferBudget(long bytes)
     /// <summary>The largest frame that is put together from pieces. It holds the longest string that a reply may have.</summary>
     public long MaxAssembledBytes => Replies.MaxClientBytes + RequestSlackBytes;
 
+    /// <summary>The most bytes of slots in one hand-over. Only one runs at a time, and the heap has room for its few copies.</summary>
+    public long MaxParcelBytes => bytes / 8 * 3;
+
     /// <summary>The largest body of an HTTP request. In text, values are a third larger.</summary>
     public long MaxBodyBytes(bool isText) => isText ? MaxRequestBytes / 2 * 3 : MaxRequestBytes;
 

@@ -311,6 +311,9 @@ public sealed class KeyspaceState : IDisposable
     /// <summary>The <see cref="Count"/> of a numbered database, in constant time.</summary>
     public long CountIn(int database) => Table.Databases.KeysIn(database);
 
+    /// <summary>Up to 32 slots with 64 KiB or more, the largest first, and the bytes that their keys would take in a hand-over.</summary>
+    public IReadOnlyList<(Slot Slot, long Bytes)> FindLargestSlots() => Table.SlotSizes!.FindLargest();
+
     /// <summary>Visits the changes after a revision in order, and returns where to resume. It visits none if some are missing.</summary>
     public ChangesResult ReadChanges<TVisitor>(in ChangeQuery query, ref TVisitor visitor)
         where TVisitor : IChangeVisitor, allows ref struct => Store.History.Read(query, ref visitor);

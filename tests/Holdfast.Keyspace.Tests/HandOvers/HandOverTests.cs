@@ -38,6 +38,43 @@ public sealed class HandOverTests : IDisposable
     }
 
     [Fact]
+    public void The_largest_slots_are_known_without_a_scan()
+    {
+        for (ushort slot = 0; slot < 40; slot++)
+        {
+            _pair.Apply(Command.Put(new Slot((ushort)(slot * 100)), [(byte)slot], new byte[70_000 + (slot * 7 % 40)]));
+        }
+
+        IEnumerable<int> largest = Enumerable.Range(0, 40).OrderByDescending(static slot => slot * 7 % 40).Take(32);
+        Assert.Equal(largest.Select(static slot => slot * 100), _pair[0].FindLargestSlots().Select(static size => (int)size.Slot.Value));
+
+        _pair.ApplyToBoth(Command.Flush());
+        Assert.Empty(_pair[0].FindLargestSlots());
+    }
+
+    [Fact]
+    public void The_size_of_a_slot_follows_its_changes_and_is_what_a_give_measures()
+    {
+        for (int i = 0; i < 200; i++)
+        {
+            _pair.Apply(0, LongCalls.BulkScript.Call(Function.RPush, 1, "queue", new byte[1_000]));
+        }
+
+        _pair.Apply(0, LongCalls.BulkScript.Call(Function.LTrim, 1, "queue", 0, 99));
+        Slot slot = Assert.Single(_pair[0].FindLargestSlots()).Slot;
+        _pair.Apply(0, Command.Put(slot, "text"u8, new byte[5_000]));
+        _pair.Apply(0, Command.Append(slot, "text"u8, new byte[5_000]));
+        _pair.Apply(0, Command.Put(slot, "gone"u8, new byte[50_000]));
+        _pair.Apply(0, Command.Delete(slot, "gone"u8));
+        long bytes = Assert.Single(_pair[0].FindLargestSlots()).Bytes;
+        Assert.InRange(bytes, 110_000, 115_000);
+
+        Assert.Equal((ulong)bytes, _pair.Move(new SlotRange(slot, slot)).Revision);
+        Assert.Empty(_pair[0].FindLargestSlots());
+        Assert.Equal([(slot, bytes)], _pair[1].FindLargestSlots());
+    }
+
+    [Fact]
     public void The_first_give_decides_and_its_parcel_stays_until_it_is_dropped()
     {
         _pair.Apply(Command.Put(Slot, "k"u8, "v"u8));

@@ -62,6 +62,10 @@ public sealed record PartitionView
     /// <summary>The bytes of its keys and values.</summary>
     public required long Bytes { get; init; }
 
+    /// <summary>Its largest slots, as its leader last reported them. Small ones are left out.</summary>
+    [JsonIgnore]
+    public IReadOnlyList<HeavySlotView> LargestSlots { get; init; } = [];
+
     /// <summary>How many transactions over partitions it takes part in that are not finished everywhere.</summary>
     public uint Transactions { get; init; }
 

@@ -103,7 +103,7 @@ public sealed record PlacementChange
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsAuto { get; init; }
 
-    /// <summary>With a resize: a slot with more bytes stays where it is. Null is 32 MiB. The nodes' buffers may allow less.</summary>
+    /// <summary>With a resize: a slot with more bytes stays where it is. Null is 32 MiB, or less on small nodes.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? MaxSlotBytes { get; init; }
 

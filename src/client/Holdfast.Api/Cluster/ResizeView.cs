@@ -23,8 +23,14 @@ public sealed record ResizeView
     /// <summary>A slot with more bytes stays where it is.</summary>
     public long MaxSlotBytes { get; init; }
 
-    /// <summary>The slots that were found to be too large.</summary>
+    /// <summary>The highest <see cref="MaxSlotBytes"/> that the nodes' memory allows.</summary>
+    public long MaxMovableBytes { get; init; }
+
+    /// <summary>The slots that would have to move, but are too large, the largest first. A plan names up to 32 per partition.</summary>
     public IReadOnlyList<HeavySlotView> HeavySlots { get; init; } = [];
+
+    /// <summary>The slots that have yet to move, and do so only because the operator has raised the limit. The largest is first.</summary>
+    public IReadOnlyList<HeavySlotView> AcceptedSlots { get; init; } = [];
 
     /// <summary>Completes the sentence "waiting for …"; null while slots move, and after the end.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
@@ -35,8 +41,8 @@ public sealed record ResizeView
     public string? Refusal { get; init; }
 }
 
-/// <summary>A slot that a resize leaves where it is, because clients would wait too long for its move.</summary>
+/// <summary>A large slot. Clients would wait for its keys while it moves.</summary>
 /// <param name="Slot">The slot.</param>
-/// <param name="Partition">The partition that keeps it.</param>
-/// <param name="Bytes">Its size when the resize reached it.</param>
+/// <param name="Partition">The partition that owns it.</param>
+/// <param name="Bytes">Its size when it was last measured.</param>
 public sealed record HeavySlotView(int Slot, uint Partition, long Bytes);

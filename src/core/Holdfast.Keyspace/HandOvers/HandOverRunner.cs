@@ -1,4 +1,5 @@
 using Holdfast.Api;
+using Holdfast.Buffers;
 using Holdfast.Primitives;
 using Holdfast.Search;
 
@@ -141,7 +142,7 @@ internal sealed class HandOverRunner
 
         var contents = new ParcelContents(_store.Table, _sessions.State, move.Slots);
         contents.Choose(move.Slots, Math.Min(goalBytes, Parcel.MaxRecordBytes), Math.Min(maxBytes, Parcel.MaxRecordBytes));
-        long room = Math.Min(Math.Max(MinCopiedBytes, Math.Max(goalBytes, maxBytes)), Parcel.MaxRecordBytes - contents.Bytes);
+        long room = Math.Max(MinCopiedBytes, Math.Min(Math.Max(goalBytes, maxBytes), Parcel.MaxRecordBytes) - contents.Bytes);
         if (contents.Slots > 0 && contents.CopiedBytes > room)
         {
             result.Status = ApplyStatus.Busy;
@@ -172,7 +173,9 @@ internal sealed class HandOverRunner
             Catalog = _store.Catalog.Current.Encoded,
         };
         long bytes = contents.Bytes + contents.CopiedBytes;
-        _sessions.Put(SessionKey.Parcel, parcel.Encode(contents.Keys, [.. contents.SessionRecords, .. contents.CopiedTokens], bytes).Span);
+        PooledBuffer encoded = parcel.Encode(contents.Keys, [.. contents.SessionRecords, .. contents.CopiedTokens], bytes);
+        _sessions.Put(SessionKey.Parcel, encoded.Written);
+        encoded.Clear();
         _store.StoredBytes += bytes;
         _store.Cuts.BeforeDeparture(parcel.Marker.Move.Slots);
         long budget = 2 * contents.Bytes;

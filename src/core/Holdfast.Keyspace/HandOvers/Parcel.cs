@@ -1,5 +1,5 @@
-using System.Buffers;
 using Holdfast.Api;
+using Holdfast.Buffers;
 using Holdfast.Primitives;
 
 namespace Holdfast.Keyspace;
@@ -84,7 +84,7 @@ public readonly ref struct Parcel
     }
 
     /// <summary>Encodes it with these records, whose <see cref="SizeOf">sizes</see> add up to <paramref name="recordBytes"/>.</summary>
-    internal ReadOnlyMemory<byte> Encode(List<Record> keys, List<Record> sessionRecords, long recordBytes)
+    internal PooledBuffer Encode(List<Record> keys, List<Record> sessionRecords, long recordBytes)
     {
         byte[] layout = Layout.ToBytes();
         byte[] head = new byte[FixedBytes + layout.Length + Catalog.Length];
@@ -99,13 +99,13 @@ public readonly ref struct Parcel
         writer.Bytes32(layout);
         writer.Bytes32(Catalog);
 
-        var output = new ArrayBufferWriter<byte>(head.Length + (int)recordBytes + SnapshotFormat.FooterSize);
+        var output = new PooledBuffer(head.Length + (int)recordBytes + SnapshotFormat.FooterSize, keptBytes: 0);
         SnapshotParts parts = default;
         parts.Put(head, output);
         keys.ForEach(record => parts.Write(SnapshotFormat.RecordKind, record, long.MaxValue, output, out _));
         sessionRecords.ForEach(record => parts.Write(SnapshotFormat.SessionRecordKind, record, long.MaxValue, output, out _));
         parts.WriteFooter(keys.Count, output);
-        return output.WrittenMemory;
+        return output;
     }
 
     /// <summary>At least the bytes that a record takes in a parcel. Part of what the log means: never changes.</summary>

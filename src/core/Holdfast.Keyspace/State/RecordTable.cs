@@ -36,6 +36,7 @@ internal sealed class RecordTable
         _keys = new OrderedTree<ByKey>(Heap);
         _deadlines = new OrderedTree<ByDeadline>(Heap);
         Fields = new FieldSchedule(this);
+        SlotSizes = ofSessions ? null : new SlotSizes();
     }
 
     public FieldSchedule Fields { get; }
@@ -61,6 +62,9 @@ internal sealed class RecordTable
     public long Count { get; private set; }
 
     public DatabaseCounts Databases { get; } = new();
+
+    /// <summary>Null in a table of sessions.</summary>
+    public SlotSizes? SlotSizes { get; }
 
     public long CountWithDeadline => _deadlines.Count;
 
@@ -297,6 +301,7 @@ internal sealed class RecordTable
     public void Include(KeyPlace place, Record record, bool hasSum = false)
     {
         LogicalBytes += record.LogicalBytes;
+        SlotSizes?.Add(record.Slot, Parcel.SizeOf(record));
         CountType(record, 1);
         record.Sum = hasSum ? record.Sum : SumOf(place, record);
         Checksum += record.Sum;
@@ -306,6 +311,7 @@ internal sealed class RecordTable
     public void Exclude(Record record)
     {
         LogicalBytes -= record.LogicalBytes;
+        SlotSizes?.Add(record.Slot, -Parcel.SizeOf(record));
         CountType(record, -1);
         Checksum -= record.Sum;
     }
@@ -327,6 +333,7 @@ internal sealed class RecordTable
     public void Adjust(Record record, long logicalBytes, ulong sum)
     {
         LogicalBytes += logicalBytes;
+        SlotSizes?.Add(record.Slot, logicalBytes);
         record.Sum += sum;
         Checksum += sum;
     }

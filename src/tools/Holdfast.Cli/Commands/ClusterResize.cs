@@ -17,7 +17,7 @@ internal static class ClusterResize
         TryParse, Parsers.ExpectedPartitions);
 
     public static readonly Option<int?> MaxSlotBytes = Switches.Parsed(
-        "--max-slot-bytes", "Also move slots up to this size, whose keys are unavailable meanwhile (default: 32MiB)", "size",
+        "--max-slot-bytes", "Also move slots up to this size, whose keys are unavailable meanwhile (default: up to 32MiB)", "size",
         Parsers.BytesUpTo(Limits.MaxBatchBytes), "a number of bytes up to 500MiB");
 
     public static readonly Option<bool> Yes = new("--yes") { Description = "Start a resize without asking for confirmation" };

@@ -103,6 +103,7 @@ public class ControlFormatTests
         GroupReport.is_settled=9 Bool
         GroupReport.keys=4 Int64
         GroupReport.keys_with_deadline=7 Int64
+        GroupReport.largest_slots=62 Message HeavySlot repeated
         GroupReport.leader=10 UInt64
         GroupReport.replicas=6 Message ReplicaReport repeated
         GroupReport.settled_at=8 UInt64

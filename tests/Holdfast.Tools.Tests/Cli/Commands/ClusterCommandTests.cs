@@ -72,9 +72,52 @@ public sealed class ClusterCommandTests
         var change = new PlacementChange { Kind = PlacementChangeKind.Resize, Partitions = 1, MaxSlotBytes = 64 << 20 };
         Assert.Equal([change with { IsDryRun = true }, change], _cli.Client.Changes);
         Assert.Matches(
-            "(?s)^resize from 16 to 1 partition: 15360 slots with about 3.* will move.*--max-slot-bytes.*client of 0.4.0.*"
-            + "1 slot was too large to move; the largest is slot 9000 in partition 8",
+            "(?s)^resize from 16 to 1 partition: 15360 slots with about 3.* will move.*client of 0.4.0.*"
+            + "these slots stay where they are.*slot 9000 in partition 8: 70",
             _cli.Output);
+    }
+
+    [Theory]
+    [InlineData(4, "with --max-slot-bytes 5MiB\nupdate")]
+    [InlineData(7, "with --max-slot-bytes 8MiB\nupdate")]
+    [InlineData(20, "MiB\nno slot above 8.* can move, .* give the nodes more memory")]
+    public async Task A_plan_names_each_heavy_slot_and_suggests_only_a_limit_that_works(int slotMiB, string remedy)
+    {
+        var plan = new ResizeView
+        {
+            From = 1,
+            To = 2,
+            SlotsLeft = 8191,
+            MaxSlotBytes = 3 << 20,
+            MaxMovableBytes = 8 << 20,
+            AcceptedSlots = [new HeavySlotView(8500, 0, 2 << 20)],
+            HeavySlots = [new HeavySlotView(9000, 0, slotMiB << 20)],
+        };
+        _cli.Client.Operations.Enqueue(new OperationInfo { Id = "0", Kind = "resize", State = "pending", Resize = plan });
+
+        Assert.Equal(0, await _cli.RunAsync("cluster", "update", "--partitions", "2", "--dry-run"));
+
+        Assert.Matches($"will move, .*:\n  slot 8500 in partition 0: 2.*\n.*stay.*:\n  slot 9000 in partition 0: {slotMiB}", _cli.Output);
+        Assert.Matches(remedy, _cli.Output);
+    }
+
+    [Fact]
+    public async Task Waiting_without_a_terminal_prints_a_line_every_ten_seconds()
+    {
+        var cli = new CliRun { Clock = new SkippingClock(TimeSpan.FromSeconds(5)) };
+        var plan = new ResizeView { From = 1, To = 2, SlotsLeft = 8192 };
+        var operation = new OperationInfo { Id = "7", Kind = "resize", State = "running", Resize = plan };
+        cli.Client.Operations.Enqueue(operation);
+        for (int moved = 0; moved <= 5; moved++)
+        {
+            cli.Client.Operations.Enqueue(operation with { Resize = plan with { SlotsMoved = moved, SlotsLeft = 8192 - moved } });
+        }
+
+        cli.Client.Operations.Enqueue(operation with { State = "done", Resize = plan with { SlotsLeft = 0 } });
+
+        Assert.Equal(0, await cli.RunAsync("cluster", "update", "--partitions", "2", "--wait"));
+
+        Assert.Matches(@"^resize from 1 to 2 partitions: 2 of 8192 slots have moved, .* to go\n.*: 4 of 8192 .* to go\n\z", cli.Error);
     }
 
     [Fact]
@@ -130,5 +173,21 @@ public sealed class ClusterCommandTests
         Assert.Equal(2, await _cli.RunAsync("cluster", "update", "--leaders", "apart"));
         var expected = new PlacementChange { Kind = PlacementChangeKind.PlaceLeaders, Leaders = LeaderMode.Spread };
         Assert.Equal(expected, Assert.Single(_cli.Client.Changes));
+    }
+
+    /// <summary>Each pause ends at once, and advances the time by a fixed step.</summary>
+    private sealed class SkippingClock(TimeSpan step) : TimeProvider
+    {
+        private long _ticks;
+
+        public override long TimestampFrequency => TimeSpan.TicksPerSecond;
+
+        public override long GetTimestamp() => _ticks;
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+        {
+            _ticks += step.Ticks;
+            return base.CreateTimer(callback, state, TimeSpan.Zero, period);
+        }
     }
 }

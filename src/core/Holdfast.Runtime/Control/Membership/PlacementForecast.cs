@@ -18,15 +18,8 @@ internal static class PlacementForecast
     /// <param name="clusterMs">The time of the cluster.</param>
     public static OperationView Of(PlacementChange change, ClusterMap next, ClusterMap map, Formation formation, long clusterMs)
     {
-        PlacementRecord after = PlacementRecords.Of(next, formation);
-        NodeId[][] now = [.. PlacementRecords.Of(map, formation).Placement.Select(replicas => replicas.Select(replica => replica.Node).ToArray())];
-
-        // A new node is planned for as if it had joined.
-        IEnumerable<PlacementNode> added = next.Nodes
-            .Where(node => node.Member.Incarnation == 0 && node.Standing == NodeStanding.Stays)
-            .Select(node => new PlacementNode(new NodeId(node.Member.Id), node.Zone.Length > 0 ? node.Zone : null, (int)node.Weight));
-        IReadOnlyList<IReadOnlyList<NodeId>> plan =
-            PlacementPlanner.Of([.. after.Nodes.Select(node => node.Node), .. added], after.Replicas, now, after.ActivePartitions);
+        NodeId[][] now = HoldersOf(map, formation);
+        IReadOnlyList<IReadOnlyList<NodeId>> plan = PlacementAfter(next, map, formation);
         MoveView[] moves = [.. now.SelectMany((held, partition) => MovesOf((uint)partition, held, plan[partition], change.Kind))];
         return new OperationView
         {
@@ -39,6 +32,22 @@ internal static class PlacementForecast
             Started = DateTimeOffset.FromUnixTimeMilliseconds(clusterMs),
         };
     }
+
+    /// <summary>The nodes that each partition would have if <paramref name="next"/> were recorded.</summary>
+    public static IReadOnlyList<IReadOnlyList<NodeId>> PlacementAfter(ClusterMap next, ClusterMap map, Formation formation)
+    {
+        PlacementRecord after = PlacementRecords.Of(next, formation);
+
+        // A new node is planned for as if it had joined.
+        IEnumerable<PlacementNode> added = next.Nodes
+            .Where(node => node.Member.Incarnation == 0 && node.Standing == NodeStanding.Stays)
+            .Select(node => new PlacementNode(new NodeId(node.Member.Id), node.Zone.Length > 0 ? node.Zone : null, (int)node.Weight));
+        return PlacementPlanner.Of(
+            [.. after.Nodes.Select(node => node.Node), .. added], after.Replicas, HoldersOf(map, formation), after.ActivePartitions);
+    }
+
+    private static NodeId[][] HoldersOf(ClusterMap map, Formation formation) =>
+        [.. PlacementRecords.Of(map, formation).Placement.Select(replicas => replicas.Select(replica => replica.Node).ToArray())];
 
     private static IEnumerable<MoveView> MovesOf(uint partition, NodeId[] held, IReadOnlyList<NodeId> planned, PlacementChangeKind kind)
     {

@@ -79,9 +79,17 @@ internal sealed class PlacementRequests(LocalNode node, ISystemGroup group, Raft
             return (ResizeRequests.Apply(wanted, Map, change.Proposed?.Map, Formation, BuildView!(), wallClock.SettledMs), wanted);
         }
 
-        return wanted is not null
-            ? (NodeChanges.Apply(wanted, Map, Formation, FeatureLevel, wallClock.SettledMs), wanted)
-            : (WishResult.Refused(FaultCode.BadRequest, $"the request to change nodes or replicas is malformed"), null);
+        if (wanted is null)
+        {
+            return (WishResult.Refused(FaultCode.BadRequest, $"the request to change nodes or replicas is malformed"), null);
+        }
+
+        // Once a map was proposed, it may still be recorded, so it is too late to refuse.
+        WishResult result = NodeChanges.Apply(wanted, Map, Formation, FeatureLevel, wallClock.SettledMs);
+        return wanted.Kind == PlacementChangeKind.ChangeReplicas && change.Proposed is null
+            && result.Next is { } next && next.Replicas > ClusterNodes.WantedReplicas(Map, Formation)
+            ? (ReplicaChanges.RefuseIfFull(next, Map, Formation, BuildView!()) ?? result, wanted)
+            : (result, wanted);
     }
 
     private OperationView DescribeResize(PlacementChange wanted, ClusterMap? planned)

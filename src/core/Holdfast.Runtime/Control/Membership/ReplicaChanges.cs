@@ -47,6 +47,16 @@ internal static class ReplicaChanges
         return WishResult.Record(next);
     }
 
+    /// <summary>Refuses a higher count if the added replicas would not fit into the nodes' memory; otherwise null.</summary>
+    public static WishResult? RefuseIfFull(ClusterMap next, ClusterMap map, Formation formation, ClusterView view)
+    {
+        IReadOnlyList<IReadOnlyList<NodeId>> plan = PlacementForecast.PlacementAfter(next, map, formation);
+        IEnumerable<double> bytes = view.Partitions.Take(plan.Count).Select(static partition => (double)partition.Bytes);
+        return MemoryFit.FindFullNode(view, bytes, partition => plan[partition].Select(static node => node.Value)) is { } full
+            ? WishResult.Refused(FaultCode.BadRequest, $"with {next.Replicas} replicas, {full}; raise it, delete keys, or add nodes")
+            : null;
+    }
+
     /// <summary>Writes the wanted count into the next map. Returns the refusal if the count is invalid.</summary>
     public static WishResult? SetReplicas(int wanted, ClusterMap next, uint level, long clusterMs)
     {

@@ -39,7 +39,7 @@ internal sealed class AutoSplitter(EngineParts parts, IClusterViewSource view)
             return null;
         }
 
-        ClusterMap split = ResizeMaps.Begin(map, formation, suited, ResizePlan.DefaultMaxSlotBytes, nowMs);
-        return ResizeRequests.FindRefusal(new ResizePlan(split), view.Latest) is null ? split : null;
+        ClusterMap split = ResizeMaps.Begin(map, formation, suited, maxSlotBytes: 0, nowMs);
+        return ResizeRequests.FindRefusal(split, view.Latest) is null ? split : null;
     }
 }

@@ -1,5 +1,6 @@
 using System.Buffers;
 using Holdfast.Api;
+using Holdfast.Buffers;
 using Holdfast.Consensus;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Requests;
@@ -25,9 +26,9 @@ internal sealed class HandOver(ResizePlan plan, long goalBytes, IRequestRouter r
 
     private readonly SlotMove _move = plan.Layout.Move!.Value;
     private readonly long _startedMicros = clock.Micros;
+    private readonly PooledBuffer _parcel = new(leastBytes: 0, keptBytes: 0);
     private Step _step;
     private HandOverResult _given;
-    private byte[] _parcel = [];
     private ulong _lastId;
     private uint _timeoutMs = FirstTimeoutMs;
     private long? _sendMicros = 0;
@@ -56,15 +57,16 @@ internal sealed class HandOver(ResizePlan plan, long goalBytes, IRequestRouter r
         bool cancels = clock.Micros - _startedMicros >= CancelAfterMicros;
         Request request = _step switch
         {
-            Step.Give => HandOverRequests.Give(plan.Layout, goalBytes, cancels ? 0 : plan.MaxSlotBytes),
-            Step.Take => HandOverRequests.Take(_move, _parcel),
+            Step.Give => HandOverRequests.Give(plan.Layout, goalBytes, cancels ? 0 : plan.Limits.MaxBytes),
+            Step.Take => HandOverRequests.Take(_move, _parcel.Written),
             _ => HandOverRequests.Drop(_move),
         };
         (request.Id, request.TimeoutMs) = (++_lastId, _timeoutMs);
-        var encoded = new ArrayBufferWriter<byte>();
+        var encoded = new PooledBuffer(leastBytes: 0, keptBytes: 0);
         request.Write(encoded);
         _sendMicros = null;
-        Session.Submit(encoded.WrittenSpan);
+        Session.Submit(encoded.Written);
+        encoded.Clear();
     }
 
     /// <inheritdoc/>
@@ -83,12 +85,14 @@ internal sealed class HandOver(ResizePlan plan, long goalBytes, IRequestRouter r
         if (_step == Step.Give)
         {
             // There is no parcel to take if an earlier leader has got as far as the Drop.
-            (_given, _parcel) = (new HandOverResult((int)reply.Number, (long)reply.Revision.Value), reply.Payload.ToArray());
-            _step = _given.Slots > 0 && _parcel.Length > 0 ? Step.Take : Step.Drop;
+            _given = new HandOverResult((int)reply.Number, (long)reply.Revision.Value);
+            reply.Payload.CopyTo(_parcel.GetSpan(reply.Payload.Length));
+            _parcel.Advance(reply.Payload.Length);
+            _step = _given.Slots > 0 && !reply.Payload.IsEmpty ? Step.Take : Step.Drop;
         }
         else
         {
-            _parcel = [];
+            _parcel.Clear();
             _step++;
         }
     }

@@ -104,7 +104,8 @@ internal sealed class ResizeDriver(EngineParts parts, ResizeStatus status, IClus
     {
         if (_handOver is null && (IsDrained(id) || NowMicros - sinceMicros >= parts.Options.DrainTimeoutMicros))
         {
-            _handOver = new HandOver(plan, Math.Min(GoalBytes, plan.MaxSlotBytes), parts.Requests.Router, parts.Clock);
+            long goalBytes = Math.Min(GoalBytes, Math.Min(plan.Limits.DefaultBytes, plan.Limits.MaxBytes));
+            _handOver = new HandOver(plan, goalBytes, parts.Requests.Router, parts.Clock);
         }
 
         _handOver?.Advance();

@@ -68,7 +68,6 @@ internal static class ResizeMaps
             Id = next.Version,
             From = (uint)layout.Owners.Count,
             To = (uint)layout.Partitions,
-            MaxSlotBytes = ResizePlan.DefaultMaxSlotBytes,
         };
         next.Resize.Heavy.Clear();
     }

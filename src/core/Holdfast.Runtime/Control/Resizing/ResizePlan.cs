@@ -11,23 +11,25 @@ internal readonly record struct SlotTransfer(SlotRange Slots, PartitionId Source
 /// <summary>The remaining moves of a resize: the difference between its layout and even ranges, without the heavy slots.</summary>
 internal sealed class ResizePlan
 {
-    /// <summary>The default size above which a slot stays where it is.</summary>
-    public const long DefaultMaxSlotBytes = 32 << 20;
-
-    /// <summary>A node holds a parcel several times: as a reply, as a request, and in two logs.</summary>
-    private const int BufferBudgetDivisor = 16;
-
     private readonly List<SlotTransfer> _transfers = [];
+    private readonly Dictionary<int, HeavySlotView> _heavy;
     private readonly long[] _heavyBytes;
 
     /// <summary>Creates the plan of a map that has a resize.</summary>
     public ResizePlan(ClusterMap map)
+        : this(map, expectedHeavy: [])
     {
-        (Map, Layout) = (map, ClusterMaps.LayoutOf(map));
+    }
+
+    private ResizePlan(ClusterMap map, IEnumerable<HeavySlotView> expectedHeavy)
+    {
+        (Map, Layout, Limits) = (map, ClusterMaps.LayoutOf(map), SlotLimits.Of(map));
+        _heavy = map.Resize.Heavy.Select(heavy => new HeavySlotView((int)heavy.Slot, OwnerOf((int)heavy.Slot), heavy.Bytes))
+            .Concat(expectedHeavy).DistinctBy(static heavy => heavy.Slot).ToDictionary(static heavy => heavy.Slot);
         _heavyBytes = new long[Layout.Partitions];
-        foreach (HeavySlot heavy in map.Resize.Heavy)
+        foreach (HeavySlotView heavy in _heavy.Values)
         {
-            _heavyBytes[Layout.PartitionOf(new Slot((ushort)heavy.Slot)).Value] += heavy.Bytes;
+            _heavyBytes[heavy.Partition] += heavy.Bytes;
         }
 
         SlotLayout owners = Layout;
@@ -38,13 +40,8 @@ internal sealed class ResizePlan
             owners = Layout.AfterMove(move.Slots.Count);
         }
 
-        _transfers.AddRange(Compare(owners, new SlotLayout((int)map.Resize.To), [.. map.Resize.Heavy.Select(static heavy => heavy.Slot)]));
+        _transfers.AddRange(Compare(owners, new SlotLayout((int)map.Resize.To)));
         SlotsLeft = _transfers.Sum(static transfer => transfer.Slots.Count);
-        MaxSlotBytes = map.Nodes
-            .Where(static node => node.Standing != NodeStanding.Left && node.BufferBudgetBytes > 0)
-            .Select(static node => node.BufferBudgetBytes / BufferBudgetDivisor)
-            .Append(map.Resize.MaxSlotBytes)
-            .Min();
     }
 
     public ClusterMap Map { get; }
@@ -53,8 +50,7 @@ internal sealed class ResizePlan
 
     public int SlotsLeft { get; }
 
-    /// <summary>The operator's limit for one slot, or less if a node can't buffer that much.</summary>
-    public long MaxSlotBytes { get; }
+    public SlotLimits Limits { get; }
 
     /// <summary>
     /// The slots in motion, or else those that move next; null at the end. A split starts with the highest partition and a merge with
@@ -66,6 +62,9 @@ internal sealed class ResizePlan
     /// <summary>The plan of a map; <paramref name="cached"/> if that is still right. Null if the cluster was never resized.</summary>
     public static ResizePlan? Of(ClusterMap? map, ResizePlan? cached = null) =>
         map?.Resize is null ? null : ReferenceEquals(cached?.Map, map) ? cached : new ResizePlan(map);
+
+    /// <summary>The plan without the slots that are reported as too large now. The driver measures each slot when it reaches it.</summary>
+    public ResizePlan Forecast(IReadOnlyList<PartitionView> partitions) => new(Map, FindToMove(partitions, Limits.MaxBytes));
 
     /// <summary>Estimates the bytes of each partition after the resize.</summary>
     public double[] BytesAfter(IReadOnlyList<PartitionView> partitions)
@@ -87,25 +86,45 @@ internal sealed class ResizePlan
         SlotsMoved = (int)Map.Resize.MovedSlots,
         SlotsLeft = SlotsLeft,
         BytesLeft = (long)_transfers.Sum(transfer => BytesOf(transfer, partitions)),
-        MaxSlotBytes = MaxSlotBytes,
-        HeavySlots =
-        [
-            .. Map.Resize.Heavy.Select(heavy =>
-                new HeavySlotView((int)heavy.Slot, Layout.PartitionOf(new Slot((ushort)heavy.Slot)).Value, heavy.Bytes)),
-        ],
+        MaxSlotBytes = Limits.MaxBytes,
+        MaxMovableBytes = Limits.MovableBytes,
+        HeavySlots = LargestFirst(_heavy.Values),
+        AcceptedSlots = LargestFirst(FindToMove(partitions, Limits.DefaultBytes).Where(slot => slot.Bytes <= Limits.MaxBytes)),
     };
 
-    /// <summary>Assumes that all slots of the source have the same size, apart from the heavy ones that are known.</summary>
+    /// <summary>Assumes that all slots of the source have the same size, apart from the heavy and the largest ones.</summary>
     public double BytesOf(SlotTransfer transfer, IReadOnlyList<PartitionView> partitions)
     {
-        long bytes = (partitions.ElementAtOrDefault((int)transfer.Source.Value)?.Bytes ?? 0) - _heavyBytes[transfer.Source.Value];
-        return (double)Math.Max(0, bytes) * transfer.Slots.Count / Math.Max(1, Layout.SlotsOf(transfer.Source).Count);
+        HeavySlotView[] known = [.. LargestOf(transfer.Source, partitions)];
+        HeavySlotView[] moved = [.. known.Where(slot => IsIn(transfer, slot))];
+        long allBytes = partitions.ElementAtOrDefault((int)transfer.Source.Value)?.Bytes ?? 0;
+        long bytes = Math.Max(0, allBytes - _heavyBytes[transfer.Source.Value]);
+        long otherBytes = Math.Max(0, bytes - known.Sum(static slot => slot.Bytes));
+        double share = (double)(transfer.Slots.Count - moved.Length) / Math.Max(1, Layout.SlotsOf(transfer.Source).Count - known.Length);
+        return Math.Min(bytes, moved.Sum(static slot => slot.Bytes) + (otherBytes * share));
     }
 
-    private static IEnumerable<SlotTransfer> Compare(SlotLayout now, SlotLayout goal, HashSet<uint> heavy)
+    private static bool IsIn(SlotTransfer transfer, HeavySlotView slot) => transfer.Slots.Contains(new Slot((ushort)slot.Slot));
+
+    private static HeavySlotView[] LargestFirst(IEnumerable<HeavySlotView> slots) =>
+        [.. slots.OrderByDescending(static slot => slot.Bytes).ThenBy(static slot => slot.Slot)];
+
+    private uint OwnerOf(int slot) => Layout.PartitionOf(new Slot((ushort)slot)).Value;
+
+    /// <summary>A report can be older than the last move.</summary>
+    private IEnumerable<HeavySlotView> LargestOf(PartitionId partition, IReadOnlyList<PartitionView> partitions) =>
+        (partitions.ElementAtOrDefault((int)partition.Value)?.LargestSlots ?? [])
+            .Where(slot => OwnerOf(slot.Slot) == partition.Value && !_heavy.ContainsKey(slot.Slot));
+
+    /// <summary>The slots above a size that have to move, and are not in motion yet.</summary>
+    private IEnumerable<HeavySlotView> FindToMove(IReadOnlyList<PartitionView> partitions, long aboveBytes) => _transfers
+        .Skip(Layout.Move is null ? 0 : 1)
+        .SelectMany(transfer => LargestOf(transfer.Source, partitions).Where(slot => slot.Bytes > aboveBytes && IsIn(transfer, slot)));
+
+    private IEnumerable<SlotTransfer> Compare(SlotLayout now, SlotLayout goal)
     {
         (PartitionId Source, PartitionId Target)? WayOf(int number) =>
-            new Slot((ushort)number) is var slot && now.PartitionOf(slot) != goal.PartitionOf(slot) && !heavy.Contains(slot.Value)
+            new Slot((ushort)number) is var slot && now.PartitionOf(slot) != goal.PartitionOf(slot) && !_heavy.ContainsKey(number)
                 ? (now.PartitionOf(slot), goal.PartitionOf(slot))
                 : null;
 

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Control.Bootstrap;
@@ -43,7 +42,7 @@ internal static class ResizeRequests
                 FaultCode.BadRequest, $"a resize needs feature level {FeatureLevels.Resizing}; upgrade all nodes and proxies first");
         }
 
-        long maxSlotBytes = change.MaxSlotBytes ?? ResizePlan.DefaultMaxSlotBytes;
+        long maxSlotBytes = change.MaxSlotBytes ?? 0;
         bool hasCount = IsRecorded(map, proposed, partitions, maxSlotBytes);
         if (hasCount && AutoPartitions.IsOn(map, formation) == change.IsAuto)
         {
@@ -54,7 +53,7 @@ internal static class ResizeRequests
             ? ClusterMaps.After(map, formation)
             : ResizeMaps.Begin(map, formation, partitions, maxSlotBytes, clusterMs);
         (next.AutoPartitions, next.SplitAtMs) = (change.IsAuto, 0);
-        return !hasCount && !change.IsDryRun && FindRefusal(new ResizePlan(next), view) is { } refusal
+        return !hasCount && !change.IsDryRun && FindRefusal(next, view) is { } refusal
             ? WishResult.Refused(FaultCode.BadRequest, $"{refusal}")
             : WishResult.Record(next);
     }
@@ -66,10 +65,13 @@ internal static class ResizeRequests
     /// <param name="view">The cluster as this node sees it.</param>
     public static OperationView Describe(OperationView operation, ClusterMap map, ClusterMap? planned, ClusterView view)
     {
-        if (ResizePlan.Of(planned ?? map) is not { } plan)
+        if (ResizePlan.Of(planned ?? map)?.Forecast(view.Partitions) is not { } plan)
         {
-            int count = map.Partitions.Count;
-            return operation with { Resize = new ResizeView { From = count, To = count, MaxSlotBytes = ResizePlan.DefaultMaxSlotBytes } };
+            (int count, SlotLimits limits) = (map.Partitions.Count, SlotLimits.Of(map));
+            return operation with
+            {
+                Resize = new ResizeView { From = count, To = count, MaxSlotBytes = limits.MaxBytes, MaxMovableBytes = limits.MovableBytes },
+            };
         }
 
         bool isNew = plan.Map.Resize.Id != map.Resize?.Id;
@@ -84,8 +86,11 @@ internal static class ResizeRequests
         };
     }
 
-    /// <summary>Why a resize must not start; null if it may.</summary>
-    public static string? FindRefusal(ResizePlan plan, ClusterView view) => FindMissingQuorum(plan, view) ?? FindFullNode(plan, view);
+    /// <summary>Why the resize in a map must not start; null if it may.</summary>
+    public static string? FindRefusal(ClusterMap next, ClusterView view) =>
+        FindRefusal(new ResizePlan(next).Forecast(view.Partitions), view);
+
+    private static string? FindRefusal(ResizePlan plan, ClusterView view) => FindMissingQuorum(plan, view) ?? FindFullNode(plan, view);
 
     /// <summary>The same request after the end of a resize tries the heavy slots again, which may have shrunk.</summary>
     private static bool IsRecorded(ClusterMap map, ClusterMap? proposed, int partitions, long maxSlotBytes)
@@ -110,29 +115,8 @@ internal static class ResizeRequests
             : null;
     }
 
-    /// <summary>Names a node whose memory is too small for its replicas after the resize; null if all fit.</summary>
-    private static string? FindFullNode(ResizePlan plan, ClusterView view)
-    {
-        NodeView[] measured = [.. view.Nodes.Where(static node => node.State is NodeState.Up or NodeState.Draining)];
-        long BytesOn(NodeView node) =>
-            view.Partitions.Where(partition => partition.Replicas.Any(replica => replica.Node == node.Id)).Sum(static held => held.Bytes);
-
-        // A partition's size counts only keys and values, and memory also holds the structures around them.
-        double overhead = Math.Max(1, (double)measured.Sum(static node => node.MemoryBytes) / Math.Max(1, measured.Sum(BytesOn)));
-        double[] after = plan.BytesAfter(view.Partitions);
-        foreach (NodeView node in view.Nodes.Where(static node => node.MaxMemoryBytes > 0))
-        {
-            double bytes = after.Where((_, partition) => plan.Map.Wish.Partitions[partition].Nodes.Contains(node.Id)).Sum();
-            long growth = (long)((bytes - BytesOn(node)) * overhead);
-            if (bytes >= BytesOn(node) + 1 && node.MemoryBytes + growth > node.MaxMemoryBytes)
-            {
-                return string.Create(
-                    CultureInfo.InvariantCulture,
-                    $"with {Plural.Of((int)plan.Map.Resize.To, "partition")}, node {node.Id} would need about {node.MemoryBytes + growth} "
-                    + $"bytes of memory, but its --max-memory is {node.MaxMemoryBytes}; raise it, delete keys, or choose more partitions");
-            }
-        }
-
-        return null;
-    }
+    private static string? FindFullNode(ResizePlan plan, ClusterView view) =>
+        MemoryFit.FindFullNode(view, plan.BytesAfter(view.Partitions), partition => plan.Map.Wish.Partitions[partition].Nodes) is { } full
+            ? $"with {Plural.Of((int)plan.Map.Resize.To, "partition")}, {full}; raise it, delete keys, or choose more partitions"
+            : null;
 }

@@ -283,6 +283,7 @@ internal sealed class ClusterDescriber(
             EmptySpaces = sound?.EmptySpaces ?? GroupReports.EmptySpacesOf(report),
             Expired = sound?.Expired ?? GroupReports.ExpiredOf(report),
             Bytes = sound?.Bytes ?? report?.Bytes ?? 0,
+            LargestSlots = GroupReports.LargestSlotsOf(report, partition),
             Transactions = report?.Transactions ?? 0,
             Waiting = report?.Waiting ?? 0,
             State = leader is null && slots.Count == 0 && IsJustAdded(partition) ? PartitionState.Ok

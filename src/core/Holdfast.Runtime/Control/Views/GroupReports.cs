@@ -47,6 +47,8 @@ internal static class GroupReports
         if (replica is PartitionReplica { Machine.State.FeatureLevel: >= FeatureLevels.Resizing } partition)
         {
             (report.FeatureLevel, report.HasCutReaders) = (partition.Machine.State.FeatureLevel, partition.Cuts.HasReaders);
+            report.LargestSlots.Add(partition.Machine.State.FindLargestSlots()
+                .Select(static size => new HeavySlot { Slot = size.Slot.Value, Bytes = size.Bytes }));
         }
 
         foreach (ReplicaProgress progress in replica.Raft.Progress)
@@ -72,6 +74,10 @@ internal static class GroupReports
 
     /// <summary>The spaces in a report that have nothing but a revision.</summary>
     public static SpaceTally[] EmptySpacesOf(GroupReport? report) => report is null ? [] : [.. report.EmptySpaces.Select(ToTally)];
+
+    /// <summary>The largest slots in a report.</summary>
+    public static HeavySlotView[] LargestSlotsOf(GroupReport? report, PartitionId partition) =>
+        report is null ? [] : [.. report.LargestSlots.Select(size => new HeavySlotView((int)size.Slot, partition.Value, size.Bytes))];
 
     /// <summary>The expired keys and fields in a report.</summary>
     public static ExpiryTally ExpiredOf(GroupReport? report) =>

@@ -25,7 +25,7 @@ internal sealed class ReplicaBudgets(NodeId self, long ownBytes)
     public int ReplyLimit => (int)Math.Min(_smallest?.MaxReplyBytes ?? 0, Limits.MaxReplyBytes);
 
     /// <summary>The most bytes of slots that every node can buffer in a hand-over.</summary>
-    public long MaxParcelBytes => _smallest?.MaxRequestBytes ?? long.MaxValue;
+    public long MaxParcelBytes => _smallest?.MaxParcelBytes ?? long.MaxValue;
 
     private bool IsAnySmaller => _smallest is { } smallest && smallest.Bytes != ownBytes;
 

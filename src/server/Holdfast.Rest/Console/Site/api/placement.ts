@@ -11,7 +11,7 @@ export type NodeChange =
   | { readonly kind: 'layout'; readonly layout: Layout };
 
 /** The fields of `PATCH /v1/cluster` that move data. A request changes one of the two numbers. */
-export type Layout = { readonly replicas: number } | { readonly partitions: number | 'auto'; readonly max_slot_bytes: number };
+export type Layout = { readonly replicas: number } | { readonly partitions: number | 'auto'; readonly max_slot_bytes?: number };
 
 const NODES = 'v1/cluster/nodes';
 const PARTITIONS = 'v1/cluster/partitions';

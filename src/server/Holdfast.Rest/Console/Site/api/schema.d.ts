@@ -1,6 +1,6 @@
 // Generated from the OpenAPI document. To update it, run:
 // HOLDFAST_REWRITE=1 dotnet test tests/Holdfast.Server.Tests --filter ConsoleTypes
-// Checksum: ce1d5fa17e0e46d203eb76c9086bbd757073fb6c52177a77657ea2b0b3518cdd
+// Checksum: 3820203d0e2b15f61b829eb544b59b256a678759b0a651e7a8e8d66695011c24
 
 export type paths = Record<string, never>;
 export type webhooks = Record<string, never>;
@@ -296,7 +296,13 @@ export interface components {
                 readonly slots_left: number;
                 readonly bytes_left: number;
                 readonly max_slot_bytes: number;
+                readonly max_movable_bytes: number;
                 readonly heavy_slots: readonly {
+                    readonly slot: number;
+                    readonly partition: number;
+                    readonly bytes: number;
+                }[];
+                readonly accepted_slots: readonly {
                     readonly slot: number;
                     readonly partition: number;
                     readonly bytes: number;
@@ -336,7 +342,13 @@ export interface components {
                     readonly slots_left: number;
                     readonly bytes_left: number;
                     readonly max_slot_bytes: number;
+                    readonly max_movable_bytes: number;
                     readonly heavy_slots: readonly {
+                        readonly slot: number;
+                        readonly partition: number;
+                        readonly bytes: number;
+                    }[];
+                    readonly accepted_slots: readonly {
                         readonly slot: number;
                         readonly partition: number;
                         readonly bytes: number;
@@ -431,7 +443,13 @@ export interface components {
                 readonly slots_left: number;
                 readonly bytes_left: number;
                 readonly max_slot_bytes: number;
+                readonly max_movable_bytes: number;
                 readonly heavy_slots: readonly {
+                    readonly slot: number;
+                    readonly partition: number;
+                    readonly bytes: number;
+                }[];
+                readonly accepted_slots: readonly {
                     readonly slot: number;
                     readonly partition: number;
                     readonly bytes: number;
@@ -517,7 +535,13 @@ export interface components {
                     readonly slots_left: number;
                     readonly bytes_left: number;
                     readonly max_slot_bytes: number;
+                    readonly max_movable_bytes: number;
                     readonly heavy_slots: readonly {
+                        readonly slot: number;
+                        readonly partition: number;
+                        readonly bytes: number;
+                    }[];
+                    readonly accepted_slots: readonly {
                         readonly slot: number;
                         readonly partition: number;
                         readonly bytes: number;

@@ -7,7 +7,7 @@ import { button } from '../../parts/buttons.js';
 import { acts, type Live } from '../../parts/dialogs.js';
 import { attempt, explain, inset } from '../../parts/failures.js';
 import { field, plainInput } from '../../parts/fields.js';
-import { resizeTitle } from '../../parts/resize.js';
+import { heavySlots, listSlots, resizeTitle } from '../../parts/resize.js';
 import { toast } from '../../parts/toasts.js';
 import { h, type Child } from '../../view/elements.js';
 import { bytes, plural, sentence } from '../../view/text.js';
@@ -15,20 +15,22 @@ import { good, warn } from './forecast.js';
 import { planner } from './settings.js';
 
 const MIB = 2 ** 20;
-const DEFAULT_SLOT_MIB = 32;
 const LABEL = 'Change the partitions';
 
 export function resize(page: Page, live: Live): () => Child {
   const { about } = page.cluster;
-  const first = { partitions: about.auto_partitions ? 'auto' : String(about.resize?.to ?? about.partitions), mib: `${DEFAULT_SLOT_MIB}` };
+  const first = { partitions: about.auto_partitions ? 'auto' : String(about.resize?.to ?? about.partitions), mib: '' };
   const typed = { ...first };
   const plan = planner(page, live);
   // The preview must be the one of the request that the button sends.
   let outdated = plan.answer();
-  const request = (): NodeChange | null => (/^(auto|\d+)$/.test(typed.partitions) && /^\d+$/.test(typed.mib)
+  const request = (): NodeChange | null => (/^(auto|\d+)$/.test(typed.partitions) && /^\d*$/.test(typed.mib)
     ? {
       kind: 'layout',
-      layout: { partitions: typed.partitions === 'auto' ? 'auto' : Number(typed.partitions), max_slot_bytes: Number(typed.mib) * MIB },
+      layout: {
+        partitions: typed.partitions === 'auto' ? 'auto' : Number(typed.partitions),
+        ...(typed.mib !== '' && { max_slot_bytes: Number(typed.mib) * MIB }),
+      },
     }
     : null);
   const edit = (name: keyof typeof typed) => (text: string): void => {
@@ -53,7 +55,7 @@ export function resize(page: Page, live: Live): () => Child {
         field('Partitions', plainInput('resize-partitions', first.partitions, edit('partitions')),
           { hint: 'A number from 1 to 1024, which stays pinned, or auto, which follows the number of nodes' }),
         field('Largest slot to move, in MiB', plainInput('resize-slot', first.mib, edit('mib')),
-          { hint: 'The keys of a slot are unavailable while it moves' })),
+          { hint: 'Empty for the default. The keys of a slot are unavailable while it moves' })),
       answer && 'refusal' in answer ? inset('bad', explain(answer.refusal)) : preview && describe(preview),
       acts(button('Cancel', { onclick: live.close }),
         button(LABEL, { kind: 'primary', disabled: !isAllowed, onclick: () => void (wanted && run(wanted)) })),
@@ -63,12 +65,16 @@ export function resize(page: Page, live: Live): () => Child {
 
 function describe(plan: ResizeBody): Child {
   if (plan.refusal) return inset('bad', sentence(plan.refusal));
+  const heavy = heavySlots(plan);
+  if (plan.slots_left === 0 && heavy) return [h('p', h('b', 'No slot will move.')), h('ul.fine', warn(heavy))];
   if (plan.slots_left === 0) return h('p', h('b', `The cluster already has ${plural(plan.to, 'partition')}.`));
   return [
     h('p', h('b', `Resize ${resizeTitle(plan)}: ${plural(plan.slots_left, 'slot')} with about ${bytes(plan.bytes_left)} will move.`)),
     h('ul.fine',
       good('Clients can keep reading and writing. You can pause the resize at any time.'),
-      good(`A slot with more than ${bytes(plan.max_slot_bytes)} stays where it is.`),
+      plan.accepted_slots.length > 0
+        && warn(`These large slots will move, with a pause for their keys: ${listSlots(plan.accepted_slots)}.`),
+      heavy ? warn(heavy) : good(`No slot that has to move exceeds ${bytes(plan.max_slot_bytes)}.`),
       warn('Update applications that use the .NET client of 0.4.0 first: their listings and watches fail once a resize starts.')),
   ];
 }
