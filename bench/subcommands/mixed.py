@@ -20,7 +20,6 @@ from mixed.supervisor import Supervisor
 
 NODE_FLAGS = [
     *["--engines", "2", "--max-memory", "96MiB", "--maxmemory-policy", "volatile-lru", "--idle-poll", "off"],
-    # A partition writes a snapshot after 64 MiB of log, so fewer partitions write them more often.
     *["--partitions", "10"],
     # At the memory limit, automatic compaction may cancel a watcher that is five seconds behind. The writer compacts instead.
     *["--etcd-history", "off"],

@@ -147,7 +147,7 @@ public sealed record EngineOptions
     public long MaxLogBytes { get; init; } = 256L * 1024 * 1024;
 
     /// <summary>How much a group's log grows, in bytes, before a snapshot is taken. A large state allows more.</summary>
-    public long SnapshotLogBytes { get; init; } = 64L * 1024 * 1024;
+    public long SnapshotLogBytes { get; init; } = 256L * 1024 * 1024;
 
     /// <summary>Lowers how much of a snapshot is written at a time, so that even a small state changes in between.</summary>
     public int SnapshotStepBytes { get; init; } = int.MaxValue;

@@ -123,7 +123,7 @@ internal sealed class SpaceKeeper(
     /// the writes during the snapshot, and for a follower that catches up.
     /// </summary>
     private long MaxLogBytesOf(Replica replica) =>
-        Math.Max(snapshotLogBytes, Math.Min(replica.SnapshotBytes, (replica.SnapshotBytes / 2) + (8 * snapshotLogBytes)));
+        Math.Max(snapshotLogBytes, Math.Min(replica.SnapshotBytes, (replica.SnapshotBytes / 2) + (2 * snapshotLogBytes)));
 
     /// <summary>
     /// Little is free: gives back what can be had, by snapshots sooner than usual. The smallest come first: they fit where others don't,
