@@ -115,7 +115,7 @@ internal sealed class MigrateSwitchCommand : ClientCommand
         SlotLayout then = SlotLayout.TryRead(record.SinceLayout, out SlotLayout? stored) ? stored : new SlotLayout(since.Positions.Length);
         owners = owners with { Layout = then };
 
-        // The layout was read just after the token, so it can have a partition that the token lacks.
+        // The token lacks a partition if it came from a node with an older layout.
         Revision[] positions = since.Positions.ToArray();
         Revision LastOf(byte[] key) => owners.Of(key) is var id && id < positions.Length ? positions[id] : positions.Max();
         await new DeadlineRestorer(call.Client, new PostponedDeadlines(record.LaterMs), LastOf)

@@ -66,7 +66,7 @@ internal sealed class Switchover(TimeProvider clock, IHoldfastClient client, Hol
 
     /// <summary>The same without the server, which is lost: the cluster goes on with what it has.</summary>
     public async Task RunAloneAsync(string why, CancellationToken cancellationToken) =>
-        await EndAsync(await WatchPosition.NowAsync(client, cancellationToken),
+        await EndAsync(
             $"has all changes that arrived before {server} was lost ({why})", record => record with { WasSourceLost = true },
             cancellationToken);
 
@@ -124,10 +124,9 @@ internal sealed class Switchover(TimeProvider clock, IHoldfastClient client, Hol
 
             bool isSaved = fenced is not null && await WriteFence.SaveAsync(writer, cancellationToken);
             var through = new ReplicationPosition(history, changes.Through.Offset, changes.Through.Database);
-            string since = await WatchPosition.NowAsync(client, cancellationToken);
             string took = clock.GetElapsedTime(started).TotalSeconds.ToString("0.00", CultureInfo.InvariantCulture);
             await EndAsync(
-                since, $"had received all changes {took} s after writes were paused on {writer.Name}",
+                $"had received all changes {took} s after writes were paused on {writer.Name}",
                 record => record with { Place = through.ToString(), IsFenced = fenced is not null, IsFenceSaved = isSaved, RunId = runId },
                 cancellationToken);
         }
@@ -170,14 +169,31 @@ internal sealed class Switchover(TimeProvider clock, IHoldfastClient client, Hol
         }
     }
 
-    private async Task EndAsync(string since, string note, Func<Migration, Migration> change, CancellationToken cancellationToken)
+    private async Task EndAsync(string note, Func<Migration, Migration> change, CancellationToken cancellationToken)
     {
-        SlotLayout layout = (await KeyOwners.ReadAsync(client, earlier: null, cancellationToken)).Layout;
+        (string since, SlotLayout layout) = await ReadPositionAsync(cancellationToken);
         byte[]? sinceLayout = layout.Version == 0 ? null : layout.ToBytes();
         await applier.SetAsync(
             record => change(record) with { State = MigrationState.Switched, Since = since, SinceLayout = sinceLayout, Note = note },
             cancellationToken);
         progress.Log($"the cluster has taken over: it {note}");
+    }
+
+    // A key's revision is compared with the position of its partition, so no slot may move between reading the two.
+    private async Task<(string Token, SlotLayout Layout)> ReadPositionAsync(CancellationToken cancellationToken)
+    {
+        KeyOwners before = await KeyOwners.ReadAsync(client, earlier: null, cancellationToken);
+        while (true)
+        {
+            string token = await WatchPosition.NowAsync(client, cancellationToken);
+            KeyOwners after = await KeyOwners.ReadAsync(client, before, cancellationToken);
+            if (after.Layout.Version == before.Layout.Version)
+            {
+                return (token, after.Layout);
+            }
+
+            before = after;
+        }
     }
 
     private async Task<int> TakeAsync(ChangeReader changes, string history, TimeSpan timeout, CancellationToken cancellationToken)
