@@ -13,8 +13,8 @@ internal static class CommandPage
 
         Holdfast implements the commands of Redis 7.4, and the [JSON](../guides/json.md) and [search](../guides/search.md) commands
         of Redis 8.0. A supported command without a note behaves as in Redis, within the general [limits](limits.md).
-        See also how [partitioning affects commands](../guides/data-types.md), and the
-        [results of test suites](redis-compatibility.md#test-suites). The last sections explain the failing tests of
+        See also the general [differences from Redis](redis-compatibility.md), and the
+        [results of test suites](redis-clients.md#test-suites). The last sections explain the failing tests of
         [client libraries](#failing-client-tests) and of [Redis's own suite](#failing-tests-of-rediss-own-suite).
 
         A command that is not on this page returns `-ERR unknown command`. That includes the commands for suggestions, time series,
@@ -27,7 +27,7 @@ internal static class CommandPage
 
         ## Failing client tests
 
-        These [tests of redis-py and ioredis](redis-compatibility.md#client-test-suites) pass on Redis 8.8 and fail on Holdfast. A number in
+        These [tests of redis-py and ioredis](redis-clients.md#test-suites) pass on Redis 8.8 and fail on Holdfast. A number in
         parentheses counts the variants of a test.
 
         | Difference | redis-py | ioredis |
@@ -44,7 +44,7 @@ internal static class CommandPage
 
         ## Failing tests of Redis's own suite
 
-        These [tests](redis-compatibility.md#rediss-own-test-suite) pass on Redis 8.8 and fail on Holdfast:
+        These [tests](redis-clients.md#test-suites) pass on Redis 8.8 and fail on Holdfast:
 
         | Difference | Tests |
         | --- | --- |
