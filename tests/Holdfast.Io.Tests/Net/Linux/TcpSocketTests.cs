@@ -50,9 +50,9 @@ public sealed class TcpSocketTests
         int listener = TcpSocket.Listen(new IPEndPoint(IPAddress.Loopback, 0), isDual: false, backlog: 1, out IPEndPoint bound);
         TcpSocket.ConnectNoMore(listener);
         using Socket client = TestClient.Create(bound);
-        Task connecting = client.ConnectAsync(bound);
-        await Task.WhenAny(connecting, Task.Delay(Backend.IsPortable ? Eventually.Patience : TimeSpan.FromMilliseconds(100)));
-        Assert.Equal(Backend.IsPortable, connecting.IsCompletedSuccessfully);
+        TimeSpan timeout = Backend.IsPortable ? Eventually.Patience : TimeSpan.FromMilliseconds(100);
+        Exception? failure = await Record.ExceptionAsync(() => client.ConnectAsync(bound).WaitAsync(timeout));
+        Assert.Equal(Backend.IsPortable ? null : typeof(TimeoutException), failure?.GetType());
         TcpSocket.Close(listener);
     }
 
