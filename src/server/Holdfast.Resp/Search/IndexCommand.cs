@@ -366,8 +366,14 @@ internal abstract class IndexCommand : PartitionedReply
         yield return Wait.ForReplies;
         (Session.Server.Indexes, _readsCatalog) = (Catalog, false);
 
+        bool isUnchanged = expectsChange && Catalog == previous && Layout.Version == _refreshedVersion;
+        if (isUnchanged)
+        {
+            yield return CheckLayout();
+        }
+
         // On the cluster port, FLUSHALL removes only the copies in one node's partitions.
-        _unchangedReads = expectsChange && Catalog == previous && Layout.Version == _refreshedVersion ? _unchangedReads + 1 : 0;
+        _unchangedReads = isUnchanged ? _unchangedReads + 1 : 0;
         _refreshedVersion = Layout.Version;
         if (_unchangedReads == MaxUnchangedReads)
         {
@@ -375,6 +381,25 @@ internal abstract class IndexCommand : PartitionedReply
         }
 
         yield return new Wait(Run());
+    }
+
+    // A change also fails if this node has missed a move. A partition then refuses this empty listing, so the command awaits the layout.
+    private Wait CheckLayout()
+    {
+        var list = new Request
+        {
+            Operation = Operation.List,
+            Key = CatalogRequests.KeyPrefix,
+            Value = CatalogRequests.EndOfKeys,
+            Argument = 1,
+        };
+        foreach (PartitionId partition in Layout.Owners)
+        {
+            _handlers.Add(null);
+            SendTo(Session, partition, list, part: _handlers.Count - 1);
+        }
+
+        return Wait.ForReplies;
     }
 
     private void RunGuarded(Action work)
