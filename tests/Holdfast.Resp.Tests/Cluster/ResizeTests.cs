@@ -133,6 +133,23 @@ public sealed class ResizeTests : IDisposable
         Assert.Equal(Keys, KeysIn(_client.Send("FT.SEARCH i hello NOCONTENT LIMIT 0 100\r\n")));
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(4)]
+    public void A_node_that_has_missed_moves_changes_the_catalog_once_it_has_the_layout(int partitions)
+    {
+        SlotLayout layout = Gate.Resize(partitions);
+        Assert.Equal("", _client.Send("FT.CREATE i SCHEMA text TEXT\r\n"));
+        for (int i = 0; i < 20; i++)
+        {
+            Assert.Equal("", _client.Wait(20));
+        }
+
+        Gate.Layout = layout;
+        Assert.Equal("+OK\r\n", _client.Wait(20));
+        Assert.Equal(Keys, KeysIn(_client.Send("FT.SEARCH i hello NOCONTENT LIMIT 0 100\r\n")));
+    }
+
     [Fact]
     public void Indexes_change_while_partitions_are_idle_and_are_current_there_after_a_split()
     {
@@ -198,12 +215,31 @@ public sealed class ResizeTests : IDisposable
         Assert.Equal(":0\r\n", _client.Send("DBSIZE\r\n"));
     }
 
-    [Fact]
-    public void A_listing_in_a_transaction_on_the_cluster_port_follows_the_move_that_it_waits_for()
+    [Theory]
+    [InlineData("FLUSHALL")]
+    [InlineData("FLUSHDB")]
+    [InlineData("MULTI\r\nFLUSHALL\r\nEXEC")]
+    public void A_flush_on_the_cluster_port_reaches_the_slots_that_have_just_left_the_node(string command)
     {
         string[] own = KeysIn(_cluster.Send("KEYS *\r\n"));
-        Gate.Layout = Gate.Layout!.WithPartitions(3).WithMove(SlotRange.Of(5461, 512), new PartitionId(1));
-        _cluster.Send("MULTI\r\nKEYS *\r\n");
+        Gate.Layout = Gate.Resize(3);
+        _shards.JustLed.Add(1);
+
+        Assert.EndsWith("+OK\r\n", _cluster.Send($"{command}\r\n"), StringComparison.Ordinal);
+
+        string[] left = KeysIn(_client.Send("KEYS *\r\n"));
+        Assert.Empty(left.Intersect(own));
+        Assert.NotEmpty(left);
+    }
+
+    [Theory]
+    [InlineData("KEYS *")]
+    [InlineData("SCAN 0 COUNT 1000")]
+    [InlineData("EVAL \"return 1\" 0\r\nKEYS *")]
+    public void A_listing_in_a_transaction_on_the_cluster_port_has_the_keys_that_move_before_it_is_executed(string commands)
+    {
+        string[] own = KeysIn(_cluster.Send("KEYS *\r\n"));
+        _cluster.Send($"MULTI\r\n{commands}\r\n");
         Gate.Layout = Gate.Resize(3);
 
         Assert.Empty(own.Except(KeysIn(_cluster.Send("EXEC\r\n"))));

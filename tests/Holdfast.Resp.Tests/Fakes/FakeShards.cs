@@ -28,6 +28,9 @@ public sealed class FakeShards : IClusterViewSource, IRouteMap
     /// <summary>The partitions that this node does not lead any more, but did lately.</summary>
     public HashSet<uint> Led { get; } = [];
 
+    /// <summary>The partitions whose slots this node has led a moment ago.</summary>
+    public HashSet<uint> JustLed { get; } = [];
+
     /// <summary>How many times a key's slot was computed.</summary>
     public int Hashes { get; set; }
 
@@ -42,6 +45,8 @@ public sealed class FakeShards : IClusterViewSource, IRouteMap
     public NodeId? LeaderOf(PartitionId partition) => Leaders[partition.Value] is { } leader ? new NodeId(leader) : null;
 
     public bool HasLedLately(PartitionId partition) => LeaderOf(partition) == Self || Led.Contains(partition.Value);
+
+    public bool HasJustLed(PartitionId partition) => LeaderOf(partition) == Self || JustLed.Contains(partition.Value);
 
     public bool HasReplica(PartitionId partition) => Here.Contains(partition.Value);
 

@@ -31,6 +31,12 @@ public interface IRouteMap
     /// </summary>
     bool HasLedLately(PartitionId partition);
 
+    /// <summary>
+    /// Whether this node has led one of a partition's slots within the last 30 seconds. A client that visits one node after the other
+    /// may have passed their new leader before they got there.
+    /// </summary>
+    bool HasJustLed(PartitionId partition) => LeaderOf(partition) == Self;
+
     /// <summary>Whether this node has a replica of a partition, which can answer stale reads.</summary>
     bool HasReplica(PartitionId partition);
 }

@@ -76,6 +76,17 @@ public sealed record ListingQuery(ListingKind Kind, int Database)
     public static ListingQuery Read(ReadOnlySpan<byte> source) =>
         TryRead(source, out ListingQuery? query) ? query : throw Invariant.Unreachable("a listing was validated");
 
+    /// <summary>
+    /// The same for an operation of a batch. Its <see cref="Request.SlotVersion"/> is that of the layout by which its partitions were
+    /// chosen. If slots have moved since, KEYS and SCAN cover all partitions, so that they miss no key.
+    /// </summary>
+    public static ListingQuery Read(in Request operation, SlotLayout layout)
+    {
+        ListingQuery query = Read(operation.Value);
+        bool hasMoved = operation.SlotVersion is { } version && version != layout.Version;
+        return hasMoved && query.Kind is ListingKind.Keys or ListingKind.Scan ? query with { Partitions = [] } : query;
+    }
+
     /// <summary>Decodes a query; false if it is malformed.</summary>
     public static bool TryRead(ReadOnlySpan<byte> source, [NotNullWhen(true)] out ListingQuery? query)
     {

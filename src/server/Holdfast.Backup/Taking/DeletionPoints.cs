@@ -60,9 +60,16 @@ internal static class DeletionPoints
         var points = new List<NamedPoint>();
         foreach (Deletion deletion in started)
         {
+            DeletionRelease? release = releases?.Invoke(deletion.First).LastOrDefault(one => !deletion.HasStartedBy(one.Acknowledged));
+            Deletion? earlier = release is null ? null : FindEarlierUser(release, deletion, all);
+            if (earlier is not null && deletion.Repeats(earlier))
+            {
+                continue;
+            }
+
             Moment before = moments.Last(moment => !deletion.HasStartedBy(moment.Positions));
             Moment after = moments.First(moment => deletion.HasStartedBy(moment.Positions));
-            NamedPoint point = Place(deletion, before, after, points) with { Release = FindRelease(deletion, all, releases) };
+            NamedPoint point = Place(deletion, before, after, points) with { Release = earlier is null ? release : null };
             points.Add(await KeepTransactionsWholeAsync(calls, point, before, after, cancellation));
         }
 
@@ -81,14 +88,10 @@ internal static class DeletionPoints
         });
 
     /// <summary>A release counts for one deletion. A later one may have gone ahead without a release.</summary>
-    private static DeletionRelease? FindRelease(Deletion deletion, List<Deletion> all, ReleaseLookup? releases)
-    {
-        DeletionRelease? release = releases?.Invoke(deletion.First).LastOrDefault(one => !deletion.HasStartedBy(one.Acknowledged));
-        bool isUsed = release is not null && all.TakeWhile(other => !ReferenceEquals(other, deletion)).Any(
+    private static Deletion? FindEarlierUser(DeletionRelease release, Deletion deletion, List<Deletion> all) =>
+        all.TakeWhile(other => !ReferenceEquals(other, deletion)).FirstOrDefault(
             earlier => earlier.First.Kind == deletion.First.Kind && earlier.First.Scope.AsSpan().SequenceEqual(deletion.First.Scope)
                 && !earlier.HasStartedBy(release.Acknowledged));
-        return isUsed ? null : release;
-    }
 
     private static string CauseOf(BulkDeletionKind kind) => kind switch
     {
@@ -221,5 +224,9 @@ internal static class DeletionPoints
     {
         public bool HasStartedBy(ulong[] positions) =>
             Reports.Where((report, partition) => report is { HasDeleted: true } && report.Before < positions.At(partition)).Any();
+
+        /// <summary>On the cluster port, two nodes flush the same partition if its slots have just changed their leader.</summary>
+        public bool Repeats(Deletion earlier) =>
+            First is { Kind: not BulkDeletionKind.Clear, Transaction.IsNone: true } && First.TimeMs - earlier.First.TimeMs <= MaxSpreadMs;
     }
 }

@@ -230,18 +230,12 @@ internal static class KeyCommands
 
     private static void Queue(RespSession session, ListingQuery query, IReadOnlyList<PartitionId> partitions)
     {
-        // EXEC waits for the move in progress, and must then still find the keys that it takes.
-        SlotLayout layout = session.Layout;
-        if (query.Kind != ListingKind.Count && layout.Move is { } move && partitions.Contains(move.Source))
-        {
-            partitions = [.. partitions.Union([move.Target])];
-        }
-
         // A query without a list covers all keys, wherever they are at EXEC.
-        bool isWhole = !session.IsCluster || layout.Owners.All(partitions.Contains);
+        bool isWhole = !session.IsCluster || session.Layout.Owners.All(partitions.Contains);
         query = isWhole ? query : query with { Partitions = [.. partitions.Select(static partition => (int)partition.Value)] };
         var reply = new ListingReply(query.Kind, new CursorText(session.Server.FoundingLevel()));
-        session.QueuingInto!.Take(reply, query.ToRequest(), partitions.Count);
+        Request listing = query.ToRequest() with { SlotVersion = isWhole ? null : session.Layout.Version };
+        session.QueuingInto!.Take(reply, listing, partitions.Count);
     }
 
     private static void Flush(RespSession session, in RespCommand command, int database)

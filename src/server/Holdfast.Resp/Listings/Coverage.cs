@@ -15,13 +15,14 @@ internal readonly struct Coverage(SlotLayout layout, IRouteMap? routes, Operatio
     public IReadOnlyList<PartitionId> Owners => routes is null ? layout.Owners : [.. layout.Owners.Where(Includes)];
 
     /// <summary>
-    /// Whether it covers a partition. While leaders or slots move, a scan may get a key from two nodes but must not miss it. A write also
-    /// covers partitions without a leader: otherwise every node would skip them.
+    /// Whether it covers a partition. While leaders or slots move, a scan or a flush may reach a key from two nodes but must not miss it.
+    /// A flush also covers partitions without a leader: otherwise every node would skip them.
     /// </summary>
     public bool Includes(PartitionId partition) => routes is null || operation switch
     {
         Operation.Scan or Operation.List => routes.HasLedLately(partition),
-        _ => routes.LeaderOf(partition) is { } leader ? leader == routes.Self : operation.IsWrite(),
+        Operation.Flush => (routes.LeaderOf(partition) ?? routes.Self) == routes.Self || routes.HasJustLed(partition),
+        _ => routes.LeaderOf(partition) == routes.Self,
     };
 
     /// <summary>The position of the first covered slot, from this one on; null if there is none.</summary>

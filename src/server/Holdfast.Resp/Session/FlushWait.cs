@@ -6,7 +6,7 @@ namespace Holdfast.Resp;
 
 /// <summary>Completes when the backups allow a flush to be sent. It is cancelled if the node stops.</summary>
 /// <param name="databases">The databases that it empties, in ascending order.</param>
-/// <param name="partition">On the cluster port, the first of the partitions that this node flushes; otherwise null.</param>
+/// <param name="partition">On the cluster port, one of the partitions that this node flushes; otherwise null.</param>
 public delegate Task FlushGate(IReadOnlyList<int> databases, int? partition);
 
 /// <summary>Delays one connection's FLUSHALL, FLUSHDB, or EXEC with a flush, until its restore point is safe (docs/adr/0054).</summary>
@@ -30,9 +30,8 @@ internal sealed class FlushWait(RespSession session)
             return IsWaiting;
         }
 
-        int first = session.Server.Gate.Layout is { } layout && session.Router.CoverageOf(Operation.Flush, layout).Owners is [var owner, ..]
-            ? (int)owner.Value
-            : -1;
+        // Several nodes may flush a partition. One that this node leads distinguishes its request from theirs.
+        int first = FirstCovered(Operation.Count) ?? FirstCovered(Operation.Flush) ?? -1;
         int[] numbers = [.. Enumerable.Range(0, KeyDatabase.Count).Where(database => (databases & (1 << database)) != 0)];
         Task release = first < 0 ? Task.CompletedTask : gate(numbers, session.IsCluster ? first : null);
         if (release.IsCompleted)
@@ -46,6 +45,11 @@ internal sealed class FlushWait(RespSession session)
             TaskContinuationOptions.NotOnCanceled | TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
         return true;
     }
+
+    private int? FirstCovered(Operation operation) =>
+        session.Server.Gate.Layout is { } layout && session.Router.CoverageOf(operation, layout).Owners is [var owner, ..]
+            ? (int)owner.Value
+            : null;
 
     private void End()
     {

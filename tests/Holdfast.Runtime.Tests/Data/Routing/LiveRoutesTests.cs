@@ -8,6 +8,7 @@ namespace Holdfast.Runtime.Tests.Data.Routing;
 public sealed class LiveRoutesTests : IDisposable
 {
     private const long HourMicros = 3_600_000_000;
+    private const long MinuteMicros = 60_000_000;
 
     private static readonly PartitionId Partition = new(0);
 
@@ -50,6 +51,41 @@ public sealed class LiveRoutesTests : IDisposable
         scene.Resize(1);
         Assert.Equal(leaders.Order(), new[] { 0u, 1u, 2u }.Where(id => cluster[id].Engine.Routes.HasLedLately(Partition)));
     }
+
+    [Fact]
+    public void Some_node_flushes_the_slots_that_move_to_a_node_which_a_client_has_passed()
+    {
+        using var scene = ResizeScene.Formed(nodes: 3, partitions: 2);
+        TestCluster cluster = scene.Cluster;
+        cluster.Until(() => cluster.LeaderOf(0) is { } one && cluster.LeaderOf(1) is { } other && one != other);
+        uint[] leaders = [cluster.LeaderOf(0)!.Value, cluster.LeaderOf(1)!.Value];
+        foreach (PartitionReplica replica in scene.ReplicasOf(Partition).Concat(scene.ReplicasOf(new PartitionId(1))))
+        {
+            replica.LedUntilMicros -= MinuteMicros;
+        }
+
+        Assert.Equal([leaders[0]], WhoHasJustLed(cluster));
+        scene.Resize(1);
+        Assert.Equal(leaders.Order(), WhoHasJustLed(cluster));
+    }
+
+    [Fact]
+    public void A_former_leader_flushes_a_partition_only_for_a_short_time()
+    {
+        uint old = _cluster.LeaderOf(0)!.Value;
+        Replica replica = ReplicaOn(old);
+        ReplicaId next = replica.Raft.Configuration.Voters.First(voter => voter != replica.Raft.Id);
+        Assert.True(_cluster[old].Engine.TryTransfer(replica, next));
+        _cluster.Until(() => ReplicaOn(next.Node.Value).IsLeader && !replica.IsLeader);
+        _cluster.Step();
+
+        Assert.Equal([.. new[] { old, next.Node.Value }.Order()], WhoHasJustLed(_cluster));
+        Age(MinuteMicros);
+        Assert.Equal([next.Node.Value], WhoHasJustLed(_cluster));
+    }
+
+    private static uint[] WhoHasJustLed(TestCluster cluster) =>
+        [.. new[] { 0u, 1u, 2u }.Where(id => cluster[id].Engine.Routes.HasJustLed(Partition))];
 
     private uint[] WhoLedLately() => [.. new[] { 0u, 1u, 2u }.Where(id => _cluster[id].Engine.Routes.HasLedLately(Partition))];
 

@@ -9,9 +9,10 @@ namespace Holdfast.Runtime;
 internal sealed class LiveRoutes(NodeId self, RoutingTable table, Func<long> nowMicros, EngineIndex seat = default) : IRouteMap
 {
     private const long LatelyMicros = 3_600_000_000;
+    private const long JustMicros = 30_000_000;
 
     // For each partition that has gained slots, until when this node led the partitions that they came from.
-    private readonly Dictionary<PartitionId, long> _inherited = [];
+    private readonly Dictionary<(PartitionId Partition, bool CountsStart), long> _inherited = [];
 
     /// <inheritdoc/>
     public NodeId Self => self;
@@ -31,7 +32,10 @@ internal sealed class LiveRoutes(NodeId self, RoutingTable table, Func<long> now
     public NodeId? LeaderOf(PartitionId partition) => table.LeaderOf(partition);
 
     /// <inheritdoc/>
-    public bool HasLedLately(PartitionId partition) => nowMicros() - LedUntil(partition) < LatelyMicros;
+    public bool HasLedLately(PartitionId partition) => nowMicros() - LedUntil(partition, countsStart: true) < LatelyMicros;
+
+    /// <inheritdoc/>
+    public bool HasJustLed(PartitionId partition) => nowMicros() - LedUntil(partition, countsStart: false) < JustMicros;
 
     /// <inheritdoc/>
     public bool HasReplica(PartitionId partition) => table.HasReplica(partition);
@@ -44,21 +48,29 @@ internal sealed class LiveRoutes(NodeId self, RoutingTable table, Func<long> now
 
         // A slot's owners differ from those of the slot before it only where a run of either layout starts.
         moves.UnionWith(last.Runs.Concat(next.Runs).Select(run => (last.PartitionOf(run.Slots.First), next.PartitionOf(run.Slots.First))));
-        foreach ((PartitionId from, PartitionId to) in moves)
+        foreach ((PartitionId from, PartitionId to) in moves.Where(static move => move.From != move.To))
         {
-            if (from != to && LedUntil(from) is { } until)
-            {
-                _inherited[to] = Math.Max(until, _inherited.GetValueOrDefault(to, until));
-            }
+            Inherit(from, to, countsStart: true);
+            Inherit(from, to, countsStart: false);
         }
     }
 
-    // The last moment at which this node may have led one of a partition's slots; null if it never has.
-    private long? LedUntil(PartitionId partition)
+    private void Inherit(PartitionId from, PartitionId to, bool countsStart)
+    {
+        if (LedUntil(from, countsStart) is { } until)
+        {
+            _inherited[(to, countsStart)] = Math.Max(until, _inherited.GetValueOrDefault((to, countsStart), until));
+        }
+    }
+
+    // The last moment at which this node may have led one of a partition's slots; null if it never has. The start of a replica can
+    // count as such a moment, because the process doesn't know what came before.
+    private long? LedUntil(PartitionId partition, bool countsStart)
     {
         long? own = table.FactsOf(partition) is not { } replica ? table.HeldUntil(partition)
-            : replica is { IsLeader: false, LedUntilMicros: { } until } ? until
-            : nowMicros();
-        return _inherited.TryGetValue(partition, out long inherited) ? Math.Max(own ?? inherited, inherited) : own;
+            : replica.IsLeader ? nowMicros()
+            : countsStart || replica.HasLed ? replica.LedUntilMicros ?? nowMicros()
+            : null;
+        return _inherited.TryGetValue((partition, countsStart), out long inherited) ? Math.Max(own ?? inherited, inherited) : own;
     }
 }

@@ -31,6 +31,9 @@ internal readonly struct ReplicaFacts(PartitionReplica replica)
     /// <inheritdoc cref="Replica.LedUntilMicros"/>
     public long? LedUntilMicros { get; } = replica.LedUntilMicros;
 
+    /// <summary>Whether it has led since this process started.</summary>
+    public bool HasLed { get; } = replica.LeaderSinceMicros > 0;
+
     public bool IsVoter { get; } = replica.Raft.Configuration.IsVoter(replica.Raft.Id);
 
     public bool BeganEmpty { get; } = replica.BeganEmpty;

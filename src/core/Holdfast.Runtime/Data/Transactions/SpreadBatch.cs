@@ -94,7 +94,8 @@ internal sealed class SpreadBatch
             }
             else if (operation.Operation == Operation.Listing)
             {
-                spread.Add(new ListingMerge(ListingQuery.Read(operation.Value), spread._count, new DraftChanges()), layout, partitionBy);
+                var query = ListingQuery.Read(operation, layout);
+                spread.Add(new ListingMerge(query, spread._count, new DraftChanges()), layout, partitionBy);
             }
             else if (operation.Operation == Operation.Flush && BatchCheck.HasEffects(batch))
             {

@@ -23,8 +23,9 @@ internal sealed class DatabaseOperations(Workspace workspace)
     public List<ListingMerge> Listings { get; } = [];
 
     /// <summary>Executes a flush or a listing with this index in its batch. A listing gets its result only in the commit.</summary>
-    public Reply Execute(scoped Request operation, int index) =>
-        operation.Operation == Operation.Flush ? Add(FlushScope.Of(operation)) : Add(ListingQuery.Read(operation.Value), index);
+    public Reply Execute(scoped Request operation, int index) => operation.Operation == Operation.Flush
+        ? Add(FlushScope.Of(operation))
+        : Add(ListingQuery.Read(operation, workspace.Layout), index);
 
     /// <summary>Writes the operations with which the commit of a transaction with scripts starts.</summary>
     public void Write(IBufferWriter<byte> commit)
