@@ -25,6 +25,25 @@ public sealed class ResizeTests(OneNode node) : IClassFixture<OneNode>, IDisposa
     public void Dispose() => _timeout.Dispose();
 
     [Fact]
+    public async Task A_deletion_over_HTTP_with_an_idempotency_key_follows_the_moves()
+    {
+        await ResizeAsync(2, 1);
+        using var http = new HttpClient();
+        Task resizes = ResizeAsync(4, 1);
+        do
+        {
+            await Task.WhenAll(Enumerable.Range(0, 2_500).Select(key => Client.PutAsync($"gone/{key}", "1")));
+            using var request = new HttpRequestMessage(HttpMethod.Delete, $"http://{Endpoint.Host}:{Endpoint.Port}/v1/kv?prefix=gone/");
+            request.Headers.Add("Idempotency-Key", Guid.NewGuid().ToString());
+            using HttpResponseMessage response = await http.SendAsync(request, _timeout.Token);
+            Assert.Equal("""{"deleted":2500}""", await response.Content.ReadAsStringAsync(_timeout.Token));
+        }
+        while (!resizes.IsCompleted);
+
+        await resizes;
+    }
+
+    [Fact]
     public async Task Watches_and_notifications_have_each_change_once_and_in_order()
     {
         await ResizeAsync(2);

@@ -7,7 +7,7 @@ namespace Holdfast.Api;
 /// with the versions of <see cref="Layout"/> and stores the results. After <see cref="FaultCode.Moved"/>, it waits for its other requests,
 /// calls <see cref="Follow"/>, and continues. Not thread-safe, except that different partitions can be set concurrently.
 /// </summary>
-/// <typeparam name="T">A result, such as a count or a page, or a position to continue from. The default means not started.</typeparam>
+/// <typeparam name="T">A result, such as a count or a page. The default means not started.</typeparam>
 /// <param name="layout">The layout at the start.</param>
 public sealed class PartitionProgress<T>(SlotLayout layout)
 {
@@ -23,23 +23,16 @@ public sealed class PartitionProgress<T>(SlotLayout layout)
         set => _values[partition.Value] = value;
     }
 
-    /// <summary>Switches to another layout, and returns the partitions that have taken part in a move. Only their values change.</summary>
-    /// <param name="next">The layout.</param>
-    /// <param name="earlier">
-    /// Null if those partitions start again. For work that is safe to repeat, it returns the earlier of two positions. They then continue
-    /// from the earliest one that any of them had, since slots have moved only among them.
-    /// </param>
-    public IReadOnlyList<PartitionId> Follow(SlotLayout next, Func<T?, T?, T?>? earlier = null)
+    /// <summary>Switches to another layout, and returns the partitions that have taken part in a move. They start again.</summary>
+    public IReadOnlyList<PartitionId> Follow(SlotLayout next)
     {
         SlotLayout last = Layout;
         Array.Resize(ref _values, Math.Max(_values.Length, next.Partitions));
         PartitionId[] changed = [.. PartitionId.First(_values.Length)
             .Where(partition => VersionIn(last, partition) != VersionIn(next, partition))];
-        T?[] positions = [.. changed.Intersect(last.Owners).Select(partition => this[partition])];
-        T? start = earlier is null || positions.Length == 0 ? default : positions.Aggregate(earlier);
         foreach (PartitionId partition in changed)
         {
-            this[partition] = start;
+            this[partition] = default;
         }
 
         Layout = next;

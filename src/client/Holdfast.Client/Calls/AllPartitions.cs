@@ -36,46 +36,46 @@ internal static class AllPartitions
     /// <summary>Deletes a range of keys, and returns their number.</summary>
     public static async Task<long> ClearAsync(Caller caller, SlotLayout layout, Call call, CancellationToken cancellationToken)
     {
-        var progress = new PartitionProgress<ClearPosition>(layout);
+        var progress = new ClearProgress(layout, call.Key.ToArray());
         long cleared = 0;
-        while (true)
+        bool hasMoved = false;
+        while (progress.Unfinished is { Length: > 0 } partitions)
         {
-            IReadOnlyList<PartitionId> owners = progress.Layout.Owners;
-            long[] counts = await Task.WhenAll(owners.Select(id => ClearPartitionAsync(caller, progress, id, call, cancellationToken)))
-                .ConfigureAwait(false);
-            cleared += counts.Sum();
-            if (owners.All(partition => progress[partition] is { Next: null }))
+            cleared += (await Task.WhenAll(partitions.Select(ClearPartitionAsync)).ConfigureAwait(false)).Sum();
+            if (hasMoved)
             {
-                return cleared;
+                hasMoved = false;
+                progress.Follow(caller.Layout!);
             }
-
-            progress.Follow(caller.Layout!, ClearPosition.Earlier);
-        }
-    }
-
-    /// <summary>Runs steps until the partition is done or has moved. The first step's bound spares keys written meanwhile.</summary>
-    private static async Task<long> ClearPartitionAsync(
-        Caller caller, PartitionProgress<ClearPosition> progress, PartitionId partition, Call call, CancellationToken cancellationToken)
-    {
-        long cleared = 0;
-        while (progress[partition] is var position && position is not { Next: null })
-        {
-            Call step = call.For(partition, progress.Layout) with
-            {
-                Key = position?.Next ?? call.Key,
-                Revision = position?.Bound ?? Revision.None,
-                Token = call.Token.IsEmpty ? default : Call.NewToken(),
-            };
-            Answer answer = await caller.CallAsync(step, cancellationToken).ConfigureAwait(false);
-            if (answer.HasMoved)
-            {
-                break;
-            }
-
-            cleared += answer.Number;
-            progress[partition] = new ClearPosition(answer.More ? answer.Payload : null, answer.Revision);
         }
 
         return cleared;
+
+        // After a move all partitions stop early, so that none gets its bound late.
+        async Task<long> ClearPartitionAsync(PartitionId partition)
+        {
+            long count = 0;
+            for (int i = 0; (i == 0 || !Volatile.Read(ref hasMoved)) && progress.NextStep(partition) is { } step; i++)
+            {
+                Call request = call.For(partition, progress.Layout) with
+                {
+                    Key = step.Start,
+                    Revision = step.Bound,
+                    Argument = step.Options,
+                    Token = call.Token.IsEmpty ? default : Call.NewToken(),
+                };
+                Answer answer = await caller.CallAsync(request, cancellationToken).ConfigureAwait(false);
+                if (answer.HasMoved)
+                {
+                    Volatile.Write(ref hasMoved, true);
+                    break;
+                }
+
+                count += answer.Number;
+                progress.Complete(partition, answer.Revision, answer.More ? answer.Payload : null);
+            }
+
+            return count;
+        }
     }
 }

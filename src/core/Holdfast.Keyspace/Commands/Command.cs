@@ -55,7 +55,7 @@ public ref partial struct Command
     /// <summary>Whether its result may be long.</summary>
     public readonly bool TakesResultLimit => RunsCalls || (Flags & CommandFlags.ReturnOldValue) != CommandFlags.None;
 
-    /// <summary>The key's slot. Unused by a clear, a flush, an advance, a batch and a touch.</summary>
+    /// <summary>The key's slot. Unused by a flush, an advance, a batch and a touch.</summary>
     public Slot Slot { get; internal set; }
 
     /// <summary>What must hold for a put, delete or check to apply.</summary>
@@ -93,6 +93,9 @@ public ref partial struct Command
 
     /// <summary>A clear spares keys changed after this revision; <see cref="Revision.None"/> stands for the revision at apply.</summary>
     public Revision Bound { get; internal set; }
+
+    /// <summary>The slots that a clear is limited to, from <see cref="Slot"/> to <see cref="EndSlot"/>; null for all.</summary>
+    internal readonly SlotRange? ClearedSlots => (Flags & CommandFlags.HasSlots) == CommandFlags.None ? null : new SlotRange(Slot, EndSlot);
 
     /// <summary>What a batch does about operations that fail.</summary>
     public BatchMode Mode { get; internal set; }
@@ -168,11 +171,15 @@ public ref partial struct Command
     /// One step of removing the keys in [start, end). The first step passes <see cref="Revision.None"/> as bound; the following
     /// ones pass <see cref="ApplyResult.Bound"/> and <see cref="ApplyResult.NextKey"/> of the step before, while it says
     /// <see cref="ApplyResult.More"/>, so that what was written after the first step is spared.
+    /// From level 19 on, it can be limited to some slots.
     /// </summary>
-    public static Command Clear(ReadOnlySpan<byte> start, ReadOnlySpan<byte> end, uint limit, Revision bound = default) => new()
+    public static Command Clear(
+        ReadOnlySpan<byte> start, ReadOnlySpan<byte> end, uint limit, Revision bound = default, SlotRange? slots = null) => new()
     {
         Kind = CommandKind.Clear,
-        Flags = CommandFlags.RevisionPerKey,
+        Flags = CommandFlags.RevisionPerKey | (slots is null ? CommandFlags.None : CommandFlags.HasSlots),
+        Slot = slots?.First ?? default,
+        EndSlot = slots?.Last ?? default,
         Key = start,
         End = end,
         Limit = limit,

@@ -253,7 +253,14 @@ public static partial class CommandCodec
                 command.Bound = new Revision(reader.UInt64());
                 command.Key = reader.Bytes16();
                 command.End = reader.Bytes16();
-                return command.Limit == 0 && !reader.Failed ? CommandError.OutOfRange : CommandError.None;
+                (ushort first, ushort last) = command.ClearedSlots is null ? default : (reader.UInt16(), reader.UInt16());
+                if (command.Limit == 0 || first > last || last >= Slot.Count)
+                {
+                    return reader.Failed ? CommandError.None : CommandError.OutOfRange;
+                }
+
+                (command.Slot, command.EndSlot) = (new Slot(first), new Slot(last));
+                return CommandError.None;
             case CommandKind.Flush:
             case CommandKind.Touch:
             case CommandKind.Compare:
@@ -433,7 +440,7 @@ public static partial class CommandCodec
         CommandKind.Delete => CommandFlags.ReturnOldValue | CommandFlags.Transient,
         CommandKind.Check => CommandFlags.NoUse,
         CommandKind.Measure => CommandFlags.Use,
-        CommandKind.Clear => CommandFlags.RevisionPerKey,
+        CommandKind.Clear => CommandFlags.RevisionPerKey | CommandFlags.HasSlots,
         CommandKind.Copy or CommandKind.Rename => CommandFlags.IfDestinationAbsent,
         CommandKind.Expire => CommandFlags.ReturnOldValue | CommandFlags.HasDeadline | CommandFlags.HasTimeToLive,
         _ => CommandFlags.None,

@@ -97,7 +97,8 @@ public static partial class CommandCodec
         CommandKind.Append => sizeof(ushort) + SizeOfKey(command.Key) + sizeof(uint) + command.Value.Length,
         CommandKind.Delete or CommandKind.Check => sizeof(ushort) + SizeOf(command.Condition) + SizeOfKey(command.Key),
         CommandKind.Increment => sizeof(ushort) + sizeof(long) + SizeOfKey(command.Key),
-        CommandKind.Clear => sizeof(uint) + sizeof(ulong) + SizeOfKey(command.Key) + SizeOfKey(command.End),
+        CommandKind.Clear => sizeof(uint) + sizeof(ulong) + SizeOfKey(command.Key) + SizeOfKey(command.End)
+            + (command.ClearedSlots is null ? 0 : 2 * sizeof(ushort)),
         CommandKind.Flush or CommandKind.Touch or CommandKind.Compare => 0,
         CommandKind.Expire => sizeof(ushort) + sizeof(byte) + SizeOf(command.Lifetime) + SizeOfKey(command.Key),
         CommandKind.Advance or CommandKind.Level or CommandKind.FlushDatabase or CommandKind.ValueLimit or CommandKind.DropParcel =>
@@ -146,6 +147,12 @@ public static partial class CommandCodec
                 writer.UInt64(command.Bound.Value);
                 writer.Bytes16(command.Key);
                 writer.Bytes16(command.End);
+                if (command.ClearedSlots is { } slots)
+                {
+                    writer.UInt16(slots.First.Value);
+                    writer.UInt16(slots.Last.Value);
+                }
+
                 break;
             case CommandKind.Flush:
             case CommandKind.Touch:

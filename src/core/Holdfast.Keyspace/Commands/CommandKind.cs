@@ -148,6 +148,9 @@ public enum CommandFlags : ushort
     /// <summary>A measure counts as a use of its key.</summary>
     Use = Transient,
 
+    /// <summary>A clear ends with the first and the last of the slots that it is limited to.</summary>
+    HasSlots = Transient,
+
     /// <summary>A block with the leader's time goes before the fields: <see cref="Command.StampMs"/>.</summary>
     HasStamp = 1 << 8,
 

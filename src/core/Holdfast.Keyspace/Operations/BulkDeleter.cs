@@ -31,7 +31,9 @@ internal sealed class BulkDeleter(RecordStore store, WorkMeter meter, PendingFlu
     public void Clear(in Command command, ref ApplyResult result)
     {
         (Revision before, long keys) = (_clock.Revision, store.Table.VisibleCount);
-        Revision bound = command.Bound == Revision.None ? before : command.Bound;
+        SlotRange? slots = command.ClearedSlots;
+        bool isLate = slots is not null && command.Bound == ClearStep.LateBound;
+        Revision bound = command.Bound == Revision.None || isLate ? before : command.Bound;
         bool revisionPerKey = (command.Flags & CommandFlags.RevisionPerKey) != CommandFlags.None;
         Span<Record> batch = stackalloc Record[ClearBatch];
         ReadOnlySpan<byte> lastSpared = default;
@@ -41,7 +43,7 @@ internal sealed class BulkDeleter(RecordStore store, WorkMeter meter, PendingFlu
             int count = 0;
             for (; left > 0 && count < ClearBatch && cursor.IsBefore(command.End); left--, cursor.MoveNext())
             {
-                if (cursor.TryGet(out batch[count]))
+                if (cursor.TryGet(out batch[count]) && slots?.Contains(batch[count].Slot) != false)
                 {
                     count++;
                 }
@@ -65,6 +67,10 @@ internal sealed class BulkDeleter(RecordStore store, WorkMeter meter, PendingFlu
         if (command.Bound == Revision.None)
         {
             AddRecent(BulkDeletionKind.Clear, command.Key, before, keys, transaction: default);
+        }
+        else if (isLate && _clock.Revision != before)
+        {
+            Recent.MarkDeleted(ScopeOf(command.Key));
         }
     }
 
@@ -218,11 +224,12 @@ internal sealed class BulkDeleter(RecordStore store, WorkMeter meter, PendingFlu
         return deleted;
     }
 
+    private static byte[] ScopeOf(ReadOnlySpan<byte> scope) => scope[..Math.Min(scope.Length, BulkDeletion.MaxScopeBytes)].ToArray();
+
     private void AddRecent(BulkDeletionKind kind, ReadOnlySpan<byte> scope, Revision before, long keys, TransactionId transaction)
     {
-        byte[] start = scope[..Math.Min(scope.Length, BulkDeletion.MaxScopeBytes)].ToArray();
         bool hasDeleted = _clock.Revision != before;
-        Recent.Add(new BulkDeletion(kind, start, before.Value, _clock.TimeMs, keys, transaction) { HasDeleted = hasDeleted });
+        Recent.Add(new BulkDeletion(kind, ScopeOf(scope), before.Value, _clock.TimeMs, keys, transaction) { HasDeleted = hasDeleted });
     }
 
     // The operations that follow a flush in its transaction must not find their keys.

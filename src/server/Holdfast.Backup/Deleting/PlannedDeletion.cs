@@ -52,7 +52,8 @@ public sealed class PlannedDeletion
         ulong? id = request.Token.IsEmpty ? null : ((ulong)request.Partition.Value << 32) | Crc32C.Compute(request.Token);
         return request switch
         {
-            { Operation: Operation.Clear, Revision.Value: 0 } => new(BulkDeletionKind.Clear, request.Key, partition, id),
+            { Operation: Operation.Clear, Revision.Value: 0 } when !ClearStep.IsRetryOf(request) =>
+                new(BulkDeletionKind.Clear, request.Key, partition, id),
             { Operation: Operation.Flush, Argument: >= 0 and <= KeyDatabase.Count } =>
                 OfFlush(request.Argument == 0 ? null : (int)request.Argument - 1, partition),
             _ => null,

@@ -16,8 +16,11 @@ internal sealed class Clear(Login login, byte[] prefix, WriteCallOptions options
     /// <summary>How many keys a step deletes: few enough that a step is short beside other work of its partition.</summary>
     private const int KeysPerStep = 1000;
 
+    /// <summary>In a resized cluster, each partition numbers the tokens of its steps in a range of this size.</summary>
+    private const int StepsPerPartition = 2_000_000;
+
     private readonly byte[] _end = KeyRange.EndOfPrefix(prefix);
-    private readonly PartitionProgress<ClearPosition> _positions = new(retry.Layout);
+    private readonly ClearProgress _progress = new(retry.Layout, prefix);
     private readonly uint _firstVersion = retry.Layout.Version;
     private readonly int[] _steps = new int[SlotLayout.MaxPartitions];
     private long _deleted;
@@ -56,7 +59,7 @@ internal sealed class Clear(Login login, byte[] prefix, WriteCallOptions options
             Fault? first = checksLayout && _steps[0] == 0 ? await ClearPartitionAsync(default, maxSteps: 1, cancellation) : null;
             Fault[] faults = first is { } refusal
                 ? [refusal]
-                : [.. (await Task.WhenAll(_positions.Layout.Owners.Select(id => ClearPartitionAsync(id, int.MaxValue, cancellation))))
+                : [.. (await Task.WhenAll(_progress.Unfinished.Select(id => ClearPartitionAsync(id, int.MaxValue, cancellation))))
                     .OfType<Fault>().OrderBy(static fault => fault.Code == FaultCode.Moved)];
             if (faults.Length == 0)
             {
@@ -69,7 +72,7 @@ internal sealed class Clear(Login login, byte[] prefix, WriteCallOptions options
                 return isUnknown ? Partial(Problem.Of(faults[0])) : Problem.Of(faults[0]);
             }
 
-            _positions.Follow(retry.Layout, ClearPosition.Earlier);
+            _progress.Follow(retry.Layout);
         }
     }
 
@@ -87,9 +90,9 @@ internal sealed class Clear(Login login, byte[] prefix, WriteCallOptions options
         using GateCall call = calls.Rent(login, isPart: true);
 
         // Each partition takes its first step, which sets its bound, even if another has failed.
-        for (int i = 0; i < maxSteps && (i == 0 || !_failed) && _positions[partition] is not { Next: null }; i++)
+        for (int i = 0; i < maxSteps && (i == 0 || !_failed) && _progress.NextStep(partition) is { } step; i++)
         {
-            await call.SendAsync(NextStep(partition), cancellation);
+            await call.SendAsync(RequestOf(partition, step), cancellation);
             Reply reply = call.Reply;
             if (reply.Fault != FaultCode.None)
             {
@@ -99,28 +102,38 @@ internal sealed class Clear(Login login, byte[] prefix, WriteCallOptions options
 
             _steps[partition.Value]++;
             Interlocked.Add(ref _deleted, reply.Number);
-            byte[]? next = reply.Flags.HasFlag(ReplyFlags.More) ? reply.Payload.ToArray() : null;
-            _positions[partition] = new ClearPosition(next, reply.Revision);
+            _progress.Complete(partition, reply.Revision, reply.Flags.HasFlag(ReplyFlags.More) ? reply.Payload.ToArray() : null);
         }
 
         return null;
     }
 
-    private Request NextStep(PartitionId partition)
+    private Request RequestOf(PartitionId partition, ClearStep step)
     {
-        ClearPosition? position = _positions[partition];
         var request = new Request
         {
             Operation = Operation.Clear,
             Partition = partition,
-            SlotVersion = _positions.Layout.VersionOf(partition),
-            Revision = position?.Bound ?? default,
-            Argument = KeysPerStep,
-            Key = position?.Next ?? prefix,
+            SlotVersion = _progress.Layout.VersionOf(partition),
+            Revision = step.Bound,
+            Argument = KeysPerStep | step.Options,
+            Key = step.Start,
             Value = _end,
         };
-        options.OfStep(_steps[partition.Value] + 1).Mark(ref request);
-        request.Fingerprint += request.Token.IsEmpty ? 0 : _firstVersion;
+        
+        // A move copies the source's tokens to the target, which must not take them for its own.
+        int firstNumber = _firstVersion > 0 ? ((int)partition.Value * StepsPerPartition) + 1 : 1;
+        options.OfStep(firstNumber + _steps[partition.Value]).Mark(ref request);
+
+        // After a move, a retry is refused, and one token suffices for that.
+        if (_progress.Layout.Version != _firstVersion && (partition.Value > 0 || _steps[0] > 0))
+        {
+            request.Token = default;
+            request.Fingerprint = 0;
+        }
+
+        // A stored result is valid only for the slots that its step had.
+        request.Fingerprint += request.Token.IsEmpty ? 0 : _firstVersion + ((ulong)_progress.Layout.Version << 32);
         return request;
     }
 }

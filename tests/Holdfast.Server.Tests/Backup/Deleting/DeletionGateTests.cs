@@ -184,6 +184,16 @@ public sealed class DeletionGateTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    public void A_step_that_is_repeated_after_a_move_does_not_wait_again()
+    {
+        var first = new Request { Operation = Operation.Clear, Key = "shop/"u8, SlotVersion = 1 };
+        long options = new ClearStep([], Bound: default, Slots: null, IsRetry: true).Options;
+
+        Assert.NotNull(PlannedDeletion.Of(first));
+        Assert.Null(PlannedDeletion.Of(first with { Argument = options }));
+    }
+
+    [Fact]
     public void A_proxy_with_a_backup_location_does_not_wait_if_the_nodes_take_no_backups()
     {
         _cluster.ChangeView = static view => view with { Self = null };

@@ -304,6 +304,31 @@ internal sealed class StoredCluster : IBackupCluster, IDisposable
         }
     }
 
+    /// <summary>Sends a partition the next step of a deletion by prefix, and returns how many keys that has deleted.</summary>
+    public long StepClear(ClearProgress progress, PartitionId partition, string prefix, int maxKeys)
+    {
+        ClearStep step = progress.NextStep(partition)!;
+        Reply reply = ClusterCalls.ReplyOf(Carry(new Request
+        {
+            Operation = Operation.Clear,
+            Partition = partition,
+            SlotVersion = progress.Layout.VersionOf(partition),
+            Key = step.Start,
+            Value = KeyRange.EndOfPrefix(Encoding.UTF8.GetBytes(prefix)),
+            Revision = step.Bound,
+            Argument = (uint)maxKeys | step.Options,
+        }));
+        if (reply.Fault == FaultCode.Moved)
+        {
+            progress.Follow(Layout);
+            return 0;
+        }
+
+        Assert.Equal(FaultCode.None, reply.Fault);
+        progress.Complete(partition, reply.Revision, reply.Flags.HasFlag(ReplyFlags.More) ? reply.Payload.ToArray() : null);
+        return reply.Number;
+    }
+
     /// <summary>Gives several keys a value in one transaction.</summary>
     public void PutAll(string value, params string[] keys) => PutAllIn(database: 0, value, keys);
 

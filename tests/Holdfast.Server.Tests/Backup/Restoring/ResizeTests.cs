@@ -1,3 +1,4 @@
+using System.Text;
 using Holdfast.Api;
 using Holdfast.Backup.Cluster;
 using Holdfast.Backup.Format;
@@ -211,6 +212,85 @@ public sealed class ResizeTests
     }
 
     [Theory]
+    [InlineData(1, 3)]
+    [InlineData(3, 1)]
+    [InlineData(3, 2)]
+    public void A_deletion_by_prefix_deletes_the_keys_that_it_started_with_and_no_later_ones(int from, int to)
+    {
+        using var cluster = new StoredCluster(from);
+        cluster.PutAll("old", [.. Enumerable.Range(0, 600).Select(static i => $"shop/{i}")]);
+
+        // The bounds of the partitions differ widely.
+        cluster.PutAll("1", [.. Enumerable.Range(0, 500).Select(i => $"{{{cluster.KeyIn(from - 1, "tag")}}}{i}")]);
+        var progress = new ClearProgress(cluster.Layout, "shop/"u8.ToArray());
+        long deleted = progress.Unfinished.Sum(partition => cluster.StepClear(progress, partition, "shop/", maxKeys: 1));
+        string[] later = [.. Enumerable.Range(0, 100).Select(static i => $"shop/{i}/later")];
+        cluster.PutAll("later", later);
+
+        cluster.BeginResize(to);
+        for (int step = 0; progress.Unfinished is { Length: > 0 } partitions; step++)
+        {
+            deleted += cluster.StepClear(progress, partitions[step % partitions.Length], "shop/", maxKeys: 40);
+            cluster.Move(step % 2);
+        }
+
+        Assert.InRange(progress.Layout.Version, 5u, uint.MaxValue);
+        Assert.Equal(600, deleted);
+        Assert.Equal(later.Length, cluster.All().Count(static key => key.Contains("shop/", StringComparison.Ordinal)));
+    }
+
+    [Theory]
+    [InlineData(0, false)]
+    [InlineData(1, false)]
+    [InlineData(0, true)]
+    public async Task A_deletion_by_prefix_gets_one_exact_point_if_slots_move_between_its_first_steps(uint started, bool isOneSlot)
+    {
+        using var cluster = new StoredCluster(2);
+        string prefix = isOneSlot ? $"{{{cluster.KeyIn(1, "tag")}}}" : "shop/";
+        List<DeletionRelease> releases = [];
+        await using var work = new BackupWork(cluster, _store, _clock) { Releases = _ => releases };
+        await work.CopyAsync(progress: null, default);
+        cluster.PutAll("1", [.. Enumerable.Range(0, 200).Select(i => $"{prefix}{i}")]);
+        IReadOnlyList<string> before = cluster.All();
+        releases.Add(await ReleaseAsync(cluster));
+
+        var progress = new ClearProgress(cluster.Layout, Encoding.UTF8.GetBytes(prefix));
+        cluster.StepClear(progress, new PartitionId(started), prefix, maxKeys: 10);
+        cluster.Resize(1);
+        while (progress.Unfinished is [.., var partition])
+        {
+            cluster.StepClear(progress, partition, prefix, maxKeys: 50);
+        }
+
+        Assert.Empty(cluster.All());
+        await work.StepAsync(default);
+        RestoreResult result = await RestoreAsync(cluster, new RestoreOptions { Point = "before-clear" });
+
+        Assert.Equal(before, cluster.All());
+        Assert.True(result.IsExact);
+    }
+
+    [Fact]
+    public async Task A_partition_that_two_nodes_flush_for_one_client_gets_no_second_point()
+    {
+        using var cluster = new StoredCluster(2);
+        List<DeletionRelease> releases = [];
+        await using var work = new BackupWork(cluster, _store, _clock) { Releases = _ => releases };
+        await work.CopyAsync(progress: null, default);
+        cluster.PutAll("1", [.. Enumerable.Range(0, 20).Select(static i => $"shop/{i}")]);
+        IReadOnlyList<string> before = cluster.All();
+        releases.Add(await ReleaseAsync(cluster));
+
+        cluster.FlushEach(database: 0, 0, 1);
+        cluster.Put(cluster.KeyIn(0, "between"), "1");
+        cluster.FlushEach(database: 0, 0);
+        await work.StepAsync(default);
+        await RestoreAsync(cluster, new RestoreOptions { Point = "before-flushdb" });
+
+        Assert.Equal(before, cluster.All());
+    }
+
+    [Theory]
     [InlineData(false)]
     [InlineData(true)]
     public async Task A_collection_that_the_history_lacks_is_read_from_its_new_owner(bool changesAfterMove)
@@ -328,6 +408,11 @@ public sealed class ResizeTests
         Assert.Equal(pairs, other.All());
         Assert.Equal(isExact, result.IsExact);
     }
+
+    private async Task<DeletionRelease> ReleaseAsync(StoredCluster cluster) => new(
+        [.. (await new ClusterCalls(cluster, _clock).ReadHistoryUseAsync(default)).Select(static one => one.Position)],
+        Saved: null,
+        Indexes: null);
 
     private Task<RestoreResult> RestoreAsync(StoredCluster cluster, RestoreOptions options) =>
         new Restorer(cluster, _store, _clock, new Progress<BackupProgress>()).RunAsync(options, default);

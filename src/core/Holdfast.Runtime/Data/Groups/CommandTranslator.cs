@@ -227,7 +227,8 @@ internal sealed class CommandTranslator(PlantedBugs bugs)
         Operation.Delete => Command.Delete(slot, request.Key, ConditionOf(request), FlagsOf(request)),
         Operation.Increment => Command.Increment(slot, request.Key, request.Argument),
         Operation.Expire => Command.Expire(slot, request.Key, ExpiryOf(request), DeadlineConditionOf(request), FlagsOf(request)),
-        Operation.Clear => Command.Clear(request.Key, request.Value, ClearLimitOf(request), request.Revision),
+        Operation.Clear => Command.Clear(
+            request.Key, request.Value, ClearLimitOf(request), request.Revision, ClearStep.SlotsOf(request)),
         Operation.Flush => request.Argument > 0 ? Command.Flush((int)request.Argument - 1) : Command.Flush(),
         Operation.RaiseRevision => Command.Skip(request.Revision),
         Operation.ReleaseResults => Command.ReleaseResults(request.Value),
@@ -308,5 +309,5 @@ internal sealed class CommandTranslator(PlantedBugs bugs)
     };
 
     private static uint ClearLimitOf(in Request request) =>
-        request.Argument is > 0 and <= DefaultClearLimit ? (uint)request.Argument : DefaultClearLimit;
+        (uint)request.Argument is > 0 and <= DefaultClearLimit ? (uint)request.Argument : DefaultClearLimit;
 }

@@ -98,7 +98,10 @@ internal readonly record struct Route(Lane Lane, PartitionId Partition = default
             _ => false,
         };
         bool isCut = request.Operation == Operation.Cut;
-        return needsAllSlots && layout.Move is { } move && (isCut || move.Involves(request.Partition)) ? Lane.Moving
+
+        // A deletion by prefix must start in all partitions at nearly one time, to get one restore point.
+        bool waitsForAnyMove = isCut || request is { Operation: Operation.Clear, Revision.Value: 0 };
+        return needsAllSlots && layout.Move is { } move && (waitsForAnyMove || move.Involves(request.Partition)) ? Lane.Moving
             : isOrdered ? (isCut ? Lane.None : Lane.Shared)
             : needsAllSlots ? Lane.Unordered
             : Lane.Exempt;
