@@ -298,6 +298,10 @@ public sealed class FakeGate(int partitions = 4) : IRequestGate
 
         public List<byte[]> Replies { get; } = [];
 
+        public bool IsWithdrawing { get; set; }
+
+        public byte[][] TakeDelayed() => [];
+
         public void Submit(ReadOnlySpan<byte> requests)
         {
             gate.Submits++;

@@ -18,6 +18,9 @@ internal sealed class TestProxy : TestMachine
     /// <summary>What it waits for; null when it serves.</summary>
     public string? WaitingFor => Engine.BuildView().WaitingFor;
 
+    /// <inheritdoc cref="TestNode.TakesOneTurn"/>
+    public bool TakesOneTurn { get; set; }
+
     public override void Receive(ReadOnlySpan<byte> frame, long nowMicros)
     {
         Engine.SetTime(nowMicros);
@@ -31,6 +34,6 @@ internal sealed class TestProxy : TestMachine
         {
             Engine.Flush();
         }
-        while (Engine.HasWork);
+        while (Engine.HasWork && !TakesOneTurn);
     }
 }

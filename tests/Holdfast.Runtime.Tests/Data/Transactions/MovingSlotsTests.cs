@@ -264,6 +264,29 @@ public sealed class MovingSlotsTests : IDisposable
         Assert.Equal("2", _batches.Get(node, key));
     }
 
+    [Fact]
+    public void Moves_wait_for_a_script_that_has_lost_an_attempt_to_one()
+    {
+        _scene = ResizeScene.Formed(nodes: 1, partitions: 1, static options => options with { MaxMoveSlots = 16 });
+        string[] keys = [.. Enumerable.Range(0, 500).Select(static i => $"k{i}")];
+        _scene.Write(keys.Select(static key => (key, "1")));
+        TestProxy proxy = Cluster.StartProxy("proxy:1", join: 0);
+        Cluster.Until(() => proxy.WaitingFor is null);
+        _scene.Begin(4);
+        Cluster.Until(() => _scene.Layout.Version > 0);
+        (proxy.TakesOneTurn, Cluster.StepMicros) = (true, 200);
+
+        // It finds its keys one by one, and then computes for longer than the rest between two moves.
+        var sink = new RecordingSink();
+        var script = CountingScript.Parse(_loader, [string.Join(" . ", keys.Select(static key => $"?{key}")) + $" . % +{keys[0]}"]);
+        Assert.True(proxy.Engine.Open(sink).TryRun(1, script, [], timeoutMs: 30_000));
+        Cluster.Until(() => sink.Replies.Count > 0);
+
+        Assert.True(sink.Replies[0].IsDone, sink.Replies[0].Payload);
+        Assert.Equal(keys.Length + 2, script.Result);
+        Assert.NotEqual(0, _scene.View.Resize!.SlotsLeft);
+    }
+
     private static string KeyIn(int slot) => Enumerable.Range(0, int.MaxValue).Select(static i => $"k{i}")
         .First(key => SlotHash.Of(Encoding.UTF8.GetBytes(key)).Value == slot);
 

@@ -1,5 +1,6 @@
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Routing;
+using Holdfast.Runtime.Data.Scripting;
 
 namespace Holdfast.Runtime.Data.Ordering;
 
@@ -9,13 +10,16 @@ namespace Holdfast.Runtime.Data.Ordering;
 /// </summary>
 internal sealed class ClientSessions(RoutingTable table)
 {
-    /// <summary>A request can be in flight for longer, as when its client reads no replies. It then risks the error <c>moved</c>.</summary>
+    /// <summary>A request can be in flight for longer, as when its partition has no leader. It then risks the error <c>moved</c>.</summary>
     private const long MaxDrainMicros = 1_500_000;
+
+    /// <summary>After this time, sessions take back the requests that wait for their clients to read.</summary>
+    private const long WithdrawMicros = 50_000;
 
     private readonly HashSet<PipelinedSession> _all = [];
     private readonly List<PipelinedSession> _draining = [];
     private SlotLayout? _layout;
-    private long _drainUntilMicros;
+    private long _sinceMicros;
 
     /// <summary>Whether the layout has changed since the last <see cref="Update"/>.</summary>
     public bool HasWork => _layout != table.Layout;
@@ -25,11 +29,11 @@ internal sealed class ClientSessions(RoutingTable table)
     public void Remove(PipelinedSession session) => _all.Remove(session);
 
     /// <summary>Follows the layout, and sets <see cref="RoutingTable.DrainedMove"/>. Called after replies were delivered.</summary>
-    public void Update(long nowMicros)
+    public void Update(long nowMicros, ScriptRunner scripts)
     {
         if (HasWork)
         {
-            (_layout, _drainUntilMicros) = (table.Layout, nowMicros + MaxDrainMicros);
+            (_layout, _sinceMicros) = (table.Layout, nowMicros);
             _draining.Clear();
             foreach (PipelinedSession session in _all.ToArray())
             {
@@ -41,8 +45,13 @@ internal sealed class ClientSessions(RoutingTable table)
 
         if (_layout?.Move is { } move && table.DrainedMove != move.Id)
         {
+            if (nowMicros - _sinceMicros >= WithdrawMicros)
+            {
+                _draining.ForEach(static session => session.Withdraw());
+            }
+
             _draining.RemoveAll(static session => !session.IsDraining);
-            if (_draining.Count == 0 || nowMicros >= _drainUntilMicros)
+            if ((_draining.Count == 0 && !scripts.DelaysMove(move.Id)) || nowMicros - _sinceMicros >= MaxDrainMicros)
             {
                 table.DrainedMove = move.Id;
                 _draining.ForEach(static session => session.StopDraining());

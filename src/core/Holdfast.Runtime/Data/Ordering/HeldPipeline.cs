@@ -47,7 +47,24 @@ internal sealed class HeldPipeline(IPipelineTarget target)
             HeldRequest held = _requests.Dequeue();
             Request request = held.Decode();
             var route = Route.Of(request, order, target);
+            if (route.Lane == Lane.Moving && held.Route.Lane != Lane.Moving && order != RequestOrder.SharedKeys)
+            {
+                // A Redis command may have waited long for its client to read. That doesn't count against its wait for the move.
+                held = held with { DeadlineMicros = target.Admit(request, heldBytes: 0) ?? held.DeadlineMicros };
+            }
+
             _requests.Enqueue(i < packed ? held : held with { Route = route, Packing = PackingOf(request, held.Encoded.Count, route) });
+        }
+    }
+
+    /// <summary>Moves the last requests to the front, but behind those of a pack in flight.</summary>
+    public void MoveAhead(int count, int packed)
+    {
+        HeldRequest[] all = [.. _requests];
+        _requests.Clear();
+        foreach (HeldRequest held in all[..packed].Concat(all[^count..]).Concat(all[packed..^count]))
+        {
+            _requests.Enqueue(held);
         }
     }
 

@@ -19,6 +19,12 @@ internal interface IPipelineTarget : IRequestSession
 
     PartitionBy PartitionBy { get; }
 
+    /// <inheritdoc cref="EngineSession.IsWithdrawing"/>
+    bool IsWithdrawing { get; set; }
+
+    /// <inheritdoc cref="ReplyPacer.TakeWaiting"/>
+    byte[][] TakeDelayed();
+
     /// <summary>The deadline of a request that is to be held behind so many bytes; null if this has refused it.</summary>
     long? Admit(in Request request, long heldBytes);
 

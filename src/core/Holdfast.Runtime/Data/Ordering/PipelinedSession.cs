@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Runtime.InteropServices;
 using Holdfast.Api;
 using Holdfast.Buffers;
+using Holdfast.Runtime.Data.Requests;
 
 namespace Holdfast.Runtime.Data.Ordering;
 
@@ -36,6 +37,10 @@ internal sealed class PipelinedSession : IRequestSession, IReplySink, IBudgetedS
     private bool _holdsForMove;
     private bool _hasSubmitted;
     private bool _isDisposed;
+
+    // The requests that it has taken back during a drain, in order. The first were postponed reads, and the others waited behind those.
+    private List<byte[]>? _withdrawn;
+    private int _withdrawnReads;
 
     // The request that ran alone, while its reply is delivered. If the front end retries it at once, the retry keeps its place.
     private ulong? _retryableId;
@@ -122,18 +127,22 @@ internal sealed class PipelinedSession : IRequestSession, IReplySink, IBudgetedS
         bool awaitsPack = _packed > 0;
         for (int end = 0; Reply.TryRead(replies[end..], out Reply reply, out int length) == OperationStatus.Done; end += length)
         {
-            if (_exempt.TryRemove(reply.Id) || _unordered.TryRemove(reply.Id))
+            if (ReturnedRead.IsOne(reply))
+            {
+                ReadOnlySpan<byte> refusal = TakeBack(reply);
+                Deliver(replies[delivered..end]);
+                Deliver(refusal);
+                delivered = end + length;
+            }
+            else if (!EndOrdered(reply.Id))
             {
                 continue;
             }
-
-            _inFlight--;
-            _keys?.Remove(reply.Id);
-            if (awaitsPack)
+            else if (awaitsPack)
             {
                 // A pack is the only ordered request in flight.
                 ReadOnlySpan<byte> unpacked = Unpack(reply);
-                Deliver(replies[..end]);
+                Deliver(replies[delivered..end]);
                 Deliver(unpacked);
                 delivered = end + length;
             }
@@ -143,7 +152,7 @@ internal sealed class PipelinedSession : IRequestSession, IReplySink, IBudgetedS
             }
         }
 
-        IsDraining &= IsBusy;
+        SetDraining(IsDraining && IsBusy);
         Deliver(replies[delivered..]);
         _retryableId = null;
         SendHeld();
@@ -172,14 +181,41 @@ internal sealed class PipelinedSession : IRequestSession, IReplySink, IBudgetedS
     public void FollowLayout()
     {
         _held.Reroute(Order, _packed);
-        IsDraining = _target.Layout?.Move is not null && IsBusy && !_isDisposed;
+        SetDraining(_target.Layout?.Move is not null && IsBusy && !_isDisposed);
+        SendHeld();
+    }
+
+    /// <summary>Takes back the requests that wait for room for their replies, so that a slow reader's drain ends.</summary>
+    public void Withdraw()
+    {
+        if (!IsDraining)
+        {
+            return;
+        }
+
+        if (_withdrawn is null)
+        {
+            (_withdrawn, _target.IsWithdrawing) = ([], true);
+        }
+
+        byte[][] delayed = _target.TakeDelayed();
+        for (int i = 0, at = _withdrawnReads; i < delayed.Length; i++)
+        {
+            _ = Request.TryRead(delayed[i], out Request request, out _);
+            if (EndWithdrawn(request.Id))
+            {
+                _withdrawn.Insert(at++, delayed[i]);
+            }
+        }
+
+        SetDraining(IsBusy);
         SendHeld();
     }
 
     /// <summary>Sends requests again, although earlier ones are still in flight.</summary>
     public void StopDraining()
     {
-        IsDraining = false;
+        SetDraining(false);
         SendHeld();
     }
 
@@ -212,6 +248,79 @@ internal sealed class PipelinedSession : IRequestSession, IReplySink, IBudgetedS
         }
 
         _holdsForMove &= _held.Count > 0;
+    }
+
+    private void SetDraining(bool isDraining)
+    {
+        IsDraining = isDraining;
+        if (isDraining || _withdrawn is not { } withdrawn || _isDisposed)
+        {
+            return;
+        }
+
+        (_withdrawn, _withdrawnReads, _target.IsWithdrawing) = (null, 0, false);
+        withdrawn.ForEach(encoded => HoldAgain(encoded));
+        _held.MoveAhead(withdrawn.Count, _packed);
+    }
+
+    /// <summary>Takes a <see cref="ReturnedRead"/>. Returns an error if the drain is over: a later request may be ahead.</summary>
+    private ReadOnlySpan<byte> TakeBack(in Reply reply)
+    {
+        bool isExempt = _exempt.TryRemove(reply.Id);
+        if (!isExempt && !EndWithdrawn(reply.Id))
+        {
+            return default;
+        }
+
+        if (_withdrawn is not null)
+        {
+            _withdrawn.Insert(_withdrawnReads++, reply.Payload.ToArray());
+            return default;
+        }
+
+        if (isExempt)
+        {
+            HoldAgain(reply.Payload);
+            return default;
+        }
+
+        return Replies.Encode(Replies.Moved(reply.ServedBy, reply.Id)).Span;
+    }
+
+    /// <summary>Ends a request that has not run. False if it is a pack, whose requests are still held.</summary>
+    private bool EndWithdrawn(ulong id)
+    {
+        if (!EndOrdered(id) || _packed == 0)
+        {
+            return true;
+        }
+
+        _packed = 0;
+        _held.Reroute(Order, packed: 0);
+        return false;
+    }
+
+    /// <summary>Ends a request in flight, and returns whether it had a place in the order.</summary>
+    private bool EndOrdered(ulong id)
+    {
+        if (_exempt.TryRemove(id) || _unordered.TryRemove(id))
+        {
+            return false;
+        }
+
+        _inFlight--;
+        _keys?.Remove(id);
+        return true;
+    }
+
+    // It was admitted before, so the limit on held bytes doesn't apply.
+    private void HoldAgain(ReadOnlySpan<byte> encoded)
+    {
+        _ = Request.TryRead(encoded, out Request request, out _);
+        var route = Route.Of(request, Order, _target);
+        KeySet keys = Order == RequestOrder.SharedKeys && route.Lane != Lane.Exempt ? KeySet.Of(encoded, request) : default;
+        _held.Add(encoded, request, route, keys, _target.Admit(request, heldBytes: 0).GetValueOrDefault());
+        _holdsForMove = true;
     }
 
     // An unordered request must still not pass one on the same key that waits for a move.

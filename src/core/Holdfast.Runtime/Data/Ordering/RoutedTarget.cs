@@ -24,6 +24,14 @@ internal sealed class RoutedTarget(
 
     public PartitionBy PartitionBy => table.PartitionBy;
 
+    public bool IsWithdrawing
+    {
+        get => session.IsWithdrawing;
+        set => session.IsWithdrawing = value;
+    }
+
+    public byte[][] TakeDelayed() => session.TakeDelayed();
+
     public long? Admit(in Request request, long heldBytes)
     {
         if (heldBytes >= options.MaxHeldBytes && IsNative)

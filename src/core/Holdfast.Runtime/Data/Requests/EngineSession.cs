@@ -86,6 +86,20 @@ internal sealed class EngineSession(IRequestRouter router, IReplySink sink, bool
     /// <summary>How many more times its postponed parts of reads across partitions yield to other reads, after a long one.</summary>
     public int PartYields { get; set; }
 
+    /// <summary>Whether its caller takes back the requests that wait for room, because slots are about to move.</summary>
+    public bool IsWithdrawing
+    {
+        get;
+        set
+        {
+            field = value;
+            Origin?.NoteWithdrawing();
+        }
+    }
+
+    /// <summary>Whether all its requests are postponed reads, apart from long polls. No later request can then overtake those.</summary>
+    public bool HasOnlyPostponed => _open?.Count(IsNoPoll) == Postponed?.CountOf(IsNoPoll);
+
     /// <summary>Whether it is on the list of sessions that have postponed reads.</summary>
     public bool IsInLine { get; set; }
 
@@ -310,6 +324,17 @@ internal sealed class EngineSession(IRequestRouter router, IReplySink sink, bool
         }
     }
 
+    /// <summary>Hands a postponed read back. It is counted when it is sent again.</summary>
+    public void Return(NodeId self, in PendingRequest read)
+    {
+        _ = _open!.TryTake(read.Id, out _);
+        Pass(Replies.Encode(ReturnedRead.Of(self, read)).Span);
+        read.Release();
+    }
+
+    /// <inheritdoc cref="ReplyPacer.TakeWaiting"/>
+    public byte[][] TakeDelayed() => _pacer?.TakeWaiting() ?? [];
+
     /// <summary>Keeps the stages of a slow request until its reply is delivered.</summary>
     public void NoteSlow(ulong id, in SlowRequest slow)
     {
@@ -399,6 +424,8 @@ internal sealed class EngineSession(IRequestRouter router, IReplySink sink, bool
         _spare = delivered;
         return true;
     }
+
+    private static bool IsNoPoll(Operation operation) => operation is not (Operation.Await or Operation.AwaitAbsence or Operation.Changes);
 
     // Every connection has a session, so an idle one must keep little.
     private static PooledBuffer NewPiece() => new(leastBytes: 256, keptBytes: 512);

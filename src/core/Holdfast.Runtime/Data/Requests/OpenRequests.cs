@@ -32,6 +32,10 @@ internal sealed class OpenRequests(Stack<Dictionary<OpenRequests.Number, OpenReq
     /// <summary>Whether a request has come and is not answered.</summary>
     public bool Contains(ulong id) => _firstId == id || _open?.ContainsKey(new Number(id)) == true;
 
+    /// <summary>Counts those with certain operations.</summary>
+    public int Count(Predicate<Operation> match) =>
+        (_firstId is not null && match(_first.Operation) ? 1 : 0) + (_open?.Values.Count(open => match(open.Operation)) ?? 0);
+
     /// <summary>A request is carried out over several partitions from now on.</summary>
     public void BeginSteps(ulong id, long nowMicros)
     {

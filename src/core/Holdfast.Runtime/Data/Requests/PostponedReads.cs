@@ -1,4 +1,5 @@
 using Holdfast.Api;
+using Holdfast.Primitives;
 
 namespace Holdfast.Runtime.Data.Requests;
 
@@ -169,6 +170,21 @@ internal sealed class PostponedReads(long budgetBytes)
         {
             _sessions.Enqueue(session);
             WaitForTurn = true;
+        }
+    }
+
+    /// <summary>Hands back the reads of the sessions that are <see cref="EngineSession.IsWithdrawing"/>.</summary>
+    public void ReturnWithdrawn(NodeId self)
+    {
+        foreach (EngineSession session in _sessions)
+        {
+            if (session is { IsWithdrawing: true, IsClosed: false, HasOnlyPostponed: true })
+            {
+                for (; session.Postponed!.Count > 0; Count--)
+                {
+                    session.Return(self, session.Postponed.Take().Request);
+                }
+            }
         }
     }
 

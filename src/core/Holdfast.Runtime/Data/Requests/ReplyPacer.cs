@@ -82,13 +82,28 @@ internal sealed class ReplyPacer(EngineSession session, IReplySink sink, IBudget
         }
 
         // One round at a time, or an overdraft would be granted to all reads at once.
-        if (delay.Dropped.Count == 0 && delay.Reserved.Count == 0)
+        if (delay.Dropped.Count == 0 && delay.Reserved.Count == 0 && !session.IsWithdrawing)
         {
             ResumeRound(delay);
         }
 
         _delay = delay.IsHolding || delay.Reserved.Count > 0 ? _delay : null;
         return _delay is not null;
+    }
+
+    /// <summary>Removes the requests that wait for memory or behind such a one, unless a read in flight may still join them.</summary>
+    public byte[][] TakeWaiting()
+    {
+        if (_delay is not { Dropped.Count: 0, Reserved.Count: 0 } delay)
+        {
+            return [];
+        }
+
+        byte[][] requests = [.. delay.Waiting.Select(static request => request.Bytes)];
+        delay.Waiting.Clear();
+        delay.Claim?.Cancel();
+        delay.Claim = null;
+        return requests;
     }
 
     /// <summary>Routes all waiting requests: those of a client that has left still take effect.</summary>

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Holdfast.Api;
 
 namespace Holdfast.Runtime.Data.Requests;
 
@@ -19,6 +20,8 @@ internal sealed class SessionReads
     public bool Has(ushort client) => _countByClient.ContainsKey(client);
 
     public bool Has(ushort client, IReadSource source) => Has(client) && _reads.Any(read => read.IsOf(client, source));
+
+    public int CountOf(Predicate<Operation> match) => _reads.Count(read => match(read.Request.Operation));
 
     public void Add(in PostponedRead read)
     {

@@ -235,6 +235,7 @@ internal sealed class Router : IRequestRouter
         _toDeliver = Math.Clamp(Postponed.UndeliveredBytes - Postponed.MaxUndeliveredBytes, TurnBytes, MaxTurnBytes);
         _shortToDeliver = Postponed.MaxPassedBytes;
         Postponed.BeginTurn(_nowMicros);
+        Postponed.ReturnWithdrawn(_options.Self);
         Pacers.Resume();
         Scripts.BeginTurn();
         _spreadReads.BeginTurn();
@@ -273,7 +274,7 @@ internal sealed class Router : IRequestRouter
 
         // Scripts run last, so that those which the replies have released share a round.
         _delivering.Clear();
-        _clients.Update(_nowMicros);
+        _clients.Update(_nowMicros, Scripts);
         return answered + (Scripts.Run() ? 1 : 0);
     }
 

@@ -21,6 +21,9 @@ internal sealed class LongScript(ScriptServices services, ulong round, Transacti
     /// <summary>How many attempts have ended in a conflict.</summary>
     public int Conflicts { get; private set; } = call.WasHandedBack ? 1 : 0;
 
+    /// <summary>Whether its run has waited for keys, and so only serves to find them.</summary>
+    public bool IsSearching => _run?.Workspace.Waits is { HasWaited: true };
+
     /// <summary>Whether it is this script's turn.</summary>
     public bool TryClaim() => services.Lane.TryClaim(round, age, call);
 

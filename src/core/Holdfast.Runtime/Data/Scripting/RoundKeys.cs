@@ -53,6 +53,9 @@ internal sealed class RoundKeys(
     /// <summary>Whether the attempt could not read a key.</summary>
     public bool HasFailed => _sources!.HasFailed;
 
+    /// <summary>The layout of the last attempt; null before the first.</summary>
+    public SlotLayout? Layout => _sources?.Layout;
+
     /// <inheritdoc cref="KeySources.HasConflict"/>
     public bool HasConflict => _sources!.HasConflict;
 

@@ -114,6 +114,9 @@ internal sealed class ScriptCall(EngineSession? session, ulong id, IKeyProgram? 
     /// <summary>What its last run stopped at, if anything.</summary>
     public Obstacle? Obstacle { get; set; }
 
+    /// <summary>The id of the first move that has cost it an attempt. Later moves wait for it, or it could starve.</summary>
+    public uint? LostToMove { get; set; }
+
     /// <summary>The size of the large keys that its first script lacked in the last run.</summary>
     public long WantedBytes { get; set; }
 

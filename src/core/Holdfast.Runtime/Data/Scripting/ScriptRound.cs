@@ -215,6 +215,9 @@ internal sealed class ScriptRound(
         return hasRun || IsDone;
     }
 
+    /// <summary>Whether a move should wait for it. A run that is still finding its keys loses nothing by a move.</summary>
+    public bool DelaysMove(uint id) => _long is not { IsSearching: true } && calls.Exists(call => call.LostToMove < id);
+
     /// <summary>Whether both rounds are known to use the same key.</summary>
     public bool SharesKeyWith(ScriptRound other) => Keys.Overlaps(other.Keys);
 
@@ -512,6 +515,7 @@ internal sealed class ScriptRound(
     private bool TryRemoveStalled(ScriptCall stalled, Obstacle obstacle, int scripts)
     {
         calls.Remove(stalled);
+        stalled.LostToMove ??= obstacle.Move;
         services.Stalled.Add(stalled, obstacle);
         UpdateDeadline();
         if (calls.Count == 0)
@@ -751,6 +755,11 @@ internal sealed class ScriptRound(
 
     private void Rest(bool isAfterConflict = false)
     {
+        if (Keys.Layout is { } layout && (layout.Move is not null || layout != services.Table.Layout))
+        {
+            calls.ForEach(call => call.LostToMove ??= layout.Version + 1);
+        }
+
         Keys.EndAttempt();
         _schedule.EndAttempt();
         (_unlearned, _progressMicros) = (null, 0);

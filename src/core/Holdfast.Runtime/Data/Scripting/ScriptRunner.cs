@@ -125,6 +125,9 @@ internal sealed class ScriptRunner : IDisposable
         _hasNewCalls = true;
     }
 
+    /// <summary>Whether a script is running that has lost an attempt to an earlier move than this one.</summary>
+    public bool DelaysMove(uint id) => _rounds.Exists(round => round.DelaysMove(id));
+
     /// <summary>The size of the large calls that other nodes have forwarded, and that have no reply yet.</summary>
     public long CountForwardedBytes() =>
         _largeForwarded.Where(static call => !call.IsFinished).Sum(static call => (long)call.Forwarded!.Value.Bytes.Length);

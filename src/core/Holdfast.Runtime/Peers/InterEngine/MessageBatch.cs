@@ -23,6 +23,9 @@ internal enum ItemKind : byte
     /// <summary>The node or proxy behind a session of the sender is silent.</summary>
     Silent,
 
+    /// <summary>One byte says whether a session of the sender takes back its postponed reads.</summary>
+    Withdrawing,
+
     /// <summary>A frame of another node.</summary>
     Frame,
 

@@ -70,6 +70,9 @@ internal sealed class ProxySessions(EngineOutbox outbox, IRequestRouter router, 
             case ItemKind.Silent:
                 _proxies[(from, head.Session)].Session.NoteSilent(nowMicros);
                 break;
+            case ItemKind.Withdrawing:
+                _proxies[(from, head.Session)].Session.IsWithdrawing = bytes[0] != 0;
+                break;
             default:
                 break;
         }
@@ -118,13 +121,13 @@ internal sealed class ProxySessions(EngineOutbox outbox, IRequestRouter router, 
         Notify(origin, ItemKind.Closed);
     }
 
-    private void Notify(Origin origin, ItemKind kind)
+    private void Notify(Origin origin, ItemKind kind, params ReadOnlySpan<byte> bytes)
     {
         for (int engine = 0; engine < engines; engine++)
         {
             if ((origin.Engines & (1 << engine)) != 0)
             {
-                outbox.Add(engine, new ItemHead(kind, origin.Id), []);
+                outbox.Add(engine, new ItemHead(kind, origin.Id), bytes);
             }
         }
     }
@@ -157,6 +160,9 @@ internal sealed class ProxySessions(EngineOutbox outbox, IRequestRouter router, 
 
         /// <summary>Passes <see cref="EngineSession.NoteSilent"/> on to the proxy sessions.</summary>
         public void NoteSilent() => owner.Notify(this, ItemKind.Silent);
+
+        /// <summary>Passes <see cref="EngineSession.IsWithdrawing"/> on to the proxy sessions.</summary>
+        public void NoteWithdrawing() => owner.Notify(this, ItemKind.Withdrawing, session.IsWithdrawing ? (byte)1 : (byte)0);
     }
 
     /// <summary>A session here that acts for one of another engine.</summary>
