@@ -120,7 +120,7 @@ internal sealed class Clear(Login login, byte[] prefix, WriteCallOptions options
             Key = step.Start,
             Value = _end,
         };
-        
+
         // A move copies the source's tokens to the target, which must not take them for its own.
         int firstNumber = _firstVersion > 0 ? ((int)partition.Value * StepsPerPartition) + 1 : 1;
         options.OfStep(firstNumber + _steps[partition.Value]).Mark(ref request);

@@ -193,6 +193,24 @@ public sealed class MovingSlotsTests : IDisposable
         Assert.Equal(["1", "1"], _commands.Run($"LLen {from}", $"LLen {to}"));
     }
 
+    [Fact]
+    public void A_step_of_a_deletion_does_not_get_the_result_that_a_parcel_brought_from_another_partition()
+    {
+        Start(nodes: 3, delayMs: 0, partitions: 2);
+        FaultCode Step(uint partition)
+        {
+            var step = new Request { Id = 1, Operation = Operation.Clear, Key = "a"u8, Value = "b"u8, Argument = 10, Token = "once:1"u8 };
+            (step.Partition, step.SlotVersion) = (new PartitionId(partition), 0);
+            return _commands.Wait(_batches.Begin(node: 1, Fakes.Requests.Encode(step))).Reply!.Fault;
+        }
+
+        Assert.Equal(FaultCode.None, Step(partition: 1));
+
+        _scene.Resize(1);
+
+        Assert.Equal(FaultCode.Moved, Step(partition: 0));
+    }
+
     [Theory]
     [InlineData(1)]
     [InlineData(7)]

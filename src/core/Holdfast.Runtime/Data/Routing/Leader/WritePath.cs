@@ -249,7 +249,9 @@ internal sealed class WritePath(
     /// <summary>A retry still gets its stored result.</summary>
     private Disposition? Moved(in LeaderRequest write)
     {
-        if (write.Replica.Machine.IsRetry(write.Request) && !_options.Bugs.ChecksSlotsBeforeResults)
+        // Before the first move, a deletion's steps have the same tokens in all partitions, and a parcel may have brought another's result.
+        bool mayMeetCopy = write.Request is { Operation: Operation.Clear, SlotVersion: 0, Session.IsNone: true };
+        if (!mayMeetCopy && write.Replica.Machine.IsRetry(write.Request) && !_options.Bugs.ChecksSlotsBeforeResults)
         {
             return null;
         }
