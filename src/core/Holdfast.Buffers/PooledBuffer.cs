@@ -66,9 +66,6 @@ public sealed class PooledBuffer(int leastBytes, int keptBytes) : IBufferWriter<
     public void RequireInPlace(ReadOnlySpan<byte> contents, int trailerBytes = 0) =>
         Invariant.Require(Written[..^trailerBytes][^contents.Length..] == contents, "a header fills the room that was left for it");
 
-    /// <summary>Replaces a part of <see cref="Written"/>.</summary>
-    public void Overwrite(int at, ReadOnlySpan<byte> bytes) => bytes.CopyTo(_bytes.AsSpan(at.._count));
-
     /// <summary>Forgets what was gathered, and gives back an array that is too large to keep.</summary>
     public void Clear()
     {

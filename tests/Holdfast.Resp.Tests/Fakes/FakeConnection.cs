@@ -51,20 +51,7 @@ public sealed class FakeConnection : IRespOutput, IDisposable
 
     public long WrittenBytes => SentBytes + UnsentBytes;
 
-    /// <summary>If set, posted work waits here instead of running at once.</summary>
-    public Queue<Action>? Posted { get; set; }
-
-    public void Post(Action work)
-    {
-        if (Posted is null)
-        {
-            work();
-        }
-        else
-        {
-            Posted.Enqueue(work);
-        }
-    }
+    public void Post(Action work) => work();
 
     public void PostAfter(int delayMs, Action work) => _delayed.Enqueue(work);
 

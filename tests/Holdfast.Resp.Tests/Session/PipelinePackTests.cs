@@ -36,13 +36,12 @@ public sealed class PipelinePackTests : IDisposable
         string value = new('v', ValueBytes);
         byte[] mset = Encoding.Latin1.GetBytes(FakeConnection.Encode(["MSET", .. keys.SelectMany(key => (string[])[key, value])]));
         _client.Feed($"SET {_one} before\r\n");
-        int consumed = _client.Session.Consume(mset);
-        Assert.Equal(1, _node.Gate.Requests);
-        _node.Gate.DeliverAll();
 
         long before = GC.GetAllocatedBytesForCurrentThread();
         long? allocated = null;
         _node.Gate.OnSubmit = () => allocated ??= GC.GetAllocatedBytesForCurrentThread() - before;
+        int consumed = _client.Session.Consume(mset);
+        _node.Gate.DeliverAll();
         Assert.Equal(mset.Length, consumed + _client.Session.Consume(mset.AsSpan(consumed)));
 
         Assert.InRange(allocated!.Value, 0, 1.5 * mset.Length);
@@ -54,52 +53,17 @@ public sealed class PipelinePackTests : IDisposable
     [InlineData("RPUSH k", "LPOP k")]
     [InlineData("HSET k f", "HGET k f")]
     [Trait("Tier", "Extended")]
-    public void A_huge_value_is_copied_only_to_memory_that_was_touched_in_slices(string write, string read)
+    public void A_huge_value_is_copied_once(string write, string read)
     {
         string value = $"<{new string('v', SharedArrays.MinBytes)}>";
         byte[] command = Encoding.Latin1.GetBytes(FakeConnection.Encode([.. write.Split(' '), value]));
-        Queue<Action> posted = _client.Posted = new();
-        for (int touched = 0; touched < command.Length; touched += CopyMemory.SliceBytes)
-        {
-            Assert.Equal(0, _client.Session.Consume(command));
-            posted.Dequeue()();
-        }
-
         long before = GC.GetAllocatedBytesForCurrentThread();
         long? allocated = null;
         _node.Gate.OnSubmit = () => allocated ??= GC.GetAllocatedBytesForCurrentThread() - before;
         Assert.Equal(command.Length, _client.Session.Consume(command));
 
-        Assert.InRange(allocated!.Value, 0, command.Length / 2);
+        Assert.InRange(allocated!.Value, 0, 1.5 * command.Length);
         Assert.EndsWith($"\r\n${value.Length}\r\n{value}\r\n", _client.Send($"{read}\r\n"), StringComparison.Ordinal);
-    }
-
-    [Theory]
-    [InlineData("MSET", "+OK\r\n")]
-    [InlineData("MSETNX", ":1\r\n")]
-    [Trait("Tier", "Extended")]
-    public void A_huge_mset_waits_while_its_memory_is_touched_in_slices(string name, string reply)
-    {
-        const int ValueBytes = 1 << 20;
-        string value = new('v', ValueBytes);
-        IEnumerable<string> pairs = Enumerable.Range(0, SharedArrays.MinBytes / ValueBytes).SelectMany(i => (string[])[$"k{i}", value]);
-        byte[] mset = Encoding.Latin1.GetBytes(FakeConnection.Encode([name, .. pairs]));
-        Queue<Action> posted = _client.Posted = new();
-        for (int touched = 0; touched < mset.Length; touched += CopyMemory.SliceBytes)
-        {
-            Assert.Equal(0, _client.Session.Consume(mset));
-            Assert.True(_client.Session is { WantsInput: false, IsIdle: false, AwaitsServer: true });
-            posted.Dequeue()();
-            Assert.True(_client.Session.WantsInput);
-        }
-
-        long before = GC.GetAllocatedBytesForCurrentThread();
-        long? allocated = null;
-        _node.Gate.OnSubmit = () => allocated ??= GC.GetAllocatedBytesForCurrentThread() - before;
-        Assert.Equal(mset.Length, _client.Session.Consume(mset));
-
-        Assert.InRange(allocated!.Value, 0, mset.Length / 2);
-        Assert.Equal($"{reply}:{ValueBytes}\r\n", _client.Send("STRLEN k1\r\n"));
     }
 
     [Fact]

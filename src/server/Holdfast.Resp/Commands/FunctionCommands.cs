@@ -86,7 +86,7 @@ internal static class FunctionCommands
         }
 
         KeyArguments keys = spec.Keys.In(command);
-        ArraySegment<byte>? shared = session.HugeCopy?.TakeForValue(command[keys.First], size);
+        ArraySegment<byte>? shared = session.AllocateShared(command[keys.First], size);
         ArraySegment<byte> body = shared ?? new ArraySegment<byte>(BufferPool.Rent(size), 0, size);
         body = body[..Write(body, function, spec, keys, command, extra)];
         if (shared is not null)

@@ -1,6 +1,5 @@
 using Holdfast.Api;
 using Holdfast.Buffers;
-using Holdfast.Primitives;
 using Holdfast.Resp.Protocol;
 
 namespace Holdfast.Resp.Commands;
@@ -14,11 +13,11 @@ internal static class PairOperations
     /// <summary>Encodes the writes, after checks that all keys are absent if <paramref name="ifAbsent"/>. False if too large.</summary>
     public static bool TryEncode(scoped in RespCommand command, RespSession session, bool ifAbsent, out Request batch, out int count)
     {
-        count = CountOperations(command, ifAbsent);
+        count = command.Count / 2 * (ifAbsent ? 2 : 1);
         if (count <= Limits.MaxSmallBatchOperations)
         {
             batch = new Request { Operation = Operation.Batch, Key = command[1] };
-            batch.Value = EncodeEach(command, count, headerBytes: batch.EncodedBytes, session.HugeCopy);
+            batch.Value = EncodeEach(command, count, headerBytes: batch.EncodedBytes);
             return !batch.Value.IsEmpty;
         }
 
@@ -30,23 +29,6 @@ internal static class PairOperations
         count = groups.Count * (ifAbsent ? 2 : 1);
         return fits;
     }
-
-    /// <summary>The memory that <see cref="TryEncode"/> fills at once for a command as the client gave it.</summary>
-    public static int MemoryFor(CommandSpec spec, in RespCommand given)
-    {
-        int count = CountOperations(given, ifAbsent: spec.Name == "msetnx");
-        if (given.Count % 2 == 0 || count is 0 or > Limits.MaxSmallBatchOperations)
-        {
-            return 0;
-        }
-
-        // Each key may still get the prefix of a database.
-        long header = new Request { Operation = Operation.Batch, Key = given[1] }.EncodedBytes;
-        long bytes = header + Measure(given, count) + ((count + 1L) * KeyDatabase.EmptyKey.Length);
-        return bytes <= Limits.MaxBatchBytes ? (int)bytes : 0;
-    }
-
-    private static int CountOperations(in RespCommand command, bool ifAbsent) => command.Count / 2 * (ifAbsent ? 2 : 1);
 
     private static long Measure(in RespCommand command, int count)
     {
@@ -60,7 +42,7 @@ internal static class PairOperations
     }
 
     // The values are copied once: huge operations are shared, and the request is encoded around them. Empty if they are too large.
-    private static ArraySegment<byte> EncodeEach(in RespCommand command, int count, int headerBytes, CopyMemory? prepared)
+    private static ArraySegment<byte> EncodeEach(in RespCommand command, int count, int headerBytes)
     {
         long bytes = Measure(command, count);
         if (bytes > Limits.MaxBatchBytes)
@@ -68,7 +50,7 @@ internal static class PairOperations
             return default;
         }
 
-        ArraySegment<byte> operations = prepared?.Take((int)bytes, headerBytes) ?? SharedArrays.Allocate((int)bytes, headerBytes);
+        ArraySegment<byte> operations = SharedArrays.Allocate((int)bytes, headerBytes);
         var output = new FixedBuffer(operations);
         for (int i = 0; i < count; i++)
         {

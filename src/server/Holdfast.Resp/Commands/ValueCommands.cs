@@ -80,7 +80,7 @@ internal static class ValueCommands
 
         // A script can pause before and after the copy.
         meter?.Invoke(size / BytesPerStep);
-        ArraySegment<byte> body = session.HugeCopy?.TakeForValue(arguments[0], size) ?? new byte[size];
+        ArraySegment<byte> body = session.AllocateShared(arguments[0], size) ?? new byte[size];
         var writer = new CallBodyWriter(body, Function.Restore, keys: 1, arguments.Length);
         foreach (byte[] argument in arguments)
         {

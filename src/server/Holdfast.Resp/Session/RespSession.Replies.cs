@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using Holdfast.Access;
 using Holdfast.Api;
+using Holdfast.Buffers;
 using Holdfast.Primitives;
 using Holdfast.Resp.Commands;
 using Holdfast.Resp.Databases;
@@ -13,6 +14,9 @@ namespace Holdfast.Resp;
 // How command handlers send requests, and how the engine's replies complete their commands.
 public sealed partial class RespSession
 {
+    // Without the request's key.
+    private const int MaxRequestHeaderBytes = 512;
+
     // Whether the pending commands do nothing but send requests, which the engine's session keeps in order.
     private bool _isPlain;
 
@@ -128,6 +132,12 @@ public sealed partial class RespSession
     /// <param name="waitMs">How long it may block, in addition to the usual timeout.</param>
     internal void Send(Request request, bool mayBeStale = true, uint waitMs = 0) => Send(ref request, mayBeStale, waitMs);
 
+    /// <summary>Memory for a huge value with room for its request's header, which saves a copy. Null for other values.</summary>
+    internal ArraySegment<byte>? AllocateShared(ReadOnlySpan<byte> key, int length) =>
+        length < SharedArrays.MinBytes || InTransaction || Context.IsCall
+            ? default(ArraySegment<byte>?)
+            : SharedArrays.Allocate(length, key.Length + MaxRequestHeaderBytes);
+
     private void Send(ref Request request, bool mayBeStale, uint waitMs)
     {
         request.TimeoutMs = Options.RequestTimeoutMs + waitMs;
@@ -151,7 +161,6 @@ public sealed partial class RespSession
         if (request.Operation != Operation.Publish || Order == RequestOrder.Strict || Options.Bugs.PublishesEarly
             || !_requests.TryDefer(request, Replies.First))
         {
-            HugeCopy?.Share(ref request);
             _requests.Send(request);
         }
     }

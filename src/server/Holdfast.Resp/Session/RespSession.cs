@@ -99,7 +99,7 @@ public sealed partial class RespSession : IClientSink, IBudgetedSink, IDisposabl
 
     /// <summary>Whether a command waits for the node, so that the session continues without further input.</summary>
     public bool AwaitsServer => (Replies.Count > 0 && !(PendingRequestBytes > 3 * MaxUncountedBlockingBytes && IsBlocked))
-        || Client.IsPaused || WaitsToDispatch || HugeCopy is not null || LargeRestore is not null;
+        || Client.IsPaused || WaitsToDispatch || LargeRestore is not null;
 
     /// <summary>The state that all parts of the session share.</summary>
     internal SessionContext Context { get; }
@@ -134,9 +134,6 @@ public sealed partial class RespSession : IClientSink, IBudgetedSink, IDisposabl
     /// <summary>Whether the current command's keys are in several partitions.</summary>
     internal bool HasKeysOverPartitions { get; private set; }
 
-    /// <summary>The memory for a copy of the current command, if that is huge.</summary>
-    internal CopyMemory? HugeCopy { get; private set; }
-
     /// <summary>The decoder of the current command, if that is a large RESTORE.</summary>
     internal RestoreDecoder? LargeRestore { get; private set; }
 
@@ -161,8 +158,7 @@ public sealed partial class RespSession : IClientSink, IBudgetedSink, IDisposabl
     }
 
     // The next command is dispatched again when its wait has ended.
-    private bool WaitsToDispatch => Access.IsLoginWaiting || _flushWait is { IsWaiting: true } || HugeCopy is { IsWaiting: true }
-        || LargeRestore is { IsWaiting: true };
+    private bool WaitsToDispatch => Access.IsLoginWaiting || _flushWait is { IsWaiting: true } || LargeRestore is { IsWaiting: true };
 
     // A call buffers all its replies until the last one is ready.
     private long MaxUnsentBytes => Context.IsCall ? Options.MaxUnsentBytes : _unread.Allowance;
@@ -189,7 +185,7 @@ public sealed partial class RespSession : IClientSink, IBudgetedSink, IDisposabl
             }
 
             _hasMoreInput = used < rest.Length;
-            if (!(used < RestoreDecoder.MinBytes ? TryDispatch(status, rest) : TryDispatchLarge(status, rest, used)))
+            if (!(used < RestoreDecoder.MinBytes ? TryDispatch(status, rest) : TryDispatchLarge(status, rest)))
             {
                 break;
             }
@@ -338,18 +334,16 @@ public sealed partial class RespSession : IClientSink, IBudgetedSink, IDisposabl
         }
     }
 
-    private bool TryDispatchLarge(ParseStatus status, ReadOnlySpan<byte> input, int bytes) =>
-        (status != ParseStatus.Command || TryDecodeRestore(_parser.Command(input)))
-        && (bytes < SharedArrays.MinBytes && HugeCopy is null ? TryDispatch(status, input) : TryDispatchHuge(status, input));
+    private bool TryDispatchLarge(ParseStatus status, ReadOnlySpan<byte> input)
+    {
+        bool isDispatched = (status != ParseStatus.Command || TryDecodeRestore(_parser.Command(input))) && TryDispatch(status, input);
+        LargeRestore = isDispatched ? null : LargeRestore;
+        return isDispatched;
+    }
 
     // False while the command is a RESTORE whose payload is not decoded yet.
     private bool TryDecodeRestore(in RespCommand command)
     {
-        if (HugeCopy is not null)
-        {
-            return true;
-        }
-
         if (LargeRestore is null)
         {
             if (Server.ComputeWorker is not { } worker || Server.Commands.Find(command) is not { } spec
@@ -363,43 +357,7 @@ public sealed partial class RespSession : IClientSink, IBudgetedSink, IDisposabl
             LargeRestore = _waitsForPending ? null : new RestoreDecoder(Context, worker, ValueCommands.MaxContentBytes(Server, command));
         }
 
-        if (LargeRestore?.TryDecode(ValueCommands.PayloadOf(command)) != true)
-        {
-            return false;
-        }
-
-        int contentBytes = InTransaction ? 0 : LargeRestore.Result?.Content.Length ?? 0;
-        HugeCopy = new CopyMemory(Context, CopyMemory.BytesForBody(contentBytes + command[1].Length));
-        return true;
-    }
-
-    private bool TryDispatchHuge(ParseStatus status, ReadOnlySpan<byte> input)
-    {
-        if (HugeCopy is null && status == ParseStatus.Command && !Context.IsCall)
-        {
-            // A command that will be refused or paused must not take the memory.
-            RespCommand command = _parser.Command(input);
-            int bytes = !Server.Pause.IsOn && Server.Commands.Find(command) is { } spec && Access.MayRun(spec)
-                ? CopyMemory.BytesFor(spec, command, isQueued: InTransaction)
-                : 0;
-            if (bytes > 0 && Replies.Count > 0)
-            {
-                // The budget doesn't count that memory, so it must not be held while earlier commands wait.
-                _waitsForPending = true;
-                return false;
-            }
-
-            HugeCopy = new CopyMemory(Context, bytes);
-        }
-
-        bool isDispatched = HugeCopy?.TryPrepare() != false && TryDispatch(status, input);
-        if (isDispatched)
-        {
-            HugeCopy?.Release();
-            (HugeCopy, LargeRestore) = (null, null);
-        }
-
-        return isDispatched;
+        return LargeRestore?.TryDecode(ValueCommands.PayloadOf(command)) == true;
     }
 
     private void WriteParseError()

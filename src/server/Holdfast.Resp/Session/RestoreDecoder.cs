@@ -14,7 +14,7 @@ internal sealed class RestoreDecoder(SessionContext context, ISlowWorker worker,
     public const int MinBytes = 256 << 10;
 
     private byte[]? _payload;
-    private int _copied;
+    private int? _length;
 
     /// <summary>Whether the command waits. The output is notified when it can be dispatched again.</summary>
     public bool IsWaiting { get; private set; }
@@ -22,15 +22,14 @@ internal sealed class RestoreDecoder(SessionContext context, ISlowWorker worker,
     /// <summary>The decoded value. It stays null if the worker was busy or has failed, and the handler then decodes the payload.</summary>
     public (RdbStatus Status, byte[] Content)? Result { get; private set; }
 
-    /// <summary>Takes the next step, or returns true if none is left. The input buffer can move, so it is copied, in slices.</summary>
+    /// <summary>Starts the decoding, or returns true if it has ended. The input buffer can move, so the payload is copied.</summary>
     public bool TryDecode(ReadOnlySpan<byte> payload)
     {
-        while (!IsWaiting && _copied < payload.Length)
+        if (_length is null)
         {
-            ReadOnlySpan<byte> slice = payload.Slice(_copied, Math.Min(CopyMemory.SliceBytes, payload.Length - _copied));
-            slice.CopyTo((_payload ??= BufferPool.Rent(payload.Length)).AsSpan(_copied));
-            (_copied, IsWaiting) = (_copied + slice.Length, true);
-            if (_copied < payload.Length || !worker.TryRun(this, Decode, () => context.Output.Post(EndWait)))
+            (_length, _payload, IsWaiting) = (payload.Length, BufferPool.Rent(payload.Length), true);
+            payload.CopyTo(_payload);
+            if (!worker.TryRun(this, Decode, () => context.Output.Post(EndWait)))
             {
                 context.Output.Post(EndWait);
             }
@@ -41,7 +40,7 @@ internal sealed class RestoreDecoder(SessionContext context, ISlowWorker worker,
 
     private void Decode()
     {
-        Result = (DumpPayload.Read(_payload.AsSpan(0, _copied), maxBytes, out byte[] content), content);
+        Result = (DumpPayload.Read(_payload.AsSpan(0, _length!.Value), maxBytes, out byte[] content), content);
         BufferPool.Return(_payload!);
         _payload = null;
     }

@@ -63,46 +63,6 @@ public sealed class InputBufferTests
         Assert.True(copied <= size, $"{copied} bytes were copied for {size}");
     }
 
-    [Theory]
-    [InlineData(0)]
-    [InlineData(100)]
-    [InlineData(InputBuffer.SliceBytes + 100)]
-    public void A_large_buffer_grows_in_slices_and_can_be_consumed_between_them(int consumedPerSlice)
-    {
-        byte[] message = new byte[3 * InputBuffer.SliceBytes];
-        new Random(1).NextBytes(message);
-        var buffer = default(InputBuffer);
-        buffer.Replace(message);
-        buffer.Consume(1);
-        (int consumed, int calls) = (1, 1);
-
-        for (; !buffer.TryMakeRoom(wanted: 0); calls++)
-        {
-            buffer.Consume(consumedPerSlice);
-            consumed += consumedPerSlice;
-            Assert.True(buffer.Bytes.SequenceEqual(message.AsSpan(consumed)));
-        }
-
-        Assert.Equal(3, calls);
-        Assert.True(buffer.Bytes.SequenceEqual(message.AsSpan(consumed)));
-        Assert.InRange(buffer.Room(wanted: 0).Length, message.Length - 1, 2 * message.Length);
-        buffer.Release();
-    }
-
-    [Fact]
-    public void Replacing_the_bytes_ends_a_growth()
-    {
-        var buffer = default(InputBuffer);
-        buffer.Replace(new byte[2 * InputBuffer.SliceBytes]);
-        Assert.False(buffer.TryMakeRoom(wanted: 0));
-
-        buffer.Replace("new"u8);
-
-        Assert.False(buffer.Room(wanted: 0).IsEmpty);
-        Assert.True(buffer.Bytes.SequenceEqual("new"u8));
-        buffer.Release();
-    }
-
     [Fact]
     public void An_announced_length_reserves_no_more_than_a_few_times_what_came()
     {

@@ -1,7 +1,6 @@
 using Holdfast.Api;
 using Holdfast.Buffers;
 using Holdfast.Primitives;
-using Holdfast.Runtime.Data.Groups;
 using Holdfast.Runtime.Tests.Fakes;
 
 namespace Holdfast.Runtime.Tests.Data.Transactions;
@@ -10,21 +9,18 @@ public sealed class HugeStepTests
 {
     [Fact]
     [Trait("Tier", "Extended")]
-    public void A_transaction_that_fails_while_its_prepare_is_copied_logs_no_data_and_can_be_repeated()
+    public void A_transaction_that_fails_beside_a_huge_prepare_has_no_effect_and_can_be_repeated()
     {
-        // With one wave, the guard fails beside the copy, not before it.
+        // With one wave, the guard fails beside the huge prepare, not before it.
         using var cluster = TestCluster.Formed(1, SpreadScene.Partitions, static options => options with { WaveKeys = int.MaxValue });
         cluster.Until(() => cluster[0].Engine.BuildView().FeatureLevel?.Active == FeatureLevels.Newest);
         var client = new BatchClient(cluster);
-        PartitionReplica target = cluster[0].Engine.Replicas.OfType<PartitionReplica>().Single(one => one.Group.Partition.Value == 2);
         (string home, string guard, string large) = (SpreadScene.KeyIn(0), SpreadScene.KeyIn(1), SpreadScene.KeyIn(2));
         string value = new('x', SharedArrays.MinBytes / 24);
         client.Put(guard, "taken");
         client.Put(large, "");
-        ulong entries = target.Raft.LastIndex.Value;
 
         Assert.Equal(FaultCode.ConditionFailed, Send(RequestFlags.IfAbsent));
-        Assert.InRange(target.Raft.LastIndex.Value - entries, 0UL, 1UL); // Only the abort.
         Assert.Empty(client.Get(0, $"{{{large}}}0"));
 
         Assert.Equal(FaultCode.None, Send(RequestFlags.None));

@@ -34,16 +34,7 @@ public sealed class LargeResultTests
     }
 
     [Fact]
-    public void Each_step_of_a_join_copies_a_limited_number_of_bytes()
-    {
-        var join = new ItemJoin([new byte[] { 1, 2, 3, 4, 5 }, new byte[] { 6 }, new byte[] { 7, 8 }]);
-
-        Assert.Equal([false, false, true], [join.Step(3), join.Step(3), join.Step(3)]);
-        Assert.Equal([1, 2, 3, 4, 5, 6, 7, 8], join.Finish().ToArray());
-    }
-
-    [Fact]
-    public void A_read_whose_reply_takes_several_turns_returns_its_values_in_order()
+    public void A_read_with_a_large_reply_returns_its_values_in_order()
     {
         using var scene = new SpreadScene(nodes: 1);
         (string Key, string Value)[] pairs = [(SpreadScene.KeyIn(0), new('a', 900_000)), (SpreadScene.KeyIn(7), new('b', 1_000_000))];

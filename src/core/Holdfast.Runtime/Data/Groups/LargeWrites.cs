@@ -11,13 +11,12 @@ internal readonly record struct WriteKey(EngineSession Session, ulong Id, long D
 
 /// <summary>
 /// The writes that a leader proposes in pieces, so that other entries can go between them (docs/adr/0076). A request waits in
-/// <see cref="PartitionReplica.Locks"/> while the memory for its command is prepared, and again while its pieces are proposed. It is then
+/// <see cref="PartitionReplica.Locks"/> until its command gets a buffer, and again while its pieces are proposed. It is then
 /// checked like a new write, and a small entry applies it. Until that entry nothing has taken effect, so dropping a write only costs time.
 /// </summary>
 internal sealed class LargeWrites(PartitionReplica replica)
 {
     private const int MaxUncommittedPieces = 3;
-    private const int PrefaultedPiecesPerSlice = 4;
     private const int MaxPieceDivisor = 8;
 
     // Shorter pieces would consist mostly of headers.
@@ -75,7 +74,7 @@ internal sealed class LargeWrites(PartitionReplica replica)
         Find(key) is { } write
         && (write.NeedsSlices || replica.LongWork.Early.MustWaitInPlace(write.RunKey, write.Command, key.DeadlineMicros));
 
-    /// <summary>Starts to prepare the memory for a command of about this size.</summary>
+    /// <summary>Queues a write whose command has about this size.</summary>
     public void Add(WriteKey key, RunKey runKey, int commandBytes, EngineOptions options, bool isInOrder)
     {
         Update();
@@ -97,7 +96,7 @@ internal sealed class LargeWrites(PartitionReplica replica)
         replica.LongWork.Scheduler.Add(replica.LongWork);
     }
 
-    /// <summary>A write's buffer, if it is prepared and empty. The caller encodes the command, and calls <see cref="Filled"/>.</summary>
+    /// <summary>A write's buffer, if it is allocated and empty. The caller encodes the command, and calls <see cref="Filled"/>.</summary>
     public PooledBuffer? BufferToFill(WriteKey key) => Find(key) is { NeedsSlices: false, IsEncoded: false } write ? write.Buffer : null;
 
     /// <summary>Starts to propose the command in a write's buffer.</summary>
@@ -137,7 +136,7 @@ internal sealed class LargeWrites(PartitionReplica replica)
         }
     }
 
-    /// <summary>Prepares memory or proposes a piece; true if its write can go on. <see cref="NeedsSlices"/> must hold.</summary>
+    /// <summary>Allocates a buffer or proposes a piece; true if its write can continue. <see cref="NeedsSlices"/> must hold.</summary>
     public bool RunSlice(GroupSet groups, long nowMicros)
     {
         Write write = Next!;
@@ -150,8 +149,10 @@ internal sealed class LargeWrites(PartitionReplica replica)
 
         if (!write.IsEncoded)
         {
-            write.Prefault(PrefaultedPiecesPerSlice * write.PieceBytes);
-            return !write.NeedsSlices;
+            // Only now, so that the writes which wait for their first slice hold no second copy.
+            write.Buffer.GetSpan(write.ExpectedBytes);
+            write.HasBuffer = true;
+            return true;
         }
 
         int pieceBytes = NextPieceBytes(write, groups);
@@ -281,8 +282,6 @@ internal sealed class LargeWrites(PartitionReplica replica)
 
     private sealed class Write(WriteKey key, uint number, int expectedBytes, int pieceBytes)
     {
-        private int _prefaultedBytes;
-
         public WriteKey Key => key;
 
         public uint Number => number;
@@ -294,6 +293,8 @@ internal sealed class LargeWrites(PartitionReplica replica)
         public PooledBuffer Buffer { get; } = new(leastBytes: 0, keptBytes: 0);
 
         public ReadOnlyMemory<byte> Command { get; set; }
+
+        public bool HasBuffer { get; set; }
 
         public bool IsEncoded => !Command.IsEmpty;
 
@@ -309,18 +310,11 @@ internal sealed class LargeWrites(PartitionReplica replica)
 
         public bool IsSent => IsEncoded && SentBytes == Command.Length;
 
-        public bool NeedsSlices => IsEncoded ? !IsSent : _prefaultedBytes < expectedBytes;
+        public bool NeedsSlices => IsEncoded ? !IsSent : !HasBuffer;
 
         public bool HasWork => IsAbandoned || NeedsSlices;
 
         /// <summary>Whether it only waits for the entry that removes its pieces.</summary>
         public bool IsAbandoned { get; set; }
-
-        public void Prefault(int maxBytes)
-        {
-            int bytes = Math.Min(maxBytes, expectedBytes - _prefaultedBytes);
-            LargeCopies.Prefault(Buffer.GetSpan(expectedBytes).Slice(_prefaultedBytes, bytes));
-            _prefaultedBytes += bytes;
-        }
     }
 }

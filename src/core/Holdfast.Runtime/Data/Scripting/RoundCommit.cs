@@ -33,9 +33,6 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
     private int _acceptedKeys;
     private int _acceptedRanges;
 
-    // The request that holds a large commit is written without a pause, so its memory is prepared during the run.
-    private byte[]? _prefaulted;
-
     /// <summary>About how many bytes the batch has, with the replies that it may have to keep.</summary>
     public long Bytes { get; private set; }
 
@@ -169,12 +166,6 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
         hasWritten |= OnDatabases?.Flush is not null;
         HasEffects |= hasWritten;
         _demand = workspace.IsGivenUp ? _demand : workspace.Demand;
-        if (workspace.Slices is not null && EncodedBytes >= LargeCopies.MinBytes)
-        {
-            _prefaulted = BufferPool.Rent(EncodedBytes);
-            workspace.Prefault(_prefaulted.AsSpan(0, EncodedBytes));
-        }
-
         return true;
     }
 
@@ -224,7 +215,6 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
     /// <summary>Writes the value of the batch from <see cref="ToRequest"/>.</summary>
     public void WriteOperations(TransactionAge age, PooledBuffer operations)
     {
-        ReleasePrefaulted();
         operations.GetSpan(EncodedBytes);
         OnDatabases?.Write(operations);
         bool isNested = IsNested;
@@ -262,7 +252,6 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
             _used.ForEach(static part => part.DropEvents());
         }
 
-        ReleasePrefaulted();
         return _used.SelectMany(static part => part.Accepted.Select(chunk => (part.Partition, chunk)));
     }
 
@@ -276,15 +265,6 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
         }
 
         return operations.WrittenSpan;
-    }
-
-    private void ReleasePrefaulted()
-    {
-        if (_prefaulted is { } array)
-        {
-            _prefaulted = null;
-            BufferPool.Return(array);
-        }
     }
 
     private bool IsLedHere(PartitionId partition) => services.Table.LocalReplica(partition) is { Serves: true };
@@ -411,7 +391,6 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
             int headerBytes = change.EncodedBytes;
             int callBytes = KeyContent.SizeOfEdit(key.Name, steps.Span);
             Span<byte> room = PartOf(key.Partition).Operations.GetSpan(headerBytes + callBytes).Slice(headerBytes, callBytes);
-            workspace.Prefault(room);
             change.Value = KeyContent.WriteEdit(key.Name, steps.Span, deadlineMs, room);
         }
 

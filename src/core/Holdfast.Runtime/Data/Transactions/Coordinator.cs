@@ -37,7 +37,7 @@ internal sealed partial class Coordinator : IReplySink
 
     // Those who were told to drop what they had prepared, and were not reached: their names stay locked until they hear of it.
     private readonly List<(long AtMicros, Asked Abort)> _untold = [];
-    private readonly Queue<HugeStep> _hugeSteps = new();
+    private readonly Queue<PooledBuffer> _hugeSteps = new();
     private PooledBuffer _steps = NewSteps();
     private PooledBuffer? _spareSteps;
     private ulong _lastNumber;
@@ -90,7 +90,7 @@ internal sealed partial class Coordinator : IReplySink
         .Sum(other => other.Request.Bytes.Length > _options.Budget.Requests.UncountedBytes ? other.Request.Bytes.Length : 0L);
 
     /// <summary>Whether one rests, so that the next tick matters.</summary>
-    public bool IsBusy => _all.Count + _untold.Count + _carriedOut.Count + _hugeSteps.Count > 0;
+    public bool IsBusy => _all.Count + _untold.Count + _carriedOut.Count > 0;
 
     /// <summary>Begins one. The request was checked, and its home partition is led here.</summary>
     /// <param name="request">The request.</param>
@@ -173,7 +173,6 @@ internal sealed partial class Coordinator : IReplySink
         _queue.Tick();
         AbortAgain();
         CloseCarriedOut();
-        AdvanceHugeSteps();
         Send();
     }
 
@@ -455,33 +454,14 @@ internal sealed partial class Coordinator : IReplySink
 
         // A computed reply was checked already, and is not made of the decision's results.
         asked.ReplyLimit = transaction is { IsComputed: true } ? 0 : asked.ReplyLimit;
+
+        // A huge step has a buffer of its own, which would otherwise be copied when the next step is added.
         bool isHuge = operations?.Length >= SharedArrays.MinBytes;
         PooledBuffer output = isHuge ? NewSteps() : _steps;
-        int operationsAt = StepRequest.Write(operation, partition, number, timeoutMs, body, asked, output, operations, leavesGap: isHuge);
+        StepRequest.Write(operation, partition, number, timeoutMs, body, asked, output, operations);
         if (isHuge)
         {
-            _hugeSteps.Enqueue(new HugeStep(number, output, operationsAt, operations!));
-        }
-    }
-
-    /// <summary>Copies a slice of the oldest huge step, and sends the step once it is complete.</summary>
-    private void AdvanceHugeSteps()
-    {
-        if (!_hugeSteps.TryPeek(out HugeStep? step))
-        {
-            return;
-        }
-
-        _table.Deadlines.Progress.Note();
-        if (_asked[step.Number] is { Operation: Operation.Prepare, Transaction: { } transaction } prepare
-            && (transaction.Id != prepare.Id || transaction.Phase != TransactionPhase.Prepares))
-        {
-            // Its attempt was aborted.
-            _asked.Remove(_hugeSteps.Dequeue().Number);
-        }
-        else if (step.CopySlice())
-        {
-            Session.SubmitAndClear(_hugeSteps.Dequeue().Encoded);
+            _hugeSteps.Enqueue(output);
         }
     }
 
@@ -500,6 +480,11 @@ internal sealed partial class Coordinator : IReplySink
             (_steps, _spareSteps) = (_spareSteps ?? NewSteps(), null);
             Session.SubmitAndClear(steps);
             _spareSteps = steps;
+        }
+
+        while (_hugeSteps.TryDequeue(out PooledBuffer? step))
+        {
+            Session.SubmitAndClear(step);
         }
     }
 

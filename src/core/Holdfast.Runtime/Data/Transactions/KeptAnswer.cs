@@ -87,7 +87,7 @@ internal static class KeptAnswer
             }
         }
 
-        items = new ItemJoin(entries).Finish();
+        items = ItemJoin.Of(entries);
         return true;
     }
 

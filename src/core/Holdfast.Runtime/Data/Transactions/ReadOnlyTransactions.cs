@@ -19,8 +19,8 @@ internal sealed class ReadOnlyTransactions : IReplySink
     /// <summary>After so many passes that found changes, the batch takes locks like one that writes.</summary>
     private const int MaxPasses = 3;
 
-    /// <summary>A longer reply is put together over several turns.</summary>
-    private const int JoinedBytesPerTurn = 8 << 20;
+    /// <summary>A longer reply gets an array of its own.</summary>
+    private const int MaxPooledReplyBytes = 8 << 20;
 
     private const int MaxSpare = 128;
 
@@ -49,9 +49,6 @@ internal sealed class ReadOnlyTransactions : IReplySink
     // The read whose results are kept even if they don't fit.
     private SpreadRead? _overdrawn;
 
-    // Only one at a time, because the budget counts a reply only once it is complete.
-    private (SpreadRead Read, ItemJoin Join)? _joining;
-
     public ReadOnlyTransactions(
         EngineOptions options, RoutingTable table, IRequestRouter router, Func<long> nowMicros, Action<PendingRequest> routeToLog)
     {
@@ -65,7 +62,7 @@ internal sealed class ReadOnlyTransactions : IReplySink
     public int Count { get; private set; }
 
     /// <summary>Whether <see cref="BeginTurn"/> has something to do.</summary>
-    public bool HasWork => _joining is not null || (_overdrawn is null && _waiting.Count > 0);
+    public bool HasWork => _overdrawn is null && _waiting.Count > 0;
 
     /// <summary>The request that reads one partition's operations of a batch.</summary>
     public static Request RequestFor(PartitionId partition, ReadOnlySpan<byte> operations, scoped in Request batch) => new()
@@ -100,18 +97,12 @@ internal sealed class ReadOnlyTransactions : IReplySink
         SendPass(read);
     }
 
-    /// <summary>Starts a read that has waited for memory. Copies a slice of a large reply, and sends it if it is complete.</summary>
+    /// <summary>Starts a read that has waited for memory.</summary>
     public void BeginTurn()
     {
         if (_overdrawn is null && _waiting.TryDequeue(out _overdrawn))
         {
             SendPass(_overdrawn);
-        }
-
-        if (_joining is var (read, join) && join.Step(JoinedBytesPerTurn))
-        {
-            _joining = null;
-            Answer(read, new Reply { Number = -1, Payload = join.Finish().Span });
         }
     }
 
@@ -234,19 +225,15 @@ internal sealed class ReadOnlyTransactions : IReplySink
         {
             Answer(read, TransactionReplies.ReplyTooLong);
         }
-        else if (read.ItemBytes <= JoinedBytesPerTurn)
+        else if (read.ItemBytes <= MaxPooledReplyBytes)
         {
             read.JoinItems(_payload);
             Answer(read, new Reply { Number = -1, Payload = _payload.Written });
             _payload.Clear();
         }
-        else if (_joining is null)
-        {
-            _joining = (read, read.BeginJoin());
-        }
         else
         {
-            Answer(read, new Reply { Number = -1, Payload = read.BeginJoin().Finish().Span });
+            Answer(read, new Reply { Number = -1, Payload = read.JoinLarge().Span });
         }
     }
 

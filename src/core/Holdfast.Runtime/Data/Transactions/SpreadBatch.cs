@@ -219,7 +219,7 @@ internal sealed class SpreadBatch
             items.Add(TakeItem(ref drafted));
         }
 
-        return Join([.. items]).Finish();
+        return Join([.. items]);
     }
 
     /// <summary>The items of all operations, in their order, once each part has its own.</summary>
@@ -228,7 +228,7 @@ internal sealed class SpreadBatch
     {
         ReadOnlyMemory<byte>[] items = PlaceOtherItems(id);
         Place(_parts[0], _parts[0].Items, items);
-        return Join(items).Finish();
+        return Join(items);
     }
 
     /// <summary>An item for each operation, which is empty for those of the home partition.</summary>
@@ -284,7 +284,7 @@ internal sealed class SpreadBatch
             answer = answer[(sizeof(int) + length)..];
         }
 
-        merged = new ItemJoin(items).Finish();
+        merged = ItemJoin.Of(items);
         return true;
     }
 
@@ -348,14 +348,14 @@ internal sealed class SpreadBatch
         return true;
     }
 
-    private ItemJoin Join(ReadOnlyMemory<byte>[] items)
+    private ReadOnlyMemory<byte> Join(ReadOnlyMemory<byte>[] items)
     {
         foreach (ListingMerge listing in _listings?.Values ?? Enumerable.Empty<ListingMerge>())
         {
             items[listing.Index] = listing.Result;
         }
 
-        return new ItemJoin(items);
+        return ItemJoin.Of(items);
     }
 
     private void Add(ListingMerge listing, SlotLayout layout, PartitionBy partitionBy)

@@ -132,7 +132,7 @@ internal sealed class SpreadRead(RequestBuffers buffers)
         ItemBytes += items.Length;
     }
 
-    /// <summary>Copies the results in the order of the operations. Call this or <see cref="BeginJoin"/>, once.</summary>
+    /// <summary>Copies the results in the order of the operations. Call this or <see cref="JoinLarge"/>, once.</summary>
     public void JoinItems(PooledBuffer output)
     {
         output.GetSpan(checked((int)ItemBytes));
@@ -142,8 +142,8 @@ internal sealed class SpreadRead(RequestBuffers buffers)
         }
     }
 
-    /// <summary>The same, for a caller that copies the results in slices.</summary>
-    public ItemJoin BeginJoin() => new([.. _operations.Select(operation => (ReadOnlyMemory<byte>)TakeItem(operation))]);
+    /// <summary>The same in a new array, which is shared if it is huge.</summary>
+    public ReadOnlyMemory<byte> JoinLarge() => ItemJoin.Of([.. _operations.Select(operation => (ReadOnlyMemory<byte>)TakeItem(operation))]);
 
     /// <summary>Releases the results, which sets <see cref="LacksMemory"/>.</summary>
     public void DropItems()

@@ -52,11 +52,9 @@ internal static class StepRequest
     /// </param>
     /// <param name="output">Where it is written.</param>
     /// <param name="operations">Further <see cref="TransactionBody.Operations"/>, which are the end of a body.</param>
-    /// <param name="leavesGap">Whether the caller copies those later.</param>
-    /// <returns>Where they start in the output.</returns>
-    public static int Write(
+    public static void Write(
         Operation operation, PartitionId partition, ulong id, uint timeoutMs, in TransactionBody body, scoped in Request asked,
-        PooledBuffer output, ChunkedBuffer? operations = null, bool leavesGap = false)
+        PooledBuffer output, ChunkedBuffer? operations = null)
     {
         var step = new Request
         {
@@ -78,19 +76,9 @@ internal static class StepRequest
         output.GetSpan(step.EncodedBytes + body.EncodedBytes + (int)(operations?.Length ?? 0));
         Range header = output.SkipHeader(step.EncodedBytes - step.Messages.Length);
         body.Write(output);
-        int operationsAt = output.Written.Length;
-        if (leavesGap)
-        {
-            output.Advance((int)operations!.Length);
-        }
-        else
-        {
-            operations?.CopyTo(output);
-        }
-
+        operations?.CopyTo(output);
         step.Value = output.Reopen(header, step.Messages.Length);
         step.Write(output);
         output.RequireInPlace(step.Value, step.Messages.Length);
-        return operationsAt;
     }
 }

@@ -8,18 +8,12 @@ namespace Holdfast.Net.Loop;
 /// </summary>
 internal struct InputBuffer
 {
-    /// <summary>The most that <see cref="TryMakeRoom"/> copies at once.</summary>
-    internal const int SliceBytes = 4 << 20;
-
     private const int MinBytes = 512;
     private const int MinReadBytes = 4096;
     private const int GrowthFactor = 8;
 
     private byte[]? _array;
     private int _start;
-
-    // The array that replaces the current one once it has a copy of all bytes.
-    private Growth? _growth;
 
     internal int Length { get; private set; }
 
@@ -28,7 +22,7 @@ internal struct InputBuffer
     /// <summary>Holds these bytes instead, which lie outside of it.</summary>
     internal void Replace(ReadOnlySpan<byte> bytes)
     {
-        if (bytes.IsEmpty || _array is null || _array.Length < bytes.Length || _growth is not null)
+        if (bytes.IsEmpty || _array is null || _array.Length < bytes.Length)
         {
             Release();
         }
@@ -55,34 +49,18 @@ internal struct InputBuffer
         }
     }
 
-    /// <summary>Room behind the bytes, for at least one byte.</summary>
-    /// <param name="wanted">As for <see cref="TryMakeRoom"/>.</param>
+    /// <summary>
+    /// Room behind the bytes, for at least one byte. The array grows towards <paramref name="wanted"/> bytes in all, but by a factor at
+    /// most, so what is copied in all never exceeds what was received.
+    /// </summary>
     internal Memory<byte> Room(int wanted)
     {
-        while (!TryMakeRoom(wanted))
-        {
-        }
-
-        return _array.AsMemory(_start + Length);
-    }
-
-    /// <summary>
-    /// Makes room for at least one byte. The array grows towards <paramref name="wanted"/> bytes in all, but by a factor at most, so what
-    /// is copied in all never exceeds what was received. False if it has copied a slice, and has to be called again for the rest.
-    /// </summary>
-    internal bool TryMakeRoom(int wanted)
-    {
-        if (_growth is not null)
-        {
-            return CopySlice(_growth);
-        }
-
         int capacity = _array?.Length ?? 0;
         int free = capacity - _start - Length;
         bool isEnough = wanted > Length ? _start + wanted <= capacity : free >= MinReadBytes;
         if (free > 0 && (free >= MinReadBytes || isEnough))
         {
-            return true;
+            return _array.AsMemory(_start + Length);
         }
 
         int size = (int)Math.Clamp(wanted, Length * 2L, Math.Max(Length * (long)GrowthFactor, MinBytes));
@@ -90,14 +68,11 @@ internal struct InputBuffer
         // The last step copies the most, so it starts from the smallest size that allows it.
         size = size < wanted ? Math.Min(size, (wanted / GrowthFactor) + (2 * MinReadBytes)) : size;
         byte[] larger = BufferPool.Rent(Math.Max(size, Length + MinBytes));
-        if (Length > SliceBytes)
-        {
-            return CopySlice(_growth = new Growth(larger, _start));
-        }
-
+        int length = Length;
         Bytes.CopyTo(larger);
-        SwitchTo(larger, start: 0);
-        return true;
+        Release();
+        (_array, Length) = (larger, length);
+        return larger.AsMemory(length);
     }
 
     /// <summary>Adds bytes that were put into <see cref="Room"/>.</summary>
@@ -123,40 +98,6 @@ internal struct InputBuffer
             BufferPool.Return(_array);
         }
 
-        if (_growth is not null)
-        {
-            BufferPool.Return(_growth.Larger);
-        }
-
         this = default;
-    }
-
-    private bool CopySlice(Growth growth)
-    {
-        ReadOnlySpan<byte> rest = _array.AsSpan((growth.Origin + growth.Copied)..(_start + Length));
-        int count = Math.Min(rest.Length, SliceBytes);
-        rest[..count].CopyTo(growth.Larger.AsSpan(growth.Copied));
-        growth.Copied += count;
-        if (count < rest.Length)
-        {
-            return false;
-        }
-
-        _growth = null;
-        SwitchTo(growth.Larger, _start - growth.Origin);
-        return true;
-    }
-
-    private void SwitchTo(byte[] larger, int start)
-    {
-        int length = Length;
-        Release();
-        (_array, _start, Length) = (larger, start, length);
-    }
-
-    /// <summary>The copy starts at <paramref name="Origin"/> in the current array, also if bytes are consumed meanwhile.</summary>
-    private sealed record Growth(byte[] Larger, int Origin)
-    {
-        public int Copied { get; set; }
     }
 }

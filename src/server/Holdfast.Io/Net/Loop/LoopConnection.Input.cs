@@ -15,7 +15,6 @@ public sealed partial class LoopConnection
     private int _awaited;
     private int _deliveringBytes;
     private long _receivedBytes;
-    private long _movedBytes;
     private bool _isDelivering;
     private bool _isPaused;
     private bool _isOutputBlocking;
@@ -219,18 +218,6 @@ public sealed partial class LoopConnection
 
     private int ReceiveOwn()
     {
-        if (!_input.TryMakeRoom(_awaited))
-        {
-            // Other connections get a turn between the slices. The socket stays ready, but not for input that the channel holds.
-            _movedBytes += InputBuffer.SliceBytes;
-            if (_channel is { HasInput: true })
-            {
-                QueueRedelivery();
-            }
-
-            return -Errno.Again;
-        }
-
         Memory<byte> room = _input.Room(_awaited);
 
         // The rest of one large message is only copied, so more of it at once starves nobody.

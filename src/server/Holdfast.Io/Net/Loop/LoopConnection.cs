@@ -121,11 +121,8 @@ public sealed partial class LoopConnection : IPollSource, ILoopWork
     /// <summary>Runs when it has closed.</summary>
     internal Action? OnGone { get; set; }
 
-    /// <summary>
-    /// The bytes sent and received, and those moved to a larger input buffer, because the client can't make progress meanwhile. Any thread
-    /// may read it; once the connection has closed, it means nothing.
-    /// </summary>
-    internal long TransferredBytes => _output.Sent - TcpSocket.UnsentBytes(_fd) + _receivedBytes + _movedBytes;
+    /// <summary>The bytes sent and received. Any thread may read it; once the connection has closed, it means nothing.</summary>
+    internal long TransferredBytes => _output.Sent - TcpSocket.UnsentBytes(_fd) + _receivedBytes;
 
     /// <summary>Whether input is not being delivered, because of <see cref="Pause"/> or high output.</summary>
     internal bool IsPaused => _isPaused || _isOutputBlocking;

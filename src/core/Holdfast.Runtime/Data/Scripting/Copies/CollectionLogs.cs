@@ -70,7 +70,7 @@ internal sealed class CollectionLogs : IChangeVisitor
 
         var whole = new ArrayBufferWriter<byte>();
         int expectedBytes = (int)Math.Min(now.Bytes + (now.Elements * sizeof(ulong)), maxBytes);
-        _workspace.Prefault(whole.Reserve(expectedBytes)[..expectedBytes]);
+        whole.Reserve(expectedBytes);
         bool fits = now.TryDescribe(maxBytes, whole, _workspace.CountVisited);
         _workspace.CountCopied(whole.WrittenCount);
         return fits ? whole.WrittenMemory : steps;
@@ -191,14 +191,14 @@ internal sealed class CollectionLogs : IChangeVisitor
         return true;
     }
 
-    // A large buffer that grew by itself would be copied to new memory without a pause.
-    private void MakeRoom(KeyLog log, int bytes)
+    // A large buffer that grew by itself would double its size.
+    private static void MakeRoom(KeyLog log, int bytes)
     {
         int written = log.Steps.WrittenCount;
         if (written + bytes >= LargeCopies.MinBytes && log.Steps.FreeCapacity < bytes)
         {
             var larger = new ArrayBufferWriter<byte>();
-            _workspace.Prefault(larger.Reserve(written + Math.Max(written / 2, bytes + 1))[..(written + bytes)]);
+            larger.Reserve(written + Math.Max(written / 2, bytes + 1));
             larger.Append(log.Steps.WrittenSpan);
             log.Steps = larger;
         }

@@ -262,17 +262,6 @@ internal sealed class Workspace : IKeyCopies, IDisposable
     /// <summary>The commit has visited a key or a change. However short that is, it takes about as long as copying 1 KiB.</summary>
     public void CountVisited() => CountCopied(1 << 10);
 
-    /// <summary>Takes the page faults of unused memory for the commit in slices, if the run has any.</summary>
-    public void Prefault(Span<byte> unused)
-    {
-        const int ChunkBytes = 1 << 20;
-        for (; Slices is not null && unused.Length >= ChunkBytes; unused = unused[ChunkBytes..])
-        {
-            LargeCopies.Prefault(unused[..ChunkBytes]);
-            CountCopied(ChunkBytes);
-        }
-    }
-
     /// <summary>Whether a change in the history of <see cref="State"/> only copied a key.</summary>
     public bool IsCopy(Revision revision) => _realRevisions.ContainsKey(revision);
 
