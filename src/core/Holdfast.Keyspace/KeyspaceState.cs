@@ -51,6 +51,7 @@ public sealed class KeyspaceState : IDisposable
 
         var collections = new CollectionWriter(Store);
         Scope = new CallScope(Store, new RecordEditor(Store), collections);
+        Estimates = new CallEstimates(this);
         Lookahead = NewLookahead();
         Calls = new CallRunner(Scope, collections, Lookahead, Uses);
         _operations = new OperationRunner(Store, Scope.Editor, collections, Calls, Uses, Scope.Meter);
@@ -58,7 +59,7 @@ public sealed class KeyspaceState : IDisposable
         _expiry = new ExpirySweep(Store, Scope, sessions, _locks);
 
         Effects = new EffectsRunner(Store, sessions, _reader, _operations);
-        Batches = new BatchRunner(Store, sessions, Scope, _operations, Effects, new ListingRunner(Store, _reader, Lookahead));
+        Batches = new BatchRunner(Store, sessions, Scope, _operations, Effects, new ListingRunner(Store, _reader, Scope));
         _transactions = new TransactionParticipant(Store, sessions, _locks, Batches, Effects, _deleter);
         Compactor = new KeyspaceCompactor(Store, Indexes);
         _handOvers = new HandOverRunner(Store, sessions, Locks, Compactor);
@@ -73,6 +74,12 @@ public sealed class KeyspaceState : IDisposable
 
     /// <summary>Runs the long calls of the next command ahead of it.</summary>
     public CommandLookahead Lookahead { get; }
+
+    /// <inheritdoc cref="CallEstimates"/>
+    public CallEstimates Estimates { get; }
+
+    /// <summary>Is called about every 20 ms during work that is not run in slices. It must not use the keyspace.</summary>
+    public Action? OnProgress { get => Scope.Meter.OnProgress; set => Scope.Meter.OnProgress = value; }
 
     /// <summary>Applies the effects of scripts, and finds their receipts.</summary>
     public EffectsRunner Effects { get; }
@@ -335,7 +342,7 @@ public sealed class KeyspaceState : IDisposable
     public bool IsRetry(scoped in CommandOrigin origin, ulong untilMs) => _retries.IsRetry(origin, untilMs);
 
     /// <summary>A lookahead for a command that is not in the log yet. Its results are passed to <see cref="Lookahead"/>.</summary>
-    public CommandLookahead NewLookahead() => new(this, _arena);
+    public CommandLookahead NewLookahead() => new(this);
 
     /// <inheritdoc cref="Borrower.Borrow"/>
     public void Borrow(Slot slot, ReadOnlySpan<byte> key, scoped in ValueView lent, ulong deadlineMs) =>

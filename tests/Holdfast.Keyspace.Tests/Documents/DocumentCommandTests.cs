@@ -107,7 +107,7 @@ public sealed class DocumentCommandTests : IDisposable
         _keyspace.Run($"set $ [{string.Join(',', Enumerable.Repeat(Sample, 10_000))}]");
         Command get = BulkScript.Call(Function.JsonGet, 1, ["k", .. arguments.Split(' ')]);
 
-        Assert.Equal(isLong, _keyspace.State.Lookahead.MayTakeLong(get.Value, get.Slots));
+        Assert.Equal(isLong, _keyspace.State.Estimates.MayTakeLong(get.Value, get.Slots));
     }
 
     [Fact]
@@ -161,7 +161,7 @@ public sealed class DocumentCommandTests : IDisposable
     [InlineData("$", 100_000, true)]
     [InlineData("$..a", 1, true)]
     public void Only_a_short_replacement_of_the_root_needs_no_estimate(string path, int bytes, bool mayBeLong) =>
-        Assert.Equal(mayBeLong, CommandLookahead.MayBeLong(BulkScript.Call(Function.JsonSet, 1, "k", path, new byte[bytes]).Value));
+        Assert.Equal(mayBeLong, CallEstimates.MayBeLong(BulkScript.Call(Function.JsonSet, 1, "k", path, new byte[bytes]).Value));
 
     [Fact]
     public void The_stored_items_never_change()

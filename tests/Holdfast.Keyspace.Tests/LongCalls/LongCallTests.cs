@@ -135,11 +135,9 @@ public sealed class LongCallTests : IDisposable
     }
 
     [Theory]
-    [InlineData(false, false)]
-    [InlineData(false, true)]
-    [InlineData(true, false)]
-    [InlineData(true, true)]
-    public void An_edit_runs_ahead_only_if_the_condition_on_its_key_is_met(bool deletesFirst, bool isStale)
+    [InlineData(false)]
+    [InlineData(true)]
+    public void An_edit_runs_ahead_only_if_the_condition_on_its_key_is_met(bool isStale)
     {
         var log = new ArrayBufferWriter<byte>();
         EditLog.Begin(KeyType.List, log);
@@ -149,10 +147,9 @@ public sealed class LongCallTests : IDisposable
         }
 
         Command edit = Call(Function.Edit, 1, "queue", log.WrittenSpan.ToArray(), "");
-        Command guard = deletesFirst ? Command.Delete(default, "queue"u8) : Command.Check(default, "queue"u8, Condition.Absent);
         var batch = new StoredBatch(BatchMode.Atomic);
         batch.Add(Command.Delete(default, "delayed"u8));
-        batch.Add(guard with { Condition = Condition.Absent });
+        batch.Add(Command.Check(default, "queue"u8, Condition.Absent));
         batch.Add(edit);
         byte[] command = Stored(batch.ToCommand());
         if (isStale)
@@ -329,7 +326,7 @@ public sealed class LongCallTests : IDisposable
         ApplyToBoth(Stored(Call(Function.ZAdd, 1,
             ["z0", .. Enumerable.Range(0, 20_000).SelectMany(member => new object[] { member % 7, member })])));
         var batch = new StoredBatch(BatchMode.Sequential);
-        batch.Add(Command.Delete(default, "z1"u8));
+        batch.Add(Command.Delete(default, "other"u8));
         batch.Add(Call(Function.ZUnionStore, 2, "z1", "z0"));
         byte[] command = Stored(batch.ToCommand());
         Assert.True(_sliced.Lookahead.Begin(command));

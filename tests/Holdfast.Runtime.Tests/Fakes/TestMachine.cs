@@ -13,6 +13,8 @@ internal abstract class TestMachine(TestNetwork network, string address) : ITran
 
     public virtual IReadOnlyList<IEngine> Engines => [Engine];
 
+    public int LifeSignRenewals { get; private set; }
+
     public abstract void Receive(ReadOnlySpan<byte> frame, long nowMicros);
 
     public PeerHandle Open(string to)
@@ -37,6 +39,8 @@ internal abstract class TestMachine(TestNetwork network, string address) : ITran
         _opened[peer.Value] is { } to && !network.IsConnecting(this, lane) ? network.Unsent(this, to) : long.MaxValue;
 
     public long UnsentPieces(PeerHandle peer) => _opened[peer.Value] is { } to ? network.UnsentPieces(this, to) : 0;
+
+    public void RenewLifeSigns() => LifeSignRenewals++;
 
     public void Disconnected(Predicate<string> match)
     {

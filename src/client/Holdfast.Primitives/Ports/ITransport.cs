@@ -51,6 +51,12 @@ public interface ITransport
     {
         // What has no thread beside the engine's has nobody to send it.
     }
+
+    /// <summary>The engine is advancing within a long turn, so the frames from <see cref="Keep"/> are repeated for longer.</summary>
+    void RenewLifeSigns()
+    {
+        // Nothing is repeated without a second thread.
+    }
 }
 
 /// <summary>What tells another node that this one lives.</summary>

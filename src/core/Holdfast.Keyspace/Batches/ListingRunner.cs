@@ -8,14 +8,18 @@ namespace Holdfast.Keyspace;
 /// Computes one partition's share of the listings in a prepare's trial (docs/adr/0078). Only the replica that replies runs them. So a
 /// listing never fails its batch: its item reports a limit, and the coordinator then aborts the transaction.
 /// </summary>
-internal sealed class ListingRunner(RecordStore store, KeyReader reader, CommandLookahead lookahead)
+internal sealed class ListingRunner(RecordStore store, KeyReader reader, CallScope scope)
 {
-    /// <summary>The steps (<see cref="WorkMeter"/>) that the listings of one batch may take in slices, for each limit share.</summary>
-    private const long SlicedStepsPerShare = 1 << 28;
-
-    /// <summary>The steps that they may take without a pause.</summary>
+    /// <summary>The steps (<see cref="WorkMeter"/>) that the listings of one batch may take.</summary>
     private const long MaxSteps = 1 << 25;
 
+    /// <summary>In a large partition, KEYS may search this many times as long for each limit share. Its matches count in full.</summary>
+    private const int LargeKeysFactor = 8;
+
+    /// <summary>The steps of examining a key, without matching it.</summary>
+    private const int StepsPerKey = 3;
+
+    private const int PrefetchedKeys = 32;
     private const int ScannedAtOnce = 256;
     private const int RandomDraws = 16;
 
@@ -31,9 +35,6 @@ internal sealed class ListingRunner(RecordStore store, KeyReader reader, Command
 
     private KeyView View => new(store.Clock.Revision, store.Clock.ActingMs);
 
-    /// <summary>The steps that the listings of one batch may take in slices.</summary>
-    public static long MaxSlicedSteps(RecordStore store) => SlicedStepsPerShare * store.LimitShares;
-
     /// <summary>Starts a batch whose results may have this many bytes.</summary>
     public void Begin(int resultLimit) => (_steps, _room, _resultLimit) = (0, resultLimit, resultLimit);
 
@@ -44,7 +45,7 @@ internal sealed class ListingRunner(RecordStore store, KeyReader reader, Command
         var names = new ListedNames();
         if (!IsOverLimit(names, steps: 0))
         {
-            Run(ListingQuery.Read(encoded), lookahead.FindWalk(encoded, store.Undo.Before), names, ref item);
+            Run(ListingQuery.Read(encoded), names, ref item);
         }
 
         _room -= names.Payload.Length;
@@ -56,7 +57,7 @@ internal sealed class ListingRunner(RecordStore store, KeyReader reader, Command
         return _steps - before;
     }
 
-    private void Run(ListingQuery query, KeyWalk? walk, ListedNames names, ref ApplyResult item)
+    private void Run(ListingQuery query, ListedNames names, ref ApplyResult item)
     {
         long stored = store.Table.Databases.KeysIn(query.Database);
         if (stored == 0)
@@ -67,14 +68,14 @@ internal sealed class ListingRunner(RecordStore store, KeyReader reader, Command
         if (query.Kind is ListingKind.Count or ListingKind.Random)
         {
             long[] counts = UnexpiredKeys.Count(store.Table, store.Clock);
-            _steps += WorkMeter.KeySteps + (KeyWalk.StepsPerKey * (store.Table.VisibleCount - counts.Sum()));
+            _steps += WorkMeter.KeySteps + (StepsPerKey * (store.Table.VisibleCount - counts.Sum()));
             item.Number = counts[query.Database];
         }
 
         switch (query.Kind)
         {
-            case ListingKind.Keys when (walk is null ? query.Prefix : TakeWalk(query, walk, names)) is { } start:
-                List(query, names, start, skipped: 0, query.MaxKeys + 1L);
+            case ListingKind.Keys:
+                List(query, names, skipped: 0, query.MaxKeys + 1L);
                 break;
             case ListingKind.Scan:
                 Scan(query, names, ref item);
@@ -89,72 +90,41 @@ internal sealed class ListingRunner(RecordStore store, KeyReader reader, Command
 
     private bool IsOverLimit(ListedNames names, long steps) => _steps + steps > MaxSteps || names.Payload.Length > _room;
 
-    // Returns where the walk has ended, or null if it has reached the end.
-    private byte[]? TakeWalk(ListingQuery query, KeyWalk walk, ListedNames names)
-    {
-        var filter = new ListingFilter(query);
-        var added = new HashSet<byte[]>(BytesComparer.Instance);
-        HashSet<byte[]>.AlternateLookup<ReadOnlySpan<byte>> addedByKey = added.GetAlternateLookup<ReadOnlySpan<byte>>();
-        foreach (ref readonly BatchUndo.Image image in store.Undo.Images)
-        {
-            ReadOnlySpan<byte> key = image.Old.IsNone ? store.Undo.KeyOf(image) : default;
-            if (!key.IsEmpty && (walk.Next is null || key.SequenceCompareTo(walk.Next) < 0) && !IsOverLimit(names, filter.Steps)
-                && filter.MatchesKey(key) && added.Add(key.ToArray()))
-            {
-                AddIfShown(key, names);
-            }
-        }
-
-        // Each match is looked up again without a pause, so too many are refused before that.
-        _steps += (walk.Steps / (MaxSlicedSteps(store) / MaxSteps)) + filter.Steps + store.Undo.Images.Length
-            + ((long)walk.Keys.Count * WorkMeter.TreeSteps);
-        ReadOnlySpan<byte> rest = walk.Keys.Payload;
-        while (!IsOverLimit(names, steps: 0) && ListedNames.TryRead(ref rest, out ReadOnlySpan<byte> key))
-        {
-            if (!addedByKey.Contains(key))
-            {
-                AddIfShown(key, names);
-            }
-        }
-
-        return walk.Next;
-    }
-
-    private void AddIfShown(ReadOnlySpan<byte> key, ListedNames names)
-    {
-        if (KeyView.Shows(store.Table.FindByName(key), store.Clock.ActingMs))
-        {
-            names.Add(KeyDatabase.NameOf(key));
-        }
-    }
-
     // Goes one name beyond the limits of KEYS, so that the coordinator sees that they are exceeded.
-    private void List(ListingQuery query, ListedNames names, byte[] start, long skipped, long maxNames)
+    private void List(ListingQuery query, ListedNames names, long skipped, long maxNames)
     {
         var filter = new ListingFilter(query);
         byte[] end = KeyRange.EndOfPrefix(query.Prefix);
         long maxBytes = query.Kind == ListingKind.Keys ? query.MaxBytes : long.MaxValue;
-        KeyCursor<TreeCursor> cursor = View.Over(store.Table.Seek(start, exclusive: false));
+        bool isLarge = query.Kind == ListingKind.Keys && store.Table.Count > store.Options.SliceSteps / WorkMeter.TreeSteps;
+        (int factor, int stepsPerMatch) = isLarge ? (LargeKeysFactor * store.LimitShares, WorkMeter.TreeSteps) : (1, 0);
+        long steps = filter.Steps;
+        KeyCursor<TreeCursor> cursor = View.Over(store.Table.Seek(query.Prefix, exclusive: false));
         for (long i = 0; names.Count < maxNames && names.Bytes <= maxBytes && cursor.IsBefore(end); i++, cursor.MoveNext())
         {
-            if (i % KeyWalk.PrefetchedKeys == 0)
+            if (i % PrefetchedKeys == 0)
             {
-                cursor.Prefetch(KeyWalk.PrefetchedKeys);
+                cursor.Prefetch(PrefetchedKeys);
             }
 
-            _steps += KeyWalk.StepsPerKey;
-            if (IsOverLimit(names, filter.Steps))
+            if (IsOverLimit(names, (steps / factor) + ((long)names.Count * stepsPerMatch)))
             {
                 break;
             }
 
+            long before = filter.Steps;
             if (cursor.TryGet(out Record record) && filter.MatchesKey(record.Key) && skipped-- <= 0)
             {
                 names.Add(KeyDatabase.NameOf(record.Key));
             }
+
+            // The meter reports progress, which keeps the heartbeats flowing.
+            long keySteps = StepsPerKey + filter.Steps - before;
+            scope.Meter.Add(keySteps);
+            steps += keySteps;
         }
 
-        _steps += filter.Steps;
+        _steps += (steps / factor) + ((long)names.Count * stepsPerMatch);
     }
 
     // The item's length is the number of the database's keys that were examined, which is what COUNT limits.
@@ -193,12 +163,12 @@ internal sealed class ListingRunner(RecordStore store, KeyReader reader, Command
 
         if (names.Count == 0)
         {
-            List(query, names, query.Prefix, skipped: random.Next((int)Math.Min(count, MaxPassedOver)), maxNames: 1);
+            List(query, names, skipped: random.Next((int)Math.Min(count, MaxPassedOver)), maxNames: 1);
         }
 
         if (names.Count == 0 || query.MaxKeys > 1)
         {
-            List(query, names, query.Prefix, skipped: 0, names.Count + Math.Min(query.MaxKeys, count));
+            List(query, names, skipped: 0, names.Count + Math.Min(query.MaxKeys, count));
         }
     }
 

@@ -20,9 +20,6 @@ internal sealed unsafe class BlockHeap(SlabHeap heap)
     /// <summary>An empty block with room for so many bytes, its head included.</summary>
     public Block New(int size, int level = 0) => Block.Format(heap.Allocate(size), SlabHeap.CapacityFor(size), SlabHeap.IsLarge(size), level);
 
-    /// <summary>Prepares the memory for a huge item in slices. The next block of about that size gets it.</summary>
-    public PrefaultedMemory.Scope Prefault(long bytes, WorkMeter meter) => PrefaultedMemory.Prepare(heap.Arena, bytes, meter);
-
     /// <summary>One more refers to a block.</summary>
     public static void Share(Block block)
     {

@@ -313,20 +313,6 @@ internal abstract class CollectionEdit
         }
     }
 
-    /// <summary>Adds an item to the tree. The call may pause before a huge one.</summary>
-    protected void InsertItem(long index, ReadOnlySpan<byte> item)
-    {
-        using PrefaultedMemory.Scope memory = Blocks.Prefault(item.Length, Meter);
-        Items.Insert(index, item);
-    }
-
-    /// <summary>The same in the place of another item.</summary>
-    protected void ReplaceItem(long index, ReadOnlySpan<byte> item)
-    {
-        using PrefaultedMemory.Scope memory = Blocks.Prefault(item.Length, Meter);
-        Items.Replace(index, item);
-    }
-
     /// <summary>Removes a range of items from the tree.</summary>
     protected void RemoveItems(long index, long count)
     {

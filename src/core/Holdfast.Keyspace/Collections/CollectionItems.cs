@@ -14,29 +14,6 @@ internal static unsafe class CollectionItems
     /// <summary>How many items there are.</summary>
     public static long CountOf(Record record) => record.IsTree ? record.Collection.Count : new Block(record.ValueAddress).Count;
 
-    /// <summary>Whether a record has the same collection as another. Large ones are compared as replicas are, by their sums.</summary>
-    public static bool AreSame(Record collection, Record other)
-    {
-        if (collection.Type != other.Type || !collection.IsTree || !other.IsTree)
-        {
-            return collection.Type == other.Type && collection.IsTree == other.IsTree && collection.Value.SequenceEqual(other.Value);
-        }
-
-        (CollectionHead head, CollectionHead otherHead) = (collection.Collection, other.Collection);
-        bool areSame = (head.Count, head.Bytes, head.Sum) == (otherHead.Count, otherHead.Bytes, otherHead.Sum)
-            && collection.Value[CollectionHead.Size..].SequenceEqual(other.Value[CollectionHead.Size..]);
-        if (areSame && CollectionEdit.HasCompactSize(head.Count, head.Bytes, collection.Type == KeyType.Hash))
-        {
-            // The sum of a compact hash doesn't cover the order of its fields.
-            for (ItemCursor items = Of(collection), others = Of(other); areSame && items.MoveNext() && others.MoveNext();)
-            {
-                areSame = items.Current.SequenceEqual(others.Current);
-            }
-        }
-
-        return areSame;
-    }
-
     /// <summary>Whether the elements are within the default limits of Redis 7.0 for a listpack. Redis also counts removed ones.</summary>
     public static bool FitListpack(Record record, int maxEntries = 128)
     {

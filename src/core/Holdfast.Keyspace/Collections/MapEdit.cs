@@ -50,11 +50,11 @@ internal class MapEdit : CollectionEdit
         if (found)
         {
             Weigh(Items[index], isAdded: false);
-            ReplaceItem(index, item);
+            Items.Replace(index, item);
         }
         else
         {
-            InsertItem(index, item);
+            Items.Insert(index, item);
         }
 
         Weigh(item, isAdded: true);
@@ -205,7 +205,6 @@ internal class MapEdit : CollectionEdit
             return;
         }
 
-        using PrefaultedMemory.Scope memory = Blocks.Prefault(Bytes, Meter);
         Block few = Items.Root;
         ItemCursor cursor = Items.From(0);
         Items.Open(Blocks, Block.None, 0);
@@ -257,7 +256,6 @@ internal class MapEdit : CollectionEdit
         if (_item.Length < size)
         {
             _item = GC.AllocateUninitializedArray<byte>(size);
-            Meter.Prefault(_item);
         }
 
         BinaryPrimitives.WriteUInt32BigEndian(_item, Hasher.OrderOf(field));

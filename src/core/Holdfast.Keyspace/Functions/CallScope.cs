@@ -22,7 +22,7 @@ internal sealed class CallScope(RecordStore store, RecordEditor editor, Collecti
     /// <summary>The state of the running call.</summary>
     public CallFrame Frame { get; private set; } = new();
 
-    /// <summary>The long calls and predictions that are not disposed yet. They must be before the keyspace is.</summary>
+    /// <summary>The long calls and searches that are not disposed yet. They must be before the keyspace is.</summary>
     public HashSet<IDisposable> CopyHolders { get; } = [];
 
     /// <inheritdoc cref="CallRunner.WholeCounts"/>

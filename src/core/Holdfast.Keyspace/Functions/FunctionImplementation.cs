@@ -33,7 +33,4 @@ internal sealed record FunctionImplementation(Function Function, FunctionBody Ru
 
     /// <summary>Whether it belongs to a collection type that clients see.</summary>
     public bool IsOfCollection { get; init; }
-
-    /// <summary>Whether a write can be a <see cref="LongCall"/>, which must change nothing but its own copies.</summary>
-    public bool CanRunAhead => IsOfCollection || Effort is not null;
 }

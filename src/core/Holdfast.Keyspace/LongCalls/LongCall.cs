@@ -11,9 +11,6 @@ namespace Holdfast.Keyspace;
 /// </summary>
 public sealed class LongCall : IDisposable
 {
-    // About what the objects of a call take: its frame, its edits and its coroutine.
-    private const int OverheadBytes = 4 << 10;
-
     private readonly CallScope _scope;
     private readonly byte[] _slots;
     private readonly Dictionary<byte[], Input> _inputs = new(BytesComparer.Instance);
@@ -21,12 +18,10 @@ public sealed class LongCall : IDisposable
     private readonly int _maxValueBytes;
     private readonly long _spaceFloor;
     private Coroutine _coroutine;
-    private long _blockBytes;
     private bool _isAborted;
     private bool _isDisposed;
 
-    internal LongCall(
-        CallScope scope, ReadOnlyMemory<byte> body, ReadOnlySpan<byte> slots, ulong actingMs, int resultLimit, PredictedKeys? keys = null)
+    internal LongCall(CallScope scope, ReadOnlyMemory<byte> body, ReadOnlySpan<byte> slots, ulong actingMs, int resultLimit)
     {
         (_scope, Table, ActingMs) = (scope, scope.Store.Tables.Acquire(), actingMs);
         scope.CopyHolders.Add(this);
@@ -39,7 +34,7 @@ public sealed class LongCall : IDisposable
         ArgumentReader names = call.Arguments;
         for (int at = 0; at < slots.Length; at += sizeof(ushort))
         {
-            Pin(new CallKey(new Slot(BinaryPrimitives.ReadUInt16LittleEndian(slots[at..])), names.Next()), keys);
+            Pin(new CallKey(new Slot(BinaryPrimitives.ReadUInt16LittleEndian(slots[at..])), names.Next()));
         }
     }
 
@@ -57,9 +52,6 @@ public sealed class LongCall : IDisposable
 
     /// <summary>About how much of the heap it has taken, and frees by finishing.</summary>
     public long WorkingBytes => IsDone ? 0 : Frame.Result.Capacity + Frame.Meter.AllocatedBytes;
-
-    /// <summary>About how much memory it holds besides its result, mostly its own versions of the blocks that it has changed.</summary>
-    internal long EditBytes => OverheadBytes + Math.Max(0, _blockBytes) + Frame.Edits.Open.Sum(static edit => (long)edit.Log.Length);
 
     /// <summary>The call. It may be replaced by the same bytes in another place.</summary>
     internal ReadOnlyMemory<byte> Body { get; set; }
@@ -93,7 +85,7 @@ public sealed class LongCall : IDisposable
         {
             Frame.Meter.AtLimit ??= Suspend;
             Frame.Meter.Allow(_scope.Store.Options.SliceSteps);
-            RunSlice(() => _coroutine.Resume());
+            _scope.RunIn(this, () => _coroutine.Resume());
         }
 
         return IsDone;
@@ -144,7 +136,7 @@ public sealed class LongCall : IDisposable
     internal void TryAtOnce(int maxSteps)
     {
         Frame.Meter.Allow(maxSteps);
-        RunSlice(Run);
+        _scope.RunIn(this, Run);
     }
 
     /// <summary>What a key held when the call began.</summary>
@@ -155,12 +147,12 @@ public sealed class LongCall : IDisposable
         return input.Copy;
     }
 
-    /// <summary>Whether running a call on the predicted keys, or else on the stored ones, would give exactly what this one gave.</summary>
-    internal bool StandsFor(ReadOnlySpan<byte> body, ulong actingMs, int resultLimit, PredictedKeys? keys) =>
+    /// <summary>Whether running a call on the stored keys would give exactly what this one gave.</summary>
+    internal bool StandsFor(ReadOnlySpan<byte> body, ulong actingMs, int resultLimit) =>
         IsDone && !NeedsKeyspace && Table == _scope.Store.Table && (!UsesTime || actingMs == ActingMs) && resultLimit == Frame.ResultLimit
         && body.SequenceEqual(Body.Span) && _featureLevel == _scope.Store.FeatureLevel && _maxValueBytes == _scope.Store.MaxValueBytes
         && _spaceFloor == _scope.Store.SpaceFloor && actingMs < ValidBeforeMs && _inputs.All(input => !input.Value.IsRead
-            || PredictedKeys.Matches(input.Value.Copy, FindLive(new CallKey(input.Value.Slot, input.Key), actingMs, keys)));
+            || AreSame(input.Value.Copy, Table.FindLive(new CallKey(input.Value.Slot, input.Key), actingMs)));
 
     /// <summary>Makes the result that of a call at this time. <see cref="StandsFor"/> must hold.</summary>
     internal void RestartLifetime(ulong actingMs)
@@ -171,22 +163,16 @@ public sealed class LongCall : IDisposable
         }
     }
 
-    private Record FindLive(in CallKey key, ulong actingMs, PredictedKeys? keys) => keys?.Find(key) ?? Table.FindLive(key, actingMs);
+    private static bool AreSame(Record read, Record now) =>
+        read.IsNone || now.IsNone ? read.IsNone && now.IsNone : read.Revision == now.Revision;
 
-    private void Pin(in CallKey key, PredictedKeys? keys)
+    private void Pin(in CallKey key)
     {
         if (!_inputs.GetAlternateLookup<ReadOnlySpan<byte>>().ContainsKey(key.Key))
         {
-            Record record = FindLive(key, ActingMs, keys);
+            Record record = Table.FindLive(key, ActingMs);
             _inputs.Add(key.Key.ToArray(), new Input(key.Slot, record.IsNone ? Record.None : Table.Records.Clone(record)));
         }
-    }
-
-    private void RunSlice(Action slice)
-    {
-        long before = Table.Heap.UsedBytes;
-        _scope.RunIn(this, slice);
-        _blockBytes += Table.Heap.UsedBytes - before;
     }
 
     private void Run()

@@ -16,9 +16,14 @@ internal sealed class WorkMeter
     /// <summary>How many bytes a step copies to new memory.</summary>
     public const int BytesPerStep = 32;
 
-    private const int ChunkBytes = 1 << 20;
+    // About 20 ms.
+    private const int ProgressSteps = 1 << 20;
 
     private long _limit = long.MaxValue;
+    private long _nextProgress = ProgressSteps;
+
+    // The lower of the two, so that a step needs only one comparison.
+    private long _nextCheck = ProgressSteps;
 
     /// <summary>The steps so far.</summary>
     public long Steps { get; private set; }
@@ -29,18 +34,21 @@ internal sealed class WorkMeter
     /// <summary>Is called at the limit. Without it <see cref="CallAbortedException"/> is thrown.</summary>
     public Action? AtLimit { get; set; }
 
+    /// <summary>Is called at intervals while steps are added. It must not use the keyspace.</summary>
+    public Action? OnProgress { get; set; }
+
     /// <summary>Allows so many more steps.</summary>
-    public void Allow(long steps) => _limit = Steps + steps;
+    public void Allow(long steps) => SetLimit(Steps + steps);
 
     /// <summary>Allows any number of steps.</summary>
-    public void RemoveLimit() => _limit = long.MaxValue;
+    public void RemoveLimit() => SetLimit(long.MaxValue);
 
     public void Add(long steps)
     {
         Steps += steps;
-        if (Steps > _limit)
+        if (Steps > _nextCheck)
         {
-            ReachLimit();
+            Check();
         }
     }
 
@@ -49,17 +57,22 @@ internal sealed class WorkMeter
     /// <summary>Adds the steps of copying so many bytes.</summary>
     public void AddCopy(int bytes) => Add(bytes / BytesPerStep);
 
-    /// <summary>Takes the page faults of new memory in slices, if it is large. They cost far more than the copy that fills it.</summary>
-    public void Prefault(Span<byte> unused)
+    private void SetLimit(long limit) => (_limit, _nextCheck) = (limit, Math.Min(limit, _nextProgress));
+
+    private void Check()
     {
-        for (bool isLarge = unused.Length >= LargeCopies.MinBytes; isLarge && unused.Length >= ChunkBytes; unused = unused[ChunkBytes..])
+        if (Steps > _nextProgress)
         {
-            AddCopy(ChunkBytes);
-            LargeCopies.Prefault(unused[..ChunkBytes]);
+            _nextProgress = Steps + ProgressSteps;
+            SetLimit(_limit);
+            OnProgress?.Invoke();
+        }
+
+        if (Steps > _limit)
+        {
+            (AtLimit ?? throw new CallAbortedException()).Invoke();
         }
     }
-
-    private void ReachLimit() => (AtLimit ?? throw new CallAbortedException()).Invoke();
 }
 
 /// <summary>Unwinds a call that has changed no key, and is not to go on. It never leaves the keyspace.</summary>

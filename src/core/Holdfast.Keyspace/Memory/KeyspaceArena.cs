@@ -35,9 +35,6 @@ public sealed unsafe class KeyspaceArena : IDisposable
     /// <summary>How often <see cref="DrainSparseChunks"/> has chosen chunks.</summary>
     internal long Drains => _memory.Drains;
 
-    /// <summary>The memory that is ready for the command that is applied next.</summary>
-    internal PrefaultedMemory? Prefaulted { get; set; }
-
     /// <summary>An arena in which a thread builds keyspaces for another one, until <see cref="Join"/>. Their keys count as last used when the node started.</summary>
     public static KeyspaceArena Branch() => new() { _memory = new ArenaMemory { IsRestoring = true } };
 
@@ -85,11 +82,7 @@ public sealed unsafe class KeyspaceArena : IDisposable
 
     internal void ReturnPage(Page* page) => _memory.ReturnPage(page);
 
-    internal byte* TakeLarge(nuint size)
-    {
-        byte* prefaulted = Prefaulted is null ? null : Prefaulted.TryTake(size);
-        return prefaulted != null ? prefaulted : _memory.TakeLarge(size);
-    }
+    internal byte* TakeLarge(nuint size) => _memory.TakeLarge(size);
 
     internal byte* ResizeLarge(byte* memory, nuint from, nuint to) => _memory.ResizeLarge(memory, from, to);
 

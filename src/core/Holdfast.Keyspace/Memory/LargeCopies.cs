@@ -10,7 +10,6 @@ public static class LargeCopies
 
     // Without room for the small items that follow, the buffer would double and be copied again.
     private const int SlackBytes = 256 << 10;
-    private const int PageBytes = 4096;
 
     /// <summary>Like <see cref="IBufferWriter{T}.GetSpan"/>, but the memory for a large size is quick to fill.</summary>
     public static Span<byte> Reserve(this IBufferWriter<byte> output, int size)
@@ -30,15 +29,6 @@ public static class LargeCopies
     {
         bytes.CopyTo(output.Reserve(bytes.Length));
         output.Advance(bytes.Length);
-    }
-
-    /// <summary>Has the system provide unused memory now. Done in slices, this leaves a fraction of the time for the copy.</summary>
-    public static void Prefault(Span<byte> unused)
-    {
-        for (int i = 0; i < unused.Length; i += PageBytes)
-        {
-            unused[i] = 0;
-        }
     }
 
     /// <summary>Makes new memory quick to fill, if it is large.</summary>

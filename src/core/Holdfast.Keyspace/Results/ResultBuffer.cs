@@ -124,7 +124,6 @@ public sealed class ResultBuffer : IBufferWriter<byte>
         byte[] larger = LargeArrays.Allocate((int)Math.Min(size + (2 * room), Array.MaxLength));
         meter?.AddAllocation(larger.Length - _bytes.Length);
         LargeCopies.Prepare(larger);
-        meter?.Prefault(larger.AsSpan(room + WrittenCount, bytes));
         for (int copied = 0; copied < WrittenCount; copied += CopyChunkBytes)
         {
             ReadOnlySpan<byte> next = WrittenSpan.Slice(copied, Math.Min(CopyChunkBytes, WrittenCount - copied));

@@ -45,27 +45,6 @@ internal sealed partial class SessionTable
         AddOrReplace(place, old, record);
     }
 
-    /// <summary>Notes a new prepared transaction, if its record was staged.</summary>
-    public bool TryNoteStaged(TransactionId id, ulong timeMs, ReadOnlySpan<byte> body, RecordStore store)
-    {
-        Span<byte> key = stackalloc byte[SessionKey.TransactionSize];
-        Span<byte> head = stackalloc byte[TransactionNote.HeadSize];
-        SessionKey.WriteTransaction(key, id);
-        TransactionNote.Write(head, TransactionNoteKind.Intent, timeMs, body: default);
-        Record record = store.TakeStaged(State, Slot, key, head, body);
-        if (record.IsNone)
-        {
-            return false;
-        }
-
-        KeyPlace place = State.PlaceOf(record);
-        record.Revision = NextChange();
-        record.Sum += StateSum.OfHead(place.Hash, record);
-        NoteOpen(record);
-        AddOrReplace(place, State.Find(place, Slot, key), record, hasSum: true);
-        return true;
-    }
-
     private void NoteOpen(Record record)
     {
         if (SessionKey.IsTransaction(record.Key))

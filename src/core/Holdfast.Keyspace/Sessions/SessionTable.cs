@@ -258,17 +258,17 @@ internal sealed partial class SessionTable(RecordTable state, Revision changes)
         AddOrReplace(place, State.Find(place, slot, key), record);
     }
 
-    private void AddOrReplace(KeyPlace place, Record old, Record record, bool hasSum = false)
+    private void AddOrReplace(KeyPlace place, Record old, Record record)
     {
         Count(record, sign: 1);
         if (old.IsNone)
         {
-            State.Add(place, record, hasSum);
+            State.Add(place, record);
         }
         else
         {
             Count(old, sign: -1);
-            Replace(place, old, record, hasSum);
+            Replace(place, old, record);
         }
     }
 
@@ -311,10 +311,10 @@ internal sealed partial class SessionTable(RecordTable state, Revision changes)
         }
     }
 
-    private void Replace(KeyPlace place, Record old, Record replacement, bool hasSum = false)
+    private void Replace(KeyPlace place, Record old, Record replacement)
     {
         bool held = IsHeld(place, old);
-        State.Replace(place, old, replacement, hasSum);
+        State.Replace(place, old, replacement);
         if (!held)
         {
             State.Records.Free(old);

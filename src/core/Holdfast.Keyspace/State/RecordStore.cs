@@ -52,9 +52,6 @@ internal sealed class RecordStore
 
     public ExpiryCounter Expired { get; }
 
-    /// <summary>The records that are being filled for commands that are not applied yet.</summary>
-    public List<StagedRecords> Staged { get; } = [];
-
     /// <inheritdoc cref="KeyspaceState.FeatureLevel"/>
     public uint FeatureLevel
     {
@@ -97,7 +94,7 @@ internal sealed class RecordStore
     /// <summary>The record that <see cref="TryGet"/> found last.</summary>
     public Record LastFound { get; private set; }
 
-    /// <summary>The bytes of strings and prepared transactions that were stored without being staged. Replicas may differ in it.</summary>
+    /// <summary>The bytes of strings and prepared transactions that were stored. Replicas may differ in it.</summary>
     public long StoredBytes { get; set; }
 
     /// <summary>The other bytes that operations have read, copied and hashed. Replicas may differ in it.</summary>
@@ -140,32 +137,8 @@ internal sealed class RecordStore
     /// <summary>Sets a key to a string. With <paramref name="showOld"/>, the old value stays valid until <see cref="FreeShown"/>.</summary>
     public void Put(scoped in KeyTarget target, scoped ReadOnlySpan<byte> value, ulong deadlineMs, bool showOld = false)
     {
-        if (ValueChain.IsLong(value.Length) && TakeStaged(Table, target.Slot, target.Key, head: [], value) is { IsNone: false } staged)
-        {
-            bool held = BeginReplacing(target, KeyType.String, fits: false);
-            (staged.Revision, staged.DeadlineMs) = (Clock.NextRevision(), deadlineMs);
-            staged.Sum += StateSum.OfHead(target.Place.Hash, staged);
-            AddOrReplace(target, staged, held, showOld, hasSum: true);
-            History.AddPut(staged, Clock.TimeMs);
-            return;
-        }
-
         History.AddPut(Place(target, KeyType.String, isTree: false, value, deadlineMs, showOld), Clock.TimeMs);
         StoredBytes += value.Length;
-    }
-
-    /// <inheritdoc cref="StagedRecords.Take"/>
-    public Record TakeStaged(RecordTable table, Slot slot, ReadOnlySpan<byte> key, ReadOnlySpan<byte> head, ReadOnlySpan<byte> bytes)
-    {
-        foreach (StagedRecords records in Staged)
-        {
-            if (records.Take(table, slot, key, head, bytes) is { IsNone: false } record)
-            {
-                return record;
-            }
-        }
-
-        return Record.None;
     }
 
     /// <summary>Sets a key's whole value, in place if the old record fits and nothing needs it. The caller adds the change.</summary>
@@ -199,7 +172,7 @@ internal sealed class RecordStore
         else
         {
             record.DeadlineMs = deadlineMs;
-            AddOrReplace(target, record, held, showOld, hasSum: false);
+            AddOrReplace(target, record, held, showOld);
         }
 
         return record;
@@ -404,7 +377,6 @@ internal sealed class RecordStore
     /// <summary>Drops all records, cuts and changes. <see cref="Reclaim"/> then frees their memory.</summary>
     public void Close()
     {
-        Array.ForEach([.. Staged], static records => records.Clear());
         Cuts.EndAll();
         Tables.Close();
         History.Dispose();
@@ -437,16 +409,16 @@ internal sealed class RecordStore
         return held;
     }
 
-    private void AddOrReplace(scoped in KeyTarget target, Record record, bool held, bool showOld, bool hasSum)
+    private void AddOrReplace(scoped in KeyTarget target, Record record, bool held, bool showOld)
     {
         if (!target.Stored.IsNone)
         {
-            Table.Replace(target.Place, target.Stored, record, hasSum);
+            Table.Replace(target.Place, target.Stored, record);
             Dismiss(target.Stored, held, showOld);
             return;
         }
 
-        Table.Add(target.Place, record, hasSum);
+        Table.Add(target.Place, record);
         if (Undo.IsActive)
         {
             Undo.NoteAdded(target.Slot, target.Key);

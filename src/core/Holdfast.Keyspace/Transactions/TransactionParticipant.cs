@@ -86,12 +86,8 @@ internal sealed class TransactionParticipant(
             RunLocalTrial(body, _clock.ActingMs, ref result, output);
         }
 
-        if (store.Staged.Count == 0 || !sessions.TryNoteStaged(body.Id, _clock.ActingMs, command.Value, store))
-        {
-            sessions.Note(body.Id, TransactionNoteKind.Intent, _clock.ActingMs, command.Value, untilMs: 0);
-            store.StoredBytes += command.Value.Length;
-        }
-
+        sessions.Note(body.Id, TransactionNoteKind.Intent, _clock.ActingMs, command.Value, untilMs: 0);
+        store.StoredBytes += command.Value.Length;
         KeepCut(body, result);
         locks.Lock(body);
     }

@@ -44,6 +44,7 @@ internal sealed class EngineParts : IDisposable
         (Options, Recovered, Random, Clock) = (options, recovered, random, clock);
         WallClock = new ClusterClock { Bugs = options.Bugs };
         Groups.LongWork.SliceSteps = options.SliceSteps;
+        Groups.LongWork.KeepHeartbeats = transport.RenewLifeSigns;
         Groups.LongWork.MaxWorkingBytes = options.Budget.UnfinishedReplyBytes;
 
         EngineOutbox? outbox = ports is null ? null : new EngineOutbox(index, ports.Channel);

@@ -177,27 +177,7 @@ public sealed class LargeWriteTests : IDisposable
     }
 
     [Fact]
-    public void No_replica_copies_the_strings_of_a_large_batch_at_its_entry()
-    {
-        const int Strings = 20;
-        Form(static options => options with { PieceBytes = Large.Length, SliceSteps = 200 }, partitions: 1);
-        long[] before = [.. Replicas.Select(static replica => replica.Machine.State.Steps)];
-        for (int i = 0; i < Strings; i++)
-        {
-            _client.Add(Operation.Put, Key + i, Large + i);
-        }
-
-        Assert.Equal(FaultCode.None, _client.Send(Follower, Key + 0).Fault);
-
-        AssertSettled();
-        Assert.Equal(Large + 7, _client.Get(Leader, Key + 7));
-
-        // A key counts 32 steps, and so do 1,024 copied bytes.
-        Assert.All(Replicas.Zip(before), one => Assert.InRange(one.First.Machine.State.Steps - one.Second, 1, Strings * 64));
-    }
-
-    [Fact]
-    public void The_large_shares_of_a_transaction_travel_in_pieces_and_are_stored_in_slices()
+    public void The_large_shares_of_a_transaction_travel_in_pieces()
     {
         const int StringBytes = 1 << 20;
         const int Strings = (StepRequest.MaxWholeBytes / StringBytes) + 1;
@@ -205,16 +185,12 @@ public sealed class LargeWriteTests : IDisposable
         int remote = Enumerable.Range(0, Partitions).First(partition => _cluster.LeaderOf(partition) != Leader);
         string[] tags = [Key, $"{{{SpreadScene.KeyIn(remote)}}}"];
         string[] keys = [.. from tag in tags from i in Enumerable.Range(0, Strings) select tag + i];
-        long stepsBefore = Replicas.Sum(static replica => replica.Machine.State.Steps);
         Array.ForEach(keys, key => _client.Add(Operation.Put, key, key.PadRight(StringBytes)));
 
         Assert.Equal(FaultCode.None, _client.Send(Leader, keys[0]).Fault);
 
         AssertSettled();
         Assert.True(_cluster.Network.LongestWholeFrame < StepRequest.MaxWholeBytes);
-
-        // The entries of all replicas together copy less than one string. 32 copied bytes count as a step.
-        Assert.True(Replicas.Sum(static replica => replica.Machine.State.Steps) - stepsBefore < StringBytes / 32);
         Assert.All(keys, key => Assert.True(key.PadRight(StringBytes) == _client.Get(Leader, key)));
     }
 

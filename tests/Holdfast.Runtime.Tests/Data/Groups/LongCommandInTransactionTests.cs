@@ -104,21 +104,25 @@ public sealed class LongCommandInTransactionTests : IDisposable
     [Theory]
     [InlineData("RPush {a}list 99999", "{a}list", "99999")]
     [InlineData("Rename {a}list {a}new", "{a}new", "19999")]
-    public void Other_keys_are_served_while_a_transaction_sorts_a_key_that_it_has_written(string write, string key, string highest)
+    public void A_transaction_sorts_a_key_that_it_has_written_exactly_once(string write, string key, string highest)
     {
         string[] commands = [write, $"Sort {key} DESC LIMIT 0 1"];
-        BatchSink transaction = _client.Begin(node: 0, token: "once", commands);
-        _cluster.Steps(10);
-
-        Assert.Equal(["1"], _client.Run("RPush {a}other 1"));
-        Assert.Equal([$"{Elements}"], _client.Run("LLen {a}list"));
-        BatchSink later = _client.Begin(node: 0, token: "", $"RPush {key} 100000");
-        Assert.Null(transaction.Reply);
-        Assert.Equal($"*1 {highest}", CommandClient.Results(_client.Wait(transaction))[1]);
-        string[] length = CommandClient.Results(_client.Wait(later));
+        BatchSink transaction = _client.Wait(_client.Begin(node: 0, token: "once", commands));
+        Assert.Equal($"*1 {highest}", CommandClient.Results(transaction)[1]);
+        string[] length = _client.Run($"RPush {key} 100000");
 
         Assert.Equal(transaction.Payload, _client.Wait(_client.Begin(node: 0, token: "once", commands)).Payload);
         Assert.Equal(length, _client.Run($"LLen {key}"));
+    }
+
+    [Fact]
+    public void Heartbeats_are_kept_up_while_a_transaction_runs_long_commands_without_slices()
+    {
+        int before = _cluster[0].LifeSignRenewals;
+
+        _client.Run(["RPush {a}list 99999", .. Enumerable.Repeat("Sort {a}list LIMIT 0 1", 10)]);
+
+        Assert.InRange(_cluster[0].LifeSignRenewals - before, 1, int.MaxValue);
     }
 
     [Theory]
@@ -224,17 +228,6 @@ public sealed class LongCommandInTransactionTests : IDisposable
 
         Assert.Null(read.Reply);
         Assert.EndsWith("1000-1 *2 f v", CommandClient.Results(_client.Wait(read))[0], StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public void Other_partitions_are_served_while_a_transaction_across_partitions_sorts_a_key_that_it_has_written()
-    {
-        BatchSink transaction = _client.Begin(node: 0, token: "", "RPush {a}list 99999", "Sort {a}list DESC LIMIT 0 1", "RPush {b}log 1");
-        _cluster.Steps(50);
-
-        Assert.Equal(["1"], _client.Run("RPush {b}other 1"));
-        Assert.Null(transaction.Reply);
-        Assert.Equal([$"{Elements + 1}", "*1 99999", "1"], CommandClient.Results(_client.Wait(transaction)));
     }
 
     [Fact]

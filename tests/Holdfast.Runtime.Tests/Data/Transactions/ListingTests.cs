@@ -77,7 +77,7 @@ public sealed class ListingTests : IDisposable
     [InlineData(30, 200, 80)]
     [InlineData(60, 50, 50)]
     [InlineData(60, 49, null)]
-    public void A_walk_in_slices_is_corrected_by_the_earlier_operations(int deleted, int maxKeys, int? listed)
+    public void A_listing_of_a_large_partition_shows_the_earlier_operations(int deleted, int maxKeys, int? listed)
     {
         using var cluster = TestCluster.Formed(nodes: 3, partitions: 2, static options => options with { SliceSteps = 40 });
         var client = new BatchClient(cluster);
@@ -92,7 +92,7 @@ public sealed class ListingTests : IDisposable
             client.Add(Operation.Delete, $"{{a}}{i:D3}");
         }
 
-        // Ten keys are added, before and behind the point where the walk reaches its limit. One is deleted and added again.
+        // Ten keys are added, before and behind the point where the listing reaches its limit. One is deleted and added again.
         client.Add(Operation.Delete, "{a}061").Add(Operation.Put, "{a}061", "2").Add(Operation.Put, "{a}062", "2");
         foreach (int i in Enumerable.Range(0, 10))
         {

@@ -26,7 +26,7 @@ internal sealed class ListEdit : CollectionEdit
             Bytes += StoredBytesOf(element);
         }
 
-        InsertItem(index, element);
+        Items.Insert(index, element);
         Grow();
     }
 
@@ -42,7 +42,7 @@ internal sealed class ListEdit : CollectionEdit
             Bytes += StoredBytesOf(element) - StoredBytesOf(old);
         }
 
-        ReplaceItem(index, element);
+        Items.Replace(index, element);
         Grow();
     }
 

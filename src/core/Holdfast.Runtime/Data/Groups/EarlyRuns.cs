@@ -49,7 +49,7 @@ internal sealed class EarlyRuns(PartitionReplica replica)
     /// <param name="replica">Has the keys and the prepared transactions; null to judge only by the request's own calls.</param>
     public static bool MayBeLong(in Request request, PartitionReplica? replica) => request.Operation switch
     {
-        Operation.Call => CommandLookahead.MayBeLong(request.Value),
+        Operation.Call => CallEstimates.MayBeLong(request.Value),
         Operation.Batch => MayAnyBeLong(request.Value, replica),
         Operation.Prepare or Operation.Decide or Operation.Finish => MayStepBeLong(request, replica),
         _ => false,
@@ -57,7 +57,7 @@ internal sealed class EarlyRuns(PartitionReplica replica)
 
     private static bool MayStepBeLong(in Request step, PartitionReplica? replica) =>
         StepRequest.BodyOf(step) is var body && body.Operations.IsEmpty
-            ? replica is not null && replica.Machine.State.Lookahead.MayCommitTakeLong(body)
+            ? replica is not null && replica.Machine.State.Estimates.MayCommitTakeLong(body)
             : MayAnyBeLong(body.Operations, replica);
 
     private static bool MayAnyBeLong(ReadOnlySpan<byte> operations, PartitionReplica? replica)
@@ -65,7 +65,7 @@ internal sealed class EarlyRuns(PartitionReplica replica)
         ReadOnlySpan<byte> rest = operations;
         while (Request.TryRead(rest, out Request operation, out int consumed) == OperationStatus.Done)
         {
-            if ((operation.Operation is Operation.Call or Operation.Query && CommandLookahead.MayBeLong(operation.Value))
+            if ((operation.Operation is Operation.Call or Operation.Query && CallEstimates.MayBeLong(operation.Value))
                 || (replica is not null && UsesMuchData(operation, replica)))
             {
                 return true;
@@ -215,12 +215,10 @@ internal sealed class EarlyRuns(PartitionReplica replica)
         }
     }
 
-    // A later call may use the destination of a copy, which is not large yet.
     private static bool UsesMuchData(in Request operation, PartitionReplica replica) => operation.Operation switch
     {
-        Operation.Query => replica.Machine.State.Lookahead.MayCombineCollections(operation.Value)
-            || replica.Machine.State.Lookahead.MayShowMuch(operation.Value, replica.SlotOf(operation), operation.Key),
-        Operation.Copy or Operation.Rename => replica.Machine.State.Lookahead.IsLarge(replica.SlotOf(operation), operation.Key),
+        Operation.Query => replica.Machine.State.Estimates.MayCombineCollections(operation.Value)
+            || replica.Machine.State.Estimates.MayShowMuch(operation.Value, replica.SlotOf(operation), operation.Key),
         Operation.Effects => operation.Value.Length > replica.LongWork.Scheduler.SliceSteps || replica.Machine.MayTakeLong(operation),
         _ => false,
     };
@@ -249,7 +247,7 @@ internal sealed class EarlyRuns(PartitionReplica replica)
             return false;
         }
 
-        bool isLong = scheduler.IsTurnUsedUp || !trial.TryAtOnce();
+        bool isLong = scheduler.IsTurnUsedUp || !trial.Step();
         scheduler.Count(trial.Steps);
         trial.Clear();
         return isLong;

@@ -24,25 +24,24 @@ internal sealed partial class PartitionMachine
     public bool MayTakeLong(in Request write) => write.Operation switch
     {
         Operation.Call or Operation.Query =>
-            !State.Lookahead.IsShortWrite(write.Value) && State.Lookahead.MayTakeLong(write.Value, _slots.Of(write.Value, PartitionBy)),
-        Operation.Copy or Operation.Rename => State.Lookahead.IsLarge(SlotHash.Of(write.Key, PartitionBy), write.Key),
+            !State.Estimates.IsShortWrite(write.Value) && State.Estimates.MayTakeLong(write.Value, _slots.Of(write.Value, PartitionBy)),
         Operation.Batch => MayAnyTakeLong(write.Value),
         Operation.Effects => MayAnyTakeLong(ScriptEffects.Read(write.Value).Operations),
         Operation.Prepare or Operation.Decide or Operation.Finish =>
-            StepRequest.BodyOf(write) is var step && (MayAnyTakeLong(step.Operations) || State.Lookahead.MayCommitTakeLong(step)),
+            StepRequest.BodyOf(write) is var step && (MayAnyTakeLong(step.Operations) || State.Estimates.MayCommitTakeLong(step)),
         _ => false,
     };
 
     /// <summary>Whether the calls among some operations together take about a slice at most, on the current keys.</summary>
     public bool FitIntoSlice(ReadOnlySpan<byte> operations)
     {
-        long steps = State.Lookahead.SliceSteps;
+        long steps = State.Estimates.SliceSteps;
         while (steps >= 0 && Request.TryRead(operations, out Request operation, out int consumed) == OperationStatus.Done)
         {
             operations = operations[consumed..];
-            if (operation.Operation is Operation.Call or Operation.Query && CommandLookahead.GrowsWithKeys(operation.Value))
+            if (operation.Operation is Operation.Call or Operation.Query && CallEstimates.GrowsWithKeys(operation.Value))
             {
-                steps -= State.Lookahead.EstimateSteps(operation.Value, _slots.Of(operation.Value, PartitionBy), maxSteps: steps);
+                steps -= State.Estimates.EstimateSteps(operation.Value, _slots.Of(operation.Value, PartitionBy), maxSteps: steps);
             }
         }
 

@@ -165,6 +165,7 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
     /// <inheritdoc/>
     public override void Apply(ReadOnlySpan<Entry> committed)
     {
+        Machine.State.OnProgress = LongWork.Scheduler.KeepHeartbeats;
         for (int first = 0; first < committed.Length; first += KeyPrefetch.Capacity)
         {
             ReadOnlySpan<Entry> next = committed[first..Math.Min(first + KeyPrefetch.Capacity, committed.Length)];

@@ -212,7 +212,7 @@ internal sealed class ComputedBatch : DraftJob
             Function function = KeyRoles.FunctionOf(operation);
             ScriptKey[] keys = operation.Operation.HasKey() ? workspace.KeysOf(operation) : [];
             bool isBounded = function is Function.LMove or Function.SMove
-                || (keys.Length == 1 && !operation.Row().ShowsValues && !CommandLookahead.IsUnbounded(function));
+                || (keys.Length == 1 && !operation.Row().ShowsValues && !CallEstimates.IsUnbounded(function));
             List<long> sizes = [];
             for (int i = 0; i < keys.Length && !isBounded; i++)
             {

@@ -44,6 +44,18 @@ internal sealed class LifeSigns(EventLoop engine, PeerTransportOptions options) 
         }
     }
 
+    /// <summary>The engine is busy, but not stuck, so the time limit starts again. The engine's thread calls.</summary>
+    public void Renew()
+    {
+        lock (_lock)
+        {
+            foreach (Kept sign in _peers.Values.SelectMany(static peer => peer.Signs))
+            {
+                sign.Renew();
+            }
+        }
+    }
+
     /// <summary>Nothing is said to a peer any more.</summary>
     public void Forget(PeerHandle peer)
     {
@@ -158,6 +170,8 @@ internal sealed class LifeSigns(EventLoop engine, PeerTransportOptions options) 
             _length = frame.Length;
             _keptMs = _saidMs = Environment.TickCount64;
         }
+
+        public void Renew() => _keptMs = Environment.TickCount64;
 
         public bool IsDue(long nowMs, long quietMs)
         {

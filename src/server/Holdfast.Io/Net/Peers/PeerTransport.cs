@@ -83,6 +83,9 @@ public sealed class PeerTransport : ITransport, IDisposable
         }
     }
 
+    /// <inheritdoc/>
+    public void RenewLifeSigns() => _signs.Renew();
+
     /// <summary>Ends the connections to all peers. Any thread may call.</summary>
     public void Dispose()
     {

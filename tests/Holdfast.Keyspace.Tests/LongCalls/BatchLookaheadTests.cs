@@ -6,8 +6,8 @@ using static Holdfast.Keyspace.Tests.LongCalls.BulkScript;
 
 namespace Holdfast.Keyspace.Tests.LongCalls;
 
-/// <summary>Long calls on keys that their batch writes first, compared with a keyspace that runs nothing ahead.</summary>
-public sealed class DependentCallTests : IDisposable
+/// <summary>Long calls in batches, compared with a keyspace that runs nothing ahead.</summary>
+public sealed class BatchLookaheadTests : IDisposable
 {
     private const int Elements = 3000;
 
@@ -15,7 +15,7 @@ public sealed class DependentCallTests : IDisposable
     private readonly KeyspaceState _sliced;
     private readonly KeyspaceState _plain;
 
-    public DependentCallTests()
+    public BatchLookaheadTests()
     {
         _sliced = new KeyspaceState(_arena, Collect.Options with { SliceSteps = 8000 });
         _plain = new KeyspaceState(_arena, Collect.Options);
@@ -28,18 +28,10 @@ public sealed class DependentCallTests : IDisposable
 
     public static TheoryData<string> LongBatches =>
     [
-        "RPush $l -1; Sort $l",
-        "LSet $l 0 7; LMove $l $l LEFT RIGHT; Expire $l; SortStore $l $l DESC; Sort $l ALPHA",
-        "RPush $o 5; LMove $o $l LEFT LEFT; Sort $l",
-        "Rename $l $t; Sort $t; Delete $t",
-        "Copy $s $t; SRem $t 1; ZUnionStore $u $t $z; ZIncrBy $u 5 2; ZRemRangeByRank $u 1 2500; Sort $u",
-        "Delete $l; SAdd $l x; ZUnionStore $u $l $s",
-        "Delete $k; CopyNew $l $k; Sort $k",
-        "Rename $k $t; LMove $l $k LEFT LEFT; Sort $l",
-        "SUnionStore $t $s $s; Sort $t",
-        "Put $o; ZUnionStore $o $s $z; ZRangeStore $p $o 1 -1; Sort $p",
-        string.Join("; ", Enumerable.Repeat("Sort $l LIMIT 0 1", 20)),
-        string.Join("; ", Enumerable.Repeat($"RPush $o {string.Join(' ', Enumerable.Range(100, 60))}", 50)) + "; Sort $o",
+        "RPush $o -1; Sort $l",
+        "Sort $l; RPush $l -1; Delete $l",
+        "Copy $s $t; ZUnionStore $u $s $z; SortStore $l $l DESC",
+        string.Join("; ", Enumerable.Repeat("Sort $l LIMIT 0 1", 16)),
     ];
 
     public void Dispose()
@@ -58,7 +50,6 @@ public sealed class DependentCallTests : IDisposable
         CommandLookahead early = RunEarly(batch);
         Assert.Equal(before, _sliced.RecomputeChecksum());
 
-        // The key's new revision and deadline differ from those that the early run has assumed.
         Apply(Stored(Command.Put(default, "other"u8, "1"u8)));
         batch = Batch(commands, stampMs: 2000);
         Finish(_sliced.Lookahead, _sliced.Lookahead.Begin(batch, early));
@@ -74,9 +65,9 @@ public sealed class DependentCallTests : IDisposable
     [InlineData("LMove $l $l LEFT RIGHT")]
     [InlineData("Delete $l")]
     [InlineData("Flush")]
-    public void A_result_is_not_used_if_its_prediction_was_wrong(string meanwhile)
+    public void A_result_is_not_used_if_its_key_has_changed(string meanwhile)
     {
-        byte[] batch = Batch("RPush $l -1; SortStore $l $d BY nosort; LPush $d 1; Sort $d BY nosort");
+        byte[] batch = Batch("SortStore $l $d BY nosort; LPush $d 1; Sort $d BY nosort");
         CommandLookahead early = _sliced.NewLookahead();
         Assert.True(early.Begin(batch));
         early.Step();
@@ -90,15 +81,24 @@ public sealed class DependentCallTests : IDisposable
         AssertNothingLeaks();
     }
 
-    [Fact]
-    public void A_result_is_not_used_if_an_operation_that_is_not_predicted_changes_its_key()
-    {
-        // The string makes the move fail, so the list keeps its order.
-        byte[] batch = Batch("Put $o; LMove $l $o LEFT LEFT; LMove $o $l LEFT RIGHT; Sort $l BY nosort");
-        Finish(_sliced.Lookahead, _sliced.Lookahead.Begin(batch));
+    [Theory]
+    [InlineData("RPush $l -1; Sort $l")]
+    [InlineData("Rename $l $t; Sort $t; Sort $l")]
+    [InlineData("Delete $l; SAdd $l x; ZUnionStore $u $l $s")]
+    public void A_call_on_a_key_that_its_batch_writes_first_is_left_to_the_batch(string commands) =>
+        Assert.False(_sliced.Lookahead.Plan(Batch(commands)));
 
-        Assert.False(AdoptsResults(batch));
-        AssertNothingLeaks();
+    [Fact]
+    public void A_batch_reports_progress_while_it_runs_a_long_call_itself()
+    {
+        int reports = 0;
+        _sliced.OnProgress = () => reports++;
+        long before = _sliced.Steps;
+
+        Apply(Batch($"RPush $l -1; {string.Join("; ", Enumerable.Repeat("Sort $l LIMIT 0 1", 100))}"));
+
+        Assert.InRange((_sliced.Steps - before) / Math.Max(reports, 1), 1 << 19, 1 << 21);
+        Assert.InRange(reports, 2, int.MaxValue);
     }
 
     [Theory]
@@ -141,41 +141,33 @@ public sealed class DependentCallTests : IDisposable
     public void A_short_batch_runs_nothing_ahead(string commands) => Assert.False(_sliced.Lookahead.Plan(Batch(commands)));
 
     [Fact]
-    public void Short_calls_do_not_hide_the_result_of_an_equal_long_one()
+    public void Only_the_first_long_calls_of_a_batch_run_ahead()
     {
-        const string Insert = "LInsert $l BEFORE 1 7";
-        byte[] batch = Batch(string.Join("; ", [.. Enumerable.Repeat(Insert, 12), "SortStore $l $l DESC", Insert]));
-        Finish(_sliced.Lookahead, _sliced.Lookahead.Begin(batch));
+        long StepsAheadOf(int sorts)
+        {
+            byte[] batch = Batch(string.Join("; ", Enumerable.Repeat("Sort $l LIMIT 0 1", sorts)));
+            Finish(_sliced.Lookahead, _sliced.Lookahead.Begin(batch));
+            long steps = _sliced.Lookahead.Steps;
+            Apply(batch);
+            return steps;
+        }
 
-        Assert.True(AdoptsResults(batch));
-        AssertNothingLeaks();
-    }
-
-    [Fact]
-    public void The_results_of_many_long_calls_take_no_more_memory_than_a_reply()
-    {
-        const int ResultLimit = 128 << 10;
-        byte[] batch = Batch(string.Join("; ", Enumerable.Repeat("LInsert $l BEFORE 2000 x", 500)), resultLimit: ResultLimit);
-        long before = _sliced.UsedBytes;
-        Finish(_sliced.Lookahead, _sliced.Lookahead.Begin(batch));
-
-        Assert.InRange(_sliced.UsedBytes - before, 1, ResultLimit);
-        Apply(batch);
+        Assert.Equal(StepsAheadOf(16), StepsAheadOf(40));
         AssertNothingLeaks();
     }
 
     [Fact]
     public void A_batch_whose_check_fails_runs_no_call()
     {
-        Assert.False(_sliced.Lookahead.Begin(Batch("Absent $s; RPush $l 1; Sort $l")));
-        Assert.True(_sliced.Lookahead.Begin(Batch("Absent $o; RPush $l 1; Sort $l")));
+        Assert.False(_sliced.Lookahead.Begin(Batch("Absent $s; Sort $l")));
+        Assert.True(_sliced.Lookahead.Begin(Batch("Absent $o; Sort $l")));
     }
 
     [Fact]
     public void A_keyspace_can_be_disposed_during_an_early_run()
     {
         CommandLookahead early = _sliced.NewLookahead();
-        Assert.True(early.Begin(Batch("RPush $l 1; Sort $l")));
+        Assert.True(early.Begin(Batch("Sort $l")));
         Assert.False(early.Step());
 
         _sliced.Dispose();
@@ -185,7 +177,7 @@ public sealed class DependentCallTests : IDisposable
     }
 
     // Keys start with a dollar sign.
-    private static byte[] Batch(string commands, ulong stampMs = 0, int resultLimit = 0)
+    private static byte[] Batch(string commands, ulong stampMs = 0)
     {
         var batch = new StoredBatch(BatchMode.Sequential);
         foreach (string[] words in commands.Split("; ").Select(static command => command.Split(' ')))
@@ -197,13 +189,12 @@ public sealed class DependentCallTests : IDisposable
                 "Absent" => Command.Check(default, Text(words[1]), Condition.Absent),
                 "Expire" => Command.Expire(default, Text(words[1]), Lifetime.After(1_000_000)),
                 "Copy" => Command.Copy(default, Text(words[1]), default, Text(words[2])),
-                "CopyNew" => Command.Copy(default, Text(words[1]), default, Text(words[2]), CommandFlags.IfDestinationAbsent),
                 "Rename" => Command.Rename(default, Text(words[1]), default, Text(words[2])),
                 _ => Call(Enum.Parse<Function>(words[0]), words.Count(static word => word[0] == '$'), words[1..]),
             });
         }
 
-        return Stored(batch.ToCommand() with { StampMs = stampMs, ResultLimit = resultLimit });
+        return Stored(batch.ToCommand() with { StampMs = stampMs });
     }
 
     private static void Finish(CommandLookahead lookahead, bool isRunning)
