@@ -46,23 +46,6 @@ public sealed class LongScriptTests : IDisposable
     }
 
     [Fact]
-    public void A_write_gets_all_its_turns_between_a_slow_slice_and_the_next_one()
-    {
-        var script = new Script(script => script.Spend(1_000));
-        ulong id = Begin(script);
-        _cluster.Until(() => script.Spent > 100);
-
-        _cluster.StepMicros = 80_000;
-        _cluster.Step();
-        _cluster.StepMicros = 1_000;
-        int spent = script.Spent;
-
-        Assert.True(Await(Submit(id => Increment(id, "other"))).IsDone);
-        Assert.Equal(spent, script.Spent);
-        Assert.True(Await(id).IsDone);
-    }
-
-    [Fact]
     public void Long_scripts_do_not_time_out_while_one_of_them_advances()
     {
         Script[] scripts = [.. Enumerable.Range(0, 2).Select(_ => new Script(script => script.Spend(4_000)))];

@@ -63,8 +63,9 @@ public sealed class ProgramIsolationTests : IDisposable
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void Expensive_programs_run_in_separate_ticks(bool shareKey)
+    public void Expensive_programs_run_in_separate_turns(bool shareKey)
     {
+        _cluster[0].TakesOneTurn = true;
         int step = 0;
         List<int> runs = [];
         for (int i = 0; i < 8; i++)

@@ -122,7 +122,7 @@ internal sealed class Router : IRequestRouter
 
     /// <summary>Whether sessions have replies that <see cref="Deliver"/> has not given out, or reads that wait for the next turn alone.</summary>
     public bool HasUndelivered => _withReplies.Count > 0 || Postponed.WaitForTurn || _replicaReads.HasReplies || Scripts.HasWork
-        || Scripts.IsPostponed || Scripts.Lane.HasWork || Pacers.HasWork || _spreadReads.HasWork || _clients.HasWork;
+        || Scripts.IsPostponed || Pacers.HasWork || _spreadReads.HasWork || _clients.HasWork;
 
     /// <inheritdoc/>
     public PostponedReads Postponed { get; }

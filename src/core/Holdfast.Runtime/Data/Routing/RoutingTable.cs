@@ -48,7 +48,9 @@ internal sealed class RoutingTable(GroupSet groups)
     public IReadOnlyList<PartitionReplica> LocalReplicas => groups.Partitions;
 
     /// <summary>Decides when requests time out.</summary>
-    public Deadlines Deadlines => field ??= new Deadlines(this, groups.LongWork.Progress);
+    public Deadlines Deadlines => field ??= new Deadlines(this, Scheduler.Progress);
+
+    public LongWorkScheduler Scheduler => groups.LongWork;
 
     /// <summary>How many requests wait in the replicas here.</summary>
     public int PendingCount { get; private set; }

@@ -1,5 +1,7 @@
 using Holdfast.Api;
+using Holdfast.Keyspace;
 using Holdfast.Runtime.Data.Scripting.Copies;
+using Holdfast.Runtime.Data.Transactions;
 
 namespace Holdfast.Runtime.Data.Scripting;
 
@@ -8,11 +10,12 @@ namespace Holdfast.Runtime.Data.Scripting;
 /// can't starve: first it holds back the writes to its keys, and then it runs without pauses (docs/adr/0060). A job has no limit
 /// on its time, so it always pauses.
 /// </summary>
-internal sealed class LongScript(ScriptServices services, ulong round, TransactionAge age, ScriptCall call) : IDisposable
+internal sealed class LongScript(ScriptServices services, TransactionAge age, ScriptCall call) : IDisposable
 {
     private const int MaxSlicedConflicts = 2;
 
     private SlicedRun? _run;
+    private HashSet<byte[]>? _keys;
     private int _localConflicts;
 
     /// <summary>Whether the next run has pauses.</summary>
@@ -25,7 +28,30 @@ internal sealed class LongScript(ScriptServices services, ulong round, Transacti
     public bool IsSearching => _run?.Workspace.Waits is { HasWaited: true };
 
     /// <summary>Whether it is this script's turn.</summary>
-    public bool TryClaim() => services.Lane.TryClaim(round, age, call);
+    public bool TryClaim()
+    {
+        _keys = services.Scheduler.Script == this ? _keys : call.UsedKeys;
+        return services.Scheduler.TryAdmit(this);
+    }
+
+    /// <summary>
+    /// Whether a call that is not known to be long must wait for this one, because it runs the same script on one of its keys. It would
+    /// probably repeat the work.
+    /// </summary>
+    public bool Blocks(string script, BlockedAccess access) => _keys?.Contains(access.Key) == true && IsAheadOf(script, access.Age);
+
+    /// <summary>Finds the first key of another script's request that this one <see cref="Blocks"/>; null if there is none.</summary>
+    public Obstacle? FindObstacle(IKeyProgram? program, in Request request, TransactionAge otherAge)
+    {
+        if (_keys is null || program?.Name is not { } script || !IsAheadOf(script, otherAge))
+        {
+            return null;
+        }
+
+        var search = new Search(_keys.GetAlternateLookup<ReadOnlySpan<byte>>());
+        RequestNames.Visit(request, ref search);
+        return search.Found is { } key ? new Obstacle(Partition: null, new BlockedAccess(key, Writes: false, otherAge), script) : null;
+    }
 
     /// <summary>Prepares a run in slices.</summary>
     public void Start(Workspace workspace, List<ScriptCall> calls) => _run = new SlicedRun(services, workspace, calls);
@@ -60,7 +86,7 @@ internal sealed class LongScript(ScriptServices services, ulong round, Transacti
     {
         if (_run is null)
         {
-            services.Lane.Release(round);
+            services.Scheduler.Release(this);
         }
 
         return _run is null || Conflicts == 0;
@@ -70,12 +96,26 @@ internal sealed class LongScript(ScriptServices services, ulong round, Transacti
     public void Dispose()
     {
         EndRun();
-        services.Lane.Release(round);
+        services.Scheduler.Release(this);
     }
 
     private void EndRun()
     {
         _run?.Dispose();
         _run = null;
+    }
+
+    private bool IsAheadOf(string script, TransactionAge otherAge) => script == call.Program?.Name && SlowHolders.Blocks(age, otherAge);
+
+    private struct Search(HashSet<byte[]>.AlternateLookup<ReadOnlySpan<byte>> keys) : INameVisitor
+    {
+        public byte[]? Found { get; private set; }
+
+        public void Visit(ReadOnlySpan<byte> name, bool isWritten) => Found ??= keys.TryGetValue(name, out byte[]? key) ? key : null;
+
+        public readonly void VisitRange(ReadOnlySpan<byte> start, ReadOnlySpan<byte> end, bool isWritten)
+        {
+            // A listing reads no value.
+        }
     }
 }

@@ -13,6 +13,6 @@ internal sealed record Obstacle(PartitionId? Partition, BlockedAccess? Blocked, 
 
     public bool Remains(ScriptServices services) => Move is not null ? Move == services.Table.Layout!.Move?.Id
         : Partition is { } partition ? services.Availability.IsInDoubt(partition)
-        : Script is not null ? services.Lane.Blocks(Script, Blocked!)
+        : Script is not null ? services.Scheduler.Script?.Blocks(Script, Blocked!) == true
         : services.Blocked.Blocks(Blocked!);
 }

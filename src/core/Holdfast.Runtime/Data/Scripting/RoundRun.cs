@@ -65,7 +65,7 @@ internal sealed class RoundRun(ScriptServices services, Workspace workspace, int
 
         for (IKeyProgram? script = call.Program; script is not null; script = script.Following)
         {
-            bool isFull = Scripts == maxScripts || !services.Pace.HasRoom || Commit.Bytes > MaxCommitBytes
+            bool isFull = Scripts == maxScripts || !services.Scheduler.HasRoomForScripts || Commit.Bytes > MaxCommitBytes
                 || workspace.MemoryBytes + ResultBytes > services.Limits.FullBytes;
             if (Scripts > 0 && isFull)
             {
@@ -106,7 +106,7 @@ internal sealed class RoundRun(ScriptServices services, Workspace workspace, int
         workspace.EndScript();
         call.HasListed |= workspace.HasListed;
         ResultBytes += script.ResultBytes;
-        services.Pace.Add(workspace.Slices is null ? script.Cost : 0, workspace.IsInterrupted);
+        services.Scheduler.CountScript(workspace.Slices is null ? script.Cost : 0);
         if (workspace.HasMisses)
         {
             if (!hadMisses && workspace.FetchMisses > fetchMisses)

@@ -47,7 +47,7 @@ internal sealed class ScriptRound(
     private const long MaxShortScriptCost = 20_000_000;
 
     private readonly RoundMemory _memory = new(services);
-    private readonly LongScript? _long = calls[0].IsLong ? new(services, number, age, calls[0]) : null;
+    private readonly LongScript? _long = calls[0].IsLong ? new(services, age, calls[0]) : null;
     private readonly DraftJob? _job = calls[0].Job;
     private readonly CommitSchedule _schedule = calls[0].Job?.Schedule ?? new(services);
     private long _slowMicros = services.NowMicros + SlowMicros;
@@ -172,7 +172,7 @@ internal sealed class ScriptRound(
             Rest(isAfterConflict: true);
         }
 
-        // Memory comes before the lane, so that the lane's owner never waits for a round that waits for the lane.
+        // Memory comes first, so that the admitted long script never waits for a round that waits for admission.
         if (_phase == Phase.Resting && services.NowMicros >= _attemptMicros && services.Clock.IsSettled && TryReserve()
             && _long?.TryClaim() != false)
         {
@@ -336,14 +336,14 @@ internal sealed class ScriptRound(
         }
 
         bool lacksRoom = !HasRoomForOutput(ignoresQueued: MayBlockQueue || _memory.NeedsClaim);
-        if (!services.Pace.HasRoom || lacksRoom || _job is { HasRoomForResult: false })
+        if (!services.Scheduler.HasRoomForScripts || lacksRoom || _job is { HasRoomForResult: false })
         {
             return false;
         }
 
         if (_long?.TryClaim() == false)
         {
-            // It lost the lane during a slow fetch. If it started again, two such scripts could displace each other forever.
+            // It lost its turn during a slow fetch. If it started again, two such scripts could displace each other forever.
             if (Keys.HasFetchedData)
             {
                 return false;

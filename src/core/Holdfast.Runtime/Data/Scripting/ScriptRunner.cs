@@ -65,7 +65,7 @@ internal sealed class ScriptRunner : IDisposable
     public int Count { get; private set; }
 
     /// <summary>Whether the next tick matters.</summary>
-    public bool IsBusy => _rounds.Count + _waiting.Count + _services.Stalled.Count > 0 || !_services.Pace.HasRoom
+    public bool IsBusy => _rounds.Count + _waiting.Count + _services.Stalled.Count > 0
         || _reservationServer.IsBusy || _services.Blocked.IsBusy;
 
     /// <summary>Whether <see cref="Run"/> has something to do that waits for no input.</summary>
@@ -74,18 +74,11 @@ internal sealed class ScriptRunner : IDisposable
     /// <summary>Whether waiting calls start their rounds only in the next turn of the engine.</summary>
     public bool IsPostponed { get; private set; }
 
-    /// <summary>Admits the slices of long scripts.</summary>
-    public LongScriptLane Lane => _services.Lane;
-
     /// <summary>The engine's time.</summary>
     public void SetTime(long nowMicros) => _services.NowMicros = nowMicros;
 
     /// <summary>A turn of the engine begins. Rounds are never postponed in two turns in a row.</summary>
-    public void BeginTurn()
-    {
-        (_mayPostpone, IsPostponed) = (!IsPostponed, false);
-        Lane.BeginTurn(_services.NowMicros);
-    }
+    public void BeginTurn() => (_mayPostpone, IsPostponed) = (!IsPostponed, false);
 
     /// <summary>Takes a call. One of this engine's clients goes to a leader of its keys, if there is one.</summary>
     public void Begin(ScriptCall call)
@@ -191,10 +184,9 @@ internal sealed class ScriptRunner : IDisposable
         return hasProgressed;
     }
 
-    /// <summary>Time has passed: expensive scripts may run again, and waiting calls end at their deadline.</summary>
+    /// <summary>Time has passed: waiting calls end at their deadline.</summary>
     public void Tick()
     {
-        _services.Pace.Tick(_services.NowMicros);
         _services.Scratch.Tick(_services.NowMicros);
         _services.Blocked.Tick();
         _hasNewCalls |= _services.Stalled.Count > 0 && _services.Stalled.Tick(_resumeStalled ??= Begin);

@@ -4,6 +4,7 @@ using Holdfast.Keyspace;
 using Holdfast.Placement;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Control.Time;
+using Holdfast.Runtime.Data.Groups;
 using Holdfast.Runtime.Data.PubSub;
 using Holdfast.Runtime.Data.Requests;
 using Holdfast.Runtime.Data.Routing;
@@ -57,9 +58,7 @@ internal sealed class ScriptServices
 
     public KeyReservations Reservations { get; } = new();
 
-    public ProgramPace Pace { get; } = new();
-
-    public LongScriptLane Lane { get; } = new();
+    public LongWorkScheduler Scheduler => Table.Scheduler;
 
     /// <summary>The rounds that need most of the scripts' memory, in order. Only the first may claim it.</summary>
     public LinkedList<RoundMemory> LargeClaims { get; } = new();

@@ -64,8 +64,8 @@ internal sealed class SlicedRun : IDisposable
     public bool Step()
     {
         HasConflict |= !IsClosed && HasLostKey();
-        bool isOver = IsClosed || (MayResume && _services.Lane.TryTakeSlice() && _coroutine.Resume());
-        _services.Lane.IsPaused = !isOver && MayResume;
+        bool isOver = IsClosed || (MayResume && _services.Scheduler.TryTakeScriptSlice() && _coroutine.Resume());
+        _services.Scheduler.IsScriptPaused = !isOver && MayResume;
         return isOver;
     }
 
@@ -162,7 +162,7 @@ internal sealed class SlicedRun : IDisposable
     {
         Close();
         _coroutine.Dispose();
-        _services.Lane.IsPaused = false;
+        _services.Scheduler.IsScriptPaused = false;
     }
 
     // Checked before each slice, because a key that has moved looks absent, and keeps its revision if it comes back.

@@ -39,6 +39,7 @@ public sealed class ProxyEngine : IEngine
     private readonly RaftClock _clock = new();
     private readonly ClusterClock _wallClock = new();
     private readonly KeyspaceArena _arena = new();
+    private readonly GroupSet _noGroups = new();
     private readonly PeerTable _peers;
     private readonly ClusterLink _cluster;
     private readonly RequestPath _requests;
@@ -67,27 +68,26 @@ public sealed class ProxyEngine : IEngine
         _peers = new PeerTable(transport, options.Self, _clock);
         _cluster = new ClusterLink(options, new Incarnation(random.NextUInt64()), transport, _peers);
 
-        var noGroups = new GroupSet();
-        var memory = new MemoryBudget(options.Self, noGroups.Partitions);
+        var memory = new MemoryBudget(options.Self, _noGroups.Partitions);
         _budgets = new ReplicaBudgets(options.Self, options.ReportedBudgetBytes);
         _requests = new RequestPath(new RequestPathSetup
         {
             Options = options,
-            Table = new RoutingTable(noGroups),
+            Table = new RoutingTable(_noGroups),
             Peers = _peers,
             Clock = _clock,
             WallClock = _wallClock,
             Random = random,
             Arena = _arena,
             Manifest = () => _manifest,
-            Admission = new Admission(options.Self, memory, new Evictor(options.Self, noGroups, memory)) { Buffers = _budgets },
+            Admission = new Admission(options.Self, memory, new Evictor(options.Self, _noGroups, memory)) { Buffers = _budgets },
             SystemGroup = _cluster,
             MessageRelay = _cluster.MessageRelay,
             Counts = new RequestCounts(),
         });
         _events = new ProxyEvents(_wallClock, random);
         _loads = new LoadHistory(options.UnixOffsetMs);
-        _describer = new ClusterDescriber(options, () => _manifest, noGroups, _requests.Table, _peers, describeSelf: null, _loads, _clock);
+        _describer = new ClusterDescriber(options, () => _manifest, _noGroups, _requests.Table, _peers, describeSelf: null, _loads, _clock);
         _rounds = new PlacementRounds(
             options,
             new ClusterObserver(_clock, _describer.FindReport, id => _peers.Find(id)?.LastHeardMicros),
@@ -147,7 +147,7 @@ public sealed class ProxyEngine : IEngine
     public bool IsHeavilyLoaded => _requests.Load.IsHeavy;
 
     /// <inheritdoc/>
-    public bool HasWork => _requests.HasUndelivered;
+    public bool HasWork => _requests.HasUndelivered || _noGroups.LongWork.HasWork;
 
     /// <inheritdoc/>
     public bool IsQuiet => _isStopping && !_requests.HasActiveRequests();
@@ -281,6 +281,7 @@ public sealed class ProxyEngine : IEngine
     /// <inheritdoc/>
     public void Flush()
     {
+        _noGroups.LongWork.BeginTurn(_noGroups, _clock.Micros);
         _requests.Router.BeginTurn();
         _requests.Deliver();
         _requests.Load.EndTurn();

@@ -266,7 +266,7 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
     /// <summary>Stores the next part of a large collection, if this turn has time.</summary>
     public void StoreNextPart()
     {
-        if (_unstored is not { Count: > 0 } || !services.Lane.TryTakeStoreSlice())
+        if (_unstored is not { Count: > 0 } || !services.Scheduler.TryTakeStoreSlice())
         {
             return;
         }

@@ -16,7 +16,7 @@ namespace Holdfast.Runtime.Data.Scripting.Copies;
 /// <param name="maxWaits">After this many waits, the run guesses again, because that can find many keys at once.</param>
 internal sealed class KeyWaits(ScriptServices services, KeySources sources, Workspace workspace, int maxWaits)
 {
-    /// <summary>A slower fetch ends the run. It may be waiting for a lock whose owner needs the lane of long scripts.</summary>
+    /// <summary>A slower fetch ends the run. It may be waiting for a lock whose owner has to be admitted as a long script.</summary>
     private const long MaxWaitMicros = 250_000;
 
     private readonly List<byte[]> _fetching = [];

@@ -762,7 +762,7 @@ internal sealed class Workspace : IKeyCopies, IDisposable
         {
             Obstacle ??= !_services.Blocked.IsEmpty && _services.Blocked.FindIn(request, _sources.YieldingAge) is { } access
                 ? new Obstacle(Partition: null, access)
-                : _services.Lane.FindObstacle(Script, request, _sources.YieldingAge);
+                : _services.Scheduler.Script?.FindObstacle(Script, request, _sources.YieldingAge);
         }
 
         return Obstacle is { Blocked: not null };
