@@ -2,6 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using Holdfast.Keyspace;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Control.SystemGroup;
+using Holdfast.Runtime.Data.LongWork;
 
 namespace Holdfast.Runtime.Data.Groups;
 

@@ -1,5 +1,6 @@
 using Holdfast.Api;
 using Holdfast.Primitives;
+using Holdfast.Runtime.Data.LongWork;
 using Holdfast.Runtime.Data.Requests;
 
 namespace Holdfast.Runtime.Data.Groups;

@@ -3,6 +3,7 @@ using Holdfast.Api;
 using Holdfast.Keyspace;
 using Holdfast.Placement;
 using Holdfast.Primitives;
+using Holdfast.Runtime.Data.LongWork;
 using Holdfast.Runtime.Data.Requests;
 using Holdfast.Runtime.Data.Transactions.Merging;
 

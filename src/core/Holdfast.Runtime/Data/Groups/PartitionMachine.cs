@@ -8,6 +8,7 @@ using Holdfast.Placement;
 using Holdfast.Primitives;
 using Holdfast.Redis;
 using Holdfast.Runtime.Control.Time;
+using Holdfast.Runtime.Data.LongWork;
 using Holdfast.Runtime.Data.Transactions;
 
 namespace Holdfast.Runtime.Data.Groups;

@@ -6,6 +6,7 @@ using Holdfast.Placement;
 using Holdfast.Primitives;
 using Holdfast.Redis;
 using Holdfast.Runtime.Control.Time;
+using Holdfast.Runtime.Data.LongWork;
 using Holdfast.Runtime.Data.PubSub;
 using Holdfast.Runtime.Data.Requests;
 using Holdfast.Runtime.Data.Transactions;
@@ -34,7 +35,7 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
         Retries = new WriteRetries(Writes, Reads);
         Locks = new PartitionLocks(this);
         Cuts = new HeldCuts(Machine);
-        LongWork = new LongWork(this);
+        LongWork = new ReplicaWork(this);
         Elements = new ElementWaiters(Machine, _self, clock);
         Expiry = new ExpiryOnAccess(this, clock);
         SpaceReads = new SpaceReads(this);
@@ -81,7 +82,7 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
     public HistorySlots HistorySlots { get; } = new();
 
     /// <summary>The commands that take too long for one turn of the engine.</summary>
-    public LongWork LongWork { get; }
+    public ReplicaWork LongWork { get; }
 
     /// <summary>The bytes that applying short entries such as a BITOP will copy. Below 64 KiB, they take as long as any other.</summary>
     public EntryBytes Copying { get; } = new(minBytes: 64 << 10);

@@ -2,6 +2,7 @@ using System.Text;
 using Holdfast.Api;
 using Holdfast.Buffers;
 using Holdfast.Keyspace;
+using Holdfast.Runtime.Data.LongWork;
 
 namespace Holdfast.Runtime.Data.Groups;
 

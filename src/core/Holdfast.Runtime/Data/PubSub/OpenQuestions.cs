@@ -1,7 +1,7 @@
 using Holdfast.Api;
 using Holdfast.Consensus;
 using Holdfast.Primitives;
-using Holdfast.Runtime.Data.Groups;
+using Holdfast.Runtime.Data.LongWork;
 using Holdfast.Runtime.Data.Routing;
 using Holdfast.Runtime.Peers;
 

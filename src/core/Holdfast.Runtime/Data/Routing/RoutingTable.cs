@@ -7,6 +7,7 @@ using Holdfast.Primitives;
 using Holdfast.Runtime.Control.Bootstrap;
 using Holdfast.Runtime.Control.Views;
 using Holdfast.Runtime.Data.Groups;
+using Holdfast.Runtime.Data.LongWork;
 using Holdfast.Wire.Control;
 
 namespace Holdfast.Runtime.Data.Routing;

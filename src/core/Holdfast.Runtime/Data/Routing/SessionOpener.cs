@@ -1,6 +1,6 @@
 using Holdfast.Api;
 using Holdfast.Primitives;
-using Holdfast.Runtime.Data.Groups;
+using Holdfast.Runtime.Data.LongWork;
 using Holdfast.Runtime.Data.Requests;
 
 namespace Holdfast.Runtime.Data.Routing;

@@ -3,7 +3,7 @@ using System.Buffers.Binary;
 using System.Text;
 using Holdfast.Api;
 using Holdfast.Buffers;
-using Holdfast.Runtime.Data.Groups;
+using Holdfast.Runtime.Data.LongWork;
 using Holdfast.Runtime.Data.Requests;
 using Holdfast.Runtime.Data.Routing;
 using Holdfast.Runtime.Data.Transactions.Merging;

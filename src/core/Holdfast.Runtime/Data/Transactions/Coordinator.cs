@@ -7,6 +7,7 @@ using Holdfast.Keyspace;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Control.Time;
 using Holdfast.Runtime.Data.Groups;
+using Holdfast.Runtime.Data.LongWork;
 using Holdfast.Runtime.Data.PubSub;
 using Holdfast.Runtime.Data.Requests;
 using Holdfast.Runtime.Data.Routing;

@@ -5,6 +5,7 @@ using Holdfast.Buffers;
 using Holdfast.Keyspace;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Groups;
+using Holdfast.Runtime.Data.LongWork;
 using Holdfast.Runtime.Data.Requests;
 using Holdfast.Runtime.Data.Scripting.Remote;
 using Holdfast.Runtime.Data.Transactions;

@@ -1,6 +1,6 @@
 using Holdfast.Api;
 
-namespace Holdfast.Runtime.Data.Groups;
+namespace Holdfast.Runtime.Data.LongWork;
 
 /// <summary>The part of a read that takes too long for one turn of the engine.</summary>
 internal interface ISlicedRead : IDisposable

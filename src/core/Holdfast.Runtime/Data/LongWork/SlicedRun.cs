@@ -1,8 +1,9 @@
 using Holdfast.Keyspace;
 using Holdfast.Primitives;
+using Holdfast.Runtime.Data.Scripting;
 using Holdfast.Runtime.Data.Scripting.Copies;
 
-namespace Holdfast.Runtime.Data.Scripting;
+namespace Holdfast.Runtime.Data.LongWork;
 
 /// <summary>
 /// One run of a long script, which pauses after each slice of work (docs/adr/0060). The replicas change during the pauses, so the run

@@ -3,10 +3,11 @@ using Holdfast.Api;
 using Holdfast.Consensus;
 using Holdfast.Keyspace;
 using Holdfast.Primitives;
+using Holdfast.Runtime.Data.Groups;
 using Holdfast.Runtime.Data.Requests;
 using Holdfast.Runtime.Data.Transactions;
 
-namespace Holdfast.Runtime.Data.Groups;
+namespace Holdfast.Runtime.Data.LongWork;
 
 /// <summary>
 /// The long writes that a leader runs before it proposes them, so that the partition goes on meanwhile (docs/adr/0052). Their requests

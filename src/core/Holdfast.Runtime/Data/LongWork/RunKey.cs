@@ -2,7 +2,7 @@ using Holdfast.Api;
 using Holdfast.Runtime.Data.Requests;
 using Holdfast.Runtime.Data.Transactions;
 
-namespace Holdfast.Runtime.Data.Groups;
+namespace Holdfast.Runtime.Data.LongWork;
 
 /// <summary>
 /// Identifies a write among the <see cref="EarlyRuns"/>. A slow step of a transaction is sent again under other ids, and those retries

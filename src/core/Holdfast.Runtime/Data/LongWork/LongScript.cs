@@ -1,9 +1,10 @@
 using Holdfast.Api;
 using Holdfast.Keyspace;
+using Holdfast.Runtime.Data.Scripting;
 using Holdfast.Runtime.Data.Scripting.Copies;
 using Holdfast.Runtime.Data.Transactions;
 
-namespace Holdfast.Runtime.Data.Scripting;
+namespace Holdfast.Runtime.Data.LongWork;
 
 /// <summary>
 /// The attempts of a round that consists of one long script. Each conflict makes the next attempt more intrusive, so that the script

@@ -1,4 +1,4 @@
-namespace Holdfast.Runtime.Data.Groups;
+namespace Holdfast.Runtime.Data.LongWork;
 
 /// <summary>
 /// When large work last advanced anywhere in the cluster: a piece or a large entry was applied, a slice ran, a large transfer moved, or an

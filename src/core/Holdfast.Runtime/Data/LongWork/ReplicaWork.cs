@@ -1,14 +1,15 @@
 using Holdfast.Consensus;
 using Holdfast.Keyspace;
 using Holdfast.Primitives;
+using Holdfast.Runtime.Data.Groups;
 
-namespace Holdfast.Runtime.Data.Groups;
+namespace Holdfast.Runtime.Data.LongWork;
 
 /// <summary>
 /// The commands of one replica that take too long for a turn of the engine (docs/adr/0052). The leader runs a long write before it proposes
 /// it. Otherwise it runs ahead of its entry, and later entries wait for it. Long reads run beside each other, and beside writes.
 /// </summary>
-internal sealed class LongWork(PartitionReplica replica)
+internal sealed class ReplicaWork(PartitionReplica replica)
 {
     // Each has a thread and a growing result. Further reads wait, and still show the state as it was when they came.
     private const int MaxRunningReads = 4;

@@ -1,8 +1,9 @@
 using Holdfast.Api;
 using Holdfast.Buffers;
 using Holdfast.Keyspace;
+using Holdfast.Runtime.Data.Groups;
 
-namespace Holdfast.Runtime.Data.Groups;
+namespace Holdfast.Runtime.Data.LongWork;
 
 /// <summary>A single long query.</summary>
 internal sealed class SlicedQuery(LongCall call) : ISlicedRead

@@ -3,8 +3,9 @@ using Holdfast.Api;
 using Holdfast.Buffers;
 using Holdfast.Keyspace;
 using Holdfast.Primitives;
+using Holdfast.Runtime.Data.Groups;
 
-namespace Holdfast.Runtime.Data.Groups;
+namespace Holdfast.Runtime.Data.LongWork;
 
 /// <summary>
 /// The long queries of a read-only batch. They run in slices, on their keys as they were when the rest of the batch was read.

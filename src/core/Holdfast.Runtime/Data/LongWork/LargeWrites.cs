@@ -2,9 +2,10 @@ using Holdfast.Buffers;
 using Holdfast.Consensus;
 using Holdfast.Keyspace;
 using Holdfast.Primitives;
+using Holdfast.Runtime.Data.Groups;
 using Holdfast.Runtime.Data.Requests;
 
-namespace Holdfast.Runtime.Data.Groups;
+namespace Holdfast.Runtime.Data.LongWork;
 
 /// <summary>Identifies a request while it waits. Its deadline tells it from a later one whose client has reused the id.</summary>
 internal readonly record struct WriteKey(EngineSession Session, ulong Id, long DeadlineMicros);

@@ -1,10 +1,11 @@
 using System.Buffers;
 using Holdfast.Api;
 using Holdfast.Buffers;
+using Holdfast.Runtime.Data.Groups;
 using Holdfast.Runtime.Data.PubSub;
 using Holdfast.Runtime.Data.Requests;
 
-namespace Holdfast.Runtime.Data.Groups;
+namespace Holdfast.Runtime.Data.LongWork;
 
 /// <summary>A read that runs in slices, with the rest of its reply as it was when the read began.</summary>
 internal sealed class LongRead

@@ -1,8 +1,8 @@
 using System.Diagnostics.CodeAnalysis;
 using Holdfast.Primitives;
-using Holdfast.Runtime.Data.Scripting;
+using Holdfast.Runtime.Data.Groups;
 
-namespace Holdfast.Runtime.Data.Groups;
+namespace Holdfast.Runtime.Data.LongWork;
 
 /// <summary>
 /// Divides an engine's long work among its turns, so that heartbeats flow and no election starts (docs/adr/0052).
@@ -12,7 +12,7 @@ namespace Holdfast.Runtime.Data.Groups;
 /// <list type="number">
 /// <item>It turns out to be long. A read or a script is tried, and is given up after a few slices' worth of work. A write can't be given
 /// up, so it is estimated: by the leader before it is proposed (<see cref="EarlyRuns"/>), and by each replica before it is applied.</item>
-/// <item>It joins. A replica's <see cref="LongWork"/> keeps its reads, writes, pieces and index builds, and calls <see cref="Add"/>. A
+/// <item>It joins. A replica's <see cref="ReplicaWork"/> keeps its reads, writes, pieces and index builds, and calls <see cref="Add"/>. A
 /// script calls <see cref="TryAdmit"/>, and waits while another one is admitted.</item>
 /// <item>It runs. Each turn has one slice for the replica that has waited longest, and one for the script. A slice changes no key.</item>
 /// <item>It ends. A read replies, a write's entry stores the result, and a script commits. If its keys have changed meanwhile, a write or
@@ -30,7 +30,7 @@ internal sealed class LongWorkScheduler
     /// <summary>What the scripts without slices may cost in one turn, in estimated nanoseconds.</summary>
     private const long MaxScriptCost = 40_000_000;
 
-    private readonly List<LongWork> _busy = [];
+    private readonly List<ReplicaWork> _busy = [];
     private readonly Queue<PartitionReplica> _deferred = new();
     private long _steps;
     private long _scriptCost;
@@ -103,7 +103,7 @@ internal sealed class LongWorkScheduler
             finished = (next.OnlyBuilds && next.Indexes.YieldsTurn() ? FirstBuild() : next).RunSlice(groups, nowMicros);
         }
 
-        foreach (LongWork work in _busy)
+        foreach (ReplicaWork work in _busy)
         {
             work.ResumeIfReady(groups);
         }
@@ -113,7 +113,7 @@ internal sealed class LongWorkScheduler
     }
 
     /// <summary>A replica has work for later turns.</summary>
-    public void Add(LongWork work)
+    public void Add(ReplicaWork work)
     {
         Invariant.Require(work.Scheduler == this, "a replica's work runs on its own engine");
         if (!_busy.Contains(work))
@@ -197,5 +197,5 @@ internal sealed class LongWorkScheduler
     }
 
     // One partition's index may fit the processor's cache, but those of all partitions don't.
-    private LongWork FirstBuild() => _busy.Where(static work => work.OnlyBuilds).MinBy(static work => work.Indexes.BuildOrder)!;
+    private ReplicaWork FirstBuild() => _busy.Where(static work => work.OnlyBuilds).MinBy(static work => work.Indexes.BuildOrder)!;
 }

@@ -1,9 +1,10 @@
 using Holdfast.Api;
 using Holdfast.Consensus;
 using Holdfast.Primitives;
+using Holdfast.Runtime.Data.Groups;
 using Holdfast.Runtime.Peers;
 
-namespace Holdfast.Runtime.Data.Groups;
+namespace Holdfast.Runtime.Data.LongWork;
 
 /// <summary>
 /// A replica's searches that need further slices, and the builds and updates of its indexes. A search can wait long for a build, so it
