@@ -64,7 +64,7 @@ public interface IKeyCopies
     ulong ScheduledMicros => 0;
 
     /// <summary>
-    /// A long program calls this often, between requests. It may pause while the engine and other programs run (docs/adr/0060).
+    /// A long program calls this often, between requests. It may pause while the engine and other programs run (docs/adr/0052).
     /// </summary>
     /// <param name="cost">The estimated nanoseconds of the program's run so far.</param>
     /// <returns>False if the run is interrupted and must end.</returns>

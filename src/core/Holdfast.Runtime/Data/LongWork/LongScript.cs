@@ -8,7 +8,7 @@ namespace Holdfast.Runtime.Data.LongWork;
 
 /// <summary>
 /// The attempts of a round that consists of one long script. Each conflict makes the next attempt more intrusive, so that the script
-/// can't starve: first it holds back the writes to its keys, and then it runs without pauses (docs/adr/0060). A job has no limit
+/// can't starve: first it holds back the writes to its keys, and then it runs without pauses (docs/adr/0052). A job has no limit
 /// on its time, so it always pauses.
 /// </summary>
 internal sealed class LongScript(ScriptServices services, TransactionAge age, ScriptCall call) : IDisposable

@@ -6,7 +6,7 @@ using Holdfast.Runtime.Data.Scripting.Copies;
 namespace Holdfast.Runtime.Data.LongWork;
 
 /// <summary>
-/// One run of a long script, which pauses after each slice of work (docs/adr/0060). The replicas change during the pauses, so the run
+/// One run of a long script, which pauses after each slice of work (docs/adr/0052). The replicas change during the pauses, so the run
 /// counts only if its keys are still what they were when it started.
 /// </summary>
 internal sealed class SlicedRun : IDisposable

@@ -44,7 +44,7 @@ internal sealed class ScriptRound(
     /// <summary>A run that stalls is repeated without that call, so that the later calls share its commit. This limits the cost.</summary>
     private const int MaxRepeatedScripts = 256;
 
-    /// <summary>In estimated nanoseconds. A script that costs more starts again in slices (docs/adr/0060).</summary>
+    /// <summary>In estimated nanoseconds. A script that costs more starts again in slices (docs/adr/0052).</summary>
     private const long MaxShortScriptCost = 20_000_000;
 
     private readonly RoundMemory _memory = new(services);
