@@ -1,6 +1,7 @@
 using System.Buffers;
 using Holdfast.Api;
 using Holdfast.Primitives;
+using Holdfast.Runtime.Data.Backpressure;
 using Holdfast.Runtime.Data.Requests;
 using Holdfast.Runtime.Peers.InterEngine;
 

@@ -6,6 +6,7 @@ using Holdfast.Placement;
 using Holdfast.Primitives;
 using Holdfast.Redis;
 using Holdfast.Runtime.Control.Time;
+using Holdfast.Runtime.Data.Backpressure;
 using Holdfast.Runtime.Data.LongWork;
 using Holdfast.Runtime.Data.PubSub;
 using Holdfast.Runtime.Data.Requests;

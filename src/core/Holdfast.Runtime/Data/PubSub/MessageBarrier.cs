@@ -2,6 +2,7 @@ using Holdfast.Api;
 using Holdfast.Buffers;
 using Holdfast.Consensus;
 using Holdfast.Primitives;
+using Holdfast.Runtime.Data.Backpressure;
 using Holdfast.Runtime.Data.Groups;
 using Holdfast.Runtime.Data.Requests;
 

@@ -3,6 +3,7 @@ using Holdfast.Buffers;
 using Holdfast.Consensus;
 using Holdfast.Keyspace;
 using Holdfast.Primitives;
+using Holdfast.Runtime.Data.Backpressure;
 using Holdfast.Runtime.Data.Routing;
 using Holdfast.Runtime.Peers.InterEngine;
 

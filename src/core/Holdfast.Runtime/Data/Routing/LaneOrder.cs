@@ -1,3 +1,4 @@
+using Holdfast.Runtime.Data.Backpressure;
 using Holdfast.Runtime.Data.Requests;
 using Holdfast.Runtime.Peers;
 

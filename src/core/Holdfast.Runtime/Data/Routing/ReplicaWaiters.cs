@@ -1,5 +1,6 @@
 using Holdfast.Api;
 using Holdfast.Primitives;
+using Holdfast.Runtime.Data.Backpressure;
 using Holdfast.Runtime.Data.Groups;
 using Holdfast.Runtime.Data.Requests;
 using Holdfast.Runtime.Data.Routing.Leader;

@@ -1,6 +1,7 @@
 using Holdfast.Api;
 using Holdfast.Keyspace;
 using Holdfast.Primitives;
+using Holdfast.Runtime.Data.Backpressure;
 using Holdfast.Runtime.Data.Groups;
 using Holdfast.Runtime.Data.Requests;
 

@@ -4,6 +4,7 @@ using Holdfast.Api;
 using Holdfast.Placement;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Control.SystemGroup;
+using Holdfast.Runtime.Data.Backpressure;
 using Holdfast.Runtime.Data.Groups;
 using Holdfast.Runtime.Data.Ordering;
 using Holdfast.Runtime.Data.PubSub;

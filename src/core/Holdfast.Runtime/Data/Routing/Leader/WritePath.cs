@@ -2,12 +2,12 @@ using System.Runtime.CompilerServices;
 using Holdfast.Api;
 using Holdfast.Consensus;
 using Holdfast.Primitives;
+using Holdfast.Runtime.Data.Backpressure;
 using Holdfast.Runtime.Data.Groups;
 using Holdfast.Runtime.Data.LongWork;
 using Holdfast.Runtime.Data.Requests;
 using Holdfast.Runtime.Data.Scripting;
 using Holdfast.Runtime.Data.Transactions;
-using Holdfast.Runtime.Durability.Space;
 
 namespace Holdfast.Runtime.Data.Routing.Leader;
 

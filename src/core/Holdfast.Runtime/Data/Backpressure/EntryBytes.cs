@@ -1,6 +1,6 @@
 using Holdfast.Primitives;
 
-namespace Holdfast.Runtime.Data.Groups;
+namespace Holdfast.Runtime.Data.Backpressure;
 
 /// <summary>Sums a number of bytes for each proposed entry, until the log has reached that entry.</summary>
 /// <param name="minBytes">Smaller amounts are ignored.</param>

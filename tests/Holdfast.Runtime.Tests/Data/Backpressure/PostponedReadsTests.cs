@@ -1,8 +1,9 @@
 using Holdfast.Api;
+using Holdfast.Runtime.Data.Backpressure;
 using Holdfast.Runtime.Data.Requests;
 using Holdfast.Runtime.Tests.Fakes;
 
-namespace Holdfast.Runtime.Tests.Data.Requests;
+namespace Holdfast.Runtime.Tests.Data.Backpressure;
 
 public sealed class PostponedReadsTests
 {

@@ -1,7 +1,8 @@
 using Holdfast.Api;
 using Holdfast.Primitives;
+using Holdfast.Runtime.Data.Requests;
 
-namespace Holdfast.Runtime.Data.Requests;
+namespace Holdfast.Runtime.Data.Backpressure;
 
 /// <summary>
 /// Reads that wait for nothing but room for what they show: in a session whose other side takes replies more slowly than it asks for them, or in a

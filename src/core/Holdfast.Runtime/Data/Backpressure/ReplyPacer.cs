@@ -2,8 +2,9 @@ using System.Buffers;
 using System.Text;
 using Holdfast.Api;
 using Holdfast.Buffers;
+using Holdfast.Runtime.Data.Requests;
 
-namespace Holdfast.Runtime.Data.Requests;
+namespace Holdfast.Runtime.Data.Backpressure;
 
 /// <summary>
 /// Keeps a client's replies within the node's budget (docs/adr/0072). The size of a reply is known only once it exists, so a large one

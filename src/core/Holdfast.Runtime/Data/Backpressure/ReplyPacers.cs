@@ -2,9 +2,10 @@ using Holdfast.Api;
 using Holdfast.Buffers;
 using Holdfast.Placement;
 using Holdfast.Primitives;
+using Holdfast.Runtime.Data.Requests;
 using Holdfast.Runtime.Data.Routing;
 
-namespace Holdfast.Runtime.Data.Requests;
+namespace Holdfast.Runtime.Data.Backpressure;
 
 /// <summary>The sessions of an engine whose reads wait for the node's budget.</summary>
 internal sealed class ReplyPacers

@@ -1,11 +1,12 @@
 using Holdfast.Api;
 using Holdfast.Primitives;
-using Holdfast.Runtime.Data.Groups;
 using Holdfast.Runtime.Data.Requests;
+using Holdfast.Runtime.Data.Routing;
+using Holdfast.Runtime.Data.Routing.Leader;
 using Holdfast.Runtime.Data.Scripting;
 using Holdfast.Runtime.Data.Transactions;
 
-namespace Holdfast.Runtime.Data.Routing.Leader;
+namespace Holdfast.Runtime.Data.Backpressure;
 
 /// <summary>
 /// Bounds the memory that a leader spends on the large writes of other nodes, because their own budgets don't bound the sum. A write that

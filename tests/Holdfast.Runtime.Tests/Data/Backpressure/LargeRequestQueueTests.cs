@@ -4,7 +4,7 @@ using Holdfast.Runtime.Data.Groups;
 using Holdfast.Runtime.Tests.Fakes;
 using static Holdfast.Runtime.Tests.Fakes.Requests;
 
-namespace Holdfast.Runtime.Tests.Data.Routing;
+namespace Holdfast.Runtime.Tests.Data.Backpressure;
 
 /// <summary>Large writes that wait for room delay only other large requests, and their own clients (docs/adr/0016).</summary>
 public sealed class LargeRequestQueueTests : IDisposable

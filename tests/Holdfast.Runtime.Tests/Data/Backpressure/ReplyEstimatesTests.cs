@@ -4,7 +4,7 @@ using Holdfast.Buffers;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Tests.Fakes;
 
-namespace Holdfast.Runtime.Tests.Data.Routing;
+namespace Holdfast.Runtime.Tests.Data.Backpressure;
 
 /// <summary>Small writes with large replies, on nodes that have 256 KiB for replies.</summary>
 public sealed class ReplyEstimatesTests : IDisposable

@@ -5,9 +5,10 @@ using Holdfast.Consensus;
 using Holdfast.Keyspace;
 using Holdfast.Placement;
 using Holdfast.Primitives;
+using Holdfast.Runtime.Data.Groups;
 using Holdfast.Runtime.Data.Transactions;
 
-namespace Holdfast.Runtime.Data.Groups;
+namespace Holdfast.Runtime.Data.Backpressure;
 
 /// <summary>The expected size of a reply.</summary>
 /// <param name="KnownBytes">The strings that it returns.</param>
@@ -58,7 +59,7 @@ internal sealed class ReplyEstimates(PartitionMachine machine)
             : estimate;
     }
 
-    /// <summary>As <see cref="Requests.IReadSource.KindOfShortRead"/>: the read must name a few keys with small elements.</summary>
+    /// <summary>As <see cref="IReadSource.KindOfShortRead"/>: the read must name a few keys with small elements.</summary>
     public int? KindOfShortRead(in Request read)
     {
         if (!IsSimpleRead(read))

@@ -1,8 +1,9 @@
 using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Requests;
+using Holdfast.Runtime.Data.Routing;
 
-namespace Holdfast.Runtime.Data.Routing;
+namespace Holdfast.Runtime.Data.Backpressure;
 
 /// <summary>
 /// The requests that wait at this node until they can be executed or forwarded (docs/adr/0016). Each partition has a main queue. A large

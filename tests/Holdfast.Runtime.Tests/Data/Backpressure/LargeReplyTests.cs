@@ -2,7 +2,7 @@ using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Tests.Fakes;
 
-namespace Holdfast.Runtime.Tests.Data.Routing;
+namespace Holdfast.Runtime.Tests.Data.Backpressure;
 
 /// <summary>
 /// Large values asked for through a node that does not lead their partition. The network of the tests refuses a frame that the real one would not take,

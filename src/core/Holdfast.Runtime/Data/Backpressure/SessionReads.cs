@@ -1,7 +1,7 @@
 using System.Runtime.InteropServices;
 using Holdfast.Api;
 
-namespace Holdfast.Runtime.Data.Requests;
+namespace Holdfast.Runtime.Data.Backpressure;
 
 /// <summary>The <see cref="PostponedReads"/> of one session, in order. A forwarding node's session has those of many clients.</summary>
 internal sealed class SessionReads

@@ -1,6 +1,6 @@
 using Holdfast.Runtime.Data.Groups;
 
-namespace Holdfast.Runtime.Data.Routing.Leader;
+namespace Holdfast.Runtime.Data.Backpressure;
 
 /// <summary>
 /// Divides the room for uncommitted entries among three kinds of writes: those of this node's clients, small forwarded ones and large

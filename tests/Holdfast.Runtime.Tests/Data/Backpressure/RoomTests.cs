@@ -2,7 +2,7 @@ using System.Text;
 using Holdfast.Api;
 using Holdfast.Runtime.Tests.Fakes;
 
-namespace Holdfast.Runtime.Tests.Data.Routing;
+namespace Holdfast.Runtime.Tests.Data.Backpressure;
 
 /// <summary>A partition takes so many bytes of writes that wait for their commit; what comes beyond waits, and is not refused.</summary>
 public sealed class RoomTests : IDisposable

@@ -3,7 +3,7 @@ using Holdfast.Api;
 using Holdfast.Buffers;
 using Holdfast.Runtime.Tests.Fakes;
 
-namespace Holdfast.Runtime.Tests.Data.Routing;
+namespace Holdfast.Runtime.Tests.Data.Backpressure;
 
 /// <summary>Nodes with a budget of 4 MiB each: 1 MiB for replies and 1.5 MiB for the log.</summary>
 public sealed class BudgetTests : IDisposable

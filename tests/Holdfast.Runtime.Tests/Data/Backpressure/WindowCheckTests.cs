@@ -1,7 +1,7 @@
 using Holdfast.Runtime.Tests.Fakes;
 using static Holdfast.Runtime.Tests.Fakes.Requests;
 
-namespace Holdfast.Runtime.Tests.Data.Routing;
+namespace Holdfast.Runtime.Tests.Data.Backpressure;
 
 public sealed class WindowCheckTests : IDisposable
 {

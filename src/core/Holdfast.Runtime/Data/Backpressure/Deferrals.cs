@@ -2,8 +2,9 @@ using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Groups;
 using Holdfast.Runtime.Data.Requests;
+using Holdfast.Runtime.Data.Routing;
 
-namespace Holdfast.Runtime.Data.Routing;
+namespace Holdfast.Runtime.Data.Backpressure;
 
 /// <summary>
 /// Handles the requests that can't run now. A request waits on the node that received it from its client, so a forwarded one goes back.

@@ -1,7 +1,7 @@
 using Holdfast.Api;
 using Holdfast.Primitives;
 
-namespace Holdfast.Runtime.Data.Requests;
+namespace Holdfast.Runtime.Data.Backpressure;
 
 /// <summary>
 /// Decides which replies of one delivery may be dropped. A client's reads of a partition must not go back in time, so a read can't run

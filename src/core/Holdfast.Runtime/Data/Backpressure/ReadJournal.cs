@@ -5,7 +5,7 @@ using Holdfast.Api;
 using Holdfast.Buffers;
 using Holdfast.Runtime.Data.Routing;
 
-namespace Holdfast.Runtime.Data.Requests;
+namespace Holdfast.Runtime.Data.Backpressure;
 
 /// <summary>
 /// The reads that a session has submitted since its last write. Only those can run again without a change of order. Nearly all reads are

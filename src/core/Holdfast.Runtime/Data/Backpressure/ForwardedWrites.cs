@@ -1,6 +1,6 @@
 using Holdfast.Primitives;
 
-namespace Holdfast.Runtime.Data.Groups;
+namespace Holdfast.Runtime.Data.Backpressure;
 
 /// <summary>The bytes that the writes of other nodes take in a leader's log until they are applied (docs/adr/0016).</summary>
 internal sealed class ForwardedWrites

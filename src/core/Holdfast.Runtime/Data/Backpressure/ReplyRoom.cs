@@ -2,8 +2,9 @@ using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Groups;
 using Holdfast.Runtime.Data.Requests;
+using Holdfast.Runtime.Data.Routing;
 
-namespace Holdfast.Runtime.Data.Routing;
+namespace Holdfast.Runtime.Data.Backpressure;
 
 /// <summary>Keeps the expected replies of an engine's writes in flight within its share of the node's budget (docs/adr/0072).</summary>
 internal sealed class ReplyRoom(EngineOptions options, RoutingTable table)
