@@ -1,5 +1,6 @@
 using System.Buffers;
 using Holdfast.Api;
+using Holdfast.Buffers;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Backpressure;
 using Holdfast.Runtime.Data.Requests;
@@ -11,9 +12,7 @@ internal sealed class RecordingRouter : IRequestRouter
 {
     public Queue<EngineSession> WithReplies { get; } = new();
 
-    public PostponedReads Postponed { get; } = new(long.MaxValue);
-
-    public ReplyPacers Pacers => throw new NotSupportedException("no sink here has a budget");
+    public ConnectionQueues Replies { get; } = new(new BudgetShare("replies", BufferBudget.AmpleBytes), engines: 1);
 
     public RequestBuffers Buffers { get; } = new();
 
@@ -27,6 +26,8 @@ internal sealed class RecordingRouter : IRequestRouter
             requests = requests[consumed..];
         }
     }
+
+    public PartitionId? PartitionOfRead(in Request read) => null;
 
     public void HasReplies(EngineSession session) => WithReplies.Enqueue(session);
 

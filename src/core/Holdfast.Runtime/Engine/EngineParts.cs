@@ -90,7 +90,7 @@ internal sealed class EngineParts : IDisposable
             Outbox = outbox,
         });
 
-        Groups.LongWork.HasReplyBacklog = () => Requests.Router.Postponed.HasBacklog;
+        Groups.LongWork.HasReplyBacklog = () => Requests.Router.Replies.HasBacklog;
         RoutingTable table = Requests.Table;
         var quarantined = new QuarantineMarks([.. recovered.Manifest.SpoiledStates], Manifest.TrySave);
         Guard = new StateGuard(table, Requests.Router, Storage.Snapshots, Storage.Sender, quarantined, options.CompareMicros);

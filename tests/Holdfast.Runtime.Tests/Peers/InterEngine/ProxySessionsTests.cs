@@ -1,5 +1,6 @@
 using System.Buffers;
 using Holdfast.Api;
+using Holdfast.Buffers;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Backpressure;
 using Holdfast.Runtime.Data.Requests;
@@ -149,9 +150,7 @@ public sealed class ProxySessionsTests : IEngineChannel, IReplySink, IDisposable
 
         public List<(EngineSession Session, ulong Id)> Asked { get; } = [];
 
-        public PostponedReads Postponed { get; } = new(long.MaxValue);
-
-        public ReplyPacers Pacers => throw new NotSupportedException("no sink here has a budget");
+        public ConnectionQueues Replies { get; } = new(new BudgetShare("replies", BufferBudget.AmpleBytes), engines: 1);
 
         public RequestBuffers Buffers { get; } = new();
 
@@ -174,6 +173,8 @@ public sealed class ProxySessionsTests : IEngineChannel, IReplySink, IDisposable
             Assert.Equal(OperationStatus.Done, Request.TryRead(requests, out Request request, out _));
             Asked.Add((session, request.Id));
         }
+
+        public PartitionId? PartitionOfRead(in Request read) => null;
 
         public void HasReplies(EngineSession session) => _withReplies.Enqueue(session);
 

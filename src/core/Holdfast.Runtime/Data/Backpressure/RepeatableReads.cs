@@ -1,5 +1,6 @@
 using Holdfast.Api;
 using Holdfast.Primitives;
+using Holdfast.Runtime.Data.Requests;
 
 namespace Holdfast.Runtime.Data.Backpressure;
 
@@ -13,13 +14,13 @@ internal sealed class RepeatableReads
     private readonly List<(int Offset, PartitionId? Partition)> _delivered = [];
     private readonly List<(int Offset, PartitionId? Partition)> _dropped = [];
 
-    public RepeatableReads(ReadJournal journal, IList<int> droppedOffsets, ReplyPacers pacers)
+    public RepeatableReads(ReadJournal journal, IList<int> droppedOffsets, IRequestRouter router)
     {
         HashSet<int> dropped = [.. droppedOffsets];
         foreach (JournaledRead read in journal.Index())
         {
             _ = Request.TryRead(journal.BytesOf(read), out Request request, out _);
-            PartitionId? partition = pacers.PartitionOf(request);
+            PartitionId? partition = router.PartitionOfRead(request);
             if (dropped.Contains(read.Offset))
             {
                 _dropped.Add((read.Offset, partition));

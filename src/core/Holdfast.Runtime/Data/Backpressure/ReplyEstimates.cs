@@ -59,24 +59,6 @@ internal sealed class ReplyEstimates(PartitionMachine machine)
             : estimate;
     }
 
-    /// <summary>As <see cref="IReadSource.KindOfShortRead"/>: the read must name a few keys with small elements.</summary>
-    public int? KindOfShortRead(in Request read)
-    {
-        if (!IsSimpleRead(read))
-        {
-            return null;
-        }
-
-        ReplyEstimate estimate = read.Operation switch
-        {
-            Operation.ReadBatch => MeasureAll(read.Value),
-            Operation.Query when CallBody.TryRead(read.Value, out CallBody call) => MeasureOnKeys(call),
-            _ => Measure(read),
-        };
-        int elementScale = (byte)Math.Abs(estimate.Kind);
-        return estimate.KnownBytes < LargeBytes && elementScale < ScaleOf(LargeBytes) ? estimate.Kind : null;
-    }
-
     /// <summary>Adds a write that was proposed.</summary>
     public void Add(EntryId entry, in ReplyEstimate estimate)
     {
@@ -121,26 +103,6 @@ internal sealed class ReplyEstimates(PartitionMachine machine)
 
     private static ReplyEstimate OfCall(Function function, long dataBytes, int shape) =>
         dataBytes < LargeBytes ? default : new(0, dataBytes, ((int)function << 16) | (ScaleOf(dataBytes) << 8) | shape);
-
-    private bool IsSimpleRead(in Request read) => read.Value.Length <= MaxDecodedBytes && read.Cut.IsNone && read.Operation switch
-    {
-        Operation.Get => true,
-        // Random picks can repeat elements, and SORT reads keys that it doesn't name.
-        Operation.Query => CallBody.TryRead(read.Value, out CallBody call) && !call.Function.IsOnSpace()
-            && !call.Function.Signature().Seeded && !machine.MayTakeLong(read),
-        Operation.ReadBatch => AreSimpleReads(read.Value),
-        _ => false,
-    };
-
-    private bool AreSimpleReads(ReadOnlySpan<byte> reads)
-    {
-        while (Request.TryRead(reads, out Request read, out int consumed) == OperationStatus.Done && IsSimpleRead(read))
-        {
-            reads = reads[consumed..];
-        }
-
-        return reads.IsEmpty;
-    }
 
     private void Learn(int kind, long bytes)
     {

@@ -7,19 +7,20 @@ using Holdfast.Runtime.Data.Requests;
 namespace Holdfast.Runtime.Data.Backpressure;
 
 /// <summary>
-/// Keeps a client's replies within the node's budget (docs/adr/0072). The size of a reply is known only once it exists, so a large one
+/// Keeps a client's replies within the node's budget (docs/adr/0086). The size of a reply is known only once it exists, so a large one
 /// that doesn't fit is dropped, and its read runs again when that much memory is reserved. The client's later requests wait behind it.
 /// </summary>
 /// <param name="session">The client's session.</param>
 /// <param name="sink">Takes the replies.</param>
 /// <param name="budgeted">The same object, which counts the replies that it holds.</param>
-/// <param name="pacers">What the pacers of the engine share.</param>
-internal sealed class ReplyPacer(EngineSession session, IReplySink sink, IBudgetedSink budgeted, ReplyPacers pacers) : IDisposable
+/// <param name="router">Routes the requests that have waited.</param>
+internal sealed class ReplyPacer(EngineSession session, IReplySink sink, IBudgetedSink budgeted, IRequestRouter router) : IDisposable
 {
     /// <summary>A granted claim takes further reads along up to this size, so that small replies don't need a round each.</summary>
     private const long MinRoundBytes = 256 << 10;
 
     private readonly ReadJournal _journal = new();
+    private readonly ConnectionQueues _queues = router.Replies;
     private Delay? _delay;
 
     /// <summary>Takes the session's requests. Returns false if they wait here, and must not be routed now.</summary>
@@ -34,7 +35,7 @@ internal sealed class ReplyPacer(EngineSession session, IReplySink sink, IBudget
         for (int length; !requests.IsEmpty; requests = requests[length..])
         {
             length = ReadJournal.LengthOf(requests);
-            delay.Waiting.AddLast(new DelayedRequest(requests[..length].ToArray(), ReplyBytes: 0, pacers.NowMicros));
+            delay.Waiting.AddLast(new DelayedRequest(requests[..length].ToArray(), ReplyBytes: 0, _queues.NowMicros));
         }
 
         return false;
@@ -58,7 +59,7 @@ internal sealed class ReplyPacer(EngineSession session, IReplySink sink, IBudget
 
         // The sink may submit requests, so it is called only after all replies are sorted.
         PooledBuffer copies = new(leastBytes: 256, keptBytes: 0);
-        Delay delay = _delay ??= pacers.Begin(this);
+        Delay delay = _delay ??= BeginDelay();
         ReadOnlySpan<byte> passed = Sort(replies, copies, delay, out long reserved);
         if (!passed.IsEmpty)
         {
@@ -71,7 +72,7 @@ internal sealed class ReplyPacer(EngineSession session, IReplySink sink, IBudget
         delay.Memory?.Add(-reserved);
 
         // An idle engine would otherwise run the dropped reads, or the next round of them, only at its next tick.
-        pacers.Wake();
+        _queues.Wake();
     }
 
     /// <summary>Routes the waiting requests whose replies have memory now. Returns false once nothing waits or is reserved.</summary>
@@ -117,14 +118,20 @@ internal sealed class ReplyPacer(EngineSession session, IReplySink sink, IBudget
             delay.Memory?.Add(-delay.Reserved.Values.Sum());
             foreach (DelayedRequest request in delay.Waiting.Where(static request => request.ReplyBytes == 0))
             {
-                pacers.Route(session, request.Bytes);
+                router.Route(session, request.Bytes);
             }
         }
 
         _journal.Dispose();
     }
 
-    private bool Fits(int replyBytes) => replyBytes <= pacers.Share.UncountedBytes || pacers.Share.HasRoom(CostOf(replyBytes));
+    private Delay BeginDelay()
+    {
+        _queues.Add(this);
+        return new Delay();
+    }
+
+    private bool Fits(int replyBytes) => replyBytes <= _queues.Share.UncountedBytes || _queues.Share.HasRoom(CostOf(replyBytes));
 
     private long CostOf(int replyBytes) => budgeted.ReplyMemory?.CostOf(replyBytes) ?? replyBytes;
 
@@ -137,7 +144,7 @@ internal sealed class ReplyPacer(EngineSession session, IReplySink sink, IBudget
     /// <summary>Returns the replies that are not dropped. They are copied only if a dropped one leaves a gap before them.</summary>
     private ReadOnlySpan<byte> Sort(ReadOnlySpan<byte> all, PooledBuffer copies, Delay delay, out long reserved)
     {
-        var reads = new RepeatableReads(_journal, delay.Dropped.Keys, pacers);
+        var reads = new RepeatableReads(_journal, delay.Dropped.Keys, router);
         ReadOnlySpan<byte> replies = all;
         ReadOnlySpan<byte> passed = default;
         reserved = 0;
@@ -147,7 +154,7 @@ internal sealed class ReplyPacer(EngineSession session, IReplySink sink, IBudget
             reserved += bytes;
             if (reads.TryDrop(reply.Id, fits: isReserved || Fits(passed.Length + length), out JournaledRead read))
             {
-                delay.Dropped.Add(read.Offset, new DelayedRequest(_journal.BytesOf(read).ToArray(), CostOf(length), pacers.NowMicros));
+                delay.Dropped.Add(read.Offset, new DelayedRequest(_journal.BytesOf(read).ToArray(), CostOf(length), _queues.NowMicros));
                 _journal.Dropped();
             }
             else if (passed.Length + replies.Length == all.Length)
@@ -208,7 +215,7 @@ internal sealed class ReplyPacer(EngineSession session, IReplySink sink, IBudget
 
             delay.Waiting.RemoveFirst();
             _journal.Submitted(next.Bytes);
-            pacers.Route(session, next.Bytes);
+            router.Route(session, next.Bytes);
         }
     }
 
@@ -238,7 +245,7 @@ internal sealed class ReplyPacer(EngineSession session, IReplySink sink, IBudget
                 return !memory.Share.IsContended && memory.TryAdd(bytes);
             }
 
-            delay.Claim = memory.Claim(bytes, pacers.Wake);
+            delay.Claim = memory.Claim(bytes, _queues.Wake);
         }
 
         bool isGranted = delay.Claim.IsGranted;
@@ -248,14 +255,14 @@ internal sealed class ReplyPacer(EngineSession session, IReplySink sink, IBudget
 
     private Fault? FaultOf(Delay delay, DelayedRequest read, in Request request)
     {
-        long maxBytes = pacers.Share.MaxClientBytes;
+        long maxBytes = _queues.Share.MaxClientBytes;
         if (delay.Claim is null && sink.HasRoom && delay.Memory!.Bytes + read.ReplyBytes > maxBytes)
         {
             return new Fault(FaultCode.ValueTooLarge, Outcome.NotApplied, BufferBudget.DescribeTooLarge("the reply", maxBytes));
         }
 
         // Without a timeout of its own, a client is slowed down for as long as it takes.
-        return request.TimeoutMs > 0 && pacers.NowMicros - read.SinceMicros >= request.TimeoutMs * 1000L
+        return request.TimeoutMs > 0 && _queues.NowMicros - read.SinceMicros >= request.TimeoutMs * 1000L
             ? new Fault(FaultCode.Overloaded, Outcome.NotApplied, "the node's memory for replies is used up; retry later", default, 100)
             : null;
     }
@@ -275,10 +282,10 @@ internal sealed class ReplyPacer(EngineSession session, IReplySink sink, IBudget
     }
 
     /// <summary>A request that waits. <paramref name="ReplyBytes"/> is the cost of its dropped reply; zero if it has not run yet.</summary>
-    internal sealed record DelayedRequest(byte[] Bytes, long ReplyBytes, long SinceMicros);
+    private sealed record DelayedRequest(byte[] Bytes, long ReplyBytes, long SinceMicros);
 
     /// <summary>The state of a pacer from its first reply that didn't fit until all delayed reads have their replies.</summary>
-    internal sealed class Delay
+    private sealed class Delay
     {
         /// <summary>The reads whose replies were dropped while others are still in flight, by their place in the journal.</summary>
         public SortedList<int, DelayedRequest> Dropped { get; } = [];

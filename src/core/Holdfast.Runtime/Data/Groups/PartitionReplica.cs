@@ -414,9 +414,6 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
     /// <inheritdoc/>
     public bool IsBlocked(in PendingRequest read) => !Machine.State.Locks.IsEmpty && read.Session.IsOrdered && WaitsForLock(read);
 
-    /// <inheritdoc/>
-    public int? KindOfShortRead(in PendingRequest read) => ReplyEstimates.KindOfShortRead(read.Decode());
-
     private bool WaitsForLock(in PendingRequest read) =>
         read.Decode() is var request && ClientKey.IsOrdered(request) && !Machine.IsReadable(request);
 
@@ -470,16 +467,11 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
         }
 
         reply.StalenessMs = request.MaxStalenessMs is null ? null : ReplicaReads.StalenessOf(request);
-        if (reply.Payload.Length > LargeReplyBytes)
+        if (reply.Payload.Length > LargeReplyBytes && request.Cut.IsNone && session.IsSaturated)
         {
-            if (request.Cut.IsNone && session.IsSaturated)
-            {
-                rest?.Dispose();
-                session.RefuseLargeRead(_self, request.Id);
-                return;
-            }
-
-            PostponedReads.NoteReply(session, request, reply.Payload.Length);
+            rest?.Dispose();
+            session.RefuseLargeRead(_self, request.Id);
+            return;
         }
 
         if (rest is not null)

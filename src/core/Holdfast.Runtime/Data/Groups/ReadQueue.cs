@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using Holdfast.Consensus;
 using Holdfast.Primitives;
+using Holdfast.Runtime.Data.Backpressure;
 using Holdfast.Runtime.Data.Requests;
 
 namespace Holdfast.Runtime.Data.Groups;

@@ -15,9 +15,9 @@ namespace Holdfast.Runtime.Data.PubSub;
 /// </summary>
 /// <param name="raft">The partition's replica.</param>
 /// <param name="publisher">The engine's publisher.</param>
-/// <param name="reads">Counts the memory of the replies that wait.</param>
+/// <param name="queues">Counts the memory of the replies that wait.</param>
 /// <param name="markDirty">Makes the engine send what <paramref name="raft"/> has to send.</param>
-internal sealed class MessageBarrier(RaftNode raft, CommitPublisher publisher, PostponedReads reads, Action markDirty)
+internal sealed class MessageBarrier(RaftNode raft, CommitPublisher publisher, ConnectionQueues queues, Action markDirty)
 {
     private readonly Queue<DelayedReply> _delayed = new();
 
@@ -115,8 +115,8 @@ internal sealed class MessageBarrier(RaftNode raft, CommitPublisher publisher, P
     {
         var delayed = new DelayedReply(session, session.Handover, Replies.Encode(reply));
         session.Handover = default;
-        reads.UndeliveredBytes += delayed.Encoded.Length;
-        reads.CountWork(delayed.Encoded.Length);
+        queues.UndeliveredBytes += delayed.Encoded.Length;
+        queues.CountWork(delayed.Encoded.Length);
         _delayed.Enqueue(delayed);
         return delayed;
     }
@@ -126,7 +126,7 @@ internal sealed class MessageBarrier(RaftNode raft, CommitPublisher publisher, P
         while (_delayed.TryPeek(out DelayedReply? next) && !next.IsPublishing)
         {
             _delayed.Dequeue();
-            reads.UndeliveredBytes -= next.Encoded.Length;
+            queues.UndeliveredBytes -= next.Encoded.Length;
             _ = Reply.TryRead(next.Encoded.Span, out Reply reply, out _);
             if (next.Encoded.Length >= SharedArrays.MinBytes)
             {

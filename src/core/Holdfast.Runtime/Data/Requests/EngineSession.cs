@@ -17,12 +17,10 @@ internal sealed class EngineSession(IRequestRouter router, IReplySink sink, bool
 {
     private const int PieceBytes = 1 << 20;
 
-    private const int MaxShortReplyBytes = 16 << 10;
-
     // Each may end in the longest reply, whether or not the caller takes it.
     private const int MaxLongReads = 2;
 
-    private readonly PostponedReads _postponedReads = router.Postponed;
+    private readonly ConnectionQueues _queues = router.Replies;
     private Queue<(PooledBuffer? Buffer, ReadOnlyMemory<byte> Shared)>? _whole;
     private PooledBuffer _replies = NewPiece();
     private PooledBuffer? _spare;
@@ -69,23 +67,17 @@ internal sealed class EngineSession(IRequestRouter router, IReplySink sink, bool
     /// <summary>Whether it has replies that its caller was not given yet.</summary>
     public bool HasUndelivered => _hasReplies;
 
-    /// <summary>Whether those replies are so short that they may pass the long ones of other sessions.</summary>
-    public bool HasOnlyShortReplies => _whole is null or { Count: 0 } && _replies.Written.Length <= MaxShortReplyBytes;
-
     /// <summary>When the request that is answered next left this node's queues, as far as that is known.</summary>
     public Handover Handover { get; set; }
 
     /// <summary>How many reads of this session wait for a proposal of it: a later read must not be answered before them.</summary>
     public int OrderedReads { get; set; }
 
-    /// <summary>The reads that wait for room, in order: <see cref="PostponedReads"/> keeps them. Null as long as none ever did.</summary>
-    public SessionReads? Postponed { get; set; }
+    /// <summary>The reads that wait for room for their replies; null as long as none ever did.</summary>
+    public ConnectionQueue? WaitingReads { get; set; }
 
     /// <summary>How many of its reads are running in slices.</summary>
     public int LongReads { get; set; }
-
-    /// <summary>How many more times its postponed parts of reads across partitions yield to other reads, after a long one.</summary>
-    public int PartYields { get; set; }
 
     /// <summary>Whether its caller takes back the requests that wait for room, because slots are about to move.</summary>
     public bool IsWithdrawing
@@ -98,23 +90,17 @@ internal sealed class EngineSession(IRequestRouter router, IReplySink sink, bool
         }
     }
 
-    /// <summary>Whether all its requests are postponed reads, apart from long polls. No later request can then overtake those.</summary>
-    public bool HasOnlyPostponed => _open?.Count(IsNoPoll) == Postponed?.CountOf(IsNoPoll);
-
-    /// <summary>Whether it is on the list of sessions that have postponed reads.</summary>
-    public bool IsInLine { get; set; }
+    /// <summary>Whether all its requests are waiting reads, apart from long polls. No later request can then overtake those.</summary>
+    public bool HasOnlyWaitingReads => _open?.Count(IsNoPoll) == WaitingReads?.CountOf(IsNoPoll);
 
     /// <summary>Whether there is room for what another read shows. A caller that is gone takes none, and must not be asked.</summary>
-    public bool HasRoom => IsClosed || (_whole is null or { Count: 0 } && HasRoomForLongRead && _postponedReads.HasRoom(sink));
-
-    /// <summary>Whether another of its reads may run in slices.</summary>
-    public bool HasRoomForLongRead => LongReads < (isForwarder ? _postponedReads.MaxForwardedLongReads : MaxLongReads);
+    public bool HasRoom => IsClosed || (_whole is null or { Count: 0 } && HasRoomForLongRead && _queues.HasRoom(sink));
 
     /// <summary>Whether the caller has taken enough of the replies before.</summary>
     public bool TakesReplies => IsClosed || sink.HasRoom;
 
     /// <summary>Whether a read may be answered now: none waits before it, and there is room.</summary>
-    public bool MayAnswer => Postponed is null or { Count: 0 } && HasRoom;
+    public bool MayAnswer => WaitingReads is null or { Count: 0 } && HasRoom;
 
     /// <summary>Takes the messages of the caller's channels; null if it can't listen to any.</summary>
     public IMessageSink? Subscriber { get; init; } = sink as IMessageSink;
@@ -132,12 +118,14 @@ internal sealed class EngineSession(IRequestRouter router, IReplySink sink, bool
     public Func<long>? QueuedBytes { get; init; }
 
     /// <summary>Whether a large read must fail if it can't wait, because a later write forces it to run now.</summary>
-    public bool IsSaturated => !IsClosed && _postponedReads.IsSaturated(QueuedBytes?.Invoke() ?? 0);
+    public bool IsSaturated => !IsClosed && _queues.IsSaturated(QueuedBytes?.Invoke() ?? 0);
 
     /// <summary>When the forwarding node or proxy was last found to be silent; negative if never. Its earlier waits are dropped.</summary>
     public long SilentAtMicros { get; private set; } = -1;
 
-    private ReplyPacer? Pacer => _pacer ??= sink is IBudgetedSink budgeted ? new ReplyPacer(this, sink, budgeted, router.Pacers) : null;
+    private bool HasRoomForLongRead => LongReads < (isForwarder ? _queues.MaxForwardedLongReads : MaxLongReads);
+
+    private ReplyPacer? Pacer => _pacer ??= sink is IBudgetedSink budgeted ? new ReplyPacer(this, sink, budgeted, router) : null;
 
     /// <summary>Records that the forwarding node or proxy is silent, here and at the other engines that have its requests.</summary>
     public void NoteSilent(long nowMicros)
@@ -325,7 +313,7 @@ internal sealed class EngineSession(IRequestRouter router, IReplySink sink, bool
         }
     }
 
-    /// <summary>Hands a postponed read back. It is counted when it is sent again.</summary>
+    /// <summary>Hands a waiting read back. It is counted when it is sent again.</summary>
     public void Return(NodeId self, in PendingRequest read)
     {
         _ = _open!.TryTake(read.Id, out _);
@@ -369,30 +357,33 @@ internal sealed class EngineSession(IRequestRouter router, IReplySink sink, bool
     }
 
     /// <summary>A read took work besides copying its reply, in bytes that it went through.</summary>
-    public void CountWork(long bytes) => _postponedReads.CountWork(bytes);
+    public void CountWork(long bytes) => _queues.CountWork(bytes);
 
     /// <summary>Answers a read that may be answered, or lets it wait until there is room: then it is answered by <paramref name="source"/> too.</summary>
     public void Answer(IReadSource source, in PendingRequest read)
     {
-        bool isBlocked = source.IsBlocked(read);
-        if (!isBlocked && MayAnswer)
+        if (!source.IsBlocked(read) && MayAnswer)
         {
             source.Answer(read);
         }
-        else if (isBlocked || !_postponedReads.TryPass(this, source, read))
+        else
         {
-            _postponedReads.Add(this, source, read);
+            _queues.Add(source, read);
         }
     }
+
+    /// <summary>Whether the client of a write has a read that waits to be answered from a source.</summary>
+    public bool HasReadsBefore(ulong writeId, IReadSource source) =>
+        WaitingReads is { Count: > 0 } reads && reads.Has(ClientKey.TagOf(this, writeId), source);
 
     /// <summary>
     /// A write of this session is about to be applied: answers its client's earlier reads, whether there is room or not.
     /// </summary>
     public void AnswerBeforeWrite(ulong writeId, IReadSource source)
     {
-        if (Postponed is { Count: > 0 })
+        if (HasReadsBefore(writeId, source))
         {
-            _postponedReads.AnswerBeforeWrite(this, writeId, source);
+            _queues.AnswerBeforeWrite(WaitingReads!, ClientKey.TagOf(this, writeId), source);
         }
     }
 
@@ -444,14 +435,14 @@ internal sealed class EngineSession(IRequestRouter router, IReplySink sink, bool
             _replies = NewPiece();
         }
 
-        _postponedReads.CountWork(size);
-        _postponedReads.UndeliveredBytes += size;
+        _queues.CountWork(size);
+        _queues.UndeliveredBytes += size;
         return _replies;
     }
 
     private void Deliver(ReadOnlySpan<byte> replies)
     {
-        _postponedReads.UndeliveredBytes -= replies.Length;
+        _queues.UndeliveredBytes -= replies.Length;
         if (replies.Length > 0 && !IsClosed)
         {
             if (_pacer is { } pacer)
@@ -469,11 +460,8 @@ internal sealed class EngineSession(IRequestRouter router, IReplySink sink, bool
 /// <summary>Where sessions bring their requests.</summary>
 internal interface IRequestRouter
 {
-    /// <summary>The reads of all sessions that wait for room.</summary>
-    PostponedReads Postponed { get; }
-
-    /// <summary>The sessions whose reads wait for the node's budget.</summary>
-    ReplyPacers Pacers { get; }
+    /// <summary>The reads of all sessions that wait for room for their replies.</summary>
+    ConnectionQueues Replies { get; }
 
     /// <summary>The arrays that hold waiting requests.</summary>
     RequestBuffers Buffers { get; }
@@ -483,6 +471,9 @@ internal interface IRequestRouter
 
     /// <summary>Carries out or hands on each request of a sequence of encoded ones.</summary>
     void Route(EngineSession session, ReadOnlySpan<byte> requests);
+
+    /// <summary>The partition that serves a read; null if it may use several.</summary>
+    PartitionId? PartitionOfRead(in Request read);
 
     /// <summary>Runs a program on keys.</summary>
     void Run(EngineSession session, ulong id, IKeyProgram program, IReadOnlyList<byte[]> keys, uint timeoutMs);

@@ -14,7 +14,7 @@ internal sealed class ReplicaWaiters(
     HeldRequests held,
     Deferrals deferrals,
     LockWaits locks,
-    PostponedReads postponedReads,
+    ConnectionQueues replies,
     Action<PendingRequest> route,
     Action<PartitionId> release)
 {
@@ -48,7 +48,7 @@ internal sealed class ReplicaWaiters(
     {
         var postponed = new List<PendingRequest>();
         var left = new List<PendingRequest>();
-        postponedReads.TakeOf(replica, postponed);
+        replies.TakeOf(replica, postponed);
         foreach (PendingRequest read in postponed)
         {
             if (read.Session.HasProposedAfter(replica.Group.Partition, replica.StateIndex)

@@ -11,10 +11,10 @@ namespace Holdfast.Runtime.Data.Routing;
 /// <param name="self">This node.</param>
 /// <param name="table">Has the local replicas, with their pending reads and writes.</param>
 /// <param name="held">The requests that wait for a leader or for capacity.</param>
-/// <param name="postponed">The reads that wait until their replies can be sent.</param>
+/// <param name="replies">The reads that wait until their replies can be sent.</param>
 /// <param name="serverOf">Returns the node that would execute a partition's requests now, if one is known.</param>
 internal sealed class RequestTimeouts(
-    NodeId self, RoutingTable table, HeldRequests held, PostponedReads postponed, Func<PartitionId, NodeId?> serverOf)
+    NodeId self, RoutingTable table, HeldRequests held, ConnectionQueues replies, Func<PartitionId, NodeId?> serverOf)
 {
     private readonly List<PendingRequest> _lateReads = [];
     private readonly List<PendingWrite> _lateWrites = [];
@@ -46,7 +46,7 @@ internal sealed class RequestTimeouts(
         }
 
         _lateReads.Clear();
-        postponed.TakeLate(table.Deadlines.Cutoff(nowMicros, partitions: []), _lateReads);
+        replies.TakeLate(table.Deadlines.Cutoff(nowMicros, partitions: []), _lateReads);
         RefuseLateReads();
     }
 

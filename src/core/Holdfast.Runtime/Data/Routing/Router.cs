@@ -59,7 +59,6 @@ internal sealed class Router : IRequestRouter
     private Action<PendingRequest>? _routeAgain;
     private SessionOpener? _sessionOpener;
     private long _nowMicros;
-    private long _shortToDeliver;
     private long _toDeliver;
     private bool _wasUsed;
 
@@ -70,11 +69,10 @@ internal sealed class Router : IRequestRouter
         (_systemGroup, _systemRequests, _messages) = (setup.SystemGroup, systemRequests, messages);
         _held = new HeldRequests(_options.LargeRequestBytes);
         _clients = new ClientSessions(_table);
-        Postponed = new PostponedReads(_options.Budget.Replies.LimitBytes / _options.Engines);
-        Pacers = new ReplyPacers(_options.Budget.Replies, _table, this);
+        Replies = new ConnectionQueues(_options.Budget.Replies, _options.Engines);
         _replyRoom = new ReplyRoom(_options, _table);
         _metrics = new RequestMetrics(_options, Counts, setup.LogTimes, setup.Clock);
-        _timeouts = new RequestTimeouts(_options.Self, _table, _held, Postponed, ServerOf);
+        _timeouts = new RequestTimeouts(_options.Self, _table, _held, Replies, ServerOf);
         _replicaReads = new ReplicaReadServer(_options, _table, this, setup.Clock);
         _otherEngines = setup.Outbox is { } outbox
             ? new EngineDispatcher(_options, _table, systemRequests, outbox, this, setup.Clock)
@@ -86,13 +84,13 @@ internal sealed class Router : IRequestRouter
         var slowHolders = new SlowHolders(setup.WallClock, _availability);
         var locks = new LockWaits(_options, services.Reservations, setup.WallClock, slowHolders);
         _deferrals = new Deferrals(_options, _table, _held);
-        Waiters = new ReplicaWaiters(_options, _table, _held, _deferrals, locks, Postponed, Again, Release);
+        Waiters = new ReplicaWaiters(_options, _table, _held, _deferrals, locks, Replies, Again, Release);
         Scripts = new ScriptRunner(services, Again, Waiters.Resume);
         Transactions = new Coordinator(setup, this, Scripts, Again, _publisher);
         _spreadReads = new ReadOnlyTransactions(_options, _table, this, () => _nowMicros, Again);
         _batches = new BatchDispatcher(
             _options, _table, Counts, _spreadReads, Scripts, partition => _otherEngines?.Owns(partition) ?? true, Again);
-        _proposer = new WriteProposer(setup, _replyRoom, _publisher, Postponed);
+        _proposer = new WriteProposer(setup, _replyRoom, _publisher, Replies);
         _reads = new ReadPath(_table, locks);
         _blockedKeys = new BlockedKeyServer(_options.Self, slowHolders, services.Reservations, Transactions.Claims);
         _memoryWaits = new MemoryWaits(setup, _deferrals, _proposer, Transactions, Scripts);
@@ -118,18 +116,15 @@ internal sealed class Router : IRequestRouter
     public ProxySessions? ProxySessions => _otherEngines?.Sessions;
 
     /// <summary>How many requests are under way: here as of the last count, and to other nodes.</summary>
-    public int RequestCount => _table.PendingCount + _held.Count + Forwarder.Count + Postponed.Count + Transactions.Count
-        + Scripts.Count + _spreadReads.Count + Pacers.Count + _publisher.Count;
+    public int RequestCount => _table.PendingCount + _held.Count + Forwarder.Count + Replies.Count + Transactions.Count
+        + Scripts.Count + _spreadReads.Count + _publisher.Count;
 
     /// <summary>Whether sessions have replies that <see cref="Deliver"/> has not given out, or reads that wait for the next turn alone.</summary>
-    public bool HasUndelivered => _withReplies.Count > 0 || Postponed.WaitForTurn || _replicaReads.HasReplies || Scripts.HasWork
-        || Scripts.IsPostponed || Pacers.HasWork || _spreadReads.HasWork || _clients.HasWork;
+    public bool HasUndelivered => _withReplies.Count > 0 || Replies.HasWork || _replicaReads.HasReplies || Scripts.HasWork
+        || Scripts.IsPostponed || _spreadReads.HasWork || _clients.HasWork;
 
     /// <inheritdoc/>
-    public PostponedReads Postponed { get; }
-
-    /// <inheritdoc/>
-    public ReplyPacers Pacers { get; }
+    public ConnectionQueues Replies { get; }
 
     /// <inheritdoc/>
     public RequestBuffers Buffers { get; } = new();
@@ -193,6 +188,12 @@ internal sealed class Router : IRequestRouter
         Scripts.Begin(new ScriptCall(session, id, program, keys, deadlineMicros));
     }
 
+    /// <inheritdoc/>
+    public PartitionId? PartitionOfRead(in Request read) =>
+        read.Operation == Operation.Batch ? null
+        : read.Operation.HasKey() ? _table.Layout?.PartitionOf(SlotHash.Of(read.Key, _table.PartitionBy))
+        : read.Partition;
+
     /// <summary>Stops publishing messages, and tells the other nodes and the proxies that they have them all.</summary>
     public void CloseMessages()
     {
@@ -224,7 +225,7 @@ internal sealed class Router : IRequestRouter
     {
         _nowMicros = nowMicros;
         _table.Deadlines.Progress.SetTime(nowMicros);
-        Pacers.NowMicros = nowMicros;
+        Replies.NowMicros = nowMicros;
         Forwarder.SetTime(nowMicros);
         Transactions.SetTime(nowMicros);
         Scripts.SetTime(nowMicros);
@@ -233,11 +234,9 @@ internal sealed class Router : IRequestRouter
     /// <summary>A turn of the engine begins: reads and replies that waited for it have room.</summary>
     public void BeginTurn()
     {
-        _toDeliver = Math.Clamp(Postponed.UndeliveredBytes - Postponed.MaxUndeliveredBytes, TurnBytes, MaxTurnBytes);
-        _shortToDeliver = Postponed.MaxPassedBytes;
-        Postponed.BeginTurn(_nowMicros);
-        Postponed.ReturnWithdrawn(_options.Self);
-        Pacers.Resume();
+        _toDeliver = Math.Clamp(Replies.UndeliveredBytes - Replies.MaxUndeliveredBytes, TurnBytes, MaxTurnBytes);
+        Replies.BeginTurn();
+        Replies.ReturnWithdrawn(_options.Self);
         Scripts.BeginTurn();
         _spreadReads.BeginTurn();
         if (_writes.HasWritesBehindReads)
@@ -259,12 +258,11 @@ internal sealed class Router : IRequestRouter
         for (int i = 0; i < _delivering.Count; i++)
         {
             EngineSession session = _delivering[i];
-            ref long budget = ref _toDeliver <= 0 && session.HasOnlyShortReplies ? ref _shortToDeliver : ref _toDeliver;
-            if (budget <= 0)
+            if (_toDeliver <= 0)
             {
                 _delivering[waiting++] = session;
             }
-            else if (!session.Deliver(ref budget))
+            else if (!session.Deliver(ref _toDeliver))
             {
                 _withReplies.Add(session);
             }

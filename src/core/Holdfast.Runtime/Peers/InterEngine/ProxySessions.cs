@@ -176,7 +176,7 @@ internal sealed class ProxySessions(EngineOutbox outbox, IRequestRouter router, 
         public Proxy(EngineOutbox outbox, IRequestRouter router, int engine, in ItemHead first)
         {
             (_outbox, _engine, _replies) = (outbox, engine, new ItemHead(ItemKind.Replies, first.Session));
-            _maxUnreadBytes = Math.Min(MaxUnreadBytes, router.Postponed.MaxUndeliveredBytes * 2);
+            _maxUnreadBytes = Math.Min(MaxUnreadBytes, router.Replies.MaxUndeliveredBytes * 2);
             Session = new EngineSession(router, this, first.Traits.HasFlag(SessionTraits.IsForwarder))
             {
                 IsCounted = first.Traits.HasFlag(SessionTraits.IsCounted),

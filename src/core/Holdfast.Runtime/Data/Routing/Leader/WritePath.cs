@@ -53,7 +53,7 @@ internal sealed class WritePath(
     private void ExecuteInTurn(in LeaderRequest write, long nowMicros)
     {
         (EngineSession session, Term term) = (write.Session, write.Replica.Raft.Term);
-        if (session.IsForwarder && PostponedReads.Has(session, write.Request.Id, write.Replica))
+        if (session.IsForwarder && session.HasReadsBefore(write.Request.Id, write.Replica))
         {
             // Applying the write would force those reads to run, and the other node has no room for their replies.
             DeferBehindReads(write);

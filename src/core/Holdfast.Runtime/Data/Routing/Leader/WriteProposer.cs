@@ -13,7 +13,7 @@ using Holdfast.Runtime.Data.Transactions;
 namespace Holdfast.Runtime.Data.Routing.Leader;
 
 /// <summary>Turns writes into log entries, and bounds what a partition has in flight.</summary>
-internal sealed class WriteProposer(RequestPathSetup setup, ReplyRoom replyRoom, CommitPublisher publisher, PostponedReads reads)
+internal sealed class WriteProposer(RequestPathSetup setup, ReplyRoom replyRoom, CommitPublisher publisher, ConnectionQueues replies)
 {
     /// <summary>How many bytes the writes in flight may copy, which takes some tens of milliseconds. One write may exceed it.</summary>
     private const long MaxCopiedBytes = 32 << 20;
@@ -180,7 +180,7 @@ internal sealed class WriteProposer(RequestPathSetup setup, ReplyRoom replyRoom,
 
     private byte[] KeepMessages(PartitionReplica replica, EntryId entry, ReadOnlySpan<byte> messages)
     {
-        replica.Messages ??= new MessageBarrier(replica.Raft, publisher, reads, () => setup.Table.MarkDirty(replica));
+        replica.Messages ??= new MessageBarrier(replica.Raft, publisher, replies, () => setup.Table.MarkDirty(replica));
         replica.Messages.OnProposed(entry);
         return messages.ToArray();
     }

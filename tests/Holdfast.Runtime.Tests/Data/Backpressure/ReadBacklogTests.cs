@@ -1,7 +1,7 @@
 using Holdfast.Api;
 using Holdfast.Runtime.Tests.Fakes;
 
-namespace Holdfast.Runtime.Tests.Data.Routing;
+namespace Holdfast.Runtime.Tests.Data.Backpressure;
 
 /// <summary>Many clients of one node read a large value at the same time.</summary>
 public sealed class ReadBacklogTests : IDisposable
@@ -33,16 +33,15 @@ public sealed class ReadBacklogTests : IDisposable
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void Small_requests_of_other_clients_pass_them(bool isForwarded)
+    public void Readers_that_never_stop_do_not_starve_another_client(bool isForwarded)
     {
         uint node = isForwarded ? Follower : _leader;
-        StartReaders(node);
+        StartReaders(node, repeats: true);
 
         Assert.Equal("old", Call(node, Fakes.Requests.Get(1, "small")).Payload);
         Assert.True(Call(node, Fakes.Requests.Put(1, "small", "new")).IsDone);
 
-        Assert.InRange(_largeReplies, 1, Readers / 2);
-        _cluster.Until(() => _largeReplies == Readers);
+        Assert.InRange(_largeReplies, 1, 2 * Readers);
     }
 
     [Theory]
@@ -51,7 +50,7 @@ public sealed class ReadBacklogTests : IDisposable
     public void A_client_that_waits_among_them_keeps_its_order(bool isForwarded)
     {
         uint node = isForwarded ? Follower : _leader;
-        StartReaders(node);
+        StartReaders(node, repeats: false);
         var sink = new RecordingSink();
         using IRequestSession session = _cluster[node].Engine.Open(sink);
 
@@ -65,34 +64,23 @@ public sealed class ReadBacklogTests : IDisposable
         Assert.Equal([_value, "old", "", "new"], sink.Replies.OrderBy(static reply => reply.Id).Select(static reply => reply.Payload));
     }
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void A_short_read_of_a_large_hash_passes_reads_of_the_whole_hash(bool isForwarded)
-    {
-        uint node = isForwarded ? Follower : _leader;
-        string[] fields = [.. Enumerable.Range(0, 128).SelectMany(i => new[] { $"{i}", _value[..(ValueBytes / 128)] })];
-        Assert.True(Call(node, Fakes.Requests.Call(1, Function.HSet, ["hash", "small", "short", .. fields])).IsDone);
-        StartReaders(node, Fakes.Requests.Call(1, Function.HVals, ["hash"]));
-
-        Assert.Contains("short", Call(node, Fakes.Requests.Call(1, Function.HGet, ["hash", "small"])).Payload, StringComparison.Ordinal);
-
-        Assert.InRange(_largeReplies, 1, Readers / 2);
-        _cluster.Until(() => _largeReplies == Readers);
-    }
-
-    private void StartReaders(uint node, byte[]? read = null)
+    private void StartReaders(uint node, bool repeats)
     {
         for (int i = 0; i < Readers; i++)
         {
             var sink = new RecordingSink();
+            IRequestSession session = _cluster[node].Engine.Open(sink);
             sink.Then = reply =>
             {
-                Assert.InRange(reply.Payload.Length, ValueBytes, ValueBytes + (read is null ? 0 : 1_000));
+                Assert.Equal(ValueBytes, reply.Payload.Length);
                 _largeReplies++;
                 sink.Replies.Clear();
+                if (repeats)
+                {
+                    session.Submit(Fakes.Requests.Get(1, "large"));
+                }
             };
-            _cluster[node].Engine.Open(sink).Submit(read ?? Fakes.Requests.Get(1, "large"));
+            session.Submit(Fakes.Requests.Get(1, "large"));
         }
 
         _cluster.Until(() => _largeReplies > 0);
