@@ -44,6 +44,9 @@ public sealed partial class Engine
     internal long ForwardedBytes =>
         _parts.Requests.Router.Transactions.ForwardedBytes + _parts.Requests.Router.Scripts.CountForwardedBytes();
 
+    /// <summary>How many requests wait for a leader, or for room.</summary>
+    internal int QueuedRequests => _parts.Requests.Router.Queues.Count;
+
     /// <summary>Whether large work has advanced so recently that requests may outlive their timeouts.</summary>
     internal bool PostponesTimeouts => _parts.Requests.Table.Deadlines.MayExtend(_clock.Raft.Micros);
 

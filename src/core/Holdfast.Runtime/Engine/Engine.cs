@@ -3,6 +3,7 @@ using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Control;
 using Holdfast.Runtime.Data;
+using Holdfast.Runtime.Data.Backpressure;
 using Holdfast.Runtime.Data.Groups;
 using Holdfast.Runtime.Data.Replication;
 using Holdfast.Runtime.Data.Routing;
@@ -46,7 +47,6 @@ public sealed partial class Engine : IEngine, IMemoryControl
 
     // Null if the node has no other engines.
     private readonly EngineOutbox? _outbox;
-    private Action<PartitionId>? _release;
 
     /// <summary>Creates an engine that resumes from what the data directory held.</summary>
     /// <param name="options">The node's configuration.</param>
@@ -394,6 +394,7 @@ public sealed partial class Engine : IEngine, IMemoryControl
         for (int round = 0; round < MaxRoundsPerFlush; round++)
         {
             _driver.ProcessDirty();
+            router.Queues.ResumeAfterApply();
             if (_requests.Deliver() == 0)
             {
                 break;
@@ -406,7 +407,11 @@ public sealed partial class Engine : IEngine, IMemoryControl
         }
 
         AdvanceResize();
-        _parts.LogMemory.Trim(_release ??= router.OfferRoom);
+        if (_parts.LogMemory.Trim())
+        {
+            router.Queues.ResumeAll(Resource.LogMemory);
+        }
+
         _requests.Load.EndTurn();
         if (!IsLightlyLoaded)
         {

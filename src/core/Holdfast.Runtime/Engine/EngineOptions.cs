@@ -200,7 +200,7 @@ public sealed record EngineOptions
 
     /// <summary>
     /// How many bytes of requests may wait until a leader is known or has room; what would have to wait beyond is refused. It is exceeded by one
-    /// request a partition at most (docs/adr/0016).
+    /// request a partition at most (docs/adr/0072).
     /// </summary>
     public long MaxHeldBytes { get; init; } = 128L * 1024 * 1024;
 
@@ -284,9 +284,6 @@ public sealed record EngineOptions
     /// <summary>The limit for keys that the node starts with. An older cluster keeps the limit that its data has grown under.</summary>
     internal long MaxMemoryBytesIn(ClusterMap map) =>
         map.FoundingLevel == 0 ? OlderClusterMaxMemoryBytes ?? MaxMemoryBytes : MaxMemoryBytes;
-
-    /// <summary>Requests of this size wait for room apart from smaller ones (docs/adr/0016).</summary>
-    internal int LargeRequestBytes => Math.Min(64 << 10, MaxEntryBytes / 4);
 
     /// <summary>One engine's share of the budget for log entries. Each of its groups needs at least two blocks.</summary>
     internal long LogBudgetOf(int groups) => Math.Max(ReplicationBytes, groups * 2L * LogBlockBytes);

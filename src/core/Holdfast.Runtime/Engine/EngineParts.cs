@@ -57,7 +57,7 @@ internal sealed class EngineParts : IDisposable
         Manifest = new ManifestKeeper(recovered.Manifest, Storage.Bulk, index.IsFirst ? null : outbox);
         Node = new LocalNode(options, recovered, Manifest, Groups, clock.Micros);
         Relay = outbox is null ? null : new FrameRelay(Node, outbox);
-        LogMemory = new LogMemory(options, Groups, Memory.EntryBlocks, Storage.Log, Storage.LogSender, clock);
+        LogMemory = new LogMemory(options, Groups, Memory.EntryBlocks, Storage.Log, Storage.LogSender);
         Totals = new NodeTotals(Node, Groups, OtherEngines, Storage, Memory.Evictor, Timing, loadsAtStart: recovered.Loads.Count > 0);
         Leadership = new Leadership(Groups, Peers, clock, maxLagBytes: 2 * options.Raft.MaxInflightBytes);
         Proposer = new SystemProposer(Node, Groups, Peers);

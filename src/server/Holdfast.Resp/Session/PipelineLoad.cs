@@ -4,7 +4,7 @@ namespace Holdfast.Resp;
 
 /// <summary>
 /// Divides a number of pending commands equally among the connections of an engine that pipeline. Clients thus wait long before the engine
-/// has to refuse requests (docs/adr/0016), and commands that are stuck take no room from other connections. Not thread-safe.
+/// has to refuse requests (docs/adr/0072), and commands that are stuck take no room from other connections. Not thread-safe.
 /// </summary>
 /// <param name="budget">The node's budget.</param>
 /// <param name="engines">The node's number of engines.</param>

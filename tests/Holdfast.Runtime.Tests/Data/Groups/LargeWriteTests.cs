@@ -30,6 +30,8 @@ public sealed class LargeWriteTests : IDisposable
 
     private uint Follower => (Leader + 1) % 3;
 
+    private int WaitingAtLeader => ReplicaAt(Leader).Locks.Waiting + _cluster[Leader].Engine.QueuedRequests;
+
     private IEnumerable<PartitionReplica> Replicas => _cluster.Nodes.SelectMany(node => node.Engine.Replicas.OfType<PartitionReplica>());
 
     public void Dispose() => _cluster.Dispose();
@@ -80,27 +82,11 @@ public sealed class LargeWriteTests : IDisposable
 
         _cluster.Until(() =>
         {
-            Assert.InRange(ReplicaAt(Leader).Locks.Waiting, 0, 2);
+            Assert.InRange(WaitingAtLeader, 0, 2);
             return sink.Replies.Count == Writes;
         });
 
         Assert.All(sink.Replies, static reply => Assert.True(reply.IsDone, reply.Payload));
-    }
-
-    [Fact]
-    public void Several_forwarded_writes_in_pieces_do_not_block_their_nodes_other_clients()
-    {
-        Form(static options => options with { PieceBytes = 10_000 }, partitions: 1);
-        _client.Put(Key, "old", Follower);
-        BatchSink[] large = [.. "abc".Select(c => _client.Begin(Follower, Fakes.Requests.Put(1, Key + c, new string(c, 1 << 20))))];
-        _cluster.Until(() => StateAt(Leader).Pieces.Bytes > 0);
-
-        _client.Put(Neighbor, "small", Follower);
-
-        Assert.All(large, static write => Assert.Null(write.Reply));
-        Assert.All(large, write => Assert.Equal(FaultCode.None, _client.Wait(write).Fault));
-        Assert.All("abc", c => Assert.Equal(new string(c, 1 << 20), _client.Get(Follower, Key + c)));
-        AssertSettled();
     }
 
     [Theory]
@@ -387,9 +373,9 @@ public sealed class LargeWriteTests : IDisposable
         BatchSink huge = _client.Begin((Leader + 2) % 3, Fakes.Requests.Put(1, Neighbor, new string('v', 15 * Large.Length)));
         _cluster.Until(() => StateAt(Leader).Pieces.Bytes > 0);
         BatchSink retried = _client.Begin(Follower, Fakes.Requests.Put(1, Key, Large + Large));
-        _cluster.Until(() => ReplicaAt(Leader).Locks.Waiting == 2);
+        _cluster.Until(() => WaitingAtLeader == 2);
         _cluster.Network.Break(_cluster[Follower].Address);
-        _cluster.Until(() => ReplicaAt(Leader).Locks.Waiting == 3);
+        _cluster.Until(() => WaitingAtLeader == 3);
         Assert.Equal(FaultCode.None, _client.Wait(huge).Fault);
 
         _cluster.Steps(1_000);

@@ -2,6 +2,7 @@ using System.Text;
 using Holdfast.Api;
 using Holdfast.Consensus;
 using Holdfast.Primitives;
+using Holdfast.Runtime.Data.Backpressure;
 using Holdfast.Runtime.Data.Requests;
 using Holdfast.Runtime.Data.Routing;
 using Holdfast.Runtime.Tests.Fakes;
@@ -10,45 +11,25 @@ namespace Holdfast.Runtime.Tests.Data.Routing;
 
 public class ForwardLaneTests
 {
-    private const int Large = 64 << 10;
-
     private static readonly NodeId Self = new(0);
     private static readonly NodeId Leader = new(1);
     private readonly ForwardLane _lane =
-        new(new PartitionId(3), new ForwarderSession(new SeededRandom(1), releaseBytes: 1), new RaftClock(), Large);
+        new(new PartitionId(3), new ForwarderSession(new SeededRandom(1), releaseBytes: 1), new RaftClock());
 
     [Fact]
     public void While_the_first_write_is_not_answered_others_wait()
     {
-        Assert.False(_lane.HoldsBack(Leader, Self, Large));
+        Assert.False(HoldsBack(Leader));
         Forwarded first = Sent();
-        Assert.True(_lane.HoldsBack(Leader, Self, Large));
+        Assert.True(HoldsBack(Leader));
         Assert.False(_lane.CanResume);
 
         Assert.Equal(ForwardVerdict.Answer, Judge(first, FaultCode.None));
         Assert.True(_lane.CanResume);
         _lane.GoOn();
-        Assert.False(_lane.HoldsBack(Leader, Self, Large));
+        Assert.False(HoldsBack(Leader));
         Assert.Equal(2UL, Sent().Sequence);
         Assert.Equal(3UL, Sent().Sequence);
-    }
-
-    [Fact]
-    public void A_leader_drains_the_requests_that_it_has_forwarded_to_itself_only_after_its_retries()
-    {
-        Begin();
-        (Forwarded retry, Forwarded following) = (New(), New());
-        retry.Retry = 1;
-        Enter(retry, Self);
-        Enter(following, Self);
-        Assert.False(_lane.HoldsBack(Self, Self, Large));
-
-        _lane.Leave(retry);
-        Assert.True(_lane.HoldsBack(Self, Self, Large));
-
-        _lane.Leave(following);
-        Assert.True(_lane.CanResume);
-        Assert.False(_lane.HoldsBack(Self, Self, Large));
     }
 
     [Fact]
@@ -58,12 +39,12 @@ public class ForwardLaneTests
         Forwarded[] quarters = [.. Enumerable.Range(0, 4).Select(_ => New(value: new string('v', 1 << 18)))];
         foreach (Forwarded quarter in quarters)
         {
-            Assert.False(_lane.HoldsBack(Leader, Self, Large));
+            Assert.False(HoldsBack(Leader));
             Enter(quarter, Leader);
         }
 
-        Assert.True(_lane.HoldsBack(Leader, Self, Large));
-        Assert.False(_lane.HoldsBack(Leader, Self, Large - 1));
+        Assert.True(HoldsBack(Leader));
+        Assert.Equal(Resource.None, _lane.FindMissing(Leader, isInternal: true));
         _lane.Leave(quarters[0]);
         _lane.Leave(quarters[1]);
         Assert.False(_lane.CanResume);
@@ -78,18 +59,18 @@ public class ForwardLaneTests
         Forwarded lost = New(ForwardKind.Plain, value: new string('v', 1 << 20));
         Enter(lost, Leader);
         Enter(New(ForwardKind.Plain, value: new string('v', 1 << 20)), Leader);
-        Assert.True(_lane.HoldsBack(Leader, Self, Large));
+        Assert.True(HoldsBack(Leader));
         var next = new NodeId(2);
-        Assert.False(_lane.HoldsBack(next, Self, Large));
+        Assert.False(HoldsBack(next));
         Forwarded small = New();
         Enter(small, next);
         _lane.Leave(lost);
-        Assert.False(_lane.HoldsBack(next, Self, Large));
+        Assert.False(HoldsBack(next));
         Forwarded large = New(value: new string('v', 1 << 20));
         Enter(large, next);
-        Assert.False(_lane.HoldsBack(next, Self, Large));
+        Assert.False(HoldsBack(next));
         Enter(New(value: new string('v', 1 << 20)), next);
-        Assert.True(_lane.HoldsBack(next, Self, Large));
+        Assert.True(HoldsBack(next));
     }
 
     [Theory]
@@ -206,7 +187,7 @@ public class ForwardLaneTests
             _lane.Return(write, atOnce: true, nowMicros: 0);
         }
 
-        Assert.True(_lane.HoldsBack(Leader, Self, Large));
+        Assert.True(HoldsBack(Leader));
         Assert.False(_lane.CanResume);
         _lane.Leave(inFlight);
         Assert.True(_lane.CanResume);
@@ -286,19 +267,7 @@ public class ForwardLaneTests
         return write;
     }
 
-    [Fact]
-    public void Queued_requests_fill_the_window_even_at_a_leader_with_a_huge_budget()
-    {
-        int queued = 0;
-        for (; queued < 200_000 && !_lane.HoldsBack(Leader, Self, bytes: 100); queued++)
-        {
-            Forwarded write = New();
-            Enter(write, Leader);
-            Assert.True(_lane.TryCountAsQueued(write, leaderBudgetBytes: 64L << 30));
-        }
-
-        Assert.Equal(32_768, queued);
-    }
+    private bool HoldsBack(NodeId leader) => _lane.FindMissing(leader, isInternal: false) != Resource.None;
 
     private void Enter(Forwarded forwarded, NodeId to)
     {

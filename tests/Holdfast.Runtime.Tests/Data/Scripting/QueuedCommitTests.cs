@@ -159,14 +159,11 @@ public sealed class QueuedCommitTests : IDisposable
         AssertAllSucceed();
     }
 
-    // With a small budget, the waiting writes fill the window of a large commit, and its script must run again. Otherwise the third run
-    // commits.
     [Theory]
-    [InlineData(16 << 20, 100_000, 4, 8)]
-    [InlineData(16 << 20, 1, 3, 3)]
-    [InlineData(1 << 30, 100_000, 3, 3)]
-    public void A_commit_does_not_keep_waiting_behind_writes_that_wait_for_its_reservations(
-        int budgetBytes, int valueBytes, int minRuns, int maxRuns)
+    [InlineData(16 << 20, 100_000)]
+    [InlineData(16 << 20, 1)]
+    [InlineData(1 << 30, 100_000)]
+    public void A_commit_passes_the_writes_that_fill_the_window_and_wait_for_its_reservations(int budgetBytes, int valueBytes)
     {
         Form(options => options with { Budget = new BufferBudget(budgetBytes) });
         TestProxy proxy = _cluster.StartProxy("proxy:1", join: 0);
@@ -188,7 +185,7 @@ public sealed class QueuedCommitTests : IDisposable
         Assert.True(proxy.Engine.Open(_sink).TryRun(++_lastId, script, [Encoding.UTF8.GetBytes(Keys[0])], 0));
 
         AssertAllSucceed();
-        Assert.InRange(runs, minRuns, maxRuns);
+        Assert.Equal(3, runs);
     }
 
     [Fact]

@@ -158,7 +158,7 @@ public sealed class ScriptMemoryTests : IDisposable
     }
 
     [Fact]
-    public void A_small_script_passes_those_that_wait_for_all_the_memory()
+    public void Scripts_that_wait_for_all_the_memory_take_turns()
     {
         string[] pages = Store("page", 2, PageBytes);
         using var full = new Reservation(_budget.Scripts);
@@ -175,7 +175,6 @@ public sealed class ScriptMemoryTests : IDisposable
         RunAll();
 
         Assert.All(_sink.Replies, reply => Assert.True(reply.IsDone, $"{reply}"));
-        Assert.InRange(_sink.Replies.FindIndex(reply => reply.Id == (ulong)_started), 0, 1);
     }
 
     [Fact]

@@ -10,7 +10,7 @@ internal interface IReadSource
     /// <summary>Answers a read from the state as it is now, and releases it.</summary>
     void Answer(in PendingRequest read);
 
-    /// <summary>Whether a transaction has locked a key of the read since it arrived. It then waits ahead of its client's later reads.</summary>
+    /// <summary>Whether a transaction has locked a key of the read since it arrived. It then keeps its place in the queue.</summary>
     bool IsBlocked(in PendingRequest read);
 }
 
@@ -40,7 +40,8 @@ internal sealed class ConnectionQueue(EngineSession session)
     /// <summary>Whether it has a place among the queues that take turns.</summary>
     public bool IsListed { get; set; }
 
-    public bool Has(ushort client, IReadSource source) => _countByClient.ContainsKey(client) && _reads.Any(read => read.IsOf(client, source));
+    public bool Has(ushort client, IReadSource source) =>
+        _countByClient.ContainsKey(client) && _reads.Any(read => read.IsOf(client, source));
 
     public int CountOf(Predicate<Operation> match) => _reads.Count(read => match(read.Request.Operation));
 

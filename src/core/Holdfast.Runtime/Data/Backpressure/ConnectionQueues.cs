@@ -6,7 +6,7 @@ using Holdfast.Runtime.Data.Requests;
 namespace Holdfast.Runtime.Data.Backpressure;
 
 /// <summary>
-/// Keeps an engine's replies within the budget, by making reads wait (docs/adr/0086). The life of a read:
+/// Keeps an engine's replies within the budget, by making reads wait (docs/adr/0072). The life of a read:
 /// <list type="number">
 /// <item>It is ready at a replica. It is answered if its connection and this turn of the engine <see cref="HasRoom">have room</see>, and
 /// no earlier read of the connection waits. Otherwise it joins the <see cref="ConnectionQueue"/>.</item>
@@ -52,7 +52,7 @@ internal sealed class ConnectionQueues(BudgetShare share, int engines)
     /// <summary>Reads wait while this many bytes are undelivered.</summary>
     public long MaxUndeliveredBytes { get; } = Math.Clamp(share.LimitBytes / engines / 4, 1, TurnBytes);
 
-    /// <summary>Whether writes should wait too, as they can have large results. Each turn applies some, or reads would starve them.</summary>
+    /// <summary>Whether writes, whose results can be large, wait too. Each turn applies some, or reads would starve them.</summary>
     public bool HasBacklog => UndeliveredBytes >= 2 * MaxUndeliveredBytes && _work >= Math.Min(_budgetBytes / 16, 256 << 10);
 
     /// <summary>How many reads of one forwarding node may run in slices. Their replies are queued even if that node is slow.</summary>

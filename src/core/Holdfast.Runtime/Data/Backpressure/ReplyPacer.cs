@@ -7,7 +7,7 @@ using Holdfast.Runtime.Data.Requests;
 namespace Holdfast.Runtime.Data.Backpressure;
 
 /// <summary>
-/// Keeps a client's replies within the node's budget (docs/adr/0086). The size of a reply is known only once it exists, so a large one
+/// Keeps a client's replies within the node's budget (docs/adr/0072). The size of a reply is known only once it exists, so a large one
 /// that doesn't fit is dropped, and its read runs again when that much memory is reserved. The client's later requests wait behind it.
 /// </summary>
 /// <param name="session">The client's session.</param>

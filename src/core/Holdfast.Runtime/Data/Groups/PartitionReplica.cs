@@ -88,8 +88,8 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
     /// <summary>The bytes that applying short entries such as a BITOP will copy. Below 64 KiB, they take as long as any other.</summary>
     public EntryBytes Copying { get; } = new(minBytes: 64 << 10);
 
-    /// <summary>The proposals that came from other nodes.</summary>
-    public ForwardedWrites Forwarded { get; } = new();
+    /// <summary>The bytes that the writes of other nodes take in the log until they are applied.</summary>
+    public EntryBytes Forwarded { get; } = new();
 
     /// <summary>The expected replies of the proposals.</summary>
     public ReplyEstimates ReplyEstimates { get; }

@@ -225,12 +225,11 @@ internal sealed class ReplicaDriver(
             return;
         }
 
+        _router.Waiters.Resume(partition);
         if (applied > LogIndex.Zero)
         {
-            _router.MadeRoom(partition);
+            _router.Queues.OnApplied(partition.Group.Partition);
         }
-
-        _router.Waiters.Resume(partition);
     }
 
     private void Install(Replica replica, SnapshotMeta snapshot, bool restartsLog)

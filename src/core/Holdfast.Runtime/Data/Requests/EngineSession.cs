@@ -127,6 +127,9 @@ internal sealed class EngineSession(IRequestRouter router, IReplySink sink, bool
 
     private ReplyPacer? Pacer => _pacer ??= sink is IBudgetedSink budgeted ? new ReplyPacer(this, sink, budgeted, router) : null;
 
+    /// <summary>Whether a request is this engine's own, such as a step or a script's commit. A script belongs to its client.</summary>
+    public bool IsInternal(Operation operation) => !IsCounted && !isForwarder && operation != Operation.Script;
+
     /// <summary>Records that the forwarding node or proxy is silent, here and at the other engines that have its requests.</summary>
     public void NoteSilent(long nowMicros)
     {

@@ -2,6 +2,7 @@ using System.Buffers;
 using Holdfast.Api;
 using Holdfast.Buffers;
 using Holdfast.Primitives;
+using Holdfast.Runtime.Data.Backpressure;
 
 namespace Holdfast.Runtime.Data.Requests;
 
@@ -42,7 +43,7 @@ internal readonly struct PendingRequest
     public Slot? Slot { get; init; }
 
     /// <summary>If this is only the placeholder of a dropped write, what that write waits for. A placeholder is never executed.</summary>
-    public AwaitedMemory Awaits { get; init; }
+    public Resource Awaits { get; init; }
 
     /// <summary>The encoded request.</summary>
     public Span<byte> Bytes => _bytes.AsSpan(_offset, _length);
@@ -107,16 +108,4 @@ internal readonly struct PendingRequest
             Session.Buffers.Return(_bytes);
         }
     }
-}
-
-/// <summary>The memory that a leader lacks for a forwarded write.</summary>
-internal enum AwaitedMemory : byte
-{
-    None,
-
-    /// <summary>That of writes which are proposed in pieces.</summary>
-    Pieces,
-
-    /// <summary>That of scripts, and of transactions across partitions.</summary>
-    Coordination,
 }

@@ -2,6 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using Holdfast.Api;
 using Holdfast.Consensus;
 using Holdfast.Primitives;
+using Holdfast.Runtime.Data.Backpressure;
 using Holdfast.Runtime.Data.Requests;
 
 namespace Holdfast.Runtime.Data.Routing;
@@ -9,21 +10,14 @@ namespace Holdfast.Runtime.Data.Routing;
 /// <summary>
 /// What is forwarded to one partition. It goes to one node at a time, in order. What comes back is sent again once nothing else is in
 /// flight, in its old order and before anything that came later. Polls for changes go beside that order.
-/// Requests from <paramref name="largeBytes"/> on have a window of their own, so that they don't hold back smaller ones.
 /// </summary>
-internal sealed class ForwardLane(PartitionId partition, ForwarderSession session, RaftClock clock, int largeBytes)
+internal sealed class ForwardLane(PartitionId partition, ForwarderSession session, RaftClock clock)
 {
-    /// <summary>Requests that their leader has queued fill a window once they take this fraction of its budget.</summary>
-    public const int BudgetDivisor = 32;
-
     /// <summary>
     /// How many bytes are in flight when more has to wait. It is far more than small requests need, and bounds what large ones put before the
     /// entries on the same connection, and what they make the leader refuse and them bring again.
     /// </summary>
     private const int LocalInFlightBytes = 1 << 20;
-
-    /// <summary>Even a queued request counts as this many bytes, so that one node's requests can't exhaust the leader's limit.</summary>
-    private const int MinWindowBytes = 32;
 
     /// <summary>How long what came back waits for the answers to the rest before that is sent again too: it may be lost.</summary>
     private const long LocalDrainMicros = 200_000;
@@ -44,10 +38,11 @@ internal sealed class ForwardLane(PartitionId partition, ForwarderSession sessio
     private bool _mayGoAtOnce;
     private long _plainUntilMicros;
     private long _lastWriteMicros;
-    private Window _small;
-    private Window _large;
+
+    // Only requests to the current target count, so that a stalled node doesn't hold back those for its successor.
+    private long _windowBytes;
+    private bool _hasWindowWaiters;
     private int _turn;
-    private int _retriesInFlight;
     private bool _wasOpening;
 
     private enum Wait : byte
@@ -93,9 +88,6 @@ internal sealed class ForwardLane(PartitionId partition, ForwarderSession sessio
     /// <summary>Whether the lane is on the list of those that may resume, or have results to release.</summary>
     public bool IsListed { get; set; }
 
-    /// <summary>Whether so many bytes are in flight that requests held back by a window can't resume.</summary>
-    public bool IsWindowOverHalf => Math.Max(_small.Bytes, _large.Bytes) > MaxInFlightBytes / 2;
-
     /// <summary>Whether held requests may be sent, or returned ones may be resent.</summary>
     public bool CanResume => _returned.Count > 0
         ? _mayGoAtOnce && InFlight == 0
@@ -103,7 +95,7 @@ internal sealed class ForwardLane(PartitionId partition, ForwarderSession sessio
         {
             Wait.Room => Session.CanTake,
             Wait.Drained => InFlight == 0,
-            _ => MayResume(_small) || MayResume(_large),
+            _ => _hasWindowWaiters && _windowBytes <= MaxInFlightBytes / 2,
         };
 
     private int MaxInFlightBytes => LocalInFlightBytes * clock.Timing.WindowScale;
@@ -111,32 +103,31 @@ internal sealed class ForwardLane(PartitionId partition, ForwarderSession sessio
     /// <summary>A forwarded write takes one round trip to the leader, and one from there to a follower.</summary>
     private long DrainMicros => clock.Timing.Extend(LocalDrainMicros, roundTrips: 2);
 
-    /// <summary>Whether a request of this size must wait, if <paramref name="leader"/> would execute it now.</summary>
-    public bool HoldsBack(NodeId? leader, NodeId self, long bytes)
+    /// <summary>What a request must wait for, if <paramref name="leader"/> would execute it now.</summary>
+    /// <param name="leader">The partition's leader.</param>
+    /// <param name="isInternal">Whether it is the engine's own, such as a commit. The requests in the window may be waiting for it.</param>
+    public Resource FindMissing(NodeId? leader, bool isInternal)
     {
-        // A leader forwards to itself only behind its retries. After those, a busy client must pause once, or it would never stop.
-        if (_returned.Count > 0 || (InFlight > 0 && (Target != leader || (leader == self && _retriesInFlight == 0))))
+        if (_returned.Count > 0 || (InFlight > 0 && Target != leader))
         {
-            _wait = Wait.Drained;
-            return true;
+            ResumeWhenDrained();
+            return Resource.Leader;
         }
 
         // The first write of a session is answered before others go; reads after them wait with them.
         if (Session.Last == 1 && !Session.IsBegun)
         {
             _wait = Wait.Room;
-            return true;
+            return Resource.Leader;
         }
 
-        ref Window window = ref WindowOf(bytes);
-        if (window.Bytes >= MaxInFlightBytes && Target == leader)
-        {
-            window.HasWaiters = true;
-            return true;
-        }
-
-        return false;
+        bool isFull = !isInternal && _windowBytes >= MaxInFlightBytes && Target == leader;
+        _hasWindowWaiters |= isFull;
+        return isFull ? Resource.Window : Resource.None;
     }
+
+    /// <summary>A request waits until nothing is in flight.</summary>
+    public void ResumeWhenDrained() => _wait = Wait.Drained;
 
     /// <summary>Whether the lane stops waiting for replies: another node leads now, or retries have waited too long.</summary>
     /// <param name="leader">Who leads the partition now.</param>
@@ -188,7 +179,7 @@ internal sealed class ForwardLane(PartitionId partition, ForwarderSession sessio
         if (forwarded.To != Target)
         {
             Target = forwarded.To;
-            (_small.Bytes, _large.Bytes) = (0, 0);
+            _windowBytes = 0;
             _leaderChangedMicros = null;
             _turn++;
         }
@@ -196,39 +187,20 @@ internal sealed class ForwardLane(PartitionId partition, ForwarderSession sessio
         forwarded.Turn = _turn;
         forwarded.IsAwaited = forwarded.IsRepeatable || forwarded.Line is not null;
         InFlight += forwarded.IsAwaited ? 1 : 0;
-        _retriesInFlight += forwarded is { IsAwaited: true, Retry: > 0 } ? 1 : 0;
-        WindowOf(forwarded.Request.Length).Bytes += WindowBytesOf(forwarded);
+        _windowBytes += WindowBytesOf(forwarded);
     }
 
     /// <summary>A request that is not a poll was answered, or is not waited for any more.</summary>
     public void Leave(Forwarded forwarded)
     {
         StopAwaiting(forwarded);
-        WindowOf(forwarded.Request.Length).Bytes -= forwarded.Turn == _turn ? WindowBytesOf(forwarded) : 0;
-    }
-
-    /// <summary>
-    /// Counts a request in flight only by its share of the leader's budget, because the leader has queued it. False if that frees no bytes.
-    /// </summary>
-    public bool TryCountAsQueued(Forwarded forwarded, long leaderBudgetBytes)
-    {
-        if (forwarded.Turn != _turn || forwarded.LeaderBudgetBytes > 0)
-        {
-            return false;
-        }
-
-        long before = WindowBytesOf(forwarded);
-        forwarded.LeaderBudgetBytes = leaderBudgetBytes;
-        long freed = before - WindowBytesOf(forwarded);
-        WindowOf(forwarded.Request.Length).Bytes -= freed;
-        return freed > 0;
+        _windowBytes -= forwarded.Turn == _turn ? WindowBytesOf(forwarded) : 0;
     }
 
     /// <summary>Stops waiting for a request's reply, which may still arrive.</summary>
     public void StopAwaiting(Forwarded forwarded)
     {
         InFlight -= forwarded.IsAwaited ? 1 : 0;
-        _retriesInFlight -= forwarded is { IsAwaited: true, Retry: > 0 } ? 1 : 0;
         forwarded.IsAwaited = false;
     }
 
@@ -236,7 +208,7 @@ internal sealed class ForwardLane(PartitionId partition, ForwarderSession sessio
     public void GoOn()
     {
         _wait = Wait.None;
-        (_small.HasWaiters, _large.HasWaiters) = (false, false);
+        _hasWindowWaiters = false;
         _mayGoAtOnce = false;
     }
 
@@ -337,16 +309,10 @@ internal sealed class ForwardLane(PartitionId partition, ForwarderSession sessio
         reply.Outcome == Outcome.Done || (reply.Fault.Row().IsResult && !GuardedPop.IsDeclined(reply));
 
     // The reply to a large request can take seconds, and the partition serves others meanwhile. So it must not fill the window alone.
-    private static long WindowBytesOf(Forwarded forwarded)
-    {
-        long bytes = forwarded.Request.Length;
-        long weight = forwarded.LeaderBudgetBytes == 0 ? bytes : bytes * BudgetDivisor * LocalInFlightBytes / forwarded.LeaderBudgetBytes;
-        return bytes > ITransport.MaxFrameBytes ? 0 : Math.Clamp(Math.Min(bytes, weight), MinWindowBytes, LocalInFlightBytes / 2);
-    }
-
-    private ref Window WindowOf(long requestBytes) => ref requestBytes >= largeBytes ? ref _large : ref _small;
-
-    private bool MayResume(in Window window) => window.HasWaiters && window.Bytes <= MaxInFlightBytes / 2;
+    private static long WindowBytesOf(Forwarded forwarded) =>
+        forwarded.Request.Length > ITransport.MaxFrameBytes || forwarded.Request.Session.IsInternal(forwarded.Request.Operation)
+            ? 0
+            : Math.Min(forwarded.Request.Length, LocalInFlightBytes / 2);
 
     private ForwardVerdict JudgeWrite(Forwarded forwarded, in Reply reply, long nowMicros)
     {
@@ -422,14 +388,6 @@ internal sealed class ForwardLane(PartitionId partition, ForwarderSession sessio
 
         forwarded.Kind = ForwardKind.Plain;
         return ForwardVerdict.AgainAtOnce;
-    }
-
-    private struct Window
-    {
-        // Only requests to the current target count, so that a stalled node doesn't hold back those for its successor.
-        public long Bytes { get; set; }
-
-        public bool HasWaiters { get; set; }
     }
 }
 

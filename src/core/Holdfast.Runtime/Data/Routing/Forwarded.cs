@@ -114,11 +114,6 @@ internal sealed class Forwarded
     /// </summary>
     public bool IsLargeStep { get; set; }
 
-    /// <summary>
-    /// If its leader has queued it or proposes it in pieces, that node's budget for data in flight; otherwise zero. Set for each attempt.
-    /// </summary>
-    public long LeaderBudgetBytes { get; set; }
-
     /// <summary>Whether it is too large to be sent as one frame. Set for each attempt.</summary>
     public bool NeedsPieces { get; set; }
 

@@ -7,16 +7,14 @@ namespace Holdfast.Runtime.Data.Routing;
 /// <content>What is sent again, or answered without the leader.</content>
 internal sealed partial class Forwarder
 {
-    /// <summary>
-    /// Sends again what came back of a partition, in order. True when all of it is on its way, so that what waits behind it may follow.
-    /// </summary>
+    /// <summary>Retries the requests of a partition that came back, in order, once nothing else is in flight.</summary>
     /// <param name="partition">The partition.</param>
     /// <param name="leader">Who leads it now: what is in flight to another node is sent again too; null when that is not known.</param>
-    public bool TrySendAgain(PartitionId partition, NodeId? leader)
+    public void SendAgain(PartitionId partition, NodeId? leader)
     {
         if (partition.Value >= (uint)_lanes.Length || _lanes[partition.Value] is not { } lane)
         {
-            return true;
+            return;
         }
 
         if (leader is { } other)
@@ -33,17 +31,12 @@ internal sealed partial class Forwarder
         if (lane.ReturnedCount == 0)
         {
             lane.GoOn();
-            return true;
         }
-
-        if (lane.InFlight > 0 || leader is not { } to)
+        else if (lane.InFlight == 0 && leader is { } to)
         {
-            return false;
+            lane.GoOn();
+            SendReturned(lane, to);
         }
-
-        lane.GoOn();
-        SendReturned(lane, to);
-        return lane.ReturnedCount == 0;
     }
 
     /// <summary>The connection to a node broke: what can be sent again will be; the fate of other writes is unknown.</summary>

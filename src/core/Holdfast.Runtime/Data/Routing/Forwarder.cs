@@ -5,6 +5,7 @@ using Holdfast.Api;
 using Holdfast.Buffers;
 using Holdfast.Consensus;
 using Holdfast.Primitives;
+using Holdfast.Runtime.Data.Backpressure;
 using Holdfast.Runtime.Data.Groups;
 using Holdfast.Runtime.Data.Requests;
 using Holdfast.Runtime.Peers;
@@ -48,7 +49,6 @@ internal sealed partial class Forwarder(
     private readonly ResultReleaser _results = new(router);
     private ForwardLane?[] _lanes = [];
     private PipelineGuard? _guard;
-    private WindowCheck? _windowCheck;
     private ushort _lastTag;
     private int _returnedCount;
     private ulong _lastNumber = random.NextUInt64() >> (65 - ClientKey.TagShift);
@@ -78,13 +78,19 @@ internal sealed partial class Forwarder(
         _nowMicros = nowMicros;
     }
 
-    /// <summary>Whether a request has to wait until others of its partition were answered, or sent again.</summary>
-    /// <param name="partition">The partition.</param>
-    /// <param name="leader">Who would carry it out.</param>
-    /// <param name="bytes">How long it is: a large one also waits while much is to be sent to the leader's node.</param>
-    public bool HoldsBack(PartitionId partition, NodeId? leader, long bytes) =>
-        (partition.Value < (uint)_lanes.Length && _lanes[partition.Value]?.HoldsBack(leader, options.Self, bytes) == true)
-        || (bytes >= LargeBytes && leader is { } node && peers.Find(node) is { HasRoomForRequests: false });
+    /// <summary>The resources that a client's request of this size needs to be forwarded.</summary>
+    public static Resource NeedsOf(long bytes) =>
+        Resource.Leader | Resource.Window | (bytes >= LargeBytes ? Resource.Connection : Resource.None);
+
+    /// <summary>What a request must wait for, if <paramref name="leader"/> would execute it now.</summary>
+    public Resource FindMissing(PartitionId partition, NodeId? leader, long bytes, bool isInternal)
+    {
+        ForwardLane? lane = partition.Value < (uint)_lanes.Length ? _lanes[partition.Value] : null;
+        Resource missing = lane?.FindMissing(leader, isInternal) ?? Resource.None;
+        return missing == Resource.None && bytes >= LargeBytes && leader is { } node && peers.Find(node) is { HasRoomForRequests: false }
+            ? Resource.Connection
+            : missing;
+    }
 
     /// <summary>Sends a request to a node; false when it has to wait, or the node is unknown.</summary>
     public bool TryForward(NodeId to, PartitionId partition, in PendingRequest request, ForwardKind kind, bool isOrdered) =>
@@ -92,7 +98,7 @@ internal sealed partial class Forwarder(
 
     /// <summary>
     /// This node now leads a partition to which it may have forwarded requests of a client. False if they may be among the retries that it
-    /// is executing: the next request must then be forwarded too, to keep its place. Other clients don't wait for those retries.
+    /// is executing: the client's next request must then wait for their replies. Other clients don't.
     /// </summary>
     public bool TryEndForwarding(EngineSession client, PartitionId partition)
     {
@@ -101,8 +107,9 @@ internal sealed partial class Forwarder(
             return true;
         }
 
-        if (LaneOf(partition).InFlight > 0)
+        if (LaneOf(partition) is { InFlight: > 0 } lane)
         {
+            lane.ResumeWhenDrained();
             return false;
         }
 
@@ -161,30 +168,8 @@ internal sealed partial class Forwarder(
 
             if (lane is not null)
             {
-                CheckWindow(lane);
                 _results.SendIfNeeded(lane, _nowMicros);
             }
-        }
-    }
-
-    /// <summary>A <see cref="WindowCheck"/> has overtaken the requests up to <paramref name="order"/> that are still in flight.</summary>
-    public void CountAsQueued(ForwardLane lane, ulong order)
-    {
-        long budgetBytes = lane.Target == options.Self ? options.Budget.Bytes : BudgetOf(peers.Find(lane.Target));
-        bool hasFreed = false;
-        foreach (Forwarded sent in _inFlight.Values)
-        {
-            if (sent.Lane == lane && sent.Order <= order && sent.Kind is not (ForwardKind.Aside or ForwardKind.Spread))
-            {
-                hasFreed |= lane.TryCountAsQueued(sent, budgetBytes);
-            }
-        }
-
-        if (hasFreed)
-        {
-            // The requests that follow may be queued too, so the next check doesn't wait for the timer.
-            router.Release(lane.Partition);
-            CheckWindow(lane);
         }
     }
 
@@ -196,7 +181,7 @@ internal sealed partial class Forwarder(
             Array.Resize(ref _lanes, Math.Max((int)partition.Value + 1, table.Layout?.Partitions ?? 0));
         }
 
-        return _lanes[partition.Value] ??= new ForwardLane(partition, new(random, options.ReleaseBytes), clock, options.LargeRequestBytes);
+        return _lanes[partition.Value] ??= new ForwardLane(partition, new(random, options.ReleaseBytes), clock);
     }
 
     /// <inheritdoc/>
@@ -420,7 +405,6 @@ internal sealed partial class Forwarder(
         forwarded.Order = forwarded.Order == 0 ? _lastNumber : forwarded.Order;
         forwarded.SentMicros = forwarded.SentMicros == 0 ? _nowMicros : forwarded.SentMicros;
         forwarded.To = to;
-        forwarded.LeaderBudgetBytes = forwarded.Request.Length > options.MaxEntryBytes ? BudgetOf(peer) : 0;
         Entered(forwarded);
         if (peer is null)
         {
@@ -501,19 +485,6 @@ internal sealed partial class Forwarder(
         Request.Forward(request.Bytes, number, timeoutMs, session, follows, output);
         return default;
     }
-
-    private void CheckWindow(ForwardLane lane)
-    {
-        if (lane is { IsWindowOverHalf: true, ReturnedCount: 0 } && router.ServerOf(lane.Partition) == lane.Target)
-        {
-            (_windowCheck ??= new WindowCheck(router, table)).Send(lane, _lastNumber, _nowMicros);
-        }
-    }
-
-    private static long BudgetOf(Peer? leader) =>
-        leader?.Report is not { } report ? 0
-        : report.BufferBudgetBytes > 0 ? report.BufferBudgetBytes
-        : BufferBudget.AmpleBytes;
 
     private static void MarkAsRetry(in PendingRequest write)
     {

@@ -1,4 +1,3 @@
-using Holdfast.Runtime.Data.Backpressure;
 using Holdfast.Runtime.Data.Requests;
 using Holdfast.Runtime.Peers;
 
@@ -29,7 +28,9 @@ internal sealed class LaneOrder(ForwarderSession session)
         if (!_branches.TryGetValue(client, out Branch? branch))
         {
             branch = new Branch();
-            if (HeldRequests.ClientOf(client, request.Request.Decode()) is not null)
+
+            // Many clients share the session of scripts and their commits.
+            if (!client.IsOfCluster || !RequestCheck.IsScriptRequest(request.Request.Decode()))
             {
                 _branches.Add(client, branch);
             }

@@ -1,4 +1,3 @@
-using System.Buffers;
 using Holdfast.Api;
 using Holdfast.Primitives;
 
@@ -14,9 +13,4 @@ internal static class NoOpWrite
         batch.Add(new Request { Operation = Operation.Measure, Key = key });
         return batch.ToRequest(key) with { Id = id, Partition = partition, Binding = Binding.Partition };
     }
-
-    /// <summary>Whether a write is such a batch.</summary>
-    public static bool Is(in Request write) => write.Operation == Operation.Batch
-        && Request.TryRead(write.Value, out Request first, out int consumed) == OperationStatus.Done
-        && first.Operation == Operation.Measure && consumed == write.Value.Length;
 }

@@ -11,8 +11,7 @@ namespace Holdfast.Runtime.Data.Routing;
 internal sealed class ReplicaWaiters(
     EngineOptions options,
     RoutingTable table,
-    HeldRequests held,
-    Deferrals deferrals,
+    PartitionQueues queues,
     LockWaits locks,
     ConnectionQueues replies,
     Action<PendingRequest> route,
@@ -151,14 +150,12 @@ internal sealed class ReplicaWaiters(
     {
         if (!replica.HasLeftovers)
         {
-            deferrals.Resuming = replica;
             RouteFirst(replica, replica.Locks.TakeFreed());
-            deferrals.Resuming = null;
         }
     }
 
     private void RouteFirst(PartitionReplica replica, IReadOnlyList<PendingRequest> first) =>
-        held.RouteAhead(replica.Group.Partition, first, request =>
+        queues.RouteAhead(replica.Group.Partition, first, request =>
         {
             // A long pipeline behind one lock is not copied each time that some other lock is released.
             if (replica.Serves && !options.Bugs.OvertakesLockWaiters && KeepsItsPlace(replica, request))

@@ -10,18 +10,22 @@ namespace Holdfast.Runtime.Data.Routing;
 /// <summary>Fails the requests that wait at this engine past their deadline, each with the reason why it waited.</summary>
 /// <param name="self">This node.</param>
 /// <param name="table">Has the local replicas, with their pending reads and writes.</param>
-/// <param name="held">The requests that wait for a leader or for capacity.</param>
+/// <param name="queues">The requests that wait for a leader or for capacity.</param>
 /// <param name="replies">The reads that wait until their replies can be sent.</param>
 /// <param name="serverOf">Returns the node that would execute a partition's requests now, if one is known.</param>
 internal sealed class RequestTimeouts(
-    NodeId self, RoutingTable table, HeldRequests held, ConnectionQueues replies, Func<PartitionId, NodeId?> serverOf)
+    NodeId self, RoutingTable table, PartitionQueues queues, ConnectionQueues replies, Func<PartitionId, NodeId?> serverOf)
 {
     private readonly List<PendingRequest> _lateReads = [];
     private readonly List<PendingWrite> _lateWrites = [];
 
     public void Expire(long nowMicros)
     {
-        ExpireHeld(nowMicros);
+        foreach (PartitionId partition in queues.Partitions)
+        {
+            queues.TakeLate(partition, table.Deadlines.Cutoff(nowMicros, partition), request => RefuseQueued(request, partition));
+        }
+
         foreach (PartitionReplica replica in table.LocalReplicas)
         {
             replica.LongWork.Early.DropUnused(nowMicros);
@@ -66,28 +70,21 @@ internal sealed class RequestTimeouts(
         }
     }
 
-    private void ExpireHeld(long nowMicros)
+    private void RefuseQueued(in PendingRequest request, PartitionId partition)
     {
-        foreach (PartitionId partition in held.Partitions)
+        if (serverOf(partition) is not null)
         {
-            long cutoffMicros = table.Deadlines.Cutoff(nowMicros, partition);
-            foreach (PendingRequest request in held.TakeAll(partition, request => request.DeadlineMicros <= cutoffMicros))
-            {
-                if (serverOf(partition) is null && table.LocalReplica(partition) is { IsLoading: true })
-                {
-                    request.Session.RefuseLoading(self, request.Id, partition);
-                }
-                else if (serverOf(partition) is null)
-                {
-                    request.Session.RefuseNoLeader(self, request.Id, partition);
-                }
-                else
-                {
-                    request.Session.RefuseLate(self, request.Id, request.Operation, mayBeApplied: false);
-                }
-
-                request.Release();
-            }
+            request.Session.RefuseLate(self, request.Id, request.Operation, mayBeApplied: false);
         }
+        else if (table.LocalReplica(partition) is { IsLoading: true })
+        {
+            request.Session.RefuseLoading(self, request.Id, partition);
+        }
+        else
+        {
+            request.Session.RefuseNoLeader(self, request.Id, partition);
+        }
+
+        request.Release();
     }
 }

@@ -18,8 +18,8 @@ using Holdfast.Runtime.Peers.InterEngine;
 namespace Holdfast.Runtime.Data.Routing;
 
 /// <summary>
-/// Brings each request to the leader of its partition: here, or on another node. While no leader is known, or the one here has as many
-/// writes on their way as it takes, requests wait, in order, until their deadline.
+/// Brings each request to the leader of its partition: here, or on another node. A request that can't proceed waits in
+/// <see cref="PartitionQueues"/>.
 /// </summary>
 internal sealed class Router : IRequestRouter
 {
@@ -44,19 +44,14 @@ internal sealed class Router : IRequestRouter
     private readonly EngineDispatcher? _otherEngines;
     private readonly BatchDispatcher _batches;
     private readonly ReadOnlyTransactions _spreadReads;
-    private readonly ReplyRoom _replyRoom;
     private readonly PartitionAvailability _availability;
-    private readonly HeldRequests _held;
     private readonly ClientSessions _clients;
     private readonly List<EngineSession> _withReplies = [];
     private readonly List<EngineSession> _delivering = [];
-    private readonly Deferrals _deferrals;
     private readonly ReadPath _reads;
     private readonly WritePath _writes;
     private readonly BlockedKeyServer _blockedKeys;
-    private readonly MemoryWaits _memoryWaits;
-    private readonly WriteProposer _proposer;
-    private Action<PendingRequest>? _routeAgain;
+    private readonly Placeholders _placeholders;
     private SessionOpener? _sessionOpener;
     private long _nowMicros;
     private long _toDeliver;
@@ -67,12 +62,11 @@ internal sealed class Router : IRequestRouter
     {
         (_options, _table, _admission, Counts) = (setup.Options, setup.Table, setup.Admission, setup.Counts);
         (_systemGroup, _systemRequests, _messages) = (setup.SystemGroup, systemRequests, messages);
-        _held = new HeldRequests(_options.LargeRequestBytes);
+        Queues = new PartitionQueues(_options, _table, Again);
         _clients = new ClientSessions(_table);
         Replies = new ConnectionQueues(_options.Budget.Replies, _options.Engines);
-        _replyRoom = new ReplyRoom(_options, _table);
         _metrics = new RequestMetrics(_options, Counts, setup.LogTimes, setup.Clock);
-        _timeouts = new RequestTimeouts(_options.Self, _table, _held, Replies, ServerOf);
+        _timeouts = new RequestTimeouts(_options.Self, _table, Queues, Replies, ServerOf);
         _replicaReads = new ReplicaReadServer(_options, _table, this, setup.Clock);
         _otherEngines = setup.Outbox is { } outbox
             ? new EngineDispatcher(_options, _table, systemRequests, outbox, this, setup.Clock)
@@ -80,21 +74,21 @@ internal sealed class Router : IRequestRouter
         Forwarder = new Forwarder(_options, setup.Peers, _table, setup.Random, this, setup.Outbox, setup.Clock);
         _publisher = new CommitPublisher(this);
         _availability = new PartitionAvailability(_options.Self, _table, setup.Peers, setup.Clock, this);
-        var services = ScriptServices.Of(setup, this, _publisher, _availability, IsCommitHeldBack);
+        var services = ScriptServices.Of(setup, this, _publisher, _availability);
         var slowHolders = new SlowHolders(setup.WallClock, _availability);
         var locks = new LockWaits(_options, services.Reservations, setup.WallClock, slowHolders);
-        _deferrals = new Deferrals(_options, _table, _held);
-        Waiters = new ReplicaWaiters(_options, _table, _held, _deferrals, locks, Replies, Again, Release);
+        Waiters = new ReplicaWaiters(_options, _table, Queues, locks, Replies, Again, Release);
         Scripts = new ScriptRunner(services, Again, Waiters.Resume);
         Transactions = new Coordinator(setup, this, Scripts, Again, _publisher);
         _spreadReads = new ReadOnlyTransactions(_options, _table, this, () => _nowMicros, Again);
         _batches = new BatchDispatcher(
             _options, _table, Counts, _spreadReads, Scripts, partition => _otherEngines?.Owns(partition) ?? true, Again);
-        _proposer = new WriteProposer(setup, _replyRoom, _publisher, Replies);
-        _reads = new ReadPath(_table, locks);
+        var room = new WriteRoom(setup, Queues);
+        var proposer = new WriteProposer(setup, room, _publisher, Replies);
+        _reads = new ReadPath(_table, Queues, locks);
         _blockedKeys = new BlockedKeyServer(_options.Self, slowHolders, services.Reservations, Transactions.Claims);
-        _memoryWaits = new MemoryWaits(setup, _deferrals, _proposer, Transactions, Scripts);
-        _writes = new WritePath(setup, _deferrals, locks, _memoryWaits, _proposer, Transactions, Scripts);
+        _placeholders = new Placeholders(setup, Queues, proposer, Transactions, Scripts);
+        _writes = new WritePath(setup, Queues, room, locks, _placeholders, proposer, Transactions, Scripts);
     }
 
     /// <inheritdoc/>
@@ -109,6 +103,9 @@ internal sealed class Router : IRequestRouter
     /// <summary>Runs scripts, or forwards them to the leader of their keys.</summary>
     public ScriptRunner Scripts { get; }
 
+    /// <summary>The requests that wait for a leader, or for room.</summary>
+    public PartitionQueues Queues { get; }
+
     /// <summary>Resumes the requests that wait at this engine's replicas.</summary>
     public ReplicaWaiters Waiters { get; }
 
@@ -116,7 +113,7 @@ internal sealed class Router : IRequestRouter
     public ProxySessions? ProxySessions => _otherEngines?.Sessions;
 
     /// <summary>How many requests are under way: here as of the last count, and to other nodes.</summary>
-    public int RequestCount => _table.PendingCount + _held.Count + Forwarder.Count + Replies.Count + Transactions.Count
+    public int RequestCount => _table.PendingCount + Queues.Count + Forwarder.Count + Replies.Count + Transactions.Count
         + Scripts.Count + _spreadReads.Count + _publisher.Count;
 
     /// <summary>Whether sessions have replies that <see cref="Deliver"/> has not given out, or reads that wait for the next turn alone.</summary>
@@ -239,11 +236,7 @@ internal sealed class Router : IRequestRouter
         Replies.ReturnWithdrawn(_options.Self);
         Scripts.BeginTurn();
         _spreadReads.BeginTurn();
-        if (_writes.HasWritesBehindReads)
-        {
-            _writes.HasWritesBehindReads = false;
-            Waiters.ResumeAll();
-        }
+        Queues.ResumeAll(Resource.EarlierReads);
     }
 
     /// <summary>Gives gathered replies to their sinks, as far as this turn has room for them, to the sessions in turns; how many got some.</summary>
@@ -280,35 +273,8 @@ internal sealed class Router : IRequestRouter
     /// <summary>Routes again what waits for a partition's leader: what was forwarded before goes first.</summary>
     public void Release(PartitionId partition)
     {
-        if (Forwarder.TrySendAgain(partition, ServerOf(partition)))
-        {
-            _held.Release(partition, _routeAgain ??= Again);
-        }
-    }
-
-    /// <summary>Routes the writes again that waited for room, after entries of a partition that is led here were committed.</summary>
-    public void MadeRoom(PartitionReplica replica)
-    {
-        while (_replyRoom.TryTakeWaiting(out PartitionId waiting))
-        {
-            Release(waiting);
-        }
-
-        if (_held.Count > 0 && replica.Serves && _proposer.HasRoomForLocal(replica))
-        {
-            OfferRoom(replica.Group.Partition);
-        }
-    }
-
-    /// <summary>Routes the writes again that wait for room in a log. Steps and pieces wait at the replica, and go first.</summary>
-    public void OfferRoom(PartitionId partition)
-    {
-        if (_table.LocalReplica(partition) is { Serves: true } replica)
-        {
-            Waiters.Resume(replica);
-        }
-
-        Release(partition);
+        Forwarder.SendAgain(partition, ServerOf(partition));
+        Queues.Resume(partition);
     }
 
     /// <summary>Routes again all that waits for any leader: a hint may have changed.</summary>
@@ -317,21 +283,8 @@ internal sealed class Router : IRequestRouter
         _table.AllowRedirects();
         Waiters.ResumeAll();
         Forwarder.LookAgain(Release);
-        foreach (PartitionId partition in _held.Partitions)
-        {
-            Release(partition);
-            if (_table.LocalReplica(partition) is { Serves: true } replica)
-            {
-                Array.ForEach(_held.TakeAll(partition, request => PassesHeld(request.Session, replica)), _routeAgain ??= Again);
-            }
-        }
+        Array.ForEach(Queues.Partitions, Release);
     }
-
-    /// <summary>
-    /// A new leader holds its clients' requests until it has retried those that it had forwarded. A script's commit has no place in their
-    /// order, and they may be waiting for its memory.
-    /// </summary>
-    private static bool PassesHeld(EngineSession session, PartitionReplica? replica) => session.IsOfCluster && replica is { Serves: true };
 
     /// <summary>Fails every request whose deadline has passed.</summary>
     public void ExpireLate()
@@ -346,9 +299,9 @@ internal sealed class Router : IRequestRouter
     /// <summary>Routes a request again that another node, or a former leader here, did not carry out, or that waited.</summary>
     private void Again(PendingRequest pending)
     {
-        if (pending.Awaits != AwaitedMemory.None)
+        if (pending.Awaits != Resource.None)
         {
-            _memoryWaits.Resume(pending, _nowMicros);
+            _placeholders.Resume(pending, _nowMicros);
             return;
         }
 
@@ -420,11 +373,9 @@ internal sealed class Router : IRequestRouter
             var pending = PendingRequest.Keep(session, encoded, request, deadlineMicros);
             Forwarder.ForwardAside(server, partition, pending, StepRequest.IsLarge(request));
         }
-        else if (replica is { HasLeftovers: true }
-            || (!session.IsForwarder && HoldsBack(call, partition, server) && !PassesHeld(session, replica)))
+        else if (FindMissing(call, partition, replica, server) is not Resource.None and Resource missing)
         {
-            // Others wait already, perhaps of this session: they go first, even if a leader is known by now.
-            _deferrals.Defer(session, encoded, request, partition, deadlineMicros);
+            Queues.TryAdd(call, partition, missing);
         }
         else if (replica is not null && replica.Retries.Holds(session))
         {
@@ -433,6 +384,10 @@ internal sealed class Router : IRequestRouter
         else if (replica is { Serves: true } && Forwarder.TryEndForwarding(session, partition))
         {
             Execute(ref call, replica, slot, isSpread);
+        }
+        else if (replica is { Serves: true })
+        {
+            Queues.TryAdd(call, partition, Resource.Retries);
         }
         else if (server is { } leader)
         {
@@ -446,7 +401,7 @@ internal sealed class Router : IRequestRouter
         }
         else
         {
-            _deferrals.Defer(session, encoded, request, partition, deadlineMicros);
+            Queues.TryAdd(call, partition, Resource.Leader);
         }
     }
 
@@ -463,12 +418,30 @@ internal sealed class Router : IRequestRouter
         }
     }
 
-    private bool HoldsBack(in LeaderRequest call, PartitionId partition, NodeId? server) =>
-        (_held.Count > 0 && _held.HasBefore(partition, HeldRequests.ClientOf(call.Session, call.Request), call.Encoded.Length))
-        || Forwarder.HoldsBack(partition, server, call.Encoded.Length);
+    /// <summary>What a request must wait for before it is executed here, or forwarded.</summary>
+    private Resource FindMissing(in LeaderRequest call, PartitionId partition, PartitionReplica? replica, NodeId? server)
+    {
+        EngineSession session = call.Session;
+        if (replica is { HasLeftovers: true })
+        {
+            return Resource.Leader;
+        }
 
-    private bool IsCommitHeldBack(PartitionId partition, long bytes) =>
-        _held.HasBefore(partition, client: null, bytes) || Forwarder.HoldsBack(partition, ServerOf(partition), bytes);
+        // A new leader holds its clients' requests until it has retried those that it had forwarded. Those may be waiting for a commit.
+        if (session.IsForwarder || (session.IsOfCluster && replica is { Serves: true }))
+        {
+            return Resource.None;
+        }
+
+        if (Queues.HasClient(partition, session, call.Request))
+        {
+            return Resource.Turn;
+        }
+
+        bool isInternal = session.IsInternal(call.Request.Operation);
+        Resource missing = Forwarder.FindMissing(partition, server, call.Encoded.Length, isInternal);
+        return missing != Resource.None || isInternal ? missing : Queues.FindAwaited(partition, Forwarder.NeedsOf(call.Encoded.Length));
+    }
 
     private void Execute(ref LeaderRequest call, PartitionReplica replica, Slot slot, bool isSpread)
     {
@@ -533,7 +506,7 @@ internal sealed class Router : IRequestRouter
         _options.Bugs.FailurePoint?.Invoke();
         if (!Forwarder.TryForward(leader, partition, pending, kind, pending.Session.IsOrdered && !isSpread && ClientKey.IsOrdered(request)))
         {
-            _held.Add(partition, pending);
+            Queues.Add(partition, pending, Resource.Leader);
         }
     }
 

@@ -15,12 +15,11 @@ internal sealed class RoundMemory(ScriptServices services) : IDisposable
     private Reservation? _run;
     private Reservation? _output;
     private Claim? _claim;
-    private LinkedListNode<RoundMemory>? _largeClaim;
     private long _claimBytes;
     private long _queuedBytes;
 
     /// <summary>Whether the next attempt waits for memory.</summary>
-    public bool IsWaiting => _claim is { IsGranted: false } || (_claim is null && _largeClaim is not null);
+    public bool IsWaiting => _claim is { IsGranted: false };
 
     /// <summary>Whether each attempt claims its memory first, because an earlier one found none.</summary>
     public bool NeedsClaim => _claimBytes > 0;
@@ -36,16 +35,7 @@ internal sealed class RoundMemory(ScriptServices services) : IDisposable
         services.OutputBytes - (ignoresQueued ? services.QueuedOutputBytes : 0) < Share.LimitBytes / services.Options.Engines;
 
     /// <summary>Whether the next attempt may start.</summary>
-    public bool TryReserve()
-    {
-        // The share grants claims in order. With one large claim per engine in that queue, a small claim never waits long.
-        if (_claimBytes > Share.LimitBytes / 2 && (_largeClaim ??= services.LargeClaims.AddLast(this)).Previous is not null)
-        {
-            return false;
-        }
-
-        return !NeedsClaim || (_claim ??= Fetched.Claim(_claimBytes, onGranted: null)).IsGranted;
-    }
+    public bool TryReserve() => !NeedsClaim || (_claim ??= Fetched.Claim(_claimBytes, onGranted: null)).IsGranted;
 
     /// <summary>Reserves memory for this much fetched data in total. False if the attempt must end.</summary>
     public bool TryHoldFetched(long bytes)
@@ -111,8 +101,7 @@ internal sealed class RoundMemory(ScriptServices services) : IDisposable
     {
         _fetched?.Dispose();
         _run?.Dispose();
-        _largeClaim?.List!.Remove(_largeClaim);
-        (_fetched, _run, _claim, _largeClaim) = (null, null, null, null);
+        (_fetched, _run, _claim) = (null, null, null);
     }
 
     /// <summary>The run was committed or discarded.</summary>

@@ -639,10 +639,8 @@ internal sealed class ScriptRound(
         }
 
         TransactionAge commitAge = Keys.Age;
-        if (RequestAges.IsLarge(commitAge)
-            && (!isQueued || _conflicts >= PromptAttempts || !services.IsQueueHeldBack(commit.Home, commit.Bytes)))
+        if (RequestAges.IsLarge(commitAge))
         {
-            // A commit that is held back may be behind the writes that wait for its reservations.
             HoldDuringTransfer(commit);
         }
 

@@ -45,9 +45,6 @@ internal sealed class ScriptServices
 
     public required CommitPublisher Publisher { get; init; }
 
-    /// <summary>Whether a queued commit of this size for a partition would have to wait on this engine.</summary>
-    public required Func<PartitionId, long, bool> IsQueueHeldBack { get; init; }
-
     /// <summary>Forwarded scripts to be routed again, because this engine no longer leads their partition.</summary>
     public Queue<PendingRequest> Misplaced { get; } = new();
 
@@ -59,9 +56,6 @@ internal sealed class ScriptServices
     public KeyReservations Reservations { get; } = new();
 
     public LongWorkScheduler Scheduler => Table.Scheduler;
-
-    /// <summary>The rounds that need most of the scripts' memory, in order. Only the first may claim it.</summary>
-    public LinkedList<RoundMemory> LargeClaims { get; } = new();
 
     /// <summary>Shared with the transaction coordinator.</summary>
     public BlockedKeys Blocked => field ??= new BlockedKeys(this);
@@ -90,8 +84,7 @@ internal sealed class ScriptServices
     public NodeId Self => Options.Self;
 
     public static ScriptServices Of(
-        RequestPathSetup setup, IRequestRouter router, CommitPublisher publisher, PartitionAvailability availability,
-        Func<PartitionId, long, bool> isQueueHeldBack) => new()
+        RequestPathSetup setup, IRequestRouter router, CommitPublisher publisher, PartitionAvailability availability) => new()
         {
             Options = setup.Options,
             Table = setup.Table,
@@ -104,7 +97,6 @@ internal sealed class ScriptServices
             NewScratch = setup.NewScratch,
             Requests = new ScriptRequests(router),
             Publisher = publisher,
-            IsQueueHeldBack = isQueueHeldBack,
         };
 
     /// <summary>The number of a round that starts now.</summary>

@@ -88,9 +88,6 @@ internal sealed class PartitionLocks(PartitionReplica replica)
     /// <summary>How many requests wait.</summary>
     public int Waiting => _waiters.Count;
 
-    /// <summary>The size of the writes that were queued with <see cref="WaitForLog"/> since <see cref="TakeFreed"/>.</summary>
-    public long BytesWaitingForLog { get; private set; }
-
     /// <summary>Whether something was unlocked since <see cref="TakeFreed"/>, and somebody waits.</summary>
     public bool HasFreed { get; private set; }
 
@@ -247,24 +244,6 @@ internal sealed class PartitionLocks(PartitionReplica replica)
     /// <summary>Queues a request behind its client's earlier ones. It claims no names before its turn, so it delays no other client.</summary>
     public void WaitBehind(in PendingRequest request) => _waiters.Add(new Waiter(request, default, null));
 
-    /// <summary>Keeps a request whose locks are free but for which the partition has no room yet. It is retried at every opportunity.</summary>
-    public void WaitForRoom(in PendingRequest request, ClientKey? client)
-    {
-        WaitBehind(request);
-        HasFreed = true;
-        if (client is { } ordered)
-        {
-            _waitingClients.Add(ordered);
-        }
-    }
-
-    /// <summary><see cref="WaitForRoom"/> for a forwarded write whose kind has used up its part of the log.</summary>
-    public void WaitForLog(in PendingRequest write, ClientKey? client)
-    {
-        WaitForRoom(write, client);
-        BytesWaitingForLog += write.Length;
-    }
-
     /// <summary>Something other than a lock that a request waited for has happened.</summary>
     public void Wake() => HasFreed = _waiters.Count > 0;
 
@@ -353,7 +332,7 @@ internal sealed class PartitionLocks(PartitionReplica replica)
         _waiters.Clear();
         _waitingClients.Clear();
         staying.ForEach(Add);
-        (HasFreed, NeedsReview, BytesWaitingForLog) = (false, false, 0);
+        (HasFreed, NeedsReview) = (false, false);
         return waiting;
     }
 
@@ -378,7 +357,6 @@ internal sealed class PartitionLocks(PartitionReplica replica)
             if (!HasFreed)
             {
                 _waitingClients.Clear();
-                BytesWaitingForLog = 0;
             }
         }
     }

@@ -1,6 +1,5 @@
 using Holdfast.Buffers;
 using Holdfast.Consensus;
-using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Groups;
 using Holdfast.Runtime.Durability.Wal;
 
@@ -10,16 +9,10 @@ namespace Holdfast.Runtime.Durability.Space;
 /// Keeps the log entries of an engine's groups within the node's budget (docs/adr/0072). It first drops applied entries, which followers
 /// can get from the disk, and then delays new writes. It never affects an entry that is committed.
 /// </summary>
-internal sealed class LogMemory(
-    EngineOptions options, GroupSet groups, EntryBlockPool blocks, LogPipeline log, LogSender sender, RaftClock clock) : IDisposable
+internal sealed class LogMemory(EngineOptions options, GroupSet groups, EntryBlockPool blocks, LogPipeline log, LogSender sender)
+    : IDisposable
 {
-    /// <summary>Forwarded writes may use more memory than local ones. Once a local write has waited this long, they yield.</summary>
-    private const long YieldMicros = 50_000;
-
     private readonly Reservation _reported = new(options.Budget.Replication);
-    private readonly Queue<(PartitionId Partition, long SinceMicros)> _waiting = new();
-    private readonly HashSet<PartitionId> _isWaiting = [];
-    private PartitionId? _released;
     private long _leaderlessBytes;
 
     private long LimitBytes => options.LogBudgetOf(groups.All.Count);
@@ -27,30 +20,9 @@ internal sealed class LogMemory(
     /// <summary>The entries of a partition without a quorum stay, so they must not stop the writes to other partitions.</summary>
     private long UsedBytes => Math.Max(blocks.RentedBytes - _leaderlessBytes, log.PendingBytes) + sender.BufferBytes;
 
-    /// <summary>Whether a write may be proposed now. A local one that may not gets its turn in <see cref="Trim"/>.</summary>
-    public bool Admits(PartitionReplica replica, int bytes, bool isForwarded)
-    {
-        (long used, long limit) = (UsedBytes, LimitBytes);
-        if ((used < limit && _waiting.Count == 0) || replica.Raft.LogBytes + bytes <= limit / groups.All.Count)
-        {
-            return true;
-        }
-
-        PartitionId partition = replica.Group.Partition;
-        bool admits = isForwarded
-            ? used < limit + (limit / 2) && !(_waiting.TryPeek(out var first) && clock.Micros - first.SinceMicros >= YieldMicros)
-            : used < limit && _released == partition;
-        if (!admits && (isForwarded || _isWaiting.Add(partition)))
-        {
-            options.Budget.Replication.CountWait();
-            if (!isForwarded)
-            {
-                _waiting.Enqueue((partition, clock.Micros));
-            }
-        }
-
-        return admits;
-    }
+    /// <summary>Whether a write may be proposed now. Each group can always use its equal part of the limit.</summary>
+    public bool Admits(PartitionReplica replica, int bytes, bool othersWait) =>
+        (!othersWait && UsedBytes < LimitBytes) || replica.Raft.LogBytes + bytes <= LimitBytes / groups.All.Count;
 
     /// <summary>
     /// Whether a follower takes more entries now. If not, they count as lost, and the leader sends them again. Only entries that this
@@ -76,8 +48,8 @@ internal sealed class LogMemory(
         return backlog < limit;
     }
 
-    /// <summary>Frees memory if it is short, and calls <paramref name="release"/> for the waiting partitions, in order.</summary>
-    public void Trim(Action<PartitionId> release)
+    /// <summary>Frees memory if it is short. Returns whether there is room for writes.</summary>
+    public bool Trim()
     {
         long limit = LimitBytes;
         _leaderlessBytes = 0;
@@ -86,14 +58,7 @@ internal sealed class LogMemory(
             DropEntries(limit);
         }
 
-        for (int left = _waiting.Count; left > 0 && UsedBytes < limit; left--)
-        {
-            PartitionId partition = _waiting.Dequeue().Partition;
-            _isWaiting.Remove(partition);
-            _released = partition;
-            release(partition);
-            _released = null;
-        }
+        return UsedBytes < limit;
     }
 
     /// <summary>Updates the metrics.</summary>

@@ -3,7 +3,6 @@ using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Groups;
 using Holdfast.Runtime.Data.LongWork;
 using Holdfast.Runtime.Data.Requests;
-using Holdfast.Runtime.Data.Transactions;
 
 namespace Holdfast.Runtime.Data.Routing.Leader;
 
@@ -36,12 +35,8 @@ internal ref struct LeaderRequest(EngineSession session)
 
     public RunKey RunKey => RunKey.Of(Session, Request);
 
-    /// <summary>
-    /// Whether it can wait at the replica without claiming its keys. Later writes of an unknown client could overtake it there.
-    /// Transactions, scripts and their commits are ordered by their own node.
-    /// </summary>
-    public readonly bool KeepsOrderAtReplica => ClientKey.Of(Session, Request) is not null
-        || IsSpread || Request.Operation == Operation.Script || RequestAges.Of(Request) is not null;
+    /// <summary>Whether it is a forwarded write without a number. Its client's later writes could overtake a retry.</summary>
+    public readonly bool CannotBeSentBack => Request is { IsInOrder: false, Follows: not null };
 
     /// <summary>Copies the request, so that it can wait.</summary>
     public readonly PendingRequest Keep() => PendingRequest.Keep(Session, Encoded, Request, DeadlineMicros);

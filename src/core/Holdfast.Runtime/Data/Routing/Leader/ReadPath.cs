@@ -1,13 +1,14 @@
 using Holdfast.Api;
 using Holdfast.Consensus;
 using Holdfast.Primitives;
+using Holdfast.Runtime.Data.Backpressure;
 using Holdfast.Runtime.Data.Groups;
 using Holdfast.Runtime.Data.Requests;
 
 namespace Holdfast.Runtime.Data.Routing.Leader;
 
 /// <summary>Queues a linearizable read at its leader, behind its client's earlier writes and any locks on its keys.</summary>
-internal sealed class ReadPath(RoutingTable table, LockWaits locks)
+internal sealed class ReadPath(RoutingTable table, PartitionQueues queues, LockWaits locks)
 {
     public void Execute(in LeaderRequest read, long nowMicros)
     {
@@ -15,6 +16,12 @@ internal sealed class ReadPath(RoutingTable table, LockWaits locks)
         if (!read.Request.Cut.IsNone && read.Request.Operation != Operation.EndCut)
         {
             replica.Cuts.NoteReader(read.Request.Cut, session);
+        }
+
+        if (queues.HasClient(read.Partition, session, read.Request))
+        {
+            queues.TryAdd(read, read.Partition, Resource.Turn);
+            return;
         }
 
         if (locks.TryQueueBehindClient(read)

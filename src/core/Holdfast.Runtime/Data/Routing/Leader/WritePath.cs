@@ -1,6 +1,5 @@
 using System.Runtime.CompilerServices;
 using Holdfast.Api;
-using Holdfast.Consensus;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Backpressure;
 using Holdfast.Runtime.Data.Groups;
@@ -17,9 +16,10 @@ namespace Holdfast.Runtime.Data.Routing.Leader;
 /// </summary>
 internal sealed class WritePath(
     RequestPathSetup setup,
-    Deferrals deferrals,
+    PartitionQueues queues,
+    WriteRoom room,
     LockWaits locks,
-    MemoryWaits memory,
+    Placeholders placeholders,
     WriteProposer proposer,
     Coordinator transactions,
     ScriptRunner scripts)
@@ -28,23 +28,20 @@ internal sealed class WritePath(
 
     private enum Disposition : byte
     {
-        /// <summary>The write is proposed, queued at its replica, or has its final reply.</summary>
+        /// <summary>The write is proposed, waits here, or has its final reply.</summary>
         Taken,
 
-        /// <summary>The write will be routed again, so its sender's later writes must not be taken before it.</summary>
-        Deferred,
+        /// <summary>The write was not queued. If its sender retries it, that node's later writes must not be taken before it.</summary>
+        SentBack,
     }
-
-    /// <summary>Whether forwarded writes wait for postponed reads, and have to be resumed in the next turn.</summary>
-    public bool HasWritesBehindReads { get; set; }
 
     public void Execute(in LeaderRequest write, long nowMicros)
     {
-        int waiting = write.Replica.Locks.Waiting;
+        int waiting = write.Replica.Locks.Waiting + queues.Count;
         ExecuteInTurn(write, nowMicros);
 
         // A write that is no longer queued here was refused or sent back. Its pieces would take the room of other large writes.
-        if (proposer.NeedsPieces(write) && write.Replica.Locks.Waiting == waiting)
+        if (proposer.NeedsPieces(write) && write.Replica.Locks.Waiting + queues.Count == waiting)
         {
             write.Replica.LongWork.Large.Abandon(write.Key);
         }
@@ -53,14 +50,9 @@ internal sealed class WritePath(
     private void ExecuteInTurn(in LeaderRequest write, long nowMicros)
     {
         (EngineSession session, Term term) = (write.Session, write.Replica.Raft.Term);
-        if (session.IsForwarder && session.HasReadsBefore(write.Request.Id, write.Replica))
+        if (session.IsForwarder && !OrderOf(write).IsTurnOf(write.Request, term))
         {
-            // Applying the write would force those reads to run, and the other node has no room for their replies.
-            DeferBehindReads(write);
-        }
-        else if (session.IsForwarder && !OrderOf(write).IsTurnOf(write.Request, term))
-        {
-            deferrals.RefuseNotLeader(session, write.Request.Id, write.Partition);
+            queues.SendBack(session, write.Request, write.Partition);
         }
         else if (RunOrRefuse(write, nowMicros) == Disposition.Taken && session.IsForwarder && write.Request.IsInOrder)
         {
@@ -83,48 +75,51 @@ internal sealed class WritePath(
 
     private Disposition RunStages(in LeaderRequest write, long nowMicros)
     {
-        if (memory.Counts(write.Request) && WaitForMemory(write, nowMicros) is { } disposition)
+        bool isSpread = write.IsSpread || IsSpreadByState(write);
+        if ((WaitForMemory(write, nowMicros) ?? KeepClientOrder(write, isSpread)) is { } disposition)
         {
             return disposition;
         }
 
-        if (write.IsSpread || IsSpreadByState(write))
+        if (isSpread)
         {
             return Admit(write) ?? CheckHome(write) ?? BeginTransaction(write, nowMicros);
         }
 
         if (write.Request.Operation == Operation.Script)
         {
-            return KeepClientOrder(write) ?? StartScript(write);
+            return StartScript(write);
         }
 
-        return KeepClientOrder(write)
-            ?? Admit(write)
+        return Admit(write)
             ?? WaitForKeys(write, nowMicros)
             ?? CheckSlots(write)
             ?? CheckWork(write)
             ?? Precompute(write, nowMicros)
             ?? ProposePieces(write, nowMicros)
             ?? WaitForTime(write)
-            ?? WaitForLog(write)
             ?? Propose(write, nowMicros);
     }
 
     private Disposition? Admit(in LeaderRequest write) =>
-        DeclineGuardedPop(write) ?? WaitForLevel(write) ?? CheckToken(write) ?? CheckLimits(write) ?? WaitForCapacity(write);
-
-    private Disposition? KeepClientOrder(in LeaderRequest write) => locks.TryQueueBehindClient(write) ? Disposition.Taken : null;
+        DeclineGuardedPop(write) ?? WaitForLevel(write) ?? CheckToken(write) ?? WaitInLine(write) ?? CheckLimits(write)
+        ?? WaitForClock(write) ?? WaitForLog(write);
 
     private Disposition? WaitForMemory(in LeaderRequest write, long nowMicros)
     {
-        AwaitedMemory missing = memory.FindMissing(write, nowMicros);
-        if (missing == AwaitedMemory.None)
-        {
-            return null;
-        }
+        Resource missing = placeholders.Counts(write.Request) ? placeholders.FindMissing(write, nowMicros) : Resource.None;
+        return missing == Resource.None ? null : placeholders.TryAdd(write, missing, nowMicros) ? Disposition.Taken : Disposition.SentBack;
+    }
 
-        _options.Budget.Requests.CountWait();
-        return memory.TryQueuePlaceholder(write, missing, nowMicros) ? Disposition.Taken : Defer(write);
+    /// <summary>A write joins its client's latest waiting request. Those in the partition's queue are later than those at a lock.</summary>
+    private Disposition? KeepClientOrder(in LeaderRequest write, bool isSpread)
+    {
+        bool followsReads = write.Session.IsForwarder && write.Session.HasReadsBefore(write.Request.Id, write.Replica);
+        bool isBehindClient = queues.HasClient(write.Partition, write.Session, write.Request);
+        return !isBehindClient && !isSpread && locks.TryQueueBehindClient(write) ? Disposition.Taken
+            : followsReads ? Wait(write, Resource.EarlierReads)
+            : isBehindClient ? Wait(write, Resource.Turn)
+            : null;
     }
 
     private Disposition? DeclineGuardedPop(in LeaderRequest write)
@@ -154,7 +149,7 @@ internal sealed class WritePath(
         }
 
         // A level that all nodes support is active soon, as in the first moments of a new cluster.
-        return needsLimit || (missing > 0 && setup.SystemGroup.SupportedLevel >= missing) ? Defer(write) : null;
+        return needsLimit || (missing > 0 && setup.SystemGroup.SupportedLevel >= missing) ? Wait(write, Resource.Readiness) : null;
     }
 
     private Disposition? CheckToken(in LeaderRequest write)
@@ -168,6 +163,10 @@ internal sealed class WritePath(
         write.Session.Refuse(_options.Self, write.Request.Id, FaultCode.Overloaded, Outcome.NotApplied, detail, 1_000, ReplyFlags.NotKept);
         return Disposition.Taken;
     }
+
+    /// <summary>Comes before <see cref="CheckLimits"/>, which counts a write toward the memory limit.</summary>
+    private Disposition? WaitInLine(in LeaderRequest write) =>
+        room.IsBehindOthers(write, WriteRoom.LogOf(write)) ? Wait(write, WriteRoom.LogOf(write)) : null;
 
     private Disposition? CheckLimits(in LeaderRequest write)
     {
@@ -187,17 +186,15 @@ internal sealed class WritePath(
 
         // A new leader recognizes a retry only after it has applied its predecessor's entries.
         mayWait |= canLog && write.Request.IsInOrder && replica.AppliedTerm != replica.Raft.Term;
-        return mayWait && (!session.IsForwarder || write.Request.IsInOrder || MustWaitHere(write))
-            ? Defer(write)
-            : Refuse(write, refusal.Code, refusal.Detail, refusal.RetryAfterMs);
+        return mayWait ? Wait(write, Resource.Space) : Refuse(write, refusal.Code, refusal.Detail, refusal.RetryAfterMs);
     }
 
-    private Disposition? WaitForCapacity(in LeaderRequest write)
-    {
-        // A timestamp can't be taken back. Most nodes have just elected this one, so their clocks are about to be known.
-        bool needsClock = !setup.WallClock.IsSettled && CommandTranslator.SpeaksOfTime(write.Request);
-        return needsClock || !proposer.HasRoomFor(write) ? Defer(write) : null;
-    }
+    /// <summary>A timestamp can't be taken back. Most nodes have just elected this one, so their clocks are about to be known.</summary>
+    private Disposition? WaitForClock(in LeaderRequest write) =>
+        !setup.WallClock.IsSettled && CommandTranslator.SpeaksOfTime(write.Request) ? Wait(write, Resource.Readiness) : null;
+
+    private Disposition? WaitForLog(in LeaderRequest write) =>
+        room.HasLogRoom(write, proposer.EntryBytesOf(write)) ? null : Wait(write, WriteRoom.LogOf(write));
 
     private Disposition? WaitForKeys(in LeaderRequest write, long nowMicros)
     {
@@ -244,7 +241,7 @@ internal sealed class WritePath(
     /// <summary>An idempotency key is stored with the slot of the batch's key. The transaction's steps check its other keys.</summary>
     private Disposition? CheckHome(in LeaderRequest batch) =>
         batch.Request.Token.IsEmpty || batch.Replica.Machine.Slots.Contains(batch.Slot) ? null
-        : batch.Replica.AppliedTerm != batch.Replica.Raft.Term ? Defer(batch)
+        : batch.Replica.AppliedTerm != batch.Replica.Raft.Term ? Wait(batch, Resource.Readiness)
         : Moved(batch);
 
     /// <summary>A retry still gets its stored result.</summary>
@@ -292,68 +289,13 @@ internal sealed class WritePath(
     private Disposition? WaitForTime(in LeaderRequest write) =>
         write.Request.TimeMs != 0 && locks.TryQueueForTime(write) ? Disposition.Taken : null;
 
-    /// <summary>
-    /// A forwarded write waits here for room in the log, if memory allows. Sending it back would stop all clients of its node until that
-    /// node's other requests have their replies, and one of those may be a long script.
-    /// </summary>
-    private Disposition? WaitForLog(in LeaderRequest write) => !write.Session.IsForwarder || HasLogRoom(write) ? null : QueueForLog(write);
-
-    private Disposition QueueForLog(in LeaderRequest write)
-    {
-        if (proposer.Room.IsLarge(write.Encoded.Length) && setup.Table.LocalReplicas.Sum(static replica => replica.Locks.BytesWaitingForLog)
-            >= _options.Budget.Bytes / ForwardLane.BudgetDivisor / _options.PartitionEngines)
-        {
-            return Defer(write);
-        }
-
-        write.Replica.Locks.WaitForLog(write.Keep(), ClientKey.Of(write.Session, write.Request));
-        return Disposition.Taken;
-    }
-
-    private bool HasLogRoom(in LeaderRequest write)
-    {
-        (PartitionReplica replica, LogRoom room) = (write.Replica, proposer.Room);
-        if (!write.Request.IsInOrder)
-        {
-            // A WindowCheck must not pass the writes that wait for room, or its node would count them as blocked and send more.
-            return replica.Locks.BytesWaitingForLog == 0 || !NoOpWrite.Is(write.Request);
-        }
-
-        if (room.AdmitsForwarded(replica, write.Encoded.Length, localsWait: deferrals.HasHeld(replica))
-            || !write.KeepsOrderAtReplica || proposer.NeedsPieces(write))
-        {
-            return true;
-        }
-
-        // A write that waits for room claims no keys. These would lose their turn, their time or their computed result.
-        return !room.IsFull(replica) && (replica.Locks.AgeOf(write.Session, write.Request) is not null || write.Request.TimeMs != 0
-            || replica.LongWork.Early.Has(write.Session, write.Request));
-    }
-
     private Disposition Propose(in LeaderRequest write, long nowMicros, bool isApplied = false) =>
-        proposer.Propose(write, nowMicros, isApplied) is var result && result == ProposeResult.Accepted
-            ? Disposition.Taken
-            : OnNotProposed(write, result);
-
-    private Disposition OnNotProposed(in LeaderRequest write, ProposeResult result) => result switch
-    {
-        // A retry would propose all pieces again, which may be what has used up the room.
-        ProposeResult.TooMuchUncommitted when proposer.HasPieces(write) => WaitForRoom(write),
-
-        // These steps free locks. Their retries would rarely find room between pieces and the writes that wait here.
-        ProposeResult.TooMuchUncommitted when write.Request.Operation is Operation.Finish or Operation.Resolve => WaitForRoom(write),
-
-        // A step's coordinator retries it. For any other write, its client's later requests could overtake a retry.
-        ProposeResult.TooMuchUncommitted when write.Session.IsForwarder && !write.Request.IsInOrder && !MustWaitHere(write) =>
-            Refuse(write, FaultCode.Overloaded, "the partition has too many writes in flight; retry later", 50),
-        _ => Defer(write),
-    };
-
-    private static Disposition WaitForRoom(in LeaderRequest write)
-    {
-        write.Replica.Locks.WaitForRoom(write.Keep(), ClientKey.Of(write.Session, write.Request));
-        return Disposition.Taken;
-    }
+        proposer.Propose(write, nowMicros, isApplied) switch
+        {
+            Resource.None => Disposition.Taken,
+            Resource.Leader when write.CannotBeSentBack => Wait(write, Resource.Readiness),
+            Resource missing => Wait(write, missing),
+        };
 
     private Disposition StartScript(in LeaderRequest script)
     {
@@ -375,61 +317,14 @@ internal sealed class WritePath(
         return Disposition.Taken;
     }
 
-    /// <summary>
-    /// Refusing a forwarded write makes its node resend everything that has no reply yet. The copies of its reads would queue behind
-    /// the old ones, and get the write refused again. So the write waits here.
-    /// </summary>
-    private void DeferBehindReads(in LeaderRequest write)
-    {
-        HasWritesBehindReads = true;
-        Term term = write.Replica.Raft.Term;
-        ClientKey? client = ClientKey.Of(write.Session, write.Request);
-        if (!OrderOf(write).IsTurnOf(write.Request, term))
-        {
-            deferrals.RefuseNotLeader(write.Session, write.Request.Id, write.Partition);
-            return;
-        }
-
-        // No write can overtake the first one of a session, because none is sent before its reply.
-        if (client is null && !write.IsSpread && write.Request is not { IsInOrder: true, Session.Sequence: 1 })
-        {
-            Defer(write);
-            return;
-        }
-
-        if (write.Request.IsInOrder)
-        {
-            OrderOf(write).Took(write.Request.Session, term);
-        }
-
-        write.Replica.Locks.WaitForRoom(write.Keep(), client);
-    }
-
     private ref ForwarderOrder OrderOf(scoped in LeaderRequest write)
     {
         EngineSession session = write.Session;
         return ref session.OrderOf(write.Partition, setup.Table.Layout!.Partitions);
     }
 
-    /// <summary>
-    /// A forwarded write without a number waits here, or its client's later writes could overtake a retry. If an older node hasn't said
-    /// what the write follows, waiting could let it overtake an earlier write instead.
-    /// This node's deferred requests may be waiting for a transaction's step, a script's commit, or the room that pieces take.
-    /// </summary>
-    private bool MustWaitHere(in LeaderRequest write) => write.Session.IsForwarder
-        ? write.Request is { IsInOrder: false, Follows: not null }
-        : write.Session.IsOfCluster || proposer.HasPieces(write);
-
-    private Disposition Defer(in LeaderRequest write)
-    {
-        if (MustWaitHere(write))
-        {
-            return WaitForRoom(write);
-        }
-
-        deferrals.Defer(write.Session, write.Encoded, write.Request, write.Partition, write.DeadlineMicros);
-        return Disposition.Deferred;
-    }
+    private Disposition Wait(in LeaderRequest write, Resource missing) =>
+        queues.TryAdd(write, write.Partition, missing, WriteRoom.HasPriority(write)) ? Disposition.Taken : Disposition.SentBack;
 
     private Disposition Refuse(in LeaderRequest write, FaultCode code, string detail, uint retryAfterMs = 0)
     {

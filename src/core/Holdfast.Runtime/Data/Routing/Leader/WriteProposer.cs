@@ -12,26 +12,15 @@ using Holdfast.Runtime.Data.Transactions;
 
 namespace Holdfast.Runtime.Data.Routing.Leader;
 
-/// <summary>Turns writes into log entries, and bounds what a partition has in flight.</summary>
-internal sealed class WriteProposer(RequestPathSetup setup, ReplyRoom replyRoom, CommitPublisher publisher, ConnectionQueues replies)
+/// <summary>Turns writes into log entries.</summary>
+internal sealed class WriteProposer(RequestPathSetup setup, WriteRoom room, CommitPublisher publisher, ConnectionQueues replies)
 {
-    /// <summary>How many bytes the writes in flight may copy, which takes some tens of milliseconds. One write may exceed it.</summary>
-    private const long MaxCopiedBytes = 32 << 20;
-
     /// <summary>More than a command's own header, stamp and origin take.</summary>
     private const int CommandSlackBytes = 512;
 
     private readonly PooledBuffer _command = new(leastBytes: 1024, keptBytes: 64 * 1024);
     private readonly CommandTranslator _translator = new(setup.Options.Bugs) { Absences = new(setup.WallClock) };
     private readonly int _maxEntryBytes = setup.Options.MaxEntryBytes;
-
-    public LogRoom Room { get; } = new(setup.Options);
-
-    /// <summary>Whether a small write of this node's own clients may be proposed.</summary>
-    public bool HasRoomForLocal(PartitionReplica replica) => IsBelowLocalLimits(replica, bytes: 0);
-
-    /// <summary>Whether a write may proceed now. A forwarded write always may, and waits for room later.</summary>
-    public bool HasRoomFor(in LeaderRequest write) => write.Session.IsForwarder || IsBelowLocalLimits(write.Replica, EntryBytesOf(write));
 
     /// <summary>
     /// Whether a long write is a retry that needs only its stored result. If it were replicated or computed again, each copy could take
@@ -98,21 +87,25 @@ internal sealed class WriteProposer(RequestPathSetup setup, ReplyRoom replyRoom,
         return waits;
     }
 
-    /// <summary>Proposes a write if there is room for it. Its reply is sent when the entry is applied.</summary>
+    /// <summary>Proposes a write, or returns what it has to wait for. Its reply is sent when the entry is applied.</summary>
     /// <param name="write">The write.</param>
     /// <param name="nowMicros">The engine's time.</param>
     /// <param name="isApplied">Whether it <see cref="IsApplied"/>, so that a small entry can take its place.</param>
-    public ProposeResult Propose(in LeaderRequest write, long nowMicros, bool isApplied)
+    public Resource Propose(in LeaderRequest write, long nowMicros, bool isApplied)
     {
         (EngineSession session, PartitionReplica replica) = (write.Session, write.Replica);
         ref readonly Request request = ref write.Request;
         bool isInPieces = NeedsPieces(write);
-        if (replica.Copying.BytesAfter(replica.Raft.Applied) >= MaxCopiedBytes
-            || (!request.Messages.IsEmpty && publisher.IsClosed)
-            || !replyRoom.Admits(session, replica, request, out ReplyEstimate reply)
-            || !setup.LogMemory!.Admits(replica, isInPieces || isApplied ? 0 : request.Value.Length, session.IsForwarder))
+        if (!request.Messages.IsEmpty && publisher.IsClosed)
         {
-            return ProposeResult.TooMuchUncommitted;
+            // The node is stopping, and the next leader will publish them.
+            return session.IsForwarder ? Resource.Leader : Resource.Readiness;
+        }
+
+        Resource missing = room.FindMissing(write, isInPieces || isApplied ? 0 : request.Value.Length, out ReplyEstimate reply);
+        if (missing != Resource.None)
+        {
+            return missing;
         }
 
         ProposeResult result = isApplied ? AppendStandIn(write, out EntryId id)
@@ -126,8 +119,7 @@ internal sealed class WriteProposer(RequestPathSetup setup, ReplyRoom replyRoom,
         {
             replica.Copying.Add(id.Index, replica.Machine.EstimateCopying(request));
             replica.ReplyEstimates.Add(id, reply);
-            int forwardedBytes = request.IsInOrder && !isApplied ? EntryBytesOf(write) : 0;
-            replica.Forwarded.Add(id.Index, forwardedBytes, Room.IsLarge(forwardedBytes));
+            replica.Forwarded.Add(id.Index, session.IsForwarder && !isApplied && !request.Row().IsStep ? EntryBytesOf(write) : 0);
             setup.Admission.Proposed(request);
             session.Proposed(write.Partition, id, setup.Table.Layout!.Partitions);
             replica.LongWork.Early.Proposed(session, request, id);
@@ -145,9 +137,10 @@ internal sealed class WriteProposer(RequestPathSetup setup, ReplyRoom replyRoom,
             }
 
             setup.Table.MarkDirty(replica);
+            return Resource.None;
         }
 
-        return result;
+        return result == ProposeResult.TooMuchUncommitted ? WriteRoom.LogOf(write) : Resource.Leader;
     }
 
     private bool TryAddRun(in LeaderRequest write)
@@ -163,9 +156,6 @@ internal sealed class WriteProposer(RequestPathSetup setup, ReplyRoom replyRoom,
         _command.Clear();
         return isAdded;
     }
-
-    private bool IsBelowLocalLimits(PartitionReplica replica, int bytes) =>
-        Room.AdmitsLocal(replica, bytes) && replica.Copying.BytesAfter(replica.Raft.Applied) < MaxCopiedBytes / 2;
 
     /// <summary>Proposes a small batch with a retry's session number or token. It is not executed, and returns the stored result.</summary>
     private ProposeResult AppendStandIn(in LeaderRequest retry, out EntryId id)

@@ -1,7 +1,7 @@
 using Holdfast.Api;
 using Holdfast.Primitives;
+using Holdfast.Runtime.Data.Groups;
 using Holdfast.Runtime.Data.Requests;
-using Holdfast.Runtime.Data.Routing;
 using Holdfast.Runtime.Data.Routing.Leader;
 using Holdfast.Runtime.Data.Scripting;
 using Holdfast.Runtime.Data.Transactions;
@@ -11,10 +11,10 @@ namespace Holdfast.Runtime.Data.Backpressure;
 /// <summary>
 /// Bounds the memory that a leader spends on the large writes of other nodes, because their own budgets don't bound the sum. A write that
 /// doesn't fit is dropped, and its node sends it again when there is room. Until then a small placeholder keeps its place in the order.
-/// Refusing it at once would stop that node's later writes for all clients (docs/adr/0072).
+/// Sending it back at once would stop all that node's writes, even the commits that free this memory (docs/adr/0072).
 /// </summary>
-internal sealed class MemoryWaits(
-    RequestPathSetup setup, Deferrals deferrals, WriteProposer proposer, Coordinator transactions, ScriptRunner scripts)
+internal sealed class Placeholders(
+    RequestPathSetup setup, PartitionQueues queues, WriteProposer proposer, Coordinator transactions, ScriptRunner scripts)
 {
     // A write that times out at its own node is known not to be applied. One that times out in flight is not.
     private const long ReturnBeforeDeadlineMicros = 500_000;
@@ -37,23 +37,25 @@ internal sealed class MemoryWaits(
     public bool Counts(in Request write) => write.IsInOrder && write.Value.Length > _options.Budget.Requests.UncountedBytes;
 
     /// <summary>The memory that a write needs and can't get now.</summary>
-    public AwaitedMemory FindMissing(in LeaderRequest write, long nowMicros)
+    public Resource FindMissing(in LeaderRequest write, long nowMicros)
     {
         if (write.IsSpread || write.Request.Operation == Operation.Script)
         {
-            return _forCoordination.Admits(write.Request.Session, nowMicros) ? AwaitedMemory.None : AwaitedMemory.Coordination;
+            return _forCoordination.Admits(write.Request.Session, nowMicros) ? Resource.None : Resource.CoordinationMemory;
         }
 
         bool isAdmitted = !proposer.NeedsPieces(write) || proposer.HasPieces(write) || _forPieces.Admits(write.Request.Session, nowMicros)
             || proposer.IsApplied(write);
-        return isAdmitted ? AwaitedMemory.None : AwaitedMemory.Pieces;
+        return isAdmitted ? Resource.None : Resource.PieceMemory;
     }
 
-    /// <summary>Queues a placeholder. False if the write has to be sent back at once.</summary>
-    public bool TryQueuePlaceholder(in LeaderRequest write, AwaitedMemory missing, long nowMicros)
+    /// <summary>Queues a placeholder for a write. False if the write was sent back instead.</summary>
+    public bool TryAdd(in LeaderRequest write, Resource missing, long nowMicros)
     {
-        if (!write.KeepsOrderAtReplica || IsNearDeadline(write.DeadlineMicros, write.Partition, nowMicros))
+        _options.Budget.Requests.CountWait();
+        if (IsNearDeadline(write.DeadlineMicros, write.Partition, nowMicros))
         {
+            queues.SendBack(write.Session, write.Request, write.Partition);
             return false;
         }
 
@@ -68,8 +70,7 @@ internal sealed class MemoryWaits(
             Follows = request.Follows,
             Argument = WriteProposer.CommandBytesOf(write),
         };
-        PendingRequest placeholder = PendingRequest.Of(write.Session, header, write.DeadlineMicros) with { Awaits = missing };
-        write.Replica.Locks.WaitForRoom(placeholder, ClientKey.Of(write.Session, request));
+        Enqueue(PendingRequest.Of(write.Session, header, write.DeadlineMicros) with { Awaits = missing }, header, write.Replica);
         return true;
     }
 
@@ -77,19 +78,32 @@ internal sealed class MemoryWaits(
     public void Resume(in PendingRequest placeholder, long nowMicros)
     {
         Request header = placeholder.Decode();
-        Room room = placeholder.Awaits == AwaitedMemory.Pieces ? _forPieces : _forCoordination;
-        ref ForwarderOrder order = ref placeholder.Session.OrderOf(header.Partition, setup.Table.Layout!.Partitions);
-        if (setup.Table.LocalReplica(header.Partition) is { Serves: true, HasLeftovers: false } replica
-            && order.IsTurnOf(header, replica.Raft.Term) && !IsNearDeadline(placeholder.DeadlineMicros, header.Partition, nowMicros)
-            && !room.TryReserve(header.Session, header.Argument, nowMicros))
+        PartitionId partition = header.Partition;
+        Room room = placeholder.Awaits == Resource.PieceMemory ? _forPieces : _forCoordination;
+        bool isFirst = queues.FindAwaited(partition, placeholder.Awaits) == Resource.None;
+        if (setup.Table.LocalReplica(partition) is { Serves: true, HasLeftovers: false } replica
+            && placeholder.Session.OrderOf(partition, setup.Table.Layout!.Partitions).IsTurnOf(header, replica.Raft.Term)
+            && !IsNearDeadline(placeholder.DeadlineMicros, partition, nowMicros)
+            && !room.IsReserved(header.Session, nowMicros) && !(isFirst && room.TryReserve(header.Session, header.Argument, nowMicros)))
         {
-            replica.Locks.WaitForRoom(placeholder, ClientKey.Of(placeholder.Session, header));
+            Enqueue(placeholder, header, replica);
             return;
         }
 
-        order.RewindTo(header.Session);
-        deferrals.RefuseNotLeader(placeholder.Session, placeholder.Id, header.Partition);
+        queues.SendBack(placeholder.Session, header, partition);
         placeholder.Release();
+    }
+
+    private void Enqueue(in PendingRequest placeholder, in Request header, PartitionReplica replica)
+    {
+        if (!queues.HasClient(header.Partition, placeholder.Session, header) && replica.Locks.IsBehindWaiter(placeholder.Session, header))
+        {
+            replica.Locks.WaitBehind(placeholder);
+        }
+        else
+        {
+            queues.Add(header.Partition, placeholder, placeholder.Awaits);
+        }
     }
 
     private bool IsNearDeadline(long deadlineMicros, PartitionId partition, long nowMicros) =>
@@ -99,33 +113,28 @@ internal sealed class MemoryWaits(
     private sealed class Room(Func<long> limitBytes, Func<long> countUsedBytes)
     {
         private readonly Dictionary<(ulong Session, ulong Sequence), (long Bytes, long UntilMicros)> _reserved = [];
-        private (long Micros, long Bytes) _lastCount = (long.MinValue, 0);
 
         public bool Admits(in SessionNumber write, long nowMicros) =>
-            _reserved.Remove((write.Session, write.Sequence)) || Count(nowMicros) < limitBytes();
+            _reserved.Remove((write.Session, write.Sequence)) || HasRoom(nowMicros);
+
+        // A node reacts only to the reply for its latest copy of a write, so all copies share one reservation.
+        public bool IsReserved(in SessionNumber write, long nowMicros) =>
+            _reserved.TryGetValue((write.Session, write.Sequence), out (long Bytes, long UntilMicros) room) && room.UntilMicros > nowMicros;
 
         public bool TryReserve(in SessionNumber write, long bytes, long nowMicros)
         {
-            // A node reacts only to the reply for its latest copy of a write, so all copies share one reservation.
-            if (_reserved.TryGetValue((write.Session, write.Sequence), out var shared) && shared.UntilMicros > nowMicros)
+            bool hasRoom = HasRoom(nowMicros);
+            if (hasRoom)
             {
-                return true;
+                _reserved[(write.Session, write.Sequence)] = (bytes, nowMicros + ReservationMicros);
             }
 
-            // Thousands of placeholders can wait, and each count visits all open transactions.
-            if ((_lastCount.Micros == nowMicros ? _lastCount.Bytes : Count(nowMicros)) >= limitBytes())
-            {
-                return false;
-            }
-
-            _reserved[(write.Session, write.Sequence)] = (bytes, nowMicros + ReservationMicros);
-            _lastCount.Bytes += bytes;
-            return true;
+            return hasRoom;
         }
 
-        private long Count(long nowMicros)
+        private bool HasRoom(long nowMicros)
         {
-            _lastCount = (nowMicros, countUsedBytes());
+            long usedBytes = countUsedBytes();
             foreach (((ulong, ulong) write, (long bytes, long untilMicros)) in _reserved)
             {
                 if (untilMicros <= nowMicros)
@@ -134,11 +143,11 @@ internal sealed class MemoryWaits(
                 }
                 else
                 {
-                    _lastCount.Bytes += bytes;
+                    usedBytes += bytes;
                 }
             }
 
-            return _lastCount.Bytes;
+            return usedBytes < limitBytes();
         }
     }
 }

@@ -6,8 +6,8 @@ using static Holdfast.Runtime.Tests.Fakes.Requests;
 
 namespace Holdfast.Runtime.Tests.Data.Backpressure;
 
-/// <summary>Large writes that wait for room delay only other large requests, and their own clients (docs/adr/0016).</summary>
-public sealed class LargeRequestQueueTests : IDisposable
+/// <summary>The writes of all nodes share a leader's log, and none of them starves (docs/adr/0072).</summary>
+public sealed class LogSharingTests : IDisposable
 {
     private const int Writers = 40;
     private const int LogRoomBytes = 400_000;
@@ -23,7 +23,7 @@ public sealed class LargeRequestQueueTests : IDisposable
     private readonly RecordingSink _large = new();
     private readonly RecordingSink _small = new();
 
-    public LargeRequestQueueTests()
+    public LogSharingTests()
     {
         // The first forwarded write of a node opens its session, and all others wait for it.
         var sink = new RecordingSink();
@@ -42,11 +42,10 @@ public sealed class LargeRequestQueueTests : IDisposable
     public void Dispose() => _cluster.Dispose();
 
     [Theory]
-    [InlineData(0, 0)]
-    [InlineData(1, 1)]
     [InlineData(0, 1)]
     [InlineData(1, 0)]
-    public void Small_requests_pass_the_large_writes_of_other_clients(uint largeDistance, uint smallDistance)
+    [InlineData(1, 2)]
+    public void A_backlog_of_large_writes_does_not_starve_the_clients_of_another_node(uint largeDistance, uint smallDistance)
     {
         WriteLarge(largeDistance);
 
@@ -54,6 +53,18 @@ public sealed class LargeRequestQueueTests : IDisposable
         _cluster.Until(() => _small.Replies.Count == 2);
 
         Assert.Equal("new", _small.Find(2)!.Payload);
+        Assert.InRange(_large.Replies.Count, 0, Writers / 4);
+        AssertLargeWritesSucceed();
+    }
+
+    [Fact]
+    public void A_read_passes_the_writes_of_other_clients_that_wait_for_the_log()
+    {
+        WriteLarge(distance: 0);
+
+        Open(distance: 0, _small).Submit(Get(1, "small"));
+        _cluster.Until(() => _small.Replies.Count == 1);
+
         Assert.InRange(_large.Replies.Count, 0, Writers / 4);
         AssertLargeWritesSucceed();
     }

@@ -3,7 +3,7 @@ using static Holdfast.Runtime.Tests.Fakes.Requests;
 
 namespace Holdfast.Runtime.Tests.Data.Backpressure;
 
-public sealed class WindowCheckTests : IDisposable
+public sealed class WindowTests : IDisposable
 {
     private const int Writes = 20;
     private const int ValueBytes = 300_000;
