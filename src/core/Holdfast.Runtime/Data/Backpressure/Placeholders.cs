@@ -109,24 +109,26 @@ internal sealed class Placeholders(
     private bool IsNearDeadline(long deadlineMicros, PartitionId partition, long nowMicros) =>
         setup.Table.Deadlines.Extend(deadlineMicros, partition) - nowMicros < ReturnBeforeDeadlineMicros;
 
-    /// <summary>One limit. Room is reserved for a write that is sent back, or writes that arrive meanwhile could starve it.</summary>
+    /// <summary>
+    /// One limit. Room is reserved for the next write in the session of one that is sent back, or the writes of other nodes and partitions
+    /// could starve it.
+    /// </summary>
     private sealed class Room(Func<long> limitBytes, Func<long> countUsedBytes)
     {
-        private readonly Dictionary<(ulong Session, ulong Sequence), (long Bytes, long UntilMicros)> _reserved = [];
+        private readonly Dictionary<ulong, (long Bytes, long UntilMicros)> _reserved = [];
 
-        public bool Admits(in SessionNumber write, long nowMicros) =>
-            _reserved.Remove((write.Session, write.Sequence)) || HasRoom(nowMicros);
+        public bool Admits(in SessionNumber write, long nowMicros) => _reserved.Remove(write.Session) || HasRoom(nowMicros);
 
-        // A node reacts only to the reply for its latest copy of a write, so all copies share one reservation.
+        // A node retries only when none of the session's writes is in flight, so its other placeholders have to go back too.
         public bool IsReserved(in SessionNumber write, long nowMicros) =>
-            _reserved.TryGetValue((write.Session, write.Sequence), out (long Bytes, long UntilMicros) room) && room.UntilMicros > nowMicros;
+            _reserved.TryGetValue(write.Session, out (long Bytes, long UntilMicros) room) && room.UntilMicros > nowMicros;
 
         public bool TryReserve(in SessionNumber write, long bytes, long nowMicros)
         {
             bool hasRoom = HasRoom(nowMicros);
             if (hasRoom)
             {
-                _reserved[(write.Session, write.Sequence)] = (bytes, nowMicros + ReservationMicros);
+                _reserved[write.Session] = (bytes, nowMicros + ReservationMicros);
             }
 
             return hasRoom;
@@ -135,11 +137,11 @@ internal sealed class Placeholders(
         private bool HasRoom(long nowMicros)
         {
             long usedBytes = countUsedBytes();
-            foreach (((ulong, ulong) write, (long bytes, long untilMicros)) in _reserved)
+            foreach ((ulong session, (long bytes, long untilMicros)) in _reserved)
             {
                 if (untilMicros <= nowMicros)
                 {
-                    _reserved.Remove(write);
+                    _reserved.Remove(session);
                 }
                 else
                 {
