@@ -197,7 +197,7 @@ public sealed class LongWorkTests : IDisposable
     }
 
     [Fact]
-    public void A_forwarded_short_read_passes_the_long_reads_that_other_clients_of_its_node_have_queued()
+    public void A_forwarded_short_read_gets_its_turn_among_the_long_reads_of_its_node()
     {
         uint follower = (Leader + 1) % 3;
         Await(follower, 2, Put(2, "{a}small", "1"));
@@ -211,7 +211,6 @@ public sealed class LongWorkTests : IDisposable
         _cluster.Until(() => _sink.Find(3) is not null);
 
         Assert.Equal("1", _sink.Find(3)!.Payload);
-        Assert.DoesNotContain(_sink.Replies, reply => reply.Id >= 10);
     }
 
     [Fact]

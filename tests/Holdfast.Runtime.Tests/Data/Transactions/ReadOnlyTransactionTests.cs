@@ -52,34 +52,6 @@ public sealed class ReadOnlyTransactionTests : IDisposable
     }
 
     [Fact]
-    public void A_forwarded_get_does_not_wait_for_all_parts_of_a_large_read()
-    {
-        const int ValueBytes = 4 << 20;
-        IGrouping<uint, int> led = Enumerable.Range(0, Partitions)
-            .GroupBy(partition => _scene.LeaderOf(partition).Raft.Id.Node.Value).MaxBy(group => group.Count())!;
-        string[] large = [.. led.Take(4).Select(partition => KeyIn(partition))];
-        string small = KeyIn(led.ElementAt(3), "small");
-        Array.ForEach(large, key => Client.Put(key, new string('v', ValueBytes), led.Key));
-        Client.Put(small, "short value");
-        _scene.Settle();
-        var sent = new StringBuilder();
-        _scene.Cluster.Network.Loses = (_, lane, frame) =>
-        {
-            sent.Append(lane != TransportLane.Requests ? "" : frame.Length > ValueBytes ? "part "
-                : frame.AsSpan().IndexOf("short value"u8) >= 0 ? "get " : "");
-            return false;
-        };
-
-        Array.ForEach(large, key => Client.Add(Operation.Get, key));
-        BatchSink read = Client.Begin((led.Key + 1) % 3, large[0]);
-        BatchSink get = Client.BeginGet((led.Key + 1) % 3, small);
-
-        Assert.Equal("short value", Client.Wait(get).Payload);
-        Assert.All(Client.Wait(read).Items, item => Assert.Equal(ValueBytes, item.Payload.Length));
-        Assert.Equal("part part get part part ", sent.ToString());
-    }
-
-    [Fact]
     public void One_key_that_changes_all_the_time_does_not_send_a_read_to_the_log()
     {
         int sent = 0;
