@@ -76,7 +76,7 @@ internal sealed class EngineStatus : EngineMessage
 
     public long AppliedWrites { get; init; }
 
-    /// <inheritdoc cref="Data.Groups.WorkProgress.OwnCount"/>
+    /// <inheritdoc cref="Data.LongWork.WorkProgress.OwnCount"/>
     public ulong WorkCount { get; init; }
 
     public long EvictedKeys { get; init; }
