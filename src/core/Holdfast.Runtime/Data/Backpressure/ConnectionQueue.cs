@@ -4,7 +4,7 @@ using Holdfast.Runtime.Data.Requests;
 
 namespace Holdfast.Runtime.Data.Backpressure;
 
-/// <summary>What reads are answered from.</summary>
+/// <summary>The state that answers reads.</summary>
 internal interface IReadSource
 {
     /// <summary>Answers a read from the state as it is now, and releases it.</summary>

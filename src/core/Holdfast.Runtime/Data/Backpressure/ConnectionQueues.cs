@@ -22,7 +22,7 @@ namespace Holdfast.Runtime.Data.Backpressure;
 /// <param name="engines">How many engines use it.</param>
 internal sealed class ConnectionQueues(BudgetShare share, int engines)
 {
-    /// <summary>What one turn copies or reads for replies, so that heartbeats flow between turns. One read may exceed it.</summary>
+    /// <summary>The bytes that one turn copies or reads for replies, so that heartbeats flow. One read may exceed it.</summary>
     private const long TurnBytes = 8L << 20;
 
     private readonly long _budgetBytes = share.LimitBytes / engines;

@@ -1,6 +1,6 @@
 namespace Holdfast.Runtime.Data.Backpressure;
 
-/// <summary>What a request waits for in <see cref="PartitionQueues"/>.</summary>
+/// <summary>The reasons for which a request waits in <see cref="PartitionQueues"/>.</summary>
 [Flags]
 internal enum Resource
 {

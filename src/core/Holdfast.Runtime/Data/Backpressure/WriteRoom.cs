@@ -7,7 +7,7 @@ namespace Holdfast.Runtime.Data.Backpressure;
 /// <summary>Decides whether a leader has room for a write: in its log, and in the memory for entries and replies (docs/adr/0072).</summary>
 internal sealed class WriteRoom(RequestPathSetup setup, PartitionQueues queues)
 {
-    /// <summary>What the entries in flight may copy when they are applied, as BITOP does. One write may exceed it.</summary>
+    /// <summary>The bytes that the entries in flight may copy when they are applied, as BITOP does. One write may exceed it.</summary>
     private const long MaxCopiedBytes = 16 << 20;
 
     /// <summary>With a larger budget for replies, writes are neither estimated nor delayed.</summary>

@@ -27,7 +27,7 @@ internal sealed class LongWorkScheduler
 {
     private const int AppliedSlices = 4;
 
-    /// <summary>What the scripts without slices may cost in one turn, in estimated nanoseconds.</summary>
+    /// <summary>The budget of one turn for scripts without slices, in estimated nanoseconds.</summary>
     private const long MaxScriptCost = 40_000_000;
 
     private readonly List<ReplicaWork> _busy = [];

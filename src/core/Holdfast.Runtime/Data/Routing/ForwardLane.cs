@@ -103,7 +103,7 @@ internal sealed class ForwardLane(PartitionId partition, ForwarderSession sessio
     /// <summary>A forwarded write takes one round trip to the leader, and one from there to a follower.</summary>
     private long DrainMicros => clock.Timing.Extend(LocalDrainMicros, roundTrips: 2);
 
-    /// <summary>What a request must wait for, if <paramref name="leader"/> would execute it now.</summary>
+    /// <summary>The resource that a request must wait for, if <paramref name="leader"/> would execute it now.</summary>
     /// <param name="leader">The partition's leader.</param>
     /// <param name="isInternal">Whether it is the engine's own, such as a commit. The requests in the window may be waiting for it.</param>
     public Resource FindMissing(NodeId? leader, bool isInternal)

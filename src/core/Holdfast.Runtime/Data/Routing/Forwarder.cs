@@ -82,7 +82,7 @@ internal sealed partial class Forwarder(
     public static Resource NeedsOf(long bytes) =>
         Resource.Leader | Resource.Window | (bytes >= LargeBytes ? Resource.Connection : Resource.None);
 
-    /// <summary>What a request must wait for, if <paramref name="leader"/> would execute it now.</summary>
+    /// <summary>The resource that a request must wait for, if <paramref name="leader"/> would execute it now.</summary>
     public Resource FindMissing(PartitionId partition, NodeId? leader, long bytes, bool isInternal)
     {
         ForwardLane? lane = partition.Value < (uint)_lanes.Length ? _lanes[partition.Value] : null;

@@ -418,7 +418,7 @@ internal sealed class Router : IRequestRouter
         }
     }
 
-    /// <summary>What a request must wait for before it is executed here, or forwarded.</summary>
+    /// <summary>The resource that a request must wait for before it is executed here, or forwarded.</summary>
     private Resource FindMissing(in LeaderRequest call, PartitionId partition, PartitionReplica? replica, NodeId? server)
     {
         EngineSession session = call.Session;
