@@ -56,7 +56,7 @@ public class CommandCodecTests
         Assert.True(CommandCodec.TryDecode(Convert.FromHexString(hex.Replace(" ", "")), out Command read, out CommandError error));
         Assert.Equal(CommandError.None, error);
         Assert.Equal(made.Kind, read.Kind);
-        Assert.Equal(made.Flags, read.Flags & (CommandFlags.ReturnOldValue | CommandFlags.RevisionPerKey));
+        Assert.Equal(made.Flags, read.Flags & (CommandFlags.ReturnOldValue | CommandFlags.RevisionPerKey | CommandFlags.HasSlots));
         Assert.Equal(made.StampMs, read.StampMs);
         Assert.Equal(made.Origin.Kind, read.Origin.Kind);
         Assert.Equal(made.Origin.SessionId, read.Origin.SessionId);
