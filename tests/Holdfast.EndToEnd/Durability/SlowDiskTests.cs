@@ -3,7 +3,7 @@ using Xunit.Abstractions;
 
 namespace Holdfast.EndToEnd.Durability;
 
-/// <summary>One node's disk hangs.</summary>
+/// <summary>One node's disk hangs or is slow.</summary>
 [Trait("Tier", "Extended")]
 public sealed class SlowDiskTests(ITestOutputHelper output)
 {
@@ -29,6 +29,27 @@ public sealed class SlowDiskTests(ITestOutputHelper output)
 
         await File.WriteAllTextAsync(folder["0"], "");
         await WriteUntilAsync(cluster, "it leads again", async () => (await cluster.Clients[1].LeadersAsync()).Contains(0));
+    }
+
+    [Fact]
+    public async Task A_slow_disk_that_has_recovered_is_no_longer_reported_even_without_further_writes()
+    {
+        using var folder = new TemporaryFolder();
+        await using var cluster = new Cluster(output, nodes: 1, "--partitions", "1", "--disk-faults", folder["faults"]);
+        await cluster.StartAllAsync();
+
+        await File.WriteAllTextAsync(folder["faults"], "slow 600 ms");
+        await cluster.UntilAsync("the disk is reported as slow", async () =>
+        {
+            await cluster.PutAsync(0, "key", "value");
+            return await IsReportedAsync();
+        });
+
+        await File.WriteAllTextAsync(folder["faults"], "");
+        await cluster.UntilAsync("the report ends", async () => !await IsReportedAsync());
+
+        async Task<bool> IsReportedAsync() => (await cluster.Clients[0].JsonAsync("/v1/cluster")).GetProperty("problems").EnumerateArray()
+            .Any(static problem => problem.GetProperty("code").GetString() == "disk-slow");
     }
 
     /// <summary>A disk that has nothing to do shows nothing.</summary>

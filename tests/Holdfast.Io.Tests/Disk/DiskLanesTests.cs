@@ -98,20 +98,30 @@ public sealed class DiskLanesTests : IDisposable
         _lanes.Submit(DiskLane.Log, new Work(_ => { }));
         Assert.True(started.Wait(Patience));
 
-        DiskLaneHealth first = _lanes.Health(DiskLane.Log);
+        DiskLaneHealth first = _lanes.Health(DiskLane.Log, TimeSpan.MaxValue);
         DiskLaneHealth later = first;
-        SpinWait.SpinUntil(() => (later = _lanes.Health(DiskLane.Log)).Running > first.Running, Patience);
+        SpinWait.SpinUntil(() => (later = _lanes.Health(DiskLane.Log, TimeSpan.MaxValue)).Running > first.Running, Patience);
         Assert.True(later.Running > first.Running);
         Assert.Equal((0, 1), (later.Completed, later.Queued));
 
         release.Set();
         Next();
         Next();
-        DiskLaneHealth after = _lanes.Health(DiskLane.Log);
+        DiskLaneHealth after = _lanes.Health(DiskLane.Log, TimeSpan.MaxValue);
         Assert.Equal((2, 0, TimeSpan.Zero), (after.Completed, after.Queued, after.Running));
         Assert.True(after.Longest >= later.Running);
         Assert.True(after.Last <= after.Longest);
         Assert.InRange(after.Total, after.Longest, 2 * after.Longest);
+    }
+
+    [Fact]
+    public void Work_that_ended_before_the_window_is_not_the_longest()
+    {
+        _lanes.Submit(DiskLane.Log, new Work(_ => Thread.Sleep(1)));
+        Next();
+
+        Assert.NotEqual(TimeSpan.Zero, _lanes.Health(DiskLane.Log, TimeSpan.MaxValue).Longest);
+        Assert.Equal(TimeSpan.Zero, _lanes.Health(DiskLane.Log, TimeSpan.Zero).Longest);
     }
 
     [Theory]

@@ -1,7 +1,7 @@
 namespace Holdfast.Disk;
 
 /// <summary>
-/// How long a lane's work takes: the last piece, the 99th percentile and the longest of the latest 1,024, and the piece
+/// How long a lane's work takes: the last piece, the 99th percentile of the latest 1,024, the longest recent one, and the piece
 /// that runs now, which tells of a hanging disk before it comes back (zero when none runs). Then how many pieces have run,
 /// how long they took together, and how many wait.
 /// </summary>

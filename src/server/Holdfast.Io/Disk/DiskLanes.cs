@@ -45,7 +45,9 @@ public sealed class DiskLanes : IDiskLanes, IDisposable
     public void Submit(DiskLane lane, DiskWork work) => Of(lane).Submit(work);
 
     /// <summary>How the work of a lane has gone lately. Any thread.</summary>
-    public DiskLaneHealth Health(DiskLane lane) => Of(lane).Health();
+    /// <param name="lane">The lane.</param>
+    /// <param name="window">Only work that ended within this time counts for <see cref="DiskLaneHealth.Longest"/>.</param>
+    public DiskLaneHealth Health(DiskLane lane, TimeSpan window) => Of(lane).Health(window);
 
     /// <summary>Runs what was submitted, then ends the threads; gives up waiting after five seconds.</summary>
     public void Dispose()

@@ -14,6 +14,7 @@ internal sealed class LaneThread : IDisposable
     private readonly object _gate = new();
     private readonly WorkQueue _queue;
     private readonly long[] _durations = new long[Remembered];
+    private readonly long[] _endTimestamps = new long[Remembered];
     private readonly IDisk _disk;
     private readonly Action<DiskWork> _completed;
     private readonly Action<Exception> _fatal;
@@ -54,7 +55,7 @@ internal sealed class LaneThread : IDisposable
         }
     }
 
-    public DiskLaneHealth Health()
+    public DiskLaneHealth Health(TimeSpan window)
     {
         lock (_gate)
         {
@@ -69,12 +70,27 @@ internal sealed class LaneThread : IDisposable
             return new DiskLaneHealth(
                 new TimeSpan(_durations[(_count - 1) % Remembered]),
                 new TimeSpan(sorted[(sorted.Length - 1) * 99 / 100]),
-                new TimeSpan(sorted[^1]),
+                FindLongest(window),
                 running,
                 _count,
                 new TimeSpan(_totalTicks),
                 _queue.Count);
         }
+    }
+
+    private TimeSpan FindLongest(TimeSpan window)
+    {
+        long now = Stopwatch.GetTimestamp();
+        long longest = 0;
+        for (int i = 0; i < Math.Min(_count, Remembered); i++)
+        {
+            if (Stopwatch.GetElapsedTime(_endTimestamps[i], now) < window)
+            {
+                longest = Math.Max(longest, _durations[i]);
+            }
+        }
+
+        return new TimeSpan(longest);
     }
 
     private void Run(Action? started)
@@ -115,7 +131,9 @@ internal sealed class LaneThread : IDisposable
         {
             lock (_gate)
             {
-                long ticks = Stopwatch.GetElapsedTime(_runningSince!.Value).Ticks;
+                long now = Stopwatch.GetTimestamp();
+                long ticks = Stopwatch.GetElapsedTime(_runningSince!.Value, now).Ticks;
+                _endTimestamps[_count % Remembered] = now;
                 _durations[_count++ % Remembered] = ticks;
                 _totalTicks += ticks;
                 Timed?.Invoke(new TimeSpan(ticks));

@@ -16,6 +16,9 @@ internal sealed class DiskMonitor : IDisposable
     /// <summary>A log write that takes longer is far beyond what any healthy disk needs.</summary>
     private static readonly TimeSpan Slow = TimeSpan.FromMilliseconds(500);
 
+    /// <summary>How long a slow write is reported. An idle node has no later writes that would replace it.</summary>
+    private static readonly TimeSpan SlowWindow = TimeSpan.FromSeconds(10);
+
     private readonly IDisk _disk;
     private readonly Func<long> _totalBytes;
     private readonly DiskLanes _lanes;
@@ -72,7 +75,7 @@ internal sealed class DiskMonitor : IDisposable
     private DiskHealth Look()
     {
         long settled = _engine.SettledDiskBytes;
-        DiskLaneHealth log = _lanes.Health(DiskLane.Log);
+        DiskLaneHealth log = _lanes.Health(DiskLane.Log, SlowWindow);
         bool isSlow = log.Longest > Slow || log.Running > Slow;
         return new DiskHealth(_disk.FreeBytes, settled, (long)log.P99.TotalMicroseconds, isSlow)
         {
