@@ -34,7 +34,10 @@ public sealed class BackupTests(ITestOutputHelper output)
             DateTimeOffset began = await BackedUpAfterAsync(cluster, 0, DateTimeOffset.UtcNow);
 
             // Whoever takes the backups goes, and another node takes them up.
-            int leader = (await cluster.Clients[0].JsonAsync("/v1/cluster")).GetProperty("system").GetProperty("leader").GetInt32();
+            int leader = 0;
+            await cluster.UntilAsync("the system group has a leader", async () =>
+                (await cluster.Clients[0].JsonAsync("/v1/cluster")).GetProperty("system").GetProperty("leader") is
+                { ValueKind: JsonValueKind.Number } known && known.TryGetInt32(out leader));
             await cluster[leader].KillAsync();
             await BackedUpAfterAsync(cluster, (leader + 1) % 3, DateTimeOffset.UtcNow);
             await stopping.CancelAsync();

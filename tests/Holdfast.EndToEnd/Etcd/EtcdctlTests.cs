@@ -90,11 +90,18 @@ public sealed class EtcdctlTests(ITestOutputHelper output)
         JsonElement health = await etcdctl.JsonAsync("endpoint", "health", "--cluster");
         Assert.Equal([true, true, true], health.EnumerateArray().Select(endpoint => endpoint.GetProperty("health").GetBoolean()));
 
-        JsonElement[] statuses =
-            [.. (await etcdctl.JsonAsync("endpoint", "status", "--cluster")).EnumerateArray().Select(one => one.GetProperty("Status"))];
+        JsonElement[] statuses = [];
+        await cluster.UntilAsync("all endpoints name the same leader", async () =>
+        {
+            JsonElement endpoints = await etcdctl.JsonAsync("endpoint", "status", "--cluster");
+            statuses = [.. endpoints.EnumerateArray().Select(static endpoint => endpoint.GetProperty("Status"))];
+            return statuses.Select(LeaderOf).Distinct().ToArray() is [not 0];
+        });
         ulong[] ids = [.. members.Select(member => member.GetProperty("ID").GetUInt64()).Order()];
         Assert.Equal(ids, statuses.Select(status => status.GetProperty("header").GetProperty("member_id").GetUInt64()).Order());
-        Assert.Contains(Assert.Single(statuses.Select(status => status.GetProperty("leader").GetUInt64()).Distinct()), ids);
+        Assert.Contains(LeaderOf(statuses[0]), ids);
+
+        static ulong LeaderOf(JsonElement status) => status.TryGetProperty("leader", out JsonElement leader) ? leader.GetUInt64() : 0;
     }
 
     [FactNeeding(Etcdctl.Program)]

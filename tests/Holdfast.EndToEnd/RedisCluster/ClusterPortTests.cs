@@ -59,7 +59,8 @@ public sealed class ClusterPortTests(ClusterPorts ports) : IClassFixture<Cluster
             ]));
             return maps.Distinct().Count() == 1;
         });
-        Assert.Contains("cluster_state:ok", await RedisAsync(0, "CLUSTER", "INFO"), StringComparison.Ordinal);
+        await Nodes.UntilAsync("the cluster's state is ok", async () =>
+            (await RedisAsync(0, "CLUSTER", "INFO")).Contains("cluster_state:ok", StringComparison.Ordinal));
         await Nodes.UntilAsync("redis-cli finds nothing to complain of", async () =>
             (await Tool.RunAsync("redis-cli", ["--cluster", "check", $"127.0.0.1:{Nodes.ClusterPortOf(1)}"]))
             .Out.Contains("All 16384 slots covered", StringComparison.Ordinal));

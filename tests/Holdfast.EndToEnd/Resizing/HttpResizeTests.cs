@@ -59,6 +59,7 @@ public sealed class HttpResizeTests(ITestOutputHelper output)
         {
             using var request = new HttpRequestMessage(HttpMethod.Post, $"/v1/kv/{counter}?op=increment&by=1");
             request.Headers.Add("Idempotency-Key", counter);
+            request.Headers.Add("Holdfast-Timeout", "30s");
             using HttpResponseMessage reply = await http.SendAsync(request);
             Assert.Equal(HttpStatusCode.OK, reply.StatusCode);
             Assert.Equal("1", await cluster.Clients[node].GetAsync(counter));

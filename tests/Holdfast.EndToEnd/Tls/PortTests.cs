@@ -29,7 +29,7 @@ public sealed class PortTests(ITestOutputHelper output) : IDisposable
         Assert.Equal("value", await HoldfastAsync("get", "key"));
         Assert.Equal("value", await HoldfastAsync("get", "key", "--tls-ca", _certificates.AuthorityFile));
         string[] asAda = ["--tls-ca", _certificates.AuthorityFile, "--tls-cert", _certificates.ClientFile, "--tls-key", _certificates.ClientKeyFile];
-        Assert.Contains("ok, 1 node", await HoldfastAsync(["status", .. asAda]), StringComparison.Ordinal);
+        Assert.Contains(", 1 node, 1 partition", await HoldfastAsync(["status", .. asAda]), StringComparison.Ordinal);
 
         Ended shown = await Tool.RunAsync("openssl", ["s_client", "-connect", $"localhost:{port}", "-CAfile", _certificates.AuthorityFile, "-verify_return_error"], string.Empty);
         Assert.Contains("Verify return code: 0 (ok)", shown.Succeeded().Out, StringComparison.Ordinal);

@@ -43,9 +43,14 @@ public sealed class CommandLineTests(SteadyCluster steady)
     [Fact]
     public async Task Status_names_the_nodes_and_a_leader_for_every_partition()
     {
-        using JsonDocument status = JsonDocument.Parse((await RunAsync(0, "status", "--json")).Out);
-        Assert.Equal(3, status.RootElement.GetProperty("nodes").GetArrayLength());
-        JsonElement[] partitions = [.. status.RootElement.GetProperty("partitions").EnumerateArray()];
+        JsonElement[] partitions = [];
+        await steady.Nodes.UntilAsync("no election is in progress", async () =>
+        {
+            JsonElement status = JsonElement.Parse((await RunAsync(0, "status", "--json")).Out);
+            Assert.Equal(3, status.GetProperty("nodes").GetArrayLength());
+            partitions = [.. status.GetProperty("partitions").EnumerateArray()];
+            return Array.TrueForAll(partitions, static partition => partition.GetProperty("leader").ValueKind == JsonValueKind.Number);
+        });
         Assert.Equal(16, partitions.Length);
         Assert.All(partitions, partition => Assert.InRange(partition.GetProperty("leader").GetInt32(), 0, 2));
         string text = (await RunAsync(0, "status")).Out;

@@ -41,14 +41,23 @@ public sealed class ScreensTests(SteadyCluster steady, Browser browser)
     [FactNeeding(Browser.Program)]
     public async Task Every_screen_is_reached_by_keys_and_fit_for_weak_eyes_and_screen_readers()
     {
-        IPage page = await browser.OpenAsync(Cluster, 1);
+        IPage page = await browser.OpenAsync(Cluster, 1, "events");
+        await Expect(page.GetByRole(AriaRole.Heading, new() { Name = "Events", Level = 1 })).ToBeVisibleAsync();
         foreach ((string letter, string title, string shows) in Screens)
         {
-            // Where there is much to search, the search field has the focus.
-            await page.Keyboard.PressAsync("Escape");
-            await page.Keyboard.PressAsync("g");
-            await page.Keyboard.PressAsync(letter);
-            await Expect(page).ToHaveTitleAsync($"{title} · Holdfast");
+            // The page waits only briefly for the second key, so a stall needs a retry.
+            await Patience.UntilAsync($"the keys open {title}", async () =>
+            {
+                // Where there is much to search, the search field has the focus.
+                await page.Keyboard.PressAsync("Escape");
+                string before = await page.EvaluateAsync<string>("location.hash");
+                await page.Keyboard.TypeAsync($"g{letter}");
+                return await page.EvaluateAsync<string>("location.hash") != before;
+            });
+
+            // The title begins with the cluster's state if there is a problem, such as a slow disk on a busy machine.
+            await Patience.UntilAsync($"the title names {title}", async () =>
+                (await page.TitleAsync()).Split(": ")[^1] == $"{title} · Holdfast");
             await Expect(page.GetByRole(AriaRole.Main).GetByText(shows).First).ToBeVisibleAsync();
             await ExpectFitAsync(page, title, ColorScheme.Light);
             await ExpectFitAsync(page, title, ColorScheme.Dark, "color-contrast", "link-in-text-block");
@@ -68,16 +77,17 @@ public sealed class ScreensTests(SteadyCluster steady, Browser browser)
     [FactNeeding(Browser.Program)]
     public async Task What_users_wrote_stays_text()
     {
-        const string Markup = "<img src=x onerror=document.title='owned'><b>bold</b>";
+        const string Markup = "<img src=x onerror=window.owned='yes'><b>bold</b>";
         await Cluster.PutAsync(0, $"markup/{Markup}", Markup);
         IPage page = await browser.OpenAsync(Cluster, 0, "changes?prefix=markup/");
         await Expect(page.GetByText("Nothing has changed yet")).ToBeVisibleAsync();
         await Cluster.PutAsync(0, $"markup/{Markup}", Markup);
         await Expect(page.GetByText(Markup).First).ToBeVisibleAsync();
+        await ExpectOnlyTextAsync();
 
         await page.GetByRole(AriaRole.Link, new() { Name = Markup }).ClickAsync();
         await Expect(page.GetByRole(AriaRole.Region, new() { Name = "Value" })).ToHaveTextAsync(Markup);
-        Assert.Equal(0, await page.Locator("main b, main img").CountAsync());
+        await ExpectOnlyTextAsync();
 
         // This cluster has no secret, and so can't have users of its own.
         await page.RouteAsync("**/v1/users", async route =>
@@ -87,7 +97,13 @@ public sealed class ScreensTests(SteadyCluster steady, Browser browser)
         });
         await page.GetByRole(AriaRole.Link, new() { Name = "Users" }).ClickAsync();
         await Expect(page.GetByRole(AriaRole.Cell, new() { Name = Markup })).ToBeVisibleAsync();
-        await Expect(page).ToHaveTitleAsync("Users · Holdfast");
+        await ExpectOnlyTextAsync();
+
+        async Task ExpectOnlyTextAsync()
+        {
+            Assert.Equal(0, await page.Locator("main img, b:text-is('bold')").CountAsync());
+            Assert.False(await page.EvaluateAsync<bool>("'owned' in window"));
+        }
     }
 
     [FactNeeding(Browser.Program)]

@@ -79,6 +79,12 @@ public sealed class StatusTests(SteadyCluster steady, Browser browser)
             node["loading"] = state == "catching-up" ? 5 : 0;
         }
 
+        // A busy machine causes elections, and a page whose clock is paused would never see them end.
+        foreach (JsonNode? partition in body["partitions"] as JsonArray ?? [])
+        {
+            partition!["leader"] ??= 0;
+        }
+
         foreach (JsonNode? replica in (body["partitions"] as JsonArray ?? []).SelectMany(one => one!["replicas"]!.AsArray()))
         {
             replica!["state"] = (int)replica["node"]! == 0 ? "ok" : state;
