@@ -78,13 +78,14 @@ public sealed record ListingQuery(ListingKind Kind, int Database)
 
     /// <summary>
     /// The same for an operation of a batch. Its <see cref="Request.SlotVersion"/> is that of the layout by which its partitions were
-    /// chosen. If slots have moved since, KEYS and SCAN cover all partitions, so that they miss no key.
+    /// chosen. If slots have moved since, it covers all partitions, so that it misses no key. Only DBSIZE doesn't, because clients add up
+    /// the counts of the nodes.
     /// </summary>
     public static ListingQuery Read(in Request operation, SlotLayout layout)
     {
         ListingQuery query = Read(operation.Value);
         bool hasMoved = operation.SlotVersion is { } version && version != layout.Version;
-        return hasMoved && query.Kind is ListingKind.Keys or ListingKind.Scan ? query with { Partitions = [] } : query;
+        return hasMoved && query.Kind != ListingKind.Count ? query with { Partitions = [] } : query;
     }
 
     /// <summary>Decodes a query; false if it is malformed.</summary>

@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Globalization;
 using System.Text;
 using Holdfast.Api;
@@ -113,6 +114,58 @@ public sealed class MovingSlotsTests : IDisposable
         _clients.Add(() => Run("#", static count => Assert.Equal(Keys.Length, count)));
 
         SplitAndMerge();
+    }
+
+    [Theory]
+    [InlineData(ListingKind.Keys)]
+    [InlineData(ListingKind.Scan)]
+    public void A_listing_after_a_script_has_the_keys_that_leave_its_partitions_before_the_commit(ListingKind kind)
+    {
+        Start(nodes: 3, delayMs: 0);
+        string[] keys = [.. Enumerable.Range(0, 200).Select(static i => $"<{i}>")];
+        _scene.Write(keys.Select(static key => (key, "0")));
+        string deleted = $"{{{KeyIn(0)}}}deleted";
+        _batches.Put(deleted, "0");
+
+        // The proxy learns of each move after the coordinator.
+        TestProxy proxy = Cluster.StartProxy("proxy:1", join: 0);
+        Cluster.Until(() => proxy.WaitingFor is null);
+        Cluster.Network.DelayMs = static (_, to) => to == "proxy:1" ? 3 : 0;
+        var query = new ListingQuery(kind, Database: 0) { Partitions = [1], MaxKeys = 1_000, MaxBytes = 1 << 20 };
+        _clients.Add(() =>
+        {
+            (SlotLayout layout, var sink) = (proxy.Engine.Layout!, new RecordingSink());
+            Assert.True(proxy.Engine.Open(sink).TryRun(1, new ListWithout(deleted, query, layout.Version), [], timeoutMs: 30_000));
+            return () =>
+            {
+                if (sink.Replies is [var reply])
+                {
+                    Assert.True(reply.IsDone, reply.Payload);
+                    Assert.DoesNotContain(deleted, reply.Payload, StringComparison.Ordinal);
+                    Assert.All(
+                        keys.Where(key => query.Covers(layout.PartitionOf(SlotHash.Of(Encoding.UTF8.GetBytes(key))))),
+                        key => Assert.Contains(key, reply.Payload, StringComparison.Ordinal));
+                }
+
+                return sink.Replies.Count > 0;
+            };
+        });
+
+        SplitAndMerge();
+    }
+
+    [Fact]
+    public void A_random_key_is_found_although_its_partition_was_emptied_after_the_command_was_queued()
+    {
+        Start(nodes: 3, delayMs: 0);
+        string key = KeyIn(12_000);
+        _batches.Put(key, "0");
+        var query = new ListingQuery(ListingKind.Random, Database: 0) { Partitions = [1] };
+
+        _scene.Resize(1);
+
+        BatchSink sink = _batches.Add(query.ToRequest() with { SlotVersion = 0 }).Begin(node: 1, key, sequential: true);
+        Assert.EndsWith(key, _batches.Wait(sink).Items[0].Payload, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -387,5 +440,24 @@ public sealed class MovingSlotsTests : IDisposable
         }
 
         Cluster.Until(() => Poll(continues: false));
+    }
+
+    /// <summary>Deletes a key, runs a listing that was queued with a version of the layout, and writes the key again.</summary>
+    private sealed class ListWithout(string key, ListingQuery query, uint version) : IKeyProgram
+    {
+        public void Run(IKeyCopies copies)
+        {
+            byte[] name = Encoding.UTF8.GetBytes(key);
+            byte[][] requests =
+            [
+                Fakes.Requests.Encode(new Request { Operation = Operation.Delete, Key = name }),
+                Fakes.Requests.Encode(query.ToRequest() with { SlotVersion = version }),
+                Fakes.Requests.Encode(new Request { Operation = Operation.Put, Key = name, Value = "0"u8 }),
+            ];
+            foreach (byte[] request in requests.TakeWhile(_ => !copies.LacksKey))
+            {
+                copies.CarryOut(request, new ArrayBufferWriter<byte>());
+            }
+        }
     }
 }

@@ -30,9 +30,19 @@ internal sealed class DraftChanges
         var filter = new ListingFilter(query);
         foreach (ScriptKey key in workspace.FindChanged())
         {
-            if (KeyDatabase.Of(key.Name) == query.Database && query.Covers(key.Partition))
+            if (KeyDatabase.Of(key.Name) != query.Database)
+            {
+                continue;
+            }
+
+            if (query.Covers(key.Partition))
             {
                 changes.Add(workspace, key, query.Kind == ListingKind.Count ? null : filter);
+            }
+            else if (query.Kind != ListingKind.Count)
+            {
+                // After a move, the coordinator lists all partitions.
+                changes.Replaced.Add(KeyDatabase.NameOf(key.Name).ToArray());
             }
         }
 

@@ -50,7 +50,8 @@ internal sealed class ListingMerge(ListingQuery query, int index, DraftChanges d
     }
 
     /// <summary>The encoded operation for the partitions. Its limits leave room for the names that the draft replaces.</summary>
-    public ReadOnlySpan<byte> EncodeStep()
+    /// <param name="layoutVersion">For a coordinator, the version of the layout that the query's partitions refer to.</param>
+    public ReadOnlySpan<byte> EncodeStep(uint? layoutVersion = null)
     {
         ListingQuery step = query.Kind == ListingKind.Scan || draft.Replaced.Count == 0 ? query : query with
         {
@@ -58,7 +59,7 @@ internal sealed class ListingMerge(ListingQuery query, int index, DraftChanges d
             MaxBytes = long.CreateSaturating((Int128)query.MaxBytes + draft.Replaced.Sum(static name => (long)name.Length)),
         };
         var encoded = new ArrayBufferWriter<byte>();
-        step.ToRequest().Write(encoded);
+        (step.ToRequest() with { SlotVersion = query.Partitions.Count > 0 ? layoutVersion : null }).Write(encoded);
         return encoded.WrittenSpan;
     }
 

@@ -32,7 +32,8 @@ internal sealed class DatabaseOperations(Workspace workspace)
     {
         foreach (ListingMerge listing in Listings.Where(static listing => listing.ReadsStoredKeys))
         {
-            commit.Write(listing.EncodeStep());
+            // The coordinator may have another layout, in which the listing's partitions lack some of its keys.
+            commit.Write(listing.EncodeStep(workspace.Layout.Version));
         }
 
         Flush?.WriteRequests(commit);
