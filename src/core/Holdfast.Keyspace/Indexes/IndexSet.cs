@@ -28,6 +28,9 @@ public sealed class IndexSet
     /// <summary>The replicated definitions.</summary>
     public IndexCatalog Catalog => _store.Catalog.Current;
 
+    /// <inheritdoc cref="StoredCatalog.Version"/>
+    public long CatalogVersion => _store.Catalog.Version;
+
     public IndexResources Resources { get => field ??= new(); set; }
 
     public long UsedBytes => _heap.UsedBytes;

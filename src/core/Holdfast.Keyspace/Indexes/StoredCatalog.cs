@@ -15,6 +15,9 @@ internal sealed class StoredCatalog(SessionTable sessions)
     public IndexCatalog Current { get; private set; } =
         sessions.Find(SessionKey.Indexes) is { IsNone: false } record ? IndexCatalog.Read(record.Value)! : IndexCatalog.Empty;
 
+    /// <summary>Rises with each change, so that a backup notices even those that were undone.</summary>
+    public long Version => sessions.Find(SessionKey.Indexes) is { IsNone: false } record ? (long)record.Revision.Value : 0;
+
     /// <summary>Whether a prepared transaction is committing, which must not fail.</summary>
     public bool IsPrepared { get; set; }
 
@@ -55,7 +58,7 @@ internal sealed class StoredCatalog(SessionTable sessions)
 
     public void Replace(IndexCatalog next)
     {
-        if (next.Entries.Count > 0)
+        if (next.Entries.Count > 0 || (Current.Entries.Count > 0 && sessions.Rules.KeepsEmptiedCatalog))
         {
             sessions.Put(SessionKey.Indexes, next.Encoded);
         }

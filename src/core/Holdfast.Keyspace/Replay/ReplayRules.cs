@@ -97,6 +97,9 @@ internal readonly record struct ReplayRules(uint Level, int Shares = 1)
     /// <summary>An absent space starts at the <see cref="RecordStore.SpaceFloor"/>.</summary>
     public bool HasSpaceFloor => Level >= FeatureLevels.SpaceFloor;
 
+    /// <summary>The record of the catalog stays when the last index is dropped, so that its version never repeats.</summary>
+    public bool KeepsEmptiedCatalog => Level >= FeatureLevels.ChangeTimes;
+
     /// <summary>Slots can move: the history may have markers, and absence marks name their slots.</summary>
     public bool HasHandOvers => Level >= FeatureLevels.Resizing;
 }

@@ -53,7 +53,7 @@ internal static class SessionKey
     /// <summary>The key of the <see cref="FlushPosition"/>, while a flush is pending.</summary>
     public static ReadOnlySpan<byte> Flush => [FlushMark];
 
-    /// <summary>The key of the <see cref="StoredCatalog"/>, unless that is empty.</summary>
+    /// <summary>The key of the <see cref="StoredCatalog"/>. An empty catalog may have no record.</summary>
     public static ReadOnlySpan<byte> Indexes => [IndexesMark];
 
     /// <summary>The key of the <see cref="SlotOwnership"/>, from the first hand-over on.</summary>

@@ -16,7 +16,10 @@ public static class CatalogRequests
     /// <summary>The first key after those with the <see cref="KeyPrefix"/>.</summary>
     public static ReadOnlySpan<byte> EndOfKeys => [0xFF, (byte)'f', (byte)'t', (byte)'{' + 1];
 
-    /// <summary>A linearizable read, whose reply holds <see cref="IndexCatalog.Encoded"/>. An idle partition refuses it.</summary>
+    /// <summary>
+    /// A linearizable read, whose reply holds <see cref="IndexCatalog.Encoded"/>, and as its number the catalog's version in that
+    /// partition. An idle partition refuses it.
+    /// </summary>
     public static Request Read(SlotLayout layout) => new() { Operation = Operation.Search, Partition = layout.Owners[0], Key = KeyPrefix };
 
     /// <summary>

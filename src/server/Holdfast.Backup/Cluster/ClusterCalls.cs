@@ -82,14 +82,21 @@ internal sealed class ClusterCalls(IBackupCluster cluster, TimeProvider clock)
         static answer => ((ulong)ReplyOf(answer).Number, HistoryUse.Read(ReplyOf(answer).Payload)),
         cancellation);
 
+    /// <summary>The index definitions.</summary>
+    public async Task<IndexCatalog> ReadIndexesAsync(CancellationToken cancellation) => (await ReadDefinitionsAsync(cancellation)).Indexes;
+
     /// <summary>
-    /// The index definitions. Read them before taking a moment: a flush between the two must not leave the moment's keys without their
-    /// indexes.
+    /// The users, libraries and indexes. A moment reads them before each attempt at its cut: a flush between the two must not leave the
+    /// moment's keys without their indexes.
     /// </summary>
-    public async Task<IndexCatalog> ReadIndexesAsync(CancellationToken cancellation) =>
-        IndexCatalog.Read(ReplyOf(await WithLayoutAsync(
-            layout => AskAsync(layout, layout.Owners[0], CatalogRequests.Read(layout), cancellation), cancellation)).Payload)
+    public async Task<Definitions> ReadDefinitionsAsync(CancellationToken cancellation)
+    {
+        Reply reply = ReplyOf(await WithLayoutAsync(
+            layout => AskAsync(layout, layout.Owners[0], CatalogRequests.Read(layout), cancellation), cancellation));
+        IndexCatalog indexes = IndexCatalog.Read(reply.Payload)
             ?? throw Invariant.Unreachable("a partition stores only catalogs that decode");
+        return new Definitions(cluster.Users, cluster.Libraries, indexes, reply.Number);
+    }
 
     /// <summary>Whether all partitions still have their changes after the given revisions.</summary>
     public async Task<bool> HasChangesAfterAsync(ulong[] positions, CancellationToken cancellation) => !(await AskAllAsync(
@@ -108,6 +115,7 @@ internal sealed class ClusterCalls(IBackupCluster cluster, TimeProvider clock)
     {
         while (true)
         {
+            Definitions definitions = await ReadDefinitionsAsync(cancellation);
             DateTimeOffset before = clock.GetUtcNow();
             (TransactionId id, SlotLayout layout, bool isSameLayout) = await CutAsync(cancellation);
             long? keys = countKeys ? (await CountAsync(id, layout, cancellation))?.Sum(static count => count.Keys) : null;
@@ -115,7 +123,12 @@ internal sealed class ClusterCalls(IBackupCluster cluster, TimeProvider clock)
             if (isSameLayout && positions.All(static position => position.IsKnown))
             {
                 ulong[] revisions = [.. positions.Select(static position => position.Revision)];
-                return new Moment(before, revisions, positions.Max(static position => position.TimeMs)) { Keys = keys, Layout = layout };
+                return new Moment(before, revisions, positions.Max(static position => position.TimeMs))
+                {
+                    Keys = keys,
+                    Layout = layout,
+                    Definitions = definitions,
+                };
             }
 
             // A partition got another leader in between, which doesn't know the moment, or the layout has changed.
@@ -131,6 +144,7 @@ internal sealed class ClusterCalls(IBackupCluster cluster, TimeProvider clock)
     {
         while (true)
         {
+            Definitions definitions = await ReadDefinitionsAsync(cancellation);
             DateTimeOffset before = clock.GetUtcNow();
             (TransactionId id, SlotLayout layout, bool isSameLayout) = await CutAsync(cancellation);
             if (isSameLayout && await CountAsync(id, layout, cancellation) is { } counts)
@@ -140,6 +154,7 @@ internal sealed class ClusterCalls(IBackupCluster cluster, TimeProvider clock)
                     Kept = id,
                     Layout = layout,
                     Keys = counts.Sum(static count => count.Keys),
+                    Definitions = definitions,
                 };
             }
 
@@ -433,6 +448,9 @@ internal sealed record Moment(DateTimeOffset Time, ulong[] Positions, ulong Clus
     /// <summary>The number of keys; null when they weren't counted.</summary>
     public long? Keys { get; init; }
 
-    /// <summary>The index definitions; null if they are not known.</summary>
-    public IndexCatalog? Indexes { get; init; }
+    /// <summary>The users, libraries and indexes; null if they are not known.</summary>
+    public Definitions? Definitions { get; init; }
+
+    /// <summary>Their versions, which a manifest may supply without them; null if they are not known.</summary>
+    public DefinitionVersions? Versions { get => field ?? Definitions?.Versions; init; }
 }

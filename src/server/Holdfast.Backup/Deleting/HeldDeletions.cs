@@ -111,7 +111,7 @@ internal sealed class HeldDeletions(ClusterCalls calls, TimeProvider clock, Acti
                 _problem = null;
                 foreach (Ticket ticket in _unreleased.Where(ticket => ticket.AfterStep < number).ToArray())
                 {
-                    Release(ticket, new DeletionRelease(saved.Positions, saved, saved.Indexes));
+                    Release(ticket, new DeletionRelease(saved.Positions, saved, saved.Definitions?.Indexes));
                 }
             }
 

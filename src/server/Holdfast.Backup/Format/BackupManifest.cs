@@ -97,6 +97,9 @@ public sealed record BackupManifest
     /// <summary>The encoded catalog of indexes, which is empty if there are none; null if an earlier manifest has it.</summary>
     public byte[]? Indexes { get; init; }
 
+    /// <summary>The versions of the users, libraries and indexes at <see cref="Time"/>; null in backups of 0.4.0 and earlier.</summary>
+    public DefinitionVersions? Versions { get; init; }
+
     /// <summary>The files, in the order in which they are to be read.</summary>
     public IReadOnlyList<BackupFile> Files { get; init; } = [];
 
@@ -159,7 +162,17 @@ public sealed record BackupMoment(DateTimeOffset Time, IReadOnlyList<ulong> To)
     public byte[]? Indexes { get; init; }
 }
 
-/// <summary>A time span in which keys changed, but no consistent point was stored. Both ends can be restored.</summary>
+/// <summary>If two times have equal versions, no user, library or index changed between them.</summary>
+/// <param name="Users">See <see cref="BackupUsers.Version"/>.</param>
+/// <param name="Libraries">See <see cref="FunctionLibraries.Version"/>.</param>
+/// <param name="Indexes">The version of the catalog in the first partition with slots.</param>
+/// <param name="IndexesId">See <see cref="IndexCatalog.Id"/>. Nodes of 0.4.0 report no version.</param>
+public sealed record DefinitionVersions(long Users, ulong Libraries, long Indexes, ulong IndexesId);
+
+/// <summary>
+/// A time span in which keys, users, libraries or indexes changed, but no complete point was stored. Both ends can be restored. A moment
+/// inside it has the right keys, but the users, libraries and indexes of the gap's start.
+/// </summary>
 /// <param name="From">The last time at which the earlier point was known to be current.</param>
 /// <param name="Until">The time of the next point.</param>
 /// <param name="Keys">The number of keys at the last count before it.</param>

@@ -26,8 +26,10 @@ internal sealed class PlanFinder(IBackupStore store, string cluster)
         // The part that held the time may be lost. Then no later part starts where the plan ends.
         bool isInGap = at > plan.Time.AddMilliseconds(1) && later.Count > 0
             && !later.Exists(part => part?.From.AreUpTo(plan.Positions) == true);
-        bool lacksMoment = later.SelectMany(static part => part?.Gaps ?? [])
-            .Any(gap => gap.From < at && at < gap.Until && at > plan.Time.AddMilliseconds(1));
+
+        // Another writer's moment in a gap is complete, but one of the gap's own part may lack definitions.
+        bool lacksMoment = later.Exists(part => part?.Gaps?.Any(gap => gap.From < at && at < gap.Until
+            && (at > plan.Time.AddMilliseconds(1) || part.Moments?.Any(one => gap.From < one.Time && one.Time <= at) == true)) == true);
         return isInGap || lacksMoment ? plan with { IsExact = false } : plan;
     }
 

@@ -63,7 +63,7 @@ public sealed record RestoreResult(string Cluster, DateTimeOffset Time, long Key
             options.Into.IsEmpty ? null : $"into '{Encoding.UTF8.GetString(options.Into.Span)}'",
             string.Create(CultureInfo.InvariantCulture, $"keys restored: {Keys}, overwritten: {Overwritten}, deleted: {Deleted}"),
             Evicted == 0 ? null : string.Create(CultureInfo.InvariantCulture, $"keys evicted: {Evicted}"),
-            IsExact ? null : "later writes are missing from the backup",
+            IsExact ? null : "later changes may be missing from the backup",
             Spaces.Count == 0 ? null : $"etcd keyspaces: {string.Join(", ", Spaces)}",
             Users.Count == 0 ? null : $"users: {string.Join(", ", Users)}",
             UndoPoint is null ? $"the restore can't be undone, because no restore point was saved: {UndoProblem}"

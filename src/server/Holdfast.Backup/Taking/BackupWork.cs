@@ -2,7 +2,6 @@ using Holdfast.Backup.Cluster;
 using Holdfast.Backup.Format;
 using Holdfast.Backup.Restoring;
 using Holdfast.Backup.Stores;
-using Holdfast.Search;
 
 namespace Holdfast.Backup.Taking;
 
@@ -76,7 +75,8 @@ internal sealed class BackupWork(IBackupCluster cluster, IBackupStore store, Tim
             ReadPart? lastPart = await FindNewestAsync(BackupKind.Changes, copy.Part.Time, cancellation);
             BackupManifest? last = lastPart?.Manifest;
             BackupManifest newest = last ?? copy.Manifest;
-            Start(new Moment(newest.Time, [.. last?.To ?? copy.Manifest.From], ClusterMs: 0) { Keys = newest.Keys });
+            ulong[] positions = [.. last?.To ?? copy.Manifest.From];
+            Start(new Moment(newest.Time, positions, ClusterMs: 0) { Keys = newest.Keys, Versions = newest.Versions });
             _changes!.TotalBytes = last?.TotalBytes ?? 0;
             _changes.FeatureLevel = last?.FeatureLevel;
             _changes.PreviousGaps = last?.Gaps is null ? last?.PreviousGaps : lastPart!.Id;
@@ -96,8 +96,7 @@ internal sealed class BackupWork(IBackupCluster cluster, IBackupStore store, Tim
     /// <summary>Begins to copy all pairs, beside the steps that follow.</summary>
     public async Task BeginCopyAsync(CancellationToken cancellation)
     {
-        IndexCatalog indexes = await _calls.ReadIndexesAsync(cancellation);
-        Moment moment = await _calls.TakeMomentAsync(countKeys: true, cancellation) with { Indexes = indexes };
+        Moment moment = await _calls.TakeMomentAsync(countKeys: true, cancellation);
         if (_changes is null)
         {
             Start(moment);
@@ -244,7 +243,8 @@ internal sealed class BackupWork(IBackupCluster cluster, IBackupStore store, Tim
             named.ForEach(point => _points.Add(point.MoveTo(last), part: null, flushed: []));
         }
 
-        Start(now);
+        // No manifest has these definitions yet.
+        Start(now with { Definitions = null, Versions = now.Versions });
     }
 
     private void Start(Moment moment) => _changes =

@@ -32,7 +32,7 @@ internal sealed class ChangeStream(ClusterCalls calls, IBackupStore store, TimeP
     private IReadOnlyDictionary<string, long> _spaceRevisions = new Dictionary<string, long>();
 
     /// <summary>The catalog that a restore of <see cref="Reached"/> would find; null if that is not certain.</summary>
-    private ulong? _indexesId = start.Indexes?.Id;
+    private ulong? _indexesId = start.Definitions?.Indexes.Id;
 
     /// <summary>The moment up to which everything is written.</summary>
     public Moment Reached { get; private set; } = start;
@@ -62,7 +62,7 @@ internal sealed class ChangeStream(ClusterCalls calls, IBackupStore store, TimeP
     public uint? FeatureLevel { get; set; } = calls.Cluster.View.FeatureLevel?.Active;
 
     /// <summary>A full backup may store a catalog that no step sees. The next part then has to supersede it.</summary>
-    public void NoteCopy(Moment began) => _indexesId = began.Indexes?.Id == _indexesId ? _indexesId : null;
+    public void NoteCopy(Moment began) => _indexesId = began.Definitions?.Indexes.Id == _indexesId ? _indexesId : null;
 
     /// <summary>Writes what has changed until now. Null when nothing has.</summary>
     /// <exception cref="ChangesLostException">The cluster no longer has all of it.</exception>
@@ -71,12 +71,11 @@ internal sealed class ChangeStream(ClusterCalls calls, IBackupStore store, TimeP
         // Reading the revisions writes nothing; a moment costs each partition log entries.
         DateTimeOffset before = clock.GetUtcNow();
         ulong[] now = await calls.ReadPositionsAsync(cancellation);
-        BackupUsers? users = calls.Cluster.Users is { } known && known.Version != _usersVersion ? known : null;
-        FunctionLibraries? libraries = calls.Cluster.Libraries is { } loaded && loaded.Version != _librariesVersion ? loaded : null;
-        IndexCatalog indexes = await calls.ReadIndexesAsync(cancellation);
-        bool hasNewIndexes = HasNewIndexes(indexes, Sampler?.Between(Reached, new Moment(before, now, ClusterMs: 0)) ?? []);
+        Definitions definitions = await calls.ReadDefinitionsAsync(cancellation);
+        bool hasNewDefinitions = HasNewIndexes(definitions, Sampler?.Between(Reached, new Moment(before, now, ClusterMs: 0)) ?? [])
+            || NewUsersIn(definitions) is not null || NewLibrariesIn(definitions) is not null || definitions.Versions != Reached.Versions;
         ulong settingsVersion = calls.Cluster.Settings.Version;
-        if (now.AsSpan().SequenceEqual(Reached.Positions) && users is null && libraries is null && !hasNewIndexes && !IsForUndo
+        if (now.AsSpan().SequenceEqual(Reached.Positions) && !hasNewDefinitions && !IsForUndo
             && settingsVersion == _settingsVersion && !HasUnrecordedSpace())
         {
             (Reached, FeatureLevel) = (Reached with { Time = before }, calls.Cluster.View.FeatureLevel?.Active);
@@ -102,8 +101,7 @@ internal sealed class ChangeStream(ClusterCalls calls, IBackupStore store, TimeP
             try
             {
                 int maxStringBytes = attempt == WholeStringsAttempt ? calls.MaxWholeStringBytes : calls.MaxChangedStringBytes;
-                Moment end = moment with { Indexes = indexes };
-                if (await WriteAsync(end, overflows, histories, maxStringBytes, users, libraries, cancellation) is { } manifest)
+                if (await WriteAsync(moment, overflows, histories, maxStringBytes, cancellation) is { } manifest)
                 {
                     (_settingsVersion, _spaceRevisions) = (settingsVersion, manifest.SpaceRevisions!);
                     return manifest;
@@ -130,9 +128,9 @@ internal sealed class ChangeStream(ClusterCalls calls, IBackupStore store, TimeP
 
     /// <summary>Writes what has changed until a moment; null when that has to be repeated with a kept moment.</summary>
     private async Task<BackupManifest?> WriteAsync(
-        Moment moment, Overflows overflows, HistoryMoments histories, int maxStringBytes, BackupUsers? users, FunctionLibraries? libraries,
-        CancellationToken cancellation)
+        Moment moment, Overflows overflows, HistoryMoments histories, int maxStringBytes, CancellationToken cancellation)
     {
+        Definitions definitions = moment.Definitions!;
         IReadOnlyList<Sample> samples = Sampler?.Between(Reached, moment) ?? [];
         Moment[] moments = [Reached, .. samples.Select(static sample => sample.ToMoment()), moment];
         List<NamedPoint> named = await DeletionPoints.FindAsync(calls, moments, Releases, cancellation);
@@ -152,7 +150,8 @@ internal sealed class ChangeStream(ClusterCalls calls, IBackupStore store, TimeP
 
         // These can lie inside a hand-over, where the copy of a whole partition would lack the keys in transit.
         found.RemoveAll(one => overflows.Partitions.Count > 0 || !part.CanRestore(one.Positions));
-        IEnumerable<Moment> restorable = moments[1..^1].Where(sample => part.CanRestore(sample.Positions)).Concat(found);
+        Moment[] recorded = [Reached, .. moments[1..^1].Where(sample => part.CanRestore(sample.Positions)), moment];
+        IEnumerable<Moment> restorable = recorded[1..^1].Concat(WithKnownDefinitions(found, recorded));
         IReadOnlyList<MomentGap>? gaps = Sampler?.FindGaps([Reached, .. restorable.OrderBy(static one => one.Time), moment]);
         BackupMoment[] described =
             [.. Describe(samples, part).Concat(found.Select(one => Describe(one, part))).OrderBy(static one => one.Time)];
@@ -164,15 +163,16 @@ internal sealed class ChangeStream(ClusterCalls calls, IBackupStore store, TimeP
             WholePartitions = overflows.Partitions.Count > 0 ? [.. overflows.Partitions] : null,
             Count = part.Count,
             Keys = moment.Keys,
-            Users = users,
-            Libraries = libraries,
+            Users = NewUsersIn(definitions),
+            Libraries = NewLibrariesIn(definitions),
+            Versions = definitions.Versions,
             Moments = described is [] ? null : described,
             Gaps = gaps is [] ? null : gaps,
             PreviousGaps = PreviousGaps,
             IsForUndo = IsForUndo,
             UnbrokenSince = UnbrokenSince,
             Files = await writer.CompleteAsync(cancellation),
-            Indexes = HasNewIndexes(moment.Indexes, samples) ? moment.Indexes?.Encoded : null,
+            Indexes = HasNewIndexes(definitions, samples) ? definitions.Indexes.Encoded : null,
         };
         manifest = manifest with
         {
@@ -184,12 +184,13 @@ internal sealed class ChangeStream(ClusterCalls calls, IBackupStore store, TimeP
         {
             NamedPoint usable = part.CanRestore(point.Positions) ? point
                 : point.MoveTo(moments.Last(earlier => earlier.Positions.AreUpTo(point.Positions) && part.CanRestore(earlier.Positions)));
-            points.Add(usable, id, part.FlushedBy(usable.Positions));
+            bool isExact = usable.IsExact && !MayLackDefinitions(usable, recorded);
+            points.Add(usable with { IsExact = isExact }, id, part.FlushedBy(usable.Positions));
         }
 
         (Reached, LastId, TotalBytes) = (moment, id, TotalBytes + manifest.Bytes);
-        (_usersVersion, _librariesVersion) = (users?.Version ?? _usersVersion, libraries?.Version ?? _librariesVersion);
-        (_indexesId, FeatureLevel) = (moment.Indexes?.Id, manifest.FeatureLevel);
+        (_usersVersion, _librariesVersion) = (definitions.Users?.Version ?? _usersVersion, definitions.Libraries.Version);
+        (_indexesId, FeatureLevel) = (definitions.Indexes.Id, manifest.FeatureLevel);
         PreviousGaps = manifest.Gaps is null ? PreviousGaps : id;
         return manifest;
     }
@@ -208,12 +209,31 @@ internal sealed class ChangeStream(ClusterCalls calls, IBackupStore store, TimeP
         return found;
     }
 
+    /// <summary>
+    /// The moments from the histories that close a gap. Each is restored with the definitions of the recorded moment before it. If the next
+    /// one has others, the time of that change is unknown.
+    /// </summary>
+    private static IEnumerable<Moment> WithKnownDefinitions(List<Moment> found, Moment[] recorded) =>
+        from pair in recorded.Zip(recorded.Skip(1))
+        where pair.First.Versions == pair.Second.Versions
+        from one in found
+        where pair.First.Time < one.Time && one.Time < pair.Second.Time
+        select one with { Versions = pair.First.Versions };
+
+    private bool MayLackDefinitions(NamedPoint point, Moment[] recorded) => recorded.Zip(recorded.Skip(1)).Any(pair =>
+        pair.First.Positions.AreUpTo(point.Positions) && !pair.Second.Positions.AreUpTo(point.Positions)
+        && pair.First.Versions != pair.Second.Versions && Sampler?.HaveGap(pair.First, pair.Second) == true);
+
     /// <summary>The node's view lags, so the last manifest may lack a space that was just created, or a jump of its revision.</summary>
     private bool HasUnrecordedSpace() => ManifestFiles.SpaceRevisionsIn(calls.Cluster.View).Any(space =>
         !_spaceRevisions.TryGetValue(space.Key, out long recorded) || space.Value - recorded >= SpaceAdminCalls.RevisionBump);
 
-    private bool HasNewIndexes(IndexCatalog? now, IReadOnlyList<Sample> samples) =>
-        now is not null && (now.Id != _indexesId || samples.Any(sample => sample.Indexes?.Id != now.Id));
+    private BackupUsers? NewUsersIn(Definitions now) => now.Users?.Version != _usersVersion ? now.Users : null;
+
+    private FunctionLibraries? NewLibrariesIn(Definitions now) => now.Libraries.Version != _librariesVersion ? now.Libraries : null;
+
+    private bool HasNewIndexes(Definitions now, IReadOnlyList<Sample> samples) =>
+        now.Indexes.Id != _indexesId || samples.Any(sample => sample.Definitions.Indexes.Id != now.Indexes.Id);
 
     private static BackupMoment Describe(Moment moment, ChangePart part)
     {
@@ -227,15 +247,16 @@ internal sealed class ChangeStream(ClusterCalls calls, IBackupStore store, TimeP
         (long usersVersion, ulong librariesVersion, ulong? indexesId) = (_usersVersion, _librariesVersion, _indexesId);
         foreach (Sample sample in samples.Where(sample => part.CanRestore(sample.Positions)))
         {
+            (BackupUsers? users, FunctionLibraries libraries, IndexCatalog indexes, _) = sample.Definitions;
             moments.Add(Describe(sample.ToMoment(), part) with
             {
-                Users = sample.Users?.Version > usersVersion ? sample.Users : null,
-                Libraries = sample.Libraries.Version > librariesVersion ? sample.Libraries : null,
-                Indexes = sample.Indexes?.Id != indexesId ? sample.Indexes?.Encoded : null,
+                Users = users?.Version > usersVersion ? users : null,
+                Libraries = libraries.Version > librariesVersion ? libraries : null,
+                Indexes = indexes.Id != indexesId ? indexes.Encoded : null,
             });
-            indexesId = sample.Indexes?.Id;
-            usersVersion = Math.Max(usersVersion, sample.Users?.Version ?? -1);
-            librariesVersion = Math.Max(librariesVersion, sample.Libraries.Version);
+            indexesId = indexes.Id;
+            usersVersion = Math.Max(usersVersion, users?.Version ?? -1);
+            librariesVersion = Math.Max(librariesVersion, libraries.Version);
         }
 
         return moments;

@@ -2,13 +2,11 @@ using Holdfast.Api;
 using Holdfast.Backup.Cluster;
 using Holdfast.Backup.Format;
 using Holdfast.Primitives;
-using Holdfast.Search;
 
 namespace Holdfast.Backup.Taking;
 
 /// <summary>A consistent moment of all partitions, with the users, libraries and indexes of that time.</summary>
-internal sealed record Sample(
-    DateTimeOffset Time, ulong[] Positions, BackupUsers? Users, FunctionLibraries Libraries, IndexCatalog? Indexes)
+internal sealed record Sample(DateTimeOffset Time, ulong[] Positions, Definitions Definitions)
 {
     /// <summary>The last time at which nothing had changed since.</summary>
     public DateTimeOffset CurrentUntil { get; set; } = Time;
@@ -17,7 +15,7 @@ internal sealed record Sample(
     public IReadOnlyList<PartitionId>? Owners { get; init; }
 
     /// <summary>Its moment.</summary>
-    public Moment ToMoment() => new(Time, Positions, ClusterMs: 0) { Owners = Owners };
+    public Moment ToMoment() => new(Time, Positions, ClusterMs: 0) { Owners = Owners, Definitions = Definitions };
 }
 
 /// <summary>
@@ -68,12 +66,8 @@ internal sealed class MomentSampler(ClusterCalls calls, TimeProvider clock)
 
         // Reading the revisions writes nothing; a moment costs each partition log entries.
         (ulong Position, IReadOnlyList<BulkDeletion> Deletions)[] now = await calls.ReadDeletionsAsync(_last?.Positions, cancellation);
-        (BackupUsers? users, FunctionLibraries libraries) = (calls.Cluster.Users, calls.Cluster.Libraries);
-        users = users?.Version == _last?.Users?.Version ? _last?.Users : users;
-        IndexCatalog? indexes = await calls.ReadIndexesAsync(cancellation);
-        indexes = indexes.Id == _last?.Indexes?.Id ? _last?.Indexes : indexes;
-        if (_last is { } last && ReferenceEquals(users, last.Users) && libraries.Version == last.Libraries.Version
-            && indexes == last.Indexes && now.Select(static partition => partition.Position).SequenceEqual(last.Positions))
+        if (_last is { } last && now.Select(static partition => partition.Position).SequenceEqual(last.Positions)
+            && (await calls.ReadDefinitionsAsync(cancellation)).Versions == last.Definitions.Versions)
         {
             lock (_lock)
             {
@@ -91,7 +85,11 @@ internal sealed class MomentSampler(ClusterCalls calls, TimeProvider clock)
         Moment moment = await calls.TakeMomentAsync(countKeys: false, cancellation);
         if (clock.GetUtcNow() - moment.Time <= MaxDuration)
         {
-            var sample = new Sample(ToMilliseconds(moment.Time), moment.Positions, users, libraries, indexes) { Owners = moment.Owners };
+            // Samples share equal definitions, which can be large.
+            Definitions definitions = _last is { } same && same.Definitions.Versions == moment.Versions
+                ? same.Definitions
+                : moment.Definitions!;
+            var sample = new Sample(ToMilliseconds(moment.Time), moment.Positions, definitions) { Owners = moment.Owners };
             Add(sample);
 
             // The earlier positions, so that a deletion that started between the two requests is seen next time.
@@ -117,9 +115,9 @@ internal sealed class MomentSampler(ClusterCalls calls, TimeProvider clock)
         }
     }
 
-    /// <summary>Whether a restore to a time between two consecutive moments could lack too many writes.</summary>
+    /// <summary>Whether a restore to a time between two consecutive moments could lack too many changes.</summary>
     public bool HaveGap(Moment earlier, Moment later) =>
-        later.Time - earlier.Time > MaxDistance && !later.Positions.AreUpTo(earlier.Positions)
+        later.Time - earlier.Time > MaxDistance && (!later.Positions.AreUpTo(earlier.Positions) || later.Versions != earlier.Versions)
         && later.Time - CurrentUntil(earlier) > MaxDistance;
 
     /// <summary>The gaps between some moments, which are in order and start with that of the last <see cref="Between"/>.</summary>
@@ -137,6 +135,7 @@ internal sealed class MomentSampler(ClusterCalls calls, TimeProvider clock)
         lock (_lock)
         {
             return _samples.TakeWhile(sample => sample.Positions.AreUpTo(moment.Positions))
+                .Where(sample => sample.Definitions.Versions == moment.Versions)
                 .Select(static sample => sample.CurrentUntil).Append(moment.Time).Max();
         }
     }

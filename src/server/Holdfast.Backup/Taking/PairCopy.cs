@@ -47,7 +47,8 @@ internal sealed class PairCopy(ClusterCalls calls, IBackupStore store, TimeProvi
             Users = calls.Cluster.Users,
             Libraries = calls.Cluster.Libraries is { Version: > 0 } libraries ? libraries : null,
             Files = await writer.CompleteAsync(cancellation),
-            Indexes = began.Indexes?.Encoded,
+            Indexes = began.Definitions?.Indexes.Encoded,
+            Versions = began.Versions,
         };
         await ManifestFiles.WriteAsync(store, manifest, id, cancellation);
         return (id, manifest);

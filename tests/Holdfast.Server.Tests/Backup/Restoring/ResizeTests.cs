@@ -105,6 +105,67 @@ public sealed class ResizeTests
         }
     }
 
+    [Theory]
+    [InlineData("nothing", true)]
+    [InlineData("user", true)]
+    [InlineData("user", false)]
+    [InlineData("library", true)]
+    [InlineData("index", true)]
+    [InlineData("index", false)]
+    [InlineData("temporary index", true)]
+    public async Task A_time_whose_samples_were_lost_is_exact_only_if_no_definition_changed(string changed, bool writes)
+    {
+        using var cluster = new StoredCluster(2) { Users = new BackupUsers(1, []) };
+        cluster.Load("old", "text");
+        await BackUpAsync(cluster);
+        cluster.Pass(TimeSpan.FromSeconds(3));
+        cluster.Users = changed == "user" ? new BackupUsers(2, []) : cluster.Users;
+        if (changed == "library")
+        {
+            cluster.Load("new", "text");
+        }
+        else if (changed.EndsWith("index", StringComparison.Ordinal))
+        {
+            cluster.SetIndexes("a x");
+        }
+
+        if (writes)
+        {
+            cluster.PutAll("1", "a", "b", "c");
+        }
+
+        (DateTimeOffset time, IReadOnlyList<string> pairs) = (cluster.Clock.GetUtcNow().AddSeconds(2), cluster.All());
+        cluster.Pass(TimeSpan.FromSeconds(3));
+        if (changed == "temporary index")
+        {
+            cluster.SetIndexes();
+        }
+
+        await TakeOverAsync(cluster);
+
+        // The time of the selected moment itself is no more exact.
+        RestorePlan plan = await new PlanFinder(_store, cluster.View.Id!).FindAsync(time, default);
+        await AssertRestoredAsync(time, pairs, isExact: changed == "nothing");
+        await AssertRestoredAsync(plan.Time, pairs, isExact: changed == "nothing");
+        await AssertRestoredAsync(cluster.Clock.GetUtcNow(), pairs, isExact: true);
+    }
+
+    [Theory]
+    [InlineData(1, true)]
+    [InlineData(2, false)]
+    public async Task A_point_whose_samples_were_lost_is_exact_only_if_no_definition_changed(long usersVersion, bool isExact)
+    {
+        using var cluster = new StoredCluster(1) { Users = new BackupUsers(1, []) };
+        await BackUpAsync(cluster);
+        cluster.Users = new BackupUsers(usersVersion, []);
+        cluster.Pass(TimeSpan.FromSeconds(3));
+        cluster.Flush();
+
+        await TakeOverAsync(cluster);
+
+        Assert.Equal(isExact, (await new PlanFinder(_store, cluster.View.Id!).FindPointAsync("before-flushall", default)).IsExact);
+    }
+
     [Fact]
     public async Task A_moment_from_the_histories_may_lie_inside_a_hand_over_but_not_inside_a_transaction()
     {

@@ -36,6 +36,7 @@ internal sealed class SearchRead : ISlicedRead
         {
             reply.Flags = ReplyFlags.Found;
             reply.Payload = machine.State.Indexes.Catalog.Encoded;
+            reply.Number = machine.State.Indexes.CatalogVersion;
         }
         else if (new SearchRead(machine) is var read && !read.Step(request, ref reply))
         {
