@@ -175,7 +175,7 @@ public sealed class ResizeTests : IDisposable
         Gate.Log.Clear();
         other.Send("RPUSH b x\r\n");
         Assert.Equal("*2\r\n$1\r\nb\r\n$1\r\nx\r\n", _client.Send(""));
-        Assert.Equal(["Call b", "Call a"], Gate.Log);
+        Assert.Equal(["Call b", "Sequential: Check a, Call b"], Gate.Log);
     }
 
     [Fact]

@@ -74,8 +74,6 @@ public sealed class FakeGate(int partitions = 4) : IRequestGate
     /// <summary>The flags of the last request.</summary>
     public RequestFlags LastFlags { get; private set; }
 
-    public uint LastBatchTimeoutMs { get; private set; }
-
     /// <summary>The value of the last request.</summary>
     public byte[] LastValue { get; private set; } = [];
 
@@ -227,7 +225,6 @@ public sealed class FakeGate(int partitions = 4) : IRequestGate
     private byte[] Carry(Request request)
     {
         LastFlags = request.Flags;
-        LastBatchTimeoutMs = request.Operation == Operation.Batch ? request.TimeoutMs : LastBatchTimeoutMs;
         LastValue = request.Value.ToArray();
         bool hasKey = request.Operation.HasKey();
         string subject = hasKey ? Encoding.Latin1.GetString(request.Key) : $"{request.Partition}";

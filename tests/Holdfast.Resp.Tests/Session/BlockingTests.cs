@@ -30,13 +30,12 @@ public sealed class BlockingTests : IDisposable
     }
 
     [Fact]
-    public void A_blocked_move_across_partitions_may_queue_behind_others_for_longer_than_a_command()
+    public void A_blocked_move_across_partitions_gets_the_element()
     {
         Assert.Equal("", _client.Send("BLMOVE jobs working LEFT RIGHT 0\r\n"));
         _other.Send("RPUSH jobs a\r\n");
 
         Assert.Equal("$1\r\na\r\n", _client.Send(""));
-        Assert.True(_node.Gate.LastBatchTimeoutMs > 10 * Limits.DefaultTimeoutMs);
     }
 
     [Fact]

@@ -1,12 +1,12 @@
 namespace Holdfast.Api;
 
 /// <summary>
-/// A blocking command's pop or move that has not waited for its turn (docs/adr/0057). The leader proposes it only if it has something to
-/// take and no client is blocked on its keys. Otherwise the leader declines it without a log entry.
+/// A blocking command's pop or move that has not waited for its turn (docs/adr/0057). The leader proposes it only if a key has more
+/// elements than blocked clients. Otherwise the leader declines it without a log entry.
 /// </summary>
 public static class GuardedPop
 {
-    /// <summary>The <see cref="Request.Argument"/> of such a call, or of a batch that holds only a move from the batch's key.</summary>
+    /// <summary>The <see cref="Request.Argument"/> of such a call, or of a batch that pops from the batch's key.</summary>
     public const long Mark = 0x6472617567;
 
     /// <summary>The reply to one that was declined.</summary>

@@ -175,8 +175,10 @@ public enum Operation : byte
     Listeners = 37,
 
     /// <summary>
-    /// Waits until a key has elements that nobody else who waits is to take first, for as many ms as <see cref="Request.Argument"/> says; with none, who waited gives
-    /// up its place. <see cref="Request.Value"/> is an <see cref="ElementWait"/>. The reply says Found when it is the asker's turn to take some, which others may still do before it.
+    /// Waits for <see cref="Request.Argument"/> ms until a key has elements that no earlier client will take; zero ends the wait or the
+    /// turn. <see cref="Request.Value"/> is an <see cref="ElementWait"/>. The reply says Found when it is the client's turn.
+    /// <see cref="Request.Revision"/> may hold a rank, which rises with the time of arrival. Later commands on the key then wait for the
+    /// client's pop, which must carry the same rank.
     /// </summary>
     Await = 38,
 

@@ -17,25 +17,18 @@ internal sealed record AwaitedPop(ReplyShape Shape, KeyType Type, CallArguments 
 
 /// <summary>
 /// The reply to a command that takes elements and waits while there are none. It takes them with an ordinary write, which is its
-/// only request if there are elements and no other client waits for them. Otherwise it queues for its turn, which keeps blocked clients in
-/// order and writes no log.
+/// only request if there are elements that no other client waits for. Otherwise it queues for its turn, which writes no log.
 /// </summary>
-internal sealed class BlockingPop(AwaitedPop pop, SlotLayout layout, bool isOverPartitions, User user)
+internal sealed class BlockingPop(AwaitedPop pop, User user)
     : WaitingReply([.. pop.Call.Keys.Take(pop.WaitsFor).Distinct(BytesComparer.Instance)], user)
 {
-    /// <summary>Moves across partitions run one at a time, and a single push can wake thousands of them.</summary>
-    private const uint MoveTimeoutMs = 60_000;
-
     /// <summary>A pop from a later key than this is not worth its checks.</summary>
     private const int MaxChecks = 100;
 
     private const int PopPart = 0;
     private const int CheckPart = 1;
 
-    private SlotLayout _layout = layout;
-    private bool _isOverPartitions = isOverPartitions;
     private HeldReply _result;
-    private long _timeoutMs;
     private bool _isGuarded;
 
     // The one key that the request in flight pops from; null if it runs the whole command.
@@ -44,24 +37,20 @@ internal sealed class BlockingPop(AwaitedPop pop, SlotLayout layout, bool isOver
     /// <inheritdoc/>
     protected override bool HasLastTurn => true;
 
-    private bool IsBatch => _isOverPartitions && _key != 0;
+    private bool IsBatch => _key != 0;
 
     /// <summary>Begins to wait, for so many ms; 0 stands for any time.</summary>
     public void Start(RespSession session, long milliseconds)
     {
-        _timeoutMs = milliseconds;
         Arrive(session, milliseconds);
         if (session.Backlogs.FirstOf(Keys) is { } key)
         {
-            Pop(session, key);
-        }
-        else if (CanGuard(session, Keys[0]))
-        {
-            Pop(session, key: 0, isGuarded: true);
+            // An unguarded check of the earlier keys can be merged with those of other workers (docs/adr/0057).
+            Pop(session, key, isGuarded: key == 0);
         }
         else
         {
-            Await(session);
+            TryGuarded(session, key: 0);
         }
     }
 
@@ -110,16 +99,12 @@ internal sealed class BlockingPop(AwaitedPop pop, SlotLayout layout, bool isOver
         if (part == CheckPart)
         {
             TakeAbsence(session, reply);
-            return;
         }
-
-        if (GuardedPop.IsDeclined(reply))
+        else if (GuardedPop.IsDeclined(reply))
         {
             TryNextKeyOrWait(session);
-            return;
         }
-
-        if (reply.Fault == FaultCode.ConditionFailed && reply.Number >= 0 && reply.Number < _key)
+        else if (reply.Fault == FaultCode.ConditionFailed && reply.Number >= 0 && reply.Number < _key)
         {
             // An earlier key has elements, and they go first. If a guarded pop was declined there, they may be for other clients.
             if (_isGuarded)
@@ -130,38 +115,32 @@ internal sealed class BlockingPop(AwaitedPop pop, SlotLayout layout, bool isOver
 
             OnBacklog(session, (int)reply.Number);
             Pop(session, (int)reply.Number);
-            return;
         }
-
-        if (reply.Fault != FaultCode.None || !IsBatch)
+        else
         {
-            TakeResult(session, reply);
-            return;
+            TakeResult(session, reply.Fault == FaultCode.None && IsBatch ? ItemReply.Of(LastItem(reply.Payload), Operation.Call) : reply);
         }
-
-        ReadOnlySpan<byte> items = reply.Payload;
-        BatchItem item = default;
-        for (int i = 0; i <= (_key ?? 0); i++)
-        {
-            Invariant.Require(BatchItem.TryRead(ref items, out item), "a batch that was done has an item for each operation");
-        }
-
-        TakeResult(session, ItemReply.Of(item, Operation.Call));
     }
 
     private static Request IfAbsent(byte[] key) => new() { Operation = Operation.Check, Flags = RequestFlags.IfAbsent, Key = key };
 
-    // Without a leader, a write would wait beyond the command's own timeout.
-    private static bool CanGuard(RespSession session, byte[] key) => session.Router.HasLeader(key);
-
-    // A waiting client's connection closes at the end of its input, and the commands behind the pop are dropped. If there are any, the pop
-    // must not wait before it has tried all keys. Checking them at the close instead could take an element that was pushed after it.
-    private void TryNextKeyOrWait(RespSession session)
+    private static BatchItem LastItem(ReadOnlySpan<byte> items)
     {
-        if (!HasWaited && session.Client.InputBytes > 0 && _key + 1 is int next and <= MaxChecks && next < Keys.Count
-            && CanGuard(session, Keys[next]))
+        BatchItem item;
+        do
         {
-            Pop(session, next, isGuarded: true);
+            Invariant.Require(BatchItem.TryRead(ref items, out item), "a batch that was done has an item for each operation");
+        }
+        while (!items.IsEmpty);
+        return item;
+    }
+
+    // Without a leader, a write would wait beyond the command's own timeout.
+    private void TryGuarded(RespSession session, int key)
+    {
+        if (session.Router.HasLeader(Keys[key]))
+        {
+            Pop(session, key, isGuarded: true);
         }
         else
         {
@@ -169,18 +148,29 @@ internal sealed class BlockingPop(AwaitedPop pop, SlotLayout layout, bool isOver
         }
     }
 
-    // Across partitions, a pop from the first key needs no transaction. One from a later key checks that the earlier ones are absent,
-    // which makes it an ordinary transaction that can be merged with those of other workers (docs/adr/0057).
+    // A waiting client's connection closes at the end of its input, and the commands behind the pop are dropped. If there are any, the pop
+    // must not wait before it has tried all keys. Checking them at the close instead could take an element that was pushed after it.
+    private void TryNextKeyOrWait(RespSession session)
+    {
+        session.Backlogs.Remove(Keys, count: _key + 1 ?? Keys.Count);
+        if (!HasWaited && session.Backlogs.FirstOf(Keys) is { } key)
+        {
+            Pop(session, key);
+        }
+        else if (!HasWaited && session.Client.InputBytes > 0 && _key + 1 is int next and <= MaxChecks && next < Keys.Count)
+        {
+            TryGuarded(session, next);
+        }
+        else
+        {
+            Await(session);
+        }
+    }
+
+    // It pops from one key, after checking that the earlier ones are absent. Wherever the keys are, the engine then needs no draft.
     private void Pop(RespSession session, int? key, bool isGuarded = false)
     {
-        if (_layout != session.Layout)
-        {
-            (_layout, _isOverPartitions) = (session.Layout, session.Router.AreSpread(pop.Call.Keys));
-        }
-
-        bool isMove = pop.Call.Function == Function.LMove;
-        _isGuarded = isGuarded;
-        _key = _isOverPartitions && !isMove && key <= MaxChecks ? key : null;
+        (_key, _isGuarded) = (pop.Call.Function != Function.LMove && key <= MaxChecks ? key : null, isGuarded);
         Request call = (_key is { } only ? pop.Call with { Keys = [Keys[only]] } : pop.Call).ToRequest();
         if (IsBatch)
         {
@@ -194,11 +184,11 @@ internal sealed class BlockingPop(AwaitedPop pop, SlotLayout layout, bool isOver
             call = batch.ToRequest(call.Key, sequential: true);
 
             // With this flag a pop may move to a shared home, but only the leader of its key can check the guard.
-            call.Flags |= isGuarded && !isMove ? RequestFlags.None : RequestFlags.WithoutRevisions;
+            call.Flags |= isGuarded ? RequestFlags.None : RequestFlags.WithoutRevisions;
         }
 
         (call.Id, call.Argument) = (IdOf(PopPart), isGuarded ? GuardedPop.Mark : 0);
-        Send(session, call, waitMs: IsBatch && isMove ? MoveTimeoutMs : 0);
+        Send(session, call);
     }
 
     // A null reply says that all keys were empty at one moment. A wait that times out doesn't show that: the turn at another key may be
@@ -245,39 +235,18 @@ internal sealed class BlockingPop(AwaitedPop pop, SlotLayout layout, bool isOver
         {
             FailBy(session, reply);
         }
-        else if (new ResultReader(reply.Payload).TryRead(out ResultNode node) && node.Kind is ResultKind.Null or ResultKind.NullArray)
-        {
-            Retry(session);
-        }
-        else
+        else if (new ResultReader(reply.Payload).TryRead(out ResultNode node) && node.Kind is not (ResultKind.Null or ResultKind.NullArray))
         {
             _result = session.Hold(reply.Payload);
             Leave(session);
         }
-    }
-
-    // The pop found nothing. If it had a turn and didn't look at all keys, it must not time out before the others are checked.
-    private void Retry(RespSession session)
-    {
-        session.Backlogs.Remove(Keys, count: _key + 1 ?? Keys.Count);
-        if (IsTimedOut)
+        else if (IsTimedOut)
         {
             Leave(session);
-            return;
         }
-
-        int? next = session.Backlogs.FirstOf(Keys);
-        if (next is not null || (HasWaited && _key < Keys.Count - 1))
+        else
         {
-            Pop(session, next);
-            return;
+            TryNextKeyOrWait(session);
         }
-
-        if (!HasWaited)
-        {
-            Arrive(session, _timeoutMs);
-        }
-
-        TryNextKeyOrWait(session);
     }
 }

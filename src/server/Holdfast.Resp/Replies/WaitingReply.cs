@@ -1,11 +1,13 @@
 using Holdfast.Access;
 using Holdfast.Api;
+using Holdfast.Primitives;
 
 namespace Holdfast.Resp.Replies;
 
 /// <summary>
-/// The reply to a command that waits while its keys have nothing for it. It waits for its turn at the leader of each key (<see cref="Operation.Await"/>), then asks for what it
-/// wants with a request like any other. Where somebody else was faster it waits again, in its old place.
+/// The reply to a command that waits while its keys have nothing for it. It waits for its turn at the leader of each key
+/// (<see cref="Operation.Await"/>), and then sends an ordinary request with its rank. If that finds nothing, it waits again in its old
+/// place. The leader's class BlockedClients describes the whole life cycle.
 /// </summary>
 /// <param name="keys">The keys that it waits for, each once.</param>
 /// <param name="user">Who gave the command.</param>
@@ -36,6 +38,9 @@ internal abstract class WaitingReply(IReadOnlyList<byte[]> keys, User user) : Ga
 
     /// <summary>Whether it has asked for a turn.</summary>
     protected bool HasWaited { get; private set; }
+
+    /// <summary>Orders its requests among those of other woken clients. A few bits tell apart the clients of one microsecond.</summary>
+    protected Revision Rank => new(((ulong)(_ticket >> 64) << 10) | ((((ulong)_ticket >> 32) + (ulong)_ticket) & 0x3FF));
 
     /// <summary>After how many ms it takes a turn without being woken; null if it only waits to be woken.</summary>
     protected virtual long? PollMs => null;
@@ -101,7 +106,7 @@ internal abstract class WaitingReply(IReadOnlyList<byte[]> keys, User user) : Ga
     /// Sends one of its own requests, unless that could take elements for a client that has disconnected. A turn may be handled before an
     /// earlier close, so this checks the connection. As in Redis, a half-close ends only a command that has blocked.
     /// </summary>
-    protected void Send(RespSession session, in Request request, bool mayBeStale = false, uint waitMs = 0)
+    protected void Send(RespSession session, in Request request, bool mayBeStale = false)
     {
         IRespOutput host = session.Context.Output;
         if (IsWrite && (host.IsClosedByHost || (HasWaited && host.IsClosedByClient)))
@@ -112,7 +117,7 @@ internal abstract class WaitingReply(IReadOnlyList<byte[]> keys, User user) : Ga
             return;
         }
 
-        session.Send(request, mayBeStale, waitMs);
+        session.Send(HasWaited ? request with { Revision = Rank } : request, mayBeStale);
     }
 
     /// <summary>Ends with the fault of a reply.</summary>
@@ -245,6 +250,7 @@ internal abstract class WaitingReply(IReadOnlyList<byte[]> keys, User user) : Ga
         ElementWait wait = WaitAt(key) with { HasWaited = HasWaited, Ticket = _ticket };
         Span<byte> value = stackalloc byte[ElementWait.Size + (wait.Stream?.Size ?? 0)];
         wait.Write(value);
-        session.Send(new Request { Operation = Operation.Await, Key = keys[key], Value = value, Argument = milliseconds, Id = id }, mayBeStale: false, waitMs: (uint)milliseconds);
+        Request request = new() { Operation = Operation.Await, Key = keys[key], Value = value, Argument = milliseconds, Id = id };
+        session.Send(request with { Revision = Rank }, mayBeStale: false, waitMs: (uint)milliseconds);
     }
 }

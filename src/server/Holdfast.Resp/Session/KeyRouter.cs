@@ -51,10 +51,6 @@ internal sealed class KeyRouter(SessionContext context, ReplyQueue replies)
         return partition;
     }
 
-    /// <summary>Whether keys are in several partitions, or might be.</summary>
-    public bool AreSpread(IReadOnlyList<byte[]> keys) => keys.Count > 1 && context.Server.Gate.Layout is { OnlyOwner: null }
-        && (context.Server.Routes is not { } routes || keys.Select(key => routes.PartitionOf(routes.SlotOf(key))).Distinct().Skip(1).Any());
-
     /// <summary>The partitions that an operation on all keys covers.</summary>
     public Coverage CoverageOf(Operation operation, SlotLayout layout) => new(layout, IsCluster ? context.Server.Routes : null, operation);
 

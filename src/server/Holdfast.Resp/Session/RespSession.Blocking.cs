@@ -40,7 +40,7 @@ public sealed partial class RespSession
     /// <summary>Makes the command at hand pending on elements.</summary>
     internal void Block(AwaitedPop pop, long milliseconds)
     {
-        BlockingPop blocking = new(pop, Layout, HasKeysOverPartitions, Login.User) { Number = NextNumber, IsWrite = true };
+        BlockingPop blocking = new(pop, Login.User) { Number = NextNumber, IsWrite = true };
         Gather(blocking, exclusive: true);
         blocking.Start(this, milliseconds);
     }

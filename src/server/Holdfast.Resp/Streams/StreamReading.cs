@@ -28,6 +28,7 @@ internal sealed class StreamReading : WaitingReply
     private bool _isPeeking;
     private int _unanswered;
     private int _servedStreams;
+    private int _wokenKey;
     private long? _pollMs;
 
     public StreamReading(StreamQuery query, User user)
@@ -89,6 +90,7 @@ internal sealed class StreamReading : WaitingReply
     /// <inheritdoc/>
     protected override void UseTurn(RespSession session, int key)
     {
+        _wokenKey = key;
         if (_query.MinIdleMs is not null)
         {
             // With CLAIM most turns are polls, which should not cost a write.
@@ -151,10 +153,11 @@ internal sealed class StreamReading : WaitingReply
         BatchBuilder batch = new();
         foreach (CallArguments call in calls)
         {
-            batch.Add(call.ToRequest());
+            // A batch that only reads is split, and its parts keep only the operations.
+            batch.Add(call.ToRequest() with { Revision = HasWaited ? Rank : Revision.None });
         }
 
-        Request request = batch.ToRequest(_query.Keys[0], sequential: true);
+        Request request = batch.ToRequest(Keys[_wokenKey], sequential: true);
         request.Id = IdOf(0);
         request.Flags |= RequestFlags.WithoutRevisions;
         _unanswered++;

@@ -47,16 +47,16 @@ internal sealed partial class PartitionReplica
         _changeWaiters.Add(new ChangeWaiter(pending, new Revision((ulong)reply.Number), until));
     }
 
-    /// <summary>Who waits for elements of keys here.</summary>
-    public ElementWaiters Elements { get; }
+    /// <summary>The clients that are blocked on its keys.</summary>
+    public BlockedClients Blocked { get; }
 
     /// <summary>Whether blocked clients or watches wait here.</summary>
-    public bool HasWaiters => !Elements.IsEmpty || _changeWaiters.Count > 0;
+    public bool HasWaiters => !Blocked.IsEmpty || _changeWaiters.Count > 0;
 
     /// <summary>Answers those who wait for what was applied since the last call.</summary>
     public void TellNewChanges(long nowMicros)
     {
-        Elements.Serve(nowMicros);
+        Blocked.Serve(nowMicros);
         TellNewChanges();
     }
 
@@ -77,7 +77,7 @@ internal sealed partial class PartitionReplica
     /// <summary>Answers those who have waited long enough: there was nothing.</summary>
     public void TellLate(long nowMicros)
     {
-        Elements.TellLate(nowMicros);
+        Blocked.Expire(nowMicros);
         if (_changeWaiters.Count > 0)
         {
             _changeWaiters.Serve((ref ChangeWaiter waiter) => nowMicros >= waiter.UntilMicros && Tell(ref waiter, evenOfNothing: true));

@@ -44,7 +44,7 @@ internal sealed partial class PartitionReplica
         SpaceReads.TakeAll(reads);
         LongWork.Abort();
         _changeWaiters.TakeAll(reads);
-        Elements.TakeAll(reads);
+        Blocked.TakeAll(reads);
         reads.AddRange(Locks.TakeFreed());
     }
 

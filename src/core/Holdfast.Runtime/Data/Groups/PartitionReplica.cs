@@ -37,7 +37,7 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
         Locks = new PartitionLocks(this);
         Cuts = new HeldCuts(Machine);
         LongWork = new ReplicaWork(this);
-        Elements = new ElementWaiters(Machine, _self, clock);
+        Blocked = new BlockedClients(this, _self, clock);
         Expiry = new ExpiryOnAccess(this, clock);
         SpaceReads = new SpaceReads(this);
         _clock = clock;

@@ -74,7 +74,7 @@ internal sealed partial class Forwarder(
     /// <summary>The engine's time.</summary>
     public void SetTime(long nowMicros)
     {
-        _resumedMicros = nowMicros - _nowMicros >= WaitQueue.TurnMicros ? nowMicros : _resumedMicros;
+        _resumedMicros = nowMicros - _nowMicros >= BlockedClients.TurnMicros ? nowMicros : _resumedMicros;
         _nowMicros = nowMicros;
     }
 

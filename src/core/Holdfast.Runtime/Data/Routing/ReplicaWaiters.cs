@@ -69,7 +69,7 @@ internal sealed class ReplicaWaiters(
     public void RerouteBlockedClients(PartitionReplica former)
     {
         var waiting = new List<PendingRequest>();
-        former.Elements.TakeAll(waiting);
+        former.Blocked.TakeAll(waiting);
         waiting.ForEach(route);
     }
 

@@ -410,7 +410,11 @@ internal sealed class Router : IRequestRouter
         // A new leader may be about to apply the hand-over that brings the key.
         if (replica.Machine.Slots.Contains(slot) || replica.AppliedTerm != replica.Raft.Term)
         {
-            replica.Elements.Await(call.Session, call.Encoded, call.Request, slot, _nowMicros, call.DeadlineMicros);
+            replica.Blocked.Await(call.Session, call.Encoded, call.Request, slot, _nowMicros, call.DeadlineMicros);
+            if (replica.Locks.HasFreed)
+            {
+                Waiters.Resume(replica);
+            }
         }
         else
         {
@@ -438,7 +442,8 @@ internal sealed class Router : IRequestRouter
             return Resource.Turn;
         }
 
-        bool isInternal = session.IsInternal(call.Request.Operation);
+        // The requests in flight may be waiting for a woken client.
+        bool isInternal = session.IsInternal(call.Request.Operation) || BlockedClients.RankOf(call.Request) != 0;
         Resource missing = Forwarder.FindMissing(partition, server, call.Encoded.Length, isInternal);
         return missing != Resource.None || isInternal ? missing : Queues.FindAwaited(partition, Forwarder.NeedsOf(call.Encoded.Length));
     }

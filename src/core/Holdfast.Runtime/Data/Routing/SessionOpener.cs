@@ -21,8 +21,8 @@ internal sealed class SessionOpener(Router router, RoutingTable table, Partition
         bool mayBeLong = isSpread || write.Operation == Operation.Script || write.Value.Length > Limits.MaxSmallValueBytes
             || (EarlyRuns.MayBeLong(write, replica: null) && !GuardedPop.IsGuarded(write));
 
-        // A lost partition or large work can block any key.
-        bool mayBeBlocked = availability.HasDoubts || table.Deadlines.MayExtend(nowMicros);
+        // A lost partition or large work can block any key. And the write may wait for the pop of a client of this node.
+        bool mayBeBlocked = lane.Asides > 0 || availability.HasDoubts || table.Deadlines.MayExtend(nowMicros);
         if ((mayBeLong || mayBeBlocked) && lane.TryOpenSession())
         {
             Request opener = NoOpWrite.For(++_lastId, lane.Partition, table.KeyIn(lane.Partition));

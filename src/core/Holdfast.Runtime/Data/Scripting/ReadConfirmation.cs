@@ -15,7 +15,8 @@ internal static class ReadConfirmation
     {
         PartitionReplica?[] replicas =
             [.. workspace.Keys.Select(static key => key.Replica).Union(workspace.Listings.Ranges.Select(static range => range.Replica))];
-        if (workspace.NeedsCommit || !Array.TrueForAll(replicas, IsCurrentLeader))
+        if (workspace.NeedsCommit || !Array.TrueForAll(replicas, IsCurrentLeader)
+            || workspace.Keys.Exists(static key => key.Replica!.Blocked.IsServing(key.Name)))
         {
             return false;
         }

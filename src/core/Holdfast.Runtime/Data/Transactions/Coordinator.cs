@@ -447,6 +447,7 @@ internal sealed partial class Coordinator : IReplySink
         Request asked = operation == Operation.Decide ? transaction!.Request.Decode() : default;
         asked.Flags = operation == Operation.Finish && transaction is { HasAllResults: true } ? RequestFlags.WithoutRevisions : default;
         asked.Argument = operation is Operation.Prepare or Operation.Decide ? transaction!.Claim.Argument : 0;
+        asked.Revision = new Revision(operation is Operation.Prepare or Operation.Decide ? transaction!.Rank : 0);
         asked.TimeMs = operation == Operation.Prepare ? transaction!.TimeMs : 0;
         asked.SlotVersion = operation == Operation.Prepare ? part!.SlotVersion
             : operation == Operation.Decide && (body.IsAboutAll || operations is not null) ? transaction!.Batch.Parts[0].SlotVersion

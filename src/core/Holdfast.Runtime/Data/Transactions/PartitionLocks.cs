@@ -139,7 +139,7 @@ internal sealed class PartitionLocks(PartitionReplica replica)
 
     /// <summary>What becomes of a request that would be proposed, or take its place among the reads, now.</summary>
     /// <param name="request">The request.</param>
-    /// <param name="isReserved">Whether an older script has reserved a key that it writes. That counts like an older lock.</param>
+    /// <param name="isReserved">Whether an older script or a blocked client has reserved a key. That counts like an older lock.</param>
     /// <param name="nowMicros">The engine's time.</param>
     /// <param name="conflicts">Who is in its way, as far as that is known.</param>
     public LockVerdict Judge(in Request request, bool isReserved, long nowMicros, out LockConflicts conflicts)
@@ -170,13 +170,13 @@ internal sealed class PartitionLocks(PartitionReplica replica)
             RequestNames.Visit(request, ref search);
         }
 
-        conflicts = new(search.Holder, search.Waiter);
+        conflicts = new(search.Holder, BlockedClients.RankOf(request) == 0 ? search.Waiter : null);
         if (!isStep)
         {
-            return !isReserved && search.Holder is null && search.Waiter is null ? LockVerdict.Passes : LockVerdict.Waits;
+            return !isReserved && search.Holder is null && conflicts.Waiter is null ? LockVerdict.Passes : LockVerdict.Waits;
         }
 
-        if (isReserved || search.Holder < body.Age || (search.Waiter < body.Age && !PassesWaiters(request)))
+        if (isReserved || search.Holder < body.Age || (conflicts.Waiter < body.Age && !PassesWaiters(request)))
         {
             _patience.TryAdd(body.Id, nowMicros + PatienceMicros);
             return _patience[body.Id] > nowMicros ? LockVerdict.Waits : GiveWay(body.Id);

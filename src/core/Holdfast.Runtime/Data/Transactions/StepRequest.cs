@@ -47,7 +47,7 @@ internal static class StepRequest
     /// <param name="timeoutMs">How long to wait for it.</param>
     /// <param name="body">What it carries.</param>
     /// <param name="asked">
-    /// Gives a step its flags, time, slot version and memory claim, and a decision its messages, reply limit, and session number or token.
+    /// Gives a step its flags, time, slot version, rank and claim, and a decision its messages, reply limit, and session number or token.
     /// A token comes with the batch's key, whose slot it belongs to.
     /// </param>
     /// <param name="output">Where it is written.</param>
@@ -65,6 +65,7 @@ internal static class StepRequest
             TimeoutMs = timeoutMs,
             Messages = asked.Messages,
             Argument = asked.Argument,
+            Revision = asked.Revision,
             Session = asked.Session,
             Token = asked.Token,
             Key = asked.Token.IsEmpty ? default : asked.Key,

@@ -49,6 +49,9 @@ internal sealed class Transaction(PendingRequest request, PartitionReplica home,
     /// <summary>Who asked, and for what.</summary>
     public PendingRequest Request { get; } = request;
 
+    /// <inheritdoc cref="BlockedClients.RankOf"/>
+    public ulong Rank { get; } = BlockedClients.RankOf(request.Decode());
+
     /// <summary>The replica that leads its home partition.</summary>
     public PartitionReplica Home => home;
 

@@ -217,7 +217,8 @@ internal sealed class TransactionQueue
 
     private bool IsBlocked(Transaction transaction, RoundDraft? draft)
     {
-        if (!_names.HasOlderHolder(transaction.Age) || _names.IsAlone(transaction.Ticket))
+        // The older ones may be waiting for a woken client.
+        if (transaction.Rank != 0 || !_names.HasOlderHolder(transaction.Age) || _names.IsAlone(transaction.Ticket))
         {
             return false;
         }

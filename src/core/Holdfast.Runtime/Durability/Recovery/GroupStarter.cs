@@ -58,7 +58,7 @@ internal sealed class GroupStarter(
             Machine = { Bugs = options.Bugs, MaxReadBytes = options.Budget.Replies.MaxClientBytes },
             HasRoomForPieces = HasRoomForPieces,
             OnDamagedEntry = options.OnDamagedEntry,
-            Elements = { MaxPendingRequestsOfNode = options.MaxPendingRequests },
+            Blocked = { MaxPendingRequestsOfNode = options.MaxPendingRequests },
             Cuts = { MaxBytesOf = options.MaxCutBytesOf },
         };
         GoOn(replica, group);

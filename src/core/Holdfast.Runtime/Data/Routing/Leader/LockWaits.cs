@@ -1,5 +1,6 @@
 using Holdfast.Api;
 using Holdfast.Runtime.Control.Time;
+using Holdfast.Runtime.Data.Groups;
 using Holdfast.Runtime.Data.Requests;
 using Holdfast.Runtime.Data.Scripting;
 using Holdfast.Runtime.Data.Transactions;
@@ -8,7 +9,7 @@ namespace Holdfast.Runtime.Data.Routing.Leader;
 
 /// <summary>
 /// Queues the reads and writes that need a key which a transaction has locked or a script has reserved (docs/adr/0033, docs/adr/0049),
-/// and the writes whose time has not come yet.
+/// those that come after a blocked client, and the writes whose time has not come yet.
 /// </summary>
 internal sealed class LockWaits(EngineOptions options, KeyReservations reservations, ClusterClock clock, SlowHolders slowHolders)
 {
@@ -57,9 +58,13 @@ internal sealed class LockWaits(EngineOptions options, KeyReservations reservati
     public bool TryQueueForLocks(in LeaderRequest call, long nowMicros)
     {
         PartitionLocks locks = call.Replica.Locks;
-        TransactionAge? reserver = reservations.IsEmpty ? null : FindOlderReserver(call);
+
+        // A woken client ignores reservations and waiting requests, because they may be waiting for it.
+        bool isWoken = BlockedClients.RankOf(call.Request) != 0;
+        TransactionAge? reserver = reservations.IsEmpty || isWoken ? null : FindOlderReserver(call);
         bool isReserved = reserver is not null;
-        LockVerdict verdict = locks.Judge(call.Request, isReserved, nowMicros, out LockConflicts conflicts);
+        bool mustWait = isReserved || call.Replica.Blocked.MustWait(call.Request);
+        LockVerdict verdict = locks.Judge(call.Request, mustWait, nowMicros, out LockConflicts conflicts);
         if (verdict == LockVerdict.Passes)
         {
             return false;

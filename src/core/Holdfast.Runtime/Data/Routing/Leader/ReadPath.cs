@@ -24,8 +24,9 @@ internal sealed class ReadPath(RoutingTable table, PartitionQueues queues, LockW
             return;
         }
 
+        bool isFree = replica.Locks.IsIdle && replica.Blocked.IsEmpty;
         if (locks.TryQueueBehindClient(read)
-            || (!replica.Locks.IsIdle && !replica.Machine.IgnoresLocks(read.Request) && locks.TryQueueForLocks(read, nowMicros)))
+            || (!isFree && !replica.Machine.IgnoresLocks(read.Request) && locks.TryQueueForLocks(read, nowMicros)))
         {
             return;
         }

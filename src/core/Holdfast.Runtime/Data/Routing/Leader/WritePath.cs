@@ -83,7 +83,7 @@ internal sealed class WritePath(
 
         if (isSpread)
         {
-            return Admit(write) ?? CheckHome(write) ?? BeginTransaction(write, nowMicros);
+            return Admit(write) ?? CheckHome(write) ?? WaitForEarlierTurns(write) ?? BeginTransaction(write, nowMicros);
         }
 
         if (write.Request.Operation == Operation.Script)
@@ -124,7 +124,7 @@ internal sealed class WritePath(
 
     private Disposition? DeclineGuardedPop(in LeaderRequest write)
     {
-        if (!GuardedPop.IsGuarded(write.Request) || write.Replica.Elements.Admits(write.Request, setup.Table.PartitionBy))
+        if (!GuardedPop.IsGuarded(write.Request) || write.Replica.Blocked.Admits(write.Request))
         {
             return null;
         }
@@ -215,8 +215,20 @@ internal sealed class WritePath(
             return Refuse(write, FaultCode.Overloaded, "the transaction has already ended");
         }
 
-        bool isFree = write.Replica.Locks.IsIdle && scripts.Reservations.IsEmpty;
+        bool isFree = write.Replica.Locks.IsIdle && scripts.Reservations.IsEmpty && write.Replica.Blocked.IsEmpty;
         return !isFree && locks.TryQueueForLocks(write, nowMicros) ? Disposition.Taken : null;
+    }
+
+    /// <summary>A woken client's transaction has its home at the key that it was woken for.</summary>
+    private static Disposition? WaitForEarlierTurns(in LeaderRequest batch)
+    {
+        if (BlockedClients.RankOf(batch.Request) == 0 || !batch.Replica.Blocked.MustWait(batch.Request))
+        {
+            return null;
+        }
+
+        batch.Replica.Wait(batch.Keep(), LockClaim.None);
+        return Disposition.Taken;
     }
 
     /// <summary>These can last for minutes, and a Give that waited for them would stop the whole partition.</summary>
@@ -267,7 +279,14 @@ internal sealed class WritePath(
     private Disposition? CheckWork(in LeaderRequest write) =>
         write.Request.Operation is Operation.Prepare or Operation.Decide && IsSharedAndLong(write)
             ? Refuse(write, FaultCode.ValueTooLarge, "these requests take too long to be committed together")
-            : null;
+        : !write.Replica.Blocked.IsEmpty && HidesElement(write)
+            ? Refuse(write, FaultCode.ValueTooLarge, "a blocked client must be served between these requests")
+        : null;
+
+    /// <summary>A forwarded commit may be a retry, which only the log can refuse.</summary>
+    private static bool HidesElement(in LeaderRequest write) => write.Request.Operation is Operation.Prepare or Operation.Decide
+        ? write.Replica.Blocked.HidesElement(write.Request, isShared: !StepRequest.BodyOf(write.Request).Members.IsEmpty)
+        : !write.Session.IsForwarder && write.Replica.Blocked.HidesElement(write.Request, isShared: false);
 
     /// <summary>
     /// The step of a merged round or a pack holds the keys of several requests, so it must be short. Its coordinator separates them.
@@ -313,6 +332,11 @@ internal sealed class WritePath(
         // The runner counts scripts one by one.
         bool isOfScripts = batch.Session is { IsOfCluster: true, IsForwarder: false } || RequestCheck.IsScriptRequest(batch.Request);
         setup.Counts.AddSpanning(isCut || isOfScripts ? 0 : 1);
+        if (parts is not null)
+        {
+            batch.Replica.Blocked.OnStarted(batch.Request);
+        }
+
         transactions.Begin(batch.Keep(), batch.Replica, parts);
         return Disposition.Taken;
     }

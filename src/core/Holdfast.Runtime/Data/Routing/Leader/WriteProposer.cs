@@ -119,6 +119,7 @@ internal sealed class WriteProposer(RequestPathSetup setup, WriteRoom room, Comm
         {
             replica.Copying.Add(id.Index, replica.Machine.EstimateCopying(request));
             replica.ReplyEstimates.Add(id, reply);
+            replica.Blocked.OnProposed(request, id.Index);
             replica.Forwarded.Add(id.Index, session.IsForwarder && !isApplied && !request.Row().IsStep ? EntryBytesOf(write) : 0);
             setup.Admission.Proposed(request);
             session.Proposed(write.Partition, id, setup.Table.Layout!.Partitions);
