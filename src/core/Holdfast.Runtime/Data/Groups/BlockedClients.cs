@@ -290,7 +290,7 @@ internal sealed class BlockedClients(PartitionReplica replica, NodeId self, Clus
         return mayFill && (queue.Turns.Exists(goesFirst) || queue.Waiters.Exists(goesFirst));
     }
 
-    /// <summary>Gives as many turns as the key has elements, one if it is absent, and one to each reader of a stream's new entries.</summary>
+    /// <summary>Gives a turn for each element, one if the key is absent, and one to each reader of a stream's new entries.</summary>
     private void Serve(KeyQueue queue, long nowMicros)
     {
         queue.Turns.RemoveAll(client => client.PopIndex <= replica.StateIndex);
