@@ -119,9 +119,6 @@ public sealed record PlantedBugs
     /// <summary>Who was to take an element and did not come keeps it from all others who wait.</summary>
     public bool KeepsTurns { get => Enabled && field; init; }
 
-    /// <summary>A move across partitions commits the steps that it guessed, although their results call for other ones.</summary>
-    public bool CommitsGuessedMoves { get => Enabled && field; init; }
-
     /// <summary>A merged round commits although one of its transactions has failed, so that one's other writes take effect.</summary>
     public bool LeaksFailedMembers { get => Enabled && field; init; }
 

@@ -27,7 +27,6 @@ public sealed partial class KeyEventConformanceTests
     {
         Alone,
         InMulti,
-        InMultiWithPop,
         AllInMulti,
         InScript,
         AllInScript,
@@ -126,9 +125,6 @@ public sealed partial class KeyEventConformanceTests
         {
             Sending.Alone => lines,
             Sending.InMulti or Sending.AllInMulti => $"MULTI\r\n{lines}EXEC\r\n",
-
-            // A transaction with a pop is planned as steps, and not run on copies as a whole.
-            Sending.InMultiWithPop => $"MULTI\r\nLPOP nothing\r\n{lines}EXEC\r\n",
             _ => Script + lines.Replace("\r\n", " ; ", StringComparison.Ordinal) + "\r\n",
         };
     }

@@ -130,10 +130,10 @@ public sealed class PipelinePackTests : IDisposable
     }
 
     [Fact]
-    public void The_commands_around_a_single_RENAME_are_not_locked_with_it()
+    public void The_commands_around_a_single_RENAME_share_its_commit()
     {
         Assert.Equal("+OK\r\n+OK\r\n:2\r\n", _client.Send($"SET {_one} 1\r\nRENAME {_one} {_two}\r\nINCR {_two}\r\n"));
-        Assert.Equal([$"Put {_one}", $"Batch: Rename {_one}", $"Increment {_two}"], _node.Gate.Log);
+        Assert.Equal([$"Sequential: Put {_one}, Rename {_one}, Increment {_two}"], _node.Gate.Log);
     }
 
     [Fact]

@@ -10,9 +10,9 @@ public sealed class ListingTests : IDisposable
 {
     private const string Aborted = "; none of the transaction's commands were applied";
 
-    // The ways in which a transaction runs: as it is, in rounds, on the coordinator's draft, and as a script.
+    // The ways in which a transaction runs: as it is, on the coordinator's draft, and as a script.
     private const string Plain = "SET {b}other 1";
-    private const string Planned = "LMOVE {a}none {b}none LEFT LEFT";
+    private const string Move = "LMOVE {a}none {b}none LEFT LEFT";
     private const string Drafted = "SINTERSTORE {a}none {a}none {b}none";
     private const string Scripted = "EVAL return(1) 0";
 
@@ -76,7 +76,7 @@ public sealed class ListingTests : IDisposable
 
     [Theory]
     [InlineData(Plain)]
-    [InlineData(Planned)]
+    [InlineData(Move)]
     [InlineData(Drafted)]
     public void The_limit_of_KEYS_counts_the_keys_at_its_position_and_aborts_the_transaction(string other)
     {
@@ -111,7 +111,7 @@ public sealed class ListingTests : IDisposable
     }
 
     [Theory]
-    [InlineData(Planned)]
+    [InlineData(Move)]
     [InlineData(Drafted)]
     [InlineData(Scripted)]
     public void RANDOMKEY_finds_all_of_the_few_keys_that_are_left_in_a_database(string other)
@@ -128,7 +128,7 @@ public sealed class ListingTests : IDisposable
     }
 
     [Theory]
-    [InlineData(Planned)]
+    [InlineData(Move)]
     [InlineData(Drafted)]
     [InlineData(Scripted)]
     public void Keys_that_the_user_may_not_read_are_neither_shown_nor_counted_toward_the_limit(string other)

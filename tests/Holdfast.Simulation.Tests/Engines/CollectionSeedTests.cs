@@ -21,7 +21,6 @@ public class CollectionSeedTests(ITestOutputHelper output)
     [InlineData(PlantedBug.SkipsReadIndex, "linearizability of collections", 1)]
     [InlineData(PlantedBug.ChangesSharedBlocks, nameof(EqualStates), 1)]
     [InlineData(PlantedBug.LosesEditsOfSnapshots, nameof(CollectionChanges), 5)]
-    [InlineData(PlantedBug.CommitsGuessedMoves, "linearizability of collections", 1)]
     [InlineData(PlantedBug.KeepsTurns, "who waits for an element gets one in calm", 1)]
     public void A_planted_bug_is_found(PlantedBug bug, string rule, ulong seed)
     {

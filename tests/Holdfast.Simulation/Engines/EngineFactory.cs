@@ -155,7 +155,6 @@ public sealed class EngineFactory : ISimNodeFactory
         ChangesHomes = bug == PlantedBug.ChangesHomes,
         ChangesSharedBlocks = bug == PlantedBug.ChangesSharedBlocks,
         LosesEditsOfSnapshots = bug == PlantedBug.LosesEditsOfSnapshots,
-        CommitsGuessedMoves = bug == PlantedBug.CommitsGuessedMoves,
         LeaksFailedMembers = bug == PlantedBug.LeaksFailedMembers,
         ForgetsMergedRetries = bug == PlantedBug.ForgetsMergedRetries,
         SkipsReadValidation = bug == PlantedBug.SkipsReadValidation,

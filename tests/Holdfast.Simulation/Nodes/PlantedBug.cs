@@ -156,9 +156,6 @@ public enum PlantedBug
     /// <summary>A forwarded script leaves no receipt, so it runs again when it is retried after a failover.</summary>
     ForgetsScriptReceipts,
 
-    /// <summary>A move across partitions pushes the element that its coordinator guessed, not the one that it popped.</summary>
-    CommitsGuessedMoves,
-
     /// <summary>A merged round commits although one of its transactions has failed, so that one's other writes take effect.</summary>
     LeaksFailedMembers,
 

@@ -90,7 +90,6 @@ public sealed record SimulationOptions
     {
         PlantedBug.ReleasesLocksOfOthers => this with { World = World with { HasLocks = true } },
         PlantedBug.ChangesSharedBlocks or PlantedBug.LosesEditsOfSnapshots or PlantedBug.KeepsTurns => this with { World = World with { HasCollections = true } },
-        PlantedBug.CommitsGuessedMoves => this with { World = World with { HasCollections = true } },
         PlantedBug.ForgetsLastStreamId or PlantedBug.DeliversAgain => this with { World = World with { HasStreams = true } },
         PlantedBug.LeaksFailedMembers or PlantedBug.ForgetsMergedRetries or PlantedBug.SkipsReadValidation => Bursting(),
         >= PlantedBug.RetriesOvertakenReads and <= PlantedBug.ForgetsScriptReceipts => Pipelining(),
@@ -141,7 +140,7 @@ public sealed record SimulationOptions
             PlantedBug.SkipsLeaseGrace => FaultMicros,
             >= PlantedBug.ReportsProgressEarly and <= PlantedBug.ProlongsLeasesForever => 0,
             PlantedBug.IgnoresAbsenceMarks or PlantedBug.ContinuesAfterLimits or PlantedBug.SplitsBatches => 0,
-            PlantedBug.KeepsTurns or PlantedBug.CommitsGuessedMoves or PlantedBug.DeliversAgain or PlantedBug.ForgetsLastStreamId => 0,
+            PlantedBug.KeepsTurns or PlantedBug.DeliversAgain or PlantedBug.ForgetsLastStreamId => 0,
             PlantedBug.SkipsReadIndex or PlantedBug.LeaksFailedMembers or PlantedBug.SkipsReadValidation => 3 * VirtualTime.Second,
             _ => FaultMicros,
         },

@@ -20,11 +20,11 @@ public sealed class PackedChecksAndUsesTests : IDisposable
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void Of_pipelines_that_check_the_same_key_one_transaction_commits_and_all_other_requests_do(bool needsPlan)
+    public void Of_pipelines_that_check_the_same_key_one_transaction_commits_and_all_other_requests_do(bool hasMove)
     {
         long before = _scene.Entries;
 
-        RecordingSink[] sinks = [.. Enumerable.Range(0, 6).Select(client => Submit((uint)client % 3, Pipeline(client, needsPlan)))];
+        RecordingSink[] sinks = [.. Enumerable.Range(0, 6).Select(client => Submit((uint)client % 3, Pipeline(client, hasMove)))];
 
         _scene.Cluster.Until(() => sinks.All(static sink => sink.Replies.Count == 2 + (2 * Pairs)));
         _scene.Settle();
@@ -118,10 +118,10 @@ public sealed class PackedChecksAndUsesTests : IDisposable
         return Fakes.Requests.Encode(request);
     }
 
-    private byte[] Pipeline(int client, bool needsPlan)
+    private byte[] Pipeline(int client, bool hasMove)
     {
         string locked = KeyIn(3);
-        string write = needsPlan ? $"LMove {{{_one}}}{client} {{{_two}}}{client} LEFT LEFT" : $"Put {KeyIn(5)} v";
+        string write = hasMove ? $"LMove {{{_one}}}{client} {{{_two}}}{client} LEFT LEFT" : $"Put {KeyIn(5)} v";
         return
         [
             .. Batch(1, $"Absent {locked}", $"Put {locked} {client}", write),

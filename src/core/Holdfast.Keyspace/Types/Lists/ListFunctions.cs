@@ -22,7 +22,7 @@ internal static class ListFunctions
         new(Function.LRange, LRange),
         new(Function.LTrim, LTrim) { Effort = WriteEffort.ListTrim },
         new(Function.LRem, LRem) { Effort = WriteEffort.ListScan },
-        new(Function.LMove, LMove),
+        new(Function.LMove, LocalMoveSteps.LMove),
         new(Function.LMPop, LMPop) { Effort = WriteEffort.Pop },
     ];
 
@@ -311,48 +311,6 @@ internal static class ListFunctions
         return ApplyStatus.Applied;
     }
 
-    /// <summary>LMOVE source destination LEFT|RIGHT LEFT|RIGHT.</summary>
-    private static ApplyStatus LMove(ref CallContext call)
-    {
-        CallKey from = call.NextKey();
-        CallKey to = call.NextKey();
-        if (!TryReadEnd(call.Next(), out bool takesFirst) || !TryReadEnd(call.Next(), out bool putsFirst))
-        {
-            return call.RefuseSyntax();
-        }
-
-        if (!call.TryOpenList(from, out ListEdit source))
-        {
-            return ApplyStatus.WrongType;
-        }
-
-        if (source.Count == 0)
-        {
-            call.Result.Null();
-            return ApplyStatus.Applied;
-        }
-
-        if (!call.TryOpenList(to, out ListEdit destination))
-        {
-            return ApplyStatus.WrongType;
-        }
-
-        long index = takesFirst ? 0 : source.Count - 1;
-        ReadOnlySpan<byte> stored = source[index];
-        if (call.ExceedsResultLimit(stored))
-        {
-            return call.RefuseLength();
-        }
-
-        byte[] element = stored.ToArray();
-        source.RemoveRange(index, 1);
-        destination.Insert(putsFirst ? 0 : destination.Count, element);
-        destination.Notify(putsFirst ? KeyEvent.LPush : KeyEvent.RPush);
-        source.Notify(takesFirst ? KeyEvent.LPop : KeyEvent.RPop);
-        call.Result.Bytes(element);
-        return ApplyStatus.Applied;
-    }
-
     /// <summary>LMPOP, its keys first, then LEFT|RIGHT [COUNT count].</summary>
     private static ApplyStatus LMPop(ref CallContext call)
     {
@@ -393,7 +351,8 @@ internal static class ListFunctions
         return ApplyStatus.Applied;
     }
 
-    private static bool TryReadEnd(ReadOnlySpan<byte> word, out bool isFirst)
+    /// <summary>Reads LEFT or RIGHT.</summary>
+    public static bool TryReadEnd(ReadOnlySpan<byte> word, out bool isFirst)
     {
         isFirst = Ascii.EqualsIgnoreCase(word, "left"u8);
         return isFirst || Ascii.EqualsIgnoreCase(word, "right"u8);

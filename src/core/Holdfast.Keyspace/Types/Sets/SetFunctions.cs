@@ -15,7 +15,7 @@ internal static class SetFunctions
         new(Function.SIsMember, SIsMember),
         new(Function.SMIsMember, SMIsMember),
         new(Function.SMembers, SMembers),
-        new(Function.SMove, SMove),
+        new(Function.SMove, LocalMoveSteps.SMove),
         new(Function.SPop, SPop) { Effort = WriteEffort.Pop },
         new(Function.SRandMember, SRandMember),
         new(Function.SScan, SScan),
@@ -115,36 +115,6 @@ internal static class SetFunctions
         }
 
         return !call.HasLongResult;
-    }
-
-    private static ApplyStatus SMove(ref CallContext call)
-    {
-        CallKey from = call.NextKey();
-        CallKey to = call.NextKey();
-        bool isSet = call.TryOpenSet(from, out MapEdit source);
-        if (isSet && source.Count == 0)
-        {
-            call.Result.Integer(0);
-            return ApplyStatus.Applied;
-        }
-
-        if (!isSet || !call.TryOpenSet(to, out MapEdit destination))
-        {
-            return ApplyStatus.WrongType;
-        }
-
-        ReadOnlySpan<byte> member = call.Next();
-        bool isThere = source.Contains(member);
-        if (isThere && source != destination)
-        {
-            source.Remove(member);
-            destination.Put(member);
-            source.Notify(KeyEvent.SRem);
-            destination.Notify(KeyEvent.SAdd);
-        }
-
-        call.Result.Integer(isThere ? 1 : 0);
-        return ApplyStatus.Applied;
     }
 
     /// <summary>SPOP key, a seed, [count].</summary>

@@ -92,7 +92,7 @@ internal sealed class HeldPipeline(IPipelineTarget target)
     {
         HeldRequest first = First;
         (int count, int bytes, int packable, int inLane) = (0, 0, 0, 1);
-        Packing kind = first.IsNeutral ? Packing.Neutral : first.Packing;
+        Packing kind = first.IsNeutral ? Packing.Neutral : KindOf(first);
         PackedUses? uses = null;
         foreach (HeldRequest next in _requests)
         {
@@ -101,14 +101,11 @@ internal sealed class HeldPipeline(IPipelineTarget target)
                 kind = next.Packing == Packing.NoTouch ? Packing.NoTouch : Packing.Plain;
             }
 
-            Packing packing = !next.IsNeutral ? next.Packing : kind == Packing.Planned ? Packing.Plain : kind;
             uses ??= next.Packing == Packing.UseRead ? new PackedUses(_requests.Take(count)) : null;
 
-            // A pack with a plan holds its locks longer and is not merged, so it starts and ends with requests that need the plan. Those
-            // between them would get no revisions. Messages delay the partition's other replies, so they too are packed only in between.
-            bool fits = packing == kind
-                || (kind == Packing.Plain && packing == Packing.Message)
-                || (kind == Packing.Planned && packing == Packing.Plain && !needsRevisions);
+            // Messages delay the partition's other replies, so they are packed only between other requests.
+            Packing packing = !next.IsNeutral ? KindOf(next) : kind == Packing.Computed ? Packing.Plain : kind;
+            bool fits = packing == kind || (kind == Packing.Plain && packing == Packing.Message);
             if (!fits || packing == Packing.Never || (next.HasChecks && count > 0) || (bytes += next.Encoded.Count) > PipelinePack.MaxBytes
                 || uses?.TryAdd(next) == false)
             {
@@ -121,6 +118,9 @@ internal sealed class HeldPipeline(IPipelineTarget target)
         }
 
         return packable > inLane ? packable : 0;
+
+        // A pack with a computed request runs on a draft as a whole, so its other requests would get no revisions.
+        Packing KindOf(in HeldRequest held) => held.Packing == Packing.Computed && !needsRevisions ? Packing.Plain : held.Packing;
     }
 
     /// <summary>Sends the first requests as a pack with the id of the first. They stay here until its reply.</summary>

@@ -23,7 +23,7 @@ internal enum Packing : byte
     UseRead,
 
     /// <summary>One of its operations has keys in several partitions, so that its writes depend on remote reads.</summary>
-    Planned,
+    Computed,
 
     /// <summary>A message, which the commit of the plain requests around it publishes (docs/adr/0075).</summary>
     Message,
@@ -65,11 +65,11 @@ internal static class PackRules
                 && CanPackBatch(request, mayCheck: target.FeatureLevel >= FeatureLevels.PackedChecksAndUses),
             _ => false,
         };
-        bool needsPlan = canPack && lane == Lane.None && NeedsPlan(request, target);
+        bool isComputed = canPack && lane == Lane.None && HasDataFlow(request, target);
         return !canPack ? Packing.Never
-            : IsNeutral(request) && !needsPlan ? Packing.Neutral
-            : (request.Flags & UseMeasures.NoTouch) != RequestFlags.None ? (needsPlan ? Packing.Never : Packing.NoTouch)
-            : needsPlan ? Packing.Planned
+            : IsNeutral(request) && !isComputed ? Packing.Neutral
+            : (request.Flags & UseMeasures.NoTouch) != RequestFlags.None ? (isComputed ? Packing.Never : Packing.NoTouch)
+            : isComputed ? Packing.Computed
             : Packing.Plain;
     }
 
@@ -135,7 +135,7 @@ internal static class PackRules
             && operation is Operation.Rename or Operation.Copy;
     }
 
-    private static bool NeedsPlan(in Request batch, IPipelineTarget target)
+    private static bool HasDataFlow(in Request batch, IPipelineTarget target)
     {
         ReadOnlySpan<byte> rest = batch.Value;
         for (; Request.TryRead(rest, out Request operation, out int used) == OperationStatus.Done; rest = rest[used..])

@@ -33,7 +33,7 @@ internal sealed class PackedUses
 
         Request request = next.Decode();
         bool onlyReads = request.Operation == Operation.Batch ? BatchCheck.OnlyReads(request) : !request.Operation.IsWrite();
-        _hasConflict |= !onlyReads || next.Packing is Packing.Planned or Packing.Message;
+        _hasConflict |= !onlyReads || next.Packing is Packing.Computed or Packing.Message;
 
         (HashSet<uint> own, HashSet<uint> others) = next.Packing == Packing.UseRead ? (_measured, _used) : (_used, _measured);
         var keys = KeySet.Of(next.Encoded, request);

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Buffers.Binary;
+using System.Buffers.Text;
 using System.Text;
 using Holdfast.Api;
 using Holdfast.Buffers;
@@ -29,6 +30,10 @@ internal sealed class ComputedBatch : DraftJob
     private readonly BatchBuilder _next = new();
     private ArrayBufferWriter<byte> _items = new();
     private int _done;
+    private ulong _lastId;
+
+    // Set while it runs on a draft that it shares with other transactions.
+    private Action<bool>? _endChange;
 
     /// <summary>A job that has not run yet.</summary>
     /// <param name="options">The engine's options.</param>
@@ -56,6 +61,9 @@ internal sealed class ComputedBatch : DraftJob
     /// <summary>The encoded reply of the last run, without what only the partitions know: new revisions, and listed keys.</summary>
     public ReadOnlyMemory<byte> EncodedReply => _reply.WrittenMemory;
 
+    /// <summary>False if the last run has reached a limit, or has failed after a write, which a draft can't always undo.</summary>
+    public bool CanShareDraft { get; private set; }
+
     /// <inheritdoc/>
     public override long ResultBytes => _reply.WrittenCount;
 
@@ -66,6 +74,17 @@ internal sealed class ComputedBatch : DraftJob
             _ = Request.TryRead(_request, out Request batch, out _);
             return batch;
         }
+    }
+
+    /// <summary>
+    /// Runs it as one change, or a pack as one change for each of its requests. <paramref name="endChange"/> is called after each, and
+    /// learns whether the request was a batch.
+    /// </summary>
+    public void RunInChanges(Workspace workspace, Action<bool> endChange)
+    {
+        _endChange = endChange;
+        Run(workspace);
+        endChange(_lastId != 0);
     }
 
     /// <inheritdoc/>
@@ -86,6 +105,7 @@ internal sealed class ComputedBatch : DraftJob
     /// <inheritdoc/>
     protected override void Run(Workspace workspace)
     {
+        CanShareDraft = false;
         if (workspace.Slices is null && EstimateElements(workspace) > _options.SliceSteps / ElementSteps)
         {
             workspace.Interrupt();
@@ -106,6 +126,7 @@ internal sealed class ComputedBatch : DraftJob
             reply = TransactionReplies.OverBudget(Batch.ReplyLimit);
         }
 
+        CanShareDraft = reply.Fault == FaultCode.None || (reply.Fault != FaultCode.ValueTooLarge && !HasWriteBefore(reply.Number));
         if (reply.Fault == FaultCode.None)
         {
             reply.Payload = _items.WrittenSpan;
@@ -129,12 +150,39 @@ internal sealed class ComputedBatch : DraftJob
         Scratch.ReleaseIfLarge(ref _items);
     }
 
+    // Moves, pops and reads with a COUNT use only a few elements, however large their keys are.
+    private static long MaxElementsPerKey(Function function, ReadOnlySpan<byte> call)
+    {
+        return function switch
+        {
+            Function.LMove or Function.SMove => 1,
+            Function.LMPop or Function.ZMPop => KeyContent.ArgumentsOf(call).Others is [_, _, var count] ? CountOf(count) : 1,
+            Function.XRead => CountOf(KeyContent.ArgumentsOf(call).Others.FirstOrDefault()),
+            Function.XReadGroup => CountOf(KeyContent.ArgumentsOf(call).Others.ElementAtOrDefault(2)),
+            _ => long.MaxValue,
+        };
+
+        static long CountOf(byte[]? text) => Utf8Parser.TryParse(text, out long count, out _) && count > 0 ? count : long.MaxValue;
+    }
+
     private Reply Execute(Workspace workspace, scoped Request batch)
     {
         bool isSequential = batch.Flags.HasFlag(RequestFlags.Sequential);
+        bool separatesRequests = _endChange is not null && PipelinePack.IsPack(batch);
         ReadOnlySpan<byte> rest = batch.Value;
         for (; Request.TryRead(rest, out Request operation, out int consumed) == OperationStatus.Done; rest = rest[consumed..])
         {
+            if (separatesRequests && _next.Count > 0 && (operation.Id == 0 || operation.Id != _lastId))
+            {
+                if (ExecuteNext(workspace, isSequential) is { Fault: not FaultCode.None } failed)
+                {
+                    return failed;
+                }
+
+                _endChange!(_lastId != 0);
+            }
+
+            _lastId = operation.Id;
             if (operation.Operation is not (Operation.Flush or Operation.Cut or Operation.Listing))
             {
                 // No key has such a revision, and it must not be taken for that of a copy.
@@ -190,6 +238,23 @@ internal sealed class ComputedBatch : DraftJob
         return reply;
     }
 
+    // A negative index stands for the whole batch.
+    private bool HasWriteBefore(long index)
+    {
+        ReadOnlySpan<byte> rest = Batch.Value;
+        for (; index != 0 && Request.TryRead(rest, out Request operation, out int used) == OperationStatus.Done; index--)
+        {
+            if (operation.Operation.IsWrite() && !operation.Row().IsCheck)
+            {
+                return true;
+            }
+
+            rest = rest[used..];
+        }
+
+        return false;
+    }
+
     private void AddItems(ReadOnlySpan<byte> items)
     {
         Span<byte> copy = _items.GetSpan(items.Length);
@@ -213,14 +278,14 @@ internal sealed class ComputedBatch : DraftJob
         {
             Function function = KeyRoles.FunctionOf(operation);
             ScriptKey[] keys = operation.Operation.HasKey() ? workspace.KeysOf(operation) : [];
-            bool isBounded = function is Function.LMove or Function.SMove
-                || (keys.Length == 1 && !operation.Row().ShowsValues && !CallEstimates.IsUnbounded(function));
+            bool isBounded = keys.Length == 1 && !operation.Row().ShowsValues && !CallEstimates.IsUnbounded(function);
+            long maxElements = MaxElementsPerKey(function, operation.Value);
             List<long> sizes = [];
             for (int i = 0; i < keys.Length && !isBounded; i++)
             {
                 if (!KeyRoles.IgnoresContent(operation, i))
                 {
-                    sizes.Add(Math.Max(keys[i].Elements, keys[i].Bytes / ElementBytes));
+                    sizes.Add(Math.Min(maxElements, Math.Max(keys[i].Elements, keys[i].Bytes / ElementBytes)));
                 }
             }
 

@@ -255,7 +255,11 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
         return _used.SelectMany(static part => part.Accepted.Select(chunk => (part.Partition, chunk)));
     }
 
-    /// <summary>The same in one piece.</summary>
+    /// <summary>The operations that the last <see cref="TryAddScript"/> has added, in chunks.</summary>
+    public IEnumerable<(PartitionId Partition, ReadOnlyMemory<byte> Operations)> OperationsOfLastScript() => _used
+        .Where(static part => part.HasLastScript).SelectMany(static part => part.OfLastScript.Select(chunk => (part.Partition, chunk)));
+
+    /// <summary>All operations in one piece.</summary>
     public ReadOnlySpan<byte> ToOperations()
     {
         var operations = new ArrayBufferWriter<byte>();
@@ -548,6 +552,7 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
     private sealed class Part(PartitionId partition)
     {
         private long _acceptedBytes;
+        private long _earlierBytes;
 
         public PartitionId Partition => partition;
 
@@ -569,22 +574,16 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
         /// <summary>How many scripts have added operations.</summary>
         public int Scripts { get; private set; }
 
-        public IEnumerable<ReadOnlyMemory<byte>> Accepted
-        {
-            get
-            {
-                long left = _acceptedBytes;
-                for (int i = 0; left > 0; left -= Operations[i++].Length)
-                {
-                    yield return Operations[i][..(int)Math.Min(left, Operations[i].Length)];
-                }
-            }
-        }
+        public bool HasLastScript => _acceptedBytes > _earlierBytes;
+
+        public IEnumerable<ReadOnlyMemory<byte>> Accepted => AcceptedFrom(0);
+
+        public IEnumerable<ReadOnlyMemory<byte>> OfLastScript => AcceptedFrom(_earlierBytes);
 
         public void Accept()
         {
             Scripts += Operations.Length > _acceptedBytes ? 1 : 0;
-            (_acceptedBytes, Written) = (Operations.Length, PendingWritten);
+            (_earlierBytes, _acceptedBytes, Written) = (_acceptedBytes, Operations.Length, PendingWritten);
         }
 
         // The operations are the last field, and have no length.
@@ -630,6 +629,18 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
             }
 
             (Operations, _acceptedBytes) = (kept, kept.Length);
+        }
+
+        private IEnumerable<ReadOnlyMemory<byte>> AcceptedFrom(long start)
+        {
+            long at = 0;
+            for (int i = 0; at < _acceptedBytes; at += Operations[i++].Length)
+            {
+                if (at + Operations[i].Length > start)
+                {
+                    yield return Operations[i][(int)Math.Max(0, start - at)..(int)Math.Min(_acceptedBytes - at, Operations[i].Length)];
+                }
+            }
         }
     }
 }

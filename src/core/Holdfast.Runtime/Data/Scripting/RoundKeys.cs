@@ -124,7 +124,8 @@ internal sealed class RoundKeys(
             }
         }
 
-        (_isRepeated, _isPrepared, _wereReplicasReady) = (attempt > 1, false, false);
+        // A transaction knows all its keys, and mostly comes for contended ones, so it starts with its reservations.
+        (_isRepeated, _isPrepared, _wereReplicasReady) = (attempt > 1 || _job is { TakeCommit: not null }, false, false);
         _remote = _isRepeated ? new LeaderReservations(services, Age, RemoteFlags) : null;
         _remote?.Reserve(_reserved = [.. _known.Keys.Where(key => !IsBlocked(key, writes: true))], _ranges);
         _found = _isRepeated && _job is null ? new(BytesComparer.Instance) : null;

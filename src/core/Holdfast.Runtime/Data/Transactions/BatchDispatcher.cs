@@ -5,7 +5,6 @@ using Holdfast.Runtime.Data.Requests;
 using Holdfast.Runtime.Data.Routing;
 using Holdfast.Runtime.Data.Scripting;
 using Holdfast.Runtime.Data.Transactions.Merging;
-using Holdfast.Runtime.Data.Transactions.Plans;
 
 namespace Holdfast.Runtime.Data.Transactions;
 
@@ -72,7 +71,7 @@ internal sealed class BatchDispatcher(
             case RequestStrategy.Read:
                 reads.Begin(PendingRequest.Keep(session, encoded, batch, deadlineMicros), parts!);
                 return true;
-            case RequestStrategy.Computed when BatchCheck.OnlyReads(batch) && !BatchPlan.CanPlan(batch.Value)
+            case RequestStrategy.Computed when BatchCheck.OnlyReads(batch)
                 && new ComputedBatch(options, encoded, session.Reply) is { Keys.Count: <= Limits.MaxCopiedKeys } job:
                 drafts.Begin(job, deadlineMicros);
                 return true;

@@ -16,7 +16,7 @@ internal struct BlockedKeyCheck
 
     public bool IsBlocked(Transaction transaction, BlockedKeys blocked, NameLocks claims, long nowMicros)
     {
-        if (transaction.Phase >= TransactionPhase.Prepares)
+        if (transaction.Phase >= TransactionPhase.Preparing)
         {
             return false;
         }

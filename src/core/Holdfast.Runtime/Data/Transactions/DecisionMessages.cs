@@ -15,13 +15,13 @@ internal static class DecisionMessages
     {
         if (transaction.Round is not { } round)
         {
-            return transaction.HasMessages && !Fails(transaction) ? transaction.Request.Decode().Messages : default;
+            return Publishes(transaction) ? transaction.Request.Decode().Messages : default;
         }
 
         ArrayBufferWriter<byte>? messages = null;
         foreach (Transaction member in round.Members)
         {
-            if (member.HasMessages)
+            if (Publishes(member))
             {
                 (messages ??= new()).Write(member.Request.Decode().Messages);
             }
@@ -41,7 +41,7 @@ internal static class DecisionMessages
         IReadOnlyList<Transaction> clients = transaction.Clients;
         for (int i = clients.Count - 1; i >= 0; i--)
         {
-            if (clients[i].HasMessages)
+            if (Publishes(clients[i]))
             {
                 Request request = clients[i].Request.Decode();
                 byte[] receivers = reply.Payload[^BatchMessages.ReceiverBytes(request.Messages)..].ToArray();
@@ -74,7 +74,9 @@ internal static class DecisionMessages
         return BatchMessages.WithReceivers(reply, receivers);
     }
 
-    // A run on copies that fails is committed too, without changes.
+    private static bool Publishes(Transaction transaction) => transaction.HasMessages && !Fails(transaction);
+
+    // A run on a draft that fails is committed too, without changes.
     private static bool Fails(Transaction transaction) => !transaction.Failure.IsEmpty
         || (Reply.TryRead(transaction.Computed.Span, out Reply computed, out _) == OperationStatus.Done
             && computed.Fault != FaultCode.None);

@@ -7,18 +7,10 @@ namespace Holdfast.Runtime.Data.Transactions;
 /// <summary>Encodes a <see cref="PipelinePack"/> as <see cref="RoundMember"/>s, so that watchers see its requests separately.</summary>
 internal static class PackMembers
 {
-    /// <summary>The members for one partition's steps of a pack that is not part of a merged round.</summary>
-    public static ReadOnlySpan<byte> Of(ReadOnlySpan<byte> operations)
-    {
-        var members = new ArrayBufferWriter<byte>();
-        Write(new RoundMember { IsSequential = true }, operations, ushort.MaxValue, members);
-        return members.WrittenSpan;
-    }
-
     /// <summary>Writes an empty member with the pack's identity, and a continuation for each run of operations with one id.</summary>
     public static void Write(scoped RoundMember pack, ReadOnlySpan<byte> operations, int maxBatches, IBufferWriter<byte> output)
     {
-        var run = new RoundMember { Continues = true, IsSequential = true };
+        var run = new RoundMember { Continues = true, IsSequential = pack.IsSequential };
         pack.Operations = 0;
         pack.Write(output);
         while (MergeRules.TryTake(ref operations, out Request operation))

@@ -47,5 +47,5 @@ internal sealed class SnapshotPacer
         _startedMicros = nowMicros;
     }
 
-    private static bool IsOver(Transaction snapshot) => snapshot.Phase == TransactionPhase.Over;
+    private static bool IsOver(Transaction snapshot) => snapshot.Phase == TransactionPhase.Ended;
 }

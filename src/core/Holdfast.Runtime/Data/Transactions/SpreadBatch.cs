@@ -62,10 +62,6 @@ internal sealed class SpreadBatch
     /// <summary>The length of all operations.</summary>
     public long OperationBytes => _parts.Sum(static part => part.Operations.Length);
 
-    /// <summary>Whether each partition's operations are within the limits of a batch.</summary>
-    public bool Fits(int maxOperations, int maxBytes) =>
-        _parts.TrueForAll(part => part.Indexes.Count <= maxOperations && part.Operations.Length <= maxBytes);
-
     /// <summary>
     /// Whether the results of a part would take those of all parts past a limit; zero is no limit. Parts below their even share of the
     /// limit always pass, so that small transactions skip the sum.

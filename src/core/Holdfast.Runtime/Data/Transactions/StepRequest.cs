@@ -4,7 +4,7 @@ using Holdfast.Primitives;
 
 namespace Holdfast.Runtime.Data.Transactions;
 
-/// <summary>The steps of transactions over several partitions, as nodes ask each other for them.</summary>
+/// <summary>The steps of transactions over several partitions, as requests between nodes.</summary>
 internal static class StepRequest
 {
     /// <summary>
@@ -24,7 +24,7 @@ internal static class StepRequest
         return body;
     }
 
-    /// <summary>What a step asks to be done in its partition, as the batch that it would be on its own.</summary>
+    /// <summary>A step's operations, as the batch that it would be on its own.</summary>
     public static Request BatchOf(in Request step)
     {
         TransactionBody body = BodyOf(step);
@@ -46,33 +46,33 @@ internal static class StepRequest
     /// <param name="id">The number that its reply is to carry.</param>
     /// <param name="timeoutMs">How long to wait for it.</param>
     /// <param name="body">What it carries.</param>
-    /// <param name="asked">
+    /// <param name="options">
     /// Gives a step its flags, time, slot version, rank and claim, and a decision its messages, reply limit, and session number or token.
     /// A token comes with the batch's key, whose slot it belongs to.
     /// </param>
     /// <param name="output">Where it is written.</param>
     /// <param name="operations">Further <see cref="TransactionBody.Operations"/>, which are the end of a body.</param>
     public static void Write(
-        Operation operation, PartitionId partition, ulong id, uint timeoutMs, in TransactionBody body, scoped in Request asked,
+        Operation operation, PartitionId partition, ulong id, uint timeoutMs, in TransactionBody body, scoped in Request options,
         PooledBuffer output, ChunkedBuffer? operations = null)
     {
         var step = new Request
         {
             Operation = operation,
-            Flags = asked.Flags,
+            Flags = options.Flags,
             Partition = partition,
             Id = id,
             TimeoutMs = timeoutMs,
-            Messages = asked.Messages,
-            Argument = asked.Argument,
-            Revision = asked.Revision,
-            Session = asked.Session,
-            Token = asked.Token,
-            Key = asked.Token.IsEmpty ? default : asked.Key,
-            Fingerprint = asked.Fingerprint,
-            ReplyLimit = asked.ReplyLimit,
-            TimeMs = asked.TimeMs,
-            SlotVersion = asked.SlotVersion,
+            Messages = options.Messages,
+            Argument = options.Argument,
+            Revision = options.Revision,
+            Session = options.Session,
+            Token = options.Token,
+            Key = options.Token.IsEmpty ? default : options.Key,
+            Fingerprint = options.Fingerprint,
+            ReplyLimit = options.ReplyLimit,
+            TimeMs = options.TimeMs,
+            SlotVersion = options.SlotVersion,
         };
         output.GetSpan(step.EncodedBytes + body.EncodedBytes + (int)(operations?.Length ?? 0));
         Range header = output.SkipHeader(step.EncodedBytes - step.Messages.Length);

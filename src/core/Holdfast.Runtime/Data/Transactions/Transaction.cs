@@ -6,39 +6,38 @@ using Holdfast.Runtime.Data.Requests;
 using Holdfast.Runtime.Data.Routing;
 using Holdfast.Runtime.Data.Scripting;
 using Holdfast.Runtime.Data.Transactions.Merging;
-using Holdfast.Runtime.Data.Transactions.Plans;
 
 namespace Holdfast.Runtime.Data.Transactions;
 
-/// <summary>How far a transaction is.</summary>
+/// <summary>Where a transaction is in its life cycle, which <see cref="TwoPhaseCommit"/> describes. The order matters.</summary>
 internal enum TransactionPhase : byte
 {
-    /// <summary>Others came before it that are under way here with one of its keys.</summary>
-    Waits,
+    /// <summary>It waits for its turn at the coordinator.</summary>
+    Queued,
 
-    /// <summary>It gave way, and begins anew in a moment.</summary>
-    Rests,
+    /// <summary>Its last attempt was aborted, and the next one starts after a pause.</summary>
+    BackingOff,
 
-    /// <summary>It runs on a draft, because one of its operations is about several partitions.</summary>
-    Computes,
+    /// <summary>It runs on a draft.</summary>
+    Computing,
 
-    /// <summary>The partitions but the home one prepare.</summary>
-    Prepares,
+    /// <summary>Its prepares are in flight.</summary>
+    Preparing,
 
-    /// <summary>The home partition decides.</summary>
-    Decides,
+    /// <summary>Its decision is in flight.</summary>
+    Deciding,
 
-    /// <summary>It is committed: the other partitions carry it out.</summary>
-    Finishes,
+    /// <summary>It has committed, and the other partitions apply it.</summary>
+    Finishing,
 
     /// <summary>It is a member of a merged round, which takes the steps for it.</summary>
     Merged,
 
-    /// <summary>Nothing more is to be done.</summary>
-    Over,
+    /// <summary>The coordinator has nothing more to do.</summary>
+    Ended,
 }
 
-/// <summary>A batch over several partitions that is under way, through all its attempts.</summary>
+/// <summary>A batch across partitions at its coordinator, through all its attempts.</summary>
 internal sealed class Transaction(PendingRequest request, PartitionReplica home, SpreadBatch? batch, TransactionAge age)
 {
     /// <summary>The <see cref="Cohort"/> of transactions that were not in a failed round.</summary>
@@ -46,7 +45,7 @@ internal sealed class Transaction(PendingRequest request, PartitionReplica home,
 
     private BlockedKeyCheck _blockedKeys;
 
-    /// <summary>Who asked, and for what.</summary>
+    /// <summary>The request.</summary>
     public PendingRequest Request { get; } = request;
 
     /// <inheritdoc cref="BlockedClients.RankOf"/>
@@ -55,37 +54,25 @@ internal sealed class Transaction(PendingRequest request, PartitionReplica home,
     /// <summary>The replica that leads its home partition.</summary>
     public PartitionReplica Home => home;
 
-    /// <summary>Its operations, as the partitions can do them; of those that are computed, the ones of the present attempt.</summary>
+    /// <summary>Its operations by partition. If it is computed, these are the effects of the current attempt.</summary>
     public SpreadBatch Batch { get; private set; } = batch ?? SpreadBatch.Nothing;
 
-    /// <summary>The layout that <see cref="Batch"/> and <see cref="Plan"/> were made with.</summary>
+    /// <summary>The layout that <see cref="Batch"/> was made with.</summary>
     public required SlotLayout Layout { get; set; }
 
-    /// <summary>Whether it rests after <see cref="FaultCode.Moved"/>, and so starts again as soon as there is another layout.</summary>
+    /// <summary>Whether it backs off after <see cref="FaultCode.Moved"/>, and so starts again as soon as there is another layout.</summary>
     public bool AwaitsLayout { get; set; }
 
     /// <summary>Whether an attempt has steps in flight.</summary>
-    public bool IsRunning => Phase is >= TransactionPhase.Prepares and <= TransactionPhase.Finishes;
+    public bool IsRunning => Phase is >= TransactionPhase.Preparing and <= TransactionPhase.Finishing;
 
     /// <summary>Whether its results didn't fit beside those of others (<see cref="PartResults"/>).</summary>
     public bool NeedsOverdraft { get; set; }
 
-    /// <summary>The batch as steps on single keys, if it pops or moves elements; else null.</summary>
-    public BatchPlan? Plan { get; set; }
-
-    /// <summary>Whether the current attempt is a round of <see cref="Plan"/>, in which the home partition prepares too.</summary>
-    public bool IsPlanned { get; set; }
-
-    /// <summary>How many rounds of the plan were prepared since it last ran on a draft.</summary>
-    public int Rounds { get; set; }
-
-    /// <summary>The size limit that ruled out the plan or the draft, leaving only the other way; else null.</summary>
-    public string? ExceededLimit { get; set; }
-
     /// <summary>The reply that was computed with the operations; else empty.</summary>
     public ReadOnlyMemory<byte> Computed { get; set; }
 
-    /// <summary>The reply to the whole, where a partition could not prepare; empty as long as none failed.</summary>
+    /// <summary>The encoded reply if the attempt has failed; else empty.</summary>
     public ReadOnlyMemory<byte> Failure { get; set; }
 
     /// <summary>Whether its operations are computed from its keys.</summary>
@@ -100,17 +87,14 @@ internal sealed class Transaction(PendingRequest request, PartitionReplica home,
     /// <summary>Whether it needs all results before the decision, or must act at the same time in all partitions.</summary>
     public bool NeedsAllPrepares => Batch.NeedsAllPrepares || TimeMs != 0;
 
-    /// <summary>Whether the home partition prepares too.</summary>
-    public bool PreparesHome => IsPlanned || NeedsAllPrepares;
-
     /// <summary>Whether its reply is <see cref="Computed"/>, and not made of the results of its commit.</summary>
     public bool HasComputedReply => IsComputed || NeedsAllPrepares;
 
-    /// <summary>What the present attempt does to all keys, if anything.</summary>
+    /// <summary>What the current attempt does to all keys, if anything.</summary>
     public TransactionFlags Scope { get; private set; } =
         batch?.Flush?.Flags ?? (batch is { Cuts: true } ? TransactionFlags.Cuts : TransactionFlags.None);
 
-    /// <summary>The databases that the present attempt flushes, if any.</summary>
+    /// <summary>The databases that the current attempt flushes, if any.</summary>
     public FlushScope? Flush { get; private set; } = batch?.Flush;
 
     /// <summary>Whether its request has <see cref="Api.Request.Messages"/>.</summary>
@@ -122,16 +106,16 @@ internal sealed class Transaction(PendingRequest request, PartitionReplica home,
     /// <summary>The items that report the receivers of its messages, once the decision has published them; else null.</summary>
     public byte[]? Receivers { get; set; }
 
-    /// <summary>How many keys it has removed with all others.</summary>
+    /// <summary>How many keys its flush has removed.</summary>
     public long Removed { get; set; }
 
-    /// <summary>When it was first asked for.</summary>
+    /// <summary>When it arrived.</summary>
     public TransactionAge Age { get; set; } = age;
 
-    /// <summary>By what it is known among those under way here, through all attempts.</summary>
+    /// <summary>Its id in the queue, which stays the same through all attempts.</summary>
     public TransactionId Ticket { get; } = TicketOf(age);
 
-    /// <summary>The present attempt.</summary>
+    /// <summary>The current attempt.</summary>
     public TransactionId Id { get; set; }
 
     /// <summary>When that ends, in ms since the Unix epoch.</summary>
@@ -146,20 +130,20 @@ internal sealed class Transaction(PendingRequest request, PartitionReplica home,
     /// <summary>How long the partitions may take to prepare in the current attempt.</summary>
     public long AttemptMicros { get; set; }
 
-    /// <summary>How far it is.</summary>
+    /// <summary>Where it is in its life cycle.</summary>
     public TransactionPhase Phase { get; set; }
 
-    /// <summary>When the next attempt begins, or what is not answered is asked again, in the engine's time.</summary>
+    /// <summary>When the next attempt begins, or its finishes are resent, in the engine's time.</summary>
     public long NextMicros { get; set; }
 
     /// <summary>Whether it flushes some databases, and the others stay available meanwhile.</summary>
     public bool LocksOnlyDatabase => Scope == (TransactionFlags.Flushes | TransactionFlags.OfDatabase);
 
-    /// <summary>Whether whoever asked has an answer.</summary>
+    /// <summary>Whether its client has a reply.</summary>
     public bool IsAnswered { get; set; }
 
     /// <summary>Whether its request has a session number or token, under which the home partition keeps its result.</summary>
-    public bool IsKept { get; } = request.Decode() is var asked && !(asked.Session.IsNone && asked.Token.IsEmpty);
+    public bool IsKept { get; } = request.Decode() is var decoded && !(decoded.Session.IsNone && decoded.Token.IsEmpty);
 
     /// <summary>Whether its token's slot has left the home partition, which then can't decide it.</summary>
     public bool HasLostHome =>
@@ -169,11 +153,17 @@ internal sealed class Transaction(PendingRequest request, PartitionReplica home,
     public bool IsRetry => IsKept && home.Machine.IsRetry(Request.Decode());
 
     /// <summary>
+    /// Whether it is a retry of a decided transaction. If those locked their keys again, they would keep the queue long, and so cause more
+    /// retries. A pack has to prepare, because only that shows that all partitions have applied it.
+    /// </summary>
+    public bool NeedsOnlyStoredReply => !IsPack && IsRetry;
+
+    /// <summary>
     /// Whether the client is answered at the commit, and not when all partitions have applied it. A pack is not: its connection's next
     /// write could enter a partition's log before the pack's own writes, and watchers would see them out of order. But the commit applies
     /// a pack that uses only the home partition.
     /// </summary>
-    public bool IsAnsweredAtCommit => IsPack ? !Others.Any() : Request.Operation == Operation.Cut || !NeedsRevisions;
+    public bool IsAnsweredAtCommit => !Others.Any() || (!IsPack && (Request.Operation == Operation.Cut || !NeedsRevisions));
 
     /// <summary>Whether its client wants the revisions that only the finishes can report.</summary>
     public bool NeedsRevisions { get; } = (request.Decode().Flags & RequestFlags.WithoutRevisions) == RequestFlags.None;
@@ -190,7 +180,7 @@ internal sealed class Transaction(PendingRequest request, PartitionReplica home,
     /// <summary>Whether the decision of the current attempt waits for the home partition to confirm its quorum.</summary>
     public bool AwaitsQuorum { get; set; }
 
-    /// <summary>Whether it is a <see cref="PipelinePack"/>. That runs in a merged round or as a plan, or is refused.</summary>
+    /// <summary>Whether it is a <see cref="PipelinePack"/>. That runs in a merged round, or is refused.</summary>
     public bool IsPack { get; } = request.Operation == Operation.Batch && PipelinePack.IsPack(request.Decode());
 
     /// <summary>If it has no client of its own and takes the steps of a merged round: that round.</summary>
@@ -211,7 +201,7 @@ internal sealed class Transaction(PendingRequest request, PartitionReplica home,
     /// <summary>Whether it waits outside that queue, because it needs an unavailable partition or a blocked key.</summary>
     public bool IsStalled { get; set; }
 
-    /// <summary>The partitions that its draft reads, once it has run on one.</summary>
+    /// <summary>The partitions that its draft reads, as far as they are known.</summary>
     public PartitionId[] DraftPartitions { get; set; } = [];
 
     /// <summary>The earliest time at which it leaves the queue again, after a failed round.</summary>
@@ -226,11 +216,17 @@ internal sealed class Transaction(PendingRequest request, PartitionReplica home,
     /// <summary>The transactions that get a reply from its outcome: the members of its round, or itself.</summary>
     public IReadOnlyList<Transaction> Clients => Round?.Members ?? [this];
 
+    /// <summary>The part of the home partition.</summary>
+    public SpreadBatch.Part HomePart => Batch.Parts[0];
+
+    /// <summary>Whether all prepares of the current attempt have succeeded, and the home has a quorum. Valid until the decision.</summary>
+    public bool IsPrepared => !AwaitsQuorum && Preparing.All(static part => part.IsDone);
+
     /// <summary>The parts of all partitions but the home one.</summary>
     public IEnumerable<SpreadBatch.Part> Others => Batch.Parts.Skip(1);
 
     /// <summary>The parts of the partitions that prepare in the current attempt.</summary>
-    public IEnumerable<SpreadBatch.Part> Preparing => PreparesHome ? Batch.Parts : Others;
+    public IEnumerable<SpreadBatch.Part> Preparing => NeedsAllPrepares ? Batch.Parts : Others;
 
     /// <summary>See <see cref="SpreadBatch.OtherResultBytes"/>. Zero if the reply is computed and not made of these results.</summary>
     public long OtherResultBytes => HasComputedReply ? 0 : Batch.OtherResultBytes;
@@ -239,7 +235,7 @@ internal sealed class Transaction(PendingRequest request, PartitionReplica home,
     public MemoryClaim Claim { get; private set; } = MemoryClaim.ForSteps(request.Decode(), isComputed: batch is null);
 
     /// <summary>Whether some partitions have yet to be sent its current prepare or finish.</summary>
-    public bool HasUnsentSteps => Phase is TransactionPhase.Prepares or TransactionPhase.Finishes && Pacer is { HasUnsent: true };
+    public bool HasUnsentSteps => Phase is TransactionPhase.Preparing or TransactionPhase.Finishing && Pacer is { HasUnsent: true };
 
     /// <summary>The partitions that it is known to need.</summary>
     public IEnumerable<PartitionId> Partitions =>
@@ -252,18 +248,32 @@ internal sealed class Transaction(PendingRequest request, PartitionReplica home,
     public bool NeedsBlockedKey(BlockedKeys keys, NameLocks claims, long nowMicros) =>
         _blockedKeys.IsBlocked(this, keys, claims, nowMicros);
 
-    /// <summary>Replaces the split of a batch that is not computed. Null if an operation now has keys in several partitions.</summary>
-    public void Split(SpreadBatch? parts)
+    /// <summary>Whether it is known to need a partition that has no leader.</summary>
+    public bool NeedsUnavailablePartition(PartitionAvailability availability) =>
+        availability.HasDoubts && Partitions.Any(availability.IsUnavailable);
+
+    /// <summary>Splits the batch again if the layout has changed. The home stays even without a key, because it keeps the result.</summary>
+    public void FollowLayout(RoutingTable table)
     {
-        (Batch, IsComputed, Cohort) = (parts ?? SpreadBatch.Nothing, parts is null, parts is null ? null : Cohort);
-        Claim = MemoryClaim.ForSteps(Request.Decode(), IsComputed);
+        if (Layout == table.Layout || Round is not null)
+        {
+            return;
+        }
+
+        Layout = table.Layout!;
+        if (!IsComputed)
+        {
+            var parts = SpreadBatch.TrySplit(Request.Decode(), home.Group.Partition, Layout, table.PartitionBy);
+            (Batch, IsComputed, Cohort) = (parts ?? SpreadBatch.Nothing, parts is null, parts is null ? null : Cohort);
+            Claim = MemoryClaim.ForSteps(Request.Decode(), IsComputed);
+        }
     }
 
-    /// <summary>The operations of the present attempt were computed, with what it does to all keys and the reply to the whole.</summary>
+    /// <summary>Sets the computed operations of the current attempt, what it does to all keys, and its reply.</summary>
     public void Compute(SpreadBatch operations, TransactionFlags scope, ReadOnlyMemory<byte> reply, FlushScope? flush = null) =>
         (Batch, Scope, Computed, Flush, TimeMs) = (operations, scope, reply, flush, 0);
 
-    /// <summary>What each step of the present attempt says of it.</summary>
+    /// <summary>The fields that all steps of the current attempt have.</summary>
     public TransactionBody Describe(TransactionFlags flags = TransactionFlags.None)
     {
         var step = new TransactionBody { Id = Id, EndMs = EndMs, Home = home.Group.Partition, Age = Age, Flags = flags };

@@ -128,7 +128,7 @@ internal sealed class TransactionQueue
     public void Tick() => _checked = _waitsForTime ? 0 : _checked;
 
     /// <summary>Takes the transactions that can start now. Each list is one round, and must be started.</summary>
-    public List<RoundDraft> TakeReady(long nowMicros, Predicate<Transaction> isLate)
+    public List<NextRound> TakeReady(long nowMicros, Predicate<Transaction> isLate)
     {
         if (_checked == 0)
         {
@@ -136,12 +136,12 @@ internal sealed class TransactionQueue
             _waitsForTime = false;
         }
 
-        List<RoundDraft> ready = [];
-        Dictionary<(PartitionReplica Home, long Cohort), RoundDraft>? open = null;
+        List<NextRound> ready = [];
+        Dictionary<(PartitionReplica Home, long Cohort), NextRound>? open = null;
         for (; _checked < _queued.Count; _checked++)
         {
             Transaction next = _queued[_checked];
-            if (next.Phase != TransactionPhase.Waits)
+            if (next.Phase != TransactionPhase.Queued)
             {
                 continue;
             }
@@ -152,29 +152,29 @@ internal sealed class TransactionQueue
                 continue;
             }
 
-            RoundDraft? draft = next.Cohort is { } cohort ? open?.GetValueOrDefault((next.Home, cohort)) : null;
-            if (draft is null ? next.Cohort == Transaction.Newcomers && IsBusy(next.Home, nowMicros) : !draft.HasRoomFor(next))
+            NextRound? round = next.Cohort is { } cohort ? open?.GetValueOrDefault((next.Home, cohort)) : null;
+            if (round is null ? next.Cohort == Transaction.Newcomers && IsBusy(next.Home, nowMicros) : !round.HasRoomFor(next))
             {
                 _waitsForTime = true;
                 continue;
             }
 
-            if (IsBlocked(next, draft))
+            if (IsBlocked(next, round))
             {
                 continue;
             }
 
-            if (draft is null)
+            if (round is null)
             {
-                ready.Add(draft = new RoundDraft());
+                ready.Add(round = new NextRound());
                 if (next.Cohort is { } key)
                 {
-                    (open ??= [])[(next.Home, key)] = draft;
+                    (open ??= [])[(next.Home, key)] = round;
                 }
             }
 
-            draft.Add(next);
-            _mergingUntilMicros = draft.Members.Count > 1 ? nowMicros + MaxHoldMicros : _mergingUntilMicros;
+            round.Add(next);
+            _mergingUntilMicros = round.Members.Count > 1 ? nowMicros + MaxHoldMicros : _mergingUntilMicros;
             (next.Phase, next.StartedMicros) = (TransactionPhase.Merged, nowMicros);
         }
 
@@ -183,7 +183,7 @@ internal sealed class TransactionQueue
 
     private static void Wait(Transaction transaction)
     {
-        transaction.Phase = TransactionPhase.Waits;
+        transaction.Phase = TransactionPhase.Queued;
         transaction.NextMicros = Math.Min(transaction.Request.DeadlineMicros, transaction.LatestMicros);
     }
 
@@ -207,7 +207,7 @@ internal sealed class TransactionQueue
         for (int i = 0; i < _queued.Count && inFlight < limit; i++)
         {
             Transaction other = _queued[i];
-            bool isRunning = other.Phase is TransactionPhase.Prepares or TransactionPhase.Decides or TransactionPhase.Merged;
+            bool isRunning = other.Phase is TransactionPhase.Preparing or TransactionPhase.Deciding or TransactionPhase.Merged;
             bool isRecent = nowMicros - other.StartedMicros < MaxHoldMicros;
             inFlight += isRunning && isRecent && other.Cohort is not null && other.Home == home ? 1 : 0;
         }
@@ -215,7 +215,7 @@ internal sealed class TransactionQueue
         return inFlight == limit;
     }
 
-    private bool IsBlocked(Transaction transaction, RoundDraft? draft)
+    private bool IsBlocked(Transaction transaction, NextRound? round)
     {
         // The older ones may be waiting for a woken client.
         if (transaction.Rank != 0 || !_names.HasOlderHolder(transaction.Age) || _names.IsAlone(transaction.Ticket))
@@ -224,9 +224,9 @@ internal sealed class TransactionQueue
         }
 
         Request request = transaction.Request.Decode();
-        var search = new Search(_names, transaction.Age, draft?.Tickets, onlyWriters: false);
+        var search = new Search(_names, transaction.Age, round?.Tickets, onlyWriters: false);
         RequestNames.Visit(request, ref search);
-        if (search.HasOlder || draft is null)
+        if (search.HasOlder || round is null)
         {
             return search.HasOlder;
         }

@@ -140,7 +140,7 @@ internal sealed class TransactionRecovery : IReplySink
 
     private void Send(Operation operation, PartitionId partition, in TransactionBody body, Step? step = null)
     {
-        StepRequest.Write(operation, partition, ++_lastNumber, StepTimeoutMs, body, asked: default, _steps);
+        StepRequest.Write(operation, partition, ++_lastNumber, StepTimeoutMs, body, options: default, _steps);
         if (step is { } awaited)
         {
             _inFlight.Add(_lastNumber, awaited);

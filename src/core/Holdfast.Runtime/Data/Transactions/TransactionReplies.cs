@@ -66,6 +66,38 @@ internal sealed class TransactionReplies(NodeId self, CommitPublisher publisher)
         return items;
     }
 
+    /// <summary>
+    /// Called when all partitions have prepared. Completes the reply if it is made of the results of the prepares. Returns the refusal if
+    /// the reply is too long, and otherwise a reply without a fault.
+    /// </summary>
+    public Reply PrepareReply(Transaction transaction, int maxReplyBytes)
+    {
+        SpreadBatch batch = transaction.Batch;
+        if (batch.MergeListings() is { } limit)
+        {
+            return ReplyTooLong with { Payload = limit };
+        }
+
+        // A computed reply lacks only the results of listings. Without those it is final, and may be a failure.
+        bool usesPrepares = transaction.IsComputed ? batch.NeedsAllPrepares : transaction.NeedsAllPrepares;
+        ReadOnlyMemory<byte> items = !usesPrepares ? default
+            : transaction.IsComputed ? batch.WithListings(transaction.Computed[Reply.HeaderBytes..])
+            : batch.Merge(transaction.Id);
+        long bytes = usesPrepares ? items.Length : transaction.OtherResultBytes;
+        if (ReplyLimits.Exceeds(bytes, transaction.ReplyLimit))
+        {
+            return OverBudget(transaction.ReplyLimit);
+        }
+
+        if (bytes > maxReplyBytes)
+        {
+            return ReplyTooLong;
+        }
+
+        transaction.Computed = usesPrepares ? SuccessOf(transaction, items.Span) : transaction.Computed;
+        return default;
+    }
+
     /// <summary>Counts a new transaction.</summary>
     public void Expect() => Unanswered++;
 

@@ -126,9 +126,6 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
     /// <summary>Whether the reason for <see cref="HasFailed"/> is that other rounds hold the memory.</summary>
     public bool LacksMemory { get; private set; }
 
-    /// <summary>Whether it has only the keys from <see cref="Supply"/>, and ignores this engine's replicas.</summary>
-    public bool IsSupplied { get; init; }
-
     /// <summary>Whether it takes nothing from partitions without a leader or from moving slots, instead of waiting for them.</summary>
     public bool AvoidsLeaderless { get; init; }
 
@@ -213,14 +210,6 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
         }
 
         return true;
-    }
-
-    /// <summary>Takes a key that the caller has read: the replies to <see cref="KeyContent.Ask"/> and to a read of its deadline.</summary>
-    public void Supply(byte[] name, in Reply content, in Reply deadline)
-    {
-        FetchedKey key = Add(name, FetchDetail.Whole);
-        Take(key, Operation.Query, content);
-        Take(key, Operation.Deadline, deadline);
     }
 
     /// <summary>Queues the last run's requests for the leader of a remote key, or fetches the key if that is cheaper.</summary>
@@ -356,7 +345,7 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
         return encoded.WrittenSpan.ToArray();
     }
 
-    private PartitionReplica? Usable(PartitionId partition) => !IsSupplied && !Avoids(partition)
+    private PartitionReplica? Usable(PartitionId partition) => !Avoids(partition)
         && services.Table.LocalReplica(partition) is { IsOpen: true } replica
         && (replica.Serves || !(replica.IsFilling || replica.IsLeftOut))
             ? replica
@@ -569,7 +558,7 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
         if (operation == Operation.Query && new ResultReader(payload).TryRead(out ResultNode content))
         {
             bool isString = (KeyType)content.Bytes[0] == KeyType.String;
-            if (!IsSupplied && !isString && content.Bytes.Length > FetchedCollection.PartBytes)
+            if (!isString && content.Bytes.Length > FetchedCollection.PartBytes)
             {
                 (_unstored ??= new()).Enqueue(new FetchedCollection(key, SharedArrays.Keep(content.Bytes)));
                 return;

@@ -19,11 +19,6 @@ internal static class KeyRoles
         _ => operation.Operation is Operation.Copy or Operation.Rename && index == 1,
     };
 
-    /// <summary>Whether a draft runs it without copying a large source (<see cref="Projection"/>, <see cref="DocumentCalls"/>).</summary>
-    public static bool NeedsOnlyParts(Function function) =>
-        IsIntersection(function) || IsDifference(function) || IsGeoStore(function)
-        || function is Function.ZRangeStore or Function.JsonMGet or Function.JsonMSet;
-
     /// <summary>Whether it stores the places that it finds.</summary>
     public static bool IsGeoStore(Function function) =>
         function is Function.GeoSearchStore or Function.GeoRadiusStore or Function.GeoRadiusByMemberStore;

@@ -7,7 +7,8 @@ using Holdfast.Runtime.Data.Transactions;
 namespace Holdfast.Runtime.Data.Scripting.Remote;
 
 /// <summary>
-/// Executes moves, pops, reads of streams and <see cref="DocumentCalls"/> as requests on single keys. Nothing can be undone, so the keys
+/// Executes a command on several keys as requests on single keys, so that a large key can stay at its leader. A move takes the steps of its
+/// definition (<see cref="DraftMoveSteps"/>). The other commands run themselves, on one key at a time. Nothing can be undone, so the keys
 /// are checked first.
 /// </summary>
 internal static class SplitCalls
@@ -27,10 +28,10 @@ internal static class SplitCalls
         switch (function, keys, others)
         {
             case (Function.LMove, [var source, var destination], [var from, var to]):
-                reply = MoveElement(workspace, source, destination, from, to);
+                reply = new DraftMoveSteps(workspace, source, destination).MoveElement(from, to);
                 return true;
             case (Function.SMove, [var source, var destination], [var member]):
-                reply = MoveMember(workspace, source, destination, member);
+                reply = new DraftMoveSteps(workspace, source, destination).MoveMember(member);
                 return true;
             case (Function.LMPop or Function.ZMPop, _, _):
                 reply = workspace.Call(function, [Array.Find(keys, key => workspace.Measure(key).Type is not null) ?? keys[0], .. others]);
@@ -64,48 +65,9 @@ internal static class SplitCalls
             Payload = resultLimit > 0 ? StoredErrors.ResultOverBudget(resultLimit) : StoredErrors.ResultTooLong,
         };
 
-    private static Reply MoveElement(Workspace workspace, byte[] source, byte[] destination, byte[] from, byte[] to)
-    {
-        if (Array.Find([from, to], static end => !IsLeft(end) && !Ascii.EqualsIgnoreCase(end, "right"u8)) is { } invalid)
-        {
-            // LMPOP reports an invalid direction with the same error.
-            return workspace.Call(Function.LMPop, source, invalid);
-        }
-
-        if (workspace.Measure(destination).Type is not (null or KeyType.List))
-        {
-            // As in Redis, the destination's type matters only if the source exists.
-            return workspace.Measure(source).Type is null
-                ? workspace.Call(Function.LPop, source)
-                : workspace.Call(Function.LLen, destination);
-        }
-
-        Reply pop = workspace.Call(IsLeft(from) ? Function.LPop : Function.RPop, source);
-        if (ResultOf(pop) is { Kind: ResultKind.Bytes } element)
-        {
-            Complete(workspace, workspace.Call(IsLeft(to) ? Function.LPush : Function.RPush, destination, element.Bytes.ToArray()));
-        }
-
-        return pop;
-    }
-
-    private static Reply MoveMember(Workspace workspace, byte[] source, byte[] destination, byte[] member)
-    {
-        if (workspace.Measure(destination).Type is not (null or KeyType.Set))
-        {
-            return workspace.Measure(source).Type is null
-                ? workspace.Call(Function.SIsMember, source, member)
-                : workspace.Call(Function.SCard, destination);
-        }
-
-        Reply removal = workspace.Call(Function.SRem, source, member);
-        if (ResultOf(removal) is { Kind: ResultKind.Integer, Number: 1 })
-        {
-            Complete(workspace, workspace.Call(Function.SAdd, destination, member));
-        }
-
-        return removal;
-    }
+    /// <summary>The first node of a step's result; none if the step has failed.</summary>
+    public static ResultNode ResultOf(Reply reply) =>
+        reply.Fault == FaultCode.None && new ResultReader(reply.Payload).TryRead(out ResultNode node) ? node : default;
 
     private static Reply ReadStreams(Workspace workspace, Function function, byte[][] keys, byte[][] options, byte[][] ids, int resultLimit)
     {
@@ -169,9 +131,4 @@ internal static class SplitCalls
             }
         }
     }
-
-    private static ResultNode ResultOf(Reply reply) =>
-        reply.Fault == FaultCode.None && new ResultReader(reply.Payload).TryRead(out ResultNode node) ? node : default;
-
-    private static bool IsLeft(byte[] end) => Ascii.EqualsIgnoreCase(end, "left"u8);
 }

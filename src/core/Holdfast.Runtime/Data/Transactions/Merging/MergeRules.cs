@@ -23,7 +23,7 @@ internal static class MergeRules
         Payload = "these requests can't be committed together; send them separately"u8,
     };
 
-    /// <summary>Whether a batch may be a member or a planned pack. A partition refuses the step if its work is too much.</summary>
+    /// <summary>Whether a batch may be a member. A partition refuses the step if its work is too much.</summary>
     public static bool CanMerge(in Request batch)
     {
         if (batch.Operation != Operation.Batch || BlockedClients.RankOf(batch) != 0
@@ -78,11 +78,28 @@ internal static class MergeRules
         }
     }
 
+    /// <summary>Whether a batch can fail as a whole or has guards, so that younger members must not take effect before it.</summary>
+    public static bool NeedsItsPlace(in Request batch)
+    {
+        var guards = default(GuardSearch);
+        VisitGuards(batch, ref guards);
+        return guards.IsFound || MayFail(batch);
+    }
+
     /// <summary>Takes the first of a batch's operations; false at the end.</summary>
     public static bool TryTake(scoped ref ReadOnlySpan<byte> operations, out Request operation)
     {
         bool isRead = Request.TryRead(operations, out operation, out int consumed) == OperationStatus.Done;
         operations = operations[consumed..];
         return isRead;
+    }
+
+    private struct GuardSearch : INameVisitor
+    {
+        public bool IsFound { get; private set; }
+
+        public void Visit(ReadOnlySpan<byte> name, bool isWritten) => IsFound = true;
+
+        public void VisitRange(ReadOnlySpan<byte> start, ReadOnlySpan<byte> end, bool isWritten) => IsFound = true;
     }
 }

@@ -6,17 +6,18 @@ namespace Holdfast.Runtime.Data.Transactions.Merging;
 
 /// <summary>
 /// Transactions with one home that are committed as one (docs/adr/0057). Each partition runs their operations in the members' order, and
-/// the round takes effect only if no member fails. This maps between the round's steps and its members.
+/// the round takes effect only if no member fails. This maps between the round's steps and its members. Computed members come first, and
+/// their operations are the effects from a <see cref="SharedDraft"/>.
 /// </summary>
 internal sealed class MergedRound
 {
-    /// <summary>After so many failed rounds a transaction runs alone, so that no neighbor can starve it.</summary>
-    private const int MaxFailures = 3;
-
     /// <summary>
     /// The results that a round with a pack may have. Its decision logs them, and a pack's reply must stay far below the limit.
     /// </summary>
-    private const int MaxPackResultBytes = 1 << 20;
+    public const int MaxPackResultBytes = 1 << 20;
+
+    /// <summary>After so many failed rounds a transaction runs alone, so that no neighbor can starve it.</summary>
+    private const int MaxFailures = 3;
 
     /// <summary>The results that a decision may keep for retries. With its operations, it must fit into one request.</summary>
     private const int MaxKeptResultBytes = 8 << 20;
@@ -25,17 +26,31 @@ internal sealed class MergedRound
     private readonly PlantedBugs _bugs;
 
     // Each member's number in the log. A pack takes a further one for each batch in it.
-    private readonly int[] _numbers;
+    private int[] _numbers = [];
 
     public MergedRound(List<Transaction> members, PlantedBugs bugs)
     {
-        (Members, _bugs) = (members, bugs);
+        (Members, _bugs) = ([.. members.OrderBy(static member => !member.IsComputed)], bugs);
         Batch = SpreadBatch.Empty(members[0].Home.Group.Partition);
-        _numbers = new int[members.Count + 1];
-        for (int i = 0; i < members.Count; i++)
+    }
+
+    /// <summary>The transactions, in the order in which they take effect.</summary>
+    public List<Transaction> Members { get; }
+
+    /// <summary>Whether some members run on a draft. No other member can then fail a check (<see cref="NextRound"/>).</summary>
+    public bool HasComputed => Members[0].IsComputed;
+
+    /// <summary>The operations of all members, by partition, after <see cref="Combine"/>.</summary>
+    public SpreadBatch Batch { get; }
+
+    /// <summary>Joins the members' operations, once all have theirs.</summary>
+    public void Combine()
+    {
+        _numbers = new int[Members.Count + 1];
+        for (int i = 0; i < Members.Count; i++)
         {
-            _numbers[i + 1] = _numbers[i] + 1 + (members[i].IsPack ? members[i].Batch.Parts.Sum(static part => part.Indexes.Count) : 0);
-            foreach (SpreadBatch.Part own in members[i].Batch.Parts)
+            _numbers[i + 1] = _numbers[i] + 1 + (Members[i].IsPack ? Members[i].Batch.Parts.Sum(static part => part.Indexes.Count) : 0);
+            foreach (SpreadBatch.Part own in Members[i].Batch.Parts)
             {
                 SpreadBatch.Part part = Batch.PartOf(own.Partition);
                 part.Append(own);
@@ -49,12 +64,6 @@ internal sealed class MergedRound
         }
     }
 
-    /// <summary>The transactions, in the order in which they take effect.</summary>
-    public List<Transaction> Members { get; }
-
-    /// <summary>The operations of all members, by partition.</summary>
-    public SpreadBatch Batch { get; }
-
     /// <summary>Encodes <see cref="TransactionBody.Members"/> for a partition. For the home, all others must have their results.</summary>
     public ReadOnlySpan<byte> Describe(SpreadBatch.Part part)
     {
@@ -67,7 +76,7 @@ internal sealed class MergedRound
             {
                 Index = (ushort)_numbers[index],
                 Operations = (ushort)own.Indexes.Count,
-                IsSequential = transaction.Batch.IsSequential || _bugs.LeaksFailedMembers,
+                IsSequential = transaction.Batch.IsSequential || (_bugs.LeaksFailedMembers && !transaction.IsComputed),
             };
             if (answer is not null && !(_bugs.ForgetsMergedRetries && index > 0))
             {
@@ -204,6 +213,7 @@ internal sealed class MergedRound
     {
         // Most likely it gave way to an older round, which is over by the next attempt.
         FaultCode.Overloaded when Members[0].FailedRounds == 0 => [.. Members],
+        FaultCode.ConditionFailed when HasComputed => [],
         FaultCode.SessionExpired when Members.FindAll(static member => member.IsRetry) is { Count: > 0 } retries => [.. retries],
         FaultCode.SessionExpired => [.. Members.Where(static member => member.IsKept)],
         not FaultCode.ValueTooLarge when fault.Row().IsResult => [.. Members.Where(static m => MergeRules.MayFail(m.Request.Decode()))],

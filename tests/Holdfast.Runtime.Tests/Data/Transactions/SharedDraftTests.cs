@@ -5,8 +5,8 @@ using static Holdfast.Runtime.Tests.Fakes.SpreadScene;
 
 namespace Holdfast.Runtime.Tests.Data.Transactions;
 
-/// <summary>Pipelined commands that read one partition to write another are committed together.</summary>
-public sealed class PlannedPackTests : IDisposable
+/// <summary>Commands that read one partition to write another are committed together, from one pipeline or many clients.</summary>
+public sealed class SharedDraftTests : IDisposable
 {
     private static readonly string A = $"{{{KeyIn(3)}}}";
     private static readonly string B = $"{{{KeyIn(7)}}}";
@@ -14,7 +14,7 @@ public sealed class PlannedPackTests : IDisposable
     private readonly SpreadScene _scene = new();
     private readonly CommandClient _client;
 
-    public PlannedPackTests() => _client = new CommandClient(_scene.Cluster);
+    public SharedDraftTests() => _client = new CommandClient(_scene.Cluster);
 
     public void Dispose() => _scene.Dispose();
 
@@ -57,16 +57,66 @@ public sealed class PlannedPackTests : IDisposable
     }
 
     [Fact]
-    public void A_chain_that_needs_too_many_rounds_is_refused_and_changes_nothing()
+    public void A_chain_of_dependent_commands_commits_as_one_pack()
     {
         _scene.Client.Put($"{A}0", "v");
         string[] chain = [.. Enumerable.Range(0, 10).SelectMany(i => (string[])[$"Rename {A}{i} {B}{i}", $"Rename {B}{i} {A}{i + 1}"])];
 
-        BatchReply reply = Run(chain).Reply!;
+        Assert.Equal(FaultCode.None, Run(chain).Reply!.Fault);
 
-        _scene.Settle();
-        Assert.Equal((FaultCode.ValueTooLarge, Outcome.NotApplied), (reply.Fault, reply.Outcome));
-        Assert.Equal(("v", ""), (_scene.Client.Get(0, $"{A}0"), _scene.Client.Get(0, $"{B}0")));
+        Assert.Equal(("", "v"), (_scene.Client.Get(0, $"{A}0"), _scene.Client.Get(0, $"{A}10")));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Contending_moves_share_their_commits_and_each_takes_its_own_element(bool arePacks)
+    {
+        _client.Run($"RPush {A} {string.Join(' ', Enumerable.Range(0, 200))}");
+        List<BatchSink> moves = [];
+
+        double entries = _scene.MeasureEntries(clients: 40, requests: 200, node =>
+        {
+            string[] commands = [$"LMove {A} {B}{moves.Count % 7} LEFT LEFT", $"RPush {A} later"];
+            moves.Add(arePacks ? _client.BeginPack(node, commands) : _client.Begin(node, "", commands));
+            return moves[^1];
+        });
+
+        Assert.InRange(entries, 0, 1);
+        Assert.Equal(Enumerable.Range(0, 200).Select(i => $"{i}").Order(), moves.Select(move => CommandClient.Results(move)[0]).Order());
+    }
+
+    [Fact]
+    public void Plain_transactions_on_the_same_key_share_the_commits_of_moves()
+    {
+        int requests = 0;
+
+        double entries = _scene.MeasureEntries(clients: 40, requests: 200, node => _client.BeginPack(
+            node, $"RPush {A} v", requests++ % 2 == 0 ? $"LMove {A} {B} LEFT LEFT" : $"RPush {B}other v"));
+
+        Assert.InRange(entries, 0, 1);
+        Assert.Equal(["100", "100", "100"], _client.Run($"LLen {A}", $"LLen {B}", $"LLen {B}other"));
+    }
+
+    [Fact]
+    public void A_member_that_fails_or_is_too_large_for_a_round_does_not_affect_the_others()
+    {
+        _client.Run($"RPush {A} {string.Join(' ', Enumerable.Range(0, 30))}", $"Put {A}large {new string('v', 2 << 20)}");
+
+        List<BatchSink> sinks = [.. Enumerable.Range(0, 30).Select(i => _client.Begin(0, $"token {i}", i switch
+        {
+            10 => [$"Absent {A}", $"LMove {A} {B} LEFT RIGHT"],
+            20 => [$"LLen {A}", $"Rename {A}large {B}large"],
+            _ => [$"LMove {A} {B} LEFT RIGHT"],
+        }))];
+
+        Assert.Equal(
+            Enumerable.Range(0, 30).Select(static i => i == 10 ? FaultCode.ConditionFailed : FaultCode.None),
+            sinks.Select(sink => _client.Wait(sink).Reply!.Fault));
+        Assert.Equal(["*2 28 29", "28"], _client.Run($"LRange {A} 0 -1", $"LLen {B}"));
+        Assert.Equal(2 << 20, _scene.Client.Get(0, $"{B}large").Length);
+        BatchSink retry = _client.Wait(_client.Begin(1, "token 15", $"LMove {A} {B} LEFT RIGHT"));
+        Assert.Equal(CommandClient.Results(sinks[15]), CommandClient.Results(retry));
     }
 
     [Fact]
@@ -80,7 +130,7 @@ public sealed class PlannedPackTests : IDisposable
     }
 
     [Fact]
-    public void An_intersection_is_planned_only_with_small_keys_whether_or_not_the_coordinator_stores_them()
+    public void A_pack_does_not_copy_a_large_key_whether_or_not_the_coordinator_stores_it()
     {
         using var cluster = TestCluster.Formed(nodes: 5, partitions: 8);
         var client = new CommandClient(cluster);
@@ -90,17 +140,15 @@ public sealed class PlannedPackTests : IDisposable
         // One key in each other partition. KeyIn counts in 16 partitions.
         foreach (string key in ((int[])[0, 2, 4, 8, 10, 12, 14]).Select(static partition => $"{{{KeyIn(partition)}}}"))
         {
-            string[] pack = [$"SInterStore {B}out {B}few {key}", $"SDiffStore {B}out {B}few {key}"];
+            string[] pack = [$"SInterStore {B}out {B}few {key}", $"SDiffStore {B}out {B}few {key}", $"SMove {key} {B}to {7:D50}"];
             client.Run($"SAdd {key} {0:D50}");
-            Assert.Equal(["1", "1"], CommandClient.Results(client.Wait(client.BeginPack(1, pack))));
+            Assert.Equal(["1", "1", "0"], CommandClient.Results(client.Wait(client.BeginPack(1, pack))));
             client.Run($"SAdd {key} {members}");
             cluster.Steps(100);
             cluster.Network.Sent.Clear();
 
-            BatchReply reply = client.Wait(client.BeginPack(1, pack)).Reply!;
+            Assert.Equal(["1", "1", "1"], CommandClient.Results(client.Wait(client.BeginPack(1, pack))));
 
-            Assert.Equal((FaultCode.ValueTooLarge, Outcome.NotApplied), (reply.Fault, reply.Outcome));
-            Assert.Equal(["Null", "1"], client.Run($"LPop {B}none", pack[0]));
             Assert.InRange(cluster.Network.Sent.Sum(frame => frame.Length), 1, members.Length);
         }
     }

@@ -3,7 +3,7 @@ using Holdfast.Api;
 namespace Holdfast.Runtime.Data.Transactions.Merging;
 
 /// <summary>The transactions that are about to start together, in order of arrival.</summary>
-internal sealed class RoundDraft
+internal sealed class NextRound
 {
     private const int MaxMembers = 256;
 
@@ -11,6 +11,7 @@ internal sealed class RoundDraft
     private const int MaxBytes = Limits.MaxSmallBatchOperations * Request.HeaderBytes;
 
     private int _bytes;
+    private bool _hasComputed;
 
     /// <summary>The transactions.</summary>
     public List<Transaction> Members { get; } = [];
@@ -18,8 +19,9 @@ internal sealed class RoundDraft
     /// <summary>Their tickets in the queue.</summary>
     public HashSet<TransactionId> Tickets { get; } = [];
 
-    /// <summary>Whether the round stays within its limits with another member.</summary>
-    public bool HasRoomFor(Transaction next) => Members.Count < MaxMembers && _bytes + next.Request.Bytes.Length <= MaxBytes;
+    /// <summary>Whether the round stays within its limits with another member, and can put its computed members first.</summary>
+    public bool HasRoomFor(Transaction next) => Members.Count < MaxMembers && _bytes + next.Request.Bytes.Length <= MaxBytes
+        && (next.IsComputed ? _hasComputed || !Members.Exists(NeedsItsPlace) : !(_hasComputed && NeedsItsPlace(next)));
 
     /// <summary>Adds a member.</summary>
     public void Add(Transaction next)
@@ -27,5 +29,8 @@ internal sealed class RoundDraft
         Members.Add(next);
         Tickets.Add(next.Ticket);
         _bytes += next.Request.Bytes.Length;
+        _hasComputed |= next.IsComputed;
     }
+
+    private static bool NeedsItsPlace(Transaction member) => MergeRules.NeedsItsPlace(member.Request.Decode());
 }
