@@ -34,6 +34,9 @@ public static class FeatureLevels
     /// <summary>The first level at which slots can move between partitions, and partitions can be added.</summary>
     public const uint Resizing = 19;
 
+    /// <summary>The first level at which a draft can stop the time of the partitions that it has locked.</summary>
+    public const uint StoppedTime = 19;
+
     /// <summary>The first level at which every leader checks that a command decodes before it proposes it.</summary>
     public const uint CheckedCommands = 19;
 

@@ -342,7 +342,7 @@ public class NativeFormatTests
             + "Batch=14 Check=15 Copy=16 Rename=17 Changes=18 Call=19 Query=20 Move=21 Place=22 ReadIndex=23 SetUser=24 LogIn=25 "
             + "CountRange=26 Prepare=27 Decide=28 Finish=29 Resolve=30 Cut=31 EndCut=32 RaiseRevision=33 Publish=34 Subscribe=35 "
             + "Unsubscribe=36 Listeners=37 Await=38 AwaitAbsence=39 SetLibraries=40 Script=41 Effects=42 ReadBatch=43 "
-            + "SetSetting=47 Broadcast=49 MarkAbsent=50 Draft=51 Reserve=52 Listing=53 Probe=54 Search=55 FindBlocked=56 "
+            + "SetSetting=47 Broadcast=49 MarkAbsent=50 Draft=51 LockKeys=52 Listing=53 Probe=54 Search=55 "
             + "ReleaseResults=57 GiveSlots=58 TakeSlots=59 DropParcel=60 Layout=61",
             Numbers<Operation>());
         Assert.Equal(

@@ -54,7 +54,7 @@ public sealed class ScriptPauseTests : IDisposable
     [Fact]
     public void A_scheduled_script_does_not_see_a_time_before_its_commit()
     {
-        _node.Gate.ChangeProgram = program => new Observed(program, [], between: null) { ScheduledMicros = 4_102_444_800_123_001 };
+        _node.Gate.ChangeProgram = program => new Observed(program, [], between: null) { StoppedMicros = 4_102_444_800_123_001 };
 
         Assert.Equal("*2\r\n$10\r\n4102444800\r\n$6\r\n123001\r\n", _client.Call("EVAL", "return redis.call('time')", "0"));
     }
@@ -62,7 +62,7 @@ public sealed class ScriptPauseTests : IDisposable
     [Fact]
     public void Time_does_not_go_back_after_a_script_in_a_transaction()
     {
-        _node.Gate.ChangeProgram = program => new Observed(program, [], between: null) { ScheduledMicros = 4_102_444_800_123_001 };
+        _node.Gate.ChangeProgram = program => new Observed(program, [], between: null) { StoppedMicros = 4_102_444_800_123_001 };
         const string Start = "*2\r\n$10\r\n1700000000\r\n$6\r\n123456\r\n";
         const string Later = "*2\r\n$10\r\n4102444800\r\n$6\r\n123001\r\n";
 
@@ -155,7 +155,7 @@ public sealed class ScriptPauseTests : IDisposable
 
         public ulong Version => _copies.Version;
 
-        public ulong ScheduledMicros { get; init; }
+        public ulong StoppedMicros { get; init; }
 
         public void Run(IKeyCopies copies)
         {

@@ -60,8 +60,8 @@ public interface IKeyCopies
     /// <summary>Stays the same from one run to the next if the later run has only learned that further keys don't exist.</summary>
     ulong Version { get; }
 
-    /// <summary>When the running program takes effect, in µs since the Unix epoch, if that was set in advance; otherwise zero.</summary>
-    ulong ScheduledMicros => 0;
+    /// <summary>When the running program takes effect, in µs since the Unix epoch, if the time is stopped for it; otherwise zero.</summary>
+    ulong StoppedMicros => 0;
 
     /// <summary>
     /// A long program calls this often, between requests. It may pause while the engine and other programs run (docs/adr/0052).

@@ -111,8 +111,8 @@ public ref struct Request
     public int ReplyLimit;
 
     /// <summary>
-    /// A time in ms since the Unix epoch; zero for now. A write waits for it at its leader, and is logged with it as the timestamp.
-    /// In a listing or scan, TTLs count from it, and a hash's TTL ends with its last field. Only nodes may set it.
+    /// A time in ms since the Unix epoch; zero for now. A write is logged with it as the timestamp, and a read with one is served while a
+    /// draft has stopped the time. In a listing or scan, TTLs count from it, and a hash's TTL ends with its last field. Only nodes may set it.
     /// </summary>
     public ulong TimeMs;
 

@@ -237,10 +237,10 @@ public enum Operation : byte
     Draft = 51,
 
     /// <summary>
-    /// Between nodes: the partition's leader briefly delays clients' writes to the keys in <see cref="Request.Value"/>, for the holder in
-    /// <see cref="Request.Argument"/>. Without keys, the holder's reservations end.
+    /// Between nodes: the partition's leader locks the keys in <see cref="Request.Value"/> for the draft in <see cref="Request.Argument"/>.
+    /// Without a value, it releases them.
     /// </summary>
-    Reserve = 52,
+    LockKeys = 52,
 
     /// <summary>
     /// In a batch: DBSIZE, KEYS, SCAN or RANDOMKEY on the keys as the earlier operations have left them. <see cref="Request.Value"/> holds
@@ -259,9 +259,6 @@ public enum Operation : byte
     /// reply says <c>Found</c> unless the index definitions have changed. Without a value, it returns those definitions.
     /// </summary>
     Search = 55,
-
-    /// <summary>Between nodes: the leader reports which of the keys in <see cref="Request.Value"/> are held by slow requests.</summary>
-    FindBlocked = 56,
 
     /// <summary>Between nodes: frees the results of the session numbers that <see cref="Request.Value"/> lists as closed.</summary>
     ReleaseResults = 57,

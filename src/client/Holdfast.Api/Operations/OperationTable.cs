@@ -84,7 +84,7 @@ public static class OperationTable
             Command = "exists", Access = KeyAccess.Read, IsWrite = true, NeedsTime = true, Refuses = ~RequestFlags.None,
         },
         OfDrafts("draft"),
-        OfDrafts("reserve"),
+        OfDrafts("lock-keys"),
         new("listing", OperationPlace.Batch, KeyUse.None)
         {
             Command = "list", Access = KeyAccess.Read, IsWrite = true, Refuses = ~RequestFlags.None,
@@ -94,7 +94,7 @@ public static class OperationTable
         {
             Command = "ft.search", Access = KeyAccess.Read, IsAdmin = true, Refuses = ~RequestFlags.None,
         },
-        OfDrafts("find-blocked"),
+        Unknown,
         new("release-results", OperationPlace.Request, KeyUse.None)
         {
             IsAdmin = true, IsWrite = true, Refuses = ~RequestFlags.None,

@@ -38,7 +38,7 @@ public sealed partial class Engine
     internal int OpenTransactions => _groups.Partitions.Sum(replica => replica.Machine.State.OpenTransactions.Count);
 
     /// <summary>Whether writes to some keys wait for a script or command.</summary>
-    internal bool HasReservations => !_parts.Requests.Router.Scripts.Reservations.IsEmpty;
+    internal bool HasDraftLocks => _parts.Groups.Partitions.Any(static replica => !replica.Locks.Drafts.IsEmpty);
 
     /// <summary>The size of the large transactions and scripts of other nodes that count against this engine's budget.</summary>
     internal long ForwardedBytes =>

@@ -259,11 +259,7 @@ public sealed partial class Engine : IEngine, IMemoryControl
     }
 
     /// <summary>Sets the wall clock, in ms since the Unix epoch. Call it about as often as <see cref="SetTime"/>.</summary>
-    public void SetWallClock(long unixMs)
-    {
-        _role.SetWallClock(unixMs);
-        _requests.Router.Waiters.ResumeScheduled();
-    }
+    public void SetWallClock(long unixMs) => _role.SetWallClock(unixMs);
 
     /// <summary>
     /// Runs the timers that are due. Call it after the pending inputs, so that no peer seems silent whose frames are merely unread.

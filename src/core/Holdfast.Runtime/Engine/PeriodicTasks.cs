@@ -148,7 +148,7 @@ internal sealed class PeriodicTasks(
         parts.Requests.TickMessages(isIdle: false);
         _router.Transactions.Tick();
         _router.Scripts.Tick();
-        _router.Waiters.Tick();
+        _router.Waiters.Tick(_time.Micros);
         TickRaft();
         if (parts.OtherEngines.Outbox is not null)
         {

@@ -179,7 +179,7 @@ internal sealed class ScriptRun(ScriptCaller caller, StoredScript script, byte[]
     /// <summary>Runs within a budget that it may share with other scripts.</summary>
     public void Run(IKeyCopies copies, ScriptBudget budget)
     {
-        Times.Begin(copies.Version, copies.ScheduledMicros);
+        Times.Begin(copies.Version, copies.StoppedMicros);
         WasDenied = false;
         Report?.Clear();
         _result.Clear();

@@ -41,7 +41,6 @@ public sealed class RoleTests : IAccessClock, IAccessLog
         exists: reader writer admin
         expire: writer admin
         fence: reader writer admin
-        find-blocked: admin
         finish: admin
         flush: writer admin
         geoadd: writer admin
@@ -124,6 +123,7 @@ public sealed class RoleTests : IAccessClock, IAccessLog
         lmove: writer admin
         lmpop: writer admin
         lock: writer admin
+        lock-keys: admin
         log-in: reader writer admin
         lpop: writer admin
         lpos: reader writer admin
@@ -157,7 +157,6 @@ public sealed class RoleTests : IAccessClock, IAccessLog
         release-results: admin
         rename: writer admin
         renew: writer admin
-        reserve: admin
         resolve: admin
         restore: writer admin
         rpop: writer admin

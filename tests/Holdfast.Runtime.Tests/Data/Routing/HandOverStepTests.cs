@@ -114,7 +114,7 @@ public sealed class HandOverStepTests : IDisposable
     public void A_give_takes_the_writes_of_a_transaction_that_was_prepared_before_it()
     {
         BatchSink transaction = _client.Add(Operation.Put, "a", "1").Add(Operation.Put, Key, "committed").Begin(0, "a");
-        _cluster.Until(() => Sources.Any(static replica => replica.IsLeader && replica.Locks.HasPrepared));
+        _cluster.Until(() => Sources.Any(static replica => replica.IsLeader && !replica.Locks.Logged.IsEmpty));
 
         BatchReply given = Send(SourceLeader, Give).Reply!;
 

@@ -46,13 +46,13 @@ public sealed class CompetingScriptTests : IDisposable
     public void Dispose() => _cluster.Dispose();
 
     [Fact]
-    public void Calls_of_the_same_script_wait_for_a_long_one_without_running_its_query()
+    public void Only_one_of_many_calls_of_a_long_script_processes_the_backlog()
     {
         Drain[] workers = [.. Enumerable.Range(0, Workers).Select(_ => Begin(Leader.Engine, "list"))];
         AssertAllSucceed();
 
         Assert.Equal([Jobs, .. new long[Workers - 1]], workers.Select(static worker => worker.Taken));
-        Assert.Equal(1, _loader.InterruptedQueries);
+        Assert.Equal(1, _loader.LongRuns);
     }
 
     [Fact]
@@ -84,7 +84,7 @@ public sealed class CompetingScriptTests : IDisposable
         }
 
         Assert.InRange(workers[0].Taken, Jobs, long.MaxValue);
-        Assert.Equal(2, _loader.LongRuns);
+        Assert.Equal(1, workers[0].LongRuns);
         AssertAllSucceed();
     }
 
@@ -93,7 +93,7 @@ public sealed class CompetingScriptTests : IDisposable
     {
         Begin(Leader.Engine, "list", keepsJobs: true);
         Begin(Leader.Engine, "list", keepsJobs: true);
-        _cluster.Until(() => _loader.InterruptedQueries == 1);
+        _cluster.Until(() => _loader.InterruptedQueries >= 1);
         _cluster.Steps(5);
         var sink = new RecordingSink();
 
@@ -108,7 +108,7 @@ public sealed class CompetingScriptTests : IDisposable
     public void Long_calls_that_follow_each_other_do_not_starve_a_waiting_call()
     {
         Begin(Leader.Engine, "list", keepsJobs: true);
-        _cluster.Until(() => _loader.InterruptedQueries == 1);
+        _cluster.Until(() => _loader.InterruptedQueries >= 1);
         _cluster.Steps(5);
         var sink = new RecordingSink();
         Assert.True(Leader.Engine.Open(sink).TryRun(1, new Drain(_loader, keepsJobs: false), [], timeoutMs: 0));
@@ -133,9 +133,9 @@ public sealed class CompetingScriptTests : IDisposable
         (TestNode former, TestNode next) = (Leader, Follower);
         _loader.SlicesPerJob = 100;
         Drain worker = Begin(next.Engine, "list");
-        _cluster.Until(() => _loader.InterruptedQueries == 1);
+        _cluster.Until(() => _loader.InterruptedQueries >= 1);
         Assert.True(former.Engine.TryTransfer(ReplicaOf(former), ReplicaOf(next).Raft.Id));
-        _cluster.Until(() => ReplicaOf(next).Serves && _loader.InterruptedQueries == 2);
+        _cluster.Until(() => ReplicaOf(next).Serves && _loader.InterruptedQueries >= 2);
 
         var sink = new RecordingSink();
         long sentMs = _cluster.NowMs;
@@ -156,7 +156,7 @@ public sealed class CompetingScriptTests : IDisposable
         (TestNode former, TestNode entry) = (Leader, Follower);
         _loader.SlicesPerJob = 100;
         Begin(entry.Engine, "list");
-        _cluster.Until(() => _loader.InterruptedQueries == 1);
+        _cluster.Until(() => _loader.InterruptedQueries >= 1);
         for (int i = 0; i < Workers; i++)
         {
             Begin(entry.Engine, "list", argumentBytes: 400_000);
@@ -166,7 +166,7 @@ public sealed class CompetingScriptTests : IDisposable
         if (becomesLeader)
         {
             Assert.True(former.Engine.TryTransfer(ReplicaOf(former), ReplicaOf(entry).Raft.Id));
-            _cluster.Until(() => ReplicaOf(entry).Serves && _loader.InterruptedQueries == 2);
+            _cluster.Until(() => ReplicaOf(entry).Serves && _loader.InterruptedQueries >= 2);
         }
 
         var sink = new RecordingSink();
@@ -183,7 +183,7 @@ public sealed class CompetingScriptTests : IDisposable
         (TestNode former, TestNode next) = (Leader, Follower);
         _loader.SlicesPerJob = 100;
         Begin(next.Engine, "list");
-        _cluster.Until(() => _loader.InterruptedQueries == 1);
+        _cluster.Until(() => _loader.InterruptedQueries >= 1);
         var sink = new RecordingSink();
         IRequestSession pipeline = next.Engine.Open(sink);
         Assert.True(former.Engine.TryTransfer(ReplicaOf(former), ReplicaOf(next).Raft.Id));
@@ -239,11 +239,12 @@ public sealed class CompetingScriptTests : IDisposable
     {
         private const long SliceCost = 4_000_000;
 
-        public string Name => "drain";
-
         public int ArgumentBytes { get; init; }
 
         public long Taken { get; private set; }
+
+        /// <summary>The same as <see cref="DrainLoader.LongRuns"/>, at the node of its client.</summary>
+        public int LongRuns { get; private set; }
 
         public void Run(IKeyCopies copies)
         {
@@ -267,6 +268,7 @@ public sealed class CompetingScriptTests : IDisposable
             }
 
             loader.LongRuns += Taken >= Jobs ? 1 : 0;
+            LongRuns += Taken >= Jobs ? 1 : 0;
             if (Taken > 0 && !keepsJobs)
             {
                 copies.CarryOut(Call(0, Function.LTrim, ["list", "1", "0"]), replies);

@@ -96,7 +96,7 @@ public sealed class LongScriptTests : IDisposable
     }
 
     [Fact]
-    public void A_long_script_that_meets_another_changed_key_in_each_run_finally_runs_without_pauses()
+    public void A_long_script_that_meets_another_changed_key_in_each_run_finally_locks_the_partition()
     {
         var script = new Script(script =>
         {

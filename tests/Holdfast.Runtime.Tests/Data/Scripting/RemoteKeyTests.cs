@@ -500,7 +500,7 @@ public sealed class RemoteKeyTests : IDisposable
     }
 
     [Fact]
-    public void A_reservation_ends_if_its_holder_fails()
+    public void A_lock_ends_if_its_holder_fails()
     {
         Start();
         _client.Run("SAdd {a}hot x");
@@ -512,7 +512,7 @@ public sealed class RemoteKeyTests : IDisposable
         _cluster.Until(() =>
         {
             writer.Submit(Fakes.Requests.Call(++writes, Function.SAdd, ["{a}hot", $"m{writes}"]));
-            return _cluster.Nodes.Any(node => node.Engine.HasReservations);
+            return _cluster.Nodes.Any(node => node.Engine.HasDraftLocks);
         });
 
         _cluster.Kill(_proxy);

@@ -20,6 +20,7 @@ public sealed class TimeBasedKeyTests
         using var cluster = TestCluster.Formed(nodes: 5, Partitions);
         TestProxy proxy = cluster.StartProxy("proxy:1", join: 0);
         cluster.Until(() => proxy.WaitingFor is null);
+        cluster.Steps(1_100);
         cluster.Network.DelayMs = static (_, _) => DelayMs;
         uint leader = cluster.LeaderOf((int)new SlotLayout(Partitions).PartitionOf(SlotHash.Of("{a}"u8)).Value)!.Value;
         var client = new CommandClient(cluster);

@@ -96,9 +96,9 @@ internal sealed class Placeholders(
 
     private void Enqueue(in PendingRequest placeholder, in Request header, PartitionReplica replica)
     {
-        if (!queues.HasClient(header.Partition, placeholder.Session, header) && replica.Locks.IsBehindWaiter(placeholder.Session, header))
+        if (!queues.HasClient(header.Partition, placeholder.Session, header) && replica.Locks.HasClient(placeholder.Session, header))
         {
-            replica.Locks.WaitBehind(placeholder);
+            replica.Locks.QueueBehindClient(placeholder);
         }
         else
         {

@@ -20,10 +20,10 @@ internal sealed class WriteRoom(RequestPathSetup setup, PartitionQueues queues)
     /// <summary>The part of the log that a write uses.</summary>
     public static Resource LogOf(in LeaderRequest write) => write.Session.IsForwarder ? Resource.ForwardedLog : Resource.LocalLog;
 
-    /// <summary>Whether others wait for a write, or it would lose its turn at a lock, its time, its result or its pieces.</summary>
+    /// <summary>Whether others wait for a write, or it would lose its turn at a lock, its result or its pieces.</summary>
     public static bool HasPriority(in LeaderRequest write) =>
         write.Request.Row() is { IsStep: true } or { IsHandOver: true } || write.Session.IsInternal(write.Request.Operation)
-        || write.Request.TimeMs != 0 || write.Replica.Locks.AgeOf(write.Session, write.Request) is not null
+        || write.Replica.Locks.HasAge(write.Session, write.Request)
         || write.Replica.LongWork.Early.Has(write.Session, write.Request) || write.Replica.LongWork.Large.Has(write.Key);
 
     /// <summary>Whether a write must let others go first that wait for a resource.</summary>

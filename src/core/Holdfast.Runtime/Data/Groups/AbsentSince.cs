@@ -17,13 +17,12 @@ internal sealed class AbsentSince(ClusterClock clock)
     private PartitionReplica? _leader;
     private HashSet<int>? _pendingHashes;
     private bool _hasUnknownPending;
-    private bool _isScheduled;
 
     /// <summary>The revision that adds a time to <see cref="RequestFlags.IfAbsent"/>, or to a plain check that follows it.</summary>
     public static Revision Encode(ulong timeMs) => new(Marker | timeMs);
 
     /// <summary>Starts a command of this replica.</summary>
-    public void Begin(PartitionReplica leader, bool isScheduled) => (_leader, _isScheduled) = (leader, isScheduled);
+    public void Begin(PartitionReplica leader) => _leader = leader;
 
     public void End() => (_leader, _pendingHashes) = (null, null);
 
@@ -55,12 +54,6 @@ internal sealed class AbsentSince(ClusterClock clock)
         {
             var collector = new WrittenKeys(_pendingHashes = []);
             _hasUnknownPending = !PendingNames.TryVisit(leader, ref collector);
-            if (_hasUnknownPending && _isScheduled)
-            {
-                // This is expensive, but a scheduled commit is the last resort, and large writes of other keys must not starve it.
-                leader.LongWork.Large.VisitUnapplied(ref collector);
-                _hasUnknownPending = false;
-            }
         }
 
         return _hasUnknownPending || _pendingHashes.Contains(BytesComparer.Instance.GetHashCode(key))

@@ -283,7 +283,7 @@ internal sealed class BlockedClients(PartitionReplica replica, NodeId self, Clus
     {
         // The pop of a client without a rank looks like any other request, and must not wait for its own turn.
         bool mayFill = queue.Turns.Exists(static client => client.Rank != 0) || queue.LastWrite > replica.StateIndex
-            || replica.Locks.FindConflicts(queue.Key, writes: false).Holder is not null;
+            || replica.Locks.Logged.FindHolder(queue.Key, writes: false) is not null;
         Predicate<Client> goesFirst = isWrite
             ? static client => client is { Rank: > 0, PopIndex: null }
             : static client => client is { Rank: > 0, Takes: true };

@@ -18,18 +18,9 @@ internal sealed class ExpiryOnAccess(PartitionReplica replica, ClusterClock cloc
     /// <summary>There can be ten of these entries in a tick, so each removes a tenth of what the tick's own entry does.</summary>
     private const uint MaxKeysPerEntry = 100;
 
-    /// <summary>Pauses may overlap without end, so they stop counting once a removal is this late.</summary>
-    private const ulong MaxPauseMs = 10_000;
-
     private readonly ArrayBufferWriter<byte> _command = new(32);
     private (LogIndex Index, ulong NowMs, bool MayBeOverdue) _checked;
     private (EntryId Entry, ulong StampMs) _advance;
-
-    /// <summary>
-    /// How many scheduled attempts have reserved a hash with field deadlines here. Removing a field would change the hash's revision,
-    /// so advances then remove nothing. What has expired is invisible either way.
-    /// </summary>
-    public int RemovalPauses { get; set; }
 
     /// <summary>Whether the clock may have reached a deadline that group time has not. A write must then carry a timestamp.</summary>
     public bool MayBeOverdue
@@ -53,17 +44,12 @@ internal sealed class ExpiryOnAccess(PartitionReplica replica, ClusterClock cloc
     public LogIndex AdvanceFor(in Request read) =>
         MayBeOverdue && (read.Operation == Operation.Search || SeesOverdue(read)) ? Advance() : LogIndex.Zero;
 
-    /// <summary>A command that moves group time to now, and removes up to so many keys unless removals are paused.</summary>
-    public Command NextAdvance(uint keys) => RemovalPauses > 0 && replica.Machine.State.NextDeadlineMs + MaxPauseMs > clock.UnixMs
-        ? Command.Skip(Revision.None) with { StampMs = clock.UnixMs }
-        : Command.Advance(clock.UnixMs, keys);
-
     private LogIndex Advance()
     {
         if (_advance.Entry.Term != replica.Raft.Term || _advance.StampMs < clock.UnixMs)
         {
             _command.ResetWrittenCount();
-            CommandCodec.Encode(NextAdvance(MaxKeysPerEntry), _command);
+            CommandCodec.Encode(Command.Advance(clock.UnixMs, MaxKeysPerEntry), _command);
             if (replica.Propose(_command.WrittenSpan, out EntryId entry) != ProposeResult.Accepted)
             {
                 return LogIndex.Zero;

@@ -45,7 +45,7 @@ internal sealed partial class PartitionReplica
         LongWork.Abort();
         _changeWaiters.TakeAll(reads);
         Blocked.TakeAll(reads);
-        reads.AddRange(Locks.TakeFreed());
+        reads.AddRange(Locks.TakeWaiting());
     }
 
     private void Compare(LogIndex index, ReadOnlySpan<byte> command)

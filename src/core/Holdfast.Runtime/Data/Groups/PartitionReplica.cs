@@ -7,6 +7,7 @@ using Holdfast.Primitives;
 using Holdfast.Redis;
 using Holdfast.Runtime.Control.Time;
 using Holdfast.Runtime.Data.Backpressure;
+using Holdfast.Runtime.Data.Locks;
 using Holdfast.Runtime.Data.LongWork;
 using Holdfast.Runtime.Data.PubSub;
 using Holdfast.Runtime.Data.Requests;
@@ -34,7 +35,7 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
         Machine = new PartitionMachine(state, group.Partition, firstSlots, _self, clock);
         ReplyEstimates = new ReplyEstimates(Machine);
         Retries = new WriteRetries(Writes, Reads);
-        Locks = new PartitionLocks(this);
+        Locks = new LockTable(this, clock);
         Cuts = new HeldCuts(Machine);
         LongWork = new ReplicaWork(this);
         Blocked = new BlockedClients(this, _self, clock);
@@ -65,7 +66,7 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
     public MessageBarrier? Messages { get; set; }
 
     /// <summary>The names that transactions over several partitions hold, and who waits for them.</summary>
-    public PartitionLocks Locks { get; }
+    public LockTable Locks { get; }
 
     /// <summary>The earlier moments that can be read here.</summary>
     public HeldCuts Cuts { get; }
@@ -199,7 +200,7 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
                     PieceEntries.Recycle(entry.Data);
                 }
 
-                Locks.Reached(entry.Id.Index);
+                Locks.Logged.OnReached(entry.Id.Index);
                 Machine.State.Indexes.KeepUp();
                 AppliedWrites += IsCurrent && Machine.State.Revision != revision ? 1 : 0;
                 LongWork.Scheduler.Count(Machine.State.Steps - steps);
@@ -318,7 +319,7 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
     {
         if (StoredNames.TryFindStep(data, out CommandKind kind, out TransactionBody step))
         {
-            Locks.Applied(step.Id);
+            Locks.Logged.OnApplied(step.Id);
             if (step.Is(TransactionFlags.Cuts) && isDone && kind is CommandKind.Prepare or CommandKind.Decide)
             {
                 Cuts.Begin(step.Id);
@@ -407,7 +408,7 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
         }
         else
         {
-            Wait(read);
+            Locks.Queue(read, QueuesBehind.Conflicting);
         }
     }
 
@@ -431,9 +432,6 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
 
         read.Release();
     }
-
-    /// <summary>Lets a request wait for those who hold its names.</summary>
-    public void Wait(in PendingRequest request, LockClaim claim = LockClaim.Full) => Locks.Wait(request, _clock.UnixMs, claim);
 
     /// <summary>Answers a read from the state as it is now.</summary>
     public void Answer(EngineSession session, in Request request, Slot slot)
@@ -548,7 +546,7 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
         // The snapshot's term may show that the writes after it were dropped, and an idle partition has no further entry that would.
         Writes.TryTake(meta.Id, _taken, out _);
         RetryDropped();
-        Locks.Reached(meta.Id.Index);
+        Locks.Logged.OnReached(meta.Id.Index);
     }
 
     private void FailReadsBeforeWrites()

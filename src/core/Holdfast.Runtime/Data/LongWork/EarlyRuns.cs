@@ -157,7 +157,7 @@ internal sealed class EarlyRuns(PartitionReplica replica)
 
         // Entries that are in the log by now may change its keys. Later writes to them wait behind its request.
         run.After ??= replica.Raft.LastIndex;
-        if (nowMicros >= _nextNoticeMicros && replica.Expiry.RemovalPauses == 0
+        if (nowMicros >= _nextNoticeMicros && replica.Locks.Drafts.StoppedMs is null
             && replica.Propose(Notice, out _) == ProposeResult.Accepted)
         {
             _nextNoticeMicros = nowMicros + NoticeIntervalMicros;

@@ -31,7 +31,6 @@ internal sealed class LargeWrites(PartitionReplica replica)
     private readonly EntryBytes _proposedPieces = new();
     private readonly EntryBytes _completed = new();
     private readonly PooledBuffer _entry = new(leastBytes: 64, keptBytes: 64);
-    private readonly Queue<(ReadOnlyMemory<byte> Command, LogIndex Index)> _unapplied = new();
 
     // The command of the last completed write. The results of its early run refer to it until its entry is applied.
     private (ReadOnlyMemory<byte> Command, LogIndex Index)? _spent;
@@ -120,22 +119,11 @@ internal sealed class LargeWrites(PartitionReplica replica)
             _writes.Remove(write!);
             _ = _completed.BytesAfter(replica.Raft.Applied);
             _completed.Add(entry.Index, PendingBytesOf(write!));
-            replica.Locks.Proposed(write!.Command.Span);
-            _unapplied.Enqueue((write.Command, entry.Index));
+            replica.Locks.Logged.OnProposed(write!.Command.Span);
             _spent = write.Command.Length < SharedArrays.MinBytes ? (write.Command, entry.Index) : null;
         }
 
         return result;
-    }
-
-    /// <summary>Visits the keys of the completed writes that are not applied yet. Those of an earlier leader block all writes.</summary>
-    public void VisitUnapplied<TVisitor>(ref TVisitor visitor)
-        where TVisitor : INameVisitor
-    {
-        foreach ((ReadOnlyMemory<byte> command, _) in _unapplied)
-        {
-            StoredNames.VisitEntry(command.Span, ref visitor);
-        }
     }
 
     /// <summary>Allocates a buffer or proposes a piece; true if its write can continue. <see cref="NeedsSlices"/> must hold.</summary>
@@ -208,11 +196,6 @@ internal sealed class LargeWrites(PartitionReplica replica)
     public void Update()
     {
         _isRefused = false;
-        while (_unapplied.Count > 0 && (replica.StateIndex >= _unapplied.Peek().Index || replica.Raft.Term != _term))
-        {
-            _ = _unapplied.Dequeue();
-        }
-
         if (_spent is var (command, index) && replica.StateIndex >= index && replica.LongWork.Early.IsEmpty)
         {
             PieceEntries.Recycle(command);

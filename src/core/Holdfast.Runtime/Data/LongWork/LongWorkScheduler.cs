@@ -54,7 +54,7 @@ internal sealed class LongWorkScheduler
     public long NowMicros { get; private set; }
 
     /// <summary>The long script that is admitted. There is only one, since each may hold much memory.</summary>
-    public LongScript? Script { get; private set; }
+    private LongScript? Script { get; set; }
 
     /// <summary>Whether the script is paused, and can continue in the next turn.</summary>
     public bool IsScriptPaused { get; set; }

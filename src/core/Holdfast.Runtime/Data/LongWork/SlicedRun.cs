@@ -56,8 +56,8 @@ internal sealed class SlicedRun : IDisposable
     /// <summary>Whether the script has run to its end in vain, because a key has changed or moved meanwhile.</summary>
     public bool HasConflict { get; private set; }
 
-    /// <summary>Whether a key that is led here was among those, so that a run without pauses would have avoided it.</summary>
-    public bool HasLocalConflict { get; private set; }
+    /// <summary>Whether the run has ended in vain, so that a new attempt is needed.</summary>
+    public bool MustRestart { get; private set; }
 
     private bool MayResume => _resumeCondition?.Invoke() != false;
 
@@ -67,6 +67,7 @@ internal sealed class SlicedRun : IDisposable
         HasConflict |= !IsClosed && HasLostKey();
         bool isOver = IsClosed || (MayResume && _services.Scheduler.TryTakeScriptSlice() && _coroutine.Resume());
         _services.Scheduler.IsScriptPaused = !isOver && MayResume;
+        MustRestart = IsClosed || HasConflict;
         return isOver;
     }
 
@@ -143,17 +144,7 @@ internal sealed class SlicedRun : IDisposable
             return true;
         }
 
-        foreach (ScriptKey key in Workspace.Keys)
-        {
-            if (key.Replica is { } replica && HasChanged(key, replica.Machine.State))
-            {
-                HasConflict = true;
-
-                // A run without pauses doesn't keep keys from expiring before its commit.
-                HasLocalConflict |= replica.Serves && key.FirstDeadlineMs > _services.Clock.UnixMs;
-            }
-        }
-
+        HasConflict |= Workspace.Keys.Exists(key => key.Replica is { } replica && HasChanged(key, replica.Machine.State));
         Workspace.NeedsCommit |= Workspace.Listings.Ranges.Count > 0;
         return !HasConflict;
     }
@@ -187,7 +178,7 @@ internal sealed class SlicedRun : IDisposable
         Revision revision = Workspace.IsPast(now.EndMs) ? Revision.None : now.Revision;
         return revision != key.Revision || revision > LoanOf(state).Start || LoanOf(state).HasArrived(key.Slot)
             || !state.IsReadable(key.Name)
-            || (key.DeadlineMs != 0 && key.DeadlineMs <= _services.Clock.UnixMs);
+            || (key.DeadlineMs != 0 && Workspace.StoppedMs == 0 && key.DeadlineMs <= _services.Clock.UnixMs);
     }
 
     // A paused command, job or commit is using the copies, and must finish first. A script ends right after its command.

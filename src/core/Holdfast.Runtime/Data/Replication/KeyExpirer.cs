@@ -65,10 +65,10 @@ internal sealed class KeyExpirer(GroupSet groups, ClusterClock clock, SpaceUpkee
 
             _earliestMs = Math.Min(_earliestMs, deadlineMs);
             IsDueSoon |= deadlineMs <= nowMs + MaxSleepMs;
-            if (deadlineMs <= nowMs)
+            if (deadlineMs <= nowMs && replica.Locks.Drafts.StoppedMs is null)
             {
                 KeyspaceState state = replica.Machine.State;
-                Propose(replica, replica.Expiry.NextAdvance(MaxKeysPerEntry), state.HasExpiryBacklog ? state.LimitShares : 1);
+                Propose(replica, Command.Advance(nowMs, MaxKeysPerEntry), state.HasExpiryBacklog ? state.LimitShares : 1);
             }
         }
     }

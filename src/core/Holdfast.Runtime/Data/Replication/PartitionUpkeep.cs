@@ -40,7 +40,7 @@ internal sealed class PartitionUpkeep(LocalNode node, GroupSet groups, RaftClock
         {
             // A prepared transaction runs again when it commits, and a new level could change the result that it has promised.
             bool isDue = replica.Machine.State.FeatureLevel < level && replica.IsLeader;
-            bool mustWait = isDue && (replica.AppliedTerm != replica.Raft.Term || replica.Locks.HasPrepared);
+            bool mustWait = isDue && (replica.AppliedTerm != replica.Raft.Term || !replica.Locks.Logged.IsEmpty);
             replica.RaiseWaitsSinceMicros = mustWait ? replica.RaiseWaitsSinceMicros ?? clock.Micros : null;
 
             // The refusals pause regularly, so that one transaction that is stuck doesn't stop all others.

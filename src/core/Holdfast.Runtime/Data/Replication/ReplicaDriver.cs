@@ -279,7 +279,7 @@ internal sealed class ReplicaDriver(
     private void ServeReads(PartitionReplica partition, bool hasRejectedReads)
     {
         partition.LongWork.AfterApply();
-        partition.Locks.WakeAfterFlush();
+        partition.Locks.AfterApply();
         partition.AnswerReads();
         partition.TellNewChanges(clock.Micros);
         if (hasRejectedReads)

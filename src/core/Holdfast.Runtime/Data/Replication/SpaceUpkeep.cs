@@ -29,13 +29,13 @@ internal sealed class SpaceUpkeep(GroupSet groups, ClusterClock wallClock, Engin
     {
         long nowMicros = clock.Raft.Micros;
         memory.TrackSpaces(replica, nowMicros);
-        if (!replica.Serves || replica.AppliedTerm != replica.Raft.Term || !wallClock.IsSettled)
+        if (!replica.Serves || replica.AppliedTerm != replica.Raft.Term || !wallClock.IsSettled || replica.Locks.Drafts.StoppedMs is not null)
         {
             replica.Spaces = replica.Spaces with { BlockedMicros = nowMicros };
             return ulong.MaxValue;
         }
 
-        if (replica.Locks.AwaitsHandOver)
+        if (replica.Locks.Logged.AwaitsHandOver)
         {
             // A space may be about to leave.
             return wallClock.UnixMs;

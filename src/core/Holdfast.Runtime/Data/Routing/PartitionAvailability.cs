@@ -33,6 +33,9 @@ internal sealed class PartitionAvailability(NodeId self, RoutingTable table, Pee
     /// <summary>Whether a partition seems to have no leader, and no probe has shown otherwise. New work should wait.</summary>
     public bool IsInDoubt(PartitionId partition) => Find(partition) is { HasReplied: not true };
 
+    /// <summary>A partition that <see cref="IsInDoubt"/>; null if there is none.</summary>
+    public PartitionId? FindAnyInDoubt() => HasDoubts ? _doubts.Keys.Where(IsInDoubt).Cast<PartitionId?>().FirstOrDefault() : null;
+
     /// <summary>Whether a probe has failed too. Work that has started should stop.</summary>
     public bool IsUnavailable(PartitionId partition) => Find(partition) is { HasReplied: false };
 

@@ -3,7 +3,6 @@ using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Backpressure;
 using Holdfast.Runtime.Data.Groups;
 using Holdfast.Runtime.Data.Requests;
-using Holdfast.Runtime.Data.Routing.Leader;
 
 namespace Holdfast.Runtime.Data.Routing;
 
@@ -12,13 +11,18 @@ internal sealed class ReplicaWaiters(
     EngineOptions options,
     RoutingTable table,
     PartitionQueues queues,
-    LockWaits locks,
+    PartitionAvailability availability,
     ConnectionQueues replies,
     Action<PendingRequest> route,
     Action<PartitionId> release)
 {
+    private readonly Queue<PartitionReplica> _changed = new();
+
     /// <summary>Whether the next <see cref="Tick"/> matters.</summary>
-    public bool NeedsTick => locks.HasTimedWaiters || locks.HasScheduled;
+    public bool NeedsTick => table.LocalReplicas.Any(static replica => replica.Locks.NeedsTick);
+
+    /// <summary>Whether <see cref="ResumeChanged"/> has something to do.</summary>
+    public bool HasWork => _changed.Count > 0;
 
     /// <summary>Routes the requests again that a former leader can't complete, and those whose locks were released.</summary>
     public void Resume(PartitionReplica replica)
@@ -36,9 +40,25 @@ internal sealed class ReplicaWaiters(
             Retry(replica, retries);
         }
 
-        if (replica.Locks.HasFreed)
+        if (replica.Locks.HasReleased && !replica.HasLeftovers)
         {
-            ResumeUnlocked(replica);
+            RouteFirst(replica, replica.Locks.TakeWaiting());
+        }
+
+        replica.Locks.Drafts.Grant(availability);
+    }
+
+    /// <summary>A replica's locks have changed while a request is being routed, which must end first.</summary>
+    public void ResumeLater(PartitionReplica replica) => _changed.Enqueue(replica);
+
+    public void ResumeChanged()
+    {
+        while (_changed.TryDequeue(out PartitionReplica? replica))
+        {
+            if (!replica.IsGone)
+            {
+                Resume(replica);
+            }
         }
     }
 
@@ -61,6 +81,7 @@ internal sealed class ReplicaWaiters(
             }
         }
 
+        replica.Locks.Drafts.Clear();
         replica.GiveUp(left);
         RouteFirst(replica, left);
     }
@@ -73,37 +94,15 @@ internal sealed class ReplicaWaiters(
         waiting.ForEach(route);
     }
 
-    /// <summary>Makes the transactions give way that have waited long enough for an older one.</summary>
-    public void Tick()
+    public void Tick(long nowMicros)
     {
-        if (!locks.HasTimedWaiters)
-        {
-            return;
-        }
-
-        locks.HasTimedWaiters = false;
         foreach (PartitionReplica replica in table.LocalReplicas)
         {
-            if (replica.Locks.HasImpatient)
+            if (replica.Locks.NeedsTick || (availability.HasDoubts && replica.Locks.Waiting > 0))
             {
-                ResumeUnlocked(replica);
-                locks.HasTimedWaiters |= replica.Locks.HasImpatient;
+                replica.Locks.Tick(availability, nowMicros);
+                Resume(replica);
             }
-        }
-    }
-
-    /// <summary>Proposes the writes whose time has come. Called when the clock moves, before any later timestamp is issued.</summary>
-    public void ResumeScheduled()
-    {
-        if (!locks.TakeIsDue())
-        {
-            return;
-        }
-
-        foreach (PartitionReplica replica in table.LocalReplicas)
-        {
-            replica.Locks.Wake();
-            Resume(replica);
         }
     }
 
@@ -134,7 +133,7 @@ internal sealed class ReplicaWaiters(
         var left = new List<PendingRequest>();
         replica.Retries.TakeReady(left);
         replica.Reads.TakeStranded(left);
-        left.AddRange(replica.Locks.TakeFreed());
+        left.AddRange(replica.Locks.TakeWaiting());
         Retry(replica, left);
         release(partition);
     }
@@ -146,21 +145,13 @@ internal sealed class ReplicaWaiters(
         RouteFirst(replica, requests);
     }
 
-    private void ResumeUnlocked(PartitionReplica replica)
-    {
-        if (!replica.HasLeftovers)
-        {
-            RouteFirst(replica, replica.Locks.TakeFreed());
-        }
-    }
-
     private void RouteFirst(PartitionReplica replica, IReadOnlyList<PendingRequest> first) =>
         queues.RouteAhead(replica.Group.Partition, first, request =>
         {
             // A long pipeline behind one lock is not copied each time that some other lock is released.
             if (replica.Serves && !options.Bugs.OvertakesLockWaiters && KeepsItsPlace(replica, request))
             {
-                replica.Locks.WaitBehind(request);
+                replica.Locks.QueueBehindClient(request);
             }
             else
             {
@@ -176,7 +167,7 @@ internal sealed class ReplicaWaiters(
     {
         (EngineSession session, PartitionId partition) = (waiting.Session, replica.Group.Partition);
         Request request = waiting.Decode();
-        return replica.Locks.IsBehindWaiter(session, request)
+        return replica.Locks.HasClient(session, request)
             && (!session.IsForwarder || session.OrderOf(partition, table.Layout!.Partitions).IsTurnOf(request, replica.Raft.Term));
     }
 }

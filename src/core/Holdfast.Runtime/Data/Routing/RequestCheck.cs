@@ -43,11 +43,6 @@ internal static class RequestCheck
             return Fault(FaultCode.BadRequest, "only a batch can carry messages, and each must be a publish request");
         }
 
-        if (request.TimeMs != 0 && request.Operation is not (Operation.Batch or Operation.Prepare or Operation.List or Operation.Scan))
-        {
-            return Fault(FaultCode.BadRequest, "only a batch, a listing or a scan can have a time");
-        }
-
         if (request.Operation == Operation.Batch)
         {
             return BatchCheck.Refuse(request, ranges, partitionBy, maxValueBytes, out isSpread);
@@ -100,7 +95,7 @@ internal static class RequestCheck
             return CallCheck.Refuse(request, row);
         }
 
-        if (request.Operation is Operation.Script or Operation.Draft or Operation.Reserve or Operation.FindBlocked)
+        if (request.Operation is Operation.Script or Operation.Draft or Operation.LockKeys)
         {
             // The sending node has limited the size of the value.
             return null;
@@ -152,7 +147,7 @@ internal static class RequestCheck
 
     /// <summary>Whether a request that was checked is a forwarded script, works for one, or commits scripts.</summary>
     public static bool IsScriptRequest(in Request request) =>
-        request.Operation is Operation.Script or Operation.Draft or Operation.Reserve or Operation.FindBlocked
+        request.Operation is Operation.Script or Operation.Draft or Operation.LockKeys
         || (request.Operation == Operation.Batch && BatchCheck.HasEffects(request));
 
     /// <summary>

@@ -50,7 +50,6 @@ internal sealed class Router : IRequestRouter
     private readonly List<EngineSession> _delivering = [];
     private readonly ReadPath _reads;
     private readonly WritePath _writes;
-    private readonly BlockedKeyServer _blockedKeys;
     private readonly Placeholders _placeholders;
     private SessionOpener? _sessionOpener;
     private long _nowMicros;
@@ -75,20 +74,17 @@ internal sealed class Router : IRequestRouter
         _publisher = new CommitPublisher(this);
         _availability = new PartitionAvailability(_options.Self, _table, setup.Peers, setup.Clock, this);
         var services = ScriptServices.Of(setup, this, _publisher, _availability);
-        var slowHolders = new SlowHolders(setup.WallClock, _availability);
-        var locks = new LockWaits(_options, services.Reservations, setup.WallClock, slowHolders);
-        Waiters = new ReplicaWaiters(_options, _table, Queues, locks, Replies, Again, Release);
-        Scripts = new ScriptRunner(services, Again, Waiters.Resume);
+        Waiters = new ReplicaWaiters(_options, _table, Queues, _availability, Replies, Again, Release);
+        Scripts = new ScriptRunner(services, Again);
         Transactions = new Coordinator(setup, this, Scripts, Again, _publisher);
         _spreadReads = new ReadOnlyTransactions(_options, _table, this, () => _nowMicros, Again);
         _batches = new BatchDispatcher(
             _options, _table, Counts, _spreadReads, Scripts, partition => _otherEngines?.Owns(partition) ?? true, Again);
         var room = new WriteRoom(setup, Queues);
         var proposer = new WriteProposer(setup, room, _publisher, Replies);
-        _reads = new ReadPath(_table, Queues, locks);
-        _blockedKeys = new BlockedKeyServer(_options.Self, slowHolders, services.Reservations, Transactions.Claims);
+        _reads = new ReadPath(_table, Queues, _availability);
         _placeholders = new Placeholders(setup, Queues, proposer, Transactions, Scripts);
-        _writes = new WritePath(setup, Queues, room, locks, _placeholders, proposer, Transactions, Scripts);
+        _writes = new WritePath(setup, Queues, room, _availability, _placeholders, proposer, Transactions, Scripts);
     }
 
     /// <inheritdoc/>
@@ -118,7 +114,7 @@ internal sealed class Router : IRequestRouter
 
     /// <summary>Whether sessions have replies that <see cref="Deliver"/> has not given out, or reads that wait for the next turn alone.</summary>
     public bool HasUndelivered => _withReplies.Count > 0 || Replies.HasWork || _replicaReads.HasReplies || Scripts.HasWork
-        || Scripts.IsPostponed || _spreadReads.HasWork || _clients.HasWork;
+        || Scripts.IsPostponed || _spreadReads.HasWork || _clients.HasWork || Waiters.HasWork;
 
     /// <inheritdoc/>
     public ConnectionQueues Replies { get; }
@@ -267,7 +263,9 @@ internal sealed class Router : IRequestRouter
         // Scripts run last, so that those which the replies have released share a round.
         _delivering.Clear();
         _clients.Update(_nowMicros, Scripts);
-        return answered + (Scripts.Run() ? 1 : 0);
+        answered += Scripts.Run() ? 1 : 0;
+        Waiters.ResumeChanged();
+        return answered;
     }
 
     /// <summary>Routes again what waits for a partition's leader: what was forwarded before goes first.</summary>
@@ -411,9 +409,9 @@ internal sealed class Router : IRequestRouter
         if (replica.Machine.Slots.Contains(slot) || replica.AppliedTerm != replica.Raft.Term)
         {
             replica.Blocked.Await(call.Session, call.Encoded, call.Request, slot, _nowMicros, call.DeadlineMicros);
-            if (replica.Locks.HasFreed)
+            if (replica.Locks.HasReleased)
             {
-                Waiters.Resume(replica);
+                Waiters.ResumeLater(replica);
             }
         }
         else
@@ -455,13 +453,14 @@ internal sealed class Router : IRequestRouter
         {
             _writes.Execute(call, _nowMicros);
         }
-        else if (call.Request.Operation is Operation.Draft or Operation.Reserve)
+        else if (call.Request.Operation == Operation.Draft)
         {
             Scripts.Serve(call.Session, call.Replica, call.Request, call.DeadlineMicros);
         }
-        else if (call.Request.Operation == Operation.FindBlocked)
+        else if (call.Request.Operation == Operation.LockKeys)
         {
-            _blockedKeys.Serve(call);
+            replica.Locks.Drafts.Accept(call.Session, call.Request, _nowMicros);
+            Waiters.ResumeLater(replica);
         }
         else
         {
@@ -491,7 +490,7 @@ internal sealed class Router : IRequestRouter
 
         // A leader drops a frame that it has no memory for, and the request would time out.
         bool isForOneLeader = operation is Operation.Batch or Operation.Prepare or Operation.Query or Operation.ReadBatch
-            or Operation.Draft or Operation.Reserve;
+            or Operation.Draft;
         return isForOneLeader && ServerOf(partition) is { } leader
             ? _admission.Buffers.RefuseToSend(leader, request)
             : null;

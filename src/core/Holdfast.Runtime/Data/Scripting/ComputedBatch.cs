@@ -6,7 +6,6 @@ using Holdfast.Api;
 using Holdfast.Buffers;
 using Holdfast.Keyspace;
 using Holdfast.Primitives;
-using Holdfast.Runtime.Data.Groups;
 using Holdfast.Runtime.Data.Requests;
 using Holdfast.Runtime.Data.Scripting.Copies;
 using Holdfast.Runtime.Data.Scripting.Remote;
@@ -43,7 +42,6 @@ internal sealed class ComputedBatch : DraftJob
     {
         (_options, _request, _onReply) = (options, batch.ToArray(), onReply);
         Keys = RequestNames.KeysOf(Batch);
-        IgnoresReservations = BlockedClients.RankOf(Batch) != 0;
     }
 
     /// <summary>The transaction that names the snapshot, if the batch requests one.</summary>

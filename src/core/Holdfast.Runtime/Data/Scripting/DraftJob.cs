@@ -15,8 +15,8 @@ internal abstract class DraftJob : IKeyProgram
     /// <summary>The time of its runs in ms since the Unix epoch; null for the current time.</summary>
     public ulong? TimeMs { get; protected init; }
 
-    /// <summary>Whether it doesn't wait for reservations, because it may work for their holder.</summary>
-    public bool IgnoresReservations { get; protected init; }
+    /// <summary>Whether it neither takes locks nor waits for those of drafts, because it may work for one of them.</summary>
+    public bool TakesNoLocks { get; protected init; }
 
     /// <summary>The age of the transaction that commits it, if there is one.</summary>
     public TransactionAge? Age { get; init; }
@@ -24,13 +24,10 @@ internal abstract class DraftJob : IKeyProgram
     /// <summary>How many earlier jobs have failed to commit the same request.</summary>
     public int EarlierAttempts { get; init; }
 
-    /// <summary>The schedule that it shares with those jobs, if there can be any.</summary>
-    public CommitSchedule? Schedule { get; init; }
-
     /// <summary>If set, takes the commit instead of the round. It is called outside the runner's exception boundary.</summary>
     public Action<RoundCommit>? TakeCommit { get; init; }
 
-    /// <summary>Whether its owner still needs it. After <see cref="TakeCommit"/>, its keys stay reserved for that long.</summary>
+    /// <summary>Whether its owner still needs it. After <see cref="TakeCommit"/>, its keys stay locked for that long.</summary>
     public Func<bool> IsWanted { get; init; } = static () => true;
 
     /// <inheritdoc/>

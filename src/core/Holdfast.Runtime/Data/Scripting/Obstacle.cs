@@ -2,17 +2,18 @@ using Holdfast.Primitives;
 
 namespace Holdfast.Runtime.Data.Scripting;
 
-/// <summary>The reason why a script has to wait: a partition without a leader, a key that is in use, or slots that move.</summary>
-/// <param name="Partition">The partition.</param>
-/// <param name="Blocked">The access to the key.</param>
-/// <param name="Script">The script's name if the key is not blocked, but used by a long call of the same script.</param>
-internal sealed record Obstacle(PartitionId? Partition, BlockedAccess? Blocked, string? Script = null)
+/// <summary>The reason why a script has to wait outside the rounds: a partition without a leader, or slots that move.</summary>
+internal sealed record Obstacle
 {
+    /// <summary>The partition that must get a leader.</summary>
+    public PartitionId? Partition { get; init; }
+
+    /// <summary>Whether the script doesn't use that partition, but a key that one of its transactions has locked.</summary>
+    public bool IsLock { get; init; }
+
     /// <summary>The id of the move that has to end.</summary>
     public uint? Move { get; init; }
 
-    public bool Remains(ScriptServices services) => Move is not null ? Move == services.Table.Layout!.Move?.Id
-        : Partition is { } partition ? services.Availability.IsInDoubt(partition)
-        : Script is not null ? services.Scheduler.Script?.Blocks(Script, Blocked!) == true
-        : services.Blocked.Blocks(Blocked!);
+    public bool Remains(ScriptServices services) =>
+        Partition is { } partition ? services.Availability.IsInDoubt(partition) : Move == services.Table.Layout!.Move?.Id;
 }

@@ -6,6 +6,7 @@ using Holdfast.Keyspace;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Control.Time;
 using Holdfast.Runtime.Data.Groups;
+using Holdfast.Runtime.Data.Locks;
 using Holdfast.Runtime.Data.Scripting.Copies;
 using Holdfast.Runtime.Data.Transactions;
 
@@ -60,17 +61,14 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
     /// <summary>Whether the scripts have used no key and need no receipt.</summary>
     public bool IsEmpty => _acceptedRanges == 0 && _used.Count == 0 && OnDatabases is null;
 
-    /// <inheritdoc cref="CommitSchedule.TimeMs"/>
-    public ulong TimeMs => workspace.ScheduledMs;
+    /// <inheritdoc cref="KeySources.StoppedMs"/>
+    public ulong TimeMs => workspace.StoppedMs;
 
     /// <summary>Whether the batch carries its round's age even if it only reads. Only a nested batch can.</summary>
     public bool NeedsAge { get; set; }
 
     /// <summary>Whether the batch fails if a key that one script wrote expires before the next script's change is applied.</summary>
     public bool DependsOnDeadlines { get; private set; }
-
-    /// <summary>Whether it has an <see cref="AbsentSince"/>, which also fails if very many other keys expire before it.</summary>
-    public bool ChecksExpiries { get; private set; }
 
     /// <summary>Whether the batch is a transaction over several partitions.</summary>
     public bool IsSpread => _used.Count > 1 || OnDatabases is not null;
@@ -410,7 +408,7 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
     private void RequireNoExpirySinceRun(ScriptKey key)
     {
         ulong sinceMs = Math.Max(workspace.NowMs, key.PartitionMs);
-        (key.AbsentSinceMs, ChecksExpiries) = (sinceMs, true);
+        key.AbsentSinceMs = sinceMs;
         if (key.IsChecked)
         {
             // The key's first operation lacks the time, and may have created the key.

@@ -1,54 +1,41 @@
 using Holdfast.Api;
+using Holdfast.Keyspace;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Groups;
 using Holdfast.Runtime.Data.Scripting.Copies;
-using Holdfast.Runtime.Data.Scripting.Remote;
-using Holdfast.Runtime.Data.Transactions;
 
 namespace Holdfast.Runtime.Data.Scripting;
 
-/// <summary>The keys that a round is known to need, and getting them ready for its next run.</summary>
-internal sealed class RoundKeys(
-    ScriptServices services, ulong round, TransactionAge age, List<ScriptCall> calls, RoundMemory memory, CommitSchedule schedule)
+/// <summary>
+/// The keys that a round is known to need, and getting them ready for its next run: they are locked if the attempt takes locks, and then
+/// fetched, or awaited at this engine's replicas. An attempt without locks starts to take them when it finds one of its keys in use.
+/// </summary>
+internal sealed class RoundKeys(ScriptServices services, ulong round, TransactionAge age, List<ScriptCall> calls, RoundMemory memory)
     : IDisposable
 {
     /// <summary>From this attempt on, followers on this engine are taken to be behind.</summary>
     private const int LeaderAttempt = 3;
-
-    private const long MaxLockWaitMicros = 20_000;
 
     /// <summary>A run on guessed values may never stop finding keys.</summary>
     private const int MaxDeferrals = 32;
 
     // With whether the value is needed, and not only the revision.
     private readonly Dictionary<byte[], bool> _known = new(BytesComparer.Instance);
-    private readonly DraftJob? _job = calls.Count > 0 ? calls[0].Job : null;
-    private List<ListedRange> _ranges = [];
-    private List<byte[]>? _reserved;
-    private long _probedMicros = services.NowMicros;
-    private ulong _checkedVersion;
 
-    // The keys that the attempt has reserved besides the known ones; null if it reserves no more.
-    private HashSet<byte[]>? _found;
+    // The keys that are to be read once the locks are granted.
+    private readonly List<(byte[] Key, FetchDetail Detail)> _unread = [];
+    private readonly DraftJob? _job = calls.Count > 0 ? calls[0].Job : null;
     private KeySearch? _search;
     private KeySources? _sources;
     private KeyReadiness? _readiness;
-    private LeaderReservations? _remote;
-    private bool _isRepeated;
-    private bool _hasRun;
-    private bool _isPrepared;
+    private HeldLocks? _locks;
+    private bool _hasWaitedForLocks;
     private bool _wereReplicasReady;
     private uint _epoch;
     private int _deferrals;
 
     // A run on missing keys may never end, so it is cut short. The allowance grows, which keeps the sum of all runs linear.
     private long _requestsAfterMiss = 1_024;
-
-    /// <summary>The age of the round's reservations and commits.</summary>
-    public TransactionAge Age { get; private set; } = age;
-
-    /// <summary>How many keys are known.</summary>
-    public int Count => _known.Count;
 
     /// <summary>Whether the attempt could not read a key.</summary>
     public bool HasFailed => _sources!.HasFailed;
@@ -62,22 +49,15 @@ internal sealed class RoundKeys(
     /// <inheritdoc cref="KeySources.LacksMemory"/>
     public bool LacksMemory => _sources!.LacksMemory;
 
-    /// <summary>When the attempt last came closer to a run, or waited for its turn. The search for further keys doesn't count.</summary>
-    public long LastProgressMicros => _sources is { AwaitsDraft: true } ? services.NowMicros
-        : _hasRun ? 0
-        : Math.Max(_sources?.LastReplyMicros ?? 0, _remote?.LastQueuedMicros ?? 0);
+    /// <summary>When the attempt last received data, or waited for its turn.</summary>
+    public long LastProgressMicros =>
+        _sources is { AwaitsDraft: true } || IsQueued ? services.NowMicros : _sources?.LastReplyMicros ?? 0;
 
-    /// <summary>Whether the attempt waits for an older round that has reserved its keys.</summary>
-    public bool IsQueued => _readiness!.IsBehindOlder || _remote is { IsWaiting: true, LastQueuedMicros: > 0 };
+    /// <inheritdoc cref="HeldLocks.IsQueued"/>
+    public bool IsQueued => _locks is { IsQueued: true };
 
-    /// <summary>Whether the attempt waits for the lock of a slow holder.</summary>
-    public bool IsLockStuck => _readiness!.Locked is var (key, _) && services.Blocked.Blocks(key, writes: false, Age);
-
-    /// <summary>The home of the last commit over several partitions, whose coordinator may have made it wait.</summary>
-    public PartitionId? LastHome { get; set; }
-
-    /// <summary>Whether the last attempt has run its scripts.</summary>
-    public bool HasRun => _hasRun;
+    /// <summary>Whether a run has used KEYS or SCAN.</summary>
+    public bool HasListed { get; private set; }
 
     /// <inheritdoc cref="KeySources.HasFetchedData"/>
     public bool HasFetchedData => _sources!.HasFetchedData;
@@ -86,28 +66,22 @@ internal sealed class RoundKeys(
     public bool IsSearchStuck => _search is { IsStuck: true };
 
     /// <summary>The partitions that the attempt may be waiting for.</summary>
-    public IEnumerable<PartitionId> AwaitedPartitions => _readiness!.Partitions.Concat(_sources!.AwaitedPartitions);
+    public IEnumerable<PartitionId> AwaitedPartitions =>
+        _readiness!.Partitions.Concat(_sources!.AwaitedPartitions).Concat(_locks?.Awaited ?? []);
 
-    // A job or a large script has its round to itself, and would lose its work. So it waits for a blocked key in that round.
-    private TransactionAge YieldingAge => _job is null && !RequestAges.IsLarge(Age) ? Age : KeyReservations.Oldest;
+    private bool MayLock => _job is not { TakesNoLocks: true } && !services.Options.Bugs.ScriptsIgnorePendingWrites;
 
-    private TransactionAge WaitingAge => _job is { IgnoresReservations: true } ? KeyReservations.Oldest : Age;
-
-    // An attempt that has not run, or was locked out, may be stuck. If those took turns, their other keys would never be free.
-    private ReservationFlags RemoteFlags => (schedule.IsActive ? ReservationFlags.KeepsFields : ReservationFlags.None)
-        | (_hasRun && _job is not { IgnoresReservations: true } ? ReservationFlags.WaitsForOlder : ReservationFlags.None);
-
-    /// <summary>Starts to wait for the known keys, or to fetch them. A repeated attempt reserves them first.</summary>
-    public void BeginAttempt(int attempt, long deadlineMicros)
+    /// <summary>Starts to lock the known keys, or to read them.</summary>
+    public void BeginAttempt(int attempt, LockScope scope, long deadlineMicros)
     {
         _epoch++;
         _sources = new KeySources(services, memory, deadlineMicros, prefersLeaders: attempt >= LeaderAttempt)
         {
             AvoidsLeaderless = _job is null,
             IsShared = _job is null && !calls[0].IsLong,
-            YieldingAge = YieldingAge,
         };
-        _readiness = new KeyReadiness(services, WaitingAge, deadlineMicros) { YieldingAge = YieldingAge };
+        (_readiness, _locks) = (new KeyReadiness(services, deadlineMicros), null);
+        (_hasWaitedForLocks, _wereReplicasReady) = (false, false);
         foreach (ScriptCall call in calls)
         {
             for (int i = 0; i < Math.Min(call.Keys.Count, call.PreparedKeys); i++)
@@ -124,20 +98,25 @@ internal sealed class RoundKeys(
             }
         }
 
-        // A transaction knows all its keys, and mostly comes for contended ones, so it starts with its reservations.
-        (_isRepeated, _isPrepared, _wereReplicasReady) = (attempt > 1 || _job is { TakeCommit: not null }, false, false);
-        _remote = _isRepeated ? new LeaderReservations(services, Age, RemoteFlags) : null;
-        _remote?.Reserve(_reserved = [.. _known.Keys.Where(key => !IsBlocked(key, writes: true))], _ranges);
-        _found = _isRepeated && _job is null ? new(BytesComparer.Instance) : null;
-        _hasRun = false;
-        TryPrepare();
+        _unread.Clear();
+        foreach ((byte[] key, bool needsContent) in _known)
+        {
+            _unread.Add((key, DetailOf(needsContent)));
+        }
+
+        if (MayLock && (scope != LockScope.None || IsAnyInUse()))
+        {
+            BeginLocking(scope == LockScope.None ? LockScope.Keys : scope);
+        }
+
+        _ = TryRead();
     }
 
-    /// <summary>Drops what the attempt has fetched and reserved.</summary>
+    /// <summary>Drops what the attempt has fetched and locked.</summary>
     public void EndAttempt()
     {
         ReleaseFetched();
-        ReleaseReservations();
+        ReleaseLocks();
     }
 
     /// <summary>Drops what the attempt has fetched. No further run may use it.</summary>
@@ -147,123 +126,64 @@ internal sealed class RoundKeys(
         memory.ReleaseFetched();
     }
 
-    /// <summary>Lets the writes go ahead that wait for this attempt, here and at other leaders.</summary>
-    public void ReleaseReservations()
-    {
-        services.Reservations.Release(round);
-        _remote?.Release();
-        _found = null;
-    }
+    /// <inheritdoc cref="HeldLocks.Release"/>
+    public bool ReleaseLocks() => _locks?.Release() == true;
 
-    /// <inheritdoc cref="LeaderReservations.Renew"/>
-    public void RenewReservations() => _remote?.Renew();
+    /// <inheritdoc cref="HeldLocks.Send()"/>
+    public void RenewLocks() => _locks?.Send();
 
     /// <summary>Whether the scripts can run now.</summary>
     public bool IsReady()
     {
         _sources!.StoreNextPart();
-        _sources.SendQueued();
 
         // Checking all local keys again in each turn of a long fetch would take quadratic time.
-        if (!TryPrepare() || (_wereReplicasReady && _sources.IsFetching))
+        if (!TryRead() || (_wereReplicasReady && _sources.IsFetching))
         {
             return false;
         }
 
         _wereReplicasReady = _readiness!.IsReady();
+        if (_readiness.HasMetLock && MayLock && _locks is null or { IsReleased: true })
+        {
+            _locks = null;
+            BeginLocking(LockScope.Keys);
+        }
+
         return _wereReplicasReady && !_sources.IsFetching;
     }
 
-    /// <summary>
-    /// Whether the attempt should start again and reserve its keys, because a stream of transactions could keep one locked for good.
-    /// That can't help against a stuck lock, and would only delay the writers of the other keys.
-    /// </summary>
-    /// <param name="reservedMicros">How long to wait for a key that this attempt did reserve.</param>
-    public bool IsLockedOut(long reservedMicros) => _readiness!.Locked is var (key, sinceMicros) && !_sources!.IsFetching
-        && services.NowMicros - sinceMicros >= (_isRepeated && _known.ContainsKey(key) ? reservedMicros : MaxLockWaitMicros)
-        && !IsLockStuck;
-
-    /// <summary>Probes the keys that the round may be waiting for, if it has waited long enough since the last time.</summary>
-    /// <param name="committed">The keys of the commit that it waits for, if any.</param>
-    public void ProbeIfDue(List<ScriptKey>? committed)
-    {
-        int keys = _known.Count + (committed?.Count ?? 0);
-        if (_sources is null || services.NowMicros - _probedMicros < BlockedKeys.IntervalMicros(keys + _sources.Keys.Count))
-        {
-            return;
-        }
-
-        _probedMicros = services.NowMicros;
-        if (YieldingAge != KeyReservations.Oldest)
-        {
-            services.Blocked.Probe(
-                committed?.Select(static key => key.Name) ?? _known.Keys.Concat(_readiness!.Keys).Concat(_sources.Keys), LastHome);
-        }
-        else if (_readiness!.Locked is var (key, _))
-        {
-            services.Blocked.Probe([key], home: null);
-        }
-    }
-
-    /// <summary>Whether a key has become blocked that the attempt fetches, reserves at another leader, or checks in its commit.</summary>
-    public bool AwaitsBlockedKey(List<ScriptKey>? committed)
-    {
-        if (services.Blocked.IsEmpty || _checkedVersion == services.Blocked.Version || YieldingAge == KeyReservations.Oldest)
-        {
-            return false;
-        }
-
-        _checkedVersion = services.Blocked.Version;
-        return committed is not null ? committed.Exists(key => IsBlocked(key.Name, writes: false))
-            : _remote is { IsWaiting: true } ? _reserved!.Exists(key => IsBlocked(key, writes: true))
-            : _sources!.Keys.Any(key => IsBlocked(key, writes: false));
-    }
-
-    /// <summary>A short script has turned out to have a large commit.</summary>
-    public void MarkLarge() => Age = RequestAges.AsLarge(Age);
-
-    /// <summary>The scripts that list keys have left the round.</summary>
-    public void ForgetRanges() => _ranges = [];
-
-    /// <summary>Makes the next attempt reserve the undeclared keys that this one waits for.</summary>
-    public void LearnAwaited()
-    {
-        _hasRun = false;
-        foreach (byte[] key in _readiness!.Keys)
-        {
-            _known.TryAdd(key, true);
-        }
-    }
+    /// <summary>A partition without a leader that keeps one of these keys locked; null if there is none.</summary>
+    public PartitionId? FindLostHome(IEnumerable<byte[]> keys) => _locks is { HasStuckKeys: true }
+        ? keys.Select(key => _locks.FindLostHome(key, writes: true)).FirstOrDefault(static home => home is not null)
+        : null;
 
     /// <summary>Whether the attempt waits for a partition in which a call has declared or needed a key.</summary>
     public bool WaitsForPartitionOf(ScriptCall call) => call.Keys
         .Select(key => services.PartitionOf(services.SlotOf(key))).Concat(call.NeededPartitions)
-        .Any(partition => partition == _readiness!.Obstacle || _sources!.WaitsFor(partition) || _remote?.WaitsFor(partition) == true);
+        .Any(partition => partition == _readiness!.Obstacle || _sources!.WaitsFor(partition) || _locks?.Awaited.Contains(partition) == true);
 
     /// <inheritdoc cref="KeySources.AreOverLimit"/>
     public bool AreOverLimit(List<ScriptKey> keys) => _sources!.AreOverLimit(keys);
 
     public Workspace NewWorkspace()
     {
-        _hasRun = true;
         ulong version = (round << 40) + ((ulong)_epoch << 24) + (ulong)_sources!.FoundCount;
-        var workspace = new Workspace(services, _sources, version, _requestsAfterMiss, _job?.TimeMs ?? schedule.BeginRun())
-        {
-            ScheduledMs = schedule.TimeMs,
-        };
+        ulong timeMs = _job?.TimeMs ?? (_sources.StoppedMs != 0 ? _sources.StoppedMs : services.Clock.UnixMs);
+        var workspace = new Workspace(services, _sources, version, _requestsAfterMiss, timeMs) { StoppedMs = _sources.StoppedMs };
         workspace.Waits = _search is { MaxWaits: > 0 } ? new KeyWaits(services, _sources, workspace, _search.MaxWaits) : null;
         return workspace;
     }
 
     /// <summary>
-    /// Whether a run is to be discarded, because it lacked keys or has changed one that an older round has reserved. The next run then
+    /// Whether a run is to be discarded, because it lacked keys or has changed one that an older draft has locked. The next run then
     /// waits for those keys.
     /// </summary>
     public bool MustRunAgain(Workspace workspace)
     {
-        ReserveFound(workspace);
-        bool mustRunAgain = workspace.HasMisses;
-        if (!mustRunAgain && services.Reservations.IsEmpty)
+        HasListed |= workspace.Listings.Ranges.Count > 0;
+        bool isContended = MayLock && workspace.Keys.Exists(IsContended);
+        if (!workspace.HasMisses && !isContended)
         {
             return false;
         }
@@ -277,13 +197,12 @@ internal sealed class RoundKeys(
         if (workspace.Waits is { HasWaited: true })
         {
             // After a conflict, the next attempt fetches these keys together.
-            Learn(workspace.Keys.FindAll(static key => key.Fetched is not null), _ranges);
+            Learn(workspace.Keys.FindAll(static key => key.Fetched is not null));
         }
 
         // Runs on large values are expensive. They come last, when it is known how much each script wants.
         bool defersWhole = _deferrals < MaxDeferrals && workspace.WantedBytes <= services.Limits.FetchedBytes
             && workspace.Keys.Exists(static key => key is { IsMissed: true, NeedsWhole: false });
-        bool isQueued = false;
         foreach (ScriptKey key in workspace.Keys)
         {
             if (key.NeedsWhole)
@@ -295,14 +214,10 @@ internal sealed class RoundKeys(
                 }
             }
 
-            bool isReserved = key is { MayBeChanged: true, Replica: not null }
-                && services.Reservations.IsReservedByOlder(WaitingAge, key.Name) && !IsBlocked(key.Name, writes: true);
-            if (key.IsMissed || isReserved)
+            if (key.IsMissed)
             {
-                mustRunAgain = true;
-                isQueued |= isReserved;
                 _epoch += key.Replica is null ? 0U : 1;
-                Prepare(key.Name, key.NeedsWhole ? FetchDetail.Whole : DetailOf(key.NeedsContent));
+                _unread.Add((key.Name, key.NeedsWhole ? FetchDetail.Whole : DetailOf(key.NeedsContent)));
             }
             else if (key.Fetched is { Remote.IsMissed: true } fetched && key.Revision != Revision.None)
             {
@@ -311,33 +226,36 @@ internal sealed class RoundKeys(
             }
         }
 
-        if (isQueued && !_isRepeated)
+        if (isContended)
         {
             // Rounds that wait for the same undeclared key can then be merged.
-            Learn(workspace.Keys, _ranges);
+            Learn(workspace.Keys);
+            _epoch++;
+            BeginLocking(LockScope.Keys);
         }
 
-        _sources!.SendQueued();
+        if (_locks is not null)
+        {
+            workspace.Keys.ForEach(key => _locks.Add(key.Name));
+            _unread.ForEach(unread => _locks.Add(unread.Key));
+        }
+
+        _ = TryRead();
         _deferrals += defersWhole && workspace.Keys.Exists(static key => key.NeedsWhole) ? 1 : 0;
-        // An attempt can fail before its commit, if listed keys change while they are fetched. The next one then reserves their range.
-        _ranges = workspace.Listings.Ranges.Count > _ranges.Count ? workspace.Listings.Ranges : _ranges;
         _requestsAfterMiss *= workspace.LacksKey && _requestsAfterMiss < int.MaxValue ? 8 : 1;
-        return mustRunAgain;
+        return true;
     }
 
-    /// <summary>A commit has failed its checks: the next attempt waits for all that its run used.</summary>
-    public void Learn(List<ScriptKey> keys, List<ListedRange> ranges)
-    {
+    /// <summary>Makes the next attempt lock and read the keys that a run has used.</summary>
+    public void Learn(List<ScriptKey> keys) =>
         keys.ForEach(key => _known[key.Name] = key.NeedsContent || _known.GetValueOrDefault(key.Name));
-        _ranges = ranges;
-    }
 
     public bool IncludesChanged(List<ScriptKey> keys) => keys.Exists(key => key.IsWritten && _known.ContainsKey(key.Name));
 
     public bool Overlaps(RoundKeys other) =>
         _known.Count > other._known.Count ? other.Overlaps(this) : _known.Keys.Any(other._known.ContainsKey);
 
-    /// <summary>Makes the next attempt also reserve the keys of another round, and wait for its turn.</summary>
+    /// <summary>Makes the next attempt also lock and read the keys of another round.</summary>
     public void Absorb(RoundKeys other)
     {
         foreach ((byte[] key, bool needsContent) in other._known)
@@ -345,7 +263,7 @@ internal sealed class RoundKeys(
             _known[key] = needsContent || _known.GetValueOrDefault(key);
         }
 
-        (_ranges, _hasRun) = ([.. _ranges, .. other._ranges], true);
+        HasListed |= other.HasListed;
     }
 
     /// <inheritdoc/>
@@ -353,26 +271,54 @@ internal sealed class RoundKeys(
 
     private static FetchDetail DetailOf(bool needsContent) => needsContent ? FetchDetail.Content : FetchDetail.Measure;
 
-    private bool IsBlocked(byte[] key, bool writes) => services.Blocked.Blocks(key, writes, YieldingAge);
+    private PartitionReplica? ReplicaOf(byte[] key) => _sources!.ReplicaOf(key, services.SlotOf(key));
 
     private bool MayPrepare(ScriptCall call, byte[] key) =>
-        call.Declined is null && (!call.FetchesOnDemand || _sources!.ReplicaOf(key, services.SlotOf(key)) is { Serves: true });
+        call.Declined is null && (!call.FetchesOnDemand || ReplicaOf(key) is { Serves: true });
 
-    // If a script derives names from TIME, each attempt uses other keys. Younger writers of those could starve it.
-    private void ReserveFound(Workspace workspace)
+    /// <summary>Whether this engine's replicas show a lock on a known key, or a write to one that is not applied yet.</summary>
+    private bool IsAnyInUse()
     {
-        if (_found is null)
+        HashSet<PartitionReplica> leaders = [];
+        foreach (byte[] key in _known.Keys)
         {
-            return;
+            if (ReplicaOf(key) is not { } replica)
+            {
+                continue;
+            }
+
+            if (!replica.Machine.State.IsReadable(key) || replica.Locks.Drafts.HasOlder(age, key) || replica.Blocked.IsServing(key))
+            {
+                return true;
+            }
+
+            var search = new WriteSearch(_known.GetAlternateLookup<ReadOnlySpan<byte>>());
+            if (replica.Serves && leaders.Add(replica) && (!PendingNames.TryVisit(replica, ref search) || search.IsFound))
+            {
+                return true;
+            }
         }
 
-        List<ScriptKey> keys = workspace.Keys.FindAll(key => !_known.ContainsKey(key.Name) && _found.Add(key.Name));
-        foreach (ScriptKey key in keys.Where(static key => key.Replica is { Serves: true }))
+        return false;
+    }
+
+    // A local key is missed only if a transaction has locked it.
+    private bool IsContended(ScriptKey key) => key.Replica is { } replica
+        && (key.IsMissed || (key.MayBeChanged && replica.Locks.Drafts.HasOlder(age, key.Name))) && _locks?.Has(key.Name) != true;
+
+    private void BeginLocking(LockScope scope)
+    {
+        _locks ??= new HeldLocks(services, age, scope);
+        _sources!.Locks = _job is null ? _locks : null;
+        foreach (byte[] key in _known.Keys)
         {
-            services.Reservations.Reserve(round, Age, key.Name);
+            _locks.Add(key);
         }
 
-        _remote?.Extend(keys);
+        for (uint i = 0; scope == LockScope.Partitions && HasListed && i < _sources.Layout.Partitions; i++)
+        {
+            _locks.Add(new PartitionId(i));
+        }
     }
 
     // Their number grows whenever a run lacks a later one. So a script that does use all its declared keys needs only a few more runs.
@@ -392,64 +338,64 @@ internal sealed class RoundKeys(
                 if (MayPrepare(call, call.Keys[i]))
                 {
                     _known[call.Keys[i]] = true;
-                    Prepare(call.Keys[i], FetchDetail.Content);
+                    _unread.Add((call.Keys[i], FetchDetail.Content));
                 }
             }
         }
     }
 
-    // A key that is read before its leader has reserved it could change in between.
-    private bool TryPrepare()
+    /// <summary>Starts to read the keys, unless it waits for locks. A key that is read before it is locked could change in between.</summary>
+    private bool TryRead()
     {
-        if (_isPrepared || _remote is { IsWaiting: true })
+        if (_locks is { IsWaiting: true })
         {
-            return _isPrepared;
+            _hasWaitedForLocks = true;
+            return false;
         }
 
-        _isPrepared = true;
-        foreach ((byte[] key, bool needsContent) in _known)
+        if (_hasWaitedForLocks)
         {
-            Prepare(key, DetailOf(needsContent));
+            OnGranted();
         }
 
+        foreach ((byte[] key, FetchDetail detail) in _unread)
+        {
+            if (ReplicaOf(key) is not { } replica)
+            {
+                _sources!.Fetch(key, detail);
+            }
+            else if (_sources!.Locks?.FindLostHome(key, writes: false) is null)
+            {
+                _readiness!.Add(key, replica);
+            }
+        }
+
+        _unread.Clear();
         _sources!.SendQueued();
-        _ranges.ForEach(PrepareRange);
-        if (!services.Options.Bugs.ScriptsIgnorePendingWrites && (_isRepeated || _readiness!.HasPendingWrite(_known)))
-        {
-            _readiness!.Reserve(round, Age);
-        }
-
-        if (schedule.IsActive)
-        {
-            _readiness!.KeepFields(round);
-        }
-
         return true;
     }
 
-    private void Prepare(byte[] key, FetchDetail detail)
+    private void OnGranted()
     {
-        if (_sources!.ReplicaOf(key, services.SlotOf(key)) is { } replica)
+        (_hasWaitedForLocks, _wereReplicasReady) = (false, false);
+        _readiness!.CatchUpAgain();
+        for (uint i = 0; HasListed && i < _sources!.Layout.Partitions; i++)
         {
-            _readiness!.Add(key, replica);
+            if (_sources.ReplicaOf(new PartitionId(i)) is { } replica)
+            {
+                _readiness.Add(replica);
+            }
         }
-        else
-        {
-            _sources.Fetch(key, detail);
-        }
+
+        _sources!.StoppedMs = _locks!.StopsTime ? services.Clock.UnixMs : 0;
     }
 
-    private void PrepareRange(ListedRange range)
+    private struct WriteSearch(Dictionary<byte[], bool>.AlternateLookup<ReadOnlySpan<byte>> keys) : INameVisitor
     {
-        PartitionReplica? replica = _sources!.ReplicaOf(range.Partition);
-        if (replica is { Serves: true })
-        {
-            _readiness!.Add(range.Start, range.End, replica);
-            services.Reservations.Reserve(round, Age, range.Start, range.End);
-        }
-        else if (replica is not null)
-        {
-            _readiness!.Add(replica);
-        }
+        public bool IsFound { get; private set; }
+
+        public void Visit(ReadOnlySpan<byte> name, bool isWritten) => IsFound |= isWritten && keys.ContainsKey(name);
+
+        public void VisitRange(ReadOnlySpan<byte> start, ReadOnlySpan<byte> end, bool isWritten) => IsFound |= isWritten;
     }
 }

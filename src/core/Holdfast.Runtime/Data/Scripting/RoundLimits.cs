@@ -1,6 +1,5 @@
 using Holdfast.Api;
 using Holdfast.Buffers;
-using Holdfast.Runtime.Data.Transactions;
 
 namespace Holdfast.Runtime.Data.Scripting;
 
@@ -34,8 +33,4 @@ internal sealed class RoundLimits(BufferBudget budget)
     public string FetchError => FetchedBytes < FixedFetchedBytes
         ? BufferBudget.DescribeTooLarge("the data that the script needs from other nodes", FetchedBytes)
         : "the script needs more data from other nodes than the limit of 256 MiB";
-
-    /// <summary>Whether a request is a commit that may hold several scripts. It is refused if it needs a blocked key.</summary>
-    public static bool MayBeShared(in Request request) =>
-        request.Operation == Operation.Batch && RequestAges.Of(request) is { } age && !RequestAges.IsLarge(age);
 }

@@ -53,10 +53,8 @@ internal sealed class RoundMerger(ScriptServices services, List<ScriptRound> rou
     }
 
     // A commit has the earliest deadline, and each call must keep half of its time. It would fail with two receipts for one call.
-    // Calls that were blocked may wait for the next slow holder, and must not take others along.
     private bool FitInOneRound(ScriptCall[] calls) => calls.Length <= ScriptRunner.MaxCallsPerRound
         && calls.Max(TimeLeft) <= 2 * calls.Min(TimeLeft)
-        && Array.TrueForAll(calls, call => call.KeptAgeMs.HasValue == calls[0].KeptAgeMs.HasValue)
         && calls.Where(static call => !call.Origin.IsNone)
             .CountBy(static call => (call.Origin.Session, call.Origin.Sequence)).All(static origin => origin.Value == 1);
 

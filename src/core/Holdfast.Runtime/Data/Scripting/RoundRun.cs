@@ -104,7 +104,6 @@ internal sealed class RoundRun(ScriptServices services, Workspace workspace, int
         bool hasReturned = TryInvoke(script);
         workspace.Script = null;
         workspace.EndScript();
-        call.HasListed |= workspace.HasListed;
         ResultBytes += script.ResultBytes;
         services.Scheduler.CountScript(workspace.Slices is null ? script.Cost : 0);
         if (workspace.HasMisses)
@@ -176,7 +175,7 @@ internal sealed class RoundRun(ScriptServices services, Workspace workspace, int
         }
         else
         {
-            (call.IsLong, call.RunsAlone, call.UsedKeys) = (true, true, call.Job is null ? workspace.FindKeysOfScript() : null);
+            (call.IsLong, call.RunsAlone) = (true, true);
         }
     }
 

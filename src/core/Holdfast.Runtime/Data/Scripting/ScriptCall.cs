@@ -5,7 +5,6 @@ using Holdfast.Api;
 using Holdfast.Keyspace;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Requests;
-using Holdfast.Runtime.Data.Transactions;
 
 namespace Holdfast.Runtime.Data.Scripting;
 
@@ -78,19 +77,16 @@ internal sealed class ScriptCall(EngineSession? session, ulong id, IKeyProgram? 
     /// </summary>
     public bool FetchesOnDemand { get; set; }
 
-    /// <summary>The age of the round in which it first met a blocked key or was long. It keeps that age, so that it can't starve.</summary>
+    /// <summary>The age of the round in which it first was long. It keeps that age, so that it can't starve.</summary>
     public ulong? KeptAgeMs { get; set; }
 
     /// <summary>Whether its first script runs in slices. It then also <see cref="RunsAlone"/>.</summary>
     public bool IsLong { get; set; }
 
-    /// <summary>The keys that its first script had used when it turned out to be long; null if that is not known.</summary>
-    public HashSet<byte[]>? UsedKeys { get; set; }
-
     /// <summary>Whether it has already run as a long script at a leader, which could not send the result.</summary>
     public bool WasHandedBack { get; private set; }
 
-    /// <summary>How many attempts it had before its round. After the first, each attempt reserves its keys.</summary>
+    /// <summary>How many attempts it had before its round. After the first, each attempt locks its keys.</summary>
     public int EarlierAttempts => Job?.EarlierAttempts ?? (WasHandedBack ? 1 : 0);
 
     /// <summary>Whether the last run has reached it, so that it has a reply once that run is committed.</summary>
@@ -107,9 +103,6 @@ internal sealed class ScriptCall(EngineSession? session, ulong id, IKeyProgram? 
 
     /// <summary>The partitions for which its discarded runs had to wait, even if an earlier script missed their keys first.</summary>
     public IEnumerable<PartitionId> NeededPartitions => _neededPartitions ?? [];
-
-    /// <summary>Whether one of its runs has used KEYS or SCAN.</summary>
-    public bool HasListed { get; set; }
 
     /// <summary>What its last run stopped at, if anything.</summary>
     public Obstacle? Obstacle { get; set; }
@@ -156,12 +149,7 @@ internal sealed class ScriptCall(EngineSession? session, ulong id, IKeyProgram? 
     }
 
     /// <summary>Continues a long script that a leader has declined, ahead of the scripts that waited for it there.</summary>
-    /// <remarks>Those can be slightly older (<see cref="SlowHolders.Blocks"/>).</remarks>
-    public void ResumeAsLong(ulong ageMs)
-    {
-        (IsLong, RunsAlone, WasHandedBack) = (true, true, true);
-        KeptAgeMs = ageMs > SlowHolders.MinAgeMs ? ageMs - SlowHolders.MinAgeMs : ageMs;
-    }
+    public void ResumeAsLong(ulong ageMs) => (IsLong, RunsAlone, WasHandedBack, KeptAgeMs) = (true, true, true, ageMs);
 
     /// <summary>Sets <see cref="Declined"/>.</summary>
     public void DeclineLater(ScriptStatus status) => (Declined, WantedBytes) = (status, 0);
@@ -236,7 +224,7 @@ internal sealed class ScriptCall(EngineSession? session, ulong id, IKeyProgram? 
     /// <summary>Fails the call because its deadline has passed before it was committed.</summary>
     public void RefuseLate(NodeId self)
     {
-        if (Obstacle?.Partition is { } partition)
+        if (Obstacle is { Partition: { } partition, IsLock: false })
         {
             // A forwarding node would take NoLeader to be about the home, and send the call again.
             FaultCode fault = Forwarded is null ? FaultCode.NoLeader : FaultCode.Timeout;

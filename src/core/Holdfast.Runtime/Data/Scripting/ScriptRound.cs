@@ -1,21 +1,29 @@
 using System.Text;
 using Holdfast.Api;
 using Holdfast.Primitives;
+using Holdfast.Runtime.Data.Locks;
 using Holdfast.Runtime.Data.LongWork;
 using Holdfast.Runtime.Data.PubSub;
 using Holdfast.Runtime.Data.Scripting.Copies;
-using Holdfast.Runtime.Data.Transactions;
 
 namespace Holdfast.Runtime.Data.Scripting;
 
 /// <summary>
-/// Calls that run together and commit as one batch. An attempt waits until their keys can be read, runs them and commits. If a key has
-/// changed meanwhile, nothing takes effect and the next attempt starts.
+/// Calls that run together on one draft, and commit as one batch (docs/adr/0073). The life of a round is a series of attempts:
+/// <list type="number">
+/// <item>Waiting: <see cref="RoundKeys"/> locks the known keys if <see cref="NextScope"/> says so, and gets them ready.</item>
+/// <item>The calls run. A run that lacked keys is discarded, and the attempt waits for those too. A long script runs in slices.</item>
+/// <item>Committing: one batch checks that no key has changed, and writes the effects. A run that only read at leaders on this engine
+/// needs just a confirmation of their quorum. The commit of a transaction is handed over to its coordinator.</item>
+/// <item>If a key has changed, nothing takes effect. The round rests, and its next attempt locks more.</item>
+/// </list>
+/// Invariants: a call gets a result only from a run that was committed or confirmed. Locks only make that commit pass, and no round holds
+/// them for long without making progress.
 /// </summary>
 /// <param name="services">The runner's services.</param>
 /// <param name="calls">The calls, in the order of their arrival.</param>
 /// <param name="number">Rises from one round to the next.</param>
-/// <param name="age">The age of its reservations and commits.</param>
+/// <param name="age">The age of its locks and commits.</param>
 /// <param name="putBack">Takes calls that have had no effect, for the next round of their line.</param>
 /// <param name="merger">Knows the other rounds of the engine.</param>
 internal sealed class ScriptRound(
@@ -25,11 +33,12 @@ internal sealed class ScriptRound(
     /// <summary>After this time, a round no longer holds up the next one of its line.</summary>
     private const long SlowMicros = 250_000;
 
-    /// <summary>Reserving very many keys takes longer than that.</summary>
-    private const long HoldMicrosPerKey = 20;
+    /// <summary>An attempt that makes no progress for this long releases its locks, because it may wait for one of their waiters.</summary>
+    private const long FirstHoldMicros = 500_000;
 
-    /// <summary>A merge restarts the attempt, which must not happen for each arriving call.</summary>
-    private const long MinQueuedMicros = 20_000;
+    /// <summary>After this many conflicts, locks on keys have proved not to help.</summary>
+    private const int MaxKeyConflicts = 4;
+
     private const int MaxRestMicros = 20_000;
     private const int MaxScripts = 1_024;
     private const int PromptAttempts = 3;
@@ -48,15 +57,16 @@ internal sealed class ScriptRound(
     private const long MaxShortScriptCost = 20_000_000;
 
     private readonly RoundMemory _memory = new(services);
-    private readonly LongScript? _long = calls[0].IsLong ? new(services, age, calls[0]) : null;
+    private readonly LongScript? _long = calls[0].IsLong ? new(services) : null;
     private readonly DraftJob? _job = calls[0].Job;
-    private readonly CommitSchedule _schedule = calls[0].Job?.Schedule ?? new(services);
     private long _slowMicros = services.NowMicros + SlowMicros;
     private long _stuckMicros = services.NowMicros + SlowMicros;
     private Phase _phase;
     private long _deadlineMicros = calls.Min(static call => call.DeadlineMicros);
     private long _attemptMicros;
     private long _progressMicros;
+    private long _holdMicros = FirstHoldMicros;
+    private ulong _firstDeadlineMs = ulong.MaxValue;
     private int _attempts = calls[0].EarlierAttempts;
     private int _conflicts = calls[0].EarlierAttempts;
     private int _discards;
@@ -65,7 +75,10 @@ internal sealed class ScriptRound(
     private int _maxScripts = calls[0].RunsAlone ? 1 : MaxScripts;
     private bool _hasSplit;
 
-    // Whether a commit has outlasted its reservations and conflicted. It may have waited behind a request that waited for them.
+    // Whether the attempt began while a partition had no leader, and so knows which of its keys are stuck.
+    private bool _knowsStuckKeys;
+
+    // Whether a commit has outlasted its locks. It may have been queued behind a request that waited for them.
     private bool _wasDelayed;
     private KeyReadiness? _settling;
 
@@ -102,18 +115,17 @@ internal sealed class ScriptRound(
     /// <summary>Whether it is about to retry after a conflict, or waits for its turn, and could share its next attempt.</summary>
     public bool IsContending => _phase switch
     {
-        Phase.Waiting => Keys.IsQueued && services.NowMicros - _attemptMicros >= MinQueuedMicros && MayShare,
-        Phase.Resting => _conflicts > 0 && Keys.HasRun && MayShare,
+        Phase.Waiting => Keys.IsQueued && MayShare,
+        Phase.Resting => _conflicts > 0 && MayShare,
         _ => false,
     };
 
     /// <summary>The calls that have no reply yet.</summary>
     public IReadOnlyList<ScriptCall> Calls => calls;
 
-    private RoundKeys Keys => field ??= new RoundKeys(services, number, age, calls, _memory, _schedule);
+    private RoundKeys Keys => field ??= new RoundKeys(services, number, age, calls, _memory);
 
-    private bool MayShare => _job is null && _maxScripts > 1 && !_memory.NeedsClaim && !RequestAges.IsLarge(Keys.Age)
-        && !calls.Exists(static call => call.RunsAlone);
+    private bool MayShare => _job is null && _maxScripts > 1 && !_memory.NeedsClaim && !calls.Exists(static call => call.RunsAlone);
 
     private bool HasForwardedCall => calls.Exists(static call => !call.Origin.IsNone);
 
@@ -122,9 +134,15 @@ internal sealed class ScriptRound(
 
     private bool IsSlow => services.NowMicros >= _slowMicros;
 
-    /// <summary>How long an attempt holds up writes. Repeated conflicts show that commits take longer here, so it grows.</summary>
-    private long HoldMicros => (SlowMicros + (_long is null ? 0 : HoldMicrosPerKey * Keys.Count))
-        << Math.Clamp(Math.Max(_conflicts, _long?.Conflicts ?? 0) - PromptAttempts, 0, 3);
+    /// <summary>
+    /// Most scripts meet no conflict, and save the round trip for locks. A transaction on a draft is mostly a move between busy queues.
+    /// Locks on keys can't keep a listing from changing or a key from expiring, and a long script may use other keys in each run.
+    /// </summary>
+    private LockScope NextScope =>
+        _conflicts >= (Keys.HasListed ? 1 : _long is not null || _firstDeadlineMs <= services.Clock.UnixMs ? 2 : MaxKeyConflicts)
+            ? LockScope.Partitions
+            : _attempts > 1 || _job is { TakeCommit: not null } || services.Availability.HasDoubts ? LockScope.Keys
+            : LockScope.None;
 
     /// <summary>Takes the next steps that are possible. Returns whether it has run scripts or ended.</summary>
     public bool Advance()
@@ -146,7 +164,7 @@ internal sealed class ScriptRound(
             send();
         }
 
-        if (WaitsForUnavailable() || WaitsForBlockedKey() || TrySeparateListings())
+        if (MayWaitForUnavailable())
         {
             // The next run finds out which scripts have to wait.
             Rest();
@@ -157,29 +175,18 @@ internal sealed class ScriptRound(
         }
         else if (_phase == Phase.Waiting && Keys.HasFailed)
         {
-            if (Keys.HasConflict)
-            {
-                _conflicts++;
-                _long?.OnConflict(isLocal: false);
-            }
-
+            _conflicts += Keys.HasConflict ? 1 : 0;
             Rest(isAfterConflict: Keys.HasConflict);
-        }
-
-        // If the lock is stuck, the writers of the other keys get as much time without reservations as with them.
-        if (_phase == Phase.Waiting && Keys.IsLockedOut(reservedMicros: 2 * HoldMicros))
-        {
-            Keys.LearnAwaited();
-            Rest(isAfterConflict: true);
         }
 
         // Memory comes first, so that the admitted long script never waits for a round that waits for admission.
         if (_phase == Phase.Resting && services.NowMicros >= _attemptMicros && services.Clock.IsSettled && TryReserve()
             && _long?.TryClaim() != false)
         {
-            (_phase, _attemptMicros) = (Phase.Waiting, services.NowMicros);
-            _schedule.BeginAttempt(++_attempts, _deadlineMicros);
-            Keys.BeginAttempt(_attempts, _deadlineMicros);
+            (_phase, _attemptMicros, _progressMicros) = (Phase.Waiting, services.NowMicros, services.NowMicros);
+            _knowsStuckKeys = services.Availability.HasDoubts;
+            _attempts++;
+            Keys.BeginAttempt(_attempts, NextScope, _deadlineMicros);
         }
 
         if (_memory.IsWaiting && !TryFailOversized())
@@ -187,32 +194,25 @@ internal sealed class ScriptRound(
             _long?.Dispose();
         }
 
-        if (_phase == Phase.Settling && HasSettled())
+        if (_phase == Phase.Settling && (IsSlow || _settling!.IsReady()))
         {
             _phase = Phase.Done;
         }
 
         bool hasRun = _phase == Phase.Waiting && TryRun();
         hasRun |= _phase == Phase.Running && TryFinishSlices();
-        bool awaitsTurn = _phase == Phase.Waiting && _attempts > 1 && Keys.IsQueued;
-        if ((hasRun && _discards <= MaxAdvancingDiscards) || awaitsTurn || _phase == Phase.Committing)
+        bool advances = _discards <= MaxAdvancingDiscards;
+        if ((hasRun && advances) || (_phase == Phase.Waiting && Keys.IsQueued) || _phase == Phase.Committing)
         {
             _stuckMicros = services.NowMicros + SlowMicros;
         }
 
-        // The reservations end only if the attempt is stuck. Otherwise the next holder would start, and one of them run in vain.
-        _progressMicros = Math.Max(_progressMicros, _schedule.IsPending ? services.NowMicros : Keys.LastProgressMicros);
-        bool hasHeldTooLong = services.NowMicros - _attemptMicros >= HoldMicros && _long?.OnSlow() != false
-            && services.NowMicros - _progressMicros >= HoldMicros;
-        if (hasHeldTooLong || (_phase == Phase.Waiting && Keys.IsLockStuck))
+        if (advances)
         {
-            Keys.ReleaseReservations();
-        }
-        else
-        {
-            Keys.RenewReservations();
+            _progressMicros = Math.Max(_progressMicros, hasRun || _phase == Phase.Running ? services.NowMicros : Keys.LastProgressMicros);
         }
 
+        KeepOrReleaseLocks();
         return hasRun || IsDone;
     }
 
@@ -234,13 +234,13 @@ internal sealed class ScriptRound(
         if (_unlearned is { } sent)
         {
             _unlearned = null;
-            Keys.Learn(sent.Keys, sent.Ranges);
+            Keys.Learn(sent.Keys);
         }
 
         return Keys.IncludesChanged(keys);
     }
 
-    /// <summary>Takes over the calls of a younger round, which ends. The next attempt reserves the keys of both.</summary>
+    /// <summary>Takes over the calls of a younger round, which ends. The next attempt locks the keys of both.</summary>
     public void Absorb(ScriptRound younger)
     {
         // If the round gets full, the calls that have waited longest are in it.
@@ -250,7 +250,7 @@ internal sealed class ScriptRound(
         UpdateDeadline();
         Rest();
         Keys.Absorb(younger.Keys);
-        _schedule.Absorb(younger._schedule);
+        _firstDeadlineMs = Math.Min(_firstDeadlineMs, younger._firstDeadlineMs);
         (_attemptMicros, _stuckMicros) = (services.NowMicros, services.NowMicros + SlowMicros);
         younger.End();
     }
@@ -271,43 +271,36 @@ internal sealed class ScriptRound(
         _memory.Dispose();
     }
 
+    private void KeepOrReleaseLocks()
+    {
+        if (services.NowMicros - _attemptMicros >= _holdMicros)
+        {
+            _long?.YieldUnlessRunning();
+        }
+
+        if (services.NowMicros - _progressMicros < _holdMicros)
+        {
+            Keys.RenewLocks();
+        }
+        else if (Keys.ReleaseLocks())
+        {
+            // The cluster may only be slow.
+            _holdMicros *= 2;
+            _wasDelayed |= _phase == Phase.Committing;
+        }
+    }
+
     // A commit with effects can't be abandoned. Its leader or coordinator refuses it instead.
-    private bool WaitsForBlockedKey()
+    private bool MayWaitForUnavailable() => services.Availability.HasDoubts && _phase switch
     {
-        List<ScriptKey>? committed = _phase == Phase.Committing ? _abandonable?.Keys : null;
-        if (committed is null && _phase is not (Phase.Resting or Phase.Waiting))
-        {
-            return false;
-        }
-
-        Keys.ProbeIfDue(committed);
-        return _phase != Phase.Resting && Keys.AwaitsBlockedKey(committed);
-    }
-
-    // A listing waits for every lock in its range, and probes can't find those. As long scripts, such calls wait in rounds of their own.
-    private bool TrySeparateListings()
-    {
-        bool mayRestart = _phase is Phase.Resting or Phase.Waiting || (_phase == Phase.Committing && _abandonable is not null);
-        if (!mayRestart || !IsSlow || !calls.Exists(static call => call.HasListed) || calls.TrueForAll(static call => call.HasListed))
-        {
-            return false;
-        }
-
-        calls.FindAll(static call => call.HasListed).ForEach(static call => (call.IsLong, call.RunsAlone) = (true, true));
-        PutBack(static call => call.HasListed);
-        Keys.ForgetRanges();
-        return true;
-    }
-
-    private bool WaitsForUnavailable() => services.Availability.HasDoubts && _job is null && _phase switch
-    {
-        Phase.Waiting => Keys.AwaitedPartitions.Any(services.Availability.IsUnavailable),
-        Phase.Committing => _abandonable?.Partitions.Any(services.Availability.IsUnavailable) == true,
+        Phase.Waiting when _job is null => !_knowsStuckKeys || Keys.AwaitedPartitions.Any(services.Availability.IsUnavailable),
+        Phase.Committing when _job is null && _abandonable is { } commit =>
+            !_knowsStuckKeys || commit.Partitions.Any(services.Availability.IsUnavailable),
         _ => false,
     };
 
-    // The output may be that of rounds which wait for the reservations of a job's owner.
-    private bool HasRoomForOutput(bool ignoresQueued) => _job is { IgnoresReservations: true } || _memory.HasRoomForOutput(ignoresQueued);
+    // The output may be that of rounds which wait for the locks of a job's owner.
+    private bool HasRoomForOutput(bool ignoresQueued) => _job is { TakesNoLocks: true } || _memory.HasRoomForOutput(ignoresQueued);
 
     // Forwarded scripts may wait for a claim. So a round waits for queued commits before it claims memory, and not afterwards.
     private bool TryReserve()
@@ -323,6 +316,13 @@ internal sealed class ScriptRound(
 
     private bool TryRun()
     {
+        if (_job is { TakeCommit: not null } && Keys.FindLostHome(_job.Keys) is { } lostHome)
+        {
+            calls[0].Finish(LockRefusal.Create(isByDraft: false, lostHome));
+            End();
+            return true;
+        }
+
         if (!Keys.IsReady())
         {
             ReleaseBystanders();
@@ -352,7 +352,7 @@ internal sealed class ScriptRound(
 
             Rest();
         }
-        else if (_long is { IsSliced: true })
+        else if (_long is not null)
         {
             _long.Start(Keys.NewWorkspace(), calls);
             _phase = Phase.Running;
@@ -368,21 +368,21 @@ internal sealed class ScriptRound(
     private bool TryFinishSlices()
     {
         // Otherwise a program whose keys keep changing would keep itself from timing out.
-        if (_long!.Conflicts < PromptAttempts && !Keys.IsSearchStuck)
+        if (_conflicts <= MaxKeyConflicts && !Keys.IsSearchStuck)
         {
             services.Table.Deadlines.Progress.Note();
         }
 
-        if (_long.Step(out bool mustRestart) is not { } ended)
+        if (_long!.Step() is not { } ended)
         {
             return false;
         }
 
         (_phase, _attemptMicros) = (Phase.Waiting, services.NowMicros);
-        if (mustRestart)
+        if (ended.MustRestart)
         {
-            _schedule.EndRun(ended.Workspace.FirstDeadlineMs, ended.Workspace.Keys.Count);
-            Keys.Learn(ended.Workspace.Keys, ended.Workspace.Listings.Ranges);
+            _conflicts += ended.HasConflict ? 1 : 0;
+            Keys.Learn(ended.Workspace.Keys);
             Rest();
         }
         else
@@ -396,7 +396,7 @@ internal sealed class ScriptRound(
     private void Run()
     {
         Workspace workspace = Keys.NewWorkspace();
-        workspace.MaxScriptCost = _long is null ? MaxShortScriptCost : long.MaxValue;
+        workspace.MaxScriptCost = MaxShortScriptCost;
         var run = new RoundRun(services, workspace, _maxScripts) { EndsSlowSearch = calls.Count == 1 || IsSlow };
 
         // The copies refer to fetched contents, which end with the attempt. The steps below use only the lists of keys.
@@ -411,7 +411,7 @@ internal sealed class ScriptRound(
     private void Finish(RoundRun run, Workspace workspace)
     {
         _memory.ReleaseRun();
-        _schedule.EndRun(run.Commit.ChecksExpiries && _conflicts > 1 ? 0 : workspace.FirstDeadlineMs, workspace.Keys.Count);
+        _firstDeadlineMs = workspace.FirstDeadlineMs;
         if (Keys.LacksMemory)
         {
             AwaitMemory();
@@ -442,14 +442,6 @@ internal sealed class ScriptRound(
 
         if (run.Stalled is var (stalled, obstacle) && TryRemoveStalled(stalled, obstacle, run.Scripts))
         {
-            return;
-        }
-
-        if (_schedule.IsPending && run.Commit.IsEmpty)
-        {
-            // No leader would wait for the time that the run has seen.
-            _schedule.EndRun(firstDeadlineMs: ulong.MaxValue, keys: 0);
-            Rest();
             return;
         }
 
@@ -588,10 +580,9 @@ internal sealed class ScriptRound(
         RoundCommit commit = run.Commit;
         commit.NeedsAge = _wasDelayed && commit.IsSpread;
         commit.Close();
-        Keys.LastHome = commit.IsSpread ? commit.Home : null;
         var sent = new SentCommit(
             commit.IsSpread ? [.. commit.WrittenKeys] : [], run.Scripts, commit.DependsOnDeadlines, workspace.Keys,
-            workspace.Listings.Ranges, commit.Messages, commit.OnDatabases, commit.Layout);
+            commit.Messages, commit.OnDatabases, commit.Layout);
         if (_attempts == 1 && merger.IsBehindOlder(this, workspace.Keys) && MayShare)
         {
             OnConflict(sent);
@@ -633,35 +624,17 @@ internal sealed class ScriptRound(
             _memory.QueueOutput();
         }
 
-        if (commit.Bytes >= RoundLimits.MaxSharedCommitBytes)
-        {
-            Keys.MarkLarge();
-        }
-
-        TransactionAge commitAge = Keys.Age;
-        if (RequestAges.IsLarge(commitAge))
-        {
-            HoldDuringTransfer(commit);
-        }
-
-        services.Send(
-            commit.ToRequest(), _deadlineMicros, HandlerOf(_attempts, sent), isQueued, value => commit.WriteOperations(commitAge, value));
+        HoldDuringTransfer(commit);
+        services.Send(commit.ToRequest(), _deadlineMicros, HandlerOf(_attempts, sent), isQueued, value => commit.WriteOperations(age, value));
         if (isQueued)
         {
             // The commit is encoded now, and may end up behind a forwarded script that waits for this memory.
             Keys.ReleaseFetched();
         }
-
-        if (commit is { IsSpread: false, TimeMs: 0 } && _conflicts < PromptAttempts)
-        {
-            // One entry normally takes its place in the log immediately, so the writes that wait can follow it.
-            services.Reservations.Release(number);
-        }
     }
 
-    // The reservations must last until all keys are locked. Repeated conflicts show that transfers take longer here.
-    private void HoldDuringTransfer(RoundCommit commit) =>
-        _progressMicros = services.NowMicros + (commit.TransferMicros << Math.Clamp(_conflicts - 1, 0, 4));
+    // The locks must last until the commit is in the logs.
+    private void HoldDuringTransfer(RoundCommit commit) => _progressMicros = services.NowMicros + commit.TransferMicros;
 
     // A closure in Send would keep the commit's memory until the reply.
     private ReplyHandler HandlerOf(int attempt, SentCommit sent) => (in Reply reply) => OnCommitReply(attempt, sent, reply);
@@ -694,11 +667,9 @@ internal sealed class ScriptRound(
         {
             OnConflict(sent);
         }
-        else if (PartitionLocks.HasGivenWay(reply))
+        else if (LockRefusal.Is(reply))
         {
-            // Another run helps only once the blocked key is known.
-            services.Blocked.Probe(sent.Keys.Select(static key => key.Name), home: null);
-            Keys.Learn(sent.Keys, sent.Ranges);
+            Keys.Learn(sent.Keys);
             Rest();
         }
         else if (reply.Fault.Row().IsPassing && reply.Fault != FaultCode.Stopping)
@@ -719,10 +690,8 @@ internal sealed class ScriptRound(
 
     private void OnConflict(SentCommit sent)
     {
-        _wasDelayed |= _conflicts >= PromptAttempts && services.NowMicros - _attemptMicros >= HoldMicros;
         _conflicts++;
-        Keys.Learn(sent.Keys, sent.Ranges);
-        _long?.OnConflict(isLocal: sent.Ranges.Exists(static range => range.Replica is { Serves: true }));
+        Keys.Learn(sent.Keys);
         _maxScripts = sent.DependsOnDeadlines && _conflicts >= PromptCommits ? 1 : _maxScripts;
         Rest(isAfterConflict: true);
     }
@@ -736,20 +705,9 @@ internal sealed class ScriptRound(
             if (services.Table.LocalReplica(services.PartitionOf(services.SlotOf(key))) is { } replica)
             {
                 (_phase, _slowMicros) = (Phase.Settling, services.NowMicros + SlowMicros);
-                (_settling ??= new KeyReadiness(services, age, _slowMicros) { YieldingAge = age }).Add(key, replica);
+                (_settling ??= new KeyReadiness(services, _slowMicros)).Add(key, replica);
             }
         }
-    }
-
-    private bool HasSettled()
-    {
-        if (services.NowMicros - (_slowMicros - SlowMicros) >= BlockedKeys.IntervalMicros(keys: 0))
-        {
-            // A slow request may have taken the keys since.
-            services.Blocked.Probe(_settling!.Keys, home: null);
-        }
-
-        return IsSlow || _settling!.IsReady();
     }
 
     private void Rest(bool isAfterConflict = false)
@@ -760,8 +718,7 @@ internal sealed class ScriptRound(
         }
 
         Keys.EndAttempt();
-        _schedule.EndAttempt();
-        (_unlearned, _progressMicros) = (null, 0);
+        _unlearned = null;
         _memory.ReleaseOutput();
         bool isPrompt = isAfterConflict && (_attempts < PromptAttempts || (_phase == Phase.Committing && _conflicts < PromptCommits));
         (_phase, _attemptMicros) = (Phase.Resting, services.NowMicros + (isPrompt ? 0 : services.Random.Next(MaxRestMicros)));

@@ -19,9 +19,6 @@ internal sealed class ScriptRunner : IDisposable
 
     private const int SpanningLine = -1;
     private const int KeylessLine = -2;
-
-    /// <summary>The calls that were blocked have an older age, for which they may wait behind the next slow holder.</summary>
-    private const int ResumedLine = -3;
     private const long MaxDeadlineSpreadMicros = 500_000;
 
     /// <summary>A forwarded call ends this much early, so that its sender learns that it was not applied.</summary>
@@ -29,9 +26,7 @@ internal sealed class ScriptRunner : IDisposable
 
     private readonly ScriptServices _services;
     private readonly ScriptForwarder _forwarder;
-    private readonly ReservationServer _reservationServer;
     private readonly Action<PendingRequest> _routeAgain;
-    private readonly Action<PartitionReplica> _resume;
     private readonly Dictionary<int, Line> _lines = [];
     private readonly List<Line> _waiting = [];
     private readonly List<ScriptCall> _largeForwarded = [];
@@ -44,11 +39,9 @@ internal sealed class ScriptRunner : IDisposable
     /// <summary>A runner without calls.</summary>
     /// <param name="services">What its parts share.</param>
     /// <param name="routeAgain">Routes a forwarded script again.</param>
-    /// <param name="resume">Routes the requests again that wait at a replica.</param>
-    public ScriptRunner(ScriptServices services, Action<PendingRequest> routeAgain, Action<PartitionReplica> resume)
+    public ScriptRunner(ScriptServices services, Action<PendingRequest> routeAgain)
     {
-        (_services, _forwarder, _routeAgain, _resume) = (services, new ScriptForwarder(services, Enqueue), routeAgain, resume);
-        _reservationServer = new ReservationServer(services);
+        (_services, _forwarder, _routeAgain) = (services, new ScriptForwarder(services, Enqueue), routeAgain);
         _merger = new RoundMerger(services, _rounds);
     }
 
@@ -58,18 +51,14 @@ internal sealed class ScriptRunner : IDisposable
     /// <summary>Decodes the scripts that other nodes forward. Without it they are handed back.</summary>
     public IProgramLoader? Loader { get; set; }
 
-    /// <summary>The keys that clients' writes have to wait for.</summary>
-    public KeyReservations Reservations => _services.Reservations;
-
     /// <summary>How many calls wait or run here, as of the last <see cref="Run"/>.</summary>
     public int Count { get; private set; }
 
     /// <summary>Whether the next tick matters.</summary>
-    public bool IsBusy => _rounds.Count + _waiting.Count + _services.Stalled.Count > 0
-        || _reservationServer.IsBusy || _services.Blocked.IsBusy;
+    public bool IsBusy => _rounds.Count + _waiting.Count + _services.Stalled.Count > 0;
 
     /// <summary>Whether <see cref="Run"/> has something to do that waits for no input.</summary>
-    public bool HasWork => _hasNewCalls || _services.Requests.HasUnsent || Reservations.HasReleased || _services.Callbacks.Count > 0;
+    public bool HasWork => _hasNewCalls || _services.Requests.HasUnsent || _services.Callbacks.Count > 0;
 
     /// <summary>Whether waiting calls start their rounds only in the next turn of the engine.</summary>
     public bool IsPostponed { get; private set; }
@@ -93,7 +82,7 @@ internal sealed class ScriptRunner : IDisposable
     public void Begin(DraftJob job, long deadlineMicros) =>
         Enqueue(new ScriptCall(session: null, id: 0, job, job.Keys, deadlineMicros), new Line(_waiting));
 
-    /// <summary>Takes an <see cref="Operation.Draft"/> or <see cref="Operation.Reserve"/> at the partition's leader.</summary>
+    /// <summary>Takes an <see cref="Operation.Draft"/> at the partition's leader.</summary>
     public void Serve(EngineSession session, PartitionReplica replica, in Request request, long deadlineMicros)
     {
         if (_services.LeaderMemory.Refuse(request.Value.Length) is { } fault)
@@ -102,20 +91,13 @@ internal sealed class ScriptRunner : IDisposable
             return;
         }
 
-        if (request.Operation == Operation.Draft && !replica.Machine.Slots.Contains(_services.SlotOf(request.Key)))
+        if (!replica.Machine.Slots.Contains(_services.SlotOf(request.Key)))
         {
             session.Refuse(_services.Self, request.Id, FaultCode.Moved, Outcome.NotApplied, "the key has moved to another partition");
             return;
         }
 
-        if (request.Operation == Operation.Draft)
-        {
-            Begin(new RemoteDraft(_services, session, request), deadlineMicros);
-            return;
-        }
-
-        _reservationServer.Accept(session, replica, request, deadlineMicros);
-        _hasNewCalls = true;
+        Begin(new RemoteDraft(_services, session, request), deadlineMicros);
     }
 
     /// <summary>Whether a script is running that has lost an attempt to an earlier move than this one.</summary>
@@ -150,14 +132,13 @@ internal sealed class ScriptRunner : IDisposable
     /// <summary>Advances the rounds and starts new ones, after a turn's replies are delivered. Returns whether anything ran.</summary>
     public bool Run()
     {
-        if (_rounds.Count + _waiting.Count == 0 && !HasWork && !_reservationServer.IsBusy)
+        if (_rounds.Count + _waiting.Count == 0 && !HasWork)
         {
             return false;
         }
 
         bool hasProgressed = false;
         _hasNewCalls = false;
-        _reservationServer.Advance();
         _merger.Merge();
         for (int i = 0; i < _rounds.Count; i++)
         {
@@ -188,7 +169,6 @@ internal sealed class ScriptRunner : IDisposable
     public void Tick()
     {
         _services.Scratch.Tick(_services.NowMicros);
-        _services.Blocked.Tick();
         _hasNewCalls |= _services.Stalled.Count > 0 && _services.Stalled.Tick(_resumeStalled ??= Begin);
         for (int i = 0; i < _waiting.Count; i++)
         {
@@ -217,8 +197,6 @@ internal sealed class ScriptRunner : IDisposable
         {
             _routeAgain(misplaced);
         }
-
-        Array.ForEach(Reservations.HasReleased ? Reservations.TakeReleased() : [], _resume);
     }
 
     private int CountCalls()
@@ -252,8 +230,8 @@ internal sealed class ScriptRunner : IDisposable
 
     private Line LineOf(ScriptCall call)
     {
-        int line = call.KeptAgeMs is null ? KeylessLine : ResumedLine;
-        for (int i = 0; i < call.Keys.Count && line is not (SpanningLine or ResumedLine); i++)
+        int line = KeylessLine;
+        for (int i = 0; i < call.Keys.Count && line != SpanningLine; i++)
         {
             int partition = (int)_services.PartitionOf(_services.SlotOf(call.Keys[i])).Value;
             line = i == 0 || partition == line ? partition : SpanningLine;
@@ -291,7 +269,7 @@ internal sealed class ScriptRunner : IDisposable
 
     private TransactionAge NewAge(ScriptCall first)
     {
-        TransactionAge age = _services.Ages.Next(isLarge: first.IsLong);
+        TransactionAge age = _services.Ages.Next();
         first.KeptAgeMs ??= first.IsLong ? age.Ms : null;
         return age with { Ms = first.KeptAgeMs ?? age.Ms };
     }

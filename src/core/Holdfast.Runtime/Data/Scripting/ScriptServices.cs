@@ -4,13 +4,13 @@ using Holdfast.Keyspace;
 using Holdfast.Placement;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Control.Time;
+using Holdfast.Runtime.Data.Locks;
 using Holdfast.Runtime.Data.LongWork;
 using Holdfast.Runtime.Data.PubSub;
 using Holdfast.Runtime.Data.Requests;
 using Holdfast.Runtime.Data.Routing;
 using Holdfast.Runtime.Data.Scripting.Copies;
 using Holdfast.Runtime.Data.Scripting.Remote;
-using Holdfast.Runtime.Data.Transactions;
 
 namespace Holdfast.Runtime.Data.Scripting;
 
@@ -53,12 +53,7 @@ internal sealed class ScriptServices
 
     public ScratchPool Scratch { get; } = new();
 
-    public KeyReservations Reservations { get; } = new();
-
     public LongWorkScheduler Scheduler => Table.Scheduler;
-
-    /// <summary>Shared with the transaction coordinator.</summary>
-    public BlockedKeys Blocked => field ??= new BlockedKeys(this);
 
     public StalledCalls Stalled => field ??= new StalledCalls(this);
 

@@ -16,7 +16,6 @@ internal sealed class StalledCalls(ScriptServices services)
         // A long script would move its own deadline with each run.
         _calls.Add((call, call.IsLong ? long.MaxValue : services.NowMicros + RetryMicros));
         call.Obstacle = obstacle;
-        call.KeptAgeMs ??= obstacle.Blocked?.Age.Ms;
     }
 
     /// <summary>Ends the calls that are late, and resumes those that may get further. Returns whether any call has left.</summary>

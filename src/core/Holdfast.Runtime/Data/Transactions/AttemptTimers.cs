@@ -51,13 +51,6 @@ internal sealed class AttemptTimers(RequestPathSetup setup)
     public void Restart(Transaction transaction) =>
         transaction.NextMicros = Math.Min(NowMicros + transaction.AttemptMicros, transaction.Clients.Min(DeadlineOf));
 
-    /// <summary>Extends the attempt by the time that its partitions will wait for its scheduled moment.</summary>
-    public void AddScheduledWait(Transaction transaction)
-    {
-        long waitMicros = Math.Max(0, (long)transaction.TimeMs - (long)UnixMs) * 1_000;
-        transaction.NextMicros += Math.Clamp(DeadlineOf(transaction) - transaction.NextMicros, 0, waitMicros);
-    }
-
     /// <summary>
     /// Sets the end of an attempt that has sent no step yet. Partitions refuse its steps after that time, and keep its record until then.
     /// So only a large or overdue transaction gets all the time by which its deadline can move.

@@ -1,9 +1,8 @@
 using System.Buffers;
 using Holdfast.Access;
 using Holdfast.Api;
-using Holdfast.Keyspace;
 using Holdfast.Runtime.Data.Groups;
-using Holdfast.Runtime.Data.LongWork;
+using Holdfast.Runtime.Data.Locks;
 using Holdfast.Runtime.Data.PubSub;
 using Holdfast.Runtime.Data.Requests;
 using Holdfast.Runtime.Data.Routing;
@@ -55,9 +54,6 @@ internal sealed class Coordinator : IReplySink
     /// <summary>Finishes what other coordinators have left behind.</summary>
     public TransactionRecovery Recovery { get; }
 
-    /// <inheritdoc cref="TransactionQueue.Claims"/>
-    public NameLocks Claims => _queue.Claims;
-
     /// <summary>How many transactions have no reply yet.</summary>
     public int Count => _replies.Unanswered;
 
@@ -78,7 +74,8 @@ internal sealed class Coordinator : IReplySink
         // A script's commit is as old as the script, unless it was resent and its first copy is still here.
         TransactionAge age = RequestAges.Of(request.Decode()) is { } carried && !_queue.Has(carried)
             ? carried
-            : _services.Ages.Next(isLarge: request.Bytes.Length >= WorkProgress.LargeBytes);
+            : BlockedClients.RankOf(request.Decode()) != 0 ? _services.Ages.NextOfWoken()
+            : _services.Ages.Next();
         var transaction = new Transaction(request, home, batch, age) { Layout = _table.Layout! };
         if (transaction.TimeMs == 0 && MergeRules.CanMerge(request.Decode()))
         {
@@ -189,8 +186,8 @@ internal sealed class Coordinator : IReplySink
     }
 
     /// <summary>
-    /// A transaction that needs an unavailable partition or a blocked key waits without locks or claims, so that it delays no other. A pack
-    /// and a commit of scripts hold several requests, of which some may not need to wait, so they are refused instead.
+    /// A transaction that needs an unavailable partition, or a key that one has left locked, waits outside the queue, so that it delays no
+    /// other. A pack and a commit of scripts hold several requests, of which some may not need to wait, so they are refused.
     /// </summary>
     private void FollowAvailability(Transaction transaction)
     {
@@ -205,8 +202,7 @@ internal sealed class Coordinator : IReplySink
             return;
         }
 
-        if (RequestAges.Of(transaction.Request.Decode()) is not { } age
-            || (RequestAges.IsLarge(age) && !transaction.NeedsUnavailablePartition(_services.Availability)))
+        if (RequestAges.Of(transaction.Request.Decode()) is null)
         {
             _commit.Abort(transaction);
             _queue.Stall(transaction);
@@ -218,7 +214,5 @@ internal sealed class Coordinator : IReplySink
     }
 
     private bool NeedsUnavailable(Transaction transaction) =>
-        (transaction.NeedsUnavailablePartition(_services.Availability)
-            || transaction.NeedsBlockedKey(_services.Blocked, Claims, _timers.NowMicros))
-        && !transaction.NeedsOnlyStoredReply;
+        transaction.NeedsUnavailablePartition(_services.Availability) && !transaction.NeedsOnlyStoredReply;
 }

@@ -4,7 +4,6 @@ using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Groups;
 using Holdfast.Runtime.Data.Requests;
 using Holdfast.Runtime.Data.Routing;
-using Holdfast.Runtime.Data.Scripting;
 using Holdfast.Runtime.Data.Transactions.Merging;
 
 namespace Holdfast.Runtime.Data.Transactions;
@@ -43,8 +42,6 @@ internal sealed class Transaction(PendingRequest request, PartitionReplica home,
     /// <summary>The <see cref="Cohort"/> of transactions that were not in a failed round.</summary>
     public const long Newcomers = 0;
 
-    private BlockedKeyCheck _blockedKeys;
-
     /// <summary>The request.</summary>
     public PendingRequest Request { get; } = request;
 
@@ -81,8 +78,8 @@ internal sealed class Transaction(PendingRequest request, PartitionReplica home,
     /// <summary>The <see cref="Api.Request.TimeMs"/> of the current attempt's prepares.</summary>
     public ulong TimeMs { get; set; } = request.Decode().TimeMs;
 
-    /// <summary>Schedules the attempts of its draft; null before the first.</summary>
-    public CommitSchedule? Schedule { get; set; }
+    /// <summary>The partition without a leader whose transaction has last kept one of its keys locked.</summary>
+    public PartitionId? LostHome { get; set; }
 
     /// <summary>Whether it needs all results before the decision, or must act at the same time in all partitions.</summary>
     public bool NeedsAllPrepares => Batch.NeedsAllPrepares || TimeMs != 0;
@@ -198,7 +195,7 @@ internal sealed class Transaction(PendingRequest request, PartitionReplica home,
     /// <summary>Whether it claims its keys in the <see cref="TransactionQueue"/>.</summary>
     public bool IsQueued { get; set; }
 
-    /// <summary>Whether it waits outside that queue, because it needs an unavailable partition or a blocked key.</summary>
+    /// <summary>Whether it waits outside that queue, because it needs an unavailable partition.</summary>
     public bool IsStalled { get; set; }
 
     /// <summary>The partitions that its draft reads, as far as they are known.</summary>
@@ -244,13 +241,9 @@ internal sealed class Transaction(PendingRequest request, PartitionReplica home,
     /// <summary>The <see cref="Ticket"/> of the transaction with this age.</summary>
     public static TransactionId TicketOf(TransactionAge age) => new(age.Ms, age.Tie);
 
-    /// <summary>Whether it holds no locks, and needs a blocked key.</summary>
-    public bool NeedsBlockedKey(BlockedKeys keys, NameLocks claims, long nowMicros) =>
-        _blockedKeys.IsBlocked(this, keys, claims, nowMicros);
-
     /// <summary>Whether it is known to need a partition that has no leader.</summary>
     public bool NeedsUnavailablePartition(PartitionAvailability availability) =>
-        availability.HasDoubts && Partitions.Any(availability.IsUnavailable);
+        availability.HasDoubts && ((LostHome is { } lost && availability.IsInDoubt(lost)) || Partitions.Any(availability.IsUnavailable));
 
     /// <summary>Splits the batch again if the layout has changed. The home stays even without a key, because it keeps the result.</summary>
     public void FollowLayout(RoutingTable table)

@@ -1,6 +1,7 @@
 using System.Text;
 using Holdfast.Api;
 using Holdfast.Primitives;
+using Holdfast.Runtime.Data.Locks;
 using Holdfast.Runtime.Data.Routing;
 using Holdfast.Runtime.Data.Scripting;
 using Holdfast.Runtime.Data.Transactions.Merging;
@@ -8,7 +9,7 @@ using Holdfast.Runtime.Data.Transactions.Merging;
 namespace Holdfast.Runtime.Data.Transactions;
 
 /// <summary>
-/// Runs computed transactions on drafts, like scripts (docs/adr/0073). A draft reserves its keys before it reads them, and keeps them
+/// Runs computed transactions on drafts, like scripts (docs/adr/0073). A draft locks its keys before it reads them, and keeps them
 /// until its attempt is decided or aborted. Its effects are conditional on what it has read.
 /// </summary>
 /// <param name="runner">Runs the drafts.</param>
@@ -36,7 +37,6 @@ internal sealed class TransactionDrafts(ScriptRunner runner, Action flush)
             Id = attempt,
             Age = transaction.Age,
             EarlierAttempts = transaction.Attempts - 1,
-            Schedule = transaction.Schedule ??= new CommitSchedule(Services),
             IsWanted = () => NeedsDraft(transaction, attempt),
             TakeCommit = commit => Resume(transaction, attempt, () => onEnd(TakeEffects(transaction, job!, commit))),
         };
@@ -51,6 +51,7 @@ internal sealed class TransactionDrafts(ScriptRunner runner, Action flush)
 
         void OnRefused(in Reply refusal)
         {
+            transaction.LostHome = LockRefusal.LostHomeOf(refusal);
             var fault = new Fault(refusal.Fault, Outcome.NotApplied, Encoding.UTF8.GetString(refusal.Payload));
             Services.Callbacks.Enqueue(() => Resume(transaction, attempt, () => onEnd(fault)));
         }

@@ -36,9 +36,6 @@ internal sealed class TransactionQueue
     /// <summary>Whether <see cref="TakeReady"/> may find something.</summary>
     public bool HasUnchecked => _checked < _queued.Count;
 
-    /// <summary>The keys of the transactions that wait or run. For queries only.</summary>
-    public NameLocks Claims => _names;
-
     /// <summary>Whether a transaction of this age claims its keys, or is stalled.</summary>
     public bool Has(TransactionAge age) => _names.IsHolder(Transaction.TicketOf(age)) || _stalled.Contains(Transaction.TicketOf(age));
 
@@ -111,17 +108,6 @@ internal sealed class TransactionQueue
         Wait(transaction);
         transaction.IsStalled = true;
         _stalled.Add(transaction.Ticket);
-    }
-
-    /// <summary>A short request has turned out to be much work. Its claims and its next locks then show that.</summary>
-    public void MarkLarge(Transaction transaction)
-    {
-        if (transaction.IsQueued && !RequestAges.IsLarge(transaction.Age))
-        {
-            transaction.Age = RequestAges.AsLarge(transaction.Age);
-            _names.Release(transaction.Ticket);
-            Claim(transaction);
-        }
     }
 
     /// <summary>Time has passed.</summary>
@@ -217,8 +203,7 @@ internal sealed class TransactionQueue
 
     private bool IsBlocked(Transaction transaction, NextRound? round)
     {
-        // The older ones may be waiting for a woken client.
-        if (transaction.Rank != 0 || !_names.HasOlderHolder(transaction.Age) || _names.IsAlone(transaction.Ticket))
+        if (!_names.HasOlderHolder(transaction.Age) || _names.IsAlone(transaction.Ticket))
         {
             return false;
         }

@@ -1,6 +1,7 @@
 using System.Text;
 using Holdfast.Api;
 using Holdfast.Primitives;
+using Holdfast.Runtime.Data.Locks;
 using Holdfast.Runtime.Data.LongWork;
 using Holdfast.Runtime.Data.Requests;
 using Holdfast.Runtime.Data.Routing;
@@ -133,9 +134,13 @@ internal sealed class TwoPhaseCommit(
             OnTimer(transaction);
         }
 
-        if (transaction.Phase == TransactionPhase.Computing && timers.NowMicros - transaction.StartedMicros >= SlowHolders.MinAgeMs * 1_000)
+        if (transaction.Phase == TransactionPhase.Deciding && !transaction.Home.Serves)
         {
-            queue.MarkLarge(transaction);
+            // Its outcome may stay unknown for long. The transactions behind it must get to its locks, to learn that they are stuck.
+            foreach (Transaction client in transaction.Clients)
+            {
+                queue.Leave(client);
+            }
         }
 
         if (transaction.HasUnsentSteps && transaction.Pacer!.TakeDue(timers.NowMicros) is { Count: > 0 } wave)
@@ -148,7 +153,6 @@ internal sealed class TwoPhaseCommit(
     public void Abort(Transaction transaction)
     {
         Invariant.Require(transaction.Phase != TransactionPhase.Finishing, "a committed transaction is never aborted");
-        transaction.Schedule?.EndAttempt();
         if (transaction is { Phase: TransactionPhase.Preparing or TransactionPhase.Deciding, SkipsPrepares: false })
         {
             foreach (SpreadBatch.Part part in transaction.Preparing)
@@ -168,10 +172,11 @@ internal sealed class TwoPhaseCommit(
 
     /// <summary>
     /// An older round will probably change the key, so scripts wait for their turn and don't repeat a stale commit.
-    /// After a move they run again too, because only their round can split its commit.
+    /// After a move or behind a stuck lock they run again too, because only their round can split its commit.
     /// </summary>
     private static bool MustRerunScripts(Transaction transaction, in Reply reply) =>
-        (PartitionLocks.IsReserved(reply) || reply.Fault == FaultCode.Moved) && RequestCheck.IsScriptRequest(transaction.Request.Decode());
+        (LockRefusal.IsByDraft(reply) || LockRefusal.LostHomeOf(reply) is not null || reply.Fault == FaultCode.Moved)
+        && RequestCheck.IsScriptRequest(transaction.Request.Decode());
 
     private void NameAttempt(Transaction transaction)
     {
@@ -192,6 +197,10 @@ internal sealed class TwoPhaseCommit(
         else if (refusal.Code == FaultCode.Timeout)
         {
             TimeOut(transaction);
+        }
+        else if (refusal.Code == FaultCode.Overloaded && transaction.LostHome is not null)
+        {
+            BackOff(transaction, LockRefusal.Create(isByDraft: false, transaction.LostHome));
         }
         else
         {
@@ -220,10 +229,7 @@ internal sealed class TwoPhaseCommit(
         transaction.Phase = TransactionPhase.Preparing;
         transaction.Round?.Combine();
         AllowForSize(transaction);
-        timers.AddScheduledWait(transaction);
-
-        // A later wave would miss a scheduled time.
-        long paceUntilMicros = transaction.TimeMs != 0 ? timers.NowMicros : timers.EndOfPacing(transaction, transaction.StartedMicros);
+        long paceUntilMicros = timers.EndOfPacing(transaction, transaction.StartedMicros);
         SendPrepares(transaction, BeginStep(transaction, transaction.Preparing, paceUntilMicros));
 
         // A leader doesn't notice at once that it has lost its quorum. A decision that it proposes then can't be taken back, and the keys
@@ -528,12 +534,18 @@ internal sealed class TwoPhaseCommit(
     private void BackOff(Transaction transaction, in Reply refusal)
     {
         Abort(transaction);
-        transaction.Phase = TransactionPhase.BackingOff;
+        (transaction.Phase, transaction.LostHome) = (TransactionPhase.BackingOff, LockRefusal.LostHomeOf(refusal));
 
         // The layout need not change if it was the partition's leader that was behind, so that wait has an end too.
         transaction.AwaitsLayout = refusal.Fault == FaultCode.Moved;
         transaction.NextMicros =
             transaction.AwaitsLayout ? timers.NowMicros + AttemptTimers.ResendMicros : timers.EndOfBackOff(refusal.RetryAfterMs);
+
+        // The transactions on its other keys must not wait even for the next tick, or a stream of such refusals would delay them.
+        if (transaction is { IsQueued: true, LostHome: { } lost } && drafts.Availability.IsInDoubt(lost))
+        {
+            queue.Stall(transaction);
+        }
     }
 
     /// <summary>The home partition has another leader, which becomes the coordinator.</summary>
@@ -604,9 +616,10 @@ internal sealed class TwoPhaseCommit(
         List<(Transaction Member, SpreadBatch.Part Own, int Index)> failed =
             reply.Fault == FaultCode.ConditionFailed && !hasStaleDraft ? round.FindFailedChecks(part, reply.Number) : [];
 
-        // After a move, the suspects run alone. That splits them again, and only those on the moving slots have to wait.
+        // After a move or at a stuck lock, the suspects run alone, so that only those on these keys have to wait.
         long? retryMicros = hasStaleDraft ? timers.NowMicros
-            : reply.Fault.Row().IsPassing && reply.Fault != FaultCode.Moved ? timers.EndOfBackOff(reply.RetryAfterMs)
+            : reply.Fault.Row().IsPassing && reply.Fault != FaultCode.Moved && LockRefusal.LostHomeOf(reply) is null
+                ? timers.EndOfBackOff(reply.RetryAfterMs)
             : null;
         Dissolve(transaction, round.SuspectsOf(part, reply.Fault), retryMicros, isTooLarge: reply.Fault == FaultCode.ValueTooLarge);
         foreach ((Transaction member, SpreadBatch.Part own, int index) in failed.Where(static check => !check.Member.IsAnswered))
@@ -651,11 +664,6 @@ internal sealed class TwoPhaseCommit(
         if (isLarge)
         {
             _table.Deadlines.Progress.Note();
-        }
-
-        if ((isLarge && transaction.IsComputed) || walksManyKeys || transaction.Flush is not null)
-        {
-            queue.MarkLarge(transaction);
         }
 
         // A transaction on all keys locks whole partitions, so pacing would only make other clients wait longer.

@@ -3,12 +3,13 @@ using Holdfast.Consensus;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Backpressure;
 using Holdfast.Runtime.Data.Groups;
+using Holdfast.Runtime.Data.Locks;
 using Holdfast.Runtime.Data.Requests;
 
 namespace Holdfast.Runtime.Data.Routing.Leader;
 
 /// <summary>Queues a linearizable read at its leader, behind its client's earlier writes and any locks on its keys.</summary>
-internal sealed class ReadPath(RoutingTable table, PartitionQueues queues, LockWaits locks)
+internal sealed class ReadPath(RoutingTable table, PartitionQueues queues, PartitionAvailability availability)
 {
     public void Execute(in LeaderRequest read, long nowMicros)
     {
@@ -24,14 +25,15 @@ internal sealed class ReadPath(RoutingTable table, PartitionQueues queues, LockW
             return;
         }
 
-        bool isFree = replica.Locks.IsIdle && replica.Blocked.IsEmpty;
+        LockTable locks = replica.Locks;
         if (locks.TryQueueBehindClient(read)
-            || (!isFree && !replica.Machine.IgnoresLocks(read.Request) && locks.TryQueueForLocks(read, nowMicros)))
+            || (!locks.IsIdle && !replica.Machine.IgnoresLocks(read.Request) && locks.TryQueue(read, availability, nowMicros)))
         {
             return;
         }
 
-        LogIndex own = LogIndex.Max(session.LastProposed(read.Partition, replica.Raft.Term), replica.Expiry.AdvanceFor(read.Request));
+        LogIndex advance = locks.Drafts.StoppedMs is null ? replica.Expiry.AdvanceFor(read.Request) : LogIndex.Zero;
+        LogIndex own = LogIndex.Max(session.LastProposed(read.Partition, replica.Raft.Term), advance);
         var arrival = new EntryId(replica.Raft.Term, replica.Raft.LastIndex);
         bool isWitnessed = session.IsForwarder && ReadWitness.TryRead(read.Encoded, out ReadWitness witness)
             && replica.Raft.IsQuorumWith(witness.Follower, witness.Term);

@@ -3,6 +3,7 @@ using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Backpressure;
 using Holdfast.Runtime.Data.Groups;
+using Holdfast.Runtime.Data.Locks;
 using Holdfast.Runtime.Data.LongWork;
 using Holdfast.Runtime.Data.Requests;
 using Holdfast.Runtime.Data.Scripting;
@@ -18,7 +19,7 @@ internal sealed class WritePath(
     RequestPathSetup setup,
     PartitionQueues queues,
     WriteRoom room,
-    LockWaits locks,
+    PartitionAvailability availability,
     Placeholders placeholders,
     WriteProposer proposer,
     Coordinator transactions,
@@ -97,7 +98,6 @@ internal sealed class WritePath(
             ?? CheckWork(write)
             ?? Precompute(write, nowMicros)
             ?? ProposePieces(write, nowMicros)
-            ?? WaitForTime(write)
             ?? Propose(write, nowMicros);
     }
 
@@ -116,7 +116,7 @@ internal sealed class WritePath(
     {
         bool followsReads = write.Session.IsForwarder && write.Session.HasReadsBefore(write.Request.Id, write.Replica);
         bool isBehindClient = queues.HasClient(write.Partition, write.Session, write.Request);
-        return !isBehindClient && !isSpread && locks.TryQueueBehindClient(write) ? Disposition.Taken
+        return !isBehindClient && !isSpread && write.Replica.Locks.TryQueueBehindClient(write) ? Disposition.Taken
             : followsReads ? Wait(write, Resource.EarlierReads)
             : isBehindClient ? Wait(write, Resource.Turn)
             : null;
@@ -189,9 +189,14 @@ internal sealed class WritePath(
         return mayWait ? Wait(write, Resource.Space) : Refuse(write, refusal.Code, refusal.Detail, refusal.RetryAfterMs);
     }
 
-    /// <summary>A timestamp can't be taken back. Most nodes have just elected this one, so their clocks are about to be known.</summary>
+    /// <summary>
+    /// A timestamp can't be taken back. Most nodes have just elected this one, so their clocks are about to be known. And a commit's own
+    /// time comes from another node's clock, which may be ahead.
+    /// </summary>
     private Disposition? WaitForClock(in LeaderRequest write) =>
-        !setup.WallClock.IsSettled && CommandTranslator.SpeaksOfTime(write.Request) ? Wait(write, Resource.Readiness) : null;
+        (setup.WallClock.IsSettled ? write.Request.TimeMs > setup.WallClock.UnixMs : CommandTranslator.SpeaksOfTime(write.Request))
+            ? Wait(write, Resource.Readiness)
+            : null;
 
     private Disposition? WaitForLog(in LeaderRequest write) =>
         room.HasLogRoom(write, proposer.EntryBytesOf(write)) ? null : Wait(write, WriteRoom.LogOf(write));
@@ -210,13 +215,12 @@ internal sealed class WritePath(
 
         // An aborted prepare would block its keys until its last piece, or use up the result that its retry needs.
         if ((proposer.NeedsPieces(write) || write.Replica.LongWork.Early.HasResult(write.Session, write.Request))
-            && write.Replica.Locks.IsAborted(write.Request))
+            && write.Replica.Locks.Logged.IsAborted(write.Request))
         {
             return Refuse(write, FaultCode.Overloaded, "the transaction has already ended");
         }
 
-        bool isFree = write.Replica.Locks.IsIdle && scripts.Reservations.IsEmpty && write.Replica.Blocked.IsEmpty;
-        return !isFree && locks.TryQueueForLocks(write, nowMicros) ? Disposition.Taken : null;
+        return !write.Replica.Locks.IsIdle && write.Replica.Locks.TryQueue(write, availability, nowMicros) ? Disposition.Taken : null;
     }
 
     /// <summary>A woken client's transaction has its home at the key that it was woken for.</summary>
@@ -227,7 +231,7 @@ internal sealed class WritePath(
             return null;
         }
 
-        batch.Replica.Wait(batch.Keep(), LockClaim.None);
+        batch.Replica.Locks.Queue(batch.Keep(), QueuesBehind.OwnClient);
         return Disposition.Taken;
     }
 
@@ -304,9 +308,6 @@ internal sealed class WritePath(
         : proposer.IsApplied(write) ? Propose(write, nowMicros, isApplied: true)
         : proposer.TryQueueForPieces(write) ? Disposition.Taken
         : null;
-
-    private Disposition? WaitForTime(in LeaderRequest write) =>
-        write.Request.TimeMs != 0 && locks.TryQueueForTime(write) ? Disposition.Taken : null;
 
     private Disposition Propose(in LeaderRequest write, long nowMicros, bool isApplied = false) =>
         proposer.Propose(write, nowMicros, isApplied) switch

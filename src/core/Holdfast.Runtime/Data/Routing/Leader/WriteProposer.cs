@@ -5,6 +5,7 @@ using Holdfast.Keyspace;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Backpressure;
 using Holdfast.Runtime.Data.Groups;
+using Holdfast.Runtime.Data.Locks;
 using Holdfast.Runtime.Data.LongWork;
 using Holdfast.Runtime.Data.PubSub;
 using Holdfast.Runtime.Data.Requests;
@@ -44,7 +45,7 @@ internal sealed class WriteProposer(RequestPathSetup setup, WriteRoom room, Comm
         bool waits = runs.Has(write.Session, write.Request) ? runs.IsRunning(write.RunKey) : TryAddRun(write);
         if (waits)
         {
-            replica.Wait(write.Keep(), LockClaim.Shared);
+            replica.Locks.Queue(write.Keep(), QueuesBehind.Writes);
         }
 
         return waits;
@@ -81,7 +82,7 @@ internal sealed class WriteProposer(RequestPathSetup setup, WriteRoom room, Comm
         bool waits = large.MustWait(write.Key);
         if (waits)
         {
-            replica.Wait(write.Keep(), LockClaim.Shared);
+            replica.Locks.Queue(write.Keep(), QueuesBehind.Writes);
         }
 
         return waits;
@@ -124,6 +125,7 @@ internal sealed class WriteProposer(RequestPathSetup setup, WriteRoom room, Comm
             setup.Admission.Proposed(request);
             session.Proposed(write.Partition, id, setup.Table.Layout!.Partitions);
             replica.LongWork.Early.Proposed(session, request, id);
+            replica.Locks.Drafts.OnProposed(request);
             bool isOnSpace = request.IsOnSpace();
             replica.Writes.Add(new PendingWrite(id, session, request.Id, request.Operation, request.Flags, write.DeadlineMicros, nowMicros)
             {
@@ -190,7 +192,7 @@ internal sealed class WriteProposer(RequestPathSetup setup, WriteRoom room, Comm
         if (request.Operation is Operation.Prepare or Operation.Decide or Operation.Finish or Operation.Flush
             or Operation.GiveSlots or Operation.TakeSlots && result == ProposeResult.Accepted)
         {
-            replica.Locks.Proposed(_command.Written);
+            replica.Locks.Logged.OnProposed(_command.Written);
         }
 
         _command.Clear();
@@ -203,6 +205,9 @@ internal sealed class WriteProposer(RequestPathSetup setup, WriteRoom room, Comm
     private bool NeedsStamp(PartitionReplica replica, in Request request) =>
         CommandTranslator.SpeaksOfTime(request) || setup.WallClock.IsStampDue(replica.LastStampMs) || replica.Expiry.MayBeOverdue;
 
+    private ulong StampOf(in LeaderRequest write) =>
+        write.Replica.Locks.Drafts.StoppedMs is { } stoppedMs && DraftLocks.IsHousekeeping(write) ? stoppedMs : setup.WallClock.UnixMs;
+
     /// <summary>Encodes a write's command, and checks that it decodes.</summary>
     /// <exception cref="WriteNotEncodedException">That failed, and nothing has changed.</exception>
     private void Translate(in LeaderRequest write, in Request request, bool isStamped, in CommandStart? start, PooledBuffer output)
@@ -211,9 +216,9 @@ internal sealed class WriteProposer(RequestPathSetup setup, WriteRoom room, Comm
         _translator.AheadMs = replica.AheadMs;
         _translator.MaxParcelBytes = setup.Admission.Buffers.MaxParcelBytes;
         _translator.ReplicaResultLimit = setup.Admission.Buffers.ResultLimitOf(replica);
-        ulong stampMs = request.TimeMs != 0 ? request.TimeMs : isStamped ? setup.WallClock.UnixMs : 0;
+        ulong stampMs = request.TimeMs != 0 ? request.TimeMs : isStamped ? StampOf(write) : 0;
         PlantedBugs bugs = setup.Options.Bugs;
-        _translator.Absences!.Begin(replica, isScheduled: request.TimeMs != 0);
+        _translator.Absences!.Begin(replica);
         try
         {
             _translator.Translate(request, write.Slot, setup.Table.PartitionBy, stampMs, replica.Machine.State, output, start);

@@ -129,8 +129,11 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
     /// <summary>Whether it takes nothing from partitions without a leader or from moving slots, instead of waiting for them.</summary>
     public bool AvoidsLeaderless { get; init; }
 
-    /// <summary>It doesn't fetch the keys that are blocked for this age. By default it waits for all.</summary>
-    public TransactionAge YieldingAge { get; init; }
+    /// <summary>If set, it doesn't fetch the keys that these locks have found stuck.</summary>
+    public HeldLocks? Locks { get; set; }
+
+    /// <summary>If the leaders have stopped their time for the attempt, the time of its runs and its commit in Unix ms; else zero.</summary>
+    public ulong StoppedMs { get; set; }
 
     /// <summary>Whether it serves short scripts, which must not wait for a long query of one of them.</summary>
     public bool IsShared { get; init; }
@@ -159,6 +162,9 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
     /// <summary>Whether nothing can be read from a partition now, not even from a local follower.</summary>
     public bool Avoids(PartitionId partition) => AvoidsLeaderless && services.Availability.IsInDoubt(partition);
 
+    /// <summary>Any such partition; null if there is none.</summary>
+    public PartitionId? FindAvoided() => AvoidsLeaderless ? services.Availability.FindAnyInDoubt() : null;
+
     /// <summary>The move whose slots can't be read now, and whose partitions can't be listed; null if there is none.</summary>
     public SlotMove? FindAvoidedMove() => AvoidsLeaderless && Layout.Move is not null ? services.Given.FindIn(Layout) : null;
 
@@ -182,14 +188,14 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
     /// <summary>A key that was fetched; null if it was not.</summary>
     public FetchedKey? Find(byte[] key) => _keys.GetValueOrDefault(key) is { Revision: not null } fetched ? fetched : null;
 
-    /// <summary>Queues a read of a key at its leader, unless that was done, or the key is too large, blocked or without a leader.</summary>
+    /// <summary>Queues a read of a key at its leader, unless that was done, or the key is too large, stuck or without a leader.</summary>
     /// <returns>Whether it was queued.</returns>
     public bool Fetch(byte[] name, FetchDetail detail)
     {
         FetchedKey? known = _keys.GetValueOrDefault(name);
         if (detail <= known?.Detail || (services.Availability.HasDoubts && Avoids(Layout.PartitionOf(services.SlotOf(name))))
             || FindAvoidedMove()?.Slots.Contains(services.SlotOf(name)) == true
-            || services.Blocked.Blocks(name, writes: false, YieldingAge))
+            || Locks?.FindLostHome(name, writes: false) is not null)
         {
             return false;
         }
@@ -290,6 +296,7 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
             PartitionId partition = request.Partition;
             List<PartitionId>? awaited = request.Operation == Operation.Listeners ? null : _listing ??= [];
             awaited?.Add(partition);
+            request.TimeMs = request.TimeMs == 0 && awaited is not null ? StoppedMs : request.TimeMs;
             services.Send(request, deadlineMicros, (in Reply answer) =>
             {
                 _openQueries--;
@@ -418,7 +425,7 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
     {
         Operation operation = read.Operation;
         _inFlight.Add(key.Partition);
-        services.Send(read, deadlineMicros, (in Reply reply) =>
+        services.Send(read with { TimeMs = StoppedMs }, deadlineMicros, (in Reply reply) =>
         {
             _inFlight.Remove(key.Partition);
             services.Given.Observe(reply, Layout);

@@ -101,9 +101,6 @@ internal sealed class ScriptKey(byte[] name, Slot slot, PartitionId partition)
     /// <summary>The number of the last script that lacked its whole value.</summary>
     public ulong? WantedBy { get; set; }
 
-    /// <summary>The number of the last script that named it in a request.</summary>
-    public ulong NamedBy { get; set; }
-
     /// <summary>Whether the run has flushed its database. The commit does that after its checks, and before its changes.</summary>
     public bool IsFlushed { get; set; }
 

@@ -94,9 +94,6 @@ internal sealed class Workspace : IKeyCopies, IDisposable
     /// <summary>The partitions of the missed and remote keys that the running script has used; null if it has used none.</summary>
     public HashSet<PartitionId>? NeededPartitions { get; private set; }
 
-    /// <summary>Whether the running script has used KEYS or SCAN.</summary>
-    public bool HasListed { get; private set; }
-
     /// <summary>How often the run has continued as if a key were absent, because its data has to be fetched.</summary>
     public int FetchMisses { get; set; }
 
@@ -153,12 +150,12 @@ internal sealed class Workspace : IKeyCopies, IDisposable
     /// <inheritdoc/>
     public ulong Version { get; }
 
-    /// <inheritdoc cref="CommitSchedule.TimeMs"/>
-    public ulong ScheduledMs { get; init; }
+    /// <inheritdoc cref="KeySources.StoppedMs"/>
+    public ulong StoppedMs { get; init; }
 
     /// <inheritdoc/>
     /// <remarks>Each script of a round gets its own time, because applications use it as a unique name.</remarks>
-    public ulong ScheduledMicros => ScheduledMs == 0 ? 0 : (ScheduledMs * 1_000) + ScriptNumber;
+    public ulong StoppedMicros => StoppedMs == 0 ? 0 : (StoppedMs * 1_000) + ScriptNumber;
 
     /// <summary>The earliest deadline of the keys and fields that the run has seen; the maximum if there is none.</summary>
     public ulong FirstDeadlineMs { get; private set; } = ulong.MaxValue;
@@ -201,7 +198,7 @@ internal sealed class Workspace : IKeyCopies, IDisposable
         _demand.Rule = FullMemoryRule.RefusesGrowth;
         CheckedMarks.Clear();
         ScriptNumber++;
-        (WantedBytes, NeededPartitions, HasListed) = (0, null, false);
+        (WantedBytes, NeededPartitions) = (0, null);
         (IsGivenUp, IsSpanning, _firstPartition, ScriptStart) = (false, false, null, State?.Revision ?? Revision.None);
     }
 
@@ -284,10 +281,6 @@ internal sealed class Workspace : IKeyCopies, IDisposable
     /// <summary>The keys that the run has created, changed or deleted, here or at their leaders.</summary>
     public IEnumerable<ScriptKey> FindChanged() => Keys.Where(key => key.Remote is { HasWritten: true } || HasChanged(key));
 
-    /// <summary>The keys that the running script has used.</summary>
-    public HashSet<byte[]> FindKeysOfScript() =>
-        Keys.Where(key => key.NamedBy == ScriptNumber).Select(static key => key.Name).ToHashSet(BytesComparer.Instance);
-
     /// <summary>The type that such a key has now; null if it is deleted. A remote key stays at its leader.</summary>
     public KeyType? TypeOfChanged(ScriptKey key) => key.Remote is { HasWritten: true } ? this.Measure(key.Name).Type
         : State!.TryGet(key.Slot, key.Name, out ValueView value) ? value.Type
@@ -321,7 +314,7 @@ internal sealed class Workspace : IKeyCopies, IDisposable
         for (; Request.TryRead(requests, out Request request, out int consumed) == OperationStatus.Done; requests = requests[consumed..])
         {
             _requestsAfterMiss -= HasMisses ? 1 : 0;
-            Reply reply = StopsAtBlockedKey(request) || Waits?.TryWait(request) == false ? Unsupported() : Execute(request);
+            Reply reply = StopsAtStuckKey(request) || Waits?.TryWait(request) == false ? Unsupported() : Execute(request);
             reply.Id = request.Id;
             if (reply.Payload.Length >= SharedArrays.MinBytes && replies is ChunkedBuffer chunks)
             {
@@ -342,7 +335,6 @@ internal sealed class Workspace : IKeyCopies, IDisposable
             case Operation.Listeners:
                 return TryQuery(request, out Reply listeners) ? listeners : default;
             case Operation.List or Operation.Scan:
-                HasListed = true;
                 return Listings.Execute(request);
             case Operation.Flush or Operation.Listing when ScriptNumber > 1:
                 Problem ??= "a transaction on a whole database runs alone";
@@ -670,7 +662,6 @@ internal sealed class Workspace : IKeyCopies, IDisposable
         };
         foreach ((ScriptKey key, _) in _named)
         {
-            key.NamedBy = ScriptNumber;
             key.NeedsContent |= needsContent;
             key.IsUsed |= isUse;
             IsSpanning |= (_firstPartition ??= key.Partition) != key.Partition;
@@ -748,25 +739,24 @@ internal sealed class Workspace : IKeyCopies, IDisposable
     {
         if (_sources.FindAvoidedMove() is { } move && (slot is { } needed ? move.Slots.Contains(needed) : move.Involves(partition)))
         {
-            Obstacle ??= HasMisses ? null : new Obstacle(Partition: null, Blocked: null) { Move = move.Id };
+            Obstacle ??= HasMisses ? null : new Obstacle { Move = move.Id };
             return false;
         }
 
-        bool isReachable = !_sources.Avoids(partition);
-        Obstacle ??= isReachable || HasMisses ? null : new Obstacle(partition, Blocked: null);
-        return isReachable;
+        // A listing would wait for every lock that a lost partition has left. Most need that partition anyway.
+        PartitionId? lost = _sources.Avoids(partition) ? partition : slot is null ? _sources.FindAvoided() : null;
+        Obstacle ??= lost is null || HasMisses ? null : new Obstacle { Partition = lost };
+        return lost is null;
     }
 
-    private bool StopsAtBlockedKey(in Request request)
+    private bool StopsAtStuckKey(in Request request)
     {
-        if (!HasMisses)
+        if (!HasMisses && _sources.Locks is { HasStuckKeys: true } locks && locks.FindLostHome(request) is { } home)
         {
-            Obstacle ??= !_services.Blocked.IsEmpty && _services.Blocked.FindIn(request, _sources.YieldingAge) is { } access
-                ? new Obstacle(Partition: null, access)
-                : _services.Scheduler.Script?.FindObstacle(Script, request, _sources.YieldingAge);
+            Obstacle ??= new Obstacle { Partition = home, IsLock = true };
         }
 
-        return Obstacle is { Blocked: not null };
+        return Obstacle is { IsLock: true };
     }
 
     private void Miss(ScriptKey key, bool isMissed)

@@ -4,8 +4,8 @@ using Holdfast.Buffers;
 namespace Holdfast.Runtime.Data.Scripting.Remote;
 
 /// <summary>
-/// Counts the <see cref="Operation.Draft"/> and <see cref="Operation.Reserve"/> requests that a leader holds. They have their own limit,
-/// because the clients and forwarded scripts that fill the rest of the budget may be waiting for them.
+/// Counts the <see cref="Operation.Draft"/> requests that a leader holds. They have their own limit, because the clients and
+/// forwarded scripts that fill the rest of the budget may be waiting for them.
 /// </summary>
 internal sealed class LeaderMemory(EngineOptions options) : IDisposable
 {

@@ -38,7 +38,7 @@ internal sealed class RemoteDraft : DraftJob
         (_services, _session, _id, _revision, _requests) = (services, session, draft.Id, draft.Revision, draft.Value.ToArray());
         Keys = [draft.Key.ToArray()];
         TimeMs = (ulong)draft.Argument;
-        IgnoresReservations = true;
+        TakesNoLocks = true;
         services.LeaderMemory.Add(_requests.Length);
     }
 

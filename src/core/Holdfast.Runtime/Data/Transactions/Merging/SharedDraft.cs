@@ -49,8 +49,8 @@ internal sealed class SharedDraft : DraftJob
         (_bytes, _operations) = (0, 0);
         var commit = new RoundCommit(_services, workspace);
 
-        // The steps of a round have no scheduled time.
-        for (int i = 0; i < _members.Count && workspace.ScheduledMs == 0 && _bytes < MaxBytes; i++)
+        // The steps of a round have no time of their own.
+        for (int i = 0; i < _members.Count && workspace.StoppedMs == 0 && _bytes < MaxBytes; i++)
         {
             if (!TryRun(_members[i], workspace, commit))
             {

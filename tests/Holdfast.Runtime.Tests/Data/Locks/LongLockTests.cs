@@ -2,16 +2,17 @@ using System.Text;
 using Holdfast.Api;
 using Holdfast.Placement;
 using Holdfast.Primitives;
+using Holdfast.Runtime.Tests.Data.Scripting;
 using Holdfast.Runtime.Tests.Fakes;
 
-namespace Holdfast.Runtime.Tests.Data.Scripting;
+namespace Holdfast.Runtime.Tests.Data.Locks;
 
 /// <summary>
 /// Key A stays held for seconds, and requests keep arriving that need it. They must not delay the requests on other keys: B and F are in
 /// A's partition, and E and H are in another. A request is a script, a pipeline of scripts (;), or a transaction (,).
 /// </summary>
 [Trait("Tier", "Extended")]
-public sealed class BlockedKeyTests : IDisposable
+public sealed class LongLockTests : IDisposable
 {
     private const int Nodes = 5;
     private const int Partitions = 8;
@@ -24,7 +25,7 @@ public sealed class BlockedKeyTests : IDisposable
     private readonly uint[] _followers;
     private uint[] _live = [.. Enumerable.Range(0, Nodes).Select(static node => (uint)node)];
 
-    public BlockedKeyTests()
+    public LongLockTests()
     {
         Array.ForEach(_live, node => _cluster[node].Engine.ScriptLoader = _loader);
         _coordinator = _cluster.LeaderOf(0)!.Value;
@@ -108,42 +109,6 @@ public sealed class BlockedKeyTests : IDisposable
     }
 
     [Theory]
-    [InlineData("!A +A", "!F +F")]
-    [InlineData("!A !E +A +E", "!F !H +F +H")]
-    [InlineData("!E +E +A", "!E +E")]
-    [InlineData("Put E 1,Put A 1", "!E +E +F")]
-    public void The_reservation_of_a_long_script_delays_only_the_requests_that_need_its_key(string blocked, string free)
-    {
-        Array.ForEach(_live, node => _cluster[node].TakesOneTurn = true);
-        Call slow = Begin(_coordinator, "!A +A %");
-
-        AwaitSuccess([slow, .. Stream(blocked, free, () => slow.Reply() is not null, maxDelayMs: 250)]);
-    }
-
-    [Theory]
-    [InlineData("!A +A", "!F +F", 250)]
-    [InlineData("!A !E +A +E", "!F !H +F +H", 250)]
-    [InlineData("+E +A", "+E", 250)]
-    [InlineData("!E *A +E", "!H +H", 700)]
-    public void A_large_transaction_delays_only_the_requests_that_need_its_keys(string blocked, string free, int maxDelayMs)
-    {
-        Array.ForEach(_live, node => _cluster[node].TakesOneTurn = true);
-        AwaitSuccess([Begin(_coordinator, "Put A 0")]);
-        var batch = new BatchBuilder();
-        batch.Add(new Request { Operation = Operation.Put, Key = Encoding.UTF8.GetBytes(_keys['A']), Value = "1"u8 });
-        batch.Add(new Request { Operation = Operation.Put, Key = Encoding.UTF8.GetBytes(_keys['B']), Value = new byte[1 << 20] });
-        var slow = new BatchSink();
-
-        // A scheduled time keeps it waiting at its leader, as a long transfer would.
-        Request request = batch.ToRequest(Encoding.UTF8.GetBytes(_keys['A']), sequential: true);
-        (request.Id, request.TimeMs) = (1, (ulong)(TestNode.WallClockOrigin + _cluster.NowMs + 2_000));
-        _cluster[_coordinator].Engine.Open(slow).Submit(Fakes.Requests.Encode(request));
-
-        AwaitSuccess(Stream(blocked, free, () => slow.Reply is not null, maxDelayMs));
-        Assert.Equal(FaultCode.None, slow.Reply!.Fault);
-    }
-
-    [Theory]
     [InlineData("!A +A")]
     [InlineData("Put E 1,Put A 1")]
     public void A_stream_of_long_scripts_does_not_starve_a_request_that_they_block(string blocked)
@@ -169,7 +134,7 @@ public sealed class BlockedKeyTests : IDisposable
     }
 
     [Fact]
-    public void A_large_commit_keeps_its_reservations_while_it_is_transferred()
+    public void A_large_commit_keeps_its_locks_while_it_is_transferred()
     {
         _cluster.Network.BytesPerStep = 30_000;
         Call large = Begin(_coordinator, "!A +A =E =H");
@@ -180,7 +145,7 @@ public sealed class BlockedKeyTests : IDisposable
     }
 
     [Fact]
-    public void A_large_commit_keeps_its_reservations_while_it_is_forwarded_to_its_home()
+    public void A_large_commit_keeps_its_locks_while_it_is_forwarded_to_its_home()
     {
         _cluster.Network.BytesPerStep = 30_000;
         TestProxy proxy = _cluster.StartProxy("proxy:1", join: 0);

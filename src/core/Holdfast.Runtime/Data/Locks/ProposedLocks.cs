@@ -3,7 +3,7 @@ using Holdfast.Buffers;
 using Holdfast.Keyspace;
 using Holdfast.Primitives;
 
-namespace Holdfast.Runtime.Data.Transactions;
+namespace Holdfast.Runtime.Data.Locks;
 
 /// <summary>
 /// The locks of steps that are in the log but not applied yet. Most steps are applied before any request asks for their keys, so a small

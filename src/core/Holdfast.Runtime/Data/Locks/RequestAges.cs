@@ -2,15 +2,17 @@ using System.Buffers;
 using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Control.Time;
+using Holdfast.Runtime.Data.Transactions;
 
-namespace Holdfast.Runtime.Data.Transactions;
+namespace Holdfast.Runtime.Data.Locks;
 
 /// <summary>
-/// The one order among all who lock or reserve keys: the older request goes first. A request keeps its age when it is retried, so it
-/// conflicts only until the older ones have ended (docs/adr/0073).
+/// The one order among all requests that hold locks or wait for them: the older goes first. A request keeps its age when it is retried, so
+/// it conflicts only until the older ones have ended.
 /// </summary>
 internal sealed class RequestAges(ClusterClock clock, NodeId self, int engine)
 {
+    private const ulong WokenMs = 1;
     private const int CounterBits = 28;
     private const ulong CounterMask = (1UL << CounterBits) - 1;
 
@@ -18,20 +20,21 @@ internal sealed class RequestAges(ClusterClock clock, NodeId self, int engine)
     private ulong _last;
 
     /// <summary>The age of a request that has not had to wait yet.</summary>
-    public static TransactionAge Youngest => new(ulong.MaxValue, ulong.MaxValue);
+    public static TransactionAge Youngest => OfArrival(ulong.MaxValue);
 
     /// <summary>Ages are unique across nodes and engines, because two transactions of equal age would wait for each other.</summary>
     /// <remarks>The clock reads zero until the time is known, and in a commit zero stands for no age.</remarks>
-    public TransactionAge Next(bool isLarge = false) => new(Math.Max(1, clock.UnixMs), _origin | (TieOf(++_last, isLarge) & CounterMask));
+    public TransactionAge Next() => new(Math.Max(WokenMs + 1, clock.UnixMs), _origin | (++_last & CounterMask));
 
-    /// <summary>An even tie marks a large request or a long script, because an age travels with every lock and reservation.</summary>
-    public static ulong TieOf(ulong number, bool isLarge) => (number << 1) | (isLarge ? 0 : 1UL);
+    /// <summary>The transaction of a client that a push has woken is older than all others, because those may be waiting for it.</summary>
+    public TransactionAge NextOfWoken() => Next() with { Ms = WokenMs };
 
-    /// <summary>Whether the request of this age is expected to hold its keys for long, and is expensive to repeat.</summary>
-    public static bool IsLarge(TransactionAge age) => (age.Tie & 1) == 0;
+    public static bool IsOfWoken(TransactionAge age) => age.Ms == WokenMs;
 
-    /// <summary>Marks an age as large. It keeps its order among other ages, and passes the reservations made under the old one.</summary>
-    public static TransactionAge AsLarge(TransactionAge age) => age with { Tie = age.Tie & ~1UL };
+    /// <summary>The age of a request that holds no locks, from the time when it first has to wait.</summary>
+    public static TransactionAge OfArrival(ulong unixMs) => new(unixMs, ulong.MaxValue);
+
+    public static TransactionAge? Older(TransactionAge? one, TransactionAge? other) => one is null || other < one ? other : one;
 
     /// <summary>Puts a script's age into fields of its <see cref="Operation.Effects"/> that are not logged.</summary>
     public static Request Stamp(Request effects, TransactionAge age) =>

@@ -2,9 +2,9 @@ using System.Buffers;
 using System.Text;
 using Holdfast.Api;
 using Holdfast.Keyspace;
-using Holdfast.Runtime.Data.Transactions;
+using Holdfast.Runtime.Data.Locks;
 
-namespace Holdfast.Runtime.Tests.Data.Transactions;
+namespace Holdfast.Runtime.Tests.Data.Locks;
 
 public sealed class ProposedLocksTests
 {

@@ -1,13 +1,13 @@
 using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Control.Time;
-using Holdfast.Runtime.Data.Transactions;
+using Holdfast.Runtime.Data.Locks;
 
-namespace Holdfast.Runtime.Tests.Data.Transactions;
+namespace Holdfast.Runtime.Tests.Data.Locks;
 
 public class RequestAgesTests
 {
-    // A commit without its age would wait for the reservations of its own script.
+    // A commit without its age would wait for the locks of its own script.
     [Fact]
     public void A_commit_carries_an_age_that_was_taken_before_the_time_was_known()
     {
