@@ -90,4 +90,7 @@ public static class FeatureLevels
 
     /// <summary>The first level at which the changes in a history have their time to the millisecond, and readers can request it.</summary>
     public const uint ChangeTimes = 19;
+
+    /// <summary>The first level at which a node sends signs of progress while it applies an entry that takes long.</summary>
+    public const uint ProgressFrames = 19;
 }

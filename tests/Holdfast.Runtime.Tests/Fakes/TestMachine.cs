@@ -15,6 +15,9 @@ internal abstract class TestMachine(TestNetwork network, string address) : ITran
 
     public int LifeSignRenewals { get; private set; }
 
+    /// <summary>Each sign of progress that was kept, in order. An empty one ends the repetition.</summary>
+    public List<(string To, byte[] Frame)> ProgressSigns { get; } = [];
+
     public abstract void Receive(ReadOnlySpan<byte> frame, long nowMicros);
 
     public PeerHandle Open(string to)
@@ -41,6 +44,14 @@ internal abstract class TestMachine(TestNetwork network, string address) : ITran
     public long UnsentPieces(PeerHandle peer) => _opened[peer.Value] is { } to ? network.UnsentPieces(this, to) : 0;
 
     public void RenewLifeSigns() => LifeSignRenewals++;
+
+    public void Keep(PeerHandle peer, LifeSign sign, ReadOnlySpan<byte> frame)
+    {
+        if (sign == LifeSign.Progress && _opened[peer.Value] is { } to)
+        {
+            ProgressSigns.Add((to, frame.ToArray()));
+        }
+    }
 
     public void Disconnected(Predicate<string> match)
     {

@@ -67,6 +67,9 @@ public enum LifeSign : byte
 
     /// <summary>The answer to the other node's.</summary>
     Answer,
+
+    /// <summary>An entry that takes long to apply is advancing.</summary>
+    Progress,
 }
 
 /// <summary>A peer that <see cref="ITransport.Open"/> was called for.</summary>

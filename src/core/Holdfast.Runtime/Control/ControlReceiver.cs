@@ -107,6 +107,9 @@ internal sealed class ControlReceiver(
             case FrameKind.Messages:
                 _messages.Receive(sender, body, passesOn: isProxy);
                 break;
+            case FrameKind.Progress:
+                parts.Groups.LongWork.Progress.Note();
+                break;
             case FrameKind.MessageReplies:
                 _messages.HearReplies(sender, body);
                 break;

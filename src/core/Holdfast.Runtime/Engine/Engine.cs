@@ -288,6 +288,9 @@ public sealed partial class Engine : IEngine, IMemoryControl
             case RepliesLost lost:
                 OnConnectionEnded(lost.Node);
                 break;
+            case WorkAdvanced:
+                _groups.LongWork.Progress.Note();
+                break;
             case EngineStatus status:
                 _status.Receive(status);
                 _role.Receive(status);
@@ -414,6 +417,7 @@ public sealed partial class Engine : IEngine, IMemoryControl
             SubmitLog();
         }
 
+        _parts.ProgressSigns.EndTurn();
         _parts.Peers.Flush();
         _parts.Proxies.Flush();
         if (_outbox is not null)

@@ -44,7 +44,6 @@ internal sealed class EngineParts : IDisposable
         (Options, Recovered, Random, Clock) = (options, recovered, random, clock);
         WallClock = new ClusterClock { Bugs = options.Bugs };
         Groups.LongWork.SliceSteps = options.SliceSteps;
-        Groups.LongWork.KeepHeartbeats = transport.RenewLifeSigns;
         Groups.LongWork.MaxWorkingBytes = options.Budget.UnfinishedReplyBytes;
 
         EngineOutbox? outbox = ports is null ? null : new EngineOutbox(index, ports.Channel);
@@ -56,6 +55,8 @@ internal sealed class EngineParts : IDisposable
         Timing = new TimingMonitor(options, Peers, Storage.Log.Pace, clock);
         Manifest = new ManifestKeeper(recovered.Manifest, Storage.Bulk, index.IsFirst ? null : outbox);
         Node = new LocalNode(options, recovered, Manifest, Groups, clock.Micros);
+        ProgressSigns = new ProgressSigns(transport, Node, Peers, Proxies, outbox);
+        Groups.LongWork.KeepHeartbeats = ProgressSigns.Renew;
         Relay = outbox is null ? null : new FrameRelay(Node, outbox);
         LogMemory = new LogMemory(options, Groups, Memory.EntryBlocks, Storage.Log, Storage.LogSender);
         Totals = new NodeTotals(Node, Groups, OtherEngines, Storage, Memory.Evictor, Timing, loadsAtStart: recovered.Loads.Count > 0);
@@ -125,6 +126,8 @@ internal sealed class EngineParts : IDisposable
     public PeerTable Peers { get; }
 
     public ProxyTable Proxies { get; }
+
+    public ProgressSigns ProgressSigns { get; }
 
     public ReplicaStorage Storage { get; }
 

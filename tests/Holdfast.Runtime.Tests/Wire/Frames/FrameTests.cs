@@ -50,7 +50,8 @@ public class FrameTests
 
     [Fact]
     public void The_numbers_of_frame_kinds_are_frozen() => Assert.Equal(
-        "Hello=1 Consensus=2 Heartbeats=3 HeartbeatAnswer=4 Requests=5 Replies=6 Report=7 ProxyHello=8 Welcome=9 SystemCommand=10 Events=11 Messages=12 MessageReplies=13",
+        "Hello=1 Consensus=2 Heartbeats=3 HeartbeatAnswer=4 Requests=5 Replies=6 Report=7 ProxyHello=8 Welcome=9 SystemCommand=10 "
+        + "Events=11 Messages=12 MessageReplies=13 Progress=14",
         string.Join(' ', Enum.GetValues<FrameKind>().Select(kind => $"{kind}={(byte)kind}")));
 
     [Fact]

@@ -44,7 +44,7 @@ internal sealed class LongWorkScheduler
     /// <summary>The working memory of all long calls above which they take turns to finish.</summary>
     public long MaxWorkingBytes { get; set; } = long.MaxValue;
 
-    /// <summary>Keeps the heartbeats flowing while an entry is applied without slices.</summary>
+    /// <summary>Keeps the heartbeats flowing, and the deadlines moving, while an entry is applied without slices.</summary>
     public Action? KeepHeartbeats { get; set; }
 
     /// <summary>Keeps requests from timing out while long work advances.</summary>

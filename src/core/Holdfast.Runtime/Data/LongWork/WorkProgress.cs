@@ -2,7 +2,7 @@ namespace Holdfast.Runtime.Data.LongWork;
 
 /// <summary>
 /// When large work last advanced anywhere in the cluster: a piece or a large entry was applied, a slice ran, a large transfer moved, or an
-/// engine ended a long turn. Engines report only their own work to each other, so that two of them can't keep each other waiting.
+/// engine is in a long turn. Engines don't report what they have from reports, so that two of them can't keep each other waiting.
 /// </summary>
 internal sealed class WorkProgress
 {

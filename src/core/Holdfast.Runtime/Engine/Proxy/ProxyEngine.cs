@@ -208,6 +208,9 @@ public sealed class ProxyEngine : IEngine
                 _requests.Messages.Receive(peer, body, passesOn: false);
                 _cluster.ChooseMessageRelay();
                 break;
+            case FrameKind.Progress:
+                _noGroups.LongWork.Progress.Note();
+                break;
             case FrameKind.MessageReplies:
                 _requests.Messages.HearReplies(peer, body);
                 break;

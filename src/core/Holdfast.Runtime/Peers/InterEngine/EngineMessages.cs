@@ -144,3 +144,6 @@ internal sealed class ManifestChanged(ManifestChange request, DiskException? fai
 {
     public void Complete() => request.OnWritten(failure);
 }
+
+/// <summary>The sender is applying an entry that takes long, and that entry is advancing.</summary>
+internal sealed class WorkAdvanced : EngineMessage;

@@ -45,6 +45,9 @@ public enum FrameKind : byte
 
     /// <summary>Their replies in the native protocol.</summary>
     MessageReplies = 13,
+
+    /// <summary>Has no body. The sender is applying an entry that takes long, and that entry is advancing.</summary>
+    Progress = 14,
 }
 
 /// <summary>
