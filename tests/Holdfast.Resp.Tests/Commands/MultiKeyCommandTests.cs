@@ -32,12 +32,12 @@ public sealed class MultiKeyCommandTests : IDisposable
         string reply = _client.Call("MGET", _two, list, _one, empty, _shards.KeyIn(1, "absent"), _two);
 
         Assert.Equal("*6\r\n$2\r\n22\r\n$-1\r\n$1\r\n1\r\n$0\r\n\r\n$-1\r\n$2\r\n22\r\n", reply);
-        Assert.Equal([$"Batch: Query {_two}, Query {list}"], _node.Gate.Log);
+        Assert.Equal([$"Sequential: Query {list}, Query {_two}"], _node.Gate.Log);
         Assert.Contains("keyspace_hits:4\r\nkeyspace_misses:2\r\n", _client.Call("INFO", "stats"), StringComparison.Ordinal);
     }
 
     [Fact]
-    public void MGET_computes_the_slot_of_each_key_once()
+    public void The_front_end_leaves_the_slots_of_MGET_to_the_engine()
     {
         const int Keys = 100;
         string[] command = ["MGET", _one, _two, .. Enumerable.Range(2, Keys - 2).Select(static i => $"k{i}")];
@@ -45,8 +45,8 @@ public sealed class MultiKeyCommandTests : IDisposable
 
         Assert.StartsWith($"*{Keys}\r\n", _client.Call(command), StringComparison.Ordinal);
 
-        // The first keys also show that the command spans partitions.
-        Assert.InRange(_shards.Hashes, Keys, Keys + 10);
+        // The first keys show that the command spans partitions, which matters for the order of a pipeline.
+        Assert.InRange(_shards.Hashes, 0, 10);
     }
 
     [Theory]

@@ -125,7 +125,7 @@ internal static class BatchCommands
             }
         }
 
-        if (PairOperations.TryEncode(command, session, ifAbsent, out Request batch, out int count))
+        if (PairOperations.TryEncode(command, ifAbsent, out Request batch, out int count))
         {
             session.Ask(ifAbsent ? ReplyShape.Done : ReplyShape.Ok, batch, count);
         }

@@ -43,7 +43,7 @@ internal static class BlockingCommands
         }
         else
         {
-            session.AskTogether(ReplyShape.Result, call.ToRequest());
+            session.Ask(ReplyShape.Result, call.ToRequest());
         }
     }
 
@@ -74,7 +74,7 @@ internal static class BlockingCommands
         else
         {
             // The function says what is wrong, and nobody is to wait for that.
-            session.AskTogether(ReplyShape.Taken, call.ToRequest());
+            session.Ask(ReplyShape.Taken, call.ToRequest());
         }
     }
 
@@ -87,7 +87,7 @@ internal static class BlockingCommands
 
         if (session.QueuingInto is not null || session.IsOfScript)
         {
-            session.AskTogether(pop.Shape, pop.Call.ToRequest());
+            session.Ask(pop.Shape, pop.Call.ToRequest());
         }
         else
         {

@@ -27,6 +27,10 @@ internal static class FunctionCommands
     public static CommandHandler OfProtocol(Function function, byte[] resp3Marker) => (RespSession session, in RespCommand command) =>
         Ask(session, ReplyShape.Result, function, command, session.Client.Resp3 ? resp3Marker : default);
 
+    /// <summary>Calls a function outside a transaction, for a command that builds its reply itself.</summary>
+    public static void Call(RespSession session, Function function, in RespCommand command, GatheredReply reply) =>
+        Ask(session, ReplyShape.Result, function, command, default, reply);
+
     /// <summary>As <see cref="Of"/>, with a seed behind the keys, since all replicas must draw the same.</summary>
     private static CommandHandler OfSeeded(Function function) => (RespSession session, in RespCommand command) =>
     {
@@ -63,7 +67,9 @@ internal static class FunctionCommands
         Ask(session, ReplyShape.Result, function, command, bytes > 0 ? ClaimLimit.ToArgument(bytes) : default);
     };
 
-    private static void Ask(RespSession session, ReplyShape shape, Function function, in RespCommand command, ReadOnlySpan<byte> extra)
+    private static void Ask(
+        RespSession session, ReplyShape shape, Function function, in RespCommand command, ReadOnlySpan<byte> extra,
+        GatheredReply? reply = null)
     {
         CommandSpec spec = session.Server.Commands.Find(command)!;
         if (spec.Keys.CountAt > 0 && CountedKeyErrors.Find(spec, command) is { } error)
@@ -94,7 +100,16 @@ internal static class FunctionCommands
             SharedArrays.Add(body);
         }
 
-        session.AskTogether(shape, new Request { Operation = function.Operation(), Key = command[keys.First], Value = body });
+        var request = new Request { Operation = function.Operation(), Key = command[keys.First], Value = body };
+        if (reply is null)
+        {
+            session.Ask(shape, ref request);
+        }
+        else
+        {
+            session.Ask(reply, request);
+        }
+
         if (shared is null)
         {
             BufferPool.Return(body.Array!);

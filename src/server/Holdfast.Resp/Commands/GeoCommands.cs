@@ -28,7 +28,7 @@ internal static class GeoCommands
             }
 
             CallArguments call = new(stored, [command[keys[0]].ToArray(), command[keys[1]].ToArray()], others);
-            session.AskTogether(ReplyShape.Result, call.ToRequest());
+            session.Ask(ReplyShape.Result, call.ToRequest());
         };
     }
 }

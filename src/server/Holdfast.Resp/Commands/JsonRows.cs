@@ -16,7 +16,6 @@ internal static class JsonRows
         Row(Function.JsonMGet, "key... path", "Get the JSON values at a path from several keys") with
         {
             Keys = KeyPositions.AllButLast("RO access"),
-            Handler = MultiKeyCommands.JsonMGet,
         },
         Row(Function.JsonSet, "key path value [condition(NX|XX)]", "Set the JSON values at a path"),
         Row(Function.JsonMSet, "triplet{key path value}...", "Set JSON values in several keys atomically") with

@@ -9,7 +9,7 @@ internal static class ListCommands
 {
     /// <summary>RPOPLPUSH source destination: LMOVE source destination RIGHT LEFT.</summary>
     public static void RPopLPush(RespSession session, in RespCommand command) =>
-        session.AskTogether(ReplyShape.Result, RightToLeft(command).ToRequest());
+        session.Ask(ReplyShape.Result, RightToLeft(command).ToRequest());
 
     /// <summary>The arguments of LMOVE for a command that names a source and a destination.</summary>
     public static CallArguments RightToLeft(in RespCommand command) =>

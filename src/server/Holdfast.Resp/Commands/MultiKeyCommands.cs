@@ -10,21 +10,6 @@ namespace Holdfast.Resp.Commands;
 /// <summary>MGET, EXISTS, TOUCH, DEL and UNLINK. Each is one atomic request, however many keys it has (docs/adr/0074).</summary>
 internal static class MultiKeyCommands
 {
-    private static readonly CommandHandler CallJsonMGet = FunctionCommands.Of(Function.JsonMGet);
-
-    /// <summary>JSON.MGET key [key ...] path.</summary>
-    public static void JsonMGet(RespSession session, in RespCommand command)
-    {
-        if (session.QueuingInto is not null || !session.HasKeysOverPartitions)
-        {
-            CallJsonMGet(session, command);
-        }
-        else
-        {
-            Send(session, command, Function.JsonMGet);
-        }
-    }
-
     /// <summary>MGET key [key ...].</summary>
     public static void MGet(RespSession session, in RespCommand command) => Run(session, command, Function.MGet, Operation.Get);
 
@@ -68,67 +53,42 @@ internal static class MultiKeyCommands
         {
             KeyScatter.Start(session, command, ofEachKey, use);
         }
+        else if (function == Function.MGet)
+        {
+            var reply = new MultiKeyValues(command.Count - 1, session.Options.MaxGatheredBytes) { Number = session.NextNumber };
+            FunctionCommands.Call(session, function, command, reply);
+        }
+        else if (function == Function.Del && command.Count - 1 <= Limits.MaxSmallBatchOperations)
+        {
+            DeleteEach(session, command);
+        }
         else
         {
-            Send(session, command, function);
+            var reply = new MultiKeyCount(command.Count - 1) { Number = session.NextNumber, IsWrite = function == Function.Del };
+            FunctionCommands.Call(session, function, command, reply);
         }
     }
 
-    private static void Send(RespSession session, in RespCommand command, Function function)
+    // Only with an operation for each key does the reply say which keys were removed. Client-side caching uses that.
+    private static void DeleteEach(RespSession session, in RespCommand command)
     {
         var operations = new PooledBuffer(leastBytes: 256, keptBytes: 0);
-        if (!TrySend(session, command, function, operations))
+        for (int i = 1; i < command.Count && operations.Written.Length <= Limits.MaxBatchBytes; i++)
+        {
+            new Request { Operation = Operation.Delete, Key = command[i] }.Write(operations);
+        }
+
+        if (operations.Written.Length > Limits.MaxBatchBytes)
         {
             session.RefuseOverLimit(Transaction.TooLarge);
         }
+        else
+        {
+            Request batch = new() { Operation = Operation.Batch, Key = command[1], Value = operations.Written };
+            batch.Flags |= RequestFlags.WithoutRevisions;
+            session.Ask(new MultiKeyCount(command.Count - 1) { Number = session.NextNumber, IsBatch = true, IsWrite = true }, batch);
+        }
 
         operations.Clear();
-    }
-
-    private static bool TrySend(RespSession session, in RespCommand command, Function function, PooledBuffer operations)
-    {
-        int keys = command.Count - 1;
-
-        // Only with an operation for each key does the reply say which keys were removed. Client-side caching uses that.
-        bool isPerKey = function == Function.Del && keys <= Limits.MaxSmallBatchOperations;
-        KeyGroups groups = isPerKey ? default : new KeyGroups(command, session.Server, sharesLast: function == Function.JsonMGet);
-        if (!(isPerKey ? TryAddDeletes(command, operations) : groups.TryAddCalls(command, function, operations)))
-        {
-            return false;
-        }
-
-        Request request = new() { Operation = Operation.Batch, Key = command[1], Value = operations.Written };
-        request.Flags |= RequestFlags.WithoutRevisions;
-
-        // Only a sequential batch keeps the text of an operation's error, such as the mistake in a path.
-        request.Flags |= function == Function.JsonMGet ? RequestFlags.Sequential : RequestFlags.None;
-        bool isBatch = (isPerKey ? keys : groups.Count) > 1 || session.HasKeysOverPartitions;
-        if (!isBatch)
-        {
-            // A call by itself is cheaper.
-            _ = Request.TryRead(request.Value, out request, out _);
-        }
-
-        MultiKeyReply reply = function is Function.MGet or Function.JsonMGet
-            ? new MultiKeyValues(groups, session.Options.MaxGatheredBytes) { Number = session.NextNumber, IsBatch = isBatch }
-            : new MultiKeyCount(keys) { Number = session.NextNumber, IsBatch = isBatch, IsWrite = function == Function.Del };
-        session.Ask(reply, request);
-        return true;
-    }
-
-    private static bool TryAddDeletes(in RespCommand command, PooledBuffer operations)
-    {
-        for (int i = 1; i < command.Count; i++)
-        {
-            var delete = new Request { Operation = Operation.Delete, Key = command[i] };
-            if (operations.Written.Length + delete.EncodedBytes > Limits.MaxBatchBytes)
-            {
-                return false;
-            }
-
-            delete.Write(operations);
-        }
-
-        return true;
     }
 }

@@ -5,13 +5,13 @@ using Holdfast.Resp.Protocol;
 namespace Holdfast.Resp.Commands;
 
 /// <summary>
-/// Turns the pairs of MSET and MSETNX into operations. A small command has one for each key. A large command has one call for each
-/// partition, which saves a header and a result for each key.
+/// Turns the pairs of MSET and MSETNX into operations. A small command has one for each key. A large command has one call for all
+/// keys, which saves a header and a result for each key.
 /// </summary>
 internal static class PairOperations
 {
     /// <summary>Encodes the writes, after checks that all keys are absent if <paramref name="ifAbsent"/>. False if too large.</summary>
-    public static bool TryEncode(scoped in RespCommand command, RespSession session, bool ifAbsent, out Request batch, out int count)
+    public static bool TryEncode(scoped in RespCommand command, bool ifAbsent, out Request batch, out int count)
     {
         count = command.Count / 2 * (ifAbsent ? 2 : 1);
         if (count <= Limits.MaxSmallBatchOperations)
@@ -21,14 +21,45 @@ internal static class PairOperations
             return !batch.Value.IsEmpty;
         }
 
-        var groups = new KeyGroups(command, session.Server, step: 2);
         var calls = new PooledBuffer(leastBytes: 0, keptBytes: 0);
-        bool fits = (!ifAbsent || groups.TryAddCalls(command, Function.Absent, calls))
-            && groups.TryAddCalls(command, Function.MSet, calls, withValues: true);
+        bool fits = (!ifAbsent || TryAddCall(command, Function.Absent, calls)) && TryAddCall(command, Function.MSet, calls);
         batch = fits ? new Request { Operation = Operation.Batch, Key = command[1], Value = calls.Take().Span } : default;
-        count = groups.Count * (ifAbsent ? 2 : 1);
+        count = ifAbsent ? 2 : 1;
+        calls.Clear();
         return fits;
     }
+
+    // The values follow all keys.
+    private static bool TryAddCall(in RespCommand command, Function function, PooledBuffer operations)
+    {
+        (int keys, int perKey) = (command.Count / 2, function == Function.MSet ? 2 : 1);
+        long size = CallBody.HeaderBytes;
+        for (int i = 0; i < keys * perKey; i++)
+        {
+            size += CallBodyWriter.SizeOf(command[ArgumentAt(i, keys)]);
+        }
+
+        var call = new Request { Operation = function.Operation(), Key = command[1] };
+        if (operations.Written.Length + call.EncodedBytes + size > Limits.MaxBatchBytes)
+        {
+            return false;
+        }
+
+        Range header = operations.SkipHeader(call.EncodedBytes);
+        var writer = new CallBodyWriter(operations.GetSpan((int)size), function, keys, keys * perKey);
+        for (int i = 0; i < keys * perKey; i++)
+        {
+            writer.Add(command[ArgumentAt(i, keys)]);
+        }
+
+        operations.Advance((int)size);
+        call.Value = operations.Reopen(header);
+        call.Write(operations);
+        operations.RequireInPlace(call.Value);
+        return true;
+    }
+
+    private static int ArgumentAt(int index, int keys) => 1 + (2 * (index % keys)) + (index / keys);
 
     private static long Measure(in RespCommand command, int count)
     {

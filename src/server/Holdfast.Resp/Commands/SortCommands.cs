@@ -52,7 +52,7 @@ internal static class SortCommands
         {
             if (options.Destination is { } destination)
             {
-                session.AskTogether(ReplyShape.Result, new CallArguments(Function.SortStore, [key, destination], arguments).ToRequest());
+                session.Ask(ReplyShape.Result, new CallArguments(Function.SortStore, [key, destination], arguments).ToRequest());
             }
             else
             {

@@ -72,9 +72,6 @@ internal enum ReplyShape : byte
     /// <summary>The result of a function that is the only operation of a batch.</summary>
     ItemResult,
 
-    /// <summary>The same, of one that takes elements.</summary>
-    ItemTaken,
-
     /// <summary>What a key holds, as RESTORE takes it; null when it is absent.</summary>
     Dump,
 

@@ -13,9 +13,9 @@ internal static class ReplyText
     /// <summary>Writes one reply.</summary>
     public static void Write(RespWriter writer, ReplyShape shape, bool isWrite, in Reply reply)
     {
-        if (reply.Fault == FaultCode.None && shape is ReplyShape.ItemResult or ReplyShape.ItemTaken)
+        if (reply.Fault == FaultCode.None && shape == ReplyShape.ItemResult)
         {
-            WriteItem(writer, shape, isWrite, reply.Payload);
+            WriteItem(writer, isWrite, reply.Payload);
         }
         else if (reply.Fault == FaultCode.None)
         {
@@ -36,10 +36,10 @@ internal static class ReplyText
         }
     }
 
-    private static void WriteItem(RespWriter writer, ReplyShape shape, bool isWrite, ReadOnlySpan<byte> items)
+    private static void WriteItem(RespWriter writer, bool isWrite, ReadOnlySpan<byte> items)
     {
         Invariant.Require(BatchItem.TryRead(ref items, out BatchItem item), "a batch that was done has an item for each operation");
-        Write(writer, shape == ReplyShape.ItemTaken ? ReplyShape.Taken : ReplyShape.Result, isWrite, ItemReply.Of(item, Operation.Call));
+        Write(writer, ReplyShape.Result, isWrite, ItemReply.Of(item, Operation.Call));
     }
 
     [MethodImpl(MethodImplOptions.NoInlining)]

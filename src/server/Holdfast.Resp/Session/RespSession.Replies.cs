@@ -63,7 +63,7 @@ public sealed partial class RespSession
         if (Tracking is not null && request.Operation == Operation.Call && shape == ReplyShape.Result
             && Tracking.Has(TrackingOptions.NoLoop))
         {
-            AskAsItem(shape, request);
+            AskAsItem(request);
             return;
         }
 
@@ -106,19 +106,6 @@ public sealed partial class RespSession
 
     /// <inheritdoc cref="CommandMetrics.CountReads"/>
     internal void CountReads(int hits, int misses) => _metrics.CountReads(hits, misses);
-
-    /// <summary>Sends one request that covers all keys of the current command. In a transaction, the request is queued.</summary>
-    internal void AskTogether(ReplyShape shape, Request request)
-    {
-        if (QueuingInto is not null || !HasKeysOverPartitions)
-        {
-            Ask(shape, request);
-            return;
-        }
-
-        // Only a batch can span partitions.
-        AskAsItem(shape, request);
-    }
 
     /// <inheritdoc cref="ReplyQueue.Add(GatheredReply, bool)"/>
     internal void Gather(GatheredReply gathered, bool exclusive) => Replies.Add(gathered, exclusive);
@@ -221,12 +208,11 @@ public sealed partial class RespSession
 
     // A sequential batch reports a failure with the operation's own error text.
     [MethodImpl(MethodImplOptions.NoInlining)]
-    private void AskAsItem(ReplyShape shape, in Request request)
+    private void AskAsItem(in Request request)
     {
         BatchBuilder batch = new();
         batch.Add(request);
-        ReplyShape itemShape = shape == ReplyShape.Taken ? ReplyShape.ItemTaken : ReplyShape.ItemResult;
-        AskForBatch(itemShape, batch.ToRequest(request.Key, sequential: true));
+        AskForBatch(ReplyShape.ItemResult, batch.ToRequest(request.Key, sequential: true));
     }
 
     private void AskForBatch(ReplyShape shape, Request batch)
@@ -313,7 +299,7 @@ public sealed partial class RespSession
     // The engine's session holds requests back while there is no room for replies.
     private void ResumeHeldRequests()
     {
-        if (_isPlain && Replies.Count > 0)
+        if (IsPipelined && Replies.Count > 0)
         {
             _requests.Gate.Submit(default);
         }

@@ -14,11 +14,16 @@ internal sealed class HeldPipeline(IPipelineTarget target)
     private readonly Queue<HeldRequest> _requests = new();
     private bool _packReadsUses;
 
+    // It has the layout by which the pack in flight was split.
+    private CallSplitter _splitter;
+
     public int Count => _requests.Count;
 
     public long Bytes { get; private set; }
 
     public HeldRequest First => _requests.Peek();
+
+    private CallSplitter CurrentSplitter => new(target.Layout!, target.PartitionBy);
 
     public void Add(ReadOnlySpan<byte> encoded, in Request request, Route route, in KeySet keys, long deadlineMicros)
     {
@@ -106,13 +111,13 @@ internal sealed class HeldPipeline(IPipelineTarget target)
             // Messages delay the partition's other replies, so they are packed only between other requests.
             Packing packing = !next.IsNeutral ? KindOf(next) : kind == Packing.Computed ? Packing.Plain : kind;
             bool fits = packing == kind || (kind == Packing.Plain && packing == Packing.Message);
-            if (!fits || packing == Packing.Never || (next.HasChecks && count > 0) || (bytes += next.Encoded.Count) > PipelinePack.MaxBytes
+            if (!fits || packing == Packing.Never || (next.HasChecks && count > 0) || (bytes += BytesInPack(next)) > PipelinePack.MaxBytes
                 || uses?.TryAdd(next) == false)
             {
                 break;
             }
 
-            inLane += count == inLane && next.Route.Lane == first.Route.Lane && next.Route.Lane != Lane.None ? 1 : 0;
+            inLane += count == inLane && next.Route.Lane == first.Route.Lane && !next.IsSpread ? 1 : 0;
             count++;
             packable = packing == kind ? count : packable;
         }
@@ -129,12 +134,15 @@ internal sealed class HeldPipeline(IPipelineTarget target)
         var pack = new PipelinePack((int)Math.Min(Bytes, PipelinePack.MaxBytes));
         Queue<HeldRequest>.Enumerator requests = _requests.GetEnumerator();
         bool isNoTouch = false;
-        _packReadsUses = false;
+        var operations = new PooledBuffer(leastBytes: 256, keptBytes: 0);
+        (_packReadsUses, _splitter) = (false, CurrentSplitter);
         for (; count > 0 && requests.MoveNext(); count--)
         {
             isNoTouch |= requests.Current.Packing == Packing.NoTouch;
             _packReadsUses |= requests.Current.Packing == Packing.UseRead;
-            pack.Add(requests.Current.Decode());
+            Request next = requests.Current.Decode();
+            pack.Add(requests.Current.Route.Lane == Lane.Split ? _splitter.Split(next, needsRevisions, operations) : next);
+            operations.Clear();
         }
 
         Request first = First.Decode();
@@ -145,17 +153,20 @@ internal sealed class HeldPipeline(IPipelineTarget target)
     }
 
     /// <summary>Sends the first request, of <see cref="Lane.Split"/>, as a batch. It stays here until the reply.</summary>
-    public void SubmitSplit(uint timeoutMs)
+    public void SubmitSplit(uint timeoutMs, bool needsRevisions)
     {
-        Request call = First.Decode();
-        RequestFlags noTouch = call.Operation.IsWrite() ? RequestFlags.None : call.Flags & UseMeasures.NoTouch;
-        var batch = new BatchBuilder();
-        batch.Add(new Request { Operation = call.Operation, Key = call.Key, Value = call.Value });
-        Request request = batch.ToRequest(call.Key, sequential: true);
-        (request.Id, request.TimeoutMs, request.Fingerprint) = (call.Id, timeoutMs, call.Fingerprint);
-        request.Flags |= noTouch;
-        request.Token = call.Token;
-        SubmitBatch(request);
+        var operations = new PooledBuffer(leastBytes: First.Encoded.Count, keptBytes: 0);
+        _splitter = CurrentSplitter;
+        SubmitBatch(_splitter.Split(First.Decode(), needsRevisions, operations) with { TimeoutMs = timeoutMs });
+        operations.Clear();
+    }
+
+    /// <summary>Drops the request that <see cref="SubmitSplit"/> has sent, and encodes its reply.</summary>
+    public ReadOnlySpan<byte> TakeSplitReply(in Reply ofBatch)
+    {
+        ReadOnlyMemory<byte> reply = Replies.Encode(_splitter.Join(First.Decode(), ofBatch));
+        Remove(1);
+        return reply.Span;
     }
 
     /// <summary>Whether a pack's results lack an idle time or frequency, because its keys kept changing and it took the log.</summary>
@@ -169,7 +180,7 @@ internal sealed class HeldPipeline(IPipelineTarget target)
         ReadOnlySpan<byte> receivers = default;
         foreach (HeldRequest next in _requests.Take(count))
         {
-            Reply own = PackRules.TakeReply(next.Decode(), ref items, ref receivers);
+            Reply own = TakeReply(next, ref items, ref receivers);
             if (next.Packing == Packing.UseRead && UseReads.LacksResult(own))
             {
                 return true;
@@ -187,15 +198,22 @@ internal sealed class HeldPipeline(IPipelineTarget target)
         ReadOnlySpan<byte> receivers = ofPack.Fault == FaultCode.None ? items[^(CountMessages(count) * BatchItem.HeaderBytes)..] : default;
         for (; count > 0; count--)
         {
-            Request request = First.Decode();
-            Reply own = ofPack.Fault == FaultCode.None ? PackRules.TakeReply(request, ref items, ref receivers) : ofPack;
-            own.Id = request.Id;
+            Reply own = ofPack.Fault == FaultCode.None ? TakeReply(First, ref items, ref receivers) : ofPack;
+            own.Id = First.Decode().Id;
             own.Write(replies);
             Remove(1);
         }
 
         return replies.WrittenSpan;
     }
+
+    private Reply TakeReply(HeldRequest held, scoped ref ReadOnlySpan<byte> items, scoped ref ReadOnlySpan<byte> receivers) =>
+        held.Route.Lane == Lane.Split
+            ? _splitter.TakeReply(held.Decode(), ref items)
+            : PackRules.TakeReply(held.Decode(), ref items, ref receivers);
+
+    private int BytesInPack(in HeldRequest held) =>
+        held.Route.Lane == Lane.Split ? CurrentSplitter.MaxBytesOf(held.Decode()) : held.Encoded.Count;
 
     private Packing PackingOf(in Request request, int bytes, Route route) =>
         bytes > PipelinePack.MaxBytes ? Packing.Never : PackRules.Classify(request, route, target);
@@ -205,7 +223,7 @@ internal sealed class HeldPipeline(IPipelineTarget target)
         (batch.Partition, batch.Binding) = (First.Route.Partition, First.Route.Binding == Binding.None ? Binding.None : Binding.Home);
         var encoded = new PooledBuffer(batch.EncodedBytes, keptBytes: 0);
         batch.Write(encoded);
-        target.Submit(encoded.Written);
+        target.Submit(encoded.HandOver());
         encoded.Clear();
     }
 
@@ -217,6 +235,9 @@ internal readonly record struct HeldRequest(
     ArraySegment<byte> Encoded, Route Route, KeySet Keys, Packing Packing, bool HasChecks, long DeadlineMicros)
 {
     public bool IsNeutral => Packing is Packing.Neutral or Packing.UseRead;
+
+    /// <summary>Whether routing orders it with no other request.</summary>
+    public bool IsSpread => Route.Lane == Lane.None || Route.Lane == Lane.Split;
 
     public Request Decode()
     {

@@ -28,7 +28,7 @@ internal readonly record struct Lane(int Number)
     /// <summary>For a request that needs slots of the move in progress, and is held until the move ends.</summary>
     public static Lane Moving => new(-6);
 
-    /// <summary>For a call whose keys a move has put into several partitions. It is sent alone, as a batch.</summary>
+    /// <summary>For a call on keys in several partitions, or a batch with one that the <see cref="CallSplitter"/> divides.</summary>
     public static Lane Split => new(-7);
 
     /// <summary>Whether its requests can be part of a pack.</summary>

@@ -37,9 +37,10 @@ internal static class PackRules
 {
     public static Packing Classify(in Request request, Route route, IPipelineTarget target)
     {
-        // A batch with stream reads can make a pack within one partition.
+        // The calls of a divided write must fail together. A batch with stream reads can make a pack within one partition.
         Lane lane = route.Lane;
-        if (!lane.IsOrdered
+        bool isSeparable = lane == Lane.Split && CallSplitter.IsSeparable(request);
+        if ((lane == Lane.Split ? request.Operation == Operation.Batch || (isSeparable && request.Operation.IsWrite()) : !lane.IsOrdered)
             || (lane == Lane.None && route.Binding == Binding.AllKeys && target.FeatureLevel < FeatureLevels.PackedMessages))
         {
             return Packing.Never;
@@ -65,7 +66,7 @@ internal static class PackRules
                 && CanPackBatch(request, mayCheck: target.FeatureLevel >= FeatureLevels.PackedChecksAndUses),
             _ => false,
         };
-        bool isComputed = canPack && lane == Lane.None && HasDataFlow(request, target);
+        bool isComputed = canPack && (lane == Lane.Split ? !isSeparable : lane == Lane.None && HasDataFlow(request, target));
         return !canPack ? Packing.Never
             : IsNeutral(request) && !isComputed ? Packing.Neutral
             : (request.Flags & UseMeasures.NoTouch) != RequestFlags.None ? (isComputed ? Packing.Never : Packing.NoTouch)
@@ -112,7 +113,8 @@ internal static class PackRules
         return new Reply { Number = -1, Payload = start[..^items.Length] };
     }
 
-    private static BatchItem TakeItem(scoped ref ReadOnlySpan<byte> items)
+    /// <summary>Takes the result of the next operation.</summary>
+    public static BatchItem TakeItem(scoped ref ReadOnlySpan<byte> items)
     {
         Invariant.Require(BatchItem.TryRead(ref items, out BatchItem item), "a pack that was applied has an item for each operation");
         return item;
@@ -169,10 +171,6 @@ internal static class PackRules
         return true;
     }
 
-    private static bool CannotFail(in Request operation) => operation.Operation switch
-    {
-        Operation.Put or Operation.Delete => operation.Flags == RequestFlags.None && !SpaceName.IsReserved(operation.Key),
-        Operation.Query => CallBody.FunctionOf(operation.Value) is Function.MGet or Function.Exists or Function.Touch,
-        _ => false,
-    };
+    private static bool CannotFail(in Request operation) => operation.Operation is Operation.Put or Operation.Delete
+        && operation.Flags == RequestFlags.None && !SpaceName.IsReserved(operation.Key);
 }

@@ -31,7 +31,7 @@ internal sealed class PipelinedSession : IRequestSession, IReplySink, IBudgetedS
     private Lane _lane;
     private KeysInFlight? _keys;
 
-    // How many of the held requests, from the first, are in flight as a pack.
+    // How many of the held requests, from the first, are in flight as a pack, or as the batch of a split call.
     private int _packed;
     private int _pause;
     private bool _holdsForMove;
@@ -389,23 +389,17 @@ internal sealed class PipelinedSession : IRequestSession, IReplySink, IBudgetedS
             return false;
         }
 
-        if (_held.First.Route.Lane == Lane.Split)
-        {
-            // Unordered requests to one partition take effect in order, which a batch across partitions would break.
-            if (_unordered.Count == 0)
-            {
-                (_packed, _inFlight, _lane) = (1, 1, Lane.None);
-                _held.SubmitSplit(timeoutMs);
-            }
-
-            return _packed > 0;
-        }
-
         _packed = _pause > 0 || Order == RequestOrder.SharedKeys ? 0 : _held.CountPackable(_sink.NeedsRevisions);
         if (_packed > 0)
         {
             (_inFlight, _lane) = (1, Lane.None);
             _held.SubmitPack(_packed, timeoutMs, _sink.NeedsRevisions);
+        }
+        else if (_held.First.Route.Lane == Lane.Split && _unordered.Count == 0)
+        {
+            // Unordered requests to one partition take effect in order, which a batch across partitions would break.
+            (_packed, _inFlight, _lane, _pause) = (1, 1, Lane.None, Math.Max(0, _pause - 1));
+            _held.SubmitSplit(timeoutMs, _sink.NeedsRevisions);
         }
 
         return _packed > 0;
@@ -415,7 +409,14 @@ internal sealed class PipelinedSession : IRequestSession, IReplySink, IBudgetedS
     private ReadOnlySpan<byte> Unpack(in Reply reply)
     {
         (int count, _packed) = (_packed, 0);
-        if (_held.First.Route.Lane == Lane.Split || (reply.Fault == FaultCode.ConditionFailed && _held.First.HasChecks))
+        if (count == 1)
+        {
+            // A pack has at least two requests.
+            _retryableId = _sink.Order == RequestOrder.SharedKeys ? null : reply.Id;
+            return _held.TakeSplitReply(reply);
+        }
+
+        if (reply.Fault == FaultCode.ConditionFailed && _held.First.HasChecks)
         {
             // The reply is for the first request only. The others make the next pack.
             _held.Reroute(Order, packed: 1);

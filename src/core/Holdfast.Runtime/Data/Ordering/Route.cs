@@ -68,14 +68,15 @@ internal readonly record struct Route(Lane Lane, PartitionId Partition = default
         {
             places.AddOperations(request.Value);
         }
-        else if (layout.HasChanged)
+        else if (layout.HasChanged || (layout.OnlyOwner is null && IsCallOnSeveralKeys(request)))
         {
             places.AddOtherKeys(request);
         }
 
         // A batch stores its result in another form than a call, so a call that may be retried must stay one.
         bool mayBeRetried = !request.Session.IsNone || !request.Token.IsEmpty;
-        bool isSplit = places.AreSpread && request.Operation is Operation.Call or Operation.Query && !mayBeRetried;
+        bool isSplit = places.AreSpread && !mayBeRetried
+            && (request.Operation == Operation.Batch ? CallSplitter.HasSeparable(request.Value) : IsCallOnSeveralKeys(request));
         Lane lane = places.AreMoving ? Lane.Moving
             : isSplit ? Lane.Split
             : order == RequestOrder.None ? (IsLongPoll(request) ? Lane.Exempt : Lane.Unordered)
@@ -106,6 +107,9 @@ internal readonly record struct Route(Lane Lane, PartitionId Partition = default
             : needsAllSlots ? Lane.Unordered
             : Lane.Exempt;
     }
+
+    private static bool IsCallOnSeveralKeys(in Request request) => request.Operation is Operation.Call or Operation.Query
+        && CallBody.HasHeader(request.Value) && CallBody.KeyCountOf(request.Value) > 1;
 
     private static bool IsLongPoll(in Request request) => request.Operation is Operation.Await or Operation.AwaitAbsence
         || (request.Operation == Operation.Query && CallBody.FunctionOf(request.Value) == Function.SpaceChanges);

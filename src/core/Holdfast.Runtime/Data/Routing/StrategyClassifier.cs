@@ -1,52 +1,47 @@
 using System.Buffers;
 using Holdfast.Api;
-using Holdfast.Placement;
 using Holdfast.Primitives;
-using Holdfast.Runtime.Data.Transactions;
 
 namespace Holdfast.Runtime.Data.Routing;
 
-/// <summary>Chooses the strategy of a batch (docs/adr/0073). Any other request on a key is direct, and a script is computed.</summary>
+/// <summary>
+/// The one place that chooses how a batch runs (docs/adr/0073). Any other request on keys is direct, and a script is computed.
+/// </summary>
 internal static class StrategyClassifier
 {
-    /// <summary>The strategy of a batch; null if the batch is invalid.</summary>
+    /// <summary>The strategy of a valid batch.</summary>
     /// <param name="batch">The batch.</param>
-    /// <param name="table">The partitions.</param>
-    /// <param name="reads">Splits a batch that only reads.</param>
-    /// <param name="read">For <see cref="RequestStrategy.Read"/>, the batch split by partition.</param>
-    public static RequestStrategy? Classify(in Request batch, RoutingTable table, ReadOnlyTransactions reads, out SpreadRead? read)
+    /// <param name="isSpread">Whether it needs several partitions, as <see cref="RequestCheck.Refuse"/> reports.</param>
+    /// <param name="layout">The partitions.</param>
+    /// <param name="partitionBy">What decides a key's slot.</param>
+    /// <param name="takesLocks">Whether it has reached a coordinator, where even a batch that only reads takes locks.</param>
+    public static RequestStrategy Classify(in Request batch, bool isSpread, SlotLayout layout, PartitionBy partitionBy, bool takesLocks)
     {
-        read = null;
-        if (table.Layout is not { } ranges
-            || RequestCheck.Refuse(batch, ranges, table.PartitionBy, table.MaxValueBytes, out bool isSpread) is not null)
+        if (!isSpread)
         {
-            return null;
+            return RequestStrategy.Direct;
         }
 
-        if (isSpread && BatchCheck.OnlyReads(batch))
-        {
-            // Splitting fails for data flow, so the keys need not be hashed once more to look for it.
-            read = reads.TrySplit(batch, ranges);
-            return read is null ? RequestStrategy.Computed : RequestStrategy.Read;
-        }
-
-        return !isSpread ? RequestStrategy.Direct
-            : HasDataFlow(batch.Value, ranges, table.PartitionBy) ? RequestStrategy.Computed
-            : RequestStrategy.Independent;
-    }
-
-    // Whether a single operation needs several partitions. A snapshot doesn't, because each partition takes its own.
-    private static bool HasDataFlow(ReadOnlySpan<byte> rest, SlotLayout ranges, PartitionBy partitionBy)
-    {
+        bool isRead = !takesLocks && BatchCheck.OnlyReads(batch);
+        ReadOnlySpan<byte> rest = batch.Value;
         for (; Request.TryRead(rest, out Request operation, out int consumed) == OperationStatus.Done; rest = rest[consumed..])
         {
-            if (operation.Operation is Operation.Call or Operation.Query or Operation.Copy or Operation.Rename or Operation.Flush
-                && KeysPlace.Of(operation, ranges, partitionBy) is null)
+            bool needsDraft = operation.Operation switch
             {
-                return true;
+                // Under locks, each partition can take its own share of these. So it can of a flush that a script has computed.
+                Operation.Cut or Operation.Listing => isRead,
+                Operation.Flush => !BatchCheck.HasEffects(batch),
+                Operation.Call or Operation.Query when CallBody.KeyCountOf(operation.Value) == 1 => false,
+                Operation.Call or Operation.Query or Operation.Copy or Operation.Rename =>
+                    KeysPlace.Of(operation, layout, partitionBy) is null,
+                _ => !operation.Operation.HasKey(),
+            };
+            if (needsDraft)
+            {
+                return RequestStrategy.Computed;
             }
         }
 
-        return false;
+        return isRead ? RequestStrategy.Read : RequestStrategy.Independent;
     }
 }

@@ -43,12 +43,13 @@ internal sealed class BatchDispatcher(
         }
 
         if (batch.Operation == Operation.ReadBatch || (isDispatched && !session.IsCounted)
-            || batch.Partition.Value >= table.Layout?.Partitions
-            || StrategyClassifier.Classify(batch, table, reads, out SpreadRead? parts) is not { } strategy)
+            || table.Layout is not { } layout || batch.Partition.Value >= layout.Partitions
+            || RequestCheck.Refuse(batch, layout, table.PartitionBy, table.MaxValueBytes, out bool isSpread) is not null)
         {
             return false;
         }
 
+        RequestStrategy strategy = StrategyClassifier.Classify(batch, isSpread, layout, table.PartitionBy, takesLocks: false);
         if (session.IsCounted)
         {
             counts.Add(strategy);
@@ -69,7 +70,7 @@ internal sealed class BatchDispatcher(
                 route(PendingRequest.Of(session, read, deadlineMicros));
                 return true;
             case RequestStrategy.Read:
-                reads.Begin(PendingRequest.Keep(session, encoded, batch, deadlineMicros), parts!);
+                reads.Begin(PendingRequest.Keep(session, encoded, batch, deadlineMicros), layout);
                 return true;
             case RequestStrategy.Computed when BatchCheck.OnlyReads(batch)
                 && new ComputedBatch(options, encoded, session.Reply) is { Keys.Count: <= Limits.MaxCopiedKeys } job:

@@ -74,17 +74,12 @@ internal sealed class ReadOnlyTransactions : IReplySink
         Argument = PipelinePack.IsPack(batch) ? batch.Argument : 0,
     };
 
-    /// <summary>Splits a valid batch by partition; null if one of its operations has keys in several.</summary>
-    public SpreadRead? TrySplit(in Request batch, SlotLayout ranges)
+    /// <summary>Starts a valid batch whose strategy is <see cref="RequestStrategy.Read"/>.</summary>
+    public void Begin(in PendingRequest request, SlotLayout layout)
     {
         SpreadRead read = _spare.TryPop(out SpreadRead? spare) ? spare : new SpreadRead(Session.Buffers);
-        return read.TrySplit(batch, ranges, _table.PartitionBy) ? read : null;
-    }
-
-    /// <summary>Starts a batch that <see cref="TrySplit"/> has split.</summary>
-    public void Begin(in PendingRequest request, SpreadRead read)
-    {
         read.Request = request;
+        read.Split(request.Decode(), layout, _table.PartitionBy);
         foreach (ref SpreadRead.Part part in read.Parts)
         {
             // Any committed revision will do. Without one, the first pass only finds it out.

@@ -72,9 +72,14 @@ internal sealed class SpreadBatch
     /// <summary>Frees the results of an attempt that is aborted.</summary>
     public void DropItems() => _parts.ForEach(static part => part.Items = default);
 
-    /// <summary>Takes a batch apart that was checked before; null when one operation has keys in several partitions.</summary>
+    /// <summary>Splits a valid batch at its coordinator; null if the <see cref="StrategyClassifier"/> chooses a draft for it.</summary>
     public static SpreadBatch? TrySplit(in Request batch, PartitionId home, SlotLayout layout, PartitionBy partitionBy)
     {
+        if (StrategyClassifier.Classify(batch, isSpread: true, layout, partitionBy, takesLocks: true) == RequestStrategy.Computed)
+        {
+            return null;
+        }
+
         var spread = new SpreadBatch { IsSequential = (batch.Flags & RequestFlags.Sequential) != RequestFlags.None };
 
         // Most parts stay below one and a half times an even share, and then never have to grow.
@@ -93,14 +98,14 @@ internal sealed class SpreadBatch
                 var query = ListingQuery.Read(operation, layout);
                 spread.Add(new ListingMerge(query, spread._count, new DraftChanges()), layout, partitionBy);
             }
-            else if (operation.Operation == Operation.Flush && BatchCheck.HasEffects(batch))
+            else if (operation.Operation == Operation.Flush)
             {
                 spread.Flush = FlushScope.Of(operation).Union(spread.Flush);
                 (spread._flushIndexes ??= []).Add(spread._count++);
             }
-            else if (KeysPlace.Of(operation, layout, partitionBy) is { } partition)
+            else
             {
-                Part part = spread.PartOf(partition);
+                Part part = spread.PartOf(KeysPlace.Of(operation, layout, partitionBy) ?? throw Invariant.Unreachable("no data flows"));
                 if (operation is { Operation: Operation.Effects, SlotVersion: { } version })
                 {
                     part.RequireVersion(version);
@@ -115,10 +120,6 @@ internal sealed class SpreadBatch
                 {
                     part.Add(rest[..consumed], spread._count++);
                 }
-            }
-            else
-            {
-                return null;
             }
 
             rest = rest[consumed..];

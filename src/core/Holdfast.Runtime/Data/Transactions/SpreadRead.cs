@@ -53,8 +53,8 @@ internal sealed class SpreadRead(RequestBuffers buffers)
     /// <summary>Whether it can take another batch. A reply that is still in flight would be taken for one to that batch.</summary>
     public bool IsReusable => IsOver && Outstanding == 0 && _operations.Count <= MaxReusedOperations;
 
-    /// <summary>Assigns the operations of a valid batch to their partitions. False if one has keys in several.</summary>
-    public bool TrySplit(in Request batch, SlotLayout ranges, PartitionBy partitionBy)
+    /// <summary>Assigns the operations of a valid batch to their partitions.</summary>
+    public void Split(in Request batch, SlotLayout ranges, PartitionBy partitionBy)
     {
         _parts.Clear();
         _operations.Clear();
@@ -64,15 +64,9 @@ internal sealed class SpreadRead(RequestBuffers buffers)
         ReadOnlySpan<byte> rest = batch.Value;
         for (; Api.Request.TryRead(rest, out Request operation, out int consumed) == OperationStatus.Done; rest = rest[consumed..])
         {
-            if (KeysPlace.Of(operation, ranges, partitionBy) is not { } partition)
-            {
-                return false;
-            }
-
+            PartitionId partition = KeysPlace.Of(operation, ranges, partitionBy) ?? throw Invariant.Unreachable("a read has no data flow");
             Add(IndexOf(partition), batch.Value.Length - rest.Length, consumed);
         }
-
-        return true;
     }
 
     public void BeginPass()
