@@ -9,7 +9,6 @@ public class EngineSessionTests
 {
     private readonly RecordingRouter _router = new();
     private readonly RecordingSink _sink = new();
-    private long _budget = 1_000;
 
     [Fact]
     public void A_request_that_a_sink_submits_while_it_gets_replies_is_answered_too()
@@ -26,7 +25,7 @@ public class EngineSessionTests
 
         while (_router.WithReplies.TryDequeue(out EngineSession? next))
         {
-            Assert.True(next.Deliver(ref _budget));
+            next.Deliver();
         }
 
         Assert.Equal([1UL, 2UL, 3UL], _sink.Replies.Select(reply => reply.Id));
@@ -39,13 +38,13 @@ public class EngineSessionTests
         session.Submit(Fakes.Requests.Get(1, "key"));
         session.Dispose();
         session.Submit(Fakes.Requests.Get(2, "key"));
-        session.Deliver(ref _budget);
+        session.Deliver();
 
         Assert.Empty(_sink.Replies);
     }
 
     [Fact]
-    public void Long_replies_are_given_out_piece_by_piece_and_later_ones_come_after_them()
+    public void Long_replies_keep_their_order_with_later_ones()
     {
         var session = new EngineSession(_router, _sink, isForwarder: false);
         byte[] page = new byte[700_000];
@@ -54,11 +53,8 @@ public class EngineSessionTests
             session.Reply(new Reply { Id = id, Payload = page });
         }
 
-        Assert.False(session.Deliver(ref _budget));
-        Assert.Equal([1UL], _sink.Replies.Select(reply => reply.Id));
         session.Reply(new Reply { Id = 4 });
-        _budget = 1_000_000;
-        Assert.True(session.Deliver(ref _budget));
+        session.Deliver();
         Assert.Equal([1UL, 2UL, 3UL, 4UL], _sink.Replies.Select(reply => reply.Id));
     }
 
@@ -72,7 +68,7 @@ public class EngineSessionTests
         for (int i = 0; i < 20; i++)
         {
             session.Reply(new Reply { Payload = value });
-            session.Deliver(ref _budget);
+            session.Deliver();
         }
 
         Assert.Equal(20L * (Reply.HeaderBytes + value.Length), sink.Bytes);

@@ -158,10 +158,9 @@ public sealed class ProxySessionsTests : IEngineChannel, IReplySink, IDisposable
 
         public void EndTurn()
         {
-            long budget = long.MaxValue;
             while (_withReplies.TryDequeue(out EngineSession? session))
             {
-                session.Deliver(ref budget);
+                session.Deliver();
             }
 
             ProxySessions.SendCredits();

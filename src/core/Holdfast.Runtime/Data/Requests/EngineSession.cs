@@ -390,20 +390,13 @@ internal sealed class EngineSession(IRequestRouter router, IReplySink sink, bool
         }
     }
 
-    /// <summary>Gives the gathered replies to the sink, piece by piece until the budget is used up; false when some are left.</summary>
-    public bool Deliver(ref long budget)
+    /// <summary>Passes the gathered replies to the sink, piece by piece.</summary>
+    public void Deliver()
     {
         while (_whole is { Count: > 0 })
         {
-            if (budget <= 0)
-            {
-                return false;
-            }
-
             (PooledBuffer? buffer, ReadOnlyMemory<byte> shared) = _whole.Dequeue();
-            ReadOnlySpan<byte> replies = buffer is null ? shared.Span : buffer.Written;
-            budget -= replies.Length;
-            Deliver(replies);
+            Deliver(buffer is null ? shared.Span : buffer.Written);
             buffer?.Clear();
         }
 
@@ -412,12 +405,10 @@ internal sealed class EngineSession(IRequestRouter router, IReplySink sink, bool
         _replies = _spare ?? NewPiece();
         _spare = null;
         _hasReplies = false;
-        budget -= delivered.Written.Length;
         Deliver(delivered.Written);
         delivered.Clear();
         _slow = null;
         _spare = delivered;
-        return true;
     }
 
     private static bool IsNoPoll(Operation operation) => operation is not (Operation.Await or Operation.AwaitAbsence or Operation.Changes);

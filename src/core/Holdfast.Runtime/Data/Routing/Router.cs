@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Runtime.InteropServices;
 using Holdfast.Api;
 using Holdfast.Placement;
 using Holdfast.Primitives;
@@ -25,12 +24,6 @@ internal sealed class Router : IRequestRouter
 {
     public const string TooManyBytesWaiting = "too much request data is queued on this node; retry later";
 
-    /// <summary>How many bytes of replies one turn of the engine gives to front ends, and no more than a piece above it: they may take longer with them than the engine.</summary>
-    private const long TurnBytes = 1 << 20;
-
-    /// <summary>A turn delivers up to this much to clear a backlog. Other nodes can send replies faster than <see cref="TurnBytes"/>.</summary>
-    private const long MaxTurnBytes = 16 << 20;
-
     private readonly EngineOptions _options;
     private readonly RoutingTable _table;
     private readonly Admission _admission;
@@ -53,7 +46,6 @@ internal sealed class Router : IRequestRouter
     private readonly Placeholders _placeholders;
     private SessionOpener? _sessionOpener;
     private long _nowMicros;
-    private long _toDeliver;
     private bool _wasUsed;
 
     /// <summary>Creates the router together with the components that submit requests of their own to it.</summary>
@@ -227,7 +219,6 @@ internal sealed class Router : IRequestRouter
     /// <summary>A turn of the engine begins: reads and replies that waited for it have room.</summary>
     public void BeginTurn()
     {
-        _toDeliver = Math.Clamp(Replies.UndeliveredBytes - Replies.MaxUndeliveredBytes, TurnBytes, MaxTurnBytes);
         Replies.BeginTurn();
         Replies.ReturnWithdrawn(_options.Self);
         Scripts.BeginTurn();
@@ -235,7 +226,7 @@ internal sealed class Router : IRequestRouter
         Queues.ResumeAll(Resource.EarlierReads);
     }
 
-    /// <summary>Gives gathered replies to their sinks, as far as this turn has room for them, to the sessions in turns; how many got some.</summary>
+    /// <summary>Passes the gathered replies to their sinks. Returns how many sessions got some.</summary>
     public int Deliver()
     {
         _replicaReads.ServeWaiting();
@@ -243,22 +234,8 @@ internal sealed class Router : IRequestRouter
         // A sink may submit again, which may gather more replies: those go out with the next call.
         _delivering.AddRange(_withReplies);
         _withReplies.Clear();
-        int waiting = 0;
-        for (int i = 0; i < _delivering.Count; i++)
-        {
-            EngineSession session = _delivering[i];
-            if (_toDeliver <= 0)
-            {
-                _delivering[waiting++] = session;
-            }
-            else if (!session.Deliver(ref _toDeliver))
-            {
-                _withReplies.Add(session);
-            }
-        }
-
-        _withReplies.InsertRange(0, CollectionsMarshal.AsSpan(_delivering)[..waiting]);
-        int answered = _delivering.Count - waiting;
+        _delivering.ForEach(static session => session.Deliver());
+        int answered = _delivering.Count;
 
         // Scripts run last, so that those which the replies have released share a round.
         _delivering.Clear();
