@@ -236,12 +236,12 @@ public class ForwardLaneTests
     {
         Begin();
         Forwarded[] writes = [Sent(), Sent(), Sent(), Sent()];
-        Array.ForEach(writes, write => _lane.Order.NumberToFollow(write));
+        Array.ForEach(writes, write => _lane.NumberToFollow(write));
         Judge(writes[1], FaultCode.None);
 
-        Assert.Equal(0UL, _lane.Order.NumberToFollow(writes[0]));
-        Assert.Equal(writes[0].Sequence, _lane.Order.NumberToFollow(writes[2]));
-        Assert.Null(_lane.Order.NumberToFollow(writes[3]));
+        Assert.Equal(0UL, _lane.NumberToFollow(writes[0]));
+        Assert.Equal(writes[0].Sequence, _lane.NumberToFollow(writes[2]));
+        Assert.Null(_lane.NumberToFollow(writes[3]));
     }
 
     private void Begin()

@@ -120,30 +120,29 @@ public class ForwarderSessionTests
     {
         Begin();
         var random = new SeededRandom(2);
-        List<(ulong Sequence, bool IsPassable)> open = [];
+        List<ulong> open = [];
         for (int step = 0; step < 200_000; step++)
         {
             if (open.Count == 0 || random.Chance(step / 20_000 % 2 == 0 ? 0.505 : 0.49))
             {
-                bool isPassable = random.Chance(0.3);
-                ulong before = open.FindLast(static number => !number.IsPassable).Sequence;
-                open.Add((_session.Take(isPassable), isPassable));
+                ulong before = open.LastOrDefault();
+                open.Add(_session.Take());
                 Assert.Equal(before, _session.OpenBefore(_session.Last));
             }
             else
             {
                 int index = random.Chance(0.9) ? open.Count - 1 : random.Next(open.Count);
-                _session.Close(_session.Id, open[index].Sequence, wasApplied: true);
-                Assert.False(_session.IsOpen(open[index].Sequence));
+                _session.Close(_session.Id, open[index], wasApplied: true);
+                Assert.False(_session.IsOpen(open[index]));
                 open.RemoveAt(index);
             }
 
             if (step % 10_000 == 0)
             {
-                AssertReleaseLeavesOpen(open.Select(static number => number.Sequence));
+                AssertReleaseLeavesOpen(open);
             }
 
-            Assert.Equal(open.Count == 0 ? _session.Last + 1 : open[0].Sequence, _session.LowestOpen);
+            Assert.Equal(open.Count == 0 ? _session.Last + 1 : open[0], _session.LowestOpen);
         }
     }
 

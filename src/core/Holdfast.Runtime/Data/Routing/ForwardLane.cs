@@ -38,6 +38,7 @@ internal sealed class ForwardLane(PartitionId partition, ForwarderSession sessio
     private bool _mayGoAtOnce;
     private long _plainUntilMicros;
     private long _lastWriteMicros;
+    private ulong _lastSentNumber;
 
     // Only requests to the current target count, so that a stalled node doesn't hold back those for its successor.
     private long _windowBytes;
@@ -57,9 +58,6 @@ internal sealed class ForwardLane(PartitionId partition, ForwarderSession sessio
 
     /// <summary>The numbers of the writes.</summary>
     public ForwarderSession Session { get; } = session;
-
-    /// <summary>Which requests may pass which.</summary>
-    public LaneOrder Order { get; } = new(session);
 
     /// <summary>How many requests are in flight that retries and requests to another leader wait for.</summary>
     public int InFlight { get; private set; }
@@ -241,9 +239,31 @@ internal sealed class ForwardLane(PartitionId partition, ForwarderSession sessio
         }
 
         RemoveWriteAfterRead(forwarded);
-        Order.Number(forwarded);
+        (forwarded.Session, forwarded.Sequence) = (Session.Id, Session.Take());
         _lastWriteMicros = nowMicros;
         return true;
+    }
+
+    /// <summary>The <see cref="Request.Follows"/> of a request that is being sent (docs/adr/0009).</summary>
+    public ulong? NumberToFollow(Forwarded request)
+    {
+        if (request.Kind == ForwardKind.InSession && request.Session == Session.Id)
+        {
+            // A new leader never sees the writes that its predecessor has answered, so it must not wait for their numbers.
+            bool isNext = request.Sequence == _lastSentNumber + 1;
+            _lastSentNumber = request.Sequence;
+            return isNext ? null : Session.OpenBefore(request.Sequence);
+        }
+
+        if (request is not { Kind: ForwardKind.Plain, Line: not null })
+        {
+            return null;
+        }
+
+        // If the leader sends back the plain write before it, it must send back this one too.
+        ulong inherited = request.EarlierWrite is { Kind: ForwardKind.Plain, IsInFlight: true } earlier ? earlier.Follows : 0;
+        (ulong id, ulong sequence) = request.Predecessor;
+        return request.Follows = id == Session.Id && Session.IsOpen(sequence) ? sequence : inherited;
     }
 
     /// <summary>A request is to be sent again: at once when nothing is in flight any more, or with the next look for a leader.</summary>

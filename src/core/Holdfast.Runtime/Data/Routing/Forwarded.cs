@@ -48,9 +48,6 @@ internal sealed class Forwarded
     /// <summary>The number of the last write in the node's session that its client had sent before it.</summary>
     public (ulong Session, ulong Sequence) Predecessor { get; set; }
 
-    /// <summary>Its place in a branch of <see cref="LaneOrder"/>; null for any other request.</summary>
-    public (LaneOrder.Branch Branch, LinkedListNode<Forwarded> Node)? InBranch { get; set; }
-
     /// <summary>The number that a plain write's last attempt named as the one before it; zero for none.</summary>
     public ulong Follows { get; set; }
 
@@ -114,9 +111,6 @@ internal sealed class Forwarded
     /// </summary>
     public bool IsLargeStep { get; set; }
 
-    /// <summary>Whether it is too large to be sent as one frame. Set for each attempt.</summary>
-    public bool NeedsPieces { get; set; }
-
     /// <summary>Whether it can be sent again although an earlier attempt may be executed.</summary>
     public bool IsRepeatable => Kind is ForwardKind.Read or ForwardKind.InSession;
 
@@ -133,7 +127,7 @@ internal sealed class Forwarded
     {
         Request = default;
         (Kind, IsLargeStep, Predecessor, Follows, LastRetryInOrder) = (default, false, default, 0, null);
-        (RefusedRetry, Refusal, InBranch) = (null, null, null);
+        (RefusedRetry, Refusal) = (null, null);
         (Order, AttemptId, Retry, SentMicros, AppliedMicros, Frame, Session, Sequence) = (0, 0, 0, 0, null, 0, 0, 0);
         (MayBeApplied, IsOvertaken, ParkedReply, Line, Earlier, Later) = (false, false, null, null, null, null);
     }

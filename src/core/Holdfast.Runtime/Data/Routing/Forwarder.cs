@@ -334,7 +334,6 @@ internal sealed partial class Forwarder(
     /// <summary>The client has the request's final reply. The object must not be used afterwards.</summary>
     private void Complete(Forwarded forwarded, WriteEffect effect, Revision revision = default)
     {
-        forwarded.Lane.Order.Remove(forwarded);
         if (forwarded.Line is not null)
         {
             if (forwarded is { IsWrite: true, Earlier: not null })
@@ -374,14 +373,14 @@ internal sealed partial class Forwarder(
     private bool TrySend(Forwarded forwarded, NodeId to, bool isOrdered = false)
     {
         Peer? peer = peers.Find(to);
-        forwarded.NeedsPieces = forwarded.IsLargeStep || forwarded.Request.Length > options.MaxWholeBytes;
         if (peer is { TakesRequests: false } || (peer is null && to != options.Self) || !forwarded.Lane.TryNumber(forwarded, _nowMicros))
         {
             return false;
         }
 
-        forwarded.Lane.Order.BeforeSend(forwarded);
-        bool isInPieces = peer is not null && LaneOrder.SendsInPieces(forwarded, peer);
+        // A request joins the queue of pieces while that has any, or it would pass the earlier ones there.
+        bool isInPieces = peer is not null
+            && (forwarded.IsLargeStep || forwarded.Request.Length > options.MaxWholeBytes || peer.UnsentPieces > 0);
         if (isInPieces || forwarded.Request.Length >= LargeBytes)
         {
             // It gets a frame of its own.
@@ -457,7 +456,7 @@ internal sealed partial class Forwarder(
             MarkAsRetry(request);
         }
 
-        ulong? follows = forwarded.Lane.Order.NumberToFollow(forwarded);
+        ulong? follows = forwarded.Lane.NumberToFollow(forwarded);
         if (forwarded.Refusal is not null)
         {
             Request fence = WriteFence.For(request.Operation, session, table.KeyIn(forwarded.Lane.Partition));

@@ -13,7 +13,7 @@ internal struct ForwarderOrder
     private Term _term;
     private ulong _next;
 
-    // The ranges below _next that were skipped, in ascending order. Their writes are answered, or are still arriving in pieces.
+    // The ranges below _next that were skipped, in ascending order. Their writes are answered, or a node of 0.4.0 still sends their pieces.
     private List<(ulong From, ulong To)>? _gaps;
 
     /// <summary>Whether the write that this one follows was accepted in this term, or answered before this one was sent.</summary>

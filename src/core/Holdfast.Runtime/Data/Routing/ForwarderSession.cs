@@ -48,8 +48,7 @@ internal sealed class ForwarderSession(SeededRandom random, int releaseBytes)
     public bool NeedsRelease => Math.Max(_passedBytes, _largeBytes) >= releaseBytes;
 
     /// <summary>Takes the next number; <see cref="CanTake"/> must hold.</summary>
-    /// <param name="isPassable">Whether <see cref="OpenBefore"/> skips the number, so that later writes don't wait for it.</param>
-    public ulong Take(bool isPassable = false)
+    public ulong Take()
     {
         Invariant.Require(CanTake, "the second number is taken only after the first write was applied");
         if (++Last == 1 || Last % BlockNumbers == 0)
@@ -57,9 +56,7 @@ internal sealed class ForwarderSession(SeededRandom random, int releaseBytes)
             AddBlock(FirstOfBlock(Last));
         }
 
-        ref Block block = ref BlockAt(_blocks.Count - 1);
-        block.Open |= Bit(Last);
-        block.Passable |= isPassable ? Bit(Last) : 0;
+        BlockAt(_blocks.Count - 1).Open |= Bit(Last);
         return Last;
     }
 
@@ -72,14 +69,14 @@ internal sealed class ForwarderSession(SeededRandom random, int releaseBytes)
     /// <summary>Whether a number that was taken is not closed.</summary>
     public bool IsOpen(ulong sequence) => IndexOf(sequence) is >= 0 and int index && (BlockAt(index).Open & Bit(sequence)) != 0;
 
-    /// <summary>The highest open, non-passable number below an open one; zero if there is none.</summary>
+    /// <summary>The highest open number below an open one; zero if there is none.</summary>
     public ulong OpenBefore(ulong sequence)
     {
         ulong mask = Bit(sequence) - 1;
         for (int index = IndexOf(sequence); ; index--, mask = ulong.MaxValue)
         {
             Block block = _blocks[index];
-            ulong open = block.Open & ~block.Passable & mask;
+            ulong open = block.Open & mask;
             if (open != 0 || block.First <= LowestOpen)
             {
                 return open == 0 ? 0 : block.First + (ulong)BitOperations.Log2(open);
@@ -192,7 +189,5 @@ internal sealed class ForwarderSession(SeededRandom random, int releaseBytes)
         public ulong First { get; init; }
 
         public ulong Open { get; set; }
-
-        public ulong Passable { get; set; }
     }
 }

@@ -104,7 +104,7 @@ internal sealed class PeerConnection(PeerDialer dialer, PeerHandle peer, PeerAdd
             return false;
         }
 
-        if (_pieces.UnsentBytes / 6 > dialer.Options.PeerBytes)
+        if (head.Length + rest.Length > LargeFrameBytes && _pieces.UnsentBytes / 6 > dialer.Options.PeerBytes)
         {
             // As in Send.
             connection.Abort();
