@@ -1,6 +1,6 @@
 using Holdfast.Api;
 using Holdfast.Runtime.Data.Groups;
-using Holdfast.Runtime.Tests.Data.Scripting;
+using Holdfast.Runtime.Tests.Data.Drafts;
 using Holdfast.Runtime.Tests.Fakes;
 
 namespace Holdfast.Runtime.Tests.EngineLife;

@@ -9,6 +9,7 @@ using Holdfast.Runtime.Data;
 using Holdfast.Runtime.Data.Groups;
 using Holdfast.Runtime.Data.Replication;
 using Holdfast.Runtime.Data.Routing;
+using Holdfast.Runtime.Data.Writes;
 using Holdfast.Runtime.Durability;
 using Holdfast.Runtime.Durability.Checksums;
 using Holdfast.Runtime.Durability.Recovery;

@@ -2,6 +2,7 @@ using System.Buffers;
 using Holdfast.Api;
 using Holdfast.Buffers;
 using Holdfast.Keyspace;
+using Holdfast.Runtime.Data.Forwarding;
 using Holdfast.Runtime.Data.Requests;
 
 namespace Holdfast.Runtime.Peers;

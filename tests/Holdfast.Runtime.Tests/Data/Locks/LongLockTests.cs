@@ -2,7 +2,7 @@ using System.Text;
 using Holdfast.Api;
 using Holdfast.Placement;
 using Holdfast.Primitives;
-using Holdfast.Runtime.Tests.Data.Scripting;
+using Holdfast.Runtime.Tests.Data.Drafts;
 using Holdfast.Runtime.Tests.Fakes;
 
 namespace Holdfast.Runtime.Tests.Data.Locks;

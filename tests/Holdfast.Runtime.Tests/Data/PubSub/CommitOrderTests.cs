@@ -3,7 +3,7 @@ using System.Text;
 using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Groups;
-using Holdfast.Runtime.Tests.Data.Scripting;
+using Holdfast.Runtime.Tests.Data.Drafts;
 using Holdfast.Runtime.Tests.Fakes;
 using Holdfast.Wire.Frames;
 using static Holdfast.Runtime.Tests.Fakes.TestNetwork;

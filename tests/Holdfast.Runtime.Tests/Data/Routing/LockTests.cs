@@ -1,7 +1,6 @@
 using System.Text;
 using Holdfast.Api;
 using Holdfast.Primitives;
-using Holdfast.Runtime.Data.Groups;
 using Holdfast.Runtime.Tests.Fakes;
 
 namespace Holdfast.Runtime.Tests.Data.Routing;

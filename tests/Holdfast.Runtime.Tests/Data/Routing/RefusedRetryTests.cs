@@ -1,10 +1,10 @@
 using Holdfast.Api;
 using Holdfast.Keyspace;
 using Holdfast.Primitives;
+using Holdfast.Runtime.Data.Forwarding;
 using Holdfast.Runtime.Data.Groups;
-using Holdfast.Runtime.Data.Routing;
 using Holdfast.Runtime.Data.Transactions;
-using Holdfast.Runtime.Tests.Data.Scripting;
+using Holdfast.Runtime.Tests.Data.Drafts;
 using Holdfast.Runtime.Tests.Fakes;
 
 namespace Holdfast.Runtime.Tests.Data.Routing;

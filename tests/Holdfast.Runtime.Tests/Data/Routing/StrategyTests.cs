@@ -1,5 +1,5 @@
 using Holdfast.Api;
-using Holdfast.Runtime.Tests.Data.Scripting;
+using Holdfast.Runtime.Tests.Data.Drafts;
 using Holdfast.Runtime.Tests.Fakes;
 
 namespace Holdfast.Runtime.Tests.Data.Routing;

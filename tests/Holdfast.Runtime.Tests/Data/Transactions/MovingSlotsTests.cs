@@ -5,7 +5,7 @@ using Holdfast.Api;
 using Holdfast.Placement;
 using Holdfast.Primitives;
 using Holdfast.Redis;
-using Holdfast.Runtime.Tests.Data.Scripting;
+using Holdfast.Runtime.Tests.Data.Drafts;
 using Holdfast.Runtime.Tests.Fakes;
 
 namespace Holdfast.Runtime.Tests.Data.Transactions;

@@ -2,7 +2,7 @@ using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Requests;
 using Holdfast.Runtime.Data.Routing;
-using Holdfast.Runtime.Data.Routing.Leader;
+using Holdfast.Runtime.Data.Writes;
 
 namespace Holdfast.Runtime.Data.Backpressure;
 

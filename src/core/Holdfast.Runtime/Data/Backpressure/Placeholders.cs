@@ -1,10 +1,11 @@
 using Holdfast.Api;
 using Holdfast.Primitives;
+using Holdfast.Runtime.Data.Drafts;
 using Holdfast.Runtime.Data.Groups;
 using Holdfast.Runtime.Data.Requests;
-using Holdfast.Runtime.Data.Routing.Leader;
-using Holdfast.Runtime.Data.Scripting;
+using Holdfast.Runtime.Data.Routing;
 using Holdfast.Runtime.Data.Transactions;
+using Holdfast.Runtime.Data.Writes;
 
 namespace Holdfast.Runtime.Data.Backpressure;
 

@@ -1,6 +1,6 @@
 using Holdfast.Api;
 using Holdfast.Runtime.Data.Groups;
-using Holdfast.Runtime.Data.Routing.Leader;
+using Holdfast.Runtime.Data.Routing;
 
 namespace Holdfast.Runtime.Data.Backpressure;
 

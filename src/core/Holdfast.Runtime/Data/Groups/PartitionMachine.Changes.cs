@@ -2,8 +2,8 @@ using System.Buffers;
 using Holdfast.Api;
 using Holdfast.Keyspace;
 using Holdfast.Primitives;
-using Holdfast.Runtime.Data.Requests;
 using Holdfast.Redis;
+using Holdfast.Runtime.Data.Requests;
 
 namespace Holdfast.Runtime.Data.Groups;
 

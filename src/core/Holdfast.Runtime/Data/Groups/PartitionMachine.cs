@@ -9,7 +9,9 @@ using Holdfast.Primitives;
 using Holdfast.Redis;
 using Holdfast.Runtime.Control.Time;
 using Holdfast.Runtime.Data.LongWork;
+using Holdfast.Runtime.Data.Reads;
 using Holdfast.Runtime.Data.Transactions;
+using Holdfast.Runtime.Data.Writes;
 
 namespace Holdfast.Runtime.Data.Groups;
 

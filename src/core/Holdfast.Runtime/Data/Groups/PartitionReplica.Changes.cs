@@ -1,6 +1,8 @@
 using Holdfast.Api;
 using Holdfast.Keyspace;
 using Holdfast.Primitives;
+using Holdfast.Runtime.Data.Locks;
+using Holdfast.Runtime.Data.Reads;
 using Holdfast.Runtime.Data.Requests;
 
 namespace Holdfast.Runtime.Data.Groups;

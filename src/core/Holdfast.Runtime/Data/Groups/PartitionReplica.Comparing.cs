@@ -1,5 +1,6 @@
 using Holdfast.Keyspace;
 using Holdfast.Primitives;
+using Holdfast.Runtime.Data.Reads;
 using Holdfast.Runtime.Data.Requests;
 using Holdfast.Runtime.Durability.Checksums;
 

@@ -10,8 +10,9 @@ using Holdfast.Runtime.Data.Backpressure;
 using Holdfast.Runtime.Data.Locks;
 using Holdfast.Runtime.Data.LongWork;
 using Holdfast.Runtime.Data.PubSub;
+using Holdfast.Runtime.Data.Reads;
 using Holdfast.Runtime.Data.Requests;
-using Holdfast.Runtime.Data.Transactions;
+using Holdfast.Runtime.Data.Writes;
 using Holdfast.Runtime.Durability.Space;
 
 namespace Holdfast.Runtime.Data.Groups;

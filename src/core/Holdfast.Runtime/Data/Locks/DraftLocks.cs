@@ -6,7 +6,6 @@ using Holdfast.Runtime.Control.Time;
 using Holdfast.Runtime.Data.Groups;
 using Holdfast.Runtime.Data.Requests;
 using Holdfast.Runtime.Data.Routing;
-using Holdfast.Runtime.Data.Routing.Leader;
 using Holdfast.Runtime.Data.Transactions;
 
 namespace Holdfast.Runtime.Data.Locks;

@@ -2,6 +2,7 @@ using Holdfast.Api;
 using Holdfast.Consensus;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Groups;
+using Holdfast.Runtime.Data.Reads;
 using Holdfast.Runtime.Peers;
 
 namespace Holdfast.Runtime.Data.LongWork;

@@ -1,8 +1,8 @@
 using System.Buffers;
 using Holdfast.Api;
 using Holdfast.Buffers;
-using Holdfast.Runtime.Data.Groups;
 using Holdfast.Runtime.Data.PubSub;
+using Holdfast.Runtime.Data.Reads;
 using Holdfast.Runtime.Data.Requests;
 
 namespace Holdfast.Runtime.Data.LongWork;

@@ -1,5 +1,5 @@
-using Holdfast.Runtime.Data.Scripting;
-using Holdfast.Runtime.Data.Scripting.Copies;
+using Holdfast.Runtime.Data.Drafts;
+using Holdfast.Runtime.Data.Drafts.Copies;
 
 namespace Holdfast.Runtime.Data.LongWork;
 

@@ -1,7 +1,7 @@
 using Holdfast.Keyspace;
 using Holdfast.Primitives;
-using Holdfast.Runtime.Data.Scripting;
-using Holdfast.Runtime.Data.Scripting.Copies;
+using Holdfast.Runtime.Data.Drafts;
+using Holdfast.Runtime.Data.Drafts.Copies;
 
 namespace Holdfast.Runtime.Data.LongWork;
 

@@ -1,6 +1,6 @@
 using Holdfast.Primitives;
+using Holdfast.Runtime.Data.Drafts;
 using Holdfast.Runtime.Data.Routing;
-using Holdfast.Runtime.Data.Scripting;
 
 namespace Holdfast.Runtime.Data.Ordering;
 

@@ -3,8 +3,8 @@ using Holdfast.Buffers;
 using Holdfast.Consensus;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Backpressure;
-using Holdfast.Runtime.Data.Groups;
 using Holdfast.Runtime.Data.Requests;
+using Holdfast.Runtime.Data.Writes;
 
 namespace Holdfast.Runtime.Data.PubSub;
 

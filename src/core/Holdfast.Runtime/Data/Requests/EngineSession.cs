@@ -4,7 +4,7 @@ using Holdfast.Consensus;
 using Holdfast.Keyspace;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Backpressure;
-using Holdfast.Runtime.Data.Routing;
+using Holdfast.Runtime.Data.Forwarding;
 using Holdfast.Runtime.Peers.InterEngine;
 
 namespace Holdfast.Runtime.Data.Requests;

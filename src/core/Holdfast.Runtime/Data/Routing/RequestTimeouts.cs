@@ -4,6 +4,7 @@ using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Backpressure;
 using Holdfast.Runtime.Data.Groups;
 using Holdfast.Runtime.Data.Requests;
+using Holdfast.Runtime.Data.Writes;
 
 namespace Holdfast.Runtime.Data.Routing;
 

@@ -4,13 +4,16 @@ using Holdfast.Placement;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Control.SystemGroup;
 using Holdfast.Runtime.Data.Backpressure;
+using Holdfast.Runtime.Data.Drafts;
+using Holdfast.Runtime.Data.Forwarding;
 using Holdfast.Runtime.Data.Groups;
+using Holdfast.Runtime.Data.Locks;
 using Holdfast.Runtime.Data.Ordering;
 using Holdfast.Runtime.Data.PubSub;
+using Holdfast.Runtime.Data.Reads;
 using Holdfast.Runtime.Data.Requests;
-using Holdfast.Runtime.Data.Routing.Leader;
-using Holdfast.Runtime.Data.Scripting;
 using Holdfast.Runtime.Data.Transactions;
+using Holdfast.Runtime.Data.Writes;
 using Holdfast.Runtime.Peers;
 using Holdfast.Runtime.Peers.InterEngine;
 

@@ -1,12 +1,12 @@
 using System.Buffers;
 using Holdfast.Access;
 using Holdfast.Api;
+using Holdfast.Runtime.Data.Drafts;
 using Holdfast.Runtime.Data.Groups;
 using Holdfast.Runtime.Data.Locks;
 using Holdfast.Runtime.Data.PubSub;
 using Holdfast.Runtime.Data.Requests;
 using Holdfast.Runtime.Data.Routing;
-using Holdfast.Runtime.Data.Scripting;
 using Holdfast.Runtime.Data.Transactions.Merging;
 
 namespace Holdfast.Runtime.Data.Transactions;

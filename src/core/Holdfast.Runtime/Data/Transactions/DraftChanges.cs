@@ -1,7 +1,7 @@
 using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Redis;
-using Holdfast.Runtime.Data.Scripting.Copies;
+using Holdfast.Runtime.Data.Drafts.Copies;
 
 namespace Holdfast.Runtime.Data.Transactions;
 

@@ -2,9 +2,11 @@ using Holdfast.Api;
 using Holdfast.Keyspace;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Groups;
+using Holdfast.Runtime.Data.Locks;
 using Holdfast.Runtime.Data.Requests;
 using Holdfast.Runtime.Data.Routing;
 using Holdfast.Runtime.Data.Transactions.Merging;
+using Holdfast.Runtime.Data.Writes;
 
 namespace Holdfast.Runtime.Data.Transactions;
 

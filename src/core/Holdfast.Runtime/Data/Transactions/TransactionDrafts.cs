@@ -1,9 +1,9 @@
 using System.Text;
 using Holdfast.Api;
 using Holdfast.Primitives;
+using Holdfast.Runtime.Data.Drafts;
 using Holdfast.Runtime.Data.Locks;
 using Holdfast.Runtime.Data.Routing;
-using Holdfast.Runtime.Data.Scripting;
 using Holdfast.Runtime.Data.Transactions.Merging;
 
 namespace Holdfast.Runtime.Data.Transactions;

@@ -1,5 +1,5 @@
 using Holdfast.Api;
-using Holdfast.Runtime.Data.Routing;
+using Holdfast.Runtime.Data.Writes;
 using Holdfast.Runtime.Peers;
 using Holdfast.Runtime.Peers.InterEngine;
 

@@ -13,6 +13,7 @@ using Holdfast.Runtime.Control.Views;
 using Holdfast.Runtime.Data;
 using Holdfast.Runtime.Data.Groups;
 using Holdfast.Runtime.Data.Routing;
+using Holdfast.Runtime.Data.Writes;
 using Holdfast.Runtime.Durability.Space;
 using Holdfast.Runtime.Peers;
 using Holdfast.Runtime.Proxy;

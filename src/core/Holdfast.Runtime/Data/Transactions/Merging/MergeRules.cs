@@ -1,7 +1,7 @@
 using System.Buffers;
 using Holdfast.Api;
 using Holdfast.Keyspace;
-using Holdfast.Runtime.Data.Groups;
+using Holdfast.Runtime.Data.Locks;
 
 namespace Holdfast.Runtime.Data.Transactions.Merging;
 

@@ -1,8 +1,8 @@
 using System.Buffers;
 using Holdfast.Api;
 using Holdfast.Primitives;
-using Holdfast.Runtime.Data.Scripting;
-using Holdfast.Runtime.Data.Scripting.Copies;
+using Holdfast.Runtime.Data.Drafts;
+using Holdfast.Runtime.Data.Drafts.Copies;
 
 namespace Holdfast.Runtime.Data.Transactions.Merging;
 

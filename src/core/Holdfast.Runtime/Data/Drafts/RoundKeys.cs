@@ -1,0 +1,402 @@
+using Holdfast.Api;
+using Holdfast.Keyspace;
+using Holdfast.Primitives;
+using Holdfast.Runtime.Data.Drafts.Copies;
+using Holdfast.Runtime.Data.Groups;
+using Holdfast.Runtime.Data.Locks;
+
+namespace Holdfast.Runtime.Data.Drafts;
+
+/// <summary>
+/// The keys that a round is known to need, and getting them ready for its next run: they are locked if the attempt takes locks, and then
+/// fetched, or awaited at this engine's replicas. An attempt without locks starts to take them when it finds one of its keys in use.
+/// </summary>
+internal sealed class RoundKeys(ScriptServices services, ulong round, TransactionAge age, List<ScriptCall> calls, RoundMemory memory)
+    : IDisposable
+{
+    /// <summary>From this attempt on, followers on this engine are taken to be behind.</summary>
+    private const int LeaderAttempt = 3;
+
+    /// <summary>A run on guessed values may never stop finding keys.</summary>
+    private const int MaxDeferrals = 32;
+
+    // With whether the value is needed, and not only the revision.
+    private readonly Dictionary<byte[], bool> _known = new(BytesComparer.Instance);
+
+    // The keys that are to be read once the locks are granted.
+    private readonly List<(byte[] Key, FetchDetail Detail)> _unread = [];
+    private readonly DraftJob? _job = calls.Count > 0 ? calls[0].Job : null;
+    private KeySearch? _search;
+    private KeySources? _sources;
+    private KeyReadiness? _readiness;
+    private HeldLocks? _locks;
+    private bool _hasWaitedForLocks;
+    private bool _wereReplicasReady;
+    private uint _epoch;
+    private int _deferrals;
+
+    // A run on missing keys may never end, so it is cut short. The allowance grows, which keeps the sum of all runs linear.
+    private long _requestsAfterMiss = 1_024;
+
+    /// <summary>Whether the attempt could not read a key.</summary>
+    public bool HasFailed => _sources!.HasFailed;
+
+    /// <summary>The layout of the last attempt; null before the first.</summary>
+    public SlotLayout? Layout => _sources?.Layout;
+
+    /// <inheritdoc cref="KeySources.HasConflict"/>
+    public bool HasConflict => _sources!.HasConflict;
+
+    /// <inheritdoc cref="KeySources.LacksMemory"/>
+    public bool LacksMemory => _sources!.LacksMemory;
+
+    /// <summary>When the attempt last received data, or waited for its turn.</summary>
+    public long LastProgressMicros =>
+        _sources is { AwaitsDraft: true } || IsQueued ? services.NowMicros : _sources?.LastReplyMicros ?? 0;
+
+    /// <inheritdoc cref="HeldLocks.IsQueued"/>
+    public bool IsQueued => _locks is { IsQueued: true };
+
+    /// <summary>Whether a run has used KEYS or SCAN.</summary>
+    public bool HasListed { get; private set; }
+
+    /// <inheritdoc cref="KeySources.HasFetchedData"/>
+    public bool HasFetchedData => _sources!.HasFetchedData;
+
+    /// <inheritdoc cref="KeySearch.IsStuck"/>
+    public bool IsSearchStuck => _search is { IsStuck: true };
+
+    /// <summary>The partitions that the attempt may be waiting for.</summary>
+    public IEnumerable<PartitionId> AwaitedPartitions =>
+        _readiness!.Partitions.Concat(_sources!.AwaitedPartitions).Concat(_locks?.Awaited ?? []);
+
+    private bool MayLock => _job is not { TakesNoLocks: true } && !services.Options.Bugs.ScriptsIgnorePendingWrites;
+
+    /// <summary>Starts to lock the known keys, or to read them.</summary>
+    public void BeginAttempt(int attempt, LockScope scope, long deadlineMicros)
+    {
+        _epoch++;
+        _sources = new KeySources(services, memory, deadlineMicros, prefersLeaders: attempt >= LeaderAttempt)
+        {
+            AvoidsLeaderless = _job is null,
+            IsShared = _job is null && !calls[0].IsLong,
+        };
+        (_readiness, _locks) = (new KeyReadiness(services, deadlineMicros), null);
+        (_hasWaitedForLocks, _wereReplicasReady) = (false, false);
+        foreach (ScriptCall call in calls)
+        {
+            for (int i = 0; i < Math.Min(call.Keys.Count, call.PreparedKeys); i++)
+            {
+                if (MayPrepare(call, call.Keys[i]))
+                {
+                    _known[call.Keys[i]] = true;
+                }
+            }
+
+            if (call.Forwarded is not null && services.Table.LocalReplica(call.Home) is { } home)
+            {
+                _readiness.Add(home);
+            }
+        }
+
+        _unread.Clear();
+        foreach ((byte[] key, bool needsContent) in _known)
+        {
+            _unread.Add((key, DetailOf(needsContent)));
+        }
+
+        if (MayLock && (scope != LockScope.None || IsAnyInUse()))
+        {
+            BeginLocking(scope == LockScope.None ? LockScope.Keys : scope);
+        }
+
+        _ = TryRead();
+    }
+
+    /// <summary>Drops what the attempt has fetched and locked.</summary>
+    public void EndAttempt()
+    {
+        ReleaseFetched();
+        ReleaseLocks();
+    }
+
+    /// <summary>Drops what the attempt has fetched. No further run may use it.</summary>
+    public void ReleaseFetched()
+    {
+        Dispose();
+        memory.ReleaseFetched();
+    }
+
+    /// <inheritdoc cref="HeldLocks.Release"/>
+    public bool ReleaseLocks() => _locks?.Release() == true;
+
+    /// <inheritdoc cref="HeldLocks.Send()"/>
+    public void RenewLocks() => _locks?.Send();
+
+    /// <summary>Whether the scripts can run now.</summary>
+    public bool IsReady()
+    {
+        _sources!.StoreNextPart();
+
+        // Checking all local keys again in each turn of a long fetch would take quadratic time.
+        if (!TryRead() || (_wereReplicasReady && _sources.IsFetching))
+        {
+            return false;
+        }
+
+        _wereReplicasReady = _readiness!.IsReady();
+        if (_readiness.HasMetLock && MayLock && _locks is null or { IsReleased: true })
+        {
+            _locks = null;
+            BeginLocking(LockScope.Keys);
+        }
+
+        return _wereReplicasReady && !_sources.IsFetching;
+    }
+
+    /// <summary>A partition without a leader that keeps one of these keys locked; null if there is none.</summary>
+    public PartitionId? FindLostHome(IEnumerable<byte[]> keys) => _locks is { HasStuckKeys: true }
+        ? keys.Select(key => _locks.FindLostHome(key, writes: true)).FirstOrDefault(static home => home is not null)
+        : null;
+
+    /// <summary>Whether the attempt waits for a partition in which a call has declared or needed a key.</summary>
+    public bool WaitsForPartitionOf(ScriptCall call) => call.Keys
+        .Select(key => services.PartitionOf(services.SlotOf(key))).Concat(call.NeededPartitions)
+        .Any(partition => partition == _readiness!.Obstacle || _sources!.WaitsFor(partition) || _locks?.Awaited.Contains(partition) == true);
+
+    /// <inheritdoc cref="KeySources.AreOverLimit"/>
+    public bool AreOverLimit(List<ScriptKey> keys) => _sources!.AreOverLimit(keys);
+
+    public Workspace NewWorkspace()
+    {
+        ulong version = (round << 40) + ((ulong)_epoch << 24) + (ulong)_sources!.FoundCount;
+        ulong timeMs = _job?.TimeMs ?? (_sources.StoppedMs != 0 ? _sources.StoppedMs : services.Clock.UnixMs);
+        var workspace = new Workspace(services, _sources, version, _requestsAfterMiss, timeMs) { StoppedMs = _sources.StoppedMs };
+        workspace.Waits = _search is { MaxWaits: > 0 } ? new KeyWaits(services, _sources, workspace, _search.MaxWaits) : null;
+        return workspace;
+    }
+
+    /// <summary>
+    /// Whether a run is to be discarded, because it lacked keys or has changed one that an older draft has locked. The next run then
+    /// waits for those keys.
+    /// </summary>
+    public bool MustRunAgain(Workspace workspace)
+    {
+        HasListed |= workspace.Listings.Ranges.Count > 0;
+        bool isContended = MayLock && workspace.Keys.Exists(IsContended);
+        if (!workspace.HasMisses && !isContended)
+        {
+            return false;
+        }
+
+        PrepareMoreDeclared(workspace);
+        if (workspace.Slices is not null && _job is null)
+        {
+            (_search ??= new()).AddDiscardedRun(workspace);
+        }
+
+        if (workspace.Waits is { HasWaited: true })
+        {
+            // After a conflict, the next attempt fetches these keys together.
+            Learn(workspace.Keys.FindAll(static key => key.Fetched is not null));
+        }
+
+        // Runs on large values are expensive. They come last, when it is known how much each script wants.
+        bool defersWhole = _deferrals < MaxDeferrals && workspace.WantedBytes <= services.Limits.FetchedBytes
+            && workspace.Keys.Exists(static key => key is { IsMissed: true, NeedsWhole: false });
+        foreach (ScriptKey key in workspace.Keys)
+        {
+            if (key.NeedsWhole)
+            {
+                _known[key.Name] = true;
+                if (defersWhole)
+                {
+                    continue;
+                }
+            }
+
+            if (key.IsMissed)
+            {
+                _epoch += key.Replica is null ? 0U : 1;
+                _unread.Add((key.Name, key.NeedsWhole ? FetchDetail.Whole : DetailOf(key.NeedsContent)));
+            }
+            else if (key.Fetched is { Remote.IsMissed: true } fetched && key.Revision != Revision.None)
+            {
+                _known[key.Name] = true;
+                _sources!.FetchReplies(fetched);
+            }
+        }
+
+        if (isContended)
+        {
+            // Rounds that wait for the same undeclared key can then be merged.
+            Learn(workspace.Keys);
+            _epoch++;
+            BeginLocking(LockScope.Keys);
+        }
+
+        if (_locks is not null)
+        {
+            workspace.Keys.ForEach(key => _locks.Add(key.Name));
+            _unread.ForEach(unread => _locks.Add(unread.Key));
+        }
+
+        _ = TryRead();
+        _deferrals += defersWhole && workspace.Keys.Exists(static key => key.NeedsWhole) ? 1 : 0;
+        _requestsAfterMiss *= workspace.LacksKey && _requestsAfterMiss < int.MaxValue ? 8 : 1;
+        return true;
+    }
+
+    /// <summary>Makes the next attempt lock and read the keys that a run has used.</summary>
+    public void Learn(List<ScriptKey> keys) =>
+        keys.ForEach(key => _known[key.Name] = key.NeedsContent || _known.GetValueOrDefault(key.Name));
+
+    public bool IncludesChanged(List<ScriptKey> keys) => keys.Exists(key => key.IsWritten && _known.ContainsKey(key.Name));
+
+    public bool Overlaps(RoundKeys other) =>
+        _known.Count > other._known.Count ? other.Overlaps(this) : _known.Keys.Any(other._known.ContainsKey);
+
+    /// <summary>Makes the next attempt also lock and read the keys of another round.</summary>
+    public void Absorb(RoundKeys other)
+    {
+        foreach ((byte[] key, bool needsContent) in other._known)
+        {
+            _known[key] = needsContent || _known.GetValueOrDefault(key);
+        }
+
+        HasListed |= other.HasListed;
+    }
+
+    /// <inheritdoc/>
+    public void Dispose() => _sources?.Dispose();
+
+    private static FetchDetail DetailOf(bool needsContent) => needsContent ? FetchDetail.Content : FetchDetail.Measure;
+
+    private PartitionReplica? ReplicaOf(byte[] key) => _sources!.ReplicaOf(key, services.SlotOf(key));
+
+    private bool MayPrepare(ScriptCall call, byte[] key) =>
+        call.Declined is null && (!call.FetchesOnDemand || ReplicaOf(key) is { Serves: true });
+
+    /// <summary>Whether this engine's replicas show a lock on a known key, or a write to one that is not applied yet.</summary>
+    private bool IsAnyInUse()
+    {
+        HashSet<PartitionReplica> leaders = [];
+        foreach (byte[] key in _known.Keys)
+        {
+            if (ReplicaOf(key) is not { } replica)
+            {
+                continue;
+            }
+
+            if (!replica.Machine.State.IsReadable(key) || replica.Locks.Drafts.HasOlder(age, key) || replica.Blocked.IsServing(key))
+            {
+                return true;
+            }
+
+            var search = new WriteSearch(_known.GetAlternateLookup<ReadOnlySpan<byte>>());
+            if (replica.Serves && leaders.Add(replica) && (!PendingNames.TryVisit(replica, ref search) || search.IsFound))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    // A local key is missed only if a transaction has locked it.
+    private bool IsContended(ScriptKey key) => key.Replica is { } replica
+        && (key.IsMissed || (key.MayBeChanged && replica.Locks.Drafts.HasOlder(age, key.Name))) && _locks?.Has(key.Name) != true;
+
+    private void BeginLocking(LockScope scope)
+    {
+        _locks ??= new HeldLocks(services, age, scope);
+        _sources!.Locks = _job is null ? _locks : null;
+        foreach (byte[] key in _known.Keys)
+        {
+            _locks.Add(key);
+        }
+
+        for (uint i = 0; scope == LockScope.Partitions && HasListed && i < _sources.Layout.Partitions; i++)
+        {
+            _locks.Add(new PartitionId(i));
+        }
+    }
+
+    // Their number grows whenever a run lacks a later one. So a script that does use all its declared keys needs only a few more runs.
+    private void PrepareMoreDeclared(Workspace workspace)
+    {
+        foreach (ScriptCall call in calls)
+        {
+            int first = call.PreparedKeys;
+            if (call.Keys.Count <= first || !call.Keys.Skip(first).Any(workspace.HasMissed))
+            {
+                continue;
+            }
+
+            (call.PreparedKeys, call.HasMissedKeys) = (4 * first, false);
+            for (int i = first; i < Math.Min(call.Keys.Count, call.PreparedKeys); i++)
+            {
+                if (MayPrepare(call, call.Keys[i]))
+                {
+                    _known[call.Keys[i]] = true;
+                    _unread.Add((call.Keys[i], FetchDetail.Content));
+                }
+            }
+        }
+    }
+
+    /// <summary>Starts to read the keys, unless it waits for locks. A key that is read before it is locked could change in between.</summary>
+    private bool TryRead()
+    {
+        if (_locks is { IsWaiting: true })
+        {
+            _hasWaitedForLocks = true;
+            return false;
+        }
+
+        if (_hasWaitedForLocks)
+        {
+            OnGranted();
+        }
+
+        foreach ((byte[] key, FetchDetail detail) in _unread)
+        {
+            if (ReplicaOf(key) is not { } replica)
+            {
+                _sources!.Fetch(key, detail);
+            }
+            else if (_sources!.Locks?.FindLostHome(key, writes: false) is null)
+            {
+                _readiness!.Add(key, replica);
+            }
+        }
+
+        _unread.Clear();
+        _sources!.SendQueued();
+        return true;
+    }
+
+    private void OnGranted()
+    {
+        (_hasWaitedForLocks, _wereReplicasReady) = (false, false);
+        _readiness!.CatchUpAgain();
+        for (uint i = 0; HasListed && i < _sources!.Layout.Partitions; i++)
+        {
+            if (_sources.ReplicaOf(new PartitionId(i)) is { } replica)
+            {
+                _readiness.Add(replica);
+            }
+        }
+
+        _sources!.StoppedMs = _locks!.StopsTime ? services.Clock.UnixMs : 0;
+    }
+
+    private struct WriteSearch(Dictionary<byte[], bool>.AlternateLookup<ReadOnlySpan<byte>> keys) : INameVisitor
+    {
+        public bool IsFound { get; private set; }
+
+        public void Visit(ReadOnlySpan<byte> name, bool isWritten) => IsFound |= isWritten && keys.ContainsKey(name);
+
+        public void VisitRange(ReadOnlySpan<byte> start, ReadOnlySpan<byte> end, bool isWritten) => IsFound |= isWritten;
+    }
+}

@@ -1,9 +1,0 @@
-using Holdfast.Primitives;
-using Holdfast.Runtime.Data.Scripting.Copies;
-
-namespace Holdfast.Runtime.Data.Scripting;
-
-/// <summary>What a round needs to know of its batch when the reply arrives.</summary>
-internal sealed record SentCommit(
-    byte[][] WrittenKeys, int Scripts, bool DependsOnDeadlines, List<ScriptKey> Keys, RoundMessages Messages,
-    DatabaseOperations? OnDatabases, SlotLayout Layout);

@@ -1,0 +1,146 @@
+using System.Text;
+using Holdfast.Api;
+using Holdfast.Primitives;
+using Holdfast.Runtime.Tests.Fakes;
+using static Holdfast.Runtime.Tests.Fakes.SpreadScene;
+
+namespace Holdfast.Runtime.Tests.Data.Locks;
+
+/// <summary>A push serves the clients that are blocked on its key before any later command on that key runs.</summary>
+public sealed class BlockedClientsTests : IDisposable
+{
+    private static readonly string Queue = $"{{{KeyIn(3)}}}";
+    private static readonly string Other = $"{{{KeyIn(7)}}}";
+
+    private readonly SpreadScene _scene = new();
+    private readonly CommandClient _client;
+
+    public BlockedClientsTests() => _client = new CommandClient(_scene.Cluster);
+
+    public void Dispose() => _scene.Dispose();
+
+    [Theory]
+    [InlineData("Delete QUEUE")]
+    [InlineData("LPop QUEUE")]
+    [InlineData("LTrim QUEUE 1 0|RPush OTHER x")]
+    [InlineData("LMove QUEUE OTHER LEFT LEFT")]
+    public void A_later_command_does_not_take_the_element_of_a_blocked_client(string later)
+    {
+        string[] pops = ["LPop QUEUE", "Absent OTHER2|LPop QUEUE", "LMove QUEUE OTHER3 LEFT LEFT"];
+        for (uint i = 0; i < 9; i++)
+        {
+            RecordingSink wait = Block(node: i % 3, rank: i + 1);
+            BatchSink push = Begin(node: i / 3, "RPush QUEUE job");
+            _scene.Cluster.Step();
+            BatchSink command = Begin(node: i / 3, later);
+
+            AwaitTurn(wait);
+            _scene.Cluster.Steps(50);
+            Assert.Equal("job", Pop(node: i % 3, rank: i + 1, pops[(i + (i / 3)) % 3]));
+            Assert.Equal(["1"], CommandClient.Results(push));
+            Assert.DoesNotContain("job", CommandClient.Results(_client.Wait(command)));
+        }
+    }
+
+    [Fact]
+    public void A_read_sees_the_key_after_the_pop_and_a_push_does_not_wait()
+    {
+        RecordingSink wait = Block(node: 0, rank: 1);
+        _client.Wait(Begin(node: 1, "RPush QUEUE a"));
+        _client.Wait(Begin(node: 2, "RPush QUEUE b"));
+        BatchSink read = Begin(node: 2, "LRange QUEUE 0 -1");
+        AwaitTurn(wait);
+        _scene.Cluster.Steps(50);
+
+        Assert.Equal("a", Pop(node: 0, rank: 1, "LPop QUEUE"));
+        Assert.Equal(["*1 b"], CommandClient.Results(_client.Wait(read)));
+    }
+
+    [Fact]
+    public void Clients_get_the_elements_in_their_order_whenever_their_pops_arrive()
+    {
+        RecordingSink[] waits = [Block(node: 0, rank: 1), Block(node: 1, rank: 2)];
+        _client.Wait(Begin(node: 2, "RPush QUEUE a b"));
+        Array.ForEach(waits, AwaitTurn);
+
+        BatchSink second = BeginPop(node: 1, rank: 2, "LPop QUEUE");
+        _scene.Cluster.Steps(50);
+
+        Assert.Equal("a", Pop(node: 0, rank: 1, "LPop QUEUE"));
+        Assert.Equal(["b"], CommandClient.Results(_client.Wait(second)));
+    }
+
+    [Fact]
+    public void A_pack_that_would_hide_an_element_from_a_blocked_client_is_refused()
+    {
+        FaultCode Send(string last) => _client.Wait(_client.BeginPack(node: 1, Expand($"RPush QUEUE a|RPush OTHER b|{last}"))).Reply!.Fault;
+        Assert.Equal(FaultCode.None, Send("Delete QUEUE"));
+        RecordingSink wait = Block(node: 0, rank: 1);
+
+        Assert.Equal(FaultCode.ValueTooLarge, Send("Delete QUEUE"));
+        Assert.Equal(FaultCode.ValueTooLarge, Send("LMove QUEUE OTHER LEFT LEFT"));
+        Assert.Equal(FaultCode.None, Send("RPush QUEUE c"));
+        AwaitTurn(wait);
+    }
+
+    [Fact]
+    public void A_client_that_does_not_use_its_turn_delays_a_later_command_but_takes_nothing()
+    {
+        RecordingSink wait = Block(node: 0, rank: 1);
+        _client.Wait(Begin(node: 1, "RPush QUEUE job"));
+        AwaitTurn(wait);
+
+        Assert.Equal(["job"], CommandClient.Results(_client.Wait(Begin(node: 1, "LPop QUEUE"))));
+    }
+
+    [Fact]
+    public void A_client_without_a_rank_is_served_before_a_later_one_that_has_a_rank()
+    {
+        RecordingSink first = Block(node: 0, rank: 0);
+        RecordingSink second = Block(node: 1, rank: 2);
+        _client.Wait(Begin(node: 2, "RPush QUEUE job"));
+        AwaitTurn(first);
+
+        Assert.Equal("job", Pop(node: 0, rank: 0, "LPop QUEUE"));
+        Assert.Null(second.Find(1));
+    }
+
+    private static string[] Expand(string commands) => commands.Replace("QUEUE", Queue).Replace("OTHER", Other).Split('|');
+
+    private BatchSink Begin(uint node, string commands) => _client.Begin(node, token: "", Expand(commands));
+
+    private RecordingSink Block(uint node, ulong rank, long milliseconds = 20_000)
+    {
+        byte[] wait = new byte[ElementWait.Size];
+        new ElementWait(KeyType.List, HasWaited: false, Ticket: rank).Write(wait);
+        var request = new Request { Id = 1, Operation = Operation.Await, Key = Encoding.UTF8.GetBytes(Queue), Value = wait };
+        (request.Argument, request.TimeoutMs, request.Revision) = (milliseconds, 40_000, new Revision(rank));
+        var sink = new RecordingSink();
+        _scene.Cluster[node].Engine.Open(sink).Submit(Fakes.Requests.Encode(request));
+        _scene.Cluster.Steps(20);
+        return sink;
+    }
+
+    private void AwaitTurn(RecordingSink wait)
+    {
+        _scene.Cluster.Until(() => wait.Find(1) is not null);
+        Assert.True(wait.Find(1)!.Flags.HasFlag(ReplyFlags.Found));
+    }
+
+    private BatchSink BeginPop(uint node, ulong rank, string commands)
+    {
+        var batch = new BatchBuilder();
+        Array.ForEach(Expand(commands), command => batch.Add(CommandClient.Parse(command.Split(' '))));
+        Request request = batch.ToRequest(Encoding.UTF8.GetBytes(Queue), sequential: true) with { Id = 2, Revision = new Revision(rank) };
+        var sink = new BatchSink();
+        _scene.Cluster.Submit(node, Fakes.Requests.Encode(request), sink);
+        return sink;
+    }
+
+    private string Pop(uint node, ulong rank, string commands)
+    {
+        string element = CommandClient.Results(_client.Wait(BeginPop(node, rank, commands)))[^1];
+        Block(node, rank, milliseconds: 0);
+        return element;
+    }
+}
