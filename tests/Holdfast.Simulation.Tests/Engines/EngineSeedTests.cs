@@ -6,16 +6,20 @@ namespace Holdfast.Simulation.Tests;
 public class EngineSeedTests(ITestOutputHelper output)
 {
     private const ulong FirstSeed = 1;
-    private const int Seeds = 20;
     private const int MostSeeds = 50;
     private const int MostHunted = 200;
+
+    /// <summary><see cref="SmokeSeedTests"/> runs the seeds before it.</summary>
+    private const ulong FirstSeedAfterSmoke = 3;
+
+    private static readonly int Seeds = LongRun.Count(8, 20);
 
     [Fact]
     [Trait("Tier", "Extended")]
     public void Seeds_hold_every_rule_do_enough_and_suffer_every_fault()
     {
         var results = new SeedResult[Seeds];
-        Parallel.For(0, Seeds, i => results[i] = SeedRunner.Run(FirstSeed + (ulong)i, new SimulationOptions(), new EngineFactory()));
+        Parallel.For(0, Seeds, i => results[i] = Run(i, new SimulationOptions()));
         FaultCounts faults = new();
         WorkCounts work = new();
         Array.ForEach(results, Judge);
@@ -26,7 +30,12 @@ public class EngineSeedTests(ITestOutputHelper output)
         {
             FaultKind[] needed = missing.Contains(FaultKind.CrashInMove) ? [FaultKind.NodeJoins, FaultKind.ReplicaMove] : [];
             FaultKind[] kinds = [.. missing.Union([FaultKind.Crash, FaultKind.PowerLoss, .. needed])];
-            Judge(SeedRunner.Run(FirstSeed + (ulong)seeds++, new SimulationOptions { Faults = kinds }, new EngineFactory()));
+            Judge(Run(seeds++, new SimulationOptions { Faults = kinds }));
+        }
+
+        while (work.Missing(WorkKind.SentAgain, WorkKind.WatchGap).Any() && seeds < MostSeeds)
+        {
+            Judge(Run(seeds++, new SimulationOptions()));
         }
 
         output.WriteLine($"{seeds} seeds");
@@ -34,6 +43,9 @@ public class EngineSeedTests(ITestOutputHelper output)
         output.WriteLine(string.Join(", ", work.All.Select(kind => $"{kind.Kind} {kind.Count}")));
         Assert.All(FaultPlan.DefaultKinds, kind => Assert.True(faults[kind] > 0, $"{kind} never occurred"));
         Assert.Empty(work.Missing(WorkKind.SentAgain, WorkKind.WatchGap));
+
+        static SeedResult Run(int index, SimulationOptions options) =>
+            SeedRunner.Run(FirstSeedAfterSmoke + (ulong)index, options, new EngineFactory());
 
         void Judge(SeedResult result)
         {

@@ -6,17 +6,29 @@ internal static class SeedSeries
     /// <summary>Asserts that each seed holds every rule, and that together they do each kind of work in a range.</summary>
     public static List<SeedResult> AssertCovers(SimulationOptions options, WorkKind first, WorkKind last, ulong maxSeeds)
     {
+        List<SeedResult> results = RunUntil(options, done => !Missing(done).Any(), maxSeeds);
+        Assert.Empty(Missing(results));
+        return results;
+
+        IEnumerable<WorkKind> Missing(List<SeedResult> done)
+        {
+            WorkCounts work = new();
+            done.ForEach(result => work.Add(result.Work));
+            return work.Missing(first, last);
+        }
+    }
+
+    /// <summary>Asserts that each seed holds every rule. The caller asserts that they were enough.</summary>
+    public static List<SeedResult> RunUntil(SimulationOptions options, Func<List<SeedResult>, bool> isEnough, ulong maxSeeds)
+    {
         List<SeedResult> results = [];
-        WorkCounts work = new();
-        for (ulong seed = 1; seed <= maxSeeds && (LongRun.IsOn || work.Missing(first, last).Any()); seed++)
+        for (ulong seed = 1; seed <= maxSeeds && (LongRun.IsOn || !isEnough(results)); seed++)
         {
             SeedResult result = SeedRunner.Run(seed, options, new EngineFactory());
             Assert.True(result.Violation is null, result.Report);
-            work.Add(result.Work);
             results.Add(result);
         }
 
-        Assert.Empty(work.Missing(first, last));
         return results;
     }
 }

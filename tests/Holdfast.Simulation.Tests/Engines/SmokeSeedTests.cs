@@ -13,5 +13,6 @@ public class SmokeSeedTests
         Assert.True(result.Violation is null, result.Report);
         Assert.Empty(result.Undecided);
         Assert.True(result.Invoked >= 1_000, result.ToString());
+        Assert.True(result.Acknowledged * 2 >= result.Invoked, result.ToString());
     }
 }

@@ -4,6 +4,7 @@ namespace Holdfast.Simulation.Tests;
 [Trait("Tier", "Extended")]
 public sealed class FullQueueTests
 {
+    // The backlog must exceed Limits.MaxSmallBatchBytes, which a full node always accepts from moves.
     private const int Jobs = 40;
     private const long MaxBytes = 48 << 20;
     private const string MoveJob = "return redis.call('RPUSH', '{b}ready', redis.call('LPOP', '{a}due'))";
@@ -40,7 +41,16 @@ public sealed class FullQueueTests
 
     private static RedisScene StartFull(long capacityBytes)
     {
-        var redis = new RedisScene(options => options with { MaxMemoryBytes = MaxBytes, KeyCapacityBytes = capacityBytes }, nodes: 5);
+        // The simulator's nodes compact and check their memory far more often than real ones, which is slow with so much data.
+        var redis = new RedisScene(
+            options => options with
+            {
+                MaxMemoryBytes = MaxBytes,
+                KeyCapacityBytes = capacityBytes,
+                MinCompactedBytes = long.MaxValue,
+                CompareMicros = 5 * VirtualTime.Second,
+            },
+            nodes: 5);
         for (int i = 1; i <= Jobs; i++)
         {
             Assert.Equal($"{i}", redis.Call("RPUSH {a}due x*1000000"));

@@ -104,7 +104,7 @@ internal sealed class GroupReader
         raft.Role == RoleKind.Leader
         && raft.Configuration.Learners.Count > 0
         && raft.ConfigurationIndex <= raft.Commit
-        && raft.DescribeSnapshot(raft.Commit).Id.Term == raft.Term
+        && raft.TermAt(raft.Commit) == raft.Term
             ? raft.Progress.Where(peer => !peer.IsVoter).Max(peer => peer.Match)
             : null;
 
