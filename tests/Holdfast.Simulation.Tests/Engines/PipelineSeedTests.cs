@@ -11,6 +11,9 @@ public class PipelineSeedTests(ITestOutputHelper output)
     private static readonly int Seeds = LongRun.Count(2, 4);
     private static readonly SimulationOptions Options = new SimulationOptions().Pipelining();
 
+    // Two tests need a run of this seed, so they share one.
+    private static readonly Lazy<SeedResult> ElectionRun = new(RunElectionSeed);
+
     [Fact]
     public void A_native_pipeline_that_waits_while_its_node_joins_the_cluster_keeps_its_order()
     {
@@ -38,7 +41,7 @@ public class PipelineSeedTests(ITestOutputHelper output)
     [Fact]
     public void A_forwarded_write_that_waits_through_an_election_does_not_overtake_the_retry_of_an_earlier_one()
     {
-        SeedResult result = SeedRunner.Run(10062, Options, new EngineFactory());
+        SeedResult result = ElectionRun.Value;
         Assert.True(result.Violation is null, result.Report);
     }
 
@@ -52,8 +55,7 @@ public class PipelineSeedTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public void A_seed_with_pipelines_replays_to_the_same_events() =>
-        Assert.Equal(SeedRunner.Run(1, Options, new EngineFactory()).TraceHash, SeedRunner.Run(1, Options, new EngineFactory()).TraceHash);
+    public void A_seed_with_pipelines_replays_to_the_same_events() => Assert.Equal(ElectionRun.Value.TraceHash, RunElectionSeed().TraceHash);
 
     [Theory]
     [Trait("Tier", "Long")]
@@ -72,4 +74,6 @@ public class PipelineSeedTests(ITestOutputHelper output)
         Assert.True(found is not null, $"{bug} was not found in {MaxHunted} seeds");
         output.WriteLine($"seed {found.Seed}: {found.Violation!.Explanation}");
     }
+
+    private static SeedResult RunElectionSeed() => SeedRunner.Run(10062, Options, new EngineFactory());
 }
