@@ -117,7 +117,8 @@ public sealed class DiskLanesTests : IDisposable
     [Fact]
     public void Work_that_ended_before_the_window_is_not_the_longest()
     {
-        _lanes.Submit(DiskLane.Log, new Work(_ => Thread.Sleep(1)));
+        bool HasTakenTime() => _lanes.Health(DiskLane.Log, TimeSpan.MaxValue).Running > TimeSpan.Zero;
+        _lanes.Submit(DiskLane.Log, new Work(_ => SpinWait.SpinUntil(HasTakenTime)));
         Next();
 
         Assert.NotEqual(TimeSpan.Zero, _lanes.Health(DiskLane.Log, TimeSpan.MaxValue).Longest);
