@@ -1,7 +1,7 @@
 namespace Holdfast.Buffers;
 
 /// <summary>
-/// The huge arrays whose contents never change again (docs/adr/0076). Requests and replies pass through the node as spans, which their
+/// The huge arrays whose contents never change again (docs/adr/0052). Requests and replies pass through the node as spans, which their
 /// receivers normally have to copy. A receiver that finds its span here keeps a reference instead. The garbage collector frees these
 /// arrays, so they never return to a pool. Thread-safe.
 /// </summary>

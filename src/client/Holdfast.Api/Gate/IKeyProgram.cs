@@ -4,7 +4,7 @@ namespace Holdfast.Api;
 
 /// <summary>
 /// Works on keys as if nobody else did. It gets copies of them, and what it changes there is committed atomically if the keys are still
-/// what they were. Otherwise it runs again, so a run must have no effect except on the copies (docs/adr/0056).
+/// what they were. Otherwise it runs again, so a run must have no effect except on the copies (docs/adr/0073).
 /// </summary>
 public interface IKeyProgram
 {

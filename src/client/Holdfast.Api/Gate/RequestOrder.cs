@@ -1,6 +1,6 @@
 namespace Holdfast.Api;
 
-/// <summary>Which of a pipeline's requests a session keeps in order, besides those in one partition (docs/adr/0074).</summary>
+/// <summary>Which of a pipeline's requests a session keeps in order, besides those in one partition (docs/adr/0057).</summary>
 public enum RequestOrder : byte
 {
     /// <summary>No others. The caller orders them by waiting for replies.</summary>

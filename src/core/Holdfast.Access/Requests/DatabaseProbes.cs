@@ -4,7 +4,7 @@ using Holdfast.Primitives;
 namespace Holdfast.Access;
 
 /// <summary>
-/// The requests that make a read of a whole database atomic (docs/adr/0074). A probe waits for locks like other reads. Its reply has
+/// The requests that make a read of a whole database atomic (docs/adr/0057). A probe waits for locks like other reads. Its reply has
 /// <see cref="ReplyFlags.More"/> if something may have changed after the probe's revision.
 /// </summary>
 public static class DatabaseProbes

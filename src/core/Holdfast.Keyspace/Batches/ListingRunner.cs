@@ -5,7 +5,7 @@ using Holdfast.Redis;
 namespace Holdfast.Keyspace;
 
 /// <summary>
-/// Computes one partition's share of the listings in a prepare's trial (docs/adr/0078). Only the replica that replies runs them. So a
+/// Computes one partition's share of the listings in a prepare's trial (docs/adr/0057). Only the replica that replies runs them. So a
 /// listing never fails its batch: its item reports a limit, and the coordinator then aborts the transaction.
 /// </summary>
 internal sealed class ListingRunner(RecordStore store, KeyReader reader, CallScope scope)

@@ -17,7 +17,7 @@ public enum PieceKind : byte
 }
 
 /// <summary>
-/// A log entry of a command that is too large for a single one (docs/adr/0076). Little-endian:
+/// A log entry of a command that is too large for a single one (docs/adr/0052). Little-endian:
 /// <code> 0 u8 kind   1 u32 number   5 u32 length of the command   9 u32 offset   13 bytes</code>
 /// </summary>
 public readonly ref struct Piece

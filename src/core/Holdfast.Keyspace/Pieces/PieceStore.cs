@@ -3,7 +3,7 @@ using Holdfast.Primitives;
 namespace Holdfast.Keyspace;
 
 /// <summary>
-/// Holds the pieces of commands until they are complete (docs/adr/0076). The pieces are records of the session table, so snapshots and
+/// Holds the pieces of commands until they are complete (docs/adr/0052). The pieces are records of the session table, so snapshots and
 /// checksums cover them like any other state.
 /// </summary>
 public sealed class PieceStore

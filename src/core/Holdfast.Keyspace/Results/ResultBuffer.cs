@@ -6,7 +6,7 @@ namespace Holdfast.Keyspace;
 
 /// <summary>
 /// Collects a result. Each format that encloses a result only adds a few bytes around it. So a large array has room at both ends, and
-/// passes from one buffer to the next instead of being copied (docs/adr/0076).
+/// passes from one buffer to the next instead of being copied (docs/adr/0052).
 /// </summary>
 public sealed class ResultBuffer : IBufferWriter<byte>
 {

@@ -22,7 +22,7 @@ public enum ReceiptState
     NoRoom,
 }
 
-/// <summary>Applies the effects of scripts as an operation of a batch, and keeps their receipts (docs/adr/0056).</summary>
+/// <summary>Applies the effects of scripts as an operation of a batch, and keeps their receipts (docs/adr/0073).</summary>
 public sealed class EffectsRunner
 {
     private readonly RecordStore _store;

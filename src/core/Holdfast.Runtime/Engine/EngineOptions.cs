@@ -66,7 +66,7 @@ public sealed record EngineOptions
     /// <summary>The bytes of values that a batch may read and copy. Equal on all nodes, like <see cref="MaxReplyBytes"/>.</summary>
     public int MaxBatchWorkBytes { get; init; } = Keyspace.KeyspaceOptions.DefaultMaxBatchWorkBytes;
 
-    /// <summary>A longer write is proposed in pieces (docs/adr/0076). Only tests lower it.</summary>
+    /// <summary>A longer write is proposed in pieces (docs/adr/0052). Only tests lower it.</summary>
     public int MaxEntryBytes { get; init; } = 4 << 20;
 
     /// <summary>The size of those pieces. Other writes wait behind the few that are in flight.</summary>

@@ -7,7 +7,7 @@ using Holdfast.Resp.Transactions;
 
 namespace Holdfast.Resp.Commands;
 
-/// <summary>MGET, EXISTS, TOUCH, DEL and UNLINK. Each is one atomic request, however many keys it has (docs/adr/0074).</summary>
+/// <summary>MGET, EXISTS, TOUCH, DEL and UNLINK. Each is one atomic request, however many keys it has (docs/adr/0057).</summary>
 internal static class MultiKeyCommands
 {
     /// <summary>MGET key [key ...].</summary>

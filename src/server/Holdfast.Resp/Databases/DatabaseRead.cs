@@ -9,7 +9,7 @@ using Holdfast.Resp.Replies;
 namespace Holdfast.Resp.Databases;
 
 /// <summary>
-/// A command that reads a whole database with several requests, and shows one moment of it (docs/adr/0074). It reads without locks, and
+/// A command that reads a whole database with several requests, and shows one moment of it (docs/adr/0057). It reads without locks, and
 /// then probes each partition for changes. If there were any, it reads again from a snapshot, and without one it runs as a transaction.
 /// The part of a request is its partition.
 /// </summary>

@@ -2,7 +2,7 @@ using System.Buffers;
 
 namespace Holdfast.Resp.Protocol;
 
-/// <summary>Collects one part after the other of a reply that is encoded as its connection drains (docs/adr/0076).</summary>
+/// <summary>Collects one part after the other of a reply that is encoded as its connection drains (docs/adr/0052).</summary>
 internal sealed class ReplyParts(bool resp3)
 {
     /// <summary>A part ends after about so many bytes. A longer string is a part of its own, and is not copied.</summary>

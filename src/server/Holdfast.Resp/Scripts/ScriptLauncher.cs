@@ -8,7 +8,7 @@ namespace Holdfast.Resp.Scripts;
 
 /// <summary>
 /// Starts a connection's scripts. Consecutive scripts whose keys are in the same place go to the engine as one call. Later commands wait
-/// for it, so a connection has one call in flight, and a retry can't change its order (docs/adr/0056).
+/// for it, so a connection has one call in flight, and a retry can't change its order (docs/adr/0073).
 /// </summary>
 internal sealed class ScriptLauncher(
     SessionContext context, ReplyQueue replies, RequestSender requests, KeyRouter router, ICommandHost host)

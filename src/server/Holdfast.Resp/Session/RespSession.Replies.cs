@@ -170,7 +170,7 @@ public sealed partial class RespSession
 
     /// <summary>
     /// Whether a command must wait for the replies to earlier ones. The engine's session orders the requests of plain commands. Any other
-    /// command that other clients can observe runs alone (docs/adr/0074).
+    /// command that other clients can observe runs alone (docs/adr/0057).
     /// </summary>
     private bool WaitsForEarlier(CommandSpec spec, in RespCommand command)
     {

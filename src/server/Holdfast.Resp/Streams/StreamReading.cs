@@ -48,7 +48,7 @@ internal sealed class StreamReading : WaitingReply
 
     /// <summary>
     /// Whether later commands start before its reply. It then doesn't peek, because a pack must contain its delivery. A retry with a
-    /// byte limit keeps the place of the refused request (docs/adr/0074).
+    /// byte limit keeps the place of the refused request (docs/adr/0057).
     /// </summary>
     public required bool MayBePacked { get; init; }
 

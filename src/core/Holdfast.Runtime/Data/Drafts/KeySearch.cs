@@ -2,7 +2,7 @@ using Holdfast.Runtime.Data.Drafts.Copies;
 
 namespace Holdfast.Runtime.Data.Drafts;
 
-/// <summary>Tracks how far the discarded runs of a long script get in finding its keys (docs/adr/0056).</summary>
+/// <summary>Tracks how far the discarded runs of a long script get in finding its keys (docs/adr/0073).</summary>
 internal sealed class KeySearch
 {
     private const int WaitGrowth = 4;

@@ -3,7 +3,7 @@ using Holdfast.Runtime.Data.Drafts.Copies;
 namespace Holdfast.Runtime.Data.Drafts;
 
 /// <summary>
-/// Merges the rounds of an engine that contend for the same key (docs/adr/0056). They could only commit one after the other, so the queue
+/// Merges the rounds of an engine that contend for the same key (docs/adr/0073). They could only commit one after the other, so the queue
 /// for that key would grow with the number of lines and clients. Merged, it has about one round per engine.
 /// </summary>
 /// <param name="services">The runner's services.</param>

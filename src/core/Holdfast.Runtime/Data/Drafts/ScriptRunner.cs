@@ -7,7 +7,7 @@ using Holdfast.Runtime.Data.Requests;
 namespace Holdfast.Runtime.Data.Drafts;
 
 /// <summary>
-/// Brings scripts to the engine that should run them, and runs those that arrive there in rounds (docs/adr/0056). Scripts whose declared
+/// Brings scripts to the engine that should run them, and runs those that arrive there in rounds (docs/adr/0073). Scripts whose declared
 /// keys are in the same partition share a line, and so do all whose keys span partitions. A line has one round at a time.
 /// </summary>
 internal sealed class ScriptRunner : IDisposable

@@ -4,7 +4,7 @@ using Holdfast.Runtime.Data.Requests;
 
 namespace Holdfast.Runtime.Data.Forwarding;
 
-/// <content>Tells the lost requests from the slow ones, while large work postpones their timeouts (docs/adr/0076).</content>
+/// <content>Tells the lost requests from the slow ones, while large work postpones their timeouts (docs/adr/0052).</content>
 internal sealed partial class Forwarder
 {
     private const long ProbeIntervalMicros = 500_000;

@@ -5,7 +5,7 @@ using Holdfast.Keyspace;
 
 namespace Holdfast.Runtime.Data.Groups;
 
-/// <summary>What log entries mean for the commands that arrive in pieces (docs/adr/0076).</summary>
+/// <summary>What log entries mean for the commands that arrive in pieces (docs/adr/0052).</summary>
 internal static class PieceEntries
 {
     /// <summary>Whether a command in pieces is applied at this entry.</summary>

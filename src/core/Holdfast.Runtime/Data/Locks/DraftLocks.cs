@@ -11,7 +11,7 @@ using Holdfast.Runtime.Data.Transactions;
 namespace Holdfast.Runtime.Data.Locks;
 
 /// <summary>
-/// The locks that drafts hold at a leader, so that their keys don't change between a run and its commit (docs/adr/0073). They are only in
+/// The locks that drafts hold at a leader, so that their keys don't change between a run and its commit (docs/adr/0033). They are only in
 /// memory. A lost one costs a retry and nothing else, because every commit checks its keys. The life of such a lock:
 /// <list type="number">
 /// <item><see cref="Accept"/> takes a <see cref="LockRequest"/>. From then on, younger writes and drafts on its keys wait.</item>

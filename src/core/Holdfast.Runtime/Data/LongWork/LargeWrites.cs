@@ -12,7 +12,7 @@ namespace Holdfast.Runtime.Data.LongWork;
 internal readonly record struct WriteKey(EngineSession Session, ulong Id, long DeadlineMicros);
 
 /// <summary>
-/// The writes that a leader proposes in pieces, so that other entries can go between them (docs/adr/0076). A request waits in
+/// The writes that a leader proposes in pieces, so that other entries can go between them (docs/adr/0052). A request waits in
 /// <see cref="PartitionReplica.Locks"/> until its command gets a buffer, and again while its pieces are proposed. It is then
 /// checked like a new write, and a small entry applies it. Until that entry nothing has taken effect, so dropping a write only costs time.
 /// </summary>

@@ -10,7 +10,7 @@ namespace Holdfast.Runtime.Data.Ordering;
 
 /// <summary>
 /// Turns a request of <see cref="Lane.Split"/> into a batch, which alone can span partitions, and that batch's reply into its own. A call
-/// that treats each key separately, such as MGET, becomes a call for each partition. Any other call stays whole (docs/adr/0074).
+/// that treats each key separately, such as MGET, becomes a call for each partition. Any other call stays whole (docs/adr/0057).
 /// </summary>
 internal readonly struct CallSplitter(SlotLayout layout, PartitionBy partitionBy)
 {

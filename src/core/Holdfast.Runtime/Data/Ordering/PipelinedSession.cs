@@ -7,7 +7,7 @@ using Holdfast.Runtime.Data.Requests;
 namespace Holdfast.Runtime.Data.Ordering;
 
 /// <summary>
-/// Keeps a connection's requests in the <see cref="RequestOrder"/> that its front end asks for (docs/adr/0074). Routing orders the requests
+/// Keeps a connection's requests in the <see cref="RequestOrder"/> that its front end asks for (docs/adr/0057). Routing orders the requests
 /// of one <see cref="Lane"/>. A request that leaves the lane of those in flight is held until they have their replies. Held requests of
 /// several lanes are sent as one <see cref="PipelinePack"/> if they can be. It also binds each request to its partition, and holds those
 /// whose slots are moving (docs/adr/0085).

@@ -9,7 +9,7 @@ using Holdfast.Runtime.Data.Transactions.Merging;
 namespace Holdfast.Runtime.Data.Routing;
 
 /// <summary>
-/// Starts a client's batch with its strategy, on the node that received it (docs/adr/0073). A batch that only reads bypasses the log.
+/// Starts a client's batch with its strategy, on the node that received it (docs/adr/0057). A batch that only reads bypasses the log.
 /// One that writes to several partitions gets a home that it shares with others, so that they can be merged.
 /// </summary>
 /// <param name="options">What the node was started with.</param>

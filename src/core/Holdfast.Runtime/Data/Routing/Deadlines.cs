@@ -6,7 +6,7 @@ using Holdfast.Runtime.Peers;
 namespace Holdfast.Runtime.Data.Routing;
 
 /// <summary>
-/// Decides when a request times out (docs/adr/0076). Large work delays its own request and all that wait behind it, on any node. So a
+/// Decides when a request times out (docs/adr/0052). Large work delays its own request and all that wait behind it, on any node. So a
 /// deadline moves while such work advances, unless a partition that the request needs has no leader.
 /// </summary>
 internal sealed class Deadlines(RoutingTable table, WorkProgress progress)

@@ -9,7 +9,7 @@ namespace Holdfast.Runtime.Data.Routing;
 
 /// <summary>
 /// Finds the partitions that can't serve requests, so that the scripts and transactions that need them don't hold up others
-/// (docs/adr/0056). What this engine knows of a leader may be a second old, so it probes the partition with a read if it has doubts.
+/// (docs/adr/0033). What this engine knows of a leader may be a second old, so it probes the partition with a read if it has doubts.
 /// </summary>
 internal sealed class PartitionAvailability(NodeId self, RoutingTable table, PeerTable peers, RaftClock clock, IRequestRouter router)
     : IReplySink

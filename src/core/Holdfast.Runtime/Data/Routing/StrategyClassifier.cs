@@ -5,7 +5,7 @@ using Holdfast.Primitives;
 namespace Holdfast.Runtime.Data.Routing;
 
 /// <summary>
-/// The one place that chooses how a batch runs (docs/adr/0073). Any other request on keys is direct, and a script is computed.
+/// The one place that chooses how a batch runs (docs/adr/0057). Any other request on keys is direct, and a script is computed.
 /// </summary>
 internal static class StrategyClassifier
 {

@@ -7,7 +7,7 @@ using Holdfast.Redis;
 
 namespace Holdfast.Runtime.Data.Transactions;
 
-/// <summary>Combines the partitions' shares of one <see cref="Operation.Listing"/> into its result (docs/adr/0078).</summary>
+/// <summary>Combines the partitions' shares of one <see cref="Operation.Listing"/> into its result (docs/adr/0057).</summary>
 /// <param name="query">The listing.</param>
 /// <param name="index">Its index in its batch.</param>
 /// <param name="draft">What a draft has changed before it. Empty if the partitions run the earlier operations themselves.</param>

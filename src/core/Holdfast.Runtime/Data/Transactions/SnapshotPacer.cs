@@ -2,7 +2,7 @@ namespace Holdfast.Runtime.Data.Transactions;
 
 /// <summary>
 /// Starts the snapshots of KEYS and DBSIZE in groups, with pauses between them. Taking a snapshot blocks all writers, and clients may
-/// send these commands in a loop (docs/adr/0074).
+/// send these commands in a loop (docs/adr/0057).
 /// </summary>
 internal sealed class SnapshotPacer
 {

@@ -36,7 +36,7 @@ internal sealed class StepPacer
 
     /// <summary>
     /// Whether the batch is so large that the rest of its steps must not be sent together. Its waves count as progress instead, which
-    /// keeps it and the requests for its keys from timing out (docs/adr/0076).
+    /// keeps it and the requests for its keys from timing out (docs/adr/0052).
     /// </summary>
     public bool IsHuge { get; private init; }
 

@@ -8,7 +8,7 @@ namespace Holdfast.Runtime.Data.Transactions;
 internal static class StepRequest
 {
     /// <summary>
-    /// A longer step travels to its leader in pieces (docs/adr/0076). The limit is lower than for other requests, because a
+    /// A longer step travels to its leader in pieces (docs/adr/0052). The limit is lower than for other requests, because a
     /// step is copied more often, and a node handles the steps of many partitions in a row.
     /// </summary>
     public const int MaxWholeBytes = 4 << 20;

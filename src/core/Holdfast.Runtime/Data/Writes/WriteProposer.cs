@@ -63,7 +63,7 @@ internal sealed class WriteProposer(RequestPathSetup setup, WriteRoom room, Comm
     /// <summary>Whether a write is too large for one log entry.</summary>
     public bool NeedsPieces(in LeaderRequest write) => write.Request.Value.Length > _maxEntryBytes;
 
-    /// <summary>Queues a large write while its pieces are proposed, and its long calls run (docs/adr/0076).</summary>
+    /// <summary>Queues a large write while its pieces are proposed, and its long calls run (docs/adr/0052).</summary>
     public bool TryQueueForPieces(in LeaderRequest write)
     {
         PartitionReplica replica = write.Replica;

@@ -7,7 +7,7 @@ namespace Holdfast.Runtime.Data.Drafts.Copies;
 
 /// <summary>
 /// The flushes and listings of a transaction that runs on a draft. A draft holds only the keys that it has used, so the partitions do
-/// this work in the commit: first the listings, then the checks, the flush and the changes (docs/adr/0078).
+/// this work in the commit: first the listings, then the checks, the flush and the changes (docs/adr/0057).
 /// </summary>
 internal sealed class DatabaseOperations(Workspace workspace)
 {

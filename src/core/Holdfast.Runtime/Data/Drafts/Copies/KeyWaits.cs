@@ -8,7 +8,7 @@ namespace Holdfast.Runtime.Data.Drafts.Copies;
 
 /// <summary>
 /// Pauses a run in slices until the data for its next request is fetched. A script that can't continue without that data would otherwise
-/// need one run for each request (docs/adr/0056). A run that has waited is discarded, because its keys are newer than its time.
+/// need one run for each request (docs/adr/0073). A run that has waited is discarded, because its keys are newer than its time.
 /// </summary>
 /// <param name="services">The runner's services.</param>
 /// <param name="sources">Fetches the keys.</param>
