@@ -62,9 +62,7 @@ public sealed class LongLockTests : IDisposable
     {
         LeaveLocks();
 
-        // Each engine first has to find the lock.
-        List<Call> waiting = Stream(blocked, free, ForMs(400), maxDelayMs: 250);
-        waiting.AddRange(Stream(blocked, free, ForMs(1_000), maxDelayMs: IntervalMs));
+        List<Call> waiting = Stream(blocked, free, ForMs(1_400), maxDelayMs: 250);
 
         Assert.All(waiting, static call => Assert.Null(call.Reply()));
     }

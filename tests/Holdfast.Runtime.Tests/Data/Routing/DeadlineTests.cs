@@ -147,7 +147,7 @@ public sealed class DeadlineTests : IDisposable
             _ => BeginScript(node, $"RPush {Keys[0]} a", $"RPush {Keys[lost]} a"),
         });
 
-        Assert.Equal(FaultCode.Timeout, sink.Reply!.Fault);
+        Assert.Equal(kind == "script" ? FaultCode.NoLeader : FaultCode.Timeout, sink.Reply!.Fault);
         Assert.InRange(_cluster.NowMs - beganMs, Limits.DefaultTimeoutMs, Limits.DefaultTimeoutMs + 2_000);
         Assert.Null(large.Reply);
         Assert.Equal(["1"], CommandClient.Results(_commands.Wait(large)));

@@ -21,7 +21,7 @@ internal abstract class DraftJob : IKeyProgram
     /// <summary>The age of the transaction that commits it, if there is one.</summary>
     public TransactionAge? Age { get; init; }
 
-    /// <summary>How many earlier jobs have failed to commit the same request.</summary>
+    /// <summary>How many earlier jobs for the same request have had a conflict.</summary>
     public int EarlierAttempts { get; init; }
 
     /// <summary>If set, takes the commit instead of the round. It is called outside the runner's exception boundary.</summary>

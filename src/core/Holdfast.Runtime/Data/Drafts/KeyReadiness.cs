@@ -14,6 +14,7 @@ internal sealed class KeyReadiness(ScriptServices services, long deadlineMicros)
     private readonly HashSet<PartitionReplica> _replicas = [];
     private int _requests;
     private int _lastLocked;
+    private long _retryMicros;
 
     /// <summary>The partition that the last check waited for, if that is known.</summary>
     public PartitionId? Obstacle { get; private set; }
@@ -92,7 +93,7 @@ internal sealed class KeyReadiness(ScriptServices services, long deadlineMicros)
     // A follower may learn only with the next tick that the lock is gone. The leader replies to a read as soon as it is.
     private void AwaitUnlock(byte[] key, PartitionReplica replica)
     {
-        if (!replica.Serves)
+        if (!replica.Serves && services.NowMicros >= _retryMicros)
         {
             _requests++;
             services.Send(new Request { Operation = Operation.Deadline, Key = key }, deadlineMicros, (in Reply reply) =>
@@ -101,6 +102,11 @@ internal sealed class KeyReadiness(ScriptServices services, long deadlineMicros)
                 if (reply.Fault == FaultCode.None)
                 {
                     CatchUp(replica);
+                }
+                else
+                {
+                    // Without a reachable leader, the read is refused at once. An immediate retry would keep the engine spinning.
+                    _retryMicros = services.NowMicros + (Math.Max(1, reply.RetryAfterMs) * 1_000L);
                 }
             });
         }

@@ -8,7 +8,8 @@ namespace Holdfast.Runtime.Data.Drafts;
 
 /// <summary>
 /// Brings scripts to the engine that should run them, and runs those that arrive there in rounds (docs/adr/0073). Scripts whose declared
-/// keys are in the same partition share a line, and so do all whose keys span partitions. A line has one round at a time.
+/// keys are in the same partition share a line, and so do all whose keys span partitions. A line starts its next round when the last
+/// one has ended, only waits for a confirmation, or is slow.
 /// </summary>
 internal sealed class ScriptRunner : IDisposable
 {

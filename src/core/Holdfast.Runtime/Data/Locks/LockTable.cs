@@ -38,8 +38,8 @@ internal enum QueuesBehind : byte
 /// Invariants:
 /// <list type="bullet">
 /// <item>No write to a prepared key enters the log between the prepare and its finish. Nothing else here is needed for safety.</item>
-/// <item>There is no deadlock. A draft waits only for older drafts and for transactions. A transaction's step waits for younger ones, but
-/// is refused after 20 ms behind an older one, and its transaction then releases all locks and restarts (wait-die).</item>
+/// <item>There is no deadlock. A draft waits for older drafts, transactions and woken clients. A transaction's step waits for younger
+/// holders, but is refused after 20 ms behind an older one. Its transaction then releases all locks and restarts (wait-die).</item>
 /// <item>A lock whose home partition has no leader delays only the requests that need its key. A step or commit is refused, because it
 /// holds other keys or other clients' scripts. Any other request waits, and nothing but its own client queues behind it.</item>
 /// </list>

@@ -5,7 +5,7 @@ namespace Holdfast.Runtime.Data.Transactions;
 
 /// <summary>
 /// Sends the prepares or finishes of a large transaction to a few partitions at a time (docs/adr/0052). A node has replicas of many
-/// partitions. If it had to apply all their steps in a row, its other clients would wait for the whole transaction.
+/// partitions. If it got all their steps at once, it would need memory for copies of the whole transaction.
 /// </summary>
 internal sealed class StepPacer
 {

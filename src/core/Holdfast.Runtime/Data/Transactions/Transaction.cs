@@ -80,6 +80,9 @@ internal sealed class Transaction(PendingRequest request, PartitionReplica home,
     /// <summary>The <see cref="Api.Request.TimeMs"/> of the current attempt's prepares.</summary>
     public ulong TimeMs { get; set; } = request.Decode().TimeMs;
 
+    /// <summary>How many of its attempts have failed because a key of its draft had changed.</summary>
+    public int Conflicts { get; set; }
+
     /// <summary>The partition without a leader whose transaction has last kept one of its keys locked.</summary>
     public PartitionId? LostHome { get; set; }
 

@@ -10,7 +10,7 @@ namespace Holdfast.Runtime.Data.Transactions;
 
 /// <summary>
 /// Runs computed transactions on drafts, like scripts (docs/adr/0073). A draft locks its keys before it reads them, and keeps them
-/// until its attempt is decided or aborted. Its effects are conditional on what it has read.
+/// until its steps take over or its attempt is aborted. Its effects are conditional on what it has read.
 /// </summary>
 /// <param name="runner">Runs the drafts.</param>
 /// <param name="flush">Called after each callback, to submit the steps that it has written.</param>
@@ -36,7 +36,7 @@ internal sealed class TransactionDrafts(ScriptRunner runner, Action flush)
         {
             Id = attempt,
             Age = transaction.Age,
-            EarlierAttempts = transaction.Attempts - 1,
+            EarlierAttempts = transaction.Conflicts,
             IsWanted = () => NeedsDraft(transaction, attempt),
             TakeCommit = commit => Resume(transaction, attempt, () => onEnd(TakeEffects(transaction, job!, commit))),
         };

@@ -535,6 +535,7 @@ internal sealed class TwoPhaseCommit(
     {
         Abort(transaction);
         (transaction.Phase, transaction.LostHome) = (TransactionPhase.BackingOff, LockRefusal.LostHomeOf(refusal));
+        transaction.Conflicts += refusal.Fault == FaultCode.ConditionFailed ? 1 : 0;
 
         // The layout need not change if it was the partition's leader that was behind, so that wait has an end too.
         transaction.AwaitsLayout = refusal.Fault == FaultCode.Moved;
