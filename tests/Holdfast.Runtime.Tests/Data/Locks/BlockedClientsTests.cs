@@ -1,6 +1,7 @@
 using System.Text;
 using Holdfast.Api;
 using Holdfast.Primitives;
+using Holdfast.Runtime.Data.Groups;
 using Holdfast.Runtime.Tests.Fakes;
 using static Holdfast.Runtime.Tests.Fakes.SpreadScene;
 
@@ -68,6 +69,26 @@ public sealed class BlockedClientsTests : IDisposable
 
         Assert.Equal("a", Pop(node: 0, rank: 1, "LPop QUEUE"));
         Assert.Equal(["b"], CommandClient.Results(_client.Wait(second)));
+    }
+
+    [Theory]
+    [InlineData("LMove QUEUE OTHER LEFT RIGHT")]
+    [InlineData("Absent OTHER|LPop QUEUE")]
+    public void Clients_that_are_woken_together_share_commits_and_keep_their_order(string pop)
+    {
+        const int Clients = 20;
+        RecordingSink[] waits = [.. Enumerable.Range(1, Clients).Select(rank => Block(node: (uint)rank % 3, (ulong)rank))];
+        _client.Wait(Begin(node: 0, $"RPush QUEUE {string.Join(' ', Enumerable.Range(1, Clients))}"));
+        Array.ForEach(waits, AwaitTurn);
+        Replica home = _scene.Cluster[0].Engine.FindReplica(new PartitionId(3).Group)!;
+        LogIndex before = home.Raft.LastIndex;
+
+        BatchSink[] pops = [.. Enumerable.Range(1, Clients).Reverse().Select(rank => BeginPop(node: (uint)rank % 3, (ulong)rank, pop))];
+
+        Assert.Equal(
+            Enumerable.Range(1, Clients).Reverse().Select(static rank => $"{rank}"),
+            pops.Select(sink => CommandClient.Results(_client.Wait(sink))[^1]));
+        Assert.InRange(home.Raft.LastIndex.Value - before.Value, 1UL, Clients / 2UL);
     }
 
     [Fact]

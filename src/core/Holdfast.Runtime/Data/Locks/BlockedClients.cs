@@ -114,7 +114,9 @@ internal sealed class BlockedClients(PartitionReplica replica, NodeId self, Clus
     }
 
     /// <summary>Whether blocked clients come before a request. If so, the lock queue is woken when that may have changed.</summary>
-    public bool MustWait(in Request request)
+    /// <param name="request">The request.</param>
+    /// <param name="isSpread">Whether it goes to the coordinator, which keeps it behind the pops that are there.</param>
+    public bool MustWait(in Request request, bool isSpread = false)
     {
         // The steps of a woken client's transaction have waited at its home. During a hand-over, nodes hold back the pops.
         ulong rank = IsEmpty ? 0 : RankOf(request);
@@ -126,7 +128,7 @@ internal sealed class BlockedClients(PartitionReplica replica, NodeId self, Clus
         foreach ((KeyQueue queue, KeyEffect effect) in EffectsOf(request))
         {
             if (rank == 0 ? effect != KeyEffect.Adds && IsServing(queue, request.Operation.IsWrite())
-                : effect == KeyEffect.Changes && HasEarlierTurn(queue, rank))
+                : effect == KeyEffect.Changes && HasEarlierTurn(queue, rank, isSpread))
             {
                 queue.DelaysRequests = true;
                 queue.TurnOf(rank)?.IsDelayed = true;
@@ -149,7 +151,7 @@ internal sealed class BlockedClients(PartitionReplica replica, NodeId self, Clus
     /// <param name="isShared">Whether it is a step of a pack or a merged round. Otherwise only scripts can be separated.</param>
     public bool HidesElement(in Request write, bool isShared)
     {
-        if (!isShared && !KeyEffects.HasScripts(write))
+        if (RankOf(write) != 0 || (!isShared && !KeyEffects.HasScripts(write)))
         {
             return false;
         }
@@ -181,14 +183,21 @@ internal sealed class BlockedClients(PartitionReplica replica, NodeId self, Clus
             queue.LastWrite = index;
             if (!write.Operation.Row().IsStep && queue.TurnOf(RankOf(write)) is { } client)
             {
-                (client.HasStarted, client.PopIndex) = (true, index);
+                client.PopIndex = index;
                 WakeRequests(queue);
             }
         }
     }
 
-    /// <summary>A pop has started as a transaction that doesn't conflict with those of later turns.</summary>
-    public void OnStarted(in Request pop) => Find(pop.Key)?.TurnOf(RankOf(pop))?.HasStarted = true;
+    /// <summary>A transaction goes to the coordinator. If it is a client's pop, those of later turns can join it there.</summary>
+    public void OnCoordinated(in Request pop)
+    {
+        if (!IsEmpty && Find(pop.Key) is { } queue && queue.TurnOf(RankOf(pop)) is { } client)
+        {
+            client.IsCoordinated = true;
+            WakeRequests(queue);
+        }
+    }
 
     /// <summary>Gives turns for the keys that have changed. Called after entries were applied, before any request is routed.</summary>
     public void Serve(long nowMicros)
@@ -239,7 +248,8 @@ internal sealed class BlockedClients(PartitionReplica replica, NodeId self, Clus
             for (int i = queue.Turns.Count - 1; i >= 0 && !replica.Machine.Bugs.KeepsTurns; i--)
             {
                 Client client = queue.Turns[i];
-                client.SinceMicros = client.IsDelayed && HasEarlierTurn(queue, client.Rank) ? nowMicros : client.SinceMicros;
+                bool isHeldUp = client.IsDelayed && HasEarlierTurn(queue, client.Rank, isSpread: false);
+                client.SinceMicros = isHeldUp ? nowMicros : client.SinceMicros;
                 if (client.SinceMicros + TurnMicros <= nowMicros)
                 {
                     missed.TryAdd(client.Session, client.SinceMicros);
@@ -276,8 +286,8 @@ internal sealed class BlockedClients(PartitionReplica replica, NodeId self, Clus
         }
     }
 
-    private static bool HasEarlierTurn(KeyQueue queue, ulong rank) =>
-        queue.Turns.Exists(client => client is { Rank: > 0, Takes: true, HasStarted: false } && client.Rank < rank);
+    private static bool HasEarlierTurn(KeyQueue queue, ulong rank, bool isSpread) => queue.Turns.Exists(client =>
+        client is { Rank: > 0, Takes: true, PopIndex: null } && client.Rank < rank && !(isSpread && client.IsCoordinated));
 
     // A write can follow a pop in the log, but a read must wait until the pop is applied. Readers of streams delay only writes.
     private bool IsServing(KeyQueue queue, bool isWrite)
@@ -445,8 +455,8 @@ internal sealed class BlockedClients(PartitionReplica replica, NodeId self, Clus
         /// <summary>Whether its pop has arrived, and had to wait for an earlier turn. That time doesn't count against its own.</summary>
         public bool IsDelayed { get; set; }
 
-        /// <summary>Whether the pops of later turns may follow its pop.</summary>
-        public bool HasStarted { get; set; }
+        /// <summary>Whether its pop is a transaction across partitions, and has reached the coordinator.</summary>
+        public bool IsCoordinated { get; set; }
 
         /// <summary>The entry of its pop, unless that is a transaction or has not been proposed.</summary>
         public LogIndex? PopIndex { get; set; }

@@ -2,6 +2,7 @@ using Holdfast.Api;
 using Holdfast.Placement;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Drafts;
+using Holdfast.Runtime.Data.Locks;
 using Holdfast.Runtime.Data.Reads;
 using Holdfast.Runtime.Data.Requests;
 using Holdfast.Runtime.Data.Transactions.Merging;
@@ -91,8 +92,9 @@ internal sealed class BatchDispatcher(
             return false;
         }
 
+        // A woken client's pop must stay at the key that it was woken for.
         bool canMerge = (strategy == RequestStrategy.Independent || (strategy == RequestStrategy.Computed && isPack))
-            && MergeRules.CanMerge(batch);
+            && BlockedClients.RankOf(batch) == 0 && MergeRules.CanMerge(batch);
         if (!canMerge)
         {
             if (isPack)

@@ -79,7 +79,7 @@ internal sealed class Coordinator : IReplySink
         var transaction = new Transaction(request, home, batch, age) { Layout = _table.Layout! };
         if (transaction.TimeMs == 0 && MergeRules.CanMerge(request.Decode()))
         {
-            transaction.Cohort = Transaction.Newcomers;
+            transaction.Cohort = transaction.Rank == 0 ? Transaction.Newcomers : Transaction.Woken;
             transaction.DraftPartitions = batch is null ? _drafts.PartitionsOf(RequestNames.KeysOf(request.Decode())) : [];
         }
 
@@ -176,11 +176,12 @@ internal sealed class Coordinator : IReplySink
         }
 
         // A new round is as young as its start, so the plain requests that waited for the last round go first.
-        TransactionAge age = members[0].FailedRounds == 0 ? _services.Ages.Next() : members[0].Age;
+        TransactionAge age = members[0] is { FailedRounds: 0, Rank: 0 } ? _services.Ages.Next() : members[0].Age;
         var round = new MergedRound(members, _options.Bugs);
         long deadlineMicros = members.Max(static member => member.Request.DeadlineMicros);
         int replyLimit = members.Aggregate(0, static (limit, member) => ReplyLimits.Lower(limit, member.ReplyLimit));
-        var none = PendingRequest.Of(_steps.Session, new Request { Operation = Operation.Batch, ReplyLimit = replyLimit }, deadlineMicros);
+        var empty = new Request { Operation = Operation.Batch, ReplyLimit = replyLimit, Revision = new Revision(members[0].Rank) };
+        var none = PendingRequest.Of(_steps.Session, empty, deadlineMicros);
         _all.Add(new Transaction(none, members[0].Home, round.Batch, age) { Layout = _table.Layout!, Round = round, IsAnswered = true });
         _commit.BeginAttempt(_all[^1]);
     }

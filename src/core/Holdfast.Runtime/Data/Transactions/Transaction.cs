@@ -44,6 +44,9 @@ internal sealed class Transaction(PendingRequest request, PartitionReplica home,
     /// <summary>The <see cref="Cohort"/> of transactions that were not in a failed round.</summary>
     public const long Newcomers = 0;
 
+    /// <summary>The same for the pops of woken clients. Their rounds go first, so no other transaction may join them.</summary>
+    public const long Woken = -1;
+
     /// <summary>The request.</summary>
     public PendingRequest Request { get; } = request;
 

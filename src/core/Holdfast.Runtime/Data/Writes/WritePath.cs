@@ -228,7 +228,7 @@ internal sealed class WritePath(
     /// <summary>A woken client's transaction has its home at the key that it was woken for.</summary>
     private static Disposition? WaitForEarlierTurns(in LeaderRequest batch)
     {
-        if (BlockedClients.RankOf(batch.Request) == 0 || !batch.Replica.Blocked.MustWait(batch.Request))
+        if (BlockedClients.RankOf(batch.Request) == 0 || !batch.Replica.Blocked.MustWait(batch.Request, isSpread: true))
         {
             return null;
         }
@@ -335,11 +335,7 @@ internal sealed class WritePath(
         // The runner counts scripts one by one.
         bool isOfScripts = batch.Session is { IsOfCluster: true, IsForwarder: false } || RequestCheck.IsScriptRequest(batch.Request);
         setup.Counts.AddSpanning(isCut || isOfScripts ? 0 : 1);
-        if (parts is not null)
-        {
-            batch.Replica.Blocked.OnStarted(batch.Request);
-        }
-
+        batch.Replica.Blocked.OnCoordinated(batch.Request);
         transactions.Begin(batch.Keep(), batch.Replica, parts);
         return Disposition.Taken;
     }

@@ -1,7 +1,6 @@
 using System.Buffers;
 using Holdfast.Api;
 using Holdfast.Keyspace;
-using Holdfast.Runtime.Data.Locks;
 
 namespace Holdfast.Runtime.Data.Transactions.Merging;
 
@@ -26,8 +25,7 @@ internal static class MergeRules
     /// <summary>Whether a batch may be a member. A partition refuses the step if its work is too much.</summary>
     public static bool CanMerge(in Request batch)
     {
-        if (batch.Operation != Operation.Batch || BlockedClients.RankOf(batch) != 0
-            || batch.Value.Length + batch.Messages.Length > MaxBytes)
+        if (batch.Operation != Operation.Batch || batch.Value.Length + batch.Messages.Length > MaxBytes)
         {
             return false;
         }
