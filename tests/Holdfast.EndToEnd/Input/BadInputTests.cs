@@ -65,6 +65,21 @@ public sealed class BadInputTests(SteadyCluster steady)
     }
 
     [Fact]
+    public async Task A_native_client_cannot_give_itself_the_rank_of_a_blocked_client()
+    {
+        // A wait for the key "q" in the native protocol, with the revision 1.
+        const string Wait = "2d000000 01 26 0000 0100000000000000 00000000 00000000 0100000000000000 0000000000000000 0100 0000 "
+            + "00000000 71";
+        using RawConnection connection = await RawConnection.OpenAsync(Cluster.PortOf(0));
+
+        await connection.SendAsync("HFP1C");
+        await connection.SendAsync(Convert.FromHexString(Wait.Replace(" ", "", StringComparison.Ordinal)));
+        connection.EndOutput();
+
+        Assert.Contains("or its rank", await connection.ReadToEndAsync(), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_client_cannot_choose_the_time_of_its_write()
     {
         // A put of the key "backdated" in the native protocol, with field 133.

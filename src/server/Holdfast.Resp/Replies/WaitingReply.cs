@@ -23,6 +23,7 @@ internal abstract class WaitingReply(IReadOnlyList<byte[]> keys, User user) : Ga
     private UInt128 _ticket;
     private long _untilMicros;
     private bool _isOver;
+    private bool _hasPlaces;
 
     /// <summary>Whether it waits, so that its client may leave without losing anything.</summary>
     public bool IsWaiting { get; private set; }
@@ -66,10 +67,7 @@ internal abstract class WaitingReply(IReadOnlyList<byte[]> keys, User user) : Ga
     public void Leave(RespSession session)
     {
         (_isOver, IsWaiting, Outstanding) = (true, false, 0);
-        for (int i = 0; HasWaited && i < keys.Count; i++)
-        {
-            Ask(session, i, milliseconds: 0, RequestId.Unheard);
-        }
+        GiveUpPlaces(session);
     }
 
     /// <summary>Takes its place in time, and may wait for so many ms from now on; 0 stands for any time.</summary>
@@ -96,7 +94,7 @@ internal abstract class WaitingReply(IReadOnlyList<byte[]> keys, User user) : Ga
             }
         }
 
-        HasWaited = true;
+        (HasWaited, _hasPlaces) = (true, true);
     }
 
     /// <summary>The id for one of its own requests, whose reply goes to <see cref="TakeOwn"/>.</summary>
@@ -198,6 +196,8 @@ internal abstract class WaitingReply(IReadOnlyList<byte[]> keys, User user) : Ga
             IsTimedOut = true;
             if (HasLastTurn)
             {
+                // It may just have got a turn at another key, for which its own last requests would wait.
+                GiveUpPlaces(session);
                 BeginTurn(session, key);
             }
             else
@@ -243,6 +243,16 @@ internal abstract class WaitingReply(IReadOnlyList<byte[]> keys, User user) : Ga
         {
             End(session, "NOPERM ACL rules changed while the command was blocked."u8);
         }
+    }
+
+    private void GiveUpPlaces(RespSession session)
+    {
+        for (int i = 0; _hasPlaces && i < keys.Count; i++)
+        {
+            Ask(session, i, milliseconds: 0, RequestId.Unheard);
+        }
+
+        _hasPlaces = false;
     }
 
     private void Ask(RespSession session, int key, long milliseconds, ulong id)

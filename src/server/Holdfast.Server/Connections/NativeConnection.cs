@@ -122,11 +122,11 @@ internal sealed class NativeConnection(ClientLoop loop, AccessControl access, De
                 Refuse(request.Id, FaultCode.Stopping, "the node is stopping"u8);
                 passed = end + consumed;
             }
-            else if (request.TimeMs != 0)
+            else if (request.TimeMs != 0 || HasRank(request))
             {
-                // A past time would shorten the write's TTL, and a future one would hold up the writers of its keys.
+                // A past time would shorten the write's TTL. With a rank, a client could hold up all others on a key.
                 Submit(data[passed..end]);
-                Refuse(request.Id, FaultCode.BadRequest, "only nodes can set the time of a request"u8);
+                Refuse(request.Id, FaultCode.BadRequest, "only nodes can set the time of a request, or its rank"u8);
                 passed = end + consumed;
             }
             else if (request.Operation == Operation.LogIn && _user!.BeginsPasswordCheck(request))
@@ -279,6 +279,9 @@ internal sealed class NativeConnection(ClientLoop loop, AccessControl access, De
             (_samples ??= new NativeSamples(loop.Resp.Traffic, Connection.RemoteEndPoint?.ToString() ?? "?")).Begin(request, _requestMicros);
         }
     }
+
+    private static bool HasRank(in Request request) => request.Revision != Revision.None
+        && request.Operation is Operation.Await or Operation.AwaitAbsence or Operation.Call or Operation.Query or Operation.Batch;
 
     private void Submit(ReadOnlySpan<byte> requests)
     {

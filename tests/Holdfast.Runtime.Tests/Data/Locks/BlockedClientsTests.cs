@@ -92,6 +92,33 @@ public sealed class BlockedClientsTests : IDisposable
     }
 
     [Fact]
+    public void A_check_of_a_key_does_not_use_up_the_turn_at_that_key()
+    {
+        RecordingSink wait = Block(node: 0, rank: 1);
+        _client.Wait(Begin(node: 1, "RPush QUEUE job"));
+        AwaitTurn(wait);
+        BatchSink later = Begin(node: 1, "Delete QUEUE");
+
+        Assert.Equal(FaultCode.ConditionFailed, _client.Wait(BeginPop(node: 0, rank: 1, "Absent QUEUE|LPop QUEUE2")).Reply!.Fault);
+        _scene.Cluster.Steps(50);
+
+        Assert.Equal("job", Pop(node: 0, rank: 1, "LPop QUEUE"));
+        _client.Wait(later);
+    }
+
+    [Fact]
+    public void Writes_that_only_remove_share_commits_although_a_client_is_blocked()
+    {
+        Block(node: 0, rank: 1);
+        long startMs = _scene.Cluster.NowMs;
+
+        BatchSink[] pops = [.. Enumerable.Range(0, 200).Select(_ => Begin(node: 1, "LPop QUEUE"))];
+
+        Array.ForEach(pops, pop => _client.Wait(pop));
+        Assert.InRange(_scene.Cluster.NowMs - startMs, 0, 100);
+    }
+
+    [Fact]
     public void A_pack_that_would_hide_an_element_from_a_blocked_client_is_refused()
     {
         FaultCode Send(string last) => _client.Wait(_client.BeginPack(node: 1, Expand($"RPush QUEUE a|RPush OTHER b|{last}"))).Reply!.Fault;

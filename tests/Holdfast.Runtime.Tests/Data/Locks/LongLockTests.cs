@@ -68,6 +68,19 @@ public sealed class LongLockTests : IDisposable
     }
 
     [Fact]
+    public void A_client_that_is_blocked_on_the_locked_key_does_not_spread_the_delay()
+    {
+        LeaveLocks();
+        byte[] wait = new byte[ElementWait.Size];
+        new ElementWait(KeyType.List, HasWaited: false, Ticket: 1).Write(wait);
+        var request = new Request { Id = 1, Operation = Operation.Await, Key = Encoding.UTF8.GetBytes(_keys['A']), Value = wait };
+        (request.Argument, request.TimeoutMs, request.Revision) = (20_000, 40_000, new Revision(1));
+        _cluster[_coordinator].Engine.Open(new RecordingSink()).Submit(Fakes.Requests.Encode(request));
+
+        Assert.All(Stream("!B !A +B +A", "!B +B", ForMs(600), maxDelayMs: 250), static call => Assert.Null(call.Reply()));
+    }
+
+    [Fact]
     public void Blocked_requests_take_effect_once_when_the_lock_ends()
     {
         LeaveLocks();

@@ -128,7 +128,7 @@ internal sealed class BlockedClients(PartitionReplica replica, NodeId self, Clus
         foreach ((KeyQueue queue, KeyEffect effect) in EffectsOf(request))
         {
             if (rank == 0 ? effect != KeyEffect.Adds && IsServing(queue, request.Operation.IsWrite())
-                : effect == KeyEffect.Changes && HasEarlierTurn(queue, rank, isSpread))
+                : effect >= KeyEffect.Removes && HasEarlierTurn(queue, rank, isSpread))
             {
                 queue.DelaysRequests = true;
                 queue.TurnOf(rank)?.IsDelayed = true;
@@ -160,13 +160,13 @@ internal sealed class BlockedClients(PartitionReplica replica, NodeId self, Clus
         foreach ((KeyQueue queue, KeyEffect effect) in EffectsOf(write))
         {
             // A single script also checks its keys.
-            bool uses = effect == KeyEffect.Changes || (effect == KeyEffect.Reads && isShared);
+            bool uses = effect >= KeyEffect.Removes || (effect == KeyEffect.Reads && isShared);
             if (uses && filled?.Contains(queue) == true && queue.Waiters.Exists(static client => client.Rank != 0))
             {
                 return true;
             }
 
-            if (effect != KeyEffect.Reads)
+            if (MayFill(effect))
             {
                 (filled ??= []).Add(queue);
             }
@@ -178,10 +178,10 @@ internal sealed class BlockedClients(PartitionReplica replica, NodeId self, Clus
     /// <summary>A write is in the log. It may fill keys, and if it is a client's pop, other writes can now follow it.</summary>
     public void OnProposed(in Request write, LogIndex index)
     {
-        foreach ((KeyQueue queue, _) in EffectsOf(write))
+        foreach ((KeyQueue queue, KeyEffect effect) in EffectsOf(write))
         {
-            queue.LastWrite = index;
-            if (!write.Operation.Row().IsStep && queue.TurnOf(RankOf(write)) is { } client)
+            queue.LastWrite = MayFill(effect) ? index : queue.LastWrite;
+            if (effect >= KeyEffect.Removes && !write.Operation.Row().IsStep && queue.TurnOf(RankOf(write)) is { } client)
             {
                 client.PopIndex = index;
                 WakeRequests(queue);
@@ -285,6 +285,8 @@ internal sealed class BlockedClients(PartitionReplica replica, NodeId self, Clus
             _changed.Add(queue);
         }
     }
+
+    private static bool MayFill(KeyEffect effect) => effect is KeyEffect.Adds or KeyEffect.Changes;
 
     private static bool HasEarlierTurn(KeyQueue queue, ulong rank, bool isSpread) => queue.Turns.Exists(client =>
         client is { Rank: > 0, Takes: true, PopIndex: null } && client.Rank < rank && !(isSpread && client.IsCoordinated));
@@ -419,7 +421,7 @@ internal sealed class BlockedClients(PartitionReplica replica, NodeId self, Clus
 
         public int Count => Waiters.Count + Turns.Count;
 
-        /// <summary>The last entry that was proposed for the key since the queue exists.</summary>
+        /// <summary>The last proposed entry that may fill the key.</summary>
         public LogIndex LastWrite { get; set; }
 
         /// <summary>Whether requests wait for it in the lock queue.</summary>

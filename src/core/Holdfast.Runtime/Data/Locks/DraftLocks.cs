@@ -147,7 +147,7 @@ internal sealed class DraftLocks(PartitionReplica replica, LoggedLocks logged, C
     {
         if (!IsEmpty && write.Operation is not (Operation.Finish or Operation.Resolve) && RequestAges.Of(write) is { } age)
         {
-            Remove(holder => holder.Age == age);
+            RemoveByAge(age);
         }
     }
 
@@ -186,6 +186,9 @@ internal sealed class DraftLocks(PartitionReplica replica, LoggedLocks logged, C
         holder.Turn = null;
     }
 
+    // A method of its own, because its closure is allocated on entry.
+    private void RemoveByAge(TransactionAge age) => Remove(holder => holder.Age == age);
+
     private void Remove(Predicate<Holder> match)
     {
         foreach (Holder holder in _holders.FindAll(match))
@@ -205,8 +208,10 @@ internal sealed class DraftLocks(PartitionReplica replica, LoggedLocks logged, C
             ? _holders[0].Age < holder.Age || CanEnd(logged.FindHolder(default, default, writes: false))
             : _keys.NamesOf(holder.Id).Any(IsInUse));
 
-        bool IsInUse(byte[] key) => HasOlder(holder.Age, key) || CanEnd(logged.FindHolder(key, writes: false))
-            || (replica.Blocked.IsServing(key) && !RequestAges.IsOfWoken(holder.Age));
+        // Blocked clients wait for a prepared write too, so they must not keep the holder from learning that it is stuck.
+        bool IsInUse(byte[] key) => HasOlder(holder.Age, key) || (logged.FindHolder(key, writes: false) is { } prepared
+            ? CanEnd(prepared)
+            : replica.Blocked.IsServing(key) && !RequestAges.IsOfWoken(holder.Age));
 
         bool CanEnd(TransactionAge? prepared) => prepared is not null && logged.FindLostHome(prepared, availability) is null;
     }

@@ -12,6 +12,9 @@ internal enum KeyEffect : byte
 
     /// <summary>It only adds elements.</summary>
     Adds,
+
+    /// <summary>It only removes elements.</summary>
+    Removes,
     Changes,
 }
 
@@ -64,8 +67,12 @@ internal static class KeyEffects
             Function.XRead or Function.XPeek or Function.XAck or Function.Notify => null,
             Function.Describe when KeyContent.IsFetch(operation) => null,
             Function.LPush or Function.RPush or Function.ZAdd or Function.XAdd => KeyEffect.Adds,
+            Function.LPop or Function.RPop or Function.LMPop or Function.LMove or Function.LTrim or Function.LRem or Function.ZPopMin
+                or Function.ZPopMax or Function.ZMPop or Function.ZRem or Function.ZRemRangeByRank or Function.ZRemRangeByScore
+                or Function.ZRemRangeByLex or Function.XDel or Function.XTrim => KeyEffect.Removes,
             Function.Edit => OnlyAdds(CallBody.Read(operation.Value).Arguments) ? KeyEffect.Adds : KeyEffect.Changes,
-            _ => isOfScripts && operation.Operation is not (Operation.Put or Operation.Delete) ? KeyEffect.Reads : KeyEffect.Changes,
+            _ when operation.Operation == Operation.Delete => KeyEffect.Removes,
+            _ => isOfScripts && operation.Operation != Operation.Put ? KeyEffect.Reads : KeyEffect.Changes,
         };
 
     private static bool OnlyAdds(ArgumentReader edit)

@@ -23,8 +23,10 @@ internal sealed class RequestAges(ClusterClock clock, NodeId self, int engine)
     public static TransactionAge Youngest => OfArrival(ulong.MaxValue);
 
     /// <summary>Ages are unique across nodes and engines, because two transactions of equal age would wait for each other.</summary>
-    /// <remarks>The clock reads zero until the time is known, and in a commit zero stands for no age.</remarks>
-    public TransactionAge Next() => new(Math.Max(WokenMs + 1, clock.UnixMs), _origin | (++_last & CounterMask));
+    /// <remarks>
+    /// The clock reads zero until the time is known, and in a commit zero stands for no age. In 0.4.0, even ties mark large requests.
+    /// </remarks>
+    public TransactionAge Next() => new(Math.Max(WokenMs + 1, clock.UnixMs), _origin | (((++_last << 1) | 1) & CounterMask));
 
     /// <summary>The transaction of a client that a push has woken is older than all others, because those may be waiting for it.</summary>
     public TransactionAge NextOfWoken() => Next() with { Ms = WokenMs };
