@@ -159,7 +159,7 @@ public sealed class PipelinePackTests : IDisposable
             $"WATCH {_one}\r\n{MSet}MULTI\r\n{command}\r\nEXEC\r\nINCR {_one}\r\nINCR {_two}\r\nRENAME {_one} {_two}\r\n");
 
         Assert.EndsWith("*-1\r\n:3\r\n:3\r\n+OK\r\n", replies, StringComparison.Ordinal);
-        Assert.Contains($"Sequential: Increment {_one}, Increment {_two}", _node.Gate.Log);
+        Assert.Equal($"Sequential: Increment {_one}, Increment {_two}, Rename {_one}", _node.Gate.Log[^1]);
     }
 
     [Fact]

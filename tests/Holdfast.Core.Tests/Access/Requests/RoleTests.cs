@@ -122,8 +122,8 @@ public sealed class RoleTests : IAccessClock, IAccessLog
         llen: reader writer admin
         lmove: writer admin
         lmpop: writer admin
-        lock: writer admin
         lock-keys: admin
+        lock: writer admin
         log-in: reader writer admin
         lpop: writer admin
         lpos: reader writer admin

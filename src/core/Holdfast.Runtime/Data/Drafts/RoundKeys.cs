@@ -162,7 +162,8 @@ internal sealed class RoundKeys(ScriptServices services, ulong round, Transactio
     /// <summary>Whether the attempt waits for a partition in which a call has declared or needed a key.</summary>
     public bool WaitsForPartitionOf(ScriptCall call) => call.Keys
         .Select(key => services.PartitionOf(services.SlotOf(key))).Concat(call.NeededPartitions)
-        .Any(partition => partition == _readiness!.Obstacle || _sources!.WaitsFor(partition) || _locks?.Awaited.Contains(partition) == true);
+        .Any(partition => partition == _readiness!.Obstacle || _sources!.WaitsFor(partition)
+            || _locks?.Awaited.Contains(partition) == true);
 
     /// <inheritdoc cref="KeySources.AreOverLimit"/>
     public bool AreOverLimit(List<ScriptKey> keys) => _sources!.AreOverLimit(keys);
@@ -345,7 +346,7 @@ internal sealed class RoundKeys(ScriptServices services, ulong round, Transactio
         }
     }
 
-    /// <summary>Starts to read the keys, unless it waits for locks. A key that is read before it is locked could change in between.</summary>
+    /// <summary>Starts to read the keys, unless it waits for locks. A key that is read earlier could still change.</summary>
     private bool TryRead()
     {
         if (_locks is { IsWaiting: true })

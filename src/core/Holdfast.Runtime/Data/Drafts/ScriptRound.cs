@@ -625,7 +625,8 @@ internal sealed class ScriptRound(
         }
 
         HoldDuringTransfer(commit);
-        services.Send(commit.ToRequest(), _deadlineMicros, HandlerOf(_attempts, sent), isQueued, value => commit.WriteOperations(age, value));
+        services.Send(
+            commit.ToRequest(), _deadlineMicros, HandlerOf(_attempts, sent), isQueued, value => commit.WriteOperations(age, value));
         if (isQueued)
         {
             // The commit is encoded now, and may end up behind a forwarded script that waits for this memory.

@@ -81,7 +81,7 @@ internal sealed class DraftLocks(PartitionReplica replica, LoggedLocks logged, C
         return search.Oldest < age ? search.Oldest : null;
     }
 
-    /// <summary>Takes a request that locks keys, adds to them, renews the lease, or releases them. <see cref="Grant"/> must follow.</summary>
+    /// <summary>Takes a request that locks or adds keys, renews the lease, or ends it. <see cref="Grant"/> must follow.</summary>
     public void Accept(EngineSession session, in Request request, long nowMicros)
     {
         var id = new TransactionId((ulong)request.Argument, 0);

@@ -151,8 +151,8 @@ internal sealed class LockTable
     public void Queue(in PendingRequest pending, QueuesBehind others)
     {
         Request request = pending.Decode();
-        TransactionAge age = RequestAges.Of(request)
-            ?? (_resumed.TryGetValue((pending.Session, request.Id), out Seniority known) ? known.Age : RequestAges.OfArrival(_clock.UnixMs));
+        bool hasWaited = _resumed.TryGetValue((pending.Session, request.Id), out Seniority earlier);
+        TransactionAge age = RequestAges.Of(request) ?? (hasWaited ? earlier.Age : RequestAges.OfArrival(_clock.UnixMs));
         Queue(pending, request, others, new Seniority(age, RefuseMicros: null));
     }
 

@@ -63,7 +63,8 @@ internal sealed class LoggedLocks(PartitionReplica replica, Action onRelease)
     /// <param name="isForLog">Whether the request is logged, and so comes after all finishes that are proposed.</param>
     public TransactionAge? FindHolder(ReadOnlySpan<byte> key, bool writes, TransactionId own = default, bool isForLog = false) =>
         RequestAges.Older(
-            _proposed.Names.OldestInTheWay(key, writes, own, Ignored(isForLog)), Applied.OldestInTheWay(key, writes, own, Ignored(isForLog)));
+            _proposed.Names.OldestInTheWay(key, writes, own, Ignored(isForLog)),
+            Applied.OldestInTheWay(key, writes, own, Ignored(isForLog)));
 
     /// <summary>The same for a range of keys. An empty end is no bound.</summary>
     public TransactionAge? FindHolder(

@@ -3,7 +3,7 @@ using Holdfast.Runtime.Data.Drafts.Copies;
 
 namespace Holdfast.Runtime.Data.LongWork;
 
-/// <summary>The turn and the current run of a round that consists of one long script. An engine runs one at a time (docs/adr/0052).</summary>
+/// <summary>The turn and the current run of a round with one long script. An engine runs one at a time (docs/adr/0052).</summary>
 internal sealed class LongScript(ScriptServices services) : IDisposable
 {
     private SlicedRun? _run;

@@ -14,6 +14,9 @@ namespace Holdfast.Runtime.Data.Ordering;
 /// </summary>
 internal readonly struct CallSplitter(SlotLayout layout, PartitionBy partitionBy)
 {
+    /// <summary>The tables for a call with more arguments are not on the stack.</summary>
+    private const int MaxStackItems = 256;
+
     /// <summary>Whether an operation, which needn't be valid, is a call that treats each of several keys separately.</summary>
     public static bool IsSeparable(in Request operation)
     {
@@ -82,35 +85,44 @@ internal readonly struct CallSplitter(SlotLayout layout, PartitionBy partitionBy
         };
     }
 
-    /// <summary>The reply to a request, from that of its batch.</summary>
-    public Reply Join(in Request request, in Reply reply)
+    /// <summary>Encodes the reply to a request, from that of its batch. The output must be empty.</summary>
+    public void Join(in Request request, in Reply reply, PooledBuffer output)
     {
         if (reply.Fault != FaultCode.None)
         {
-            return request.Operation == Operation.Batch ? reply with { Number = IndexBeforeSplit(request.Value, reply.Number) } : reply;
+            long index = request.Operation == Operation.Batch ? IndexBeforeSplit(request.Value, reply.Number) : reply.Number;
+            (reply with { Number = index }).Write(output);
+            return;
         }
 
+        // The payload is built where the reply will have it, which saves a copy. It is no longer than the results of the parts.
         ReadOnlySpan<byte> items = reply.Payload;
+        output.GetSpan(Reply.HeaderBytes + items.Length);
+        Range header = output.SkipHeader(Reply.HeaderBytes);
         if (request.Operation != Operation.Batch)
         {
-            return TakeReply(request, ref items) with { Id = reply.Id, ServedBy = reply.ServedBy, Partition = reply.Partition };
+            Reply own = TakeReply(request, ref items, output);
+            _ = output.Reopen(header);
+            (own with { Id = reply.Id, ServedBy = reply.ServedBy, Partition = reply.Partition }).Write(output);
+            return;
         }
 
-        var joined = new ArrayBufferWriter<byte>(Math.Max(1, items.Length));
+        var result = new PooledBuffer(leastBytes: 256, keptBytes: 0);
         ReadOnlySpan<byte> rest = request.Value;
         for (; Request.TryRead(rest, out Request operation, out int used) == OperationStatus.Done; rest = rest[used..])
         {
-            TakeItem(operation, ref items).Write(joined);
+            TakeItem(operation, ref items, result).Write(output);
+            result.Clear();
         }
 
         // The results of its messages follow.
-        joined.Write(items);
-        return reply with { Payload = joined.WrittenSpan };
+        output.Write(items);
+        (reply with { Payload = output.Reopen(header) }).Write(output);
     }
 
-    /// <summary>Takes the results of a call from those of a batch or pack.</summary>
-    public Reply TakeReply(scoped in Request call, scoped ref ReadOnlySpan<byte> items) =>
-        ItemReply.Of(TakeItem(call, ref items), call.Operation);
+    /// <summary>Takes the results of a call from those of a batch or pack. The payload may be appended to the buffer.</summary>
+    public Reply TakeReply(scoped in Request call, scoped ref ReadOnlySpan<byte> items, PooledBuffer result) =>
+        ItemReply.Of(TakeItem(call, ref items, result), call.Operation);
 
     /// <summary>The most bytes that the operations for a call can have.</summary>
     public int MaxBytesOf(in Request call)
@@ -120,7 +132,7 @@ internal readonly struct CallSplitter(SlotLayout layout, PartitionBy partitionBy
         return calls == 0 ? call.EncodedBytes : (2 * call.Value.Length) + (calls * (Request.HeaderBytes + CallBody.HeaderBytes + shared));
     }
 
-    private static int EndOfPartition(KeyPlace[] keys, int start)
+    private static int EndOfPartition(ReadOnlySpan<KeyPlace> keys, int start)
     {
         int end = start + 1;
         while (end < keys.Length && keys[end].Partition == keys[start].Partition)
@@ -140,7 +152,8 @@ internal readonly struct CallSplitter(SlotLayout layout, PartitionBy partitionBy
         }
 
         var call = CallBody.Read(operation.Value);
-        var all = new Range[call.ArgumentCount];
+        int count = call.ArgumentCount;
+        Span<Range> all = count <= MaxStackItems ? stackalloc Range[count] : new Range[count];
         ArgumentReader reader = call.Arguments;
         for (int i = 0; i < all.Length; i++)
         {
@@ -148,28 +161,30 @@ internal readonly struct CallSplitter(SlotLayout layout, PartitionBy partitionBy
             all[i] = operation.Value.Overlaps(argument, out int at) ? at..(at + argument.Length) : default;
         }
 
-        KeyPlace[] keys = SortKeys(call);
-        List<Range> arguments = [];
+        Span<KeyPlace> keys = count <= MaxStackItems ? stackalloc KeyPlace[call.KeyCount] : new KeyPlace[call.KeyCount];
+        Span<Range> arguments = count <= MaxStackItems ? stackalloc Range[count] : new Range[count];
+        SortKeys(call, keys);
         for (int start = 0, end; start < keys.Length; start = end)
         {
             end = EndOfPartition(keys, start);
-            arguments.Clear();
+            int taken = 0;
 
             // The values of MSET follow its keys. The path of JSON.MGET is for all keys.
             for (int offset = 0; offset + keys.Length <= all.Length; offset += keys.Length)
             {
                 for (int i = start; i < end; i++)
                 {
-                    arguments.Add(all[offset + keys[i].Index]);
+                    arguments[taken++] = all[offset + keys[i].Index];
                 }
             }
 
-            arguments.AddRange(all.AsSpan(all.Length - (all.Length % keys.Length)));
-            WriteCall(operation, end - start, arguments, output);
+            Span<Range> shared = all[^(all.Length % keys.Length)..];
+            shared.CopyTo(arguments[taken..]);
+            WriteCall(operation, end - start, arguments[..(taken + shared.Length)], output);
         }
     }
 
-    private static void WriteCall(in Request whole, int keys, List<Range> arguments, PooledBuffer output)
+    private static void WriteCall(in Request whole, int keys, scoped ReadOnlySpan<Range> arguments, PooledBuffer output)
     {
         int size = CallBody.HeaderBytes;
         foreach (Range argument in arguments)
@@ -179,7 +194,7 @@ internal readonly struct CallSplitter(SlotLayout layout, PartitionBy partitionBy
 
         var call = new Request { Operation = whole.Operation, Flags = whole.Flags, Key = whole.Value[arguments[0]] };
         Range header = output.SkipHeader(call.EncodedBytes);
-        var writer = new CallBodyWriter(output.GetSpan(size)[..size], CallBody.FunctionOf(whole.Value), keys, arguments.Count);
+        var writer = new CallBodyWriter(output.GetSpan(size)[..size], CallBody.FunctionOf(whole.Value), keys, arguments.Length);
         foreach (Range argument in arguments)
         {
             writer.Add(whole.Value[argument]);
@@ -191,7 +206,7 @@ internal readonly struct CallSplitter(SlotLayout layout, PartitionBy partitionBy
         output.RequireInPlace(call.Value);
     }
 
-    private BatchItem TakeItem(scoped in Request operation, scoped ref ReadOnlySpan<byte> items)
+    private BatchItem TakeItem(scoped in Request operation, scoped ref ReadOnlySpan<byte> items, PooledBuffer output)
     {
         if (!IsSeparable(operation))
         {
@@ -199,9 +214,11 @@ internal readonly struct CallSplitter(SlotLayout layout, PartitionBy partitionBy
         }
 
         var call = CallBody.Read(operation.Value);
-        KeyPlace[] keys = SortKeys(call);
+        Span<KeyPlace> keys = call.KeyCount <= MaxStackItems ? stackalloc KeyPlace[call.KeyCount] : new KeyPlace[call.KeyCount];
+        SortKeys(call, keys);
         ReadOnlySpan<byte> all = items;
-        Range[] values = call.Function is Function.MGet or Function.JsonMGet ? new Range[keys.Length] : [];
+        int valueCount = call.Function is Function.MGet or Function.JsonMGet ? keys.Length : 0;
+        Span<Range> values = valueCount <= MaxStackItems ? stackalloc Range[valueCount] : new Range[valueCount];
         BatchItem joined = default;
         long? count = null;
         for (int start = 0, end; start < keys.Length; start = end)
@@ -226,12 +243,13 @@ internal readonly struct CallSplitter(SlotLayout layout, PartitionBy partitionBy
 
         return joined.Fault != FaultCode.None || (count is null && values.Length == 0)
             ? joined
-            : joined with { Payload = WriteResult(count, values, all[..^items.Length]) };
+            : joined with { Payload = WriteResult(count, values, all[..^items.Length], output) };
     }
 
-    private static ArraySegment<byte> WriteResult(long? count, Range[] values, scoped ReadOnlySpan<byte> items)
+    private static ReadOnlySpan<byte> WriteResult(
+        long? count, scoped ReadOnlySpan<Range> values, scoped ReadOnlySpan<byte> items, PooledBuffer output)
     {
-        var output = new ResultBuffer();
+        int start = output.Written.Length;
         output.GetSpan(items.Length);
         if (count is { } sum)
         {
@@ -246,16 +264,14 @@ internal readonly struct CallSplitter(SlotLayout layout, PartitionBy partitionBy
             }
         }
 
-        ArraySegment<byte> result = output.Take();
-        SharedArrays.Add(result);
-        return result;
+        return output.Written[start..];
     }
 
     private long IndexBeforeSplit(ReadOnlySpan<byte> operations, long index)
     {
         for (int i = 0; index >= 0 && Request.TryRead(operations, out Request operation, out int used) == OperationStatus.Done; i++)
         {
-            index -= IsSeparable(operation) ? SortKeys(CallBody.Read(operation.Value)).DistinctBy(static key => key.Partition).Count() : 1;
+            index -= IsSeparable(operation) ? CountPartitions(CallBody.Read(operation.Value)) : 1;
             if (index < 0)
             {
                 return i;
@@ -267,19 +283,27 @@ internal readonly struct CallSplitter(SlotLayout layout, PartitionBy partitionBy
         return index;
     }
 
-    // The keys of a partition keep their order, so the last value of a repeated key wins.
-    private KeyPlace[] SortKeys(in CallBody call)
+    private int CountPartitions(in CallBody call)
     {
         var keys = new KeyPlace[call.KeyCount];
+        SortKeys(call, keys);
+        return keys.DistinctBy(static key => key.Partition).Count();
+    }
+
+    // The keys of a partition keep their order, so the last value of a repeated key wins.
+    private void SortKeys(scoped in CallBody call, scoped Span<KeyPlace> keys)
+    {
         ArgumentReader reader = call.Arguments;
         for (int i = 0; i < keys.Length; i++)
         {
             keys[i] = new KeyPlace(layout.PartitionOf(SlotHash.Of(reader.Next(), partitionBy)).Value, i);
         }
 
-        keys.AsSpan().Sort(static (one, other) => (one.Partition, one.Index).CompareTo((other.Partition, other.Index)));
-        return keys;
+        keys.Sort();
     }
 
-    private readonly record struct KeyPlace(uint Partition, int Index);
+    private readonly record struct KeyPlace(uint Partition, int Index) : IComparable<KeyPlace>
+    {
+        public int CompareTo(KeyPlace other) => Partition != other.Partition ? Partition.CompareTo(other.Partition) : Index - other.Index;
+    }
 }

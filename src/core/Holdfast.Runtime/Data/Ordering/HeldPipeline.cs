@@ -16,12 +16,15 @@ internal sealed class HeldPipeline(IPipelineTarget target)
 
     // It has the layout by which the pack in flight was split.
     private CallSplitter _splitter;
+    private PooledBuffer? _joined;
 
     public int Count => _requests.Count;
 
     public long Bytes { get; private set; }
 
     public HeldRequest First => _requests.Peek();
+
+    private PooledBuffer Joined => _joined ??= new PooledBuffer(leastBytes: 256, keptBytes: 0);
 
     private CallSplitter CurrentSplitter => new(target.Layout!, target.PartitionBy);
 
@@ -161,13 +164,16 @@ internal sealed class HeldPipeline(IPipelineTarget target)
         operations.Clear();
     }
 
-    /// <summary>Drops the request that <see cref="SubmitSplit"/> has sent, and encodes its reply.</summary>
+    /// <summary>Drops the request that <see cref="SubmitSplit"/> has sent, and encodes its reply, until <see cref="EndReplies"/>.</summary>
     public ReadOnlySpan<byte> TakeSplitReply(in Reply ofBatch)
     {
-        ReadOnlyMemory<byte> reply = Replies.Encode(_splitter.Join(First.Decode(), ofBatch));
+        _splitter.Join(First.Decode(), ofBatch, Joined);
         Remove(1);
-        return reply.Span;
+        return Joined.HandOver();
     }
+
+    /// <summary>The replies that were taken have been delivered.</summary>
+    public void EndReplies() => _joined?.Clear();
 
     /// <summary>Whether a pack's results lack an idle time or frequency, because its keys kept changing and it took the log.</summary>
     public bool LacksUses(int count, ReadOnlySpan<byte> items)
@@ -209,7 +215,7 @@ internal sealed class HeldPipeline(IPipelineTarget target)
 
     private Reply TakeReply(HeldRequest held, scoped ref ReadOnlySpan<byte> items, scoped ref ReadOnlySpan<byte> receivers) =>
         held.Route.Lane == Lane.Split
-            ? _splitter.TakeReply(held.Decode(), ref items)
+            ? _splitter.TakeReply(held.Decode(), ref items, Joined)
             : PackRules.TakeReply(held.Decode(), ref items, ref receivers);
 
     private int BytesInPack(in HeldRequest held) =>

@@ -144,6 +144,7 @@ internal sealed class PipelinedSession : IRequestSession, IReplySink, IBudgetedS
                 ReadOnlySpan<byte> unpacked = Unpack(reply);
                 Deliver(replies[delivered..end]);
                 Deliver(unpacked);
+                _held.EndReplies();
                 delivered = end + length;
             }
             else if (_lane == Lane.None && _sink.Order != RequestOrder.SharedKeys)

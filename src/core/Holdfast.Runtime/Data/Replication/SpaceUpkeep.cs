@@ -29,7 +29,8 @@ internal sealed class SpaceUpkeep(GroupSet groups, ClusterClock wallClock, Engin
     {
         long nowMicros = clock.Raft.Micros;
         memory.TrackSpaces(replica, nowMicros);
-        if (!replica.Serves || replica.AppliedTerm != replica.Raft.Term || !wallClock.IsSettled || replica.Locks.Drafts.StoppedMs is not null)
+        if (!replica.Serves || replica.AppliedTerm != replica.Raft.Term || !wallClock.IsSettled
+            || replica.Locks.Drafts.StoppedMs is not null)
         {
             replica.Spaces = replica.Spaces with { BlockedMicros = nowMicros };
             return ulong.MaxValue;

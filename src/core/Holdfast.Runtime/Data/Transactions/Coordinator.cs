@@ -1,6 +1,7 @@
 using System.Buffers;
 using Holdfast.Access;
 using Holdfast.Api;
+using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Drafts;
 using Holdfast.Runtime.Data.Groups;
 using Holdfast.Runtime.Data.Locks;

@@ -132,7 +132,7 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
     /// <summary>If set, it doesn't fetch the keys that these locks have found stuck.</summary>
     public HeldLocks? Locks { get; set; }
 
-    /// <summary>If the leaders have stopped their time for the attempt, the time of its runs and its commit in Unix ms; else zero.</summary>
+    /// <summary>The time of its runs and its commit in Unix ms, if the leaders have stopped theirs for it; else zero.</summary>
     public ulong StoppedMs { get; set; }
 
     /// <summary>Whether it serves short scripts, which must not wait for a long query of one of them.</summary>
