@@ -280,7 +280,7 @@ internal sealed class NativeConnection(ClientLoop loop, AccessControl access, De
         }
     }
 
-    private static bool HasRank(in Request request) => request.Revision != Revision.None
+    private static bool HasRank(in Request request) => request.Revision.Value != 0
         && request.Operation is Operation.Await or Operation.AwaitAbsence or Operation.Call or Operation.Query or Operation.Batch;
 
     private void Submit(ReadOnlySpan<byte> requests)
