@@ -118,6 +118,24 @@ public sealed class BlockedClientsTests : IDisposable
         Assert.InRange(_scene.Cluster.NowMs - startMs, 0, 100);
     }
 
+    [Theory]
+    [InlineData("XReadGroup QUEUE workers worker# 1 \0 >")]
+    [InlineData("XAutoClaim QUEUE workers worker# 1000 0")]
+    [InlineData("XGroupCreateConsumer QUEUE workers worker#")]
+    public void Writes_that_add_no_entry_share_commits_although_a_consumer_is_blocked(string write)
+    {
+        _client.Wait(Begin(node: 1, "XGroupCreate QUEUE workers $ MKSTREAM"));
+        var consumer = new StreamWait(StreamId.Zero, "workers"u8.ToArray(), 1);
+        RecordingSink wait = Block(node: 0, new ElementWait(KeyType.Stream, HasWaited: false, Ticket: 1) { Stream = consumer });
+        long startMs = _scene.Cluster.NowMs;
+
+        BatchSink[] writes = [.. Enumerable.Range(0, 200).Select(i => Begin(node: 1, write.Replace("#", $"{i}")))];
+
+        Assert.All(writes, sink => Assert.Equal(FaultCode.None, _client.Wait(sink).Reply!.Fault));
+        Assert.InRange(_scene.Cluster.NowMs - startMs, 0, 100);
+        Assert.Null(wait.Find(1));
+    }
+
     [Fact]
     public void A_pack_that_would_hide_an_element_from_a_blocked_client_is_refused()
     {
@@ -157,12 +175,15 @@ public sealed class BlockedClientsTests : IDisposable
 
     private BatchSink Begin(uint node, string commands) => _client.Begin(node, token: "", Expand(commands));
 
-    private RecordingSink Block(uint node, ulong rank, long milliseconds = 20_000)
+    private RecordingSink Block(uint node, ulong rank, long milliseconds = 20_000) =>
+        Block(node, new ElementWait(KeyType.List, HasWaited: false, Ticket: rank), milliseconds);
+
+    private RecordingSink Block(uint node, ElementWait wait, long milliseconds = 20_000)
     {
-        byte[] wait = new byte[ElementWait.Size];
-        new ElementWait(KeyType.List, HasWaited: false, Ticket: rank).Write(wait);
-        var request = new Request { Id = 1, Operation = Operation.Await, Key = Encoding.UTF8.GetBytes(Queue), Value = wait };
-        (request.Argument, request.TimeoutMs, request.Revision) = (milliseconds, 40_000, new Revision(rank));
+        byte[] value = new byte[ElementWait.Size + (wait.Stream?.Size ?? 0)];
+        wait.Write(value);
+        var request = new Request { Id = 1, Operation = Operation.Await, Key = Encoding.UTF8.GetBytes(Queue), Value = value };
+        (request.Argument, request.TimeoutMs, request.Revision) = (milliseconds, 40_000, new Revision((ulong)wait.Ticket));
         var sink = new RecordingSink();
         _scene.Cluster[node].Engine.Open(sink).Submit(Fakes.Requests.Encode(request));
         _scene.Cluster.Steps(20);

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Runtime.InteropServices;
 using Holdfast.Api;
 using Holdfast.Keyspace;
 using Holdfast.Placement;
@@ -319,9 +320,10 @@ internal sealed class BlockedClients(PartitionReplica replica, NodeId self, Clus
             {
                 // If the group is gone, its consumers get the error.
                 spareOfGroups ??= new(BytesComparer.Instance);
-                long? left = spareOfGroups.TryGetValue(group, out long? known) ? known
-                    : value.EntriesFor(consumer) - queue.PromisedTo(group);
-                (client.HasTurn, spareOfGroups[group]) = (left is null or > 0 && room-- > 0, left - consumer.Count);
+                ref long? left = ref CollectionsMarshal.GetValueRefOrAddDefault(spareOfGroups, group, out bool isKnown);
+                left = isKnown ? left : value.EntriesFor(consumer) - queue.PromisedTo(group);
+                client.HasTurn = left is null or > 0 && room-- > 0;
+                left -= consumer.Count;
             }
             else
             {

@@ -13,8 +13,10 @@ internal enum KeyEffect : byte
     /// <summary>It only adds elements.</summary>
     Adds,
 
-    /// <summary>It only removes elements.</summary>
+    /// <summary>It removes or changes something, but can't give a blocked client an element.</summary>
     Removes,
+
+    /// <summary>It may do both. While clients are blocked on the key, each such write needs a commit of its own.</summary>
     Changes,
 }
 
@@ -69,24 +71,27 @@ internal static class KeyEffects
             Function.LPush or Function.RPush or Function.ZAdd or Function.XAdd => KeyEffect.Adds,
             Function.LPop or Function.RPop or Function.LMPop or Function.LMove or Function.LTrim or Function.LRem or Function.ZPopMin
                 or Function.ZPopMax or Function.ZMPop or Function.ZRem or Function.ZRemRangeByRank or Function.ZRemRangeByScore
-                or Function.ZRemRangeByLex or Function.XDel or Function.XTrim => KeyEffect.Removes,
-            Function.Edit => OnlyAdds(CallBody.Read(operation.Value).Arguments) ? KeyEffect.Adds : KeyEffect.Changes,
-            _ when operation.Operation == Operation.Delete => KeyEffect.Removes,
+                or Function.ZRemRangeByLex => KeyEffect.Removes,
+            Function.XReadGroup or Function.XClaim or Function.XAutoClaim or Function.XNack or Function.XDel or Function.XDelEx
+                or Function.XAckDel or Function.XTrim or Function.XTrimStep or Function.XGroupCreate or Function.XGroupCreateConsumer
+                or Function.XGroupDelConsumer => KeyEffect.Removes,
+            Function.Edit => EffectOfEdit(CallBody.Read(operation.Value).Arguments),
+            _ when operation.Operation is Operation.Delete => KeyEffect.Removes,
+            _ when operation.Operation is Operation.Expire && !isOfScripts => KeyEffect.Removes,
             _ => isOfScripts && operation.Operation != Operation.Put ? KeyEffect.Reads : KeyEffect.Changes,
         };
 
-    private static bool OnlyAdds(ArgumentReader edit)
+    private static KeyEffect EffectOfEdit(ArgumentReader edit)
     {
         _ = edit.Next();
-        for (var log = new EditReader(edit.Next()); log.TryRead(out EditItem item);)
+        (bool onlyAdds, bool onlyRemoves) = (true, true);
+        for (var log = new EditReader(edit.Next()); (onlyAdds || onlyRemoves) && log.TryRead(out EditItem item);)
         {
-            if (item.Step is not (EditStep.Insert or EditStep.Put or EditStep.Add or EditStep.Trim or EditStep.Enlarge))
-            {
-                return false;
-            }
+            onlyAdds &= item.Step is EditStep.Insert or EditStep.Put or EditStep.Add or EditStep.Trim or EditStep.Enlarge;
+            onlyRemoves &= item.Step is EditStep.Remove or EditStep.Take or EditStep.Trim;
         }
 
-        return true;
+        return onlyRemoves ? KeyEffect.Removes : onlyAdds ? KeyEffect.Adds : KeyEffect.Changes;
     }
 
     private struct Collector<T>(Dictionary<byte[], T> keys, List<(T, KeyEffect)> found) : INameVisitor
