@@ -78,20 +78,13 @@ internal static class PendingFunctions
 
         result.Id(view[pending.Start].Id);
         result.Id(view[pending.End - 1].Id);
-        List<(long Index, long Owned)> owners = [];
-        foreach (long index in view.ByName(view.ConsumersOf(group)))
-        {
-            call.Meter.Add(4 * WorkMeter.TreeSteps);
-            owners.Add((index, view.OwnedBy(group, view[index].Consumer).Count));
-        }
-
-        owners.RemoveAll(static owner => owner.Owned == 0);
+        List<(byte[] Consumer, long Owned)> owners = view.OwnersOf(group, call.Meter);
         result.Array(owners.Count);
         Span<byte> digits = stackalloc byte[DecimalInteger.MaxLength];
-        foreach ((long index, long owned) in owners)
+        foreach ((byte[] consumer, long owned) in owners)
         {
             result.Array(2);
-            result.Bytes(view[index].Consumer);
+            result.Bytes(consumer);
             call.Result.Bytes(digits[..DecimalInteger.Format(owned, digits)]);
         }
 

@@ -118,6 +118,29 @@ internal readonly struct StreamView(Block root, long count)
 
     public ItemRange OwnedBy(ReadOnlySpan<byte> group, ReadOnlySpan<byte> consumer) => OwnedBy(group, consumer, StreamId.Zero, StreamId.Max);
 
+    /// <summary>The consumers that have pending entries, and how many, by name. Idle consumers cost nothing.</summary>
+    public List<(byte[] Consumer, long Owned)> OwnersOf(ReadOnlySpan<byte> group, WorkMeter meter)
+    {
+        List<(byte[] Consumer, long Owned)> owners = [];
+        long index = OwnedBy(group, consumer: default).Start;
+        while (index < count && this[index] is { Part: StreamPart.Owned } first && first.Group.SequenceEqual(group))
+        {
+            meter.Add(4 * WorkMeter.TreeSteps);
+            ItemRange owned = OwnedBy(group, first.Consumer);
+
+            // Released entries are listed under the empty name, which usually isn't a consumer.
+            if (!first.Consumer.IsEmpty || TryGet(new StreamItem { Part = StreamPart.Consumer, Group = group }, out _))
+            {
+                owners.Add((first.Consumer.ToArray(), owned.Count));
+            }
+
+            index = owned.End;
+        }
+
+        owners.Sort(static (left, right) => left.Consumer.AsSpan().SequenceCompareTo(right.Consumer));
+        return owners;
+    }
+
     /// <summary>All items of a kind.</summary>
     public ItemRange AllOf(StreamPart part) => new(
         BlockTree.Find(root, [(byte)part], isBeginning: false, out _), BlockTree.Find(root, [(byte)(part + 1)], isBeginning: false, out _));

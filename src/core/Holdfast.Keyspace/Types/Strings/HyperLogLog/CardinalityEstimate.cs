@@ -15,9 +15,12 @@ internal static class CardinalityEstimate
     {
         Span<int> counts = stackalloc int[64];
         counts.Clear();
-        foreach (byte register in registers)
+
+        // Registers have about twenty different values, and a vectorized pass for each beats a single scalar pass.
+        for (int run = 0, left = registers.Length; left > 0; run++)
         {
-            counts[register]++;
+            counts[run] = registers.Count((byte)run);
+            left -= counts[run];
         }
 
         double all = HyperLogLogFormat.Registers;

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Runtime.Intrinsics;
 
 namespace Holdfast.Keyspace;
 
@@ -36,7 +37,7 @@ internal static class HyperLogLogFormat
 
     /// <summary>Raises registers, a byte each, to those of a value; false when its runs are wrong.</summary>
     public static bool TryMerge(ReadOnlySpan<byte> value, Span<byte> registers) =>
-        IsSparse(value) ? TryMergeRuns(value[HeaderBytes..], registers) : MergeDense(value[HeaderBytes..], registers);
+        IsSparse(value) ? TryMergeRuns(value[HeaderBytes..], registers) : MergeDense(value, registers);
 
     /// <summary>Writes registers in the dense form; the count stays.</summary>
     public static void WriteDense(ReadOnlySpan<byte> registers, Span<byte> value)
@@ -103,16 +104,18 @@ internal static class HyperLogLogFormat
         return index == Registers;
     }
 
-    private static bool MergeDense(ReadOnlySpan<byte> packed, Span<byte> registers)
+    private static bool MergeDense(ReadOnlySpan<byte> value, Span<byte> registers)
     {
-        for (int i = 0; i < Registers; i += 4)
+        // Sixteen registers take twelve bytes. Each load starts four bytes early, so that the last one stays within the value.
+        Vector128<byte> spread = Vector128.Create((byte)4, 5, 6, 6, 7, 8, 9, 9, 10, 11, 12, 12, 13, 14, 15, 15);
+        for (int i = 0; i < Registers; i += Vector128<byte>.Count)
         {
-            int at = i / 4 * 3;
-            int four = packed[at] | (packed[at + 1] << 8) | (packed[at + 2] << 16);
-            registers[i] = Math.Max(registers[i], (byte)(four & 63));
-            registers[i + 1] = Math.Max(registers[i + 1], (byte)((four >> 6) & 63));
-            registers[i + 2] = Math.Max(registers[i + 2], (byte)((four >> 12) & 63));
-            registers[i + 3] = Math.Max(registers[i + 3], (byte)(four >> 18));
+            Vector128<uint> fours = Vector128.Shuffle(Vector128.Create(value[(HeaderBytes - 4 + (i / 4 * 3))..]), spread).AsUInt32();
+            Vector128<uint> unpacked = (fours & Vector128.Create(0x3Fu))
+                | ((fours << 2) & Vector128.Create(0x3F00u))
+                | ((fours << 4) & Vector128.Create(0x3F_0000u))
+                | ((fours << 6) & Vector128.Create(0x3F00_0000u));
+            Vector128.Max(unpacked.AsByte(), Vector128.Create<byte>(registers[i..])).CopyTo(registers[i..]);
         }
 
         return true;
