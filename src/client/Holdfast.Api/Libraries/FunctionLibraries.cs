@@ -29,8 +29,40 @@ public sealed record FunctionLibraries(ulong Version, IReadOnlyList<FunctionLibr
     /// <summary>The libraries after a change.</summary>
     public FunctionLibraries After(LibraryChange change)
     {
-        HashSet<string> replaced = [.. change.Removed, .. change.Put.Select(static library => library.Name)];
-        IEnumerable<FunctionLibrary> kept = All.Where(library => !change.RemovesAll && !replaced.Contains(library.Name));
-        return new(Version + 1, [.. kept.Concat(change.Put).OrderBy(static library => library.Name, StringComparer.Ordinal)]);
+        List<FunctionLibrary> all = change.RemovesAll ? [] : [.. All];
+        Edit(all, change.Removed, change.Put, static library => library.Name);
+        return new(Version + 1, all);
+    }
+
+    /// <summary>Removes libraries from a list that is sorted by name, and then adds or replaces others.</summary>
+    public static void Edit<T>(IList<T> sorted, IEnumerable<string> removed, IEnumerable<T> put, Func<T, string> nameOf)
+    {
+        foreach (string name in removed)
+        {
+            _ = Remove(name);
+        }
+
+        foreach (T library in put)
+        {
+            sorted.Insert(Remove(nameOf(library)), library);
+        }
+
+        // Returns the index at which the name belongs.
+        int Remove(string name)
+        {
+            (int low, int high) = (0, sorted.Count);
+            while (low < high)
+            {
+                int middle = (low + high) / 2;
+                (low, high) = string.CompareOrdinal(nameOf(sorted[middle]), name) < 0 ? (middle + 1, high) : (low, middle);
+            }
+
+            if (low < sorted.Count && nameOf(sorted[low]) == name)
+            {
+                sorted.RemoveAt(low);
+            }
+
+            return low;
+        }
     }
 }

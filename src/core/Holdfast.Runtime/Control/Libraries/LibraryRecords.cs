@@ -22,10 +22,13 @@ internal static class LibraryRecords
         }
 
         state.Libraries ??= new LibraryState();
-        LibraryRecord[] kept = update.RemovesAll ? [] : [.. state.Libraries.Libraries.Where(library => !update.Removed.Contains(library.Name) && !update.Put.Any(put => put.Name == library.Name))];
         state.Libraries.Version = update.Version;
-        state.Libraries.Libraries.Clear();
-        state.Libraries.Libraries.Add(kept.Concat(update.Put).OrderBy(library => library.Name, StringComparer.Ordinal));
+        if (update.RemovesAll)
+        {
+            state.Libraries.Libraries.Clear();
+        }
+
+        FunctionLibraries.Edit(state.Libraries.Libraries, update.Removed, update.Put, static library => library.Name);
         state.Libraries.Changes.Add(update.Id);
         if (state.Libraries.Changes.Count > MostChanges)
         {

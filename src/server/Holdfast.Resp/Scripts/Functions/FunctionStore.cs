@@ -36,7 +36,7 @@ internal sealed class FunctionStore(Func<FunctionLibraries> libraries, long maxC
         }
 
         LoadedLibrary library = loader.Load(header, text, maxCompileBytes);
-        CheckNames([library], now.Libraries.Where(other => other.Name != library.Name));
+        CheckNames(library, function => now.LibraryOf(function) is { } owner && owner != library.Name);
         return new LibraryChange(now.Source.Version) { Put = [new FunctionLibrary(library.Name, library.Text)] };
     }
 
@@ -57,27 +57,38 @@ internal sealed class FunctionStore(Func<FunctionLibraries> libraries, long maxC
     {
         FunctionCatalog now = Current;
         List<LoadedLibrary> restored = [];
+        HashSet<string> names = [];
+        HashSet<string> functions = new(StringComparer.OrdinalIgnoreCase);
         foreach (byte[] text in texts)
         {
             LoadedLibrary library = loader.Load(LibraryHeader.Read(text), text, maxCompileBytes);
-            CheckNames([library], restored);
-            restored.Add(restored.Exists(other => other.Name == library.Name) ? throw new FunctionRefusedException($"Library '{library.Name}' already exists") : library);
+            CheckNames(library, functions.Contains);
+            functions.UnionWith(library.Functions.Select(static function => function.Script.Name));
+            if (!names.Add(library.Name))
+            {
+                throw new FunctionRefusedException($"Library '{library.Name}' already exists");
+            }
+
+            restored.Add(library);
+        }
+
+        HashSet<string> existing = policy == RestorePolicy.Append ? [.. now.Source.All.Select(static library => library.Name)] : [];
+        if (restored.Find(library => existing.Contains(library.Name)) is { } known)
+        {
+            throw new FunctionRefusedException($"Library {known.Name} already exists");
         }
 
         if (policy != RestorePolicy.Flush)
         {
-            LoadedLibrary? known = policy == RestorePolicy.Replace ? null : restored.Find(library => now.Source.All.Any(other => other.Name == library.Name));
-            CheckNames(
-                known is null ? restored : throw new FunctionRefusedException($"Library {known.Name} already exists"), now.Libraries.Where(other => !restored.Exists(library => library.Name == other.Name)));
+            restored.ForEach(library => CheckNames(library, function => now.LibraryOf(function) is { } owner && !names.Contains(owner)));
         }
 
         return new LibraryChange(now.Source.Version) { RemovesAll = policy == RestorePolicy.Flush, Put = [.. restored.Select(library => new FunctionLibrary(library.Name, library.Text))] };
     }
 
-    private static void CheckNames(IEnumerable<LoadedLibrary> added, IEnumerable<LoadedLibrary> others)
+    private static void CheckNames(LoadedLibrary added, Predicate<string> isTaken)
     {
-        var taken = others.SelectMany(library => library.Functions).Select(function => function.Script.Name).ToHashSet(StringComparer.OrdinalIgnoreCase);
-        if (added.SelectMany(library => library.Functions).FirstOrDefault(function => taken.Contains(function.Script.Name)) is { } twice)
+        if (added.Functions.FirstOrDefault(function => isTaken(function.Script.Name)) is { } twice)
         {
             throw new FunctionRefusedException($"Function {twice.Script.Name} already exists");
         }
