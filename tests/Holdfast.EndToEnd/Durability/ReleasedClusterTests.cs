@@ -43,6 +43,7 @@ public sealed class ReleasedClusterTests(ITestOutputHelper output) : IDisposable
         int[] early = [.. cluster.Ids.Where(id => id != late)];
         Array.ForEach(early, id => cluster.Start(id));
         await cluster.LedAsync(early);
+        await cluster.UntilAsync("the two nodes have the same logs", () => HaveSameLogsAsync(cluster.Clients[early[0]], early));
         cluster.Start(late);
         await cluster.ReadyAsync();
 
@@ -85,6 +86,14 @@ public sealed class ReleasedClusterTests(ITestOutputHelper output) : IDisposable
 
         await CheckAsync(cluster.Clients[0], version, expected);
     }
+
+    // Until then, a leader that stalls can lose the next election, and the fate of the uncommitted entries is open again.
+    private static async Task<bool> HaveSameLogsAsync(NodeClient node, int[] ids) =>
+        (await node.JsonAsync("/v1/cluster/partitions")).GetProperty("partitions").EnumerateArray().All(partition =>
+            partition.GetProperty("replicas").EnumerateArray()
+                .Where(replica => ids.Contains(replica.GetProperty("node").GetInt32()))
+                .Select(replica => replica.GetProperty("match").GetUInt64())
+                .ToArray() is [> 0 and var first, var second] && first == second);
 
     private static string[] KeysOf(JsonElement expected, string name) =>
         [.. expected.GetProperty(name).EnumerateArray().Select(key => key.GetString()!)];
