@@ -48,6 +48,23 @@ public sealed class OrderTests
     }
 
     [Theory]
+    [InlineData("GET a")]
+    [InlineData("SET a 1")]
+    public void The_replies_to_queued_commands_wait_for_that_of_EXEC(string command)
+    {
+        FakeNode node = new();
+        using FakeConnection client = node.Connect();
+        client.Feed($"MULTI\r\n{command}\r\n");
+        Assert.False(client.Session.ExpectsMoreReplies);
+
+        client.Feed("EXEC\r\n");
+        Assert.True(client.Session.ExpectsMoreReplies);
+
+        node.Gate.DeliverAll();
+        Assert.False(client.Session.ExpectsMoreReplies);
+    }
+
+    [Theory]
     [InlineData(1)]
     [InlineData(3)]
     [InlineData(17)]

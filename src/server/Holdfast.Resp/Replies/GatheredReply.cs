@@ -30,6 +30,9 @@ internal abstract class GatheredReply
     /// <summary>Whether the command changes state.</summary>
     public bool IsWrite { get; init; }
 
+    /// <summary>Whether the replies before it are of no use without it, like the QUEUED before the reply of EXEC.</summary>
+    public virtual bool CompletesEarlierReplies => false;
+
     /// <summary>Whether the command failed, so that no more requests need to be sent.</summary>
     public bool Failed => _error is not null;
 

@@ -35,6 +35,11 @@ public interface IRespOutput
     /// </summary>
     void Changed();
 
+    /// <summary>Marks the last written bytes as a pub/sub message, which may wait briefly to share a send with the next ones.</summary>
+    void CountMessage(long bytes)
+    {
+    }
+
     /// <summary>The client is to get nothing more: closes the connection at once, and drops what waits for it.</summary>
     void CutOff() => RequestClose();
 

@@ -48,7 +48,9 @@ internal sealed class PushWriter(SessionContext context, ReplyQueue replies, IPu
         }
 
         PushText.Write(_afterPublish ?? NextOutput(), IsResp3, message);
-        context.Server.Statistics.Give(_output.WrittenBytes - written);
+        written = _output.WrittenBytes - written;
+        _output.CountMessage(written);
+        context.Server.Statistics.Give(written);
         CheckBacklog(UnsentBytes, notifyOutput: true);
     }
 

@@ -75,7 +75,7 @@ internal sealed class ReplyQueue(SessionContext context)
 
     /// <summary>
     /// Whether the next reply should follow the last one soon: their commands arrived together, and it has one request that doesn't block.
-    /// A write after a read doesn't count, because it takes much longer.
+    /// A write after a read doesn't count, because it takes much longer. EXEC always does.
     /// </summary>
     public bool ExpectsNextSoon
     {
@@ -87,7 +87,9 @@ internal sealed class ReplyQueue(SessionContext context)
             }
 
             ref PendingCommand next = ref _pending[_pending.First];
-            return next.TakenMicros == _lastTakenMicros && next.Gathered is null && (_wasWrite || !next.Is(PendingFlags.Write));
+            return next.Gathered is { } gathered
+                ? gathered.CompletesEarlierReplies
+                : next.TakenMicros == _lastTakenMicros && (_wasWrite || !next.Is(PendingFlags.Write));
         }
     }
 

@@ -25,6 +25,9 @@ internal sealed class TransactionReply(TransactionExecutor executor, Transaction
     /// <summary>Whether its batch carries the queued messages, so that the reply ends with their receivers.</summary>
     public bool HasMessages { get; init; }
 
+    /// <inheritdoc/>
+    public override bool CompletesEarlierReplies => true;
+
     /// <summary>Starts the <see cref="Run"/>.</summary>
     public void Start(RespSession session) => session.Scripts.Run(Number, Run!, RunKeys);
 

@@ -247,6 +247,9 @@ internal sealed class RespConnection(RespOptions options, IReadOnlyList<ClientLo
     }
 
     /// <inheritdoc/>
+    public void CountMessage(long bytes) => Connection.CountMessage(bytes);
+
+    /// <inheritdoc/>
     public void CutOff() => Connection.Abort();
 
     /// <inheritdoc/>

@@ -26,6 +26,8 @@ public sealed partial class EventLoop
 
     internal LargeReads LargeReads { get; }
 
+    internal MessagePace MessagePace { get; } = new();
+
     internal Memory<byte> SharedInput => _sharedInput;
 
     private bool HasWork => _dirty.Count > 0 || _resumed.Count > 0 || _closed.Count > 0 || _afterOutput.Count > 0 || _leaving.Count > 0
@@ -139,6 +141,7 @@ public sealed partial class EventLoop
         }
 
         _flushing.Clear();
+        MessagePace.EndIteration(NowMicros);
         for (int left = _afterOutput.Count; left > 0; left--)
         {
             _afterOutput.Dequeue().Execute();

@@ -5,11 +5,14 @@ namespace Holdfast.Net.Loop;
 /// <summary>How output leaves: at the end of an iteration, or when the kernel has room again.</summary>
 public sealed partial class LoopConnection
 {
+    private const long MaxHoldMicros = 2_000;
+
     private bool _isDirty;
     private bool _isWaitingToWrite;
     private bool _tellsDrained;
     private bool _hasSaidEnd;
     private OutputHold? _hold;
+    private long _messageBytes;
 
     /// <summary>While this is set, up to 16 KiB of output wait for up to 2 ms before they are sent.</summary>
     public bool ExpectsMoreOutput
@@ -49,6 +52,9 @@ public sealed partial class LoopConnection
     /// <summary>Its socket, while bytes can be given to that as they are; else null.</summary>
     internal int? DirectDescriptor => _state == State.Open && _channel is null && !_isWaitingToWrite ? _fd : null;
 
+    /// <summary>Marks written bytes as a pub/sub message. Output that has nothing else follows the <see cref="MessagePace"/>.</summary>
+    public void CountMessage(long bytes) => _messageBytes += bytes;
+
     internal void OnOutputWritten()
     {
         if (_budget?.TryGrowOutput(PendingOutput) == false)
@@ -81,11 +87,20 @@ public sealed partial class LoopConnection
             return;
         }
 
-        if (ExpectsMoreOutput && _state == State.Open && !_isWaitingToWrite && (_hold ??= new OutputHold(this)).TryHold())
+        bool hasOnlyMessages = _messageBytes > 0 && _messageBytes >= _output.Pending;
+        long untilMicros = ExpectsMoreOutput ? Loop.NowMicros + MaxHoldMicros : hasOnlyMessages ? Loop.MessagePace.NextMicros : 0;
+        if (untilMicros > Loop.NowMicros && _state == State.Open && !_isWaitingToWrite
+            && (_hold ??= new OutputHold(this)).TryHold(untilMicros))
         {
             return;
         }
 
+        if (hasOnlyMessages)
+        {
+            Loop.MessagePace.CountSend();
+        }
+
+        _messageBytes = 0;
         _hold?.Release();
 
         // A handler may have paused because of much output, however quickly the other side reads it.

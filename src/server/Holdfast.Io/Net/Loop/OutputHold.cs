@@ -1,9 +1,8 @@
 namespace Holdfast.Net.Loop;
 
-/// <summary>Lets a little output of a connection wait for the rest, so that the replies to a pipeline take one system call.</summary>
+/// <summary>Lets a little output of a connection wait for the rest, so that several replies or messages take one system call.</summary>
 internal sealed class OutputHold
 {
-    private const long MaxMicros = 2_000;
     private const int MaxBytes = 16 * 1024;
 
     private readonly LoopConnection _connection;
@@ -22,7 +21,8 @@ internal sealed class OutputHold
     public bool IsHolding => _untilMicros is not null;
 
     /// <summary>Returns whether the pending output may still wait. If so, the connection is flushed again when the time is up.</summary>
-    public bool TryHold()
+    /// <param name="untilMicros">The end of the wait, unless one has begun already.</param>
+    public bool TryHold(long untilMicros)
     {
         EventLoop loop = _connection.Loop;
         if (_connection.PendingOutput is 0 or >= MaxBytes || loop.NowMicros >= _untilMicros)
@@ -31,7 +31,7 @@ internal sealed class OutputHold
         }
 
         // One timer runs at a time. If it fires early, the flush that follows starts it again.
-        _untilMicros ??= loop.NowMicros + MaxMicros;
+        _untilMicros ??= untilMicros;
         if (!_isTimerStarted)
         {
             _isTimerStarted = true;
