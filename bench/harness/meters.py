@@ -2,6 +2,7 @@
 
 import contextlib
 import os
+import time
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -18,6 +19,11 @@ class ThreadUse:
 def cpu_seconds(server: Server) -> float:
     """The CPU time of all processes since they started, in steps of 10 ms. It includes threads that have ended."""
     return sum(user_and_kernel_seconds(server))
+
+
+def exact_cpu_seconds(server: Server) -> float:
+    """The same in nanosecond steps, from the clock that clock_getcpuclockid(3) returns for each process."""
+    return sum(time.clock_gettime(~process.pid << 3 | 2) for process in server.processes)
 
 
 def user_and_kernel_seconds(server: Server) -> list[float]:

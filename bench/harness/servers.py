@@ -314,7 +314,8 @@ class Holdfast(Server):
 
     def command(self, node: int) -> Sequence[object]:
         others = ",".join(address for other, address in enumerate(self.addresses) if other != node)
-        own = ["--id", node, "--port", self.ports[node], "--resp-cluster-port", "off", "--data", self.folder / str(node)]
+        own = ["--id", node, "--port", self.ports[node], "--data", self.folder / str(node)]
+        own += [] if "--resp-cluster-port" in self.flags else ["--resp-cluster-port", "off"]
         return [*self.program, "server", *own, *(["--peers", others] if others else []), *self.flags]
 
     def connect(self) -> None:

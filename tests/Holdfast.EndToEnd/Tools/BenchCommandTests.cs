@@ -32,7 +32,7 @@ public sealed partial class BenchCommandTests : IDisposable
     [FactNeeding("python3", "setpriv", "redis-server", "redis-benchmark", "redis-cli", Needs.Disk)]
     public async Task The_main_subcommands_print_their_figures_and_remove_their_data()
     {
-        await RunAsync(Cases().Where(each => each.Arguments[0] is "commands" or "large" or "memory" or "idle"));
+        await RunAsync(Cases().Where(each => each.Arguments[0] is "commands" or "costs" or "large" or "memory" or "idle"));
 
         Assert.Empty(Directory.GetFileSystemEntries(Data));
     }
@@ -147,6 +147,7 @@ public sealed partial class BenchCommandTests : IDisposable
         new(OnCluster($"etcd --only put --etcd {ReferenceEtcd.Program} --etcd-client etcd-load {ShortRounds}"), Row("put, 100,000 keys")),
         new(OnCluster("cache --seconds 0.1 --mebibytes 8 --nodes 1"), @"\| Holdfast [^\n]+% \| 0 \|.*\| Redis [^\n]+% \| 0 \|"),
         new(OnCluster("memory --keys 1000 --idle 0.01"), @"\| Holdfast [^|]+\| After a restart \| [1-9].*\| Redis [^|]+\| After FLUSHALL"),
+        new(OnCluster("costs --only lists --match LLEN --batches 1"), Row("`LLEN list`") + "The worst ratios" + Row("`LLEN list`")),
         new(OnCluster("stalls --size 1000 --only places_and_streams --limit 120"), @"`XRANGE [^\n]+ 100 elements"),
     ];
 

@@ -1,0 +1,1 @@
+"""The cases of `bench/run costs`, and the code that sends them."""
