@@ -147,7 +147,7 @@ internal static class LibraryCommands
         writer.Bulk("libraries_count"u8);
         writer.Integer(now.Libraries.Count);
         writer.Bulk("functions_count"u8);
-        writer.Integer(now.Libraries.Sum(library => library.Functions.Count));
+        writer.Integer(now.FunctionCount);
     }
 
     private static void Write(RespWriter writer, LoadedLibrary library, bool withCode)

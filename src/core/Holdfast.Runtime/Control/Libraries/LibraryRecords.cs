@@ -9,9 +9,27 @@ internal static class LibraryRecords
     /// <summary>Of so many changes it is known afterwards whose they were.</summary>
     private const int MostChanges = 64;
 
-    /// <summary>The libraries of a state of group 0.</summary>
-    public static FunctionLibraries Read(LibraryState? state) =>
-        state is null ? FunctionLibraries.None : new FunctionLibraries(state.Version, [.. state.Libraries.Select(library => new FunctionLibrary(library.Name, library.Text.Memory))]);
+    /// <summary>The libraries of a state of group 0. Those that an earlier version has too keep their instances.</summary>
+    public static FunctionLibraries Read(LibraryState state, FunctionLibraries earlier)
+    {
+        var all = new FunctionLibrary[state.Libraries.Count];
+        IReadOnlyList<FunctionLibrary> known = earlier.All;
+        for (int i = 0, next = 0; i < all.Length; i++)
+        {
+            // Both lists are sorted by name. Comparing memories compares their addresses.
+            LibraryRecord record = state.Libraries[i];
+            while (next < known.Count && string.CompareOrdinal(known[next].Name, record.Name) < 0)
+            {
+                next++;
+            }
+
+            all[i] = next < known.Count && known[next].Text.Equals(record.Text.Memory) && known[next].Name == record.Name
+                ? known[next++]
+                : new FunctionLibrary(record.Name, record.Text.Memory);
+        }
+
+        return new FunctionLibraries(state.Version, all);
+    }
 
     /// <summary>Changes the state of group 0 by an entry, unless another change came before it.</summary>
     public static void Apply(SystemSnapshot state, LibraryUpdate update)

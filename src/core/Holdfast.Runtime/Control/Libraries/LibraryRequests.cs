@@ -60,8 +60,8 @@ internal sealed class LibraryRequests(
             return (null, BadRequest("the request to change the function libraries is malformed"));
         }
 
-        return wanted.Version != (records.StoredLibraries?.Version ?? 0) ? (null, Conflict)
-            : LibraryRecords.Read(records.StoredLibraries).After(wanted).IsTooLarge() ? (null, BadRequest(FunctionLibraries.TooLarge))
+        return wanted.Version != (records.StoredLibraries?.Version ?? 0) || wanted.Version != records.Libraries.Version ? (null, Conflict)
+            : records.Libraries.After(wanted).IsTooLarge() ? (null, BadRequest(FunctionLibraries.TooLarge))
             : (new SystemCommand { Libraries = ToUpdate(wanted) }, null);
     }
 

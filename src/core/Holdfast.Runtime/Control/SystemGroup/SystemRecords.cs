@@ -38,7 +38,7 @@ internal sealed class SystemRecords
     public void SetLibraries(LibraryState state)
     {
         StoredLibraries = state;
-        _libraries = LibraryRecords.Read(state);
+        _libraries = LibraryRecords.Read(state, _libraries);
     }
 
     public void SetSettings(SettingState state) =>

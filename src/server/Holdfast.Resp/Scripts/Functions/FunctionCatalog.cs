@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Holdfast.Api;
 
 namespace Holdfast.Resp.Scripts.Functions;
@@ -6,11 +7,12 @@ namespace Holdfast.Resp.Scripts.Functions;
 internal sealed class FunctionCatalog
 {
     /// <summary>Before there were any.</summary>
-    public static readonly FunctionCatalog Empty = new(FunctionLibraries.None, [], new(StringComparer.OrdinalIgnoreCase));
+    public static readonly FunctionCatalog Empty =
+        new(FunctionLibraries.None, [], ImmutableDictionary.Create<string, Entry>(StringComparer.OrdinalIgnoreCase));
 
-    private readonly Dictionary<string, Entry> _functions;
+    private readonly ImmutableDictionary<string, Entry> _functions;
 
-    private FunctionCatalog(FunctionLibraries source, IReadOnlyList<LoadedLibrary> libraries, Dictionary<string, Entry> functions) =>
+    private FunctionCatalog(FunctionLibraries source, List<LoadedLibrary> libraries, ImmutableDictionary<string, Entry> functions) =>
         (Source, Libraries, _functions) = (source, libraries, functions);
 
     /// <summary>What it was made of.</summary>
@@ -18,6 +20,9 @@ internal sealed class FunctionCatalog
 
     /// <summary>The libraries, by name.</summary>
     public IReadOnlyList<LoadedLibrary> Libraries { get; }
+
+    /// <summary>The number of functions in all libraries.</summary>
+    public int FunctionCount { get; private init; }
 
     /// <summary>A function by its name in any letter case; null when there is none.</summary>
     public StoredScript? Find(string name) => _functions.GetValueOrDefault(name).Script;
@@ -30,13 +35,14 @@ internal sealed class FunctionCatalog
     {
         List<LoadedLibrary> libraries = new(source.All.Count);
         List<LoadedLibrary> added = [];
+        List<LoadedLibrary> removed = [];
         int next = 0;
         foreach (FunctionLibrary library in source.All)
         {
             // Both lists are sorted by name.
             while (next < Libraries.Count && string.CompareOrdinal(Libraries[next].Name, library.Name) < 0)
             {
-                next++;
+                removed.Add(Libraries[next++]);
             }
 
             if (next < Libraries.Count && Libraries[next].Text.Span.SequenceEqual(library.Text.Span))
@@ -50,19 +56,20 @@ internal sealed class FunctionCatalog
             }
         }
 
-        // Copying a dictionary is much faster than hashing its keys again.
-        bool keepsAll = libraries.Count - added.Count == Libraries.Count;
-        Dictionary<string, Entry> functions = new(keepsAll ? _functions : Empty._functions, StringComparer.OrdinalIgnoreCase);
-        foreach (LoadedLibrary library in keepsAll ? added : libraries)
-        {
-            foreach (LoadedFunction function in library.Functions)
-            {
-                functions[function.Script.Name] = new Entry(library.Name, function.Script);
-            }
-        }
+        removed.AddRange(Libraries.Skip(next));
 
-        return new FunctionCatalog(source, libraries, functions);
+        // A restored backup can repeat the name of a function, which must then outlive one of its libraries.
+        bool hasRepeats = _functions.Count < FunctionCount;
+        ImmutableDictionary<string, Entry> functions = (hasRepeats ? Empty._functions : _functions)
+            .RemoveRange(from library in removed from function in library.Functions select function.Script.Name)
+            .SetItems(
+                from library in hasRepeats ? libraries : added
+                from function in library.Functions
+                select KeyValuePair.Create(function.Script.Name, new Entry(library.Name, function.Script)));
+        return new FunctionCatalog(source, libraries, functions) { FunctionCount = FunctionCount + CountOf(added) - CountOf(removed) };
     }
+
+    private static int CountOf(List<LoadedLibrary> libraries) => libraries.Sum(static library => library.Functions.Count);
 
     private static LoadedLibrary? TryLoad(FunctionLibrary library, LibraryLoader loader)
     {
