@@ -19,8 +19,13 @@ public static class Administrators
     /// <summary>The refusal to lose the named users as administrators, if they are the last ones; otherwise null.</summary>
     public static Fault? RefuseLoss(UserDirectory users, IReadOnlyCollection<string> names, long unixMs)
     {
+        if (!names.Any(name => users.Find(name) is { } user && Includes(user, unixMs)))
+        {
+            return null;
+        }
+
         string[] all = [.. users.All.Where(user => Includes(user, unixMs)).Select(user => user.Name)];
-        if (all.Length == 0 || !all.All(names.Contains))
+        if (!all.All(names.Contains))
         {
             return null;
         }

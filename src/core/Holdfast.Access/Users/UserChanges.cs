@@ -106,7 +106,7 @@ public static class UserChanges
 
         return change.Kind == UserChangeKind.Remove && change.Name == User.DefaultName ? Bad(
             "the user 'default' can't be removed; disable it with the rule 'off'")
-            : before is null && users.All.Count(user => user.Member?.Keyspace == keyspace) >= MaxUsers
+            : before is null && users.Count >= MaxUsers && users.All.Count(user => user.Member?.Keyspace == keyspace) >= MaxUsers
                 ? Bad($"a {(keyspace is null ? "cluster" : "keyspace")} can have at most {MaxUsers} users")
             : null;
     }

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Holdfast.Api;
 
 namespace Holdfast.Access;
@@ -5,26 +6,55 @@ namespace Holdfast.Access;
 /// <summary>All users of the cluster as a node knows them at a moment. Immutable.</summary>
 public sealed class UserDirectory
 {
-    private readonly Dictionary<string, User> _users;
-    private readonly Dictionary<SecretHash, List<(User User, Secret Secret)>> _secrets = [];
+    // Versions share these trees, so a change costs as much as the users that it changes.
+    private readonly ImmutableSortedDictionary<string, User> _users =
+        ImmutableSortedDictionary.Create<string, User>(StringComparer.Ordinal);
+
+    private readonly ImmutableDictionary<SecretHash, ImmutableList<(User User, Secret Secret)>> _secrets = [];
+    private readonly int _shortPasswords;
 
     /// <summary>The users of a version. The default one is there in any case.</summary>
     public UserDirectory(ulong version, IEnumerable<User> users, SessionKeys sessionKeys, IEnumerable<SpaceAccess>? spaces = null)
+        : this(earlier: null, version, removed: [], users, sessionKeys, spaces ?? [])
     {
-        Current = new(version, (spaces ?? []).ToDictionary(space => space.Keyspace, StringComparer.Ordinal));
+    }
+
+    /// <summary>The users of an earlier version, without the removed ones, and then with the added ones.</summary>
+    public UserDirectory(
+        UserDirectory? earlier, ulong version, IEnumerable<string> removed, IEnumerable<User> added, SessionKeys sessionKeys,
+        IEnumerable<SpaceAccess> spaces)
+    {
+        Current = new(version, spaces.ToDictionary(space => space.Keyspace, StringComparer.Ordinal));
         SessionKeys = sessionKeys;
-        _users = users.ToDictionary(user => user.Name, StringComparer.Ordinal);
-        _users.TryAdd(User.DefaultName, User.Open);
-        Default = _users[User.DefaultName];
-        foreach (User user in _users.Values)
+        if (earlier is not null)
         {
+            (_users, _secrets, _shortPasswords) = (earlier._users, earlier._secrets, earlier._shortPasswords);
+        }
+
+        foreach (string name in removed)
+        {
+            foreach (Secret secret in _users[name].Secrets)
+            {
+                ImmutableList<(User, Secret)> others = [.. HoldersOf(secret.Hash).Where(holder => holder.User.Name != name)];
+                _secrets = others.IsEmpty ? _secrets.Remove(secret.Hash) : _secrets.SetItem(secret.Hash, others);
+                _shortPasswords -= secret.SlowHash is null ? 0 : 1;
+            }
+
+            _users = _users.Remove(name);
+        }
+
+        foreach (User user in added)
+        {
+            _users = _users.Remove(user.Name).Add(user.Name, user);
             foreach (Secret secret in user.Secrets)
             {
-                _secrets.TryAdd(secret.Hash, []);
-                _secrets[secret.Hash].Add((user, secret));
-                HasShortPasswords |= secret.SlowHash is not null;
+                _secrets = _secrets.SetItem(secret.Hash, _secrets.GetValueOrDefault(secret.Hash, []).Add((user, secret)));
+                _shortPasswords += secret.SlowHash is null ? 0 : 1;
             }
         }
+
+        Default = Find(User.DefaultName) ?? User.Open;
+        _users = _users.ContainsKey(User.DefaultName) ? _users : _users.Add(User.DefaultName, Default);
     }
 
     /// <summary>The users of a cluster in which nobody has made any.</summary>
@@ -53,7 +83,7 @@ public sealed class UserDirectory
     public ulong Version => Current.Number;
 
     /// <summary>Whether any secret has a slow hash.</summary>
-    public bool HasShortPasswords { get; }
+    public bool HasShortPasswords => _shortPasswords > 0;
 
     /// <summary>Whether any space is private.</summary>
     public bool HasPrivateSpace => Current.HasPrivateSpace;
@@ -65,7 +95,10 @@ public sealed class UserDirectory
     public User Default { get; }
 
     /// <summary>All users by name.</summary>
-    public IEnumerable<User> All => _users.Values.OrderBy(user => user.Name, StringComparer.Ordinal);
+    public IEnumerable<User> All => _users.Values;
+
+    /// <summary>The number of users.</summary>
+    public int Count => _users.Count;
 
     /// <summary>For each secret that several users have, their names.</summary>
     public IEnumerable<IEnumerable<string>> SharingUsers =>
@@ -85,6 +118,5 @@ public sealed class UserDirectory
     public User? Find(string name) => _users.GetValueOrDefault(name);
 
     /// <summary>The users that have a secret, each with its record of it.</summary>
-    public IReadOnlyList<(User User, Secret Secret)> HoldersOf(in SecretHash hash) =>
-        _secrets.TryGetValue(hash, out List<(User, Secret)>? holders) ? holders : Array.Empty<(User, Secret)>();
+    public IReadOnlyList<(User User, Secret Secret)> HoldersOf(in SecretHash hash) => _secrets.GetValueOrDefault(hash, []);
 }

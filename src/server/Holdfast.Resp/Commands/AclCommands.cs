@@ -298,8 +298,11 @@ internal static class AclCommands
         writer.Integer(refusal.LastMs);
     }
 
-    private static string Describe(User user, IEnumerable<string> hashes) =>
-        string.Join(' ', ["user", user.Name, user.Words[0], .. hashes.Select(hash => "#" + hash), .. user.Words.Skip(1)]);
+    private static string Describe(User user, IEnumerable<string> hashes)
+    {
+        IReadOnlyList<string> words = user.Words;
+        return string.Join(' ', ["user", user.Name, words[0], .. hashes.Select(hash => "#" + hash), .. words.Skip(1)]);
+    }
 
     // With its hash, a password that opens a private keyspace could be guessed offline.
     private static IEnumerable<string> HashesOf(User user, RespSession reader) =>

@@ -26,13 +26,12 @@ internal sealed class SystemRecords
     public ulong[] RecentUserChanges { get; private set; } = [];
 
     /// <summary>The users as group 0 stores them. For the engine's thread only.</summary>
-    public UserState? StoredUsers { get; private set; }
+    public ParsedUsers StoredUsers { get; } = new();
 
     public void SetUsers(UserState? state)
     {
-        StoredUsers = state;
         RecentUserChanges = state is null ? [] : [.. state.RecentIds];
-        _users = UserRecords.Read(state);
+        _users = StoredUsers.Follow(state);
     }
 
     public void SetLibraries(LibraryState state)

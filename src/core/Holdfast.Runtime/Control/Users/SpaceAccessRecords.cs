@@ -65,11 +65,15 @@ internal static class SpaceAccessRecords
 
         state.Spaces.Add(after);
         HashSet<string> removed = new(update.RemovedRoles, StringComparer.Ordinal);
-        foreach (UserRecord user in state.Users.Where(user => user.Keyspace == changed.Keyspace && user.Roles.Any(removed.Contains)))
+        for (int i = 0; i < state.Users.Count; i++)
         {
-            string[] kept = [.. user.Roles.Where(role => !removed.Contains(role))];
-            user.Roles.Clear();
-            user.Roles.Add(kept);
+            // The record is replaced, because ParsedUsers would not notice a change in place.
+            if (state.Users[i] is var user && user.Keyspace == changed.Keyspace && user.Roles.Any(removed.Contains))
+            {
+                state.Users[i] = user.Clone();
+                state.Users[i].Roles.Clear();
+                state.Users[i].Roles.Add(user.Roles.Where(role => !removed.Contains(role)));
+            }
         }
     }
 

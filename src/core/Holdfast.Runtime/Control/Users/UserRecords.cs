@@ -12,15 +12,6 @@ internal static class UserRecords
     // Marks a secret that another user had first.
     private const string CopyPrefix = "copy:";
 
-    /// <summary>The users of a state of group 0; those of an open cluster while it has none.</summary>
-    public static UserDirectory Read(UserState? state) => state is null
-        ? UserDirectory.Open
-        : new UserDirectory(
-            state.Version,
-            state.Users.Select(Read),
-            new SessionKeys(state.SessionKey.Memory, state.PreviousSessionKey.Memory, state.RotatedMs),
-            state.Spaces.Select(SpaceAccessRecords.Read));
-
     /// <summary>The feature level that a change needs.</summary>
     public static uint LevelOf(UserUpdate update) =>
         update.User?.EndedSessions.Count > 0 ? FeatureLevels.EndedSessions
@@ -73,9 +64,13 @@ internal static class UserRecords
 
         state.Users.SessionKey = state.Users.SessionKey.IsEmpty ? update.SessionKey : state.Users.SessionKey;
         string name = update.User?.Name ?? update.Removed;
-        if (state.Users.Users.FirstOrDefault(user => user.Name == name) is { } before)
+        for (int i = state.Users.Users.Count - 1; i >= 0; i--)
         {
-            state.Users.Users.Remove(before);
+            if (state.Users.Users[i].Name == name)
+            {
+                state.Users.Users.RemoveAt(i);
+                break;
+            }
         }
 
         if (update.User is { } user)
@@ -87,7 +82,7 @@ internal static class UserRecords
     }
 
     /// <summary>A word that a newer program wrote is one more thing that the user can't do here.</summary>
-    private static User Read(UserRecord record)
+    public static User Read(UserRecord record)
     {
         User user = new(record.Name);
         foreach (string word in record.Rules)

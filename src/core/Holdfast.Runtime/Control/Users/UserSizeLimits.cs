@@ -17,9 +17,9 @@ internal static class UserSizeLimits
     private const int BudgetDivisor = 16;
 
     /// <summary>Explains which limit an update would exceed; null if none. An update that adds no bytes is always allowed.</summary>
-    public static string? FindProblem(UserState? state, UserUpdate update, BufferBudget budget)
+    public static string? FindProblem(ParsedUsers users, UserUpdate update, BufferBudget budget)
     {
-        state ??= new UserState();
+        UserState state = users.State;
         string keyspace = update.Space?.Keyspace ?? update.User?.Keyspace ?? "";
         SpaceAccessRecord? space = state.Spaces.FirstOrDefault(known => known.Keyspace == keyspace);
         long growth = GrowthOf(state, space, update);
@@ -29,7 +29,7 @@ internal static class UserSizeLimits
         }
 
         int limit = keyspace.Length == 0 ? MaxBytes : MaxBytesForSpaces;
-        long bytes = state.CalculateSize() + growth;
+        long bytes = users.Bytes + growth;
         long ownLimit = Math.Min(budget.Bytes / BudgetDivisor, MaxBytes) * limit / MaxBytes;
         if (bytes > ownLimit && ownLimit < limit)
         {
@@ -41,8 +41,13 @@ internal static class UserSizeLimits
             return $"the users and roles of the cluster would exceed {limit >> 20} MiB; remove some first";
         }
 
+        if (keyspace.Length == 0)
+        {
+            return null;
+        }
+
         long spaceBytes = state.Users.Where(user => user.Keyspace == keyspace).Sum(static user => (long)user.CalculateSize());
-        return keyspace.Length > 0 && spaceBytes + (space?.CalculateSize() ?? 0) + growth > MaxBytesOfSpace
+        return spaceBytes + (space?.CalculateSize() ?? 0) + growth > MaxBytesOfSpace
             ? $"the users and roles of a keyspace can take at most {MaxBytesOfSpace >> 20} MiB; remove some first"
             : null;
     }
