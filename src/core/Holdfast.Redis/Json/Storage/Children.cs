@@ -4,6 +4,7 @@ namespace Holdfast.Json;
 internal ref struct Children
 {
     private const int ScannedBytesPerStep = 8;
+    private const int BlockBytes = 512;
 
     private readonly Budget _budget;
     private readonly IItemReader? _items;
@@ -46,6 +47,11 @@ internal ref struct Children
         return rest.Index + 1;
     }
 
+    /// <summary>Where the child is, with its name, in the text that is being enumerated.</summary>
+    public readonly Range PlaceIn(ReadOnlySpan<byte> text) => text.Overlaps(Value, out int offset)
+        ? (Name.IsEmpty ? offset : offset - Name.Length - 1)..(offset + Value.Length)
+        : throw DocumentException.Damaged();
+
     public bool MoveNext() => MoveTo(Index + 1);
 
     /// <summary>Moves to a child; false if there is none. In a text, it can only move forward.</summary>
@@ -58,6 +64,11 @@ internal ref struct Children
             Name = name;
             (Index, Position) = (index, ItemLayout.PositionOf(item));
             _budget.CountCopy(name.Length);
+        }
+
+        if (index > Index + 1)
+        {
+            SkipBlocksBefore(index);
         }
 
         for (; Index < index && !_rest.IsEmpty; Index++)
@@ -92,6 +103,18 @@ internal ref struct Children
 
         long index = _items.IndexOf([.. owner, .. _items[named][^sizeof(long)..]], out found) - _first;
         return found ? MoveTo((int)index) : throw DocumentException.Damaged();
+    }
+
+    // Only arrays of numbers are long texts. Without strings and nesting, each comma ends an element.
+    private void SkipBlocksBefore(int index)
+    {
+        while (_rest.Length > BlockBytes && _rest[..BlockBytes] is var block && !block.ContainsAny("\"[{"u8)
+            && block.Count((byte)',') is > 0 and var elements && Index + elements < index)
+        {
+            _rest = _rest[(block.LastIndexOf((byte)',') + 1)..];
+            Index += elements;
+            _budget.Meter(1);
+        }
     }
 
     // Also skips the colon or comma after it.

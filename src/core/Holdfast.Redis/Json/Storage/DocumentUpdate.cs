@@ -124,28 +124,38 @@ internal sealed class DocumentUpdate
         TextBuffer rewritten = Document.Budget.NewText(text.Length);
         rewritten.Add(text[0]);
         bool isChanged = false;
+        int copied = 1;
+        Children child = Document.ChildrenOf(text);
         Target? next = NextWithin(location);
-        for (Children child = Document.ChildrenOf(text); child.MoveNext();)
+        for (; next is { Location: var path } && path[location.Length] > child.Index && child.MoveTo(path[location.Length]);
+            next = NextWithin(location))
         {
-            ReadOnlySpan<byte> value = child.Value;
-            if (next is { Location: var path } && path[location.Length] == child.Index)
+            Range place = child.PlaceIn(text);
+            CopyChildren(text, copied, place.Start.Value - 1, rewritten);
+            copied = place.End.Value + 1;
+            byte[] old = child.Value.ToArray();
+            byte[]? changed = Rewrite(old, path.AsSpan(0, location.Length + 1));
+            isChanged |= changed != old;
+            if (changed is not null)
             {
-                byte[] old = value.ToArray();
-                byte[]? changed = Rewrite(old, path.AsSpan(0, location.Length + 1));
-                isChanged |= changed != old;
-                value = changed;
-                next = NextWithin(location);
-            }
-
-            if (!value.IsEmpty)
-            {
-                rewritten.AddChild(child.Name, value);
+                rewritten.AddChild(child.Name, changed);
             }
         }
+
+        CopyChildren(text, copied, text.Length - 1, rewritten);
 
         // A target can be left only if two references share a container, and the first has changed it.
         rewritten.Add(text[^1]);
         return next is not null ? throw DocumentException.Damaged() : isChanged ? rewritten.Finish() : text;
+    }
+
+    private void CopyChildren(byte[] text, int start, int end, TextBuffer output)
+    {
+        if (start < end)
+        {
+            Document.Budget.CountCopy(end - start);
+            output.AddChild(default, text.AsSpan(start..end));
+        }
     }
 
     private Target? NextWithin(ReadOnlySpan<int> location) =>

@@ -150,23 +150,22 @@ internal sealed class ValueEditor(Document document, DocumentWriter writer)
 
     private byte[] SpliceText(byte[] array, int index, int removed, byte[][] inserted)
     {
-        TextBuffer text = document.Budget.NewText(array.Length);
-        text.Add((byte)'[');
         Children element = document.ChildrenOf(array);
-        while (element.Index + 1 < index && element.MoveNext())
-        {
-            text.AddChild(default, element.Value);
-        }
-
+        int end = index > 0 && element.MoveTo(index - 1) ? element.PlaceIn(array).End.Value : 1;
+        ReadOnlySpan<byte> rest = element.MoveTo(index + removed) ? array.AsSpan(element.PlaceIn(array).Start..^1) : default;
+        int addedBytes = inserted.Sum(static value => value.Length + 1);
+        TextBuffer text = document.Budget.NewText(end + addedBytes + rest.Length + (rest.IsEmpty ? 1 : 2));
+        document.Budget.CountCopy(end + rest.Length);
+        text.Add(array.AsSpan(..end));
         foreach (byte[] value in inserted)
         {
             document.Budget.CountCopy(value.Length);
             text.AddChild(default, value);
         }
 
-        for (int next = index + removed; element.MoveTo(next); next++)
+        if (!rest.IsEmpty)
         {
-            text.AddChild(default, element.Value);
+            text.AddChild(default, rest);
         }
 
         text.Add((byte)']');
