@@ -13,8 +13,8 @@ internal sealed record WriteEffort(WriteEffort.Estimate Elements, bool GrowsWith
     /// <summary>About how many elements a function may add, remove or look up.</summary>
     public delegate long Estimate(CallContext call);
 
-    // Going through a list is that much cheaper for each element than changing a tree.
-    private const int ScanDiscount = 4;
+    /// <summary>Going through a list is that much cheaper for each element than changing a tree.</summary>
+    public const int ScanDiscount = 4;
 
     /// <summary>The write visits every element of its keys.</summary>
     public static WriteEffort AllElements { get; } = new(call => SizeOfKeys(ref call));
@@ -24,8 +24,6 @@ internal sealed record WriteEffort(WriteEffort.Estimate Elements, bool GrowsWith
 
     /// <summary>The write removes as many elements as its last argument says, or one.</summary>
     public static WriteEffort Pop { get; } = new(Popped);
-
-    public static WriteEffort ListScan { get; } = new(call => SizeOfKeys(ref call) / ScanDiscount);
 
     public static WriteEffort ListTrim { get; } = new(call => Trimmed(call) / ScanDiscount);
 

@@ -18,10 +18,10 @@ internal static class ListFunctions
         new(Function.LLen, LLen),
         new(Function.LIndex, LIndex),
         new(Function.LSet, LSet),
-        new(Function.LInsert, LInsert) { Effort = WriteEffort.ListScan },
+        new(Function.LInsert, LInsert) { Effort = new(ListSearch.EstimateInsert) },
         new(Function.LRange, LRange),
         new(Function.LTrim, LTrim) { Effort = WriteEffort.ListTrim },
-        new(Function.LRem, LRem) { Effort = WriteEffort.ListScan },
+        new(Function.LRem, LRem) { Effort = new(ListSearch.EstimateRemoval) },
         new(Function.LMove, LocalMoveSteps.LMove),
         new(Function.LMPop, LMPop) { Effort = WriteEffort.Pop },
     ];

@@ -6,10 +6,47 @@ namespace Holdfast.Keyspace;
 /// <summary>Finding elements of lists.</summary>
 internal static class ListSearch
 {
+    // How far from an end an estimate looks for an element.
+    private const int NearElements = 256;
+
     public static FunctionImplementation[] All { get; } =
     [
         new(Function.LPos, LPos),
     ];
+
+    /// <summary>The <see cref="WriteEffort.Estimate"/> of LINSERT.</summary>
+    public static long EstimateInsert(CallContext call)
+    {
+        CallKey key = call.NextKey();
+        _ = call.Next();
+        return EstimateSearch(call, key, call.Next(), count: 1);
+    }
+
+    /// <summary>The <see cref="WriteEffort.Estimate"/> of LREM.</summary>
+    public static long EstimateRemoval(CallContext call)
+    {
+        CallKey key = call.NextKey();
+        return DecimalInteger.TryParse(call.Next(), out long count) ? EstimateSearch(call, key, call.Next(), count) : 0;
+    }
+
+    // A job queue removes elements near an end of a long list, and that search ends early.
+    private static long EstimateSearch(in CallContext call, in CallKey key, ReadOnlySpan<byte> element, long count)
+    {
+        long size = call.ItemsOf(key);
+        if (count != 0 && call.TryOpenList(key, out ListEdit list) && !call.FitsOneSlice(list))
+        {
+            ItemCursor cursor = count < 0 ? list.Items.From(list.Count - 1, step: -1) : list.Items.From(0);
+            for (int seen = 1, step = Math.Sign(count); seen <= NearElements && cursor.MoveNext(); seen++)
+            {
+                if (cursor.Current.SequenceEqual(element) && (count -= step) == 0)
+                {
+                    return seen / WriteEffort.ScanDiscount;
+                }
+            }
+        }
+
+        return size / WriteEffort.ScanDiscount;
+    }
 
     /// <summary>LPOS key element [RANK rank] [COUNT count] [MAXLEN length].</summary>
     private static ApplyStatus LPos(ref CallContext call)
