@@ -167,6 +167,18 @@ public sealed class ClusterCommandTests : IDisposable
     }
 
     [Fact]
+    public void Counting_a_slot_reads_few_keys_of_the_next_ones()
+    {
+        _client.Call(["MSET", .. Enumerable.Range(0, 4_000).SelectMany(static i => new[] { $"key{i}", "1" })]);
+        _client.Call(["MSET", .. Enumerable.Range(0, 100).SelectMany(static i => new[] { $"{{tag}}{i}", "1" })]);
+        string slot = $"{Placement.SlotHash.Of("tag"u8, PartitionBy.Key).Value}";
+
+        Assert.Matches(@"^:10\d\r\n", _client.Call("CLUSTER", "COUNTKEYSINSLOT", slot));
+
+        Assert.InRange(_node.Gate.ScannedBytes, 1, 5_000);
+    }
+
+    [Fact]
     public void Only_the_cluster_port_says_that_it_is_one()
     {
         Assert.Contains("cluster_enabled:1", _cluster.Call("INFO", "cluster"));

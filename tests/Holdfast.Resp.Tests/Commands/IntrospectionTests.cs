@@ -33,6 +33,19 @@ public sealed class IntrospectionTests : IDisposable
     }
 
     [Fact]
+    public void A_random_key_is_chosen_from_a_short_page()
+    {
+        _client.Call(["MSET", .. Enumerable.Range(0, 4_000).SelectMany(static i => new[] { $"key{i}", "1" })]);
+
+        for (int i = 0; i < 100; i++)
+        {
+            Assert.Contains("key", _client.Call("RANDOMKEY"), StringComparison.Ordinal);
+        }
+
+        Assert.InRange(_node.Gate.ScannedBytes / 100, 1, 1_000);
+    }
+
+    [Fact]
     public void A_random_key_is_found_in_whichever_partition_the_only_one_is()
     {
         for (int i = 0; i < 30; i++)

@@ -77,6 +77,9 @@ public sealed class FakeGate(int partitions = 4) : IRequestGate
     /// <summary>The value of the last request.</summary>
     public byte[] LastValue { get; private set; } = [];
 
+    /// <summary>The bytes of all pages that scans have returned.</summary>
+    public long ScannedBytes { get; private set; }
+
     public SharedSettings Settings { get; set; } = SharedSettings.None;
 
     /// <summary>The libraries of functions.</summary>
@@ -257,6 +260,7 @@ public sealed class FakeGate(int partitions = 4) : IRequestGate
         }
 
         byte[] reply = _store.Carry(request);
+        ScannedBytes += request.Operation == Operation.Scan ? reply.Length : 0;
         if (!request.Messages.IsEmpty && Reply.TryRead(reply, out Reply done, out _) == OperationStatus.Done
             && done.Fault == FaultCode.None)
         {

@@ -25,6 +25,9 @@ internal sealed class RandomKey(ListingQuery query, SlotLayout layout) : Databas
     private int _begun;
     private HeldReply? _key;
 
+    // The first page is of all databases, because a partition reads far more keys than it is asked for if it has to filter them.
+    private long? _unfilteredCursor;
+
     /// <inheritdoc/>
     protected override Request Probe => DatabaseProbes.ForChanges(KeyDatabase.Prefix(Query.Database));
 
@@ -56,18 +59,27 @@ internal sealed class RandomKey(ListingQuery query, SlotLayout layout) : Databas
             _index++;
         }
 
-        SendPage(session, partitions[_index].Value < Layout.Partitions ? DrawPosition(Layout.SlotsOf(partitions[_index])) : 0, Choice);
+        _unfilteredCursor = partitions[_index].Value < Layout.Partitions ? DrawPosition(Layout.SlotsOf(partitions[_index])) : 0;
+        SendPage(session, _unfilteredCursor.Value, Choice);
     }
 
     /// <inheritdoc/>
     protected override void TakeRead(RespSession session, int partition, in Reply reply)
     {
+        (long? unfiltered, _unfilteredCursor) = (_unfilteredCursor, null);
         int count = 0;
         ReadOnlySpan<byte> chosen = default;
         ReadOnlySpan<byte> page = reply.Payload;
         while (PageItem.TryRead(ref page, out PageItem item))
         {
-            if (KeyDatabase.Of(item.Key) == Query.Database && Random.Shared.Next(++count) == 0)
+            bool isOfDatabase = KeyDatabase.Of(item.Key) == Query.Database;
+            if (!isOfDatabase && unfiltered is { } cursor)
+            {
+                SendPage(session, cursor, Choice);
+                return;
+            }
+
+            if (isOfDatabase && Random.Shared.Next(++count) == 0)
             {
                 chosen = KeyDatabase.NameOf(item.Key);
             }
@@ -128,7 +140,7 @@ internal sealed class RandomKey(ListingQuery query, SlotLayout layout) : Databas
     {
         Operation = Operation.Scan,
         Argument = cursor,
-        Revision = new Revision((uint)choice | ((ulong)(uint)session.DatabaseArgument << 32)),
+        Revision = new Revision((uint)choice | (_unfilteredCursor is null ? (ulong)(uint)session.DatabaseArgument << 32 : 0)),
         Cut = Cut,
     });
 

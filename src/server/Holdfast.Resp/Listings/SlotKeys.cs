@@ -12,10 +12,13 @@ namespace Holdfast.Resp.Listings;
 internal sealed class SlotKeys(IRouteMap routes, SlotLayout layout, Slot slot, long max, long maxBytes, bool countOnly)
     : PartitionedReply(layout)
 {
-    private const int PageKeys = 1000;
+    // A page doesn't end with the slot, and most slots have few keys. So pages grow with the keys that were found.
+    private const int MinPageKeys = 16;
+    private const int MaxPageKeys = 1000;
 
     private readonly List<HeldReply> _keys = [];
     private long _count;
+    private long _seen;
     private long _bytes;
     private long _next = (long)ScanCursor.AtSlot(slot).Value;
 
@@ -37,6 +40,7 @@ internal sealed class SlotKeys(IRouteMap routes, SlotLayout layout, Slot slot, l
         ReadOnlySpan<byte> page = reply.Payload;
         while (!Failed && _count < max && PageItem.TryRead(ref page, out PageItem item))
         {
+            _seen++;
             ReadOnlySpan<byte> name = item.Key.SequenceEqual(KeyDatabase.EmptyKey) ? [] : item.Key;
             if (routes.SlotOf(item.Key) == slot.Value && session.MayRead(name))
             {
@@ -97,7 +101,7 @@ internal sealed class SlotKeys(IRouteMap routes, SlotLayout layout, Slot slot, l
 
     private void SendPage(RespSession session)
     {
-        var keys = new Revision((ulong)Math.Min(PageKeys, max - _count));
+        var keys = new Revision((ulong)Math.Min(Math.Clamp(_seen, MinPageKeys, MaxPageKeys), max - _count));
         SendTo(session, Layout.PartitionOf(slot), new Request { Operation = Operation.Scan, Argument = _next, Revision = keys });
     }
 }
