@@ -46,7 +46,8 @@ public sealed class ParsedUsersTests
     private static string[] Describe(UserDirectory users) =>
     [
         .. users.All.Select(static user => UserRecords.Write(user).ToString()),
-        .. Enumerable.Range(0, 5).Select(i => string.Join(' ', users.HoldersOf(SecretText.Hash($"{i}")).Select(static one => one.User.Name))),
+        .. Enumerable.Range(0, 5)
+            .Select(i => string.Join(' ', users.HoldersOf(SecretText.Hash($"{i}")).Select(static one => one.User.Name))),
     ];
 
     private static UserRecord RecordOf(string name, int secret, string keyspace = "") => new()
