@@ -147,7 +147,7 @@ public sealed partial class BenchCommandTests : IDisposable
         new(OnCluster($"etcd --only put --etcd {ReferenceEtcd.Program} --etcd-client etcd-load {ShortRounds}"), Row("put, 100,000 keys")),
         new(OnCluster("cache --seconds 0.1 --mebibytes 8 --nodes 1"), @"\| Holdfast [^\n]+% \| 0 \|.*\| Redis [^\n]+% \| 0 \|"),
         new(OnCluster("memory --keys 1000 --idle 0.01"), @"\| Holdfast [^|]+\| After a restart \| [1-9].*\| Redis [^|]+\| After FLUSHALL"),
-        new(OnCluster("costs --only lists --match LLEN --batches 1"), Row("`LLEN list`") + "The worst ratios" + Row("`LLEN list`")),
+        new(OnCluster("costs --only lists --match LLEN --batches 1"), Row("`LLEN list`") + "The worst ratios.*" + Row("`LLEN list`")),
         new(OnCluster("stalls --size 1000 --only places_and_streams --limit 120"), @"`XRANGE [^\n]+ 100 elements"),
     ];
 
