@@ -80,6 +80,21 @@ public sealed class SpaceMemoryTests : IDisposable
     }
 
     [Fact]
+    public void Blocks_that_earlier_puts_have_replaced_cause_no_refusal()
+    {
+        Begin(nodes: 1, static options => options with { MaxMemoryBytes = MaxBytes, SpaceHistoryMs = 0 });
+        int puts = 0;
+        while (Send(1, _ => Put(Spaces[0], $"key{puts}"))[0].IsDone)
+        {
+            Assert.InRange(++puts, 1, 2 * MaxBytes / ValueBytes);
+        }
+
+        _cluster.Steps(1_100);
+
+        Assert.Equal(FaultCode.MemoryFull, Send(1, static _ => Put(Spaces[0], "later"))[0].Fault);
+    }
+
+    [Fact]
     public void A_keyspace_at_its_quota_refuses_puts_until_keys_are_deleted()
     {
         Begin(nodes: 3, static options => options with

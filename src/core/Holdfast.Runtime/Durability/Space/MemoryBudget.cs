@@ -26,6 +26,7 @@ internal readonly record struct FullestNode(NodeId Id, long ExcessBytes, long Ma
 internal sealed class MemoryBudget(NodeId self, IReadOnlyList<PartitionReplica> replicas)
 {
     private const long MinIndexMarginBytes = 8 << 20;
+    private const long ReclaimBytesAtLimit = 256 << 10;
 
     // What this node may have before another one is full, that one's limit, and how much more spare history it has than this one.
     private readonly Dictionary<NodeId, (long Room, long Most, long ExtraSpare)> _others = [];
@@ -113,9 +114,15 @@ internal sealed class MemoryBudget(NodeId self, IReadOnlyList<PartitionReplica> 
         }
 
         ref Share share = ref Count(replica);
-        if (_bytes >= _least && FindFullest(replica) is { IsFull: true })
+        if (_bytes >= _least)
         {
-            return false;
+            // Blocks that recent writes have replaced count until they are freed, and a scrub holds on to those of a space.
+            replica.Machine.State.Scrub(maxBytes: 0, isMemoryShort: true);
+            replica.Machine.State.Reclaim(ReclaimBytesAtLimit);
+            if (FindFullest(replica) is { IsFull: true })
+            {
+                return false;
+            }
         }
 
         Take(ref share, bytes);
