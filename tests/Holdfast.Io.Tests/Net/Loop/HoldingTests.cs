@@ -68,8 +68,8 @@ public sealed class HoldingTests
 
     [Theory]
     [InlineData(0, 0)]
-    [InlineData(1, 5_020)]
-    [InlineData(10, 5_200)]
+    [InlineData(1, 5_100)]
+    [InlineData(5, 5_500)]
     [InlineData(10_000, 6_000)]
     public void The_wait_of_messages_grows_with_the_number_of_sends_up_to_a_millisecond(int sends, long expectedMicros)
     {

@@ -6,8 +6,8 @@ namespace Holdfast.Net.Loop;
 /// </summary>
 internal sealed class MessagePace
 {
-    // Several times as long as a send takes.
-    private const long MicrosPerSend = 20;
+    // About ten times as long as a send and its receiver's wake-up take.
+    private const long MicrosPerSend = 100;
     private const long MaxMicros = 1_000;
 
     private int _sends;
