@@ -137,6 +137,21 @@ public sealed class BlockedClientsTests : IDisposable
     }
 
     [Fact]
+    public void A_pack_on_a_draft_that_would_trim_the_entry_of_a_blocked_reader_is_refused()
+    {
+        FaultCode Send(string last) =>
+            _client.Wait(_client.BeginPack(node: 1, Expand($"XAdd QUEUE * f v|Copy OTHER QUEUE2|{last}"))).Reply!.Fault;
+        _client.Wait(Begin(node: 1, "RPush OTHER x"));
+        Assert.Equal(FaultCode.None, Send("XTrim QUEUE MAXLEN 0"));
+        var reader = new StreamWait(StreamId.Zero, Group: null, 1);
+        RecordingSink wait = Block(node: 0, new ElementWait(KeyType.Stream, HasWaited: false, Ticket: 1) { Stream = reader });
+
+        Assert.Equal(FaultCode.ValueTooLarge, Send("XTrim QUEUE MAXLEN 0"));
+        Assert.Equal(FaultCode.None, Send("XAdd QUEUE * f v"));
+        AwaitTurn(wait);
+    }
+
+    [Fact]
     public void A_pack_that_would_hide_an_element_from_a_blocked_client_is_refused()
     {
         FaultCode Send(string last) => _client.Wait(_client.BeginPack(node: 1, Expand($"RPush QUEUE a|RPush OTHER b|{last}"))).Reply!.Fault;
