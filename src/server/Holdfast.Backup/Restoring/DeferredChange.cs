@@ -8,7 +8,7 @@ namespace Holdfast.Backup.Restoring;
 internal readonly record struct DeferredChange(ReadOnlyMemory<byte> Encoded, bool Continues)
 {
     /// <summary>The decoded change.</summary>
-    public ChangeItem Change
+    internal ChangeItem Change
     {
         get
         {
