@@ -32,7 +32,7 @@ internal sealed class EngineSession(IRequestRouter router, IReplySink sink, bool
     private OpenRequests? _open;
     private OpenIds? _openOfNode;
     private ReplyOrder? _order;
-    private List<(ulong Id, SlowRequest Request)>? _slow;
+    private Dictionary<ulong, SlowRequest>? _slow;
 
     /// <inheritdoc cref="IRequestRouter.Buffers"/>
     public RequestBuffers Buffers { get; } = router.Buffers;
@@ -170,11 +170,7 @@ internal sealed class EngineSession(IRequestRouter router, IReplySink sink, bool
     }
 
     /// <inheritdoc/>
-    public SlowRequest? FindSlow(ulong id)
-    {
-        int found = _slow?.FindIndex(slow => slow.Id == id) ?? -1;
-        return found < 0 ? null : _slow![found].Request;
-    }
+    public SlowRequest? FindSlow(ulong id) => _slow is not null && _slow.TryGetValue(id, out SlowRequest slow) ? slow : null;
 
     /// <inheritdoc/>
     public void Dispose()
@@ -332,7 +328,7 @@ internal sealed class EngineSession(IRequestRouter router, IReplySink sink, bool
     {
         if (!IsClosed && !isForwarder)
         {
-            (_slow ??= []).Add((id, slow));
+            (_slow ??= []).TryAdd(id, slow);
         }
     }
 
