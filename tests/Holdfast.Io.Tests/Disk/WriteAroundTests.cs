@@ -28,7 +28,15 @@ public sealed class WriteAroundTests : IDisposable
             while (expected.Count < 2 << 20)
             {
                 byte[] data = Bytes(random, random.Next(8) switch { 0 => 4096, 1 => 1_100_000, 2 => 1, _ => random.Next(1, 20_000) });
-                file.WriteAround(expected.Count, data);
+                if (random.Next(3) == 0)
+                {
+                    file.WriteAround(expected.Count, data);
+                }
+                else
+                {
+                    file.WriteAndSync(expected.Count, data);
+                }
+
                 expected.AddRange(data);
                 if (random.Next(4) == 0)
                 {

@@ -47,6 +47,13 @@ public interface IDiskFile : IDisposable
     /// </summary>
     void WriteAround(long offset, ReadOnlySpan<byte> data) => Write(offset, data);
 
+    /// <summary>The same as <see cref="WriteAround"/> and then <see cref="Sync"/>, which a system may do in one call.</summary>
+    void WriteAndSync(long offset, ReadOnlySpan<byte> data)
+    {
+        WriteAround(offset, data);
+        Sync();
+    }
+
     /// <summary>
     /// Writes the zeros that were only allocated, where a file system notes the first write of each block, which would make a sync wait for
     /// its journal. The file holds the same before and after.

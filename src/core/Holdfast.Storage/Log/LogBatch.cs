@@ -97,8 +97,7 @@ public sealed class LogBatch : DiskWork
         Invariant.Require(Target.File is not null, "the segment of a batch is open");
         Span<byte> bytes = SealBytes(Target.Seed);
         Touched = true;
-        Target.File.WriteAround(Header.At.Offset, bytes);
-        Target.File.Sync();
+        Target.File.WriteAndSync(Header.At.Offset, bytes);
         if (_creates)
         {
             disk.SyncFolder(Folder(Target.Path));

@@ -8,7 +8,7 @@ namespace Holdfast.Disk;
 /// Writes to a file past the system's cache (O_DIRECT): whole blocks, out of aligned memory. The block in which the last write ended is
 /// kept, since the next one goes on within it.
 /// </summary>
-internal sealed class DirectWriter(SafeFileHandle file, SafeFileHandle direct) : IDisposable
+internal sealed class DirectWriter(SafeFileHandle file, SafeFileHandle direct, SafeFileHandle syncing) : IDisposable
 {
     private const int BlockBytes = 4096;
 
@@ -31,20 +31,42 @@ internal sealed class DirectWriter(SafeFileHandle file, SafeFileHandle direct) :
             return null;
         }
 
-        if (SystemCall.Open(path, NativeMethods.WriteOnly | NativeMethods.Direct, out SafeFileHandle direct) != 0)
+        int flags = NativeMethods.WriteOnly | NativeMethods.Direct;
+        int directError = SystemCall.Open(path, flags, out SafeFileHandle direct);
+        int syncingError = SystemCall.Open(path, flags | NativeMethods.DataSync, out SafeFileHandle syncing);
+        if (directError != 0 || syncingError != 0)
         {
             direct.Dispose();
+            syncing.Dispose();
             return null;
         }
 
-        return new DirectWriter(file, direct);
+        return new DirectWriter(file, direct, syncing);
     }
 
     /// <summary>
     /// Writes data, and zeros behind it up to the end of its block where the file goes so far. False when the file system refuses such
     /// writes after all: all is to be written in another way.
     /// </summary>
-    public bool TryWrite(long offset, ReadOnlySpan<byte> data)
+    public bool TryWrite(long offset, ReadOnlySpan<byte> data) => TryWrite(direct, offset, data);
+
+    /// <summary>
+    /// Writes and syncs the data with one system call (O_DSYNC). False if it would take several, or if the file system refuses it.
+    /// </summary>
+    public bool TryWriteAndSync(long offset, ReadOnlySpan<byte> data)
+    {
+        long start = offset & -BlockBytes;
+        long end = (offset + data.Length + BlockBytes - 1) & -BlockBytes;
+        return !data.IsEmpty && end - start <= PieceBytes && end <= Length(end) && TryWrite(syncing, offset, data);
+    }
+
+    public void Dispose()
+    {
+        direct.Dispose();
+        syncing.Dispose();
+    }
+
+    private bool TryWrite(SafeFileHandle target, long offset, ReadOnlySpan<byte> data)
     {
         Span<byte> piece = Piece();
         int used = ReadBlockBefore(offset, piece);
@@ -61,7 +83,7 @@ internal sealed class DirectWriter(SafeFileHandle file, SafeFileHandle direct) :
                 break;
             }
 
-            if (!TryWriteBlocks(at, piece))
+            if (!TryWriteBlocks(target, at, piece))
             {
                 return false;
             }
@@ -70,12 +92,10 @@ internal sealed class DirectWriter(SafeFileHandle file, SafeFileHandle direct) :
             used = 0;
         }
 
-        return TryWriteLast(at, piece, used);
+        return TryWriteLast(target, at, piece, used);
     }
 
-    public void Dispose() => direct.Dispose();
-
-    private bool TryWriteLast(long at, Span<byte> piece, int used)
+    private bool TryWriteLast(SafeFileHandle target, long at, Span<byte> piece, int used)
     {
         int whole = used & ~(BlockBytes - 1);
         int rest = used - whole;
@@ -88,7 +108,7 @@ internal sealed class DirectWriter(SafeFileHandle file, SafeFileHandle direct) :
             rest = 0;
         }
 
-        if (whole > 0 && !TryWriteBlocks(at, piece[..whole]))
+        if (whole > 0 && !TryWriteBlocks(target, at, piece[..whole]))
         {
             return false;
         }
@@ -102,11 +122,11 @@ internal sealed class DirectWriter(SafeFileHandle file, SafeFileHandle direct) :
         return true;
     }
 
-    private bool TryWriteBlocks(long at, ReadOnlySpan<byte> blocks)
+    private static bool TryWriteBlocks(SafeFileHandle target, long at, ReadOnlySpan<byte> blocks)
     {
         try
         {
-            RandomAccess.Write(direct, blocks, at);
+            RandomAccess.Write(target, blocks, at);
             return true;
         }
         catch (IOException error) when (error.HResult == NativeMethods.InvalidArgument)

@@ -16,6 +16,7 @@ internal static unsafe partial class NativeMethods
     public const int OverQuota = 122;
     public const int ReadOnly = 0;
     public const int WriteOnly = 1;
+    public const int DataSync = 0x1000;
     public const int ReadWrite = 2;
     public const int Create = 0x40;
     public const int CloseOnExec = 0x80000;

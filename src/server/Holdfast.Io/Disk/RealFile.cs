@@ -11,6 +11,9 @@ internal sealed class RealFile(SafeFileHandle handle, string path, bool sync) : 
     private DirectWriter? _around;
     private bool _isAroundTried;
 
+    // A write with O_DSYNC covers only its own bytes, so it can replace a sync only if nothing else needs one.
+    private bool _needsSync = true;
+
     /// <inheritdoc/>
     public long Length
     {
@@ -30,6 +33,7 @@ internal sealed class RealFile(SafeFileHandle handle, string path, bool sync) : 
     /// <inheritdoc/>
     public void Write(long offset, ReadOnlySpan<byte> data)
     {
+        _needsSync = true;
         try
         {
             RandomAccess.Write(handle, data, offset);
@@ -43,6 +47,7 @@ internal sealed class RealFile(SafeFileHandle handle, string path, bool sync) : 
     /// <inheritdoc/>
     public void WriteAround(long offset, ReadOnlySpan<byte> data)
     {
+        _needsSync = true;
         try
         {
             if (!WritesAround() || !_around!.TryWrite(offset, data))
@@ -55,6 +60,25 @@ internal sealed class RealFile(SafeFileHandle handle, string path, bool sync) : 
         {
             throw DiskFailure.From(error, "write", path);
         }
+    }
+
+    /// <inheritdoc/>
+    public void WriteAndSync(long offset, ReadOnlySpan<byte> data)
+    {
+        try
+        {
+            if (!_needsSync && WritesAround() && _around!.TryWriteAndSync(offset, data))
+            {
+                return;
+            }
+        }
+        catch (Exception error) when (DiskFailure.IsDisk(error))
+        {
+            throw DiskFailure.From(error, "write", path);
+        }
+
+        WriteAround(offset, data);
+        Sync();
     }
 
     /// <inheritdoc/>
@@ -101,6 +125,7 @@ internal sealed class RealFile(SafeFileHandle handle, string path, bool sync) : 
     /// <inheritdoc/>
     public void SetLength(long length)
     {
+        _needsSync = true;
         try
         {
             RandomAccess.SetLength(handle, length);
@@ -117,6 +142,7 @@ internal sealed class RealFile(SafeFileHandle handle, string path, bool sync) : 
         if (sync)
         {
             Durability.SyncFile(handle, path);
+            _needsSync = false;
         }
     }
 
