@@ -7,6 +7,7 @@ from workloads.workload import Workload
 
 WORKLOADS: list[type[Workload]] = [
     commands.Set,
+    commands.FewClients,
     commands.LimiterHot,
     commands.LimiterMany,
     commands.SlidingWindow,

@@ -21,6 +21,18 @@ class Set(Workload):
         return pool(20_000, lambda: (encode("SET", random_key(), VALUE), 1))
 
 
+class FewClients(Workload):
+    """GET; 4 clients, so that few reads share a confirmation."""
+
+    name = "get-4"
+    clients = 4
+    needs_keys = True
+    takes_waitaof = False
+
+    def prepare(self) -> Iterator[Request]:
+        return pool(20_000, lambda: (encode("GET", random_key()), 2))
+
+
 class LimiterHot(Workload):
     """A rate limiter's script on one key; 50 clients."""
 
