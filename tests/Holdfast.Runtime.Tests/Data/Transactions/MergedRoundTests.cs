@@ -207,6 +207,23 @@ public sealed class MergedRoundTests(ITestOutputHelper output) : IDisposable
     }
 
     [Fact]
+    public void Transactions_with_many_keys_share_commits_on_five_nodes_whichever_key_comes_first()
+    {
+        using var scene = new SpreadScene(nodes: 5);
+        long before = scene.EntriesOf(Partitions - 1);
+
+        BatchSink[] all = [.. Enumerable.Range(0, 64).Select(i =>
+        {
+            Array.ForEach([.. Enumerable.Range(i, Partitions)], p => scene.Client.Add(Operation.Put, $"{{{KeyIn(p % Partitions)}}}{i}", ""));
+            return scene.Client.Begin(0, KeyIn(i % Partitions), flags: AsRedis);
+        })];
+
+        Assert.All(all, sink => Assert.Equal(FaultCode.None, scene.Client.Wait(sink).Fault));
+        scene.Settle();
+        Assert.InRange(scene.EntriesOf(Partitions - 1) - before, 2, 16);
+    }
+
+    [Fact]
     public void Merged_and_read_only_transactions_each_count_as_spanning_traffic()
     {
         long Spanning() => _scene.Cluster.Nodes.Sum(node => node.Engine.Requests.Spanning);

@@ -29,9 +29,15 @@ internal sealed class BatchDispatcher(
     Predicate<PartitionId> isOfEngine,
     Action<PendingRequest> route)
 {
+    private const int MaxNarrowPartitions = 4;
+
     /// <summary>Takes a batch or refuses an internal request; false if it is to be routed as it is.</summary>
-    public bool TryTake(EngineSession session, ReadOnlySpan<byte> encoded, in Request batch, long deadlineMicros)
+    public bool TryTake(ref LeaderRequest call)
     {
+        ref readonly Request batch = ref call.Request;
+        ReadOnlySpan<byte> encoded = call.Encoded;
+        (EngineSession session, long deadlineMicros) = (call.Session, call.DeadlineMicros);
+
         // Scripts commit in a session of transactions. Their writes have chosen a home, but their reads need no log either.
         bool isDispatched = session.IsForwarder
             || (session.IsOfTransactions && !(batch.Operation == Operation.Batch && BatchCheck.OnlyReads(batch)));
@@ -50,6 +56,7 @@ internal sealed class BatchDispatcher(
             return false;
         }
 
+        (call.IsChecked, call.IsSpread) = (true, isSpread);
         RequestStrategy strategy = StrategyClassifier.Classify(batch, isSpread, layout, table.PartitionBy, takesLocks: false);
         if (session.IsCounted)
         {
@@ -105,7 +112,7 @@ internal sealed class BatchDispatcher(
             return isPack;
         }
 
-        PartitionId shared = SharedHome(home);
+        PartitionId shared = SharedHome(batch, home);
         if (shared == home)
         {
             return false;
@@ -120,20 +127,42 @@ internal sealed class BatchDispatcher(
     }
 
     /// <summary>
-    /// The first partition with slots, a leader, and replicas on the same nodes. It has a quorum whenever the batch's own home has one.
+    /// A partition on the same nodes as a key of the batch, so that it has a quorum whenever the batch can commit. Batches with few
+    /// partitions often compete for their first key, and must meet at one home. Wide ones agree on the first home that any key allows.
     /// </summary>
-    private PartitionId SharedHome(PartitionId home)
+    private PartitionId SharedHome(in Request batch, PartitionId home)
     {
-        for (uint p = 0; p < home.Value; p++)
+        PartitionId narrow = FindHomeBeside(home, before: home);
+        PartitionId wide = narrow;
+        Span<uint> used = stackalloc uint[MaxNarrowPartitions + 1];
+        int count = 0;
+        for (ReadOnlySpan<byte> rest = batch.Value; narrow.Value > 0 && MergeRules.TryTake(ref rest, out Request operation);)
+        {
+            // Nothing has checked the binding of an operation.
+            PartitionId partition = table.PartitionOf(operation with { Binding = Binding.None });
+            wide = FindHomeBeside(partition, before: wide);
+            if (count < used.Length && !used[..count].Contains(partition.Value))
+            {
+                used[count++] = partition.Value;
+            }
+        }
+
+        return count > MaxNarrowPartitions ? wide : narrow;
+    }
+
+    /// <summary>The first partition with slots, a leader, and the same nodes as <paramref name="used"/>, if it is an earlier one.</summary>
+    private PartitionId FindHomeBeside(PartitionId used, PartitionId before)
+    {
+        for (uint p = 0; p < before.Value; p++)
         {
             var other = new PartitionId(p);
             if (table.Layout!.SlotsOf(other).Count > 0 && isOfEngine(other) && table.LeaderOf(other) is not null
-                && table.AreOnSameNodes(other, home))
+                && table.AreOnSameNodes(other, used))
             {
                 return other;
             }
         }
 
-        return home;
+        return before;
     }
 }

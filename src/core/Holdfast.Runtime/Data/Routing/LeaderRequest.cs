@@ -25,6 +25,9 @@ internal ref struct LeaderRequest(EngineSession session)
 
     public Slot Slot { get; set; }
 
+    /// <summary>Whether it has passed <see cref="RequestCheck"/> with the current layout, so that <see cref="IsSpread"/> is known.</summary>
+    public bool IsChecked { get; set; }
+
     /// <summary>Whether its keys are in several partitions. <see cref="Replica"/> is then its home partition.</summary>
     public bool IsSpread { get; set; }
 

@@ -138,6 +138,7 @@ internal sealed class Router : IRequestRouter
         while (Request.TryRead(requests, out call.Request, out int consumed) == OperationStatus.Done)
         {
             call.Encoded = requests[..consumed];
+            (call.IsChecked, call.IsSpread) = (false, false);
             if (_admission.Buffers.MayExceedOthers(request) && RefuseForSmallerNode(session, request) is { } tooLarge)
             {
                 session.Asked(request, _nowMicros);
@@ -148,8 +149,7 @@ internal sealed class Router : IRequestRouter
                 session.Asked(request, _nowMicros);
                 uint timeout = request.TimeoutMs == 0 ? Limits.DefaultTimeoutMs : request.TimeoutMs;
                 call.DeadlineMicros = _nowMicros + (timeout * 1000L);
-                if (request.Operation is not (Operation.Batch or Operation.ReadBatch)
-                    || !_batches.TryTake(session, call.Encoded, request, call.DeadlineMicros))
+                if (request.Operation is not (Operation.Batch or Operation.ReadBatch) || !_batches.TryTake(ref call))
                 {
                     RouteOne(ref call);
                 }
@@ -313,7 +313,7 @@ internal sealed class Router : IRequestRouter
             return;
         }
 
-        if (!TryLocate(session, request, out PartitionId partition, out Slot slot, out bool isSpread))
+        if (!TryLocate(call, out PartitionId partition, out Slot slot, out bool isSpread))
         {
             return;
         }
@@ -494,11 +494,11 @@ internal sealed class Router : IRequestRouter
         }
     }
 
-    private bool TryLocate(EngineSession session, in Request request, out PartitionId partition, out Slot slot, out bool isSpread)
+    private bool TryLocate(in LeaderRequest call, out PartitionId partition, out Slot slot, out bool isSpread)
     {
-        partition = request.Partition;
-        slot = default;
-        isSpread = false;
+        ref readonly Request request = ref call.Request;
+        EngineSession session = call.Session;
+        (partition, slot, isSpread) = (request.Partition, default, call.IsSpread);
         if (_table.Layout is not { } ranges)
         {
             RefuseUnformed(session, request.Id);
@@ -532,7 +532,7 @@ internal sealed class Router : IRequestRouter
         }
 
         // This node makes a ReadBatch only from a batch that it has checked, and refuses a client's (see BatchDispatcher).
-        bool isChecked = request.Operation == Operation.ReadBatch && !session.IsForwarder;
+        bool isChecked = call.IsChecked || (request.Operation == Operation.ReadBatch && !session.IsForwarder);
         if (!isChecked
             && RequestCheck.Refuse(request, ranges, _table.PartitionBy, _table.MaxValueBytesFor(request), out isSpread) is { } fault)
         {
