@@ -102,6 +102,8 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
     private bool IsNested => HasEffects || NeedsAge || TimeMs != 0 || _acceptedRanges > 0 || OnDatabases is not null
         || OperationCount > Limits.MaxSmallBatchOperations;
 
+    private CollectionLogs Logs => field ??= new(workspace);
+
     private int MaxBytes => services.Limits.CommitBytes;
 
     private int EncodedBytes => (int)Math.Min(Bytes + _eventBytes, MaxBytes) + 256;
@@ -114,28 +116,18 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
     public bool TryAddScript(int replyBytes, out bool hasWritten)
     {
         hasWritten = false;
-        CollectionLogs? logs = null;
         Bytes += ScriptReceipt.HeaderBytes + sizeof(long) + replyBytes;
         foreach ((ScriptKey key, Revision mark) in workspace.CheckedMarks)
         {
             Add(key, AbsenceMark.Check(key.Name, mark));
         }
 
-        // A flush comes before all changes, so it may remove the source of a copy.
-        if (workspace is { IsGivenUp: false, State: { } state, OnDatabases: null or { Flush: null } }
-            && state.Revision != workspace.ScriptStart)
+        CollectionLogs? logs = null;
+        bool fits = workspace.IsGivenUp || TryAddChanges(ref logs, ref hasWritten);
+        logs?.Clear();
+        if (!fits)
         {
-            logs = new CollectionLogs(workspace, commitsCopies: true);
-            AddCopies(logs.FindCopies());
-        }
-
-        foreach (ScriptKey key in workspace.IsGivenUp ? [] : workspace.Pending)
-        {
-            workspace.CountVisited();
-            if (!TryAddChange(key, ref logs, ref hasWritten) || !Fits())
-            {
-                return false;
-            }
+            return false;
         }
 
         for (int i = _acceptedKeys; i < workspace.Keys.Count && Fits(); i++)
@@ -275,6 +267,27 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
     private bool Fits() => Bytes + workspace.Listings.Bytes <= MaxBytes
         && (_scripts == 0 || Bytes + _eventBytes + workspace.Listings.Bytes <= RoundLimits.MaxSharedCommitBytes - (256 << 10));
 
+    private bool TryAddChanges(ref CollectionLogs? logs, ref bool hasWritten)
+    {
+        // A flush comes before all changes, so it may remove the source of a copy.
+        if (workspace is { State: { } state, OnDatabases: null or { Flush: null } } && state.Revision != workspace.ScriptStart)
+        {
+            logs = Logs.Read(commitsCopies: true);
+            AddCopies(logs.FindCopies());
+        }
+
+        foreach (ScriptKey key in workspace.Pending)
+        {
+            workspace.CountVisited();
+            if (!TryAddChange(key, ref logs, ref hasWritten) || !Fits())
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+
     private void AddCopies(List<CollectionCopy>? copies)
     {
         if (copies is null)
@@ -334,7 +347,7 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
 
         bool exists = workspace.State!.TryGet(key.Slot, key.Name, out ValueView now);
         bool isTransient = !exists && key.Committed == Revision.None && workspace.State.Revision != workspace.ScriptStart
-            && (logs ??= new CollectionLogs(workspace)).Contains(key.Name);
+            && (logs ??= Logs.Read()).Contains(key.Name);
         if (now.Revision == key.Committed && !isTransient)
         {
             hasWritten |= AddEvents(key, operations: 0, write: default, ref logs);
@@ -352,7 +365,7 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
         key.IsWritten = true;
         if (exists && now.Type == KeyType.String && now.Value.Length > MaxWholeStringBytes)
         {
-            logs ??= new CollectionLogs(workspace);
+            logs ??= Logs.Read();
             if (TryAddOverwrites(key, logs, now.Value.Length, deadlineMs))
             {
                 (key.Committed, key.MayExpire, hasWritten) = (now.Revision, deadlineMs != 0, true);
@@ -363,7 +376,7 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
         ReadOnlyMemory<byte>? log = null;
         if (exists && now.Type != KeyType.String)
         {
-            logs ??= new CollectionLogs(workspace);
+            logs ??= Logs.Read();
             log = logs.Of(key.Name, now, MaxBytes);
             if (log is null)
             {
@@ -444,7 +457,7 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
             return false;
         }
 
-        logs ??= new CollectionLogs(workspace);
+        logs ??= Logs.Read();
         if (!logs.TryGetNotify(key.Name, operations, write, out Request notify))
         {
             return false;

@@ -12,26 +12,54 @@ namespace Holdfast.Runtime.Data.Drafts.Copies;
 /// The steps that the collections and long strings of a scratch keyspace have taken since a revision, and the causes of all changes. They
 /// are read from its history in one pass.
 /// </summary>
-internal sealed class CollectionLogs : IChangeVisitor
+/// <param name="workspace">The draft. Its scripts use this object one after the other.</param>
+internal sealed class CollectionLogs(Workspace workspace) : IChangeVisitor
 {
-    private readonly Dictionary<byte[], KeyLog> _logs = new(BytesComparer.Instance);
-    private readonly Workspace _workspace;
-    private readonly bool _commitsCopies;
+    // The next script reuses only this many logs of this size, so a round that waits for its commit holds little.
+    private const int MaxSpareLogs = 16;
+    private const int MaxSpareLogBytes = 4 << 10;
+
+    private readonly Stack<KeyLog> _spare = new();
+    private Dictionary<byte[], KeyLog> _logs = new(BytesComparer.Instance);
+    private bool _commitsCopies;
     private List<CollectionCopy>? _copies;
 
     // The key that the next edit is a copy of.
     private ScriptKey? _source;
 
     /// <summary>Reads the changes of the running script, except those that only copied a key into the keyspace.</summary>
-    /// <param name="workspace">The draft.</param>
     /// <param name="commitsCopies">Whether the caller commits the result of <see cref="FindCopies"/> before all steps.</param>
-    public CollectionLogs(Workspace workspace, bool commitsCopies = false)
+    public CollectionLogs Read(bool commitsCopies = false)
     {
-        (_workspace, _commitsCopies) = (workspace, commitsCopies);
+        Invariant.Require(_logs.Count == 0, "the changes of the last script were cleared");
+        _commitsCopies = commitsCopies;
         CollectionLogs visitor = this;
         var query = new ChangeQuery { After = workspace.ScriptStart, WithEvents = true };
         ChangesResult result = workspace.State!.ReadChanges(query, ref visitor);
         Invariant.Require(!result.HasGap && !result.More, "a scratch keyspace keeps all its changes");
+        return this;
+    }
+
+    /// <summary>Forgets what was read. The steps and causes that it has returned become invalid.</summary>
+    public void Clear()
+    {
+        (_copies, _source) = (null, null);
+        if (_logs.Count > MaxSpareLogs)
+        {
+            _logs = new(BytesComparer.Instance);
+            return;
+        }
+
+        foreach (KeyLog log in _logs.Values)
+        {
+            if (log.Steps.Capacity + log.Causes.Capacity <= MaxSpareLogBytes)
+            {
+                log.Reset();
+                _spare.Push(log);
+            }
+        }
+
+        _logs.Clear();
     }
 
     /// <summary>Whether a key was changed at all, even if it is as absent now as it was before.</summary>
@@ -71,8 +99,8 @@ internal sealed class CollectionLogs : IChangeVisitor
         var whole = new ArrayBufferWriter<byte>();
         int expectedBytes = (int)Math.Min(now.Bytes + (now.Elements * sizeof(ulong)), maxBytes);
         whole.Reserve(expectedBytes);
-        bool fits = now.TryDescribe(maxBytes, whole, _workspace.CountVisited);
-        _workspace.CountCopied(whole.WrittenCount);
+        bool fits = now.TryDescribe(maxBytes, whole, workspace.CountVisited);
+        workspace.CountCopied(whole.WrittenCount);
         return fits ? whole.WrittenMemory : steps;
     }
 
@@ -124,30 +152,31 @@ internal sealed class CollectionLogs : IChangeVisitor
     /// <inheritdoc/>
     public void Visit(ChangeView change)
     {
-        _workspace.CountVisited();
-        if (_workspace.IsCopy(change.Revision))
+        workspace.CountVisited();
+        if (workspace.IsCopy(change.Revision))
         {
             return;
         }
 
         if (change.Kind == ChangeKind.Events && change.Value.IsEmpty)
         {
-            _source = _commitsCopies ? _workspace.Open(change.Key) : null;
+            _source = _commitsCopies ? workspace.Open(change.Key) : null;
             return;
         }
 
         Dictionary<byte[], KeyLog>.AlternateLookup<ReadOnlySpan<byte>> byKey = _logs.GetAlternateLookup<ReadOnlySpan<byte>>();
         if (!byKey.TryGetValue(change.Key, out KeyLog? log))
         {
-            byKey[change.Key] = log = new KeyLog();
-            if (_workspace.IsFlushed(change.Key))
+            log = _spare.TryPop(out KeyLog? spare) ? spare : new KeyLog();
+            _logs.Add(workspace.Find(change.Key)?.Name ?? change.Key.ToArray(), log);
+            if (workspace.IsFlushed(change.Key))
             {
                 // A partition tries the commit before it flushes, so the steps must replace the value that is still there.
                 log.Remove();
             }
         }
 
-        if (_workspace.IsFlush(change.Revision))
+        if (workspace.IsFlush(change.Revision))
         {
             log.Remove();
             return;
@@ -157,10 +186,10 @@ internal sealed class CollectionLogs : IChangeVisitor
         if (change.Kind != ChangeKind.Events && !TryAddCopy(log, change))
         {
             MakeRoom(log, change.Value.Length);
-            log.AddSteps(change, _workspace);
+            log.AddSteps(change, workspace);
         }
 
-        _workspace.CountCopied(change.Value.Length);
+        workspace.CountCopied(change.Value.Length);
     }
 
     // False if the change is no copy that the partition can repeat. Its own steps then build the collection.
@@ -172,7 +201,7 @@ internal sealed class CollectionLogs : IChangeVisitor
         }
 
         _source = null;
-        ScriptKey destination = _workspace.Open(change.Key);
+        ScriptKey destination = workspace.Open(change.Key);
         KeyLog original = _logs.GetValueOrDefault(source.Name) ?? new KeyLog();
         bool isInPartition = original.LastCopy is not null
             || (!original.IsReplaced && source.Committed != Revision.None && source.Remote is null);
@@ -226,6 +255,14 @@ internal sealed class CollectionLogs : IChangeVisitor
 
         /// <summary>Whether a change had no steps, and so changed only the deadline.</summary>
         public bool HasNewDeadline { get; private set; }
+
+        /// <summary>Makes it like a new one.</summary>
+        public void Reset()
+        {
+            Steps.ResetWrittenCount();
+            Causes.ResetWrittenCount();
+            (_wasRemoved, IsUntold, IsReplaced, LastCopy, HasNewDeadline) = (false, false, false, null, false);
+        }
 
         /// <summary>Forgets the steps so far, because the value is gone.</summary>
         public void Remove()
