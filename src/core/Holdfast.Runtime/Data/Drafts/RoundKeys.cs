@@ -254,6 +254,22 @@ internal sealed class RoundKeys(ScriptServices services, ulong round, Transactio
 
     public bool IncludesChanged(List<ScriptKey> keys) => keys.Exists(key => key.IsWritten && _known.ContainsKey(key.Name));
 
+    public bool IncludesAny(IReadOnlyList<byte[]> keys)
+    {
+        for (int i = 0; i < keys.Count; i++)
+        {
+            if (_known.ContainsKey(keys[i]))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    /// <summary>Whether a first attempt has used only declared keys. One with locks may have learned others.</summary>
+    public bool AreDeclared(List<ScriptKey> keys) => _locks is null && !HasListed && keys.TrueForAll(key => _known.ContainsKey(key.Name));
+
     public bool Overlaps(RoundKeys other) =>
         _known.Count > other._known.Count ? other.Overlaps(this) : _known.Keys.Any(other._known.ContainsKey);
 

@@ -78,6 +78,9 @@ internal sealed class ScriptRound(
     // Whether the attempt began while a partition had no leader, and so knows which of its keys are stuck.
     private bool _knowsStuckKeys;
 
+    // Whether the commit is one entry at a leader on this engine, and the declared keys are all that it depends on.
+    private bool _isPredictable;
+
     // Whether a commit has outlasted its locks. It may have been queued behind a request that waited for them.
     private bool _wasDelayed;
     private KeyReadiness? _settling;
@@ -108,7 +111,7 @@ internal sealed class ScriptRound(
 
     public bool IsDone => _phase == Phase.Done;
 
-    /// <summary>Whether the next round of its line should wait, because it would most likely conflict with this one.</summary>
+    /// <summary>Whether the next round of its line should wait, unless its calls <see cref="MayOverlap"/> this one.</summary>
     public bool HoldsLine => _phase is not (Phase.Confirming or Phase.Done) && !IsSlow && !_memory.IsWaiting
         && (_long is null || _phase == Phase.Settling);
 
@@ -215,6 +218,13 @@ internal sealed class ScriptRound(
         KeepOrReleaseLocks();
         return hasRun || IsDone;
     }
+
+    /// <summary>
+    /// Whether a call can run during this round's commit without being likely to conflict with it. It reads only committed data, and its
+    /// own commit checks that. Scripts that use undeclared keys mostly share some, so they don't overlap.
+    /// </summary>
+    public bool MayOverlap(ScriptCall call) =>
+        _phase == Phase.Committing && _isPredictable && call.Keys.Count <= call.PreparedKeys && !Keys.IncludesAny(call.Keys);
 
     /// <summary>Whether a move should wait for it. A run that is still finding its keys loses nothing by a move.</summary>
     public bool DelaysMove(uint id) => _long is not { IsSearching: true } && calls.Exists(call => call.LostToMove < id);
@@ -590,6 +600,7 @@ internal sealed class ScriptRound(
         }
 
         (_phase, _abandonable, _unlearned) = (Phase.Committing, commit, sent);
+        _isPredictable = _attempts == 1 && commit is { IsSpread: false, IsHomeLedHere: true } && Keys.AreDeclared(workspace.Keys);
         if (!commit.NeedsQuorumFirst)
         {
             Send(commit, sent);

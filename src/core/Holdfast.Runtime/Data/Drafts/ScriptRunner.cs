@@ -8,8 +8,7 @@ namespace Holdfast.Runtime.Data.Drafts;
 
 /// <summary>
 /// Brings scripts to the engine that should run them, and runs those that arrive there in rounds (docs/adr/0073). Scripts whose declared
-/// keys are in the same partition share a line, and so do all whose keys span partitions. A line starts its next round when the last
-/// one has ended, only waits for a confirmation, or is slow.
+/// keys are in the same partition share a <see cref="ScriptLine"/>, and so do all whose keys span partitions.
 /// </summary>
 internal sealed class ScriptRunner : IDisposable
 {
@@ -20,7 +19,6 @@ internal sealed class ScriptRunner : IDisposable
 
     private const int SpanningLine = -1;
     private const int KeylessLine = -2;
-    private const long MaxDeadlineSpreadMicros = 500_000;
 
     /// <summary>A forwarded call ends this much early, so that its sender learns that it was not applied.</summary>
     private const long ReturnMicros = 100_000;
@@ -28,8 +26,8 @@ internal sealed class ScriptRunner : IDisposable
     private readonly ScriptServices _services;
     private readonly ScriptForwarder _forwarder;
     private readonly Action<PendingRequest> _routeAgain;
-    private readonly Dictionary<int, Line> _lines = [];
-    private readonly List<Line> _waiting = [];
+    private readonly Dictionary<int, ScriptLine> _lines = [];
+    private readonly List<ScriptLine> _waiting = [];
     private readonly List<ScriptCall> _largeForwarded = [];
     private readonly List<ScriptRound> _rounds = [];
     private readonly RoundMerger _merger;
@@ -81,7 +79,7 @@ internal sealed class ScriptRunner : IDisposable
 
     /// <summary>Starts a job on this engine. It waits for no other call.</summary>
     public void Begin(DraftJob job, long deadlineMicros) =>
-        Enqueue(new ScriptCall(session: null, id: 0, job, job.Keys, deadlineMicros), new Line(_waiting));
+        Enqueue(new ScriptCall(session: null, id: 0, job, job.Keys, deadlineMicros), new ScriptLine(_waiting));
 
     /// <summary>Takes an <see cref="Operation.Draft"/> at the partition's leader.</summary>
     public void Serve(EngineSession session, PartitionReplica replica, in Request request, long deadlineMicros)
@@ -150,7 +148,7 @@ internal sealed class ScriptRunner : IDisposable
         IsPostponed |= _mayPostpone && _rounds.Exists(static round => round.IsDone) && _waiting.Exists(static line => line.Calls.Count > 0);
         for (int i = 0; i < _waiting.Count && !IsPostponed; i++)
         {
-            while (_waiting[i] is { Calls.Count: > 0, Round: null or { HoldsLine: false } } line)
+            while (_waiting[i] is { CanStartRound: true } line)
             {
                 Advance(StartRound(line));
                 hasProgressed = true;
@@ -208,7 +206,7 @@ internal sealed class ScriptRunner : IDisposable
             count += round.Count;
         }
 
-        foreach (Line line in _waiting)
+        foreach (ScriptLine line in _waiting)
         {
             count += line.Calls.Count;
         }
@@ -229,7 +227,7 @@ internal sealed class ScriptRunner : IDisposable
         }
     }
 
-    private Line LineOf(ScriptCall call)
+    private ScriptLine LineOf(ScriptCall call)
     {
         int line = KeylessLine;
         for (int i = 0; i < call.Keys.Count && line != SpanningLine; i++)
@@ -238,13 +236,13 @@ internal sealed class ScriptRunner : IDisposable
             line = i == 0 || partition == line ? partition : SpanningLine;
         }
 
-        return _lines.GetValueOrDefault(line) ?? (_lines[line] = new Line(_waiting));
+        return _lines.GetValueOrDefault(line) ?? (_lines[line] = new ScriptLine(_waiting));
     }
 
     // A merged round has calls of several lines.
     private void PutBack(List<ScriptCall> calls)
     {
-        foreach (IGrouping<Line, ScriptCall> ofLine in calls.GroupBy(LineOf))
+        foreach (IGrouping<ScriptLine, ScriptCall> ofLine in calls.GroupBy(LineOf))
         {
             ofLine.Key.PutBack([.. ofLine]);
         }
@@ -252,20 +250,21 @@ internal sealed class ScriptRunner : IDisposable
 
     private void Enqueue(ScriptCall call) => Enqueue(call, LineOf(call));
 
-    private void Enqueue(ScriptCall call, Line line)
+    private void Enqueue(ScriptCall call, ScriptLine line)
     {
         line.Add(call);
         _hasNewCalls = true;
         Count++;
     }
 
-    private ScriptRound StartRound(Line line)
+    private ScriptRound StartRound(ScriptLine line)
     {
         List<ScriptCall> calls = line.TakeRound();
         Action<List<ScriptCall>> putBack = calls[0].Job is null ? PutBack : line.PutBack;
-        line.Round = new ScriptRound(_services, calls, _services.NextRound(), calls[0].Job?.Age ?? NewAge(calls[0]), putBack, _merger);
-        _rounds.Add(line.Round);
-        return line.Round;
+        var round = new ScriptRound(_services, calls, _services.NextRound(), calls[0].Job?.Age ?? NewAge(calls[0]), putBack, _merger);
+        line.OnStarted(round);
+        _rounds.Add(round);
+        return round;
     }
 
     private TransactionAge NewAge(ScriptCall first)
@@ -286,65 +285,6 @@ internal sealed class ScriptRunner : IDisposable
             _services.Incidents.InternalError("a script", failure);
             round.Abort();
             return true;
-        }
-    }
-
-    private sealed class Line(List<Line> waiting)
-    {
-        private readonly HashSet<(ulong Session, ulong Sequence)> _origins = [];
-        private bool _isListed;
-
-        public List<ScriptCall> Calls { get; } = [];
-
-        /// <summary>The round that started last.</summary>
-        public ScriptRound? Round { get; set; }
-
-        public void Add(ScriptCall call)
-        {
-            Calls.Add(call);
-            Enlist();
-        }
-
-        public void PutBack(List<ScriptCall> calls)
-        {
-            Calls.InsertRange(0, calls);
-            Enlist();
-        }
-
-        public bool TryLeave()
-        {
-            _isListed = Calls.Count > 0;
-            return !_isListed;
-        }
-
-        /// <summary>Takes the calls of the next round.</summary>
-        public List<ScriptCall> TakeRound()
-        {
-            int count = 1;
-            _origins.Clear();
-            _origins.Add((Calls[0].Origin.Session, Calls[0].Origin.Sequence));
-            while (count < Math.Min(Calls.Count, MaxCallsPerRound) && MayJoin(Calls[count]))
-            {
-                count++;
-            }
-
-            List<ScriptCall> taken = Calls[..count];
-            Calls.RemoveRange(0, count);
-            return taken;
-        }
-
-        // A round's commit has the earliest of its deadlines, and would fail with two receipts for one call.
-        private bool MayJoin(ScriptCall call) => !Calls[0].RunsAlone && !call.RunsAlone
-            && Math.Abs(call.DeadlineMicros - Calls[0].DeadlineMicros) <= MaxDeadlineSpreadMicros
-            && (call.Origin.IsNone || _origins.Add((call.Origin.Session, call.Origin.Sequence)));
-
-        private void Enlist()
-        {
-            if (!_isListed)
-            {
-                _isListed = true;
-                waiting.Add(this);
-            }
         }
     }
 }
