@@ -46,7 +46,7 @@ GROUPS = {
             RENAMENX key%i new%i -> RENAME new%i key%i | OBJECT REFCOUNT key%i | OBJECT IDLETIME key%i
             OBJECT FREQ key%i <- CONFIG SET maxmemory-policy allkeys-lfu -> CONFIG SET maxmemory-policy noeviction
             CLUSTER KEYSLOT key%i | CLUSTER COUNTKEYSINSLOT %i | CLUSTER GETKEYSINSLOT %i 10
-            RANDOMKEY | SCAN 0 | DBSIZE | INFO | INFO keyspace | MEMORY STATS | MEMORY DOCTOR | MEMORY MALLOC-STATS | MEMORY PURGE
+            RANDOMKEY | SCAN 0 COUNT 256 | DBSIZE | INFO | INFO keyspace | MEMORY STATS | MEMORY DOCTOR | MEMORY MALLOC-STATS | MEMORY PURGE
             SELECT 1; SET new 1; RANDOMKEY; DEL new | SELECT 1; SET new 1; SCAN 0; DEL new | SELECT 1; SET new 1; FLUSHDB
             MULTI; INCR key1; INCR key2; EXEC | MULTI; DISCARD | WATCH key1; UNWATCH | SET key1 1; WAIT 0 0 | SET key1 1; WAITAOF 1 0 0
             EVAL {SCRIPT} 1 key1 | EVAL_RO {SCRIPT} 1 key1
@@ -168,6 +168,13 @@ GROUPS = {
             XGROUP CREATECONSUMER stream g0 new%i -> XGROUP DELCONSUMER stream g0 new%i | XINFO STREAM stream
             XGROUP DESTROY stream new%i <- XGROUP CREATE stream new%i 0""",
         linear="XPENDING stream g0 | XINFO GROUPS stream | XINFO CONSUMERS stream g0 | XINFO STREAM stream FULL"),
+    "blocked_clients": Group(
+        50, "XGROUP CREATE stream g $ MKSTREAM; XGROUP CREATE other g $ MKSTREAM; ... & XREADGROUP GROUP g c%j BLOCK 0 STREAMS other >",
+        constant="XLEN other | XGROUP CREATECONSUMER other g new%i -> XGROUP DELCONSUMER other g new%i",
+        # The final writes give the server time to handle the other connections.
+        linear="""
+            ... & BLPOP list 0; SET done 1; GET done | ... & XREAD BLOCK 0 STREAMS stream $; SET done 1; GET done
+            ... & XREADGROUP GROUP g c%j BLOCK 0 STREAMS stream >; SET done 1; GET done"""),
     "documents": Group(
         1000, """JSON.SET doc $ '{"n":1,"on":true,"text":"a","list":[<<{"id":%j}>>],"map":{<<"f%j":%j>>}}'""",
         constant="""
@@ -216,7 +223,7 @@ GROUPS = {
         linear="ACL USERS | ACL LIST",
         cleanup="ACL DELUSER ... user%j"),
     "connections": Group(
-        50, waiting="BLPOP list%i 0",
+        50, "... & BLPOP list%j 0",
         constant="""
             PING | ECHO text | HELLO 2 | RESET | SELECT 0 | TIME | ROLE | LASTSAVE | LOLWUT | MODULE LIST | READONLY | READWRITE
             CLIENT ID | CLIENT INFO | CLIENT SETNAME name | CLIENT GETNAME | CLIENT SETINFO LIB-NAME name | CLIENT REPLY ON

@@ -32,7 +32,7 @@ GROUPS = {
             POST /v1/batch '{{"ops":[<<{{"op":"put","key":"key%j","value":"1"}}>>]}}' | POST /set '[<<{{"key":{ITEM},"value":{ITEM}}}>>]'
             POST /fetch '[<<{ITEM}>>]' | POST /query '[<<{ITEM}>>]'
             POST /v1/command/pipeline '[<<["INCR","count%j"]>>]' | POST /v1/command/multi-exec '[<<["INCR","count%j"]>>]'"""),
-    "http_watches": Group(20, waiting="GET /v1/watch?prefix=other%i", constant="PUT /v1/kv/key%i 1"),
+    "http_watches": Group(20, "... & GET /v1/watch?prefix=other%j", constant="PUT /v1/kv/key%i 1"),
     "etcd": Group(
         300, """... POST /v3/lease/grant '{"ID":"1%J","TTL":9000}'; ... POST /v3/kv/put '{"key":"key%J","value":"AAAA","lease":"1%J"}'""",
         constant=f"""
@@ -53,7 +53,7 @@ GROUPS = {
             POST /v3/kv/txn '{"compare":[<<{"key":"key%J","result":"GREATER"}>>],"success":[<<{"request_range":{"key":"key%J"}}>>]}'""",
         cleanup=ETCD_CLEANUP),
     "etcd_watches": Group(
-        20, waiting="""POST /v3/watch '{"create_request":{"key":"own%I"}}'""", constant="""POST /v3/kv/put '{"key":"key%I"}'""",
+        20, """... & POST /v3/watch '{"create_request":{"key":"own%J"}}'""", constant="""POST /v3/kv/put '{"key":"key%I"}'""",
         cleanup=ETCD_CLEANUP),
     "client": Group(100, linear=f"""
         holdfast bench --keys %n0 --requests %n0 {CLIENT} | holdfast bench --pipeline %n --keys 100 --requests %n00 {CLIENT}

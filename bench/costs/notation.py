@@ -4,6 +4,7 @@
     A; B       two requests that are timed together
     A <- B     B prepares each A, and is not timed
     A -> B     B undoes each A, and is not timed
+    & A        A on a new connection, which doesn't wait for the reply, and stays open for the batch or, in a setup, the group
 
 A request is a Redis command, an HTTP request such as `GET /path`, or a `holdfast` command. Quotes work as in a shell.
 
@@ -43,9 +44,6 @@ class Group:
     constant: str = ""
     linear: str = ""
     cleanup: str = "FLUSHALL"
-
-    # As many connections as the size send this request, and stay open.
-    waiting: str = ""
 
     def cases(self) -> list[Case]:
         return [_parse(text, False) for text in _split(self.constant, "|")] + [_parse(text, True) for text in _split(self.linear, "|")]

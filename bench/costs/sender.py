@@ -1,8 +1,10 @@
 """Sends the requests of a case to one server, and measures their CPU time."""
 
 import contextlib
+import functools
 import http.client
 import io
+import math
 import re
 import resource
 import statistics
@@ -16,7 +18,7 @@ from harness.servers import Holdfast, Server
 from costs.notation import Case, Group, Request, expand
 
 MARKER = b"end-of-the-pipeline"
-ERROR = re.compile(rb"(?:^|\r\n)-([A-Z]{3,} [^\r]*)")
+ERROR = re.compile(rb"\r\n-([A-Z]{3,} [^\r]*)")
 PIPELINE = 1000
 BATCH_SECONDS = 0.02
 
@@ -29,7 +31,12 @@ def is_http(request: Request) -> bool:
 
 
 def is_redis(request: Request) -> bool:
-    return not is_http(request) and request[0] != "holdfast"
+    return not is_http(request) and request[0] not in ("holdfast", "&")
+
+
+@functools.lru_cache(maxsize=64)
+def encoded(request: Request) -> bytes:
+    return encode(*(word.encode("latin-1") for word in request))
 
 
 class Sender:
@@ -38,14 +45,16 @@ class Sender:
         self._redis = Connection(server.ports[0])
         self._http = http.client.HTTPConnection("127.0.0.1", server.ports[0], timeout=TIMEOUT_SECONDS)
         self._replies = bytearray()
+        self._others = contextlib.ExitStack()
 
     def close(self) -> None:
+        self._others.close()
         self._redis.close()
         self._http.close()
 
     def repetitions(self, case: Case) -> int:
         """Warms a case up, and returns how many repetitions fit into a batch."""
-        if case.timed.startswith("holdfast"):
+        if case.timed.startswith(("holdfast", "... &")):
             return 1
         limit = 10 if case.is_linear or not is_redis(expand(case.timed, 1)[0]) else 100
         return max(1, min(limit, int(BATCH_SECONDS / self.measure(case, 1, batches=3))))
@@ -56,13 +65,16 @@ class Sender:
             [request for number in range(repetitions) for request in expand(text, self._size, number)]
             for text in (case.prepare, case.timed, case.undo))
         results = []
-        for _ in range(batches):
+
+        # A process takes long enough to need fewer measurements.
+        for _ in range(math.ceil(batches / 3) if case.timed.startswith("holdfast") else batches):
             self.send(prepare)
             prepared = self._bulk_strings() if "%reply" in case.timed else iter([])
             filled = [tuple(next(prepared) if word == "%reply" else word for word in each) if "%reply" in each else each for each in timed]
             before = self._cpu_seconds()
             self.send(filled)
             results.append(max(1e-9, self._cpu_seconds() - before) / repetitions)
+            self._others.close()
             self.send(undo)
         return statistics.median(results)
 
@@ -76,7 +88,9 @@ class Sender:
             if len(pipeline) == depth or not is_redis(request):
                 self._flush(pipeline, waits)
             if is_redis(request):
-                pipeline.append(encode(*(word.encode("latin-1") for word in request)))
+                pipeline.append(encoded(request))
+            elif request[0] == "&":
+                self._others.enter_context(contextlib.closing(Sender(self._server, self._size))).send([request[1:]], waits=False)
             elif is_http(request):
                 self._send_http(request, waits)
             else:
@@ -95,7 +109,7 @@ class Sender:
             if not (received := self._redis.socket.recv(1 << 20)):
                 raise BenchmarkError("the connection was closed")
             replies += received
-        if error := ERROR.search(replies):
+        if error := ERROR.search(b"\r\n" + replies):
             raise BenchmarkError(error[1].decode(errors="replace"))
 
     def _bulk_strings(self) -> Iterator[str]:
@@ -123,10 +137,8 @@ class Sender:
 @contextlib.contextmanager
 def loaded(server: Server, group: Group, size: int) -> Iterator[None]:
     """Keeps a group's data and connections on a server."""
-    with contextlib.ExitStack() as connections:
-        connections.enter_context(contextlib.closing(Sender(server, size))).send(expand(group.setup, size))
-        for number in range(size if group.waiting else 0):
-            connections.enter_context(contextlib.closing(Sender(server, size))).send(expand(group.waiting, size, number), waits=False)
+    with contextlib.closing(Sender(server, size)) as sender:
+        sender.send(expand(group.setup, size))
         yield
     with contextlib.closing(Sender(server, size)) as sender:
         sender.send(expand(group.cleanup, size))

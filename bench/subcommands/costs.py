@@ -74,7 +74,7 @@ def measure(group: Group, cases: list[Case], holdfast: Server, redis: Server, ba
         with contextlib.ExitStack() as data:
             data.enter_context(loaded(holdfast, group, size))
             compares = False
-            if is_redis(expand(cases[0].timed, 1)[0]):
+            if is_redis(expand(cases[0].timed, 1)[-1]):
                 with contextlib.suppress(BenchmarkError):
                     data.enter_context(loaded(redis, group, size))
                     compares = True
