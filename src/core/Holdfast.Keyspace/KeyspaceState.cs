@@ -299,9 +299,10 @@ public sealed class KeyspaceState : IDisposable
     /// <summary>
     /// Visits about so many pairs in the order of slot and hash, before an end. Returns where to resume, or <see cref="ScanCursor.Zero"/>
     /// at the end. A key that is present from the first to the last call of an iteration is visited at least once.
+    /// With a <paramref name="database"/>, it visits only that one's keys, and each call takes time for all of them but for no others.
     /// </summary>
-    public ScanCursor Scan<TVisitor>(ScanCursor from, ScanCursor end, int count, ref TVisitor visitor)
-        where TVisitor : IPairVisitor, allows ref struct => _reader.Scan(from, end, count, ref visitor);
+    public ScanCursor Scan<TVisitor>(ScanCursor from, ScanCursor end, int count, ref TVisitor visitor, int? database = null)
+        where TVisitor : IPairVisitor, allows ref struct => _reader.Scan(from, end, count, ref visitor, database);
 
     /// <summary>The position of a key in the order of <see cref="Scan"/>, whether or not the key exists.</summary>
     public ScanCursor PositionOf(Slot slot, ReadOnlySpan<byte> key) => new(Table.PlaceOf(slot, key).Order >> KeyPlace.CursorShift);

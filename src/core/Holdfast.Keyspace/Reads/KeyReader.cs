@@ -17,8 +17,9 @@ internal sealed class KeyReader(TableSet tables, KeyspaceClock clock)
     private KeyView View => new(clock.Revision, clock.ActingMs);
 
     /// <inheritdoc cref="KeyspaceState.Scan"/>
-    public ScanCursor Scan<TVisitor>(ScanCursor from, ScanCursor end, int count, ref TVisitor visitor)
-        where TVisitor : IPairVisitor, allows ref struct => RecordListing.Scan(_run, tables.Current, View, from, end, count, ref visitor);
+    public ScanCursor Scan<TVisitor>(ScanCursor from, ScanCursor end, int count, ref TVisitor visitor, int? database = null)
+        where TVisitor : IPairVisitor, allows ref struct =>
+        RecordListing.Scan(_run, tables.Current, View, from, end, count, ref visitor, database);
 
     /// <inheritdoc cref="KeyspaceState.List"/>
     public ListResult List<TVisitor>(in ListQuery query, ref TVisitor visitor)

@@ -47,7 +47,8 @@ internal static class RecordListing
 
     /// <inheritdoc cref="KeyspaceState.Scan"/>
     public static ScanCursor Scan<TVisitor>(
-        HashRun run, RecordTable table, KeyView view, ScanCursor from, ScanCursor end, int count, ref TVisitor visitor)
+        HashRun run, RecordTable table, KeyView view, ScanCursor from, ScanCursor end, int count, ref TVisitor visitor,
+        int? database = null)
         where TVisitor : IPairVisitor, allows ref struct
     {
         ulong limit = Math.Min(end.Value, ScanCursor.End.Value);
@@ -59,6 +60,11 @@ internal static class RecordListing
         int looked = 0;
         ulong last = 0;
         run.Seek(table.Hashes, from.Value << KeyPlace.CursorShift);
+        if (database is not null)
+        {
+            ReadDatabase(run, table, database.Value, from.Value << KeyPlace.CursorShift);
+        }
+
         while (run.TryNext(out PlacedRecord placed))
         {
             ulong cursor = placed.Order >> KeyPlace.CursorShift;
@@ -83,5 +89,24 @@ internal static class RecordListing
         }
 
         return ScanCursor.Zero;
+    }
+
+    // The run gets the database's keys as its last bucket.
+    private static void ReadDatabase(HashRun run, RecordTable table, int database, ulong fromOrder)
+    {
+        run.Begin(last: ulong.MaxValue);
+        foreach ((byte[] start, byte[] end) in DatabaseRanges.Of(database))
+        {
+            TreeCursor keys = table.Seek(start, exclusive: false);
+            for (; keys.Current is { IsNone: false } record && (end.Length == 0 || record.Key.SequenceCompareTo(end) < 0); keys.MoveNext())
+            {
+                if (table.PlaceOf(record.Slot, record.Key).Order is var order && order >= fromOrder)
+                {
+                    run.Add(new PlacedRecord(order, record));
+                }
+            }
+        }
+
+        _ = run.End();
     }
 }

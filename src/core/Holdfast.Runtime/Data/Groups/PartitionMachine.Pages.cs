@@ -18,6 +18,9 @@ internal sealed partial class PartitionMachine
     /// <summary>What it costs to fetch a key from memory, in bytes that are copied.</summary>
     private const int CostOfKey = 512;
 
+    /// <summary>The most keys of a database that a scan reads whole for each page.</summary>
+    private const int MaxSparseKeys = 2048;
+
     private int _shown;
 
     /// <summary>What the last page took besides copying it, in bytes that are copied.</summary>
@@ -160,13 +163,14 @@ internal sealed partial class PartitionMachine
             _shown = 0;
 
             // Those of a database may be few among many.
-            int left = database < 0 ? wanted : MaxPassedOver / 2;
+            int? sparse = request.Cut.IsNone && IsSparse(database, wanted) ? database : null;
+            int left = database < 0 || sparse is not null ? wanted : MaxPassedOver / 2;
             do
             {
                 int count = Math.Min(left, ScannedAtATime);
                 if (request.Cut.IsNone)
                 {
-                    from = State.Scan(from, end, count, ref page);
+                    from = State.Scan(from, end, count, ref page, sparse);
                 }
                 else if (State.Cuts.Scan(request.Cut, from, end, count, ref page, out from) is { } loss)
                 {
@@ -174,7 +178,7 @@ internal sealed partial class PartitionMachine
                     return;
                 }
 
-                PageWork += count * CostOfKey;
+                PageWork += (sparse is null ? count : State.CountIn(database)) * CostOfKey;
                 left -= ScannedAtATime;
             }
             while (left > 0 && _shown < wanted && from != ScanCursor.Zero && _page.WrittenCount < Limits.PageBytes);
@@ -186,6 +190,10 @@ internal sealed partial class PartitionMachine
         reply.Flags = reply.Number != 0 ? ReplyFlags.More : ReplyFlags.None;
         reply.Payload = _page.WrittenSpan;
     }
+
+    // Whether it is faster to read all keys of a database than to pass over those of the others until a page is full.
+    private bool IsSparse(int database, int wanted) => database is >= 0 and < KeyDatabase.Count && State.Count > ScannedAtATime
+        && State.CountIn(database) is <= MaxSparseKeys and var keys && 2 * keys * keys < Math.Min(wanted, keys + 1) * State.Count;
 
     private SlotRange? RangeFrom(ulong cursor)
     {
