@@ -136,6 +136,23 @@ public sealed class BlockedClientsTests : IDisposable
         Assert.Null(wait.Find(1));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_reader_that_blocks_does_not_search_the_stream_for_the_earlier_ones(bool hasGroup)
+    {
+        const int Readers = 30;
+        _client.Wait(Begin(node: 1, "XGroupCreate QUEUE workers $ MKSTREAM"));
+        var stream = new StreamWait(StreamId.Zero, hasGroup ? "workers"u8.ToArray() : null, 1);
+
+        RecordingSink[] waits = [.. Enumerable.Range(1, Readers)
+            .Select(rank => Block(node: 0, new ElementWait(KeyType.Stream, HasWaited: false, Ticket: (ulong)rank) { Stream = stream }))];
+
+        Assert.Equal(Readers, _scene.LeaderOf(3).Blocked.Examined);
+        _client.Wait(Begin(node: 1, "XAdd QUEUE * f v"));
+        Array.ForEach(waits[..(hasGroup ? 1 : Readers)], AwaitTurn);
+    }
+
     [Fact]
     public void A_pack_on_a_draft_that_would_trim_the_entry_of_a_blocked_reader_is_refused()
     {

@@ -49,6 +49,9 @@ internal sealed class BlockedClients(PartitionReplica replica, NodeId self, Clus
 
     public bool IsEmpty => _queues.Count == 0;
 
+    /// <summary>How often a waiting client was considered for a turn.</summary>
+    public long Examined { get; private set; }
+
     private KeyspaceState State => replica.Machine.State;
 
     private long MaxWaiting => Math.Clamp(
@@ -316,6 +319,12 @@ internal sealed class BlockedClients(PartitionReplica replica, NodeId self, Clus
         Dictionary<byte[], long?>? spareOfGroups = null;
         foreach (Client client in queue.Waiters)
         {
+            if (client.EmptyAt == value.Revision)
+            {
+                continue;
+            }
+
+            Examined++;
             if (client.Wait.Stream is { Group: { } group } consumer)
             {
                 // If the group is gone, its consumers get the error.
@@ -331,6 +340,9 @@ internal sealed class BlockedClients(PartitionReplica replica, NodeId self, Clus
                     : client.Wait.Type == type && spare-- > 0 && room-- > 0;
             }
 
+            // While there are turns, a consumer may only be waiting for those to end.
+            bool isEmpty = !client.HasTurn && client.Wait.Stream is not null && (!client.Takes || queue.Turns.Count == 0);
+            client.EmptyAt = isEmpty ? value.Revision : null;
             if (client.HasTurn && (client.Takes || client.Rank != 0))
             {
                 client.SinceMicros = nowMicros;
@@ -455,6 +467,9 @@ internal sealed class BlockedClients(PartitionReplica replica, NodeId self, Clus
         public long SinceMicros { get; set; }
 
         public bool HasTurn { get; set; }
+
+        /// <summary>The revision at which its stream had no entries for it. Until the next one, that search is not repeated.</summary>
+        public Revision? EmptyAt { get; set; }
 
         /// <summary>Whether its pop has arrived, and had to wait for an earlier turn. That time doesn't count against its own.</summary>
         public bool IsDelayed { get; set; }
