@@ -70,6 +70,17 @@ public sealed class PackedCommandTests
     [InlineData("XREADGROUP GROUP block block STREAMS K >", true)]
     public void Patterns_and_blocking_make_a_command_run_alone(string command, bool isPacked) => Assert.Equal(isPacked, IsPacked(command));
 
+    [Theory]
+    [InlineData("SET K 1;WAIT 1 0;SET K 2;WAITAOF 1 1 0", true)]
+    [InlineData("SET K 1;WAIT 2 0", false)]
+    [InlineData("SET K 1;WAITAOF 1 2 0", false)]
+    public void Waiting_for_a_majority_does_not_end_a_pack(string commands, bool isPacked)
+    {
+        _shards.Current = _shards.Current with { Replicas = 3 };
+
+        Assert.Equal(isPacked, IsPacked(commands));
+    }
+
     private static void AssertAlone(string[] expected, Func<string, bool> isPacked)
     {
         HashSet<string> alone = [.. CommandTable.Rows.Where(static row => row.Keys.AreKeys || HasKeys(CommandArgument.Parse(row.Arguments)))

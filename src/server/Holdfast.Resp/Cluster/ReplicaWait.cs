@@ -31,15 +31,16 @@ internal sealed class ReplicaWait : GatheredReply
         _untilMs = timeoutMs is 0 or > int.MaxValue ? long.MaxValue : session.Context.NowMs + timeoutMs;
     }
 
+    /// <summary>Whether the reply needs no request, because the replies to the earlier writes already prove it.</summary>
+    public static bool RepliesAtOnce(RespSession session, ReadOnlySpan<byte> replicas) =>
+        IntegerText.TryParse(replicas, out long wanted) && RepliesAtOnce(session, wanted);
+
     /// <summary>Runs the session's current command. As in Redis, it doesn't wait in a transaction or script.</summary>
     public static void Start(RespSession session, long wanted, long timeoutMs, bool isAof)
     {
-        ClusterView cluster = session.Server.Cluster.Current;
-        int acknowledged = FollowersInMajority(cluster);
-        if (wanted <= acknowledged || cluster.Nodes.Count <= acknowledged + 1 || session.InTransaction || session.Context.IsCall
-            || session.Server.Gate.PartitionCount == 0 || !(cluster.FeatureLevel?.Active >= FeatureLevels.FollowerProgress))
+        if (RepliesAtOnce(session, wanted))
         {
-            WriteCount(session.Writer, acknowledged, isAof);
+            WriteCount(session.Writer, FollowersInMajority(session.Server.Cluster.Current), isAof);
             return;
         }
 
@@ -76,6 +77,14 @@ internal sealed class ReplicaWait : GatheredReply
     /// <inheritdoc/>
     protected override void WriteResult(RespWriter writer) => WriteCount(
         writer, _progress.Count < _partitions ? _acknowledged : _progress.Values.Min(static progress => progress.Count), _isAof);
+
+    private static bool RepliesAtOnce(RespSession session, long wanted)
+    {
+        ClusterView cluster = session.Server.Cluster.Current;
+        int acknowledged = FollowersInMajority(cluster);
+        return wanted <= acknowledged || cluster.Nodes.Count <= acknowledged + 1 || session.InTransaction || session.Context.IsCall
+            || session.Server.Gate.PartitionCount == 0 || !(cluster.FeatureLevel?.Active >= FeatureLevels.FollowerProgress);
+    }
 
     // Replicas that are still being added acknowledge nothing.
     private static int FollowersInMajority(ClusterView cluster) =>

@@ -1,4 +1,5 @@
 using Holdfast.Api;
+using Holdfast.Resp.Cluster;
 using Holdfast.Resp.Transactions;
 
 namespace Holdfast.Resp.Commands;
@@ -213,6 +214,7 @@ internal static class ServerRows
             Group = "generic",
             Since = "3.0.0",
             Summary = "Wait until all earlier writes of this connection are replicated",
+            IsPlainIf = static (session, in command) => ReplicaWait.RepliesAtOnce(session, command[1]),
             Tips = ["request_policy:all_shards", "response_policy:agg_min"],
             InTransaction = TransactionRule.Queued,
         },
@@ -222,6 +224,7 @@ internal static class ServerRows
             Group = "generic",
             Since = "7.2.0",
             Summary = "Wait until all earlier writes of this connection are on disk",
+            IsPlainIf = static (session, in command) => ReplicaWait.RepliesAtOnce(session, command[2]),
             Tips = ["request_policy:all_shards", "response_policy:agg_min"],
             InTransaction = TransactionRule.Queued,
         },
