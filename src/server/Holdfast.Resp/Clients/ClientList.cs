@@ -29,6 +29,9 @@ internal sealed class ClientList(long idBase)
     /// <summary>All of them, by number.</summary>
     public IEnumerable<RespClient> All => _clients.Values.OrderBy(client => client.Id);
 
+    /// <summary>All of them in any order, which needs no locks and no copy.</summary>
+    public IEnumerable<RespClient> Unordered => _clients.Select(static pair => pair.Value);
+
     /// <summary>The one of a number; null when there is none.</summary>
     public RespClient? Find(long id) => _clients.GetValueOrDefault(id);
 

@@ -3,9 +3,7 @@ using System.Runtime.InteropServices;
 using System.Text;
 using Holdfast.Api;
 using Holdfast.Primitives;
-using Holdfast.Resp.Clients;
 using Holdfast.Resp.Commands;
-using Holdfast.Resp.Replies;
 using Holdfast.Resp.Saving;
 using Holdfast.Resp.Sentinel;
 
@@ -121,25 +119,21 @@ internal static class ServerInfo
 
     private static void AppendClients(StringBuilder text, RespServer server, bool cluster)
     {
-        RespClient[] clients = [.. server.Clients.All];
+        var clients = new ClientTotals(server.Clients.Unordered);
         Line(text, "connected_clients", server.ConnectedClients);
         Line(text, "cluster_connections", 0);
         Line(text, "maxclients", server.Identity.MaxClients);
-        Line(text, "client_recent_max_input_buffer", clients.Max(static client => (int?)client.InputBytes) ?? 0);
-        Line(text, "client_recent_max_output_buffer", clients.Max(static client => (long?)client.Unread.UnsentBytes) ?? 0);
-        Line(text, "blocked_clients", clients.Count(static client => client.IsBlocked || client.IsPaused));
-        Line(text, "pubsub_clients", clients.Count(static client => client.IsListener));
-        Line(text, "watching_clients", clients.Count(static client => client.WatchedKeys > 0));
+        Line(text, "client_recent_max_input_buffer", clients.MaxInputBytes);
+        Line(text, "client_recent_max_output_buffer", clients.MaxOutputBytes);
+        Line(text, "blocked_clients", clients.Blocked);
+        Line(text, "pubsub_clients", clients.Subscribed);
+        Line(text, "watching_clients", clients.Watching);
         Line(text, "paused_actions", server.Pause.Actions);
         Line(text, "tracking_clients", server.Tracker.Clients);
         Line(text, "clients_in_timeout_table", 0);
-        WaitingReply[] blocked = [.. clients.Select(static client => client.BlockedCommand).OfType<WaitingReply>()];
-        Line(text, "total_blocking_keys", CountKeys(blocked));
-        Line(text, "total_blocking_keys_on_nokey", CountKeys(blocked.Where(static command => command.EndsOnDeletion)));
+        Line(text, "total_blocking_keys", clients.BlockingKeys);
+        Line(text, "total_blocking_keys_on_nokey", clients.KeysAwaitingDeletion);
     }
-
-    private static int CountKeys(IEnumerable<WaitingReply> commands) =>
-        commands.SelectMany(static command => command.Keys).Distinct(BytesComparer.Instance).Count();
 
     private static void AppendMemory(StringBuilder text, RespServer server, bool cluster)
     {

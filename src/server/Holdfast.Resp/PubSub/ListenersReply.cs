@@ -26,6 +26,7 @@ internal enum ListenersShape
 internal sealed class ListenersReply(ListenersShape shape, byte[][] asked) : GatheredReply
 {
     private readonly Dictionary<byte[], long> _counts = new(BytesComparer.Instance);
+    private int _names;
 
     /// <summary>Asks all nodes; on the cluster port this one alone, since clients add up what the nodes say.</summary>
     public void Ask(RespSession session, ChannelKind kind, ReadOnlySpan<byte> pattern)
@@ -60,7 +61,9 @@ internal sealed class ListenersReply(ListenersShape shape, byte[][] asked) : Gat
         var names = new ResultReader(reply.Payload);
         while (names.TryRead(out ResultNode name) && names.TryRead(out ResultNode count))
         {
-            if (shape == ListenersShape.NumberOfNames || KeyNames.MaySeeChannel(session.Login.User, name.Bytes))
+            // The engine has merged the nodes' replies, so each name comes once.
+            _names++;
+            if (shape != ListenersShape.NumberOfNames && KeyNames.MaySeeChannel(session.Login.User, name.Bytes))
             {
                 _counts[name.Bytes.ToArray()] = count.Number;
             }
@@ -75,7 +78,7 @@ internal sealed class ListenersReply(ListenersShape shape, byte[][] asked) : Gat
         switch (shape)
         {
             case ListenersShape.NumberOfNames:
-                writer.Integer(_counts.Count);
+                writer.Integer(_names);
                 break;
             case ListenersShape.Names:
                 writer.Array(_counts.Count);
