@@ -52,7 +52,7 @@ internal ref struct HyperLogLogEdit
 
         if (count > RegisterRun.MaxValue || !TrySplit(index, count))
         {
-            MakeDense();
+            WriteDense(_registers);
             return HyperLogLogFormat.RaiseDense(_buffer, index, count);
         }
 
@@ -60,14 +60,11 @@ internal ref struct HyperLogLogEdit
         return true;
     }
 
-    /// <summary>Turns a sparse value into a dense one.</summary>
-    public void MakeDense()
+    /// <summary>Replaces all registers, and makes the value dense.</summary>
+    public void WriteDense(scoped ReadOnlySpan<byte> registers)
     {
-        if (HyperLogLogFormat.IsSparse(_buffer))
-        {
-            HyperLogLogFormat.WriteDense(_registers, _buffer);
-            _length = HyperLogLogFormat.DenseBytes;
-        }
+        HyperLogLogFormat.WriteDense(registers, _buffer);
+        _length = HyperLogLogFormat.DenseBytes;
     }
 
     // Puts a register of its own into the run that has it; false when the value would become too long.

@@ -84,10 +84,11 @@ internal static class HyperLogLogFunctions
         _ = TryOpen(call, destination, registers, out HyperLogLogEdit edit, out _, out _);
         if (isDense)
         {
-            edit.MakeDense();
+            edit.WriteDense(merged);
         }
 
-        for (int i = 0; i < merged.Length; i++)
+        // The bytes of a sparse value depend on the order of its changes, and must be those of Redis.
+        for (int i = 0; !isDense && i < merged.Length; i++)
         {
             if (merged[i] > 0)
             {
