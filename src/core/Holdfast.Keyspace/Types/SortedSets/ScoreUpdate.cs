@@ -94,7 +94,7 @@ internal sealed class ScoreUpdate
             _score = score;
             _added += isThere ? 0 : 1;
             _changed += isThere && score != present ? 1 : 0;
-            set.Put(member, score);
+            set.Put(member, score, isThere, present);
         }
 
         return true;

@@ -49,9 +49,11 @@ internal sealed class SortedSetEdit : CollectionEdit
     }
 
     /// <summary>Gives a member a score, which is a number; adds it when it isn't there. Whether it is new.</summary>
-    public bool Put(ReadOnlySpan<byte> member, double score)
+    public bool Put(ReadOnlySpan<byte> member, double score) => Put(member, score, TryGetScore(member, out double old), old);
+
+    /// <summary>The same, for a caller that has the result of <see cref="TryGetScore"/>.</summary>
+    public bool Put(ReadOnlySpan<byte> member, double score, bool found, double old)
     {
-        bool found = TryGetScore(member, out double old);
         if (found && old == score)
         {
             return false;
