@@ -13,11 +13,11 @@ internal sealed class DocumentKeyspace : IDisposable
     private readonly KeyspaceArena _arena = new();
     private readonly KeyspaceState[] _replicas;
 
-    public DocumentKeyspace(int sliceSteps = KeyspaceOptions.DefaultSliceSteps)
+    public DocumentKeyspace(int sliceSteps = KeyspaceOptions.DefaultSliceSteps, uint level = FeatureLevels.Documents)
     {
         KeyspaceOptions options = Collect.Options with { MaxValueBytes = 1 << 20 };
         _replicas = [new(_arena, options), new(_arena, options with { SliceSteps = sliceSteps })];
-        Apply(Command.Level(FeatureLevels.Documents));
+        Apply(Command.Level(level));
     }
 
     public KeyspaceState State => _replicas[0];

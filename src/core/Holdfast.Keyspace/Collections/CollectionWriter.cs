@@ -67,8 +67,10 @@ internal sealed class CollectionWriter(RecordStore store)
             store.History.AddEvents(copy.Revision, source.Key, causes: [], _clock.TimeMs);
         }
 
+        // Backups can't use an incomplete description, and watches show only its start. Items are stored with up to twice their bytes.
+        bool isBrief = copy.LogicalBytes > 2 * MaxDescribedCopyBytes && store.Rules.HasBriefCopies && !store.Options.IsScratch;
         var log = new ArrayBufferWriter<byte>();
-        CollectionItems.Describe(copy, timeMs: 0, MaxDescribedCopyBytes, log, meter);
+        CollectionItems.Describe(copy, timeMs: 0, isBrief ? 2 * EditLog.BriefBytes : MaxDescribedCopyBytes, log, meter);
         store.History.AddEdit(copy, log.WrittenSpan, _clock.TimeMs);
     }
 

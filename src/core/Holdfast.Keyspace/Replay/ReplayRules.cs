@@ -100,6 +100,12 @@ internal readonly record struct ReplayRules(uint Level, int Shares = 1)
     /// <summary>The record of the catalog stays when the last index is dropped, so that its version never repeats.</summary>
     public bool KeepsEmptiedCatalog => Level >= FeatureLevels.ChangeTimes;
 
+    /// <summary>The history has only the first elements of a copy that is too large to describe.</summary>
+    public bool HasBriefCopies => Level >= FeatureLevels.BriefCopies;
+
+    /// <summary>A write to one element splits a long JSON array of numbers into items.</summary>
+    public bool SplitsNumberArrays => Level >= FeatureLevels.SplitNumberArrays;
+
     /// <summary>Slots can move: the history may have markers, and absence marks name their slots.</summary>
     public bool HasHandOvers => Level >= FeatureLevels.Resizing;
 }

@@ -26,6 +26,9 @@ public sealed class Budget(int maxDocumentBytes, long maxMemoryBytes, Action<lon
     /// <summary>The memory that stays in use until the command ends.</summary>
     public long KeptBytes { get; private set; }
 
+    /// <summary>Whether a write to one element of a long array of numbers splits the array, instead of rewriting its whole text.</summary>
+    public bool SplitsNumberArrays { get; init; }
+
     /// <summary>For tools, which leave the limits to the cluster.</summary>
     internal static Budget Unlimited => new(1 << 30, long.MaxValue, meter: null);
 

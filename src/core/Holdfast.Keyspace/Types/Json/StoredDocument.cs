@@ -119,7 +119,10 @@ internal sealed class StoredDocument() : StoredType<DocumentEdit>(KeyType.Json)
 
     private static JsonCall Begin(JsonCommand command, DocumentEdit?[] documents, CallContext call)
     {
-        var budget = new Budget(call.MaxValueBytes, call.MaxWorkMemoryBytes, call.Meter.Add, call.Meter.AddAllocation);
+        var budget = new Budget(call.MaxValueBytes, call.MaxWorkMemoryBytes, call.Meter.Add, call.Meter.AddAllocation)
+        {
+            SplitsNumberArrays = call.Rules.SplitsNumberArrays,
+        };
         return new JsonCall(command, documents, call.Arguments, budget, call.MaxReplyBytes);
     }
 

@@ -113,6 +113,7 @@ internal static class UpdateCommands
     private static Outcome[] Run(in JsonCall call, JsonPath path, JsonKind kind, bool isLastOnly, Update change)
     {
         DocumentUpdate update = call.BeginUpdate();
+        update.ResizesTargets = kind == JsonKind.Array;
         update.Select(path.Steps, value => JsonText.KindOf(value) == kind);
         if (isLastOnly && update.LastTarget < 0)
         {

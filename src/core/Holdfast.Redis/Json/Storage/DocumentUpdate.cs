@@ -42,6 +42,9 @@ internal sealed class DocumentUpdate
     /// <summary>The number of the last match that is a target; -1 if there is none.</summary>
     public int LastTarget { get; private set; } = -1;
 
+    /// <summary>Whether the change inserts or removes elements of its targets, which are arrays.</summary>
+    public bool ResizesTargets { get; set; }
+
     /// <summary>Adds the matches of a path that meet a condition.</summary>
     public void Select(ReadOnlyMemory<PathStep> steps, Predicate<ReadOnlySpan<byte>> isTarget) =>
         new PathMatcher(Document).Match(steps, (value, location) =>
@@ -85,7 +88,14 @@ internal sealed class DocumentUpdate
             }
         }
 
-        byte[]? changed = NextWithin(location) is null ? value
+        // Embeddings are written whole. An array that is changed element by element would otherwise be copied by each command.
+        bool hasInnerTargets = NextWithin(location) is not null;
+        if (Document.Budget.SplitsNumberArrays && Matches == 1 && (hasInnerTargets || (ResizesTargets && own.Count > 0)))
+        {
+            value = _writer.SplitNumbers(value);
+        }
+
+        byte[]? changed = !hasInnerTargets ? value
             : ItemLayout.IsContainer(value) ? RewriteContainer(value, location)
             : RewriteText(value, location);
         foreach (Target target in own)

@@ -21,6 +21,9 @@ internal sealed class DocumentWriter(IItemWriter items, Budget budget, long next
     private long _nextId = nextId;
     private long _containerBytes = containerBytes;
 
+    // A split array is counted twice until its parent replaces the text.
+    private int _splitBytes;
+
     public bool HasWritten { get; private set; }
 
     /// <summary>A value's share of its document's text. A container's children count with a comma or the closing bracket.</summary>
@@ -40,6 +43,19 @@ internal sealed class DocumentWriter(IItemWriter items, Budget budget, long next
         writer.Varint((ulong)_nextId);
         writer.Varint(bytes);
         Put([ItemLayout.Head], numbers[..writer.Written], value);
+    }
+
+    /// <summary>Stores a long array of numbers as a container, and returns its reference. Other stored values stay as they are.</summary>
+    public byte[] SplitNumbers(byte[] stored)
+    {
+        if (stored is not [(byte)'[', ..] || stored.Length <= MaxTextBytes)
+        {
+            return stored;
+        }
+
+        _splitBytes = stored.Length;
+        ReadOnlySpan<byte> text = stored;
+        return TakeContainer(ref text);
     }
 
     public void AddChild(ReadOnlySpan<byte> container, long position, ReadOnlySpan<byte> quotedName, ReadOnlySpan<byte> value) =>
@@ -106,6 +122,11 @@ internal sealed class DocumentWriter(IItemWriter items, Budget budget, long next
             return text;
         }
 
+        return TakeContainer(ref rest);
+    }
+
+    private byte[] TakeContainer(scoped ref ReadOnlySpan<byte> rest)
+    {
         bool isObject = rest[0] == '{';
         byte[] container = ItemLayout.Reference(isObject ? ItemLayout.Members : ItemLayout.Elements, _nextId++);
         budget.CountCopy(MaxTextBytes);
@@ -133,7 +154,7 @@ internal sealed class DocumentWriter(IItemWriter items, Budget budget, long next
     private void PutChild(byte[] key, ReadOnlySpan<byte> quotedName, ReadOnlySpan<byte> value)
     {
         _containerBytes += TextBytesOf(quotedName, value);
-        budget.RequireDocument(_containerBytes);
+        budget.RequireDocument(_containerBytes - _splitBytes);
         Put(key, quotedName, value);
     }
 
