@@ -47,11 +47,12 @@ GROUPS = {
             OBJECT FREQ key%i <- CONFIG SET maxmemory-policy allkeys-lfu -> CONFIG SET maxmemory-policy noeviction
             CLUSTER KEYSLOT key%i | CLUSTER COUNTKEYSINSLOT %i | CLUSTER GETKEYSINSLOT %i 10
             RANDOMKEY | SCAN 0 COUNT 256 | DBSIZE | INFO | INFO keyspace | MEMORY STATS | MEMORY DOCTOR | MEMORY MALLOC-STATS | MEMORY PURGE
-            SELECT 1; SET new 1; RANDOMKEY; DEL new | SELECT 1; SET new 1; SCAN 0; DEL new | SELECT 1; SET new 1; FLUSHDB
+            SELECT 1; SET new 1; FLUSHDB
             MULTI; INCR key1; INCR key2; EXEC | MULTI; DISCARD | WATCH key1; UNWATCH | SET key1 1; WAIT 0 0 | SET key1 1; WAITAOF 1 0 0
             EVAL {SCRIPT} 1 key1 | EVAL_RO {SCRIPT} 1 key1
             EVALSHA %reply 1 key1 <- SCRIPT LOAD {SCRIPT} | EVALSHA_RO %reply 1 key1 <- SCRIPT LOAD {SCRIPT}""",
         linear="KEYS * | KEYS key1?? | SCAN 0 COUNT %n"),
+    "sparse_database": Group(1000, "... SET key%j %j; SELECT 1; SET one 1", constant="RANDOMKEY <- SELECT 1 | SCAN 0 <- SELECT 1"),
     "many_keys": Group(
         100, "MSET ... key%j %j",
         linear="""
