@@ -214,7 +214,8 @@ public sealed class MergedRoundTests(ITestOutputHelper output) : IDisposable
 
         BatchSink[] all = [.. Enumerable.Range(0, 64).Select(i =>
         {
-            Array.ForEach([.. Enumerable.Range(i, Partitions)], p => scene.Client.Add(Operation.Put, $"{{{KeyIn(p % Partitions)}}}{i}", ""));
+            Array.ForEach(
+                [.. Enumerable.Range(i, Partitions)], p => scene.Client.Add(Operation.Put, $"{{{KeyIn(p % Partitions)}}}{i}", ""));
             return scene.Client.Begin(0, KeyIn(i % Partitions), flags: AsRedis);
         })];
 

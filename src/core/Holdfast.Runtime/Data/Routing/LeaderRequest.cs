@@ -25,7 +25,7 @@ internal ref struct LeaderRequest(EngineSession session)
 
     public Slot Slot { get; set; }
 
-    /// <summary>Whether it has passed <see cref="RequestCheck"/> with the current layout, so that <see cref="IsSpread"/> is known.</summary>
+    /// <summary>Whether it has just passed <see cref="RequestCheck"/>, which has set <see cref="IsSpread"/>.</summary>
     public bool IsChecked { get; set; }
 
     /// <summary>Whether its keys are in several partitions. <see cref="Replica"/> is then its home partition.</summary>
