@@ -102,7 +102,8 @@ internal sealed class Cluster : IAsyncDisposable
     /// <summary>Waits until each partition has a leader among the nodes given, as one of them sees it.</summary>
     public Task LedAsync(params int[] ids) => UntilAsync(
         $"every partition is led by one of {string.Join(", ", ids)}",
-        async () => (await Clients[ids[0]].LeadersAsync()).All(leader => leader is { } known && ids.Contains(known)));
+        async () => await Clients[ids[0]].LeadersAsync() is [_, ..] leaders
+            && leaders.All(leader => leader is { } known && ids.Contains(known)));
 
     /// <summary>
     /// Waits until every node leads its share, and a write went through each: where partitions are led changes no more while
