@@ -157,6 +157,19 @@ public sealed class BatchLookaheadTests : IDisposable
     }
 
     [Fact]
+    public void A_long_call_repeats_only_a_small_part_of_a_slice()
+    {
+        byte[] batch = Batch("ZUnionStore $u $s $z");
+        long before = _plain.Scope.Meter.Steps;
+        Apply(_plain, batch);
+        long steps = _plain.Scope.Meter.Steps - before;
+
+        Finish(_sliced.Lookahead, _sliced.Lookahead.Begin(batch));
+
+        Assert.InRange(_sliced.Lookahead.Steps - steps, 0, _sliced.Estimates.SliceSteps / 4);
+    }
+
+    [Fact]
     public void A_batch_whose_check_fails_runs_no_call()
     {
         Assert.False(_sliced.Lookahead.Begin(Batch("Absent $s; Sort $l")));

@@ -16,6 +16,9 @@ public sealed class CommandLookahead
     // A result is not worth keeping if it took less than this fraction of a slice.
     private const int KeptFraction = 64;
 
+    // A call that takes more than this fraction of a slice starts again as a coroutine, so the steps until then are wasted.
+    private const int TriedFraction = 16;
+
     // The steps of copying a call's keys.
     private const int StartSteps = 8 * WorkMeter.TreeSteps;
 
@@ -304,7 +307,7 @@ public sealed class CommandLookahead
         }
 
         var call = new LongCall(_state.Scope, next.Body, next.Slots, _actingMs, _resultLimit);
-        call.TryAtOnce(Estimates.SliceSteps);
+        call.TryAtOnce(Estimates.SliceSteps / TriedFraction);
         if (call.IsDone)
         {
             _steps += call.Frame.Meter.Steps;
