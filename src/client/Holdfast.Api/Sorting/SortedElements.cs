@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Runtime.CompilerServices;
 
 namespace Holdfast.Api;
 
@@ -55,48 +56,53 @@ public sealed class SortedElements(int count = 0, int totalBytes = 0)
             return Limit(order, options);
         }
 
-        double[] numbers = [];
         bool isAlphabetic = options.IsAlphabetic || sortsSet;
-        if (!isAlphabetic && !TryReadNumbers(parseNumber, onStep, out numbers))
+        if (ReadRanks(isAlphabetic ? null : parseNumber, onStep) is not { } ranks)
         {
             return null;
         }
 
-        Comparison<int> comparison = !isAlphabetic ? (x, y) => numbers[x] == numbers[y] ? this[x].SequenceCompareTo(this[y]) : numbers[x].CompareTo(numbers[y])
-            : _weights.Count > 0 ? (x, y) => CompareWeights(_weights[x], _weights[y])
-            : (x, y) => this[x].SequenceCompareTo(this[y]);
-        int sign = options.IsReversed ? -1 : 1;
-        int Compare(int x, int y) => comparison(x, y) is var compared && compared != 0 ? sign * Math.Sign(compared) : x.CompareTo(y);
-        return Limit(MergeSort(order, Compare, onStep), options);
+        var comparer = new Comparer(this, ranks, isAlphabetic && _weights.Count > 0 ? _weights : _elements, options.IsReversed);
+        return Limit(MergeSort(order, comparer, onStep), options);
     }
 
-    private static int[] MergeSort(int[] order, Comparison<int> compare, Action<int>? onStep)
+    // It is stable, so equal elements keep their order.
+    private static int[] MergeSort(int[] order, Comparer comparer, Action<int>? onStep)
     {
-        for (int start = 0; start < order.Length; start += StepElements)
-        {
-            Span<int> run = order.AsSpan(start, Math.Min(StepElements, order.Length - start));
-            run.Sort(compare);
-            onStep?.Invoke(run.Length * int.Log2(run.Length));
-        }
-
-        int[] merged = new int[order.Length > StepElements ? order.Length : 0];
-        for (int width = StepElements; width < order.Length; width *= 2)
+        int[] merged = new int[order.Length];
+        for (int width = 1; width < order.Length; width *= 2)
         {
             for (int start = 0; start < order.Length; start += 2 * width)
             {
                 (int middle, int end) = (Math.Min(start + width, order.Length), Math.Min(start + (2 * width), order.Length));
                 for (int i = start, left = start, right = middle; i < end; i++)
                 {
-                    bool takesLeft = right == end || (left < middle && compare(order[left], order[right]) < 0);
+                    bool takesLeft = right == end || (left < middle && !comparer.IsBefore(order[right], order[left]));
                     merged[i] = order[takesLeft ? left++ : right++];
                     CountStep(i, onStep);
                 }
             }
 
+            onStep?.Invoke(order.Length % StepElements);
             (order, merged) = (merged, order);
         }
 
         return order;
+    }
+
+    // Negative numbers have all bits inverted, and the others only the sign. Adding zero turns -0 into 0.
+    private static ulong RankOf(double number) =>
+        BitConverter.DoubleToUInt64Bits(number + 0.0) is var bits && number < 0 ? ~bits : bits | (1UL << 63);
+
+    private static ulong RankOf(ReadOnlySpan<byte> text)
+    {
+        ulong rank = 0;
+        for (int i = 0; i < Math.Min(text.Length, sizeof(ulong)); i++)
+        {
+            rank |= (ulong)text[i] << (56 - (8 * i));
+        }
+
+        return rank;
     }
 
     private static void CountStep(int index, Action<int>? onStep)
@@ -114,26 +120,36 @@ public sealed class SortedElements(int count = 0, int totalBytes = 0)
         return order[first..(first + shown)];
     }
 
-    private bool TryReadNumbers(Func<ReadOnlySpan<byte>, double?> parseNumber, Action<int>? onStep, out double[] numbers)
+    // An integer for each element that decides most comparisons: its number, or else its first bytes. Null if a text is no number.
+    private ulong[]? ReadRanks(Func<ReadOnlySpan<byte>, double?>? parseNumber, Action<int>? onStep)
     {
-        numbers = new double[Count];
+        ulong[] ranks = new ulong[Count];
         List<(int At, int Length)> texts = _weights.Count > 0 ? _weights : _elements;
-        for (int i = 0; i < numbers.Length; i++)
+        for (int i = 0; i < ranks.Length; i++)
         {
-            if ((texts[i].Length > 0 ? parseNumber(Bytes(texts[i])) : 0) is not { } number)
+            ReadOnlySpan<byte> text = texts[i].Length > 0 ? Bytes(texts[i]) : default;
+            if (parseNumber is null)
             {
-                return false;
+                ranks[i] = RankOf(text);
+            }
+            else if ((text.IsEmpty ? 0 : parseNumber(text)) is { } number)
+            {
+                ranks[i] = RankOf(number);
+            }
+            else
+            {
+                return null;
             }
 
-            numbers[i] = number;
             CountStep(i, onStep);
         }
 
-        return true;
+        return ranks;
     }
 
-    private int CompareWeights((int At, int Length) x, (int At, int Length) y) =>
-        x.Length == Missing || y.Length == Missing ? Math.Sign(x.Length == y.Length ? 0 : x.Length == Missing ? -1 : 1) : Bytes(x).SequenceCompareTo(Bytes(y));
+    // A missing weight comes first.
+    private int Compare((int At, int Length) x, (int At, int Length) y) =>
+        x.Length == Missing || y.Length == Missing ? x.Length.CompareTo(y.Length) : Bytes(x).SequenceCompareTo(Bytes(y));
 
     private ReadOnlySpan<byte> Bytes((int At, int Length) part) => _bytes.WrittenSpan.Slice(part.At, part.Length);
 
@@ -142,5 +158,16 @@ public sealed class SortedElements(int count = 0, int totalBytes = 0)
         int at = _bytes.WrittenCount;
         _bytes.Write(bytes);
         return (at, bytes.Length);
+    }
+
+    /// <summary>Orders elements by their ranks, and those of equal rank by texts.</summary>
+    private readonly struct Comparer(SortedElements elements, ulong[] ranks, List<(int At, int Length)> texts, bool isReversed)
+    {
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
+        public bool IsBefore(int x, int y)
+        {
+            (x, y) = isReversed ? (y, x) : (x, y);
+            return ranks[x] != ranks[y] ? ranks[x] < ranks[y] : elements.Compare(texts[x], texts[y]) < 0;
+        }
     }
 }
