@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Runtime.CompilerServices;
 using Holdfast.Primitives;
 
 namespace Holdfast.Api;
@@ -232,14 +233,18 @@ public static class EditLog
         output.Advance(writer.Written);
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     internal static bool HasIndex(EditStep step) =>
         step is EditStep.Insert or EditStep.Remove or EditStep.Set or EditStep.Resume or EditStep.Deadline;
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     internal static bool HasCount(EditStep step) => step is EditStep.Remove or EditStep.Deadline;
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     internal static bool HasName(EditStep step) =>
         step is EditStep.Put or EditStep.Take or EditStep.Add or EditStep.Trim or EditStep.Deadline or EditStep.Persist or EditStep.Expire;
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     internal static bool HasValue(EditStep step) =>
         step is EditStep.Insert or EditStep.Set or EditStep.Put or EditStep.Add or EditStep.Deadline or EditStep.Persist;
 }

@@ -51,6 +51,7 @@ internal static unsafe class CollectionItems
         EditLog.Begin(record.Type, output);
         EditLog.Add(from == 0 ? new EditItem { Step = EditStep.Clear } : new EditItem { Step = EditStep.Resume, Index = from }, output);
         StoredType type = StoredTypes.Of(record.Type);
+        EditStep step = type.BuildStep;
         Span<byte> buffer = stackalloc byte[sizeof(double)];
         ItemCursor cursor = Of(record, from);
 
@@ -86,7 +87,7 @@ internal static unsafe class CollectionItems
                 EditLog.Add(EditItem.OfDeadline(name, deadlineMs, DeadlineCause.Put), deadlines);
             }
 
-            EditLog.Add(new EditItem { Step = type.BuildStep, Index = cursor.Index, Name = name, Value = value }, output);
+            EditLog.Add(new EditItem { Step = step, Index = cursor.Index, Name = name, Value = value }, output);
         }
 
         output.Write(deadlines is null ? default : deadlines.WrittenSpan);

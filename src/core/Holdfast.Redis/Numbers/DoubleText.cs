@@ -60,6 +60,11 @@ public static class DoubleText
 
     private static Outcome ReadUnsigned(ReadOnlySpan<byte> text, bool isLegacy, out double number)
     {
+        if (TryReadDigits(text, out number))
+        {
+            return Outcome.InRange;
+        }
+
         if (Ascii.EqualsIgnoreCase(text, "inf"u8) || Ascii.EqualsIgnoreCase(text, "infinity"u8))
         {
             number = double.PositiveInfinity;
@@ -78,6 +83,21 @@ public static class DoubleText
             && Utf8Parser.TryParse(text, out number, out int read) && read == text.Length
             ? OutcomeOf(number, isExact: number == 0 && text.TrimStart("0."u8) is [] or [(byte)'e' or (byte)'E', ..])
             : Outcome.Invalid;
+    }
+
+    // Most numbers are short integers, which a double holds exactly. The general parser takes ten times as long for them.
+    private static bool TryReadDigits(ReadOnlySpan<byte> text, out double number)
+    {
+        const int MaxExactDigits = 15;
+        long integer = 0;
+        int read = 0;
+        for (; read < Math.Min(text.Length, MaxExactDigits) && char.IsAsciiDigit((char)text[read]); read++)
+        {
+            integer = (10 * integer) + (text[read] - '0');
+        }
+
+        number = integer;
+        return read > 0 && read == text.Length;
     }
 
     private static Outcome OutcomeOf(double number, bool isExact) =>

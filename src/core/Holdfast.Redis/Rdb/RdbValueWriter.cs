@@ -96,23 +96,32 @@ internal static class RdbValueWriter
     {
         if (TryReadInteger(value, out int number))
         {
-            Span<byte> bytes = stackalloc byte[1 + sizeof(int)];
+            Span<byte> bytes = output.GetSpan(1 + sizeof(int));
             int size = number == (sbyte)number ? sizeof(sbyte) : number == (short)number ? sizeof(short) : sizeof(int);
             bytes[0] = (byte)(0xC0 | (size / 2));
             BinaryPrimitives.WriteInt32LittleEndian(bytes[1..], number);
-            output.Write(bytes[..(1 + size)]);
-            return;
+            output.Advance(1 + size);
         }
-
-        WriteLength((uint)value.Length, output);
-        output.Write(value);
+        else if (value.Length <= MaxShortLength)
+        {
+            Span<byte> bytes = output.GetSpan(1 + value.Length);
+            bytes[0] = (byte)value.Length;
+            value.CopyTo(bytes[1..]);
+            output.Advance(1 + value.Length);
+        }
+        else
+        {
+            WriteLength((uint)value.Length, output);
+            output.Write(value);
+        }
     }
 
+    // Only the shortest form of a number is read back as the same text: no plus sign, no leading zero, and no -0.
     private static bool TryReadInteger(ReadOnlySpan<byte> value, out int number)
     {
-        Span<byte> digits = stackalloc byte[11];
-        return System.Buffers.Text.Utf8Parser.TryParse(value, out number, out int read) && read == value.Length
-            && System.Buffers.Text.Utf8Formatter.TryFormat(number, digits, out int length) && digits[..length].SequenceEqual(value);
+        number = 0;
+        return value is [(byte)'0'] or [>= (byte)'1' and <= (byte)'9', ..] or [(byte)'-', >= (byte)'1' and <= (byte)'9', ..]
+            && System.Buffers.Text.Utf8Parser.TryParse(value, out number, out int read) && read == value.Length;
     }
 
     /// <summary>Writes a length, a count or another number without a sign.</summary>
