@@ -1,3 +1,6 @@
+using System.Numerics;
+using System.Runtime.InteropServices;
+
 namespace Holdfast.Keyspace;
 
 /// <summary>
@@ -8,6 +11,7 @@ namespace Holdfast.Keyspace;
 internal static class CardinalityEstimate
 {
     private const int MaxRun = 64 - HyperLogLogFormat.IndexBits;
+    private const int RunsPerPass = 4;
     private const double Alpha = 0.721347520444481703680;
 
     /// <summary>The estimate for registers, a byte each.</summary>
@@ -16,11 +20,10 @@ internal static class CardinalityEstimate
         Span<int> counts = stackalloc int[64];
         counts.Clear();
 
-        // Registers have about twenty different values, and a vectorized pass for each beats a single scalar pass.
-        for (int run = 0, left = registers.Length; left > 0; run++)
+        // Registers have about twenty different values, and a few vectorized passes beat a single scalar one.
+        for (int run = 0, left = registers.Length; left > 0; run += RunsPerPass)
         {
-            counts[run] = registers.Count((byte)run);
-            left -= counts[run];
+            left -= Count(MemoryMarshal.Cast<byte, Vector<byte>>(registers), run, counts.Slice(run, RunsPerPass));
         }
 
         double all = HyperLogLogFormat.Registers;
@@ -32,6 +35,36 @@ internal static class CardinalityEstimate
 
         sum += all * Sigma(counts[0] / all);
         return (long)Math.Round(Alpha * all * all / sum, MidpointRounding.AwayFromZero);
+    }
+
+    // Counts the registers that have each of four values, and returns the total.
+    private static int Count(ReadOnlySpan<Vector<byte>> registers, int first, Span<int> counts)
+    {
+        // A lane counts in one byte.
+        const int VectorsPerSum = 128;
+        var offset = new Vector<byte>((byte)first);
+        for (int start = 0; start < registers.Length; start += VectorsPerSum)
+        {
+            Vector<byte> zeros = default, ones = default, twos = default, threes = default;
+            foreach (Vector<byte> vector in registers.Slice(start, VectorsPerSum))
+            {
+                // A match is -1.
+                Vector<byte> values = vector - offset;
+                zeros -= Vector.Equals(values, Vector<byte>.Zero);
+                ones -= Vector.Equals(values, Vector<byte>.One);
+                twos -= Vector.Equals(values, new Vector<byte>(2));
+                threes -= Vector.Equals(values, new Vector<byte>(3));
+            }
+
+            counts[0] += Sum(zeros);
+            counts[1] += Sum(ones);
+            counts[2] += Sum(twos);
+            counts[3] += Sum(threes);
+        }
+
+        return counts[0] + counts[1] + counts[2] + counts[3];
+
+        static int Sum(Vector<byte> lanes) => Vector.Sum(Vector.WidenLower(lanes) + Vector.WidenUpper(lanes));
     }
 
     private static double Sigma(double x)

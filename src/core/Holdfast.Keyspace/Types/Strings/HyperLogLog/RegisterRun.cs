@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace Holdfast.Keyspace;
 
 /// <summary>
@@ -20,6 +22,7 @@ internal readonly record struct RegisterRun(int Value, int Length)
     public int Bytes { get; private init; }
 
     /// <summary>Reads one; false when it is cut off.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static bool TryRead(ReadOnlySpan<byte> source, out RegisterRun run)
     {
         int first = source[0];
