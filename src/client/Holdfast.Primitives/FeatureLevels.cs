@@ -94,7 +94,7 @@ public static class FeatureLevels
     /// <summary>The first level at which a node sends signs of progress while it applies an entry that takes long.</summary>
     public const uint ProgressFrames = 19;
 
-    /// <summary>The first level at which the history has only the first elements of a copy that is too large to describe.</summary>
+    /// <summary>The first level at which the history has only the first elements of a copy that backups don't need or can't use.</summary>
     public const uint BriefCopies = 19;
 
     /// <summary>The first level at which a write to one element splits a long JSON array of numbers into items.</summary>

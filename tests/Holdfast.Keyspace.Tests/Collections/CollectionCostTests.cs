@@ -24,13 +24,16 @@ public sealed class CollectionCostTests : IDisposable
     [InlineData(FeatureLevels.BriefCopies, 1_000, 1_000, false)]
     [InlineData(FeatureLevels.BriefCopies, 3_000, 4, true)]
     [InlineData(FeatureLevels.BriefCopies - 1, 3_000, 1_043, true)]
-    public void A_rename_records_all_elements_or_only_those_that_a_watch_shows(uint level, int elements, int recorded, bool isCut)
+    [InlineData(FeatureLevels.BriefCopies, 1_000, 4, true, CommandFlags.Brief)]
+    [InlineData(FeatureLevels.BriefCopies, 3, 3, false, CommandFlags.Brief)]
+    public void A_rename_records_all_elements_or_only_those_that_a_watch_shows(
+        uint level, int elements, int recorded, bool isCut, CommandFlags flags = CommandFlags.None)
     {
         _keyspace.Apply(Command.Level(level));
         _keyspace.Apply(StringCalls.Call(Function.RPush, Key, [.. Enumerable.Repeat(new byte[1_000], elements)]));
         ulong before = _keyspace.Revision.Value;
 
-        Assert.Equal(ApplyStatus.Applied, _keyspace.Apply(Command.Rename(StringCalls.Slot, Key, StringCalls.Slot, "moved"u8)));
+        Assert.Equal(ApplyStatus.Applied, _keyspace.Apply(Command.Rename(StringCalls.Slot, Key, StringCalls.Slot, "moved"u8, flags)));
 
         List<EditStep> steps = [];
         for (var log = new EditReader(_keyspace.ChangesAfter(before)[0].Value); log.TryRead(out EditItem item);)

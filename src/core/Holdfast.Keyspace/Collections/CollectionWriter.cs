@@ -56,7 +56,7 @@ internal sealed class CollectionWriter(RecordStore store)
     }
 
     /// <summary>Copies a collection. The two share their blocks until one of them changes.</summary>
-    public void Copy(scoped in KeyTarget source, scoped in KeyTarget destination, WorkMeter meter)
+    public void Copy(scoped in KeyTarget source, scoped in KeyTarget destination, bool isBrief, WorkMeter meter)
     {
         Record original = source.Record;
         RecordHeap.Share(original);
@@ -68,7 +68,7 @@ internal sealed class CollectionWriter(RecordStore store)
         }
 
         // Backups can't use an incomplete description, and watches show only its start. Items are stored with up to twice their bytes.
-        bool isBrief = copy.LogicalBytes > 2 * MaxDescribedCopyBytes && store.Rules.HasBriefCopies && !store.Options.IsScratch;
+        isBrief |= copy.LogicalBytes > 2 * MaxDescribedCopyBytes && store.Rules.HasBriefCopies && !store.Options.IsScratch;
         var log = new ArrayBufferWriter<byte>();
         CollectionItems.Describe(copy, timeMs: 0, isBrief ? 2 * EditLog.BriefBytes : MaxDescribedCopyBytes, log, meter);
         store.History.AddEdit(copy, log.WrittenSpan, _clock.TimeMs);

@@ -441,7 +441,7 @@ public static partial class CommandCodec
         CommandKind.Check => CommandFlags.NoUse,
         CommandKind.Measure => CommandFlags.Use,
         CommandKind.Clear => CommandFlags.RevisionPerKey | CommandFlags.HasSlots,
-        CommandKind.Copy or CommandKind.Rename => CommandFlags.IfDestinationAbsent,
+        CommandKind.Copy or CommandKind.Rename => CommandFlags.IfDestinationAbsent | CommandFlags.Brief,
         CommandKind.Expire => CommandFlags.ReturnOldValue | CommandFlags.HasDeadline | CommandFlags.HasTimeToLive,
         _ => CommandFlags.None,
     };

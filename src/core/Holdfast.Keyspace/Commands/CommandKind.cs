@@ -151,6 +151,9 @@ public enum CommandFlags : ushort
     /// <summary>A clear ends with the first and the last of the slots that it is limited to.</summary>
     HasSlots = Transient,
 
+    /// <summary>A copy or rename puts only the elements that a watch shows into the history. From level 19 on.</summary>
+    Brief = Transient,
+
     /// <summary>A block with the leader's time goes before the fields: <see cref="Command.StampMs"/>.</summary>
     HasStamp = 1 << 8,
 

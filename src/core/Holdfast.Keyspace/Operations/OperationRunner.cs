@@ -269,7 +269,7 @@ internal sealed class OperationRunner(
         }
         else
         {
-            collections.Copy(source, destination, meter);
+            collections.Copy(source, destination, isBrief: (command.Flags & CommandFlags.Brief) != CommandFlags.None, meter);
             (result.Created, result.DeadlineMs) = (destination.Record.IsNone, source.Record.DeadlineMs);
         }
 

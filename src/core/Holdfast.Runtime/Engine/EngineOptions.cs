@@ -177,6 +177,12 @@ public sealed record EngineOptions
     /// </summary>
     public long MaxCommitDelayMicros { get; init; } = 300;
 
+    /// <summary>
+    /// Whether the node has a backup location. Only backups need the elements of a copied or renamed collection in the history. Without
+    /// them they read the key again, and may lack points in time.
+    /// </summary>
+    public bool HasBackups { get; init; } = true;
+
     /// <summary>The steps, about 20 ns each, after which a long command lets other work run (docs/adr/0052).</summary>
     public int SliceSteps { get; init; } = Keyspace.KeyspaceOptions.DefaultSliceSteps;
 

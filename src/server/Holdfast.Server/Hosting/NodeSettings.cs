@@ -87,6 +87,7 @@ internal static class NodeSettings
             MaxHistoryBytesOfAll = WatchHistory.BytesOfAll(memoryBytes, diskBytes),
             MaxStoredHistoryBytes = WatchHistory.BytesOfAll(long.MaxValue, diskBytes),
             HistoryMs = (ulong)history.Time.TotalMilliseconds,
+            HasBackups = options.Backups is not null,
             ReadsByLease = options.ReadMode == ReadMode.Lease,
             MaxClockDrift = options.MaxClockDriftPercent / 100.0,
             ElectionTimeoutMs = (int)options.Timing.ElectionTimeout.TotalMilliseconds,

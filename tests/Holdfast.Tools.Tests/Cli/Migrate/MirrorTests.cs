@@ -38,6 +38,22 @@ public sealed class MirrorTests : IDisposable
     }
 
     [RedisFact]
+    public async Task Copies_whose_elements_the_history_lacks_are_mirrored_whole()
+    {
+        await using var node = new HostedNode();
+        await using ServerKeys cluster = await ServerKeys.OpenAsync(node.Endpoint);
+        await using ServerKeys old = await StartRedisAsync();
+        await SwitchAsync(node.Client);
+
+        await cluster.GiveAsync(
+            $"RPUSH {{l}}a {string.Join(' ', Enumerable.Range(0, 2_000))}", "RENAME {l}a {l}b", "LPOP {l}b", "COPY {l}b {l}c",
+            "MULTI", "RENAME {l}c {l}d", "RPUSH {l}d last", "MOVE {l}b 1", "EXEC");
+
+        await MirrorAsync(node, () => SameAsync(cluster, old));
+        Assert.Equal("2000", await old.AskAsync("LLEN", "{l}d"));
+    }
+
+    [RedisFact]
     public async Task Libraries_of_functions_are_mirrored_or_the_mirror_fails()
     {
         static string Library(string name, int result) =>

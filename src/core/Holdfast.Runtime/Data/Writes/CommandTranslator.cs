@@ -32,6 +32,9 @@ internal sealed class CommandTranslator(PlantedBugs bugs)
     /// <summary>Limits the size of the slots that a source gives, since the target can't refuse them.</summary>
     public long MaxParcelBytes { get; set; } = long.MaxValue;
 
+    /// <summary>Whether copies and renames get <see cref="CommandFlags.Brief"/>.</summary>
+    public bool HasBriefCopies { get; set; }
+
     /// <summary>Set by a leader. Without it, an <see cref="AbsentSince"/> requires only that its key is absent.</summary>
     public AbsentSince? Absences { get; init; }
 
@@ -257,10 +260,11 @@ internal sealed class CommandTranslator(PlantedBugs bugs)
     private static Command PutOf(in Request request, Slot slot) =>
         Command.Put(slot, request.Key, request.Value, ConditionOf(request), ExpiryOf(request), FlagsOf(request));
 
-    private static Command CopyOf(in Request request, Slot slot, Slot destination)
+    private Command CopyOf(in Request request, Slot slot, Slot destination)
     {
         CommandFlags flags = (request.Flags & RequestFlags.IfDestinationAbsent) != RequestFlags.None
             ? CommandFlags.IfDestinationAbsent : CommandFlags.None;
+        flags |= HasBriefCopies ? CommandFlags.Brief : CommandFlags.None;
         return request.Operation == Operation.Copy
             ? Command.Copy(slot, request.Key, destination, request.Value, flags)
             : Command.Rename(slot, request.Key, destination, request.Value, flags);

@@ -214,6 +214,7 @@ internal sealed class WriteProposer(RequestPathSetup setup, WriteRoom room, Comm
     {
         PartitionReplica replica = write.Replica;
         _translator.AheadMs = replica.AheadMs;
+        _translator.HasBriefCopies = !setup.Options.HasBackups && replica.Machine.State.FeatureLevel >= FeatureLevels.BriefCopies;
         _translator.MaxParcelBytes = setup.Admission.Buffers.MaxParcelBytes;
         _translator.ReplicaResultLimit = setup.Admission.Buffers.ResultLimitOf(replica);
         ulong stampMs = request.TimeMs != 0 ? request.TimeMs : isStamped ? StampOf(write) : 0;
