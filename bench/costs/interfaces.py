@@ -3,8 +3,11 @@
 from costs.notation import Group
 
 ITEM = '{"encoding":"string","data":"key%j"}'
-ETCD_KEYS = '"key":"keyA","range_end":"kezA"'
+ETCD_KEYS = '"key":"key","range_end":"kez"'
+ETCD_PUTS = """grpc KV/Txn '{"success":[<<{"request_put":{"key":"key%J","value":"1"}}>>]}'"""
 ETCD_CLEANUP = """POST /v3/kv/deleterange '{"key":"AA==","range_end":"AA=="}'"""
+GREATER = 1
+NEWEST_FIRST = '"sort_target":3,"sort_order":2'
 CLIENT = "--protocol native --warmup 0s --clients 4"
 
 
@@ -34,26 +37,34 @@ GROUPS = {
             POST /v1/command/pipeline '[<<["INCR","count%j"]>>]' | POST /v1/command/multi-exec '[<<["INCR","count%j"]>>]'"""),
     "http_watches": Group(20, "... & GET /v1/watch?prefix=other%j", constant="PUT /v1/kv/key%i 1"),
     "etcd": Group(
-        300, """... POST /v3/lease/grant '{"ID":"1%J","TTL":9000}'; ... POST /v3/kv/put '{"key":"key%J","value":"AAAA","lease":"1%J"}'""",
+        300, """... grpc Lease/LeaseGrant '{"ID":1%J,"TTL":9000}'; ... grpc KV/Put '{"key":"key%J","value":"1","lease":1%J}'""",
         constant=f"""
-            POST /v3/kv/range '{{"key":"key%I"}}' | POST /v3/kv/put '{{"key":"new%I","value":"AAAA"}}'
-            POST /v3/kv/range '{{{ETCD_KEYS},"limit":10}}' | POST /v3/kv/range '{{{ETCD_KEYS},"count_only":true}}'
-            POST /v3/kv/deleterange '{{"key":"new%I"}}' <- POST /v3/kv/put '{{"key":"new%I"}}'
-            POST /v3/lease/grant '{{"ID":"2%I","TTL":9000}}'; POST /v3/lease/revoke '{{"ID":"2%I"}}'
-            POST /v3/lease/keepalive '{{"ID":"1%I"}}' | POST /v3/lease/timetolive '{{"ID":"1%I","keys":true}}'
-            POST /v3/maintenance/status {{}} | POST /v3/cluster/member/list {{}}""",
+            grpc KV/Range '{{"key":"key%I"}}' | grpc KV/Put '{{"key":"new%I","value":"1"}}'
+            grpc KV/Range '{{{ETCD_KEYS},"limit":10}}' | grpc KV/Range '{{{ETCD_KEYS},"count_only":true}}'
+            grpc KV/DeleteRange '{{"key":"new%I"}}' <- grpc KV/Put '{{"key":"new%I"}}'
+            grpc KV/Txn '{{"compare":[{{"key":"key%I","result":{GREATER}}}],"success":[{{"request_put":{{"key":"new%I"}}}}]}}'
+            grpc Lease/LeaseGrant '{{"ID":2%I,"TTL":9000}}'; grpc Lease/LeaseRevoke '{{"ID":2%I}}'
+            grpc Lease/LeaseKeepAlive '{{"ID":1%I}}' | grpc Lease/LeaseTimeToLive '{{"ID":1%I,"keys":true}}'
+            grpc Maintenance/Status {{}} | grpc Cluster/MemberList {{}} | POST /v3/kv/put '{{"key":"new%I","value":"AAAA"}}'""",
         linear=f"""
-            POST /v3/kv/range '{{{ETCD_KEYS}}}' | POST /v3/kv/range '{{{ETCD_KEYS},"sort_target":"MOD","sort_order":"DESCEND","limit":1}}'
-            POST /v3/lease/leases {{}} | POST /v3/maintenance/hashkv {{}} | POST /v3/maintenance/snapshot {{}}""",
-        cleanup=f"""... POST /v3/lease/revoke '{{"ID":"1%J"}}'; {ETCD_CLEANUP}"""),
+            grpc KV/Range '{{{ETCD_KEYS}}}' | grpc KV/Range '{{{ETCD_KEYS},{NEWEST_FIRST},"limit":1}}'
+            grpc Lease/LeaseLeases {{}} | grpc Maintenance/HashKV {{}} | grpc Maintenance/Snapshot {{}}
+            POST /v3/kv/range '{{"key":"AA==","range_end":"AA=="}}'""",
+        cleanup=f"""... grpc Lease/LeaseRevoke '{{"ID":1%J}}'; {ETCD_CLEANUP}"""),
     "etcd_transactions": Group(
         12,
-        linear="""
-            POST /v3/kv/txn '{"success":[<<{"request_put":{"key":"key%J","value":"AAAA"}}>>]}'
-            POST /v3/kv/txn '{"compare":[<<{"key":"key%J","result":"GREATER"}>>],"success":[<<{"request_range":{"key":"key%J"}}>>]}'""",
+        linear=f"""
+            {ETCD_PUTS} | grpc KV/DeleteRange '{{{ETCD_KEYS}}}' <- {ETCD_PUTS}
+            grpc KV/Txn '{{"compare":[<<{{"key":"absent%J"}}>>],"success":[<<{{"request_range":{{"key":"key%J"}}}}>>]}}' <- {ETCD_PUTS}""",
         cleanup=ETCD_CLEANUP),
     "etcd_watches": Group(
-        20, """... & POST /v3/watch '{"create_request":{"key":"own%J"}}'""", constant="""POST /v3/kv/put '{"key":"key%I"}'""",
+        20, """... & grpc Watch/Watch '{"create_request":{"key":"own%J"}}'""",
+        constant="""grpc KV/Put '{"key":"key%I"}' | grpc KV/Put '{"key":"own%I"}' | grpc Watch/Watch '{"create_request":{"key":"new"}}'""",
+        cleanup=ETCD_CLEANUP),
+    "etcd_watch_stream": Group(
+        200, """& grpc Watch/Watch ... '{"create_request":{"key":"own%J/","range_end":"own%J0"}}' '{"create_request":{"key":"all"}}'""",
+        constant="""grpc KV/Put '{"key":"unwatched%I"}' | grpc KV/Put '{"key":"own%I/a"}'""",
+        linear="""grpc Watch/Watch ... '{"create_request":{"key":"new%J"}}' | grpc KV/Put '{"key":"all"}'""",
         cleanup=ETCD_CLEANUP),
     "client": Group(100, linear=f"""
         holdfast bench --keys %n0 --requests %n0 {CLIENT} | holdfast bench --pipeline %n --keys 100 --requests %n00 {CLIENT}

@@ -6,7 +6,8 @@
     A -> B     B undoes each A, and is not timed
     & A        A on a new connection, which doesn't wait for the reply, and stays open for the batch or, in a setup, the group
 
-A request is a Redis command, an HTTP request such as `GET /path`, or a `holdfast` command. Quotes work as in a shell.
+A request is a Redis command, an HTTP request such as `GET /path`, a call of the etcd API such as `grpc KV/Put MESSAGE`, or a `holdfast`
+command. Quotes work as in a shell. A message is JSON, with text for bytes and numbers for enums.
 
     %n, %h     the size, and half of it
     %i         the number of the repetition

@@ -15,6 +15,7 @@ from harness.meters import exact_cpu_seconds
 from harness.protocol import TIMEOUT_SECONDS, BenchmarkError, Connection, encode
 from harness.servers import Holdfast, Server
 
+from costs.etcd import EtcdClient
 from costs.notation import Case, Group, Request, expand
 
 MARKER = b"end-of-the-pipeline"
@@ -31,7 +32,7 @@ def is_http(request: Request) -> bool:
 
 
 def is_redis(request: Request) -> bool:
-    return not is_http(request) and request[0] not in ("holdfast", "&")
+    return not is_http(request) and request[0] not in ("holdfast", "grpc", "&")
 
 
 @functools.lru_cache(maxsize=64)
@@ -46,11 +47,14 @@ class Sender:
         self._http = http.client.HTTPConnection("127.0.0.1", server.ports[0], timeout=TIMEOUT_SECONDS)
         self._replies = bytearray()
         self._others = contextlib.ExitStack()
+        self._etcd: EtcdClient | None = None
 
     def close(self) -> None:
         self._others.close()
         self._redis.close()
         self._http.close()
+        if self._etcd:
+            self._etcd.close()
 
     def repetitions(self, case: Case) -> int:
         """Warms a case up, and returns how many repetitions fit into a batch."""
@@ -91,6 +95,9 @@ class Sender:
                 pipeline.append(encoded(request))
             elif request[0] == "&":
                 self._others.enter_context(contextlib.closing(Sender(self._server, self._size))).send([request[1:]], waits=False)
+            elif request[0] == "grpc":
+                self._etcd = self._etcd or EtcdClient(self._server.ports[0])
+                self._etcd.call(request[1], request[2:], keeps_watching=not waits)
             elif is_http(request):
                 self._send_http(request, waits)
             else:

@@ -6,6 +6,7 @@ import fnmatch
 from dataclasses import dataclass
 
 from costs import commands, interfaces
+from costs.etcd import require_grpc
 from costs.notation import Case, Group, expand
 from costs.sender import Sender, is_redis, loaded
 from harness import tables
@@ -100,6 +101,8 @@ def print_table(title: str, results: list[Result]) -> None:
 
 def run(options: argparse.Namespace) -> None:
     require(options.peer)
+    if any(name.startswith("etcd") for name in options.only):
+        require_grpc()
     with Testbed(options) as bed:
         # Polling would count as the time of a command.
         flags = "--idle-poll", "off", "--backups", str(bed.folder / "backups"), "--resp-cluster-port", str(*bed.take_ports(1))
