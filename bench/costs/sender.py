@@ -9,7 +9,7 @@ import re
 import resource
 import statistics
 import time
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 
 from harness.meters import exact_cpu_seconds
 from harness.protocol import TIMEOUT_SECONDS, BenchmarkError, Connection, encode
@@ -26,6 +26,9 @@ BATCH_SECONDS = 0.02
 # The kernel adds a thread's time to the clock when the thread goes to sleep, which is a little after its reply.
 SETTLE_SECONDS = 0.0005
 
+# How the repetitions of a Redis command arrive: in one pipeline, each after the previous reply, or at once on a connection each.
+ARRIVALS = "pipeline", "sequence", "connections"
+
 
 def is_http(request: Request) -> bool:
     return len(request) > 1 and request[1].startswith("/")
@@ -38,6 +41,18 @@ def is_redis(request: Request) -> bool:
 @functools.lru_cache(maxsize=64)
 def encoded(request: Request) -> bytes:
     return encode(*(word.encode("latin-1") for word in request))
+
+
+def receive(connection: Connection) -> bytearray:
+    """Reads up to the marker. Parsing the replies would take most of the run."""
+    replies = bytearray()
+    while not replies.endswith(MARKER + b"\r\n"):
+        if not (received := connection.socket.recv(1 << 20)):
+            raise BenchmarkError("the connection was closed")
+        replies += received
+    if error := ERROR.search(b"\r\n" + replies):
+        raise BenchmarkError(error[1].decode(errors="replace"))
+    return replies
 
 
 class Sender:
@@ -63,7 +78,7 @@ class Sender:
         limit = 10 if case.is_linear or not is_redis(expand(case.timed, 1)[0]) else 100
         return max(1, min(limit, int(BATCH_SECONDS / self.measure(case, 1, batches=3))))
 
-    def measure(self, case: Case, repetitions: int, batches: int) -> float:
+    def measure(self, case: Case, repetitions: int, batches: int, arrival: str = "pipeline") -> float:
         """The CPU seconds of one repetition, in the median batch."""
         prepare, timed, undo = (
             [request for number in range(repetitions) for request in expand(text, self._size, number)]
@@ -75,8 +90,9 @@ class Sender:
             self.send(prepare)
             prepared = self._bulk_strings() if "%reply" in case.timed else iter([])
             filled = [tuple(next(prepared) if word == "%reply" else word for word in each) if "%reply" in each else each for each in timed]
+            send = self._arrange(filled, repetitions, arrival)
             before = self._cpu_seconds()
-            self.send(filled)
+            send()
             results.append(max(1e-9, self._cpu_seconds() - before) / repetitions)
             self._others.close()
             self.send(undo)
@@ -105,19 +121,34 @@ class Sender:
                 self._server.run_client(*(word.replace("%folder", str(self._server.folder)) for word in request[1:]))
         self._flush(pipeline, waits)
 
+    def _arrange(self, requests: list[Request], repetitions: int, arrival: str) -> Callable[[], None]:
+        """Opens any connections, and returns the function to time."""
+        if arrival == "pipeline" or not all(map(is_redis, requests)):
+            return lambda: self.send(requests)
+        length = len(requests) // repetitions
+        parts = [b"".join(map(encoded, requests[start:start + length])) for start in range(0, len(requests), length)]
+        if arrival == "sequence":
+            rounds = [[(self._redis, part)] for part in parts]
+        else:
+            rounds = [[(self._others.enter_context(contextlib.closing(Connection(self._server.ports[0]))), part) for part in parts]]
+            for connection, _ in rounds[0]:
+                connection.call("PING")
+
+        def send() -> None:
+            for concurrent in rounds:
+                for connection, part in concurrent:
+                    connection.socket.sendall(part + encode("PING", MARKER))
+                for connection, _ in concurrent:
+                    receive(connection)
+
+        return send
+
     def _flush(self, pipeline: list[bytes], waits: bool) -> None:
-        """Doesn't parse the replies, which would take most of the run."""
         if not pipeline:
             return
         self._redis.socket.sendall(b"".join(pipeline) + (encode("PING", MARKER) if waits else b""))
         pipeline.clear()
-        replies = self._replies = bytearray()
-        while waits and not replies.endswith(MARKER + b"\r\n"):
-            if not (received := self._redis.socket.recv(1 << 20)):
-                raise BenchmarkError("the connection was closed")
-            replies += received
-        if error := ERROR.search(b"\r\n" + replies):
-            raise BenchmarkError(error[1].decode(errors="replace"))
+        self._replies = receive(self._redis) if waits else bytearray()
 
     def _bulk_strings(self) -> Iterator[str]:
         """The replies to the last pipeline, without those such as OK."""

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from costs import commands, interfaces
 from costs.etcd import require_grpc
 from costs.notation import Case, Group, expand
-from costs.sender import Sender, is_redis, loaded
+from costs.sender import ARRIVALS, Sender, is_redis, loaded
 from harness import tables
 from harness.options import add_cluster, add_peer, only_build, positive, require
 from harness.protocol import BenchmarkError
@@ -56,6 +56,7 @@ def add_options(parser: argparse.ArgumentParser) -> None:
     add("--only", nargs="+", choices=GROUPS, default=list(GROUPS), metavar="GROUP", help=f"some of: {', '.join(GROUPS)}")
     add("--match", default="", metavar="TEXT", help="only the cases that contain this text")
     add("--batches", type=positive, default=3, help="measurements of each case at each size (default: %(default)s)")
+    add("--arrival", choices=ARRIVALS, default=ARRIVALS[0], help="how a Redis command's repetitions are sent (default: %(default)s)")
     add_peer(parser)
     add_cluster(parser, nodes=None)
 
@@ -69,7 +70,7 @@ def check_coverage(server: Server) -> None:
         raise BenchmarkError(f"bench/costs/commands.py has neither a case nor a reason to skip: {' '.join(missing)}")
 
 
-def measure(group: Group, cases: list[Case], holdfast: Server, redis: Server, batches: int) -> list[Result]:
+def measure(group: Group, cases: list[Case], holdfast: Server, redis: Server, batches: int, arrival: str) -> list[Result]:
     results = [Result(case, group.size, [], []) for case in cases]
     for size in group.size, FACTOR * group.size:
         with contextlib.ExitStack() as data:
@@ -83,12 +84,12 @@ def measure(group: Group, cases: list[Case], holdfast: Server, redis: Server, ba
                 try:
                     with contextlib.closing(Sender(holdfast, size)) as sender:
                         repetitions = sender.repetitions(result.case)
-                        result.ours.append(sender.measure(result.case, repetitions, batches))
+                        result.ours.append(sender.measure(result.case, repetitions, batches, arrival))
                 except BenchmarkError as error:
                     raise BenchmarkError(f"{result.case.timed} at size {size}: {error}") from error
                 if compares:
                     with contextlib.suppress(BenchmarkError), contextlib.closing(Sender(redis, size)) as sender:
-                        result.theirs.append(sender.measure(result.case, repetitions, batches))
+                        result.theirs.append(sender.measure(result.case, repetitions, batches, arrival))
     return results
 
 
@@ -114,7 +115,7 @@ def run(options: argparse.Namespace) -> None:
         results: list[Result] = []
         for name in options.only:
             if cases := [case for case in GROUPS[name].cases() if options.match in case.timed]:
-                results += measure(GROUPS[name], cases, holdfast, redis, options.batches)
+                results += measure(GROUPS[name], cases, holdfast, redis, options.batches, options.arrival)
                 print_table(f"The group `{name}`", results[-len(cases):])
         print_table("Cases that grow faster than their job", [result for result in results if result.grows_too_fast])
         compared = sorted((result for result in results if result.theirs), key=lambda result: -result.ratio)
