@@ -85,6 +85,9 @@ public static class FeatureLevels
     /// <summary>The first level at which a pack may begin with checks, or read the idle time or frequency of keys.</summary>
     public const uint PackedChecksAndUses = 19;
 
+    /// <summary>The first level at which a node can count its subscribed patterns for another, instead of listing them.</summary>
+    public const uint PatternCounts = 19;
+
     /// <summary>The first level with even numbers of replicas, and at which the map records changes of the wanted count.</summary>
     public const uint ReplicaChanges = 19;
 

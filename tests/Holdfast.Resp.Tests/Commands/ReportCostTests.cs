@@ -23,17 +23,29 @@ public sealed class ReportCostTests
     }
 
     [Fact]
-    public void PUBSUB_NUMPAT_allocates_less_than_a_listing_of_as_many_channels()
+    public void PUBSUB_NUMPAT_lists_no_patterns_if_one_node_has_them_all()
     {
         using FakeConnection client = _node.Connect();
         using FakeConnection subscriber = _node.Connect();
-        string[] names = [.. Enumerable.Range(0, Added).Select(static i => $"n{i}")];
-        subscriber.Call(["PSUBSCRIBE", .. names]);
-        subscriber.Call(["SUBSCRIBE", .. names]);
+        subscriber.Call(["PSUBSCRIBE", .. Enumerable.Range(0, Added).Select(static i => $"n{i}")]);
 
         Assert.Equal($":{Added}\r\n", client.Call("PUBSUB", "NUMPAT"));
-        long listing = Allocated(() => client.Call("PUBSUB", "CHANNELS"));
-        Assert.InRange(Allocated(() => client.Call("PUBSUB", "NUMPAT")), 0, listing - (100 * Added));
+        Assert.Equal(0, _node.Gate.Channels.ListedNames);
+    }
+
+    [Theory]
+    [InlineData("PUBSUB NUMPAT\r\nPSUBSCRIBE later\r\n", ":3\r\n*3")]
+    [InlineData("MULTI\r\nPUBSUB NUMPAT\r\nPSUBSCRIBE later\r\nEXEC\r\n", "+OK\r\n+QUEUED\r\n+QUEUED\r\n*2\r\n:3\r\n*3")]
+    public void PUBSUB_NUMPAT_counts_a_pattern_of_several_nodes_once_and_omits_later_subscriptions(string commands, string replies)
+    {
+        _node.Gate.Channels.IsSpread = true;
+        using FakeConnection client = _node.Connect();
+        using FakeConnection first = _node.Connect();
+        using FakeConnection second = _node.Connect();
+        first.Call("PSUBSCRIBE", "a", "b");
+        second.Call("PSUBSCRIBE", "b", "c");
+
+        Assert.StartsWith(replies, client.Send(commands), StringComparison.Ordinal);
     }
 
     private static long Allocated(Action command)

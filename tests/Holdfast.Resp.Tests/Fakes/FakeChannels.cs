@@ -13,6 +13,12 @@ internal sealed class FakeChannels
 
     public int Listeners => _listeners.Count;
 
+    /// <summary>How many names the replies to queries have listed.</summary>
+    public int ListedNames { get; private set; }
+
+    /// <summary>Whether each connection counts as a node of its own.</summary>
+    public bool IsSpread { get; set; }
+
     /// <summary>Carries out a request about channels; its reply.</summary>
     public byte[] Carry(IReplySink sink, in Request request)
     {
@@ -30,6 +36,11 @@ internal sealed class FakeChannels
                 break;
             case Operation.Publish:
                 reply.Number = Publish(kind, name, Encoding.Latin1.GetString(request.Value));
+                break;
+            case Operation.Listeners when ListenerQuestion.TryRead(request.Value, out ListenerQuestion query, out _) && query.CountsOnly:
+                reply.Number = _listeners.Where(listener => listener.Kind == query.Kind)
+                    .GroupBy(listener => IsSpread ? listener.Sink : null)
+                    .Sum(static node => ListenerQuestion.NumberFor(node.DistinctBy(static listener => listener.Name).Count()));
                 break;
             default:
                 reply.Payload = Answer(request.Value);
@@ -101,6 +112,7 @@ internal sealed class FakeChannels
                 byte[] known = Encoding.Latin1.GetBytes(listened.Key);
                 if (question.ByName ? known.SequenceEqual(asked) : GlobPattern.Matches(asked, known))
                 {
+                    ListedNames++;
                     writer.Bytes(known);
                     writer.Integer(listened.Count());
                 }

@@ -6,7 +6,8 @@ namespace Holdfast.Api;
 /// <summary>
 /// What <see cref="Operation.Listeners"/> asks: which names of a kind are listened to, and how often. The reply's payload has a
 /// <see cref="ResultWriter"/>'s bytes and integer for each, as often as any node knows it.
-/// <code> 0 u8 kind   1 u8 flags (1: given are names; 2: this node alone)   then names, or one pattern: u16 length, bytes</code>
+/// <code> 0 u8 kind   1 u8 flags (1: given are names; 2: this node alone; 4: counts only)
+/// then names, or one pattern: u16 length, bytes</code>
 /// </summary>
 /// <param name="Kind">What the names stand for.</param>
 /// <param name="ByName">Whether it is about some names, rather than all that match a pattern.</param>
@@ -18,10 +19,29 @@ public readonly record struct ListenerQuestion(ChannelKind Kind, bool ByName, bo
 
     private const byte Names = 1;
     private const byte Here = 2;
+    private const byte Counts = 4;
+
+    // The nodes' numbers are added up, so the high bits count the nodes that have names.
+    private const long OneNode = 1L << 40;
+
+    /// <summary>
+    /// Whether each node replies with <see cref="NumberFor"/> all its names of the kind, instead of listing them. A proxy of 0.4.0 still
+    /// lists those that match.
+    /// </summary>
+    public bool CountsOnly { get; init; }
+
+    /// <summary>One node's share of the reply's number.</summary>
+    public static long NumberFor(int names) => names == 0 ? 0 : OneNode + names;
+
+    /// <summary>The number of distinct names; null if several nodes have some, because they may have the same.</summary>
+    /// <param name="number">The number of the reply.</param>
+    /// <param name="listed">How many names the reply lists.</param>
+    public static long? CountDistinct(long number, int listed) =>
+        number == 0 ? listed : number < 2 * OneNode && listed == 0 ? number - OneNode : null;
 
     /// <summary>Encodes the question up to its names, which <see cref="WriteName"/> appends.</summary>
     public void Write(IBufferWriter<byte> output) =>
-        output.Write([(byte)Kind, (byte)((ByName ? Names : 0) | (OnlyHere ? Here : 0))]);
+        output.Write([(byte)Kind, (byte)((ByName ? Names : 0) | (OnlyHere ? Here : 0) | (CountsOnly ? Counts : 0))]);
 
     /// <summary>Appends a name, or the pattern.</summary>
     public static void WriteName(IBufferWriter<byte> output, ReadOnlySpan<byte> name)
@@ -41,7 +61,10 @@ public readonly record struct ListenerQuestion(ChannelKind Kind, bool ByName, bo
             return false;
         }
 
-        question = new ListenerQuestion((ChannelKind)value[0], (value[1] & Names) != 0, (value[1] & Here) != 0);
+        question = new ListenerQuestion((ChannelKind)value[0], (value[1] & Names) != 0, (value[1] & Here) != 0)
+        {
+            CountsOnly = (value[1] & Counts) != 0,
+        };
         names = value[2..];
         return true;
     }

@@ -62,7 +62,7 @@ internal static class PubSubCommands
 
     /// <summary>PUBSUB NUMPAT.</summary>
     public static void CountPatterns(RespSession session, in RespCommand command) =>
-        new ListenersReply(ListenersShape.NumberOfNames, []) { Number = session.NextNumber }.Ask(session, ChannelKind.Pattern, "*"u8);
+        new ListenersReply(ListenersShape.NumberOfPatterns, []) { Number = session.NextNumber }.Ask(session, ChannelKind.Pattern, "*"u8);
 
     private static void Listen(RespSession session, in RespCommand command, ChannelKind kind)
     {

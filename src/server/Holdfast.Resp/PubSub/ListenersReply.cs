@@ -13,8 +13,8 @@ internal enum ListenersShape
     /// <summary>The names.</summary>
     Names,
 
-    /// <summary>How many names there are.</summary>
-    NumberOfNames,
+    /// <summary>How many patterns there are. They are listed only if several nodes have some.</summary>
+    NumberOfPatterns,
 
     /// <summary>The names that were asked for, each with how many listen to it.</summary>
     Counts,
@@ -26,50 +26,44 @@ internal enum ListenersShape
 internal sealed class ListenersReply(ListenersShape shape, byte[][] asked) : GatheredReply
 {
     private readonly Dictionary<byte[], long> _counts = new(BytesComparer.Instance);
-    private int _names;
+    private long? _names;
 
     /// <summary>Asks all nodes; on the cluster port this one alone, since clients add up what the nodes say.</summary>
     public void Ask(RespSession session, ChannelKind kind, ReadOnlySpan<byte> pattern)
     {
-        bool byName = shape == ListenersShape.Counts;
-        var question = new ArrayBufferWriter<byte>();
-        new ListenerQuestion(kind, byName, OnlyHere: session.IsCluster).Write(question);
-        if (!byName)
-        {
-            ListenerQuestion.WriteName(question, pattern);
-        }
-
-        foreach (byte[] name in asked.Distinct(BytesComparer.Instance))
-        {
-            ListenerQuestion.WriteName(question, name);
-        }
-
-        session.Gather(this, exclusive: false);
-        Outstanding = 1;
-        session.Send(new Request
-        {
-            Operation = Operation.Listeners,
-            Value = question.WrittenSpan,
-            Argument = INodeService.RequiresAll,
-            Id = RequestId.Of(Number, 0),
-        });
+        // A count may need a second request, which must not see the client's later subscriptions.
+        bool countsOnly = shape == ListenersShape.NumberOfPatterns
+            && session.Server.Cluster.Latest.FeatureLevel?.Active >= FeatureLevels.PatternCounts;
+        session.Gather(this, exclusive: countsOnly);
+        Send(session, kind, pattern, countsOnly);
     }
 
     /// <inheritdoc/>
     protected override bool Take(RespSession session, int part, in Reply reply)
     {
+        int listed = 0;
         var names = new ResultReader(reply.Payload);
         while (names.TryRead(out ResultNode name) && names.TryRead(out ResultNode count))
         {
             // The engine has merged the nodes' replies, so each name comes once.
-            _names++;
-            if (shape != ListenersShape.NumberOfNames && KeyNames.MaySeeChannel(session.Login.User, name.Bytes))
+            listed++;
+            if (shape != ListenersShape.NumberOfPatterns && KeyNames.MaySeeChannel(session.Login.User, name.Bytes))
             {
                 _counts[name.Bytes.ToArray()] = count.Number;
             }
         }
 
+        _names = ListenerQuestion.CountDistinct(reply.Number, listed);
         return false;
+    }
+
+    /// <inheritdoc/>
+    protected override void Continue(RespSession session)
+    {
+        if (_names is null)
+        {
+            Send(session, ChannelKind.Pattern, "*"u8, countsOnly: false);
+        }
     }
 
     /// <inheritdoc/>
@@ -77,8 +71,8 @@ internal sealed class ListenersReply(ListenersShape shape, byte[][] asked) : Gat
     {
         switch (shape)
         {
-            case ListenersShape.NumberOfNames:
-                writer.Integer(_names);
+            case ListenersShape.NumberOfPatterns:
+                writer.Integer(_names!.Value);
                 break;
             case ListenersShape.Names:
                 writer.Array(_counts.Count);
@@ -98,5 +92,30 @@ internal sealed class ListenersReply(ListenersShape shape, byte[][] asked) : Gat
 
                 break;
         }
+    }
+
+    private void Send(RespSession session, ChannelKind kind, ReadOnlySpan<byte> pattern, bool countsOnly)
+    {
+        bool byName = shape == ListenersShape.Counts;
+        var question = new ArrayBufferWriter<byte>();
+        new ListenerQuestion(kind, byName, OnlyHere: session.IsCluster) { CountsOnly = countsOnly }.Write(question);
+        if (!byName)
+        {
+            ListenerQuestion.WriteName(question, pattern);
+        }
+
+        foreach (byte[] name in asked.Distinct(BytesComparer.Instance))
+        {
+            ListenerQuestion.WriteName(question, name);
+        }
+
+        Outstanding = 1;
+        session.Send(new Request
+        {
+            Operation = Operation.Listeners,
+            Value = question.WrittenSpan,
+            Argument = INodeService.RequiresAll,
+            Id = RequestId.Of(Number, 0),
+        });
     }
 }

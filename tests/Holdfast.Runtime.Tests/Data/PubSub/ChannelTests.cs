@@ -235,6 +235,29 @@ public sealed class ChannelTests : IDisposable
     }
 
     [Theory]
+    [InlineData(false, 2L)]
+    [InlineData(true, null)]
+    public void A_count_of_patterns_lists_no_names_and_is_known_unless_several_nodes_have_some(bool isShared, long? expected)
+    {
+        _ = new ListeningSink(Started("proxy:1", 1).Engine, "a*", "b*");
+        _ = new ListeningSink(_cluster[2].Engine, isShared ? "a*" : "channel");
+        var sink = new PayloadSink();
+
+        SendQuery(sink, new ListenerQuestion(ChannelKind.Pattern, ByName: false, OnlyHere: false) { CountsOnly = true }, "*");
+        _cluster.Until(() => sink.Names is not null);
+
+        Assert.Empty(sink.Names!);
+        Assert.Equal(expected, ListenerQuestion.CountDistinct(sink.Number, listed: 0));
+    }
+
+    [Fact]
+    public void A_count_of_patterns_is_unknown_if_an_older_proxy_lists_some_as_well()
+    {
+        Assert.Equal(3, ListenerQuestion.CountDistinct(ListenerQuestion.NumberFor(0), listed: 3));
+        Assert.Null(ListenerQuestion.CountDistinct(ListenerQuestion.NumberFor(2), listed: 3));
+    }
+
+    [Theory]
     [InlineData(1_500, "a=2")]
     [InlineData(3_000, "a=1")]
     public void A_count_of_subscribers_includes_a_slow_node_but_does_not_wait_for_one_that_hangs(int pausedSteps, string expected)
@@ -516,10 +539,12 @@ public sealed class ChannelTests : IDisposable
     {
         public List<string>? Names { get; private set; }
 
+        public long Number { get; private set; }
+
         public void OnReplies(ReadOnlySpan<byte> replies)
         {
             Assert.Equal(OperationStatus.Done, Reply.TryRead(replies, out Reply reply, out _));
-            Names = [];
+            (Names, Number) = ([], reply.Number);
             var reader = new ResultReader(reply.Payload);
             while (reader.TryRead(out ResultNode name) && reader.TryRead(out ResultNode count))
             {

@@ -81,15 +81,18 @@ internal sealed class ListenerTable(MessageCounts counts)
         return found.Count <= ListenerQuestion.MostNames;
     }
 
+    /// <summary>How many names of a kind clients have subscribed to.</summary>
+    public int CountOf(ChannelKind kind) =>
+        _kinds[(int)kind].All.Count - (_kinds[(int)kind].Lookup.ContainsKey(ScriptChannel.Name) ? 1 : 0);
+
     /// <summary>Adds to how often a name is listened to.</summary>
     public static void Add(Dictionary<byte[], long> found, byte[] name, long count) => CollectionsMarshal.GetValueRefOrAddDefault(found, name, out _) += count;
 
     private void Count()
     {
-        counts.Channels = _kinds[(int)ChannelKind.Channel].All.Count;
-        counts.Patterns = _kinds[(int)ChannelKind.Pattern].All.Count;
-        Names shards = _kinds[(int)ChannelKind.Shard];
-        counts.ShardChannels = shards.All.Count - (shards.Lookup.ContainsKey(ScriptChannel.Name) ? 1 : 0);
+        counts.Channels = CountOf(ChannelKind.Channel);
+        counts.Patterns = CountOf(ChannelKind.Pattern);
+        counts.ShardChannels = CountOf(ChannelKind.Shard);
     }
 
     /// <summary>The sessions of one name, and when each subscribed.</summary>

@@ -298,7 +298,11 @@ internal sealed class MessageHub
         }
         else if (ListenerQuestion.TryRead(request.Value, out ListenerQuestion asked, out ReadOnlySpan<byte> names))
         {
-            if (!_listeners.TryAnswer(asked, names, question.Names))
+            if (asked.CountsOnly)
+            {
+                question.Add(ListenerQuestion.NumberFor(_listeners.CountOf(asked.Kind)));
+            }
+            else if (!_listeners.TryAnswer(asked, names, question.Names))
             {
                 question.RefuseNames();
             }
