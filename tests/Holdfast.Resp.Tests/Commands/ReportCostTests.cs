@@ -9,13 +9,16 @@ public sealed class ReportCostTests
 
     private readonly FakeNode _node = new();
 
-    [Fact]
-    public void INFO_clients_allocates_nothing_for_each_connection()
+    [Theory]
+    [InlineData("PING\r\n")]
+    [InlineData("BLPOP queue 0\r\n")]
+    public void INFO_clients_allocates_nothing_for_each_connection(string command)
     {
         using FakeConnection client = _node.Connect();
         long before = Allocated(() => client.Feed("INFO clients\r\n"));
 
         FakeConnection[] others = [.. Enumerable.Range(0, Added).Select(_ => _node.Connect())];
+        Array.ForEach(others, other => other.Send(command));
 
         Assert.Contains("connected_clients:1\r\n", client.Take(), StringComparison.Ordinal);
         Assert.InRange(Allocated(() => client.Feed("INFO clients\r\n")), 0, before + (4 * Added));

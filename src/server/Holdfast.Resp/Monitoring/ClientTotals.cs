@@ -1,5 +1,6 @@
 using Holdfast.Primitives;
 using Holdfast.Resp.Clients;
+using Holdfast.Resp.Replies;
 
 namespace Holdfast.Resp.Monitoring;
 
@@ -20,8 +21,7 @@ internal sealed class ClientTotals
             Watching += client.WatchedKeys > 0 ? 1 : 0;
             if (client.BlockedCommand is { } command)
             {
-                _blockingKeys.UnionWith(command.Keys);
-                _keysAwaitingDeletion.UnionWith(command.EndsOnDeletion ? command.Keys : []);
+                AddKeys(command);
             }
         }
     }
@@ -40,4 +40,16 @@ internal sealed class ClientTotals
 
     /// <summary>The blocking keys whose deletion would end a client's wait.</summary>
     public int KeysAwaitingDeletion => _keysAwaitingDeletion.Count;
+
+    private void AddKeys(WaitingReply command)
+    {
+        for (int i = 0; i < command.Keys.Count; i++)
+        {
+            _blockingKeys.Add(command.Keys[i]);
+            if (command.EndsOnDeletion)
+            {
+                _keysAwaitingDeletion.Add(command.Keys[i]);
+            }
+        }
+    }
 }
