@@ -11,6 +11,7 @@ public sealed class UserDirectory
         ImmutableSortedDictionary.Create<string, User>(StringComparer.Ordinal);
 
     private readonly ImmutableDictionary<SecretHash, ImmutableList<(User User, Secret Secret)>> _secrets = [];
+    private readonly ImmutableSortedSet<string> _withUnknownRules = ImmutableSortedSet.Create<string>(StringComparer.Ordinal);
     private readonly int _shortPasswords;
 
     /// <summary>The users of a version. The default one is there in any case.</summary>
@@ -29,6 +30,7 @@ public sealed class UserDirectory
         if (earlier is not null)
         {
             (_users, _secrets, _shortPasswords) = (earlier._users, earlier._secrets, earlier._shortPasswords);
+            _withUnknownRules = earlier._withUnknownRules;
         }
 
         foreach (string name in removed)
@@ -40,12 +42,13 @@ public sealed class UserDirectory
                 _shortPasswords -= secret.SlowHash is null ? 0 : 1;
             }
 
-            _users = _users.Remove(name);
+            (_users, _withUnknownRules) = (_users.Remove(name), _withUnknownRules.Remove(name));
         }
 
         foreach (User user in added)
         {
             _users = _users.Remove(user.Name).Add(user.Name, user);
+            _withUnknownRules = UnknownRulesOf(user).Any() ? _withUnknownRules.Add(user.Name) : _withUnknownRules;
             foreach (Secret secret in user.Secrets)
             {
                 _secrets = _secrets.SetItem(secret.Hash, _secrets.GetValueOrDefault(secret.Hash, []).Add((user, secret)));
@@ -77,7 +80,7 @@ public sealed class UserDirectory
 
     /// <summary>The stored rules that name a command that doesn't exist, each with its user's name.</summary>
     public IReadOnlyList<(string User, CommandRule Rule)> UnknownRules =>
-        field ??= [.. from user in All from one in user.Permissions.All from rule in one.Commands.Unknown select (user.Name, rule)];
+        field ??= [.. from name in _withUnknownRules from rule in UnknownRulesOf(_users[name]) select (name, rule)];
 
     /// <summary>Grows with each change; 0 until the first.</summary>
     public ulong Version => Current.Number;
@@ -119,4 +122,7 @@ public sealed class UserDirectory
 
     /// <summary>The users that have a secret, each with its record of it.</summary>
     public IReadOnlyList<(User User, Secret Secret)> HoldersOf(in SecretHash hash) => _secrets.GetValueOrDefault(hash, []);
+
+    private static IEnumerable<CommandRule> UnknownRulesOf(User user) =>
+        user.Permissions.All.SelectMany(static selector => selector.Commands.Unknown);
 }

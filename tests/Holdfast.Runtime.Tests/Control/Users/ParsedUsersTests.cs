@@ -39,6 +39,7 @@ public sealed class ParsedUsersTests
                 UserDirectory users = _parsed.Follow(random.Chance(0.2) ? _state.Users.Clone() : _state.Users);
                 Assert.Equal(Describe(new ParsedUsers().Follow(_state.Users)), Describe(users));
                 Assert.Equal(_state.Users.CalculateSize(), _parsed.Bytes);
+                Assert.Equal(_state.Users.Users.FirstOrDefault(user => user.Name == name)?.CalculateSize() ?? 0, _parsed.SizeOf(name));
             }
         }
     }
@@ -46,6 +47,7 @@ public sealed class ParsedUsersTests
     private static string[] Describe(UserDirectory users) =>
     [
         .. users.All.Select(static user => UserRecords.Write(user).ToString()),
+        .. users.UnknownRules.Select(static found => $"{found.User} {found.Rule}"),
         .. Enumerable.Range(0, 5)
             .Select(i => string.Join(' ', users.HoldersOf(SecretText.Hash($"{i}")).Select(static one => one.User.Name))),
     ];
@@ -53,7 +55,7 @@ public sealed class ParsedUsersTests
     private static UserRecord RecordOf(string name, int secret, string keyspace = "") => new()
     {
         Name = name,
-        Rules = { "on", $"~{name}:*", "+@read" },
+        Rules = { "on", $"~{name}:*", "+@read", secret == 0 ? "+nonsense" : "+get" },
         Secrets = { new UserSecret { Name = "first", Hash = SecretText.Hash($"{secret}").ToString() } },
         Keyspace = keyspace,
         Roles = { keyspace.Length == 0 ? [] : ["role"] },
@@ -70,7 +72,9 @@ public sealed class ParsedUsersTests
         long before = GC.GetAllocatedBytesForCurrentThread();
         User user = UserChanges.Apply(users, new UserChange { Kind = UserChangeKind.Set, Name = "user7", Rules = ["+@write"] }).User!;
         Apply(new UserUpdate { User = UserRecords.Write(user) });
-        Assert.True(_parsed.Follow(_state.Users).Find("user7")!.HasRightsOf(user));
+        users = _parsed.Follow(_state.Users);
+        Assert.True(users.Find("user7")!.HasRightsOf(user));
+        Assert.Equal("user0", Assert.Single(users.UnknownRules).User);
         return GC.GetAllocatedBytesForCurrentThread() - before;
     }
 

@@ -15,28 +15,52 @@ namespace Holdfast.Runtime.Control.SystemGroup;
 /// <summary>This node's replica of group 0, whose state is what the cluster knows of itself.</summary>
 internal sealed class SystemReplica(RaftNode raft, SystemSnapshot state) : Replica(GroupId.System, raft)
 {
-    private int? _bytes;
+    // Null until measured. Users and libraries can have megabytes, so other changes don't measure them again.
+    private long? _userBytes;
+    private long? _libraryBytes;
+    private long? _otherBytes;
 
     /// <summary>What the cluster knows of itself; without a map until the first entry is applied.</summary>
     public SystemSnapshot State { get; private set; } = state;
 
     /// <inheritdoc/>
-    public override long StateBytes => _bytes ??= State.CalculateSize();
+    public override long StateBytes =>
+        (_userBytes ??= State.Users?.CalculateSize() ?? 0)
+        + (_libraryBytes ??= State.Libraries?.CalculateSize() ?? 0)
+        + (_otherBytes ??= MeasureOthers());
 
     /// <inheritdoc/>
     protected override void Apply(in Entry entry)
     {
-        if (entry.Kind == EntryKind.Command)
+        if (entry.Kind != EntryKind.Command)
         {
-            _bytes = null;
-            Apply(State, entry.Data.Span);
+            return;
+        }
+
+        SystemCommand command = SystemCommand.Parser.ParseFrom(entry.Data.Span);
+        if (command.User is { } update)
+        {
+            // The first change, a rotation and a change with an id also affect other fields than the user's record.
+            long growth = UserRecords.Apply(State, update);
+            _userBytes = update is { Version: > 1, RotatedMs: 0, Id: 0, Space: null } ? _userBytes + growth : null;
+        }
+        else if (command.Libraries is { } libraries)
+        {
+            LibraryRecords.Apply(State, libraries);
+            _libraryBytes = null;
+        }
+        else
+        {
+            Apply(State, command);
+            _otherBytes = null;
         }
     }
 
     /// <summary>Applies a command to a state. The first bootstrap wins: a second one, proposed by a leader that did not know, changes nothing.</summary>
-    public static void Apply(SystemSnapshot state, ReadOnlySpan<byte> command)
+    public static void Apply(SystemSnapshot state, ReadOnlySpan<byte> command) => Apply(state, SystemCommand.Parser.ParseFrom(command));
+
+    private static void Apply(SystemSnapshot state, SystemCommand decoded)
     {
-        SystemCommand decoded = SystemCommand.Parser.ParseFrom(command);
         switch (decoded.CommandCase)
         {
             case SystemCommand.CommandOneofCase.Bootstrap when state.Map is null:
@@ -76,11 +100,21 @@ internal sealed class SystemReplica(RaftNode raft, SystemSnapshot state) : Repli
     public void Install(ReadOnlySpan<byte> snapshot)
     {
         State = SystemSnapshot.Parser.ParseFrom(snapshot);
-        _bytes = null;
+        (_userBytes, _libraryBytes, _otherBytes) = (null, null, null);
     }
 
     /// <inheritdoc/>
     public override OutgoingState BeginSnapshot() => new OutgoingSystem(State.ToByteArray());
+
+    private int MeasureOthers() => new SystemSnapshot
+    {
+        Formation = State.Formation,
+        Map = State.Map,
+        NewestMap = State.NewestMap,
+        FeatureLevel = State.FeatureLevel,
+        Settings = State.Settings,
+        Events = State.Events,
+    }.CalculateSize();
 
     private sealed class OutgoingSystem(byte[] bytes) : OutgoingState
     {

@@ -61,7 +61,7 @@ internal abstract class SystemRequestQueue(NodeId self, ISystemGroup group, Raft
     {
         try
         {
-            return JsonSerializer.Deserialize(change.Request.Decode().Value, type);
+            return (T?)(change.Parsed ??= JsonSerializer.Deserialize(change.Request.Decode().Value, type));
         }
         catch (JsonException)
         {
@@ -155,6 +155,9 @@ internal abstract class SystemRequestQueue(NodeId self, ISystemGroup group, Raft
     protected sealed class Change(PendingRequest request)
     {
         public PendingRequest Request => request;
+
+        /// <summary>The request's value, which each check and plan needs; null until it has been read.</summary>
+        public object? Parsed { get; set; }
 
         /// <summary>The last proposal; null before the first.</summary>
         public SystemCommand? Proposed { get; set; }

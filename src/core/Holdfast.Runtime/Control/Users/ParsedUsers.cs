@@ -1,4 +1,3 @@
-using Google.Protobuf;
 using Holdfast.Access;
 using Holdfast.Wire.Control;
 
@@ -8,6 +7,7 @@ namespace Holdfast.Runtime.Control.Users;
 internal sealed class ParsedUsers
 {
     private readonly List<UserRecord> _records = [];
+    private readonly Dictionary<string, int> _sizes = new(StringComparer.Ordinal);
     private UserDirectory _directory = UserDirectory.Open;
     private long _recordBytes;
 
@@ -25,38 +25,44 @@ internal sealed class ParsedUsers
         RecentIds = { State.RecentIds },
     }.CalculateSize();
 
+    /// <summary>The encoded size of a user's record; 0 if there is none.</summary>
+    public int SizeOf(string name) => _sizes.GetValueOrDefault(name);
+
     /// <summary>Returns the users of a state of group 0, or those of an open cluster if it has none.</summary>
     public UserDirectory Follow(UserState? state)
     {
         State = state ?? new UserState();
 
-        // A change removes a record and appends its successor, so the unchanged ones keep their order. Most are the same instances.
+        // A change removes a record and appends its successor, so the unchanged ones keep their order. Most are the same instances,
+        // and comparing references doesn't load them into the CPU's cache.
         List<string> removed = [];
         int kept = 0;
-        for (int i = 0; i < _records.Count; i++)
+        foreach (UserRecord record in _records)
         {
-            if (kept == State.Users.Count || !_records[i].Equals(State.Users[kept]))
+            if (kept < State.Users.Count && (ReferenceEquals(record, State.Users[kept]) || record.Equals(State.Users[kept])))
             {
-                removed.Add(_records[i].Name);
-                _recordBytes -= BytesOf(_records[i]);
+                kept++;
             }
             else
             {
-                _records[kept] = State.Users[kept];
-                kept++;
+                removed.Add(record.Name);
+                _sizes.Remove(record.Name);
+                _recordBytes -= UserRecords.BytesOf(record);
             }
         }
 
         UserRecord[] added = [.. State.Users.Skip(kept)];
-        _records.RemoveRange(kept, _records.Count - kept);
-        _records.AddRange(added);
-        _recordBytes += added.Sum(BytesOf);
+        _records.Clear();
+        _records.AddRange(State.Users);
+        foreach (UserRecord record in added)
+        {
+            _sizes[record.Name] = record.CalculateSize();
+            _recordBytes += UserRecords.BytesOf(record);
+        }
+
         return _directory = state is null ? UserDirectory.Open : new UserDirectory(
             _directory, state.Version, removed, added.Select(UserRecords.Read),
             new SessionKeys(state.SessionKey.Memory, state.PreviousSessionKey.Memory, state.RotatedMs),
             state.Spaces.Select(SpaceAccessRecords.Read));
     }
-
-    private static long BytesOf(UserRecord record) =>
-        CodedOutputStream.ComputeTagSize(UserState.UsersFieldNumber) + CodedOutputStream.ComputeMessageSize(record);
 }

@@ -44,12 +44,17 @@ internal static class UserRecords
         Roles = { user.Member?.Roles ?? [] },
     };
 
+    /// <summary>The bytes that a record adds to the encoded users.</summary>
+    public static long BytesOf(UserRecord record) =>
+        CodedOutputStream.ComputeTagSize(UserState.UsersFieldNumber) + CodedOutputStream.ComputeMessageSize(record);
+
     /// <summary>Changes the state of group 0 by an entry, unless another change came before it.</summary>
-    public static void Apply(SystemSnapshot state, UserUpdate update)
+    /// <returns>By how many bytes the record of the entry's user has grown.</returns>
+    public static long Apply(SystemSnapshot state, UserUpdate update)
     {
         if (update.Version != (state.Users?.Version ?? 0) + 1)
         {
-            return;
+            return 0;
         }
 
         state.Users ??= new UserState();
@@ -59,15 +64,17 @@ internal static class UserRecords
             state.Users.PreviousSessionKey = update.EndsSessions ? ByteString.Empty : state.Users.SessionKey;
             state.Users.SessionKey = update.SessionKey;
             state.Users.RotatedMs = update.RotatedMs;
-            return;
+            return 0;
         }
 
         state.Users.SessionKey = state.Users.SessionKey.IsEmpty ? update.SessionKey : state.Users.SessionKey;
         string name = update.User?.Name ?? update.Removed;
+        long growth = 0;
         for (int i = state.Users.Users.Count - 1; i >= 0; i--)
         {
             if (state.Users.Users[i].Name == name)
             {
+                growth -= BytesOf(state.Users.Users[i]);
                 state.Users.Users.RemoveAt(i);
                 break;
             }
@@ -75,10 +82,12 @@ internal static class UserRecords
 
         if (update.User is { } user)
         {
+            growth += BytesOf(user);
             state.Users.Users.Add(user);
         }
 
         SpaceAccessRecords.Apply(state.Users, update);
+        return growth;
     }
 
     /// <summary>A word that a newer program wrote is one more thing that the user can't do here.</summary>

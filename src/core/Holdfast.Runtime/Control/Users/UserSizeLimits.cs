@@ -22,7 +22,7 @@ internal static class UserSizeLimits
         UserState state = users.State;
         string keyspace = update.Space?.Keyspace ?? update.User?.Keyspace ?? "";
         SpaceAccessRecord? space = state.Spaces.FirstOrDefault(known => known.Keyspace == keyspace);
-        long growth = GrowthOf(state, space, update);
+        long growth = GrowthOf(users, space, update);
         if (growth <= 0)
         {
             return null;
@@ -52,11 +52,9 @@ internal static class UserSizeLimits
             : null;
     }
 
-    private static long GrowthOf(UserState state, SpaceAccessRecord? space, UserUpdate update)
+    private static long GrowthOf(ParsedUsers users, SpaceAccessRecord? space, UserUpdate update)
     {
-        long growth = update.User is { } user
-            ? user.CalculateSize() - (state.Users.FirstOrDefault(known => known.Name == user.Name)?.CalculateSize() ?? 0)
-            : 0;
+        long growth = update.User is { } user ? user.CalculateSize() - users.SizeOf(user.Name) : 0;
         Dictionary<string, RoleRecord> roles = (space?.Roles ?? []).ToDictionary(static role => role.Name, StringComparer.Ordinal);
         foreach (RoleRecord role in update.Space?.Roles ?? [])
         {
