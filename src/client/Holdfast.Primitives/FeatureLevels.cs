@@ -102,4 +102,10 @@ public static class FeatureLevels
 
     /// <summary>The first level at which a write to one element splits a long JSON array of numbers into items.</summary>
     public const uint SplitNumberArrays = 19;
+
+    /// <summary>The first level at which a search can read a snapshot, and a commit can depend on a search.</summary>
+    public const uint AtomicSearches = 19;
+
+    /// <summary>The first level at which the index catalog has its larger limits, and can be changed in part.</summary>
+    public const uint LargeCatalogs = 19;
 }

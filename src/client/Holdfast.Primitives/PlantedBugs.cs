@@ -185,6 +185,9 @@ public sealed record PlantedBugs
     /// <summary>A query doesn't wait for the transactions that have locked its keys.</summary>
     public bool SearchesPastLocks { get => Enabled && field; init; }
 
+    /// <summary>A query doesn't check that the results of its partitions are of one instant.</summary>
+    public bool SkipsQueryProbes { get => Enabled && field; init; }
+
     /// <summary>After an undo, no key is marked as changed, although an index has not read its earlier change yet.</summary>
     public bool LosesIndexMarksOnUndo { get => Enabled && field; init; }
 

@@ -15,4 +15,6 @@ public sealed class SearchException(string message) : FormatException(message)
     /// <summary>The start of a client's text, for a message.</summary>
     public static string Quote(ReadOnlySpan<byte> text, int maxBytes = MaxQuotedBytes) =>
         Encoding.UTF8.GetString(text[..Math.Min(text.Length, maxBytes)]);
+
+    public static SearchException TooManyChanges() => new("ERR too many keys changed during the query; retry");
 }

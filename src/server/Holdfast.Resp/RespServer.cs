@@ -132,11 +132,14 @@ public sealed class RespServer(IRequestGate gate, IClusterViewSource cluster, IR
     /// <summary>The index definitions as this engine last read them. Partitions refuse requests that were made for others.</summary>
     internal IndexCatalog Indexes { get; set; } = IndexCatalog.Empty;
 
+    /// <summary>The snapshots of this engine's queries.</summary>
+    internal SharedSnapshots QuerySnapshots => field ??= new(Gate);
+
     /// <summary>The open cursors of FT.AGGREGATE.</summary>
     internal CursorStore Cursors
     {
         get => field ??= new(Budget.Replies, Clock, ((ulong)RunTag << 32) ^ (ulong)StartedUnixMicros);
-        private init;
+        init;
     }
 
     /// <summary>The scripts that are known here.</summary>
@@ -188,7 +191,7 @@ public sealed class RespServer(IRequestGate gate, IClusterViewSource cluster, IR
     /// <summary>Which pipelined commands keep their order.</summary>
     internal PipelineOrderSetting PipelineOrder { get => field ??= new(SharedSettings); private init; }
 
-    internal DialectSetting SearchDialect { get => field ??= new(SharedSettings); private init; }
+    internal DialectSetting SearchDialect { get => field ??= new(SharedSettings); init; }
 
     /// <summary>Which clients cache which keys.</summary>
     internal Tracker Tracker { get => field ??= new Tracker(Changes, Budget.Bytes / 2, SharedSettings); private init; }

@@ -113,23 +113,6 @@ public sealed class IndexMemoryTests
         Assert.Equal(1, new HitPage([.. second.Result!.Value]).Total);
     }
 
-    [Fact]
-    public void A_query_does_not_hold_up_writes_until_a_costly_key_is_indexed()
-    {
-        using var keyspace = new IndexedPartitions("SCHEMA f TEXT", sliceSteps: 400);
-        Assert.Equal(0, keyspace.Search(["*"]).Total);
-        keyspace.ApplyToAll(Call(Function.HSet, "costly", "f", string.Concat(Enumerable.Repeat("ab ", 50_000))));
-        using var read = new IndexRead(keyspace.States[0], keyspace.Request("*"), maxBytes: 1 << 20);
-        while (!read.IsStarved)
-        {
-            keyspace.ApplyToAll(Call(Function.HDel, "other", "f"));
-            keyspace.ApplyToAll(Call(Function.HSet, "other", "f", "x"));
-            Assert.False(read.Step());
-        }
-
-        Assert.Contains(Enumerable.Range(0, 1_000), _ => !read.Step() && !read.IsStarved);
-    }
-
     private static void AssertLargeKeyFails(IndexedPartitions keyspace, string reason)
     {
         Assert.Contains("key 'large'", Assert.Throws<SearchException>(() => keyspace.Search(["*"])).Message, StringComparison.Ordinal);

@@ -84,7 +84,7 @@ public sealed class SearchParserTests
         Assert.Throws<SearchException>(() => new IndexDefinition(Bytes(["ON", "JSON", "SCHEMA", "$[?" + new string('(', 50_000), "TAG"])));
         Assert.Throws<SearchException>(() => IndexRequest.Read([3, 0, 0, 0, 0, 0, .. hugeCount]));
         Assert.Null(IndexCatalog.Read([0, .. hugeCount]));
-        Assert.Null(IndexCatalog.Read(new byte[3 * 257]));
+        Assert.Null(IndexCatalog.Read(new byte[3 * (IndexCatalog.MaxIndexes + 1)]));
     }
 
     private static void Fuzz(Func<string[]> next, Func<string[], object?> run)

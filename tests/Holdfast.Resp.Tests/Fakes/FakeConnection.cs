@@ -59,12 +59,17 @@ public sealed class FakeConnection : IRespOutput, IDisposable
     public string Wait(long ms)
     {
         _node.Clock.MonotonicMs += ms;
-        while (_delayed.TryDequeue(out Action? work))
-        {
-            work();
-        }
-
+        RunDelayed();
         return Send("");
+    }
+
+    /// <summary>Runs the work that is delayed now, but none that this work delays.</summary>
+    public void RunDelayed()
+    {
+        for (int due = _delayed.Count; due > 0; due--)
+        {
+            _delayed.Dequeue()();
+        }
     }
 
     public void Changed() => Changes++;

@@ -28,6 +28,21 @@ public sealed class CursorTests : IDisposable
     }
 
     [Fact]
+    public void Another_node_reads_and_deletes_a_cursor()
+    {
+        using var other = new Shop();
+        other.Node.Gate.Others.Add(_shop.Node.Server.NodeService);
+        (int id, int deleted) = (Open(), Open());
+
+        Assert.Equal($"*2 *3 :4 *2 name hose *2 name Axe :{id}", other.Run($"FT.CURSOR READ i {id} COUNT 2"));
+        Assert.Equal("*2 *2 :4 *2 name gift :0", other.Run($"FT.CURSOR READ i {id}"));
+        Assert.Equal("+OK", other.Run($"FT.CURSOR DEL i {deleted}"));
+
+        Assert.Equal($"-Cursor not found, id: {id}", other.Run($"FT.CURSOR READ i {id}"));
+        Assert.Equal(0, UsedBytes);
+    }
+
+    [Fact]
     public void Idle_and_deleted_cursors_free_their_memory()
     {
         int id = Open("MAXIDLE 100");

@@ -25,4 +25,9 @@ public class SearchSeedTests
     [InlineData(PlantedBug.LosesIndexMarksOnUndo, 7)]
     public void A_planted_bug_is_found(PlantedBug bug, ulong seed) =>
         Assert.NotNull(BugHunt.Find(bug, Options, new EngineFactory(), seed, seeds: 10, SearchHistory.Rule));
+
+    [Fact]
+    [Trait("Tier", "Long")]
+    public void A_query_that_mixes_instants_is_found() =>
+        Assert.NotNull(BugHunt.Find(PlantedBug.SkipsQueryProbes, Options, new EngineFactory(), 1, seeds: 20, InstantWorkload.Rule));
 }

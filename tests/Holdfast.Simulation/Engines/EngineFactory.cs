@@ -185,6 +185,7 @@ public sealed class EngineFactory : ISimNodeFactory
         ProlongsLeasesForever = bug == PlantedBug.ProlongsLeasesForever,
         SkipsIndexDrain = bug == PlantedBug.SkipsIndexDrain,
         SearchesPastLocks = bug == PlantedBug.SearchesPastLocks,
+        SkipsQueryProbes = bug == PlantedBug.SkipsQueryProbes,
         KeepsFailedCommands = bug == PlantedBug.KeepsFailedCommands,
         LosesIndexMarksOnUndo = bug == PlantedBug.LosesIndexMarksOnUndo,
         KeepsRevisionOnTake = bug == PlantedBug.KeepsRevisionOnTake,

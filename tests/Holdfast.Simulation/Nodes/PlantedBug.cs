@@ -201,6 +201,9 @@ public enum PlantedBug
     /// <summary>A query doesn't wait for transactions that have locked indexed keys.</summary>
     SearchesPastLocks,
 
+    /// <summary>A query doesn't check that the results of its partitions are of one instant.</summary>
+    SkipsQueryProbes,
+
     /// <summary>Undoing a batch makes the indexes forget which keys have changed.</summary>
     LosesIndexMarksOnUndo,
 

@@ -20,7 +20,7 @@ internal sealed record VersionQuery(PipelinedCommand Command, string[] Keys, Pre
     public bool FindsNoIndex => Command.Reply?.EndsWith("no such index", StringComparison.Ordinal) == true;
 }
 
-/// <summary>Checks queries against writes. It judges each key alone, because a reply is not one instant across partitions.</summary>
+/// <summary>Checks queries against writes. It judges each key alone; <see cref="InstantWorkload"/> checks atomicity.</summary>
 internal sealed class SearchHistory
 {
     public const string Rule = "a query sees every acknowledged write";

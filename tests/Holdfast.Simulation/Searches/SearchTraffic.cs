@@ -11,6 +11,7 @@ internal sealed class SearchTraffic(World world) : ISideWork
 
     private readonly SeededRandom _random = world.Random.Fork();
     private readonly SearchWorkload _workload = new(world.Random.Fork());
+    private readonly InstantWorkload _instants = new(world.Random.Fork());
     private readonly RespFrontEnds _frontEnds = new();
     private readonly List<PipelineConnection> _connections = [];
     private readonly List<string> _missingIndexes = [.. SearchWorkload.PermanentIndexes];
@@ -41,12 +42,13 @@ internal sealed class SearchTraffic(World world) : ISideWork
     public void Check(IReadOnlyList<WatchedPartition> watches)
     {
         world.Expect(SearchHistory.Rule, _workload.Queries.Select(_workload.History.FindViolation).OfType<string>().FirstOrDefault());
+        world.Expect(InstantWorkload.Rule, _instants.FindViolation());
         HashSet<PipelinedCommand> calm = [.. _connections.Where(static connection => !connection.Host.HasLeft)
             .SelectMany(static connection => connection.Sent).Where(command => command.SentAt >= _calmAt)];
         VersionQuery? failed = _workload.Queries.Find(query =>
             calm.Contains(query.Command) && query is { FindsNoIndex: false, Command.Outcome: not CommandOutcome.Done });
         world.Expect("every query succeeds in calm", failed?.Command.ToString());
-        world.Expect(ReplicaIndexes.Rule, ReplicaIndexes.FindDifference(world, [.. _workload.Keys]));
+        world.Expect(ReplicaIndexes.Rule, ReplicaIndexes.FindDifference(world, [.. _workload.Keys, .. _instants.Keys]));
     }
 
     /// <inheritdoc/>
@@ -79,12 +81,31 @@ internal sealed class SearchTraffic(World world) : ISideWork
         {
             Create(_random.Pick(up), _random.Pick(_missingIndexes));
         }
+        else if (_random.Chance(0.2))
+        {
+            SendTogether(up, _instants.Next());
+        }
         else
         {
             (SimHost host, PipelinedCommand[] write, int group) = (_random.Pick(up), _workload.NextWrite(), _workload.Group);
             Send(host, write, () => Query(host, group));
         }
     });
+
+    private void SendTogether(SimHost[] hosts, PipelinedCommand[][] pipelines)
+    {
+        int left = pipelines.Length;
+        foreach (PipelinedCommand[] pipeline in pipelines)
+        {
+            Send(_random.Pick(hosts), pipeline, () =>
+            {
+                if (--left == 0)
+                {
+                    Continue();
+                }
+            });
+        }
+    }
 
     private void Create(SimHost host, string index)
     {

@@ -9,14 +9,14 @@ namespace Holdfast.Simulation;
 internal sealed class SearchWorkload(SeededRandom random)
 {
     public const int Tags = 3;
+    public const string HashIndex = "hashes";
+    public const string HashPrefix = "ft:h:";
 
     private const int Words = 2;
     private const int KeysPerType = 4;
     private const int WritesPerGroup = 30;
-    private const string HashIndex = "hashes";
     private const string DocumentIndex = "documents";
     private const string TemporaryIndex = "temporary";
-    private const string HashPrefix = "ft:h:";
     private const string DocumentPrefix = "ft:j:";
     private const string WriteBoth = "redis.call('JSON.SET', KEYS[1], '$', ARGV[1]) return redis.call('HSET', KEYS[2], unpack(ARGV, 2))";
 

@@ -126,6 +126,16 @@ public ref struct ScriptListing
     /// <summary>The name after the range; empty for no bound.</summary>
     public ReadOnlySpan<byte> End;
 
+    /// <summary>
+    /// Whether it stands for a search of the range, which is a prefix. <see cref="From"/> is then one more than the revision that was
+    /// searched, and <see cref="Digest"/> is the version of the index catalog. Only the leader can check that revision. It replaces
+    /// it with <see cref="Outdated"/> if the range may have changed since.
+    /// </summary>
+    public readonly bool IsSearch => To == ScanCursor.Zero && From != ScanCursor.Zero;
+
+    /// <summary>See <see cref="IsSearch"/>.</summary>
+    public static ScanCursor Outdated => new(ulong.MaxValue);
+
     /// <summary>Reads the first listing and moves past it. False at the end, and if the bytes are not a listing.</summary>
     public static bool TryRead(scoped ref ReadOnlySpan<byte> listings, out ScriptListing listing)
     {

@@ -1,4 +1,5 @@
 using System.Buffers;
+using Holdfast.Primitives;
 
 namespace Holdfast.Api;
 
@@ -78,6 +79,12 @@ public interface IKeyCopies
     {
         // Copies without a memory limit ignore the rule.
     }
+
+    /// <summary>The layout for an <see cref="Operation.Search"/>, which goes to one partition; null if there is only one.</summary>
+    SlotLayout? Layout => null;
+
+    /// <summary>Ends the program with an error if it has changed a key with a prefix. Searches don't see such changes.</summary>
+    void RequireUnchanged(ReadOnlySpan<byte> prefix, string problem) => throw new NotSupportedException();
 
     /// <summary>The program ends without effect: nothing that it did counts.</summary>
     void GiveUp();

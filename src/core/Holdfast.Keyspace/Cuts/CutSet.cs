@@ -170,6 +170,18 @@ public sealed class CutSet
         }
     }
 
+    /// <summary>Called when a key of an index changes. A search on a cut has to undo that in its view of the index.</summary>
+    internal void NoteIndexedChange(Record record)
+    {
+        foreach (KeyspaceCut cut in _cuts.Values)
+        {
+            if (cut.Filter is null)
+            {
+                cut.NoteIndexedChange(record);
+            }
+        }
+    }
+
     /// <summary>Called before a long string is edited. Cuts without room for a copy keep an <see cref="EditedString"/>.</summary>
     internal void BeforeEdit(Record record)
     {

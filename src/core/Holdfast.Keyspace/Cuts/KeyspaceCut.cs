@@ -12,12 +12,17 @@ internal sealed class KeyspaceCut
     // A step forward frees about so many records at most; the next one frees more.
     private const int FreedAtOnce = 4096;
 
+    // A search reads a cut within moments. One that lasts longer, like a backup's, soon stops to list the changed keys.
+    private const int MaxChangedBytes = 256 << 10;
+    private const int BytesPerChangedKey = 64;
+
     private readonly RecordHeap _records;
     private readonly OrderedTree<ByKey> _kept;
 
     // Each has a record without a value among the kept ones.
     private readonly Dictionary<byte[], EditedString> _edited = new(BytesComparer.Instance);
     private byte[] _reached = [];
+    private long _changedBytes;
 
     /// <summary>A cut through the state as it is now.</summary>
     public KeyspaceCut(KeyspaceArena arena, Revision revision, ulong timeMs, long[] counts, RecordTable table)
@@ -55,6 +60,9 @@ internal sealed class KeyspaceCut
     /// <summary>The slots that it has gained, if any.</summary>
     public SlotMask? Arrived { get; set; }
 
+    /// <summary>The indexed keys that have changed since that moment, with their slots; null if there were too many.</summary>
+    public Dictionary<byte[], Slot>? IndexedChanges { get; private set; } = new(BytesComparer.Instance);
+
     public KeyView View => new(Revision, TimeMs) { Arrived = Arrived };
 
     /// <summary>The records that were kept, in the order of their keys.</summary>
@@ -67,6 +75,15 @@ internal sealed class KeyspaceCut
     public bool Needs(Record record) =>
         View.Includes(record) && record.Key.SequenceCompareTo(_reached) >= 0 && Filter?.Invoke(record) != false
         && FindEdited(record.Key) is null;
+
+    public void NoteIndexedChange(Record record)
+    {
+        if (IndexedChanges?.GetAlternateLookup<ReadOnlySpan<byte>>().TryAdd(record.Key, record.Slot) == true
+            && (_changedBytes += BytesPerChangedKey + record.Key.Length) > MaxChangedBytes)
+        {
+            IndexedChanges = null;
+        }
+    }
 
     /// <summary>Keeps a copy of a record that <see cref="Needs"/> says it needs.</summary>
     public void Keep(Record record)

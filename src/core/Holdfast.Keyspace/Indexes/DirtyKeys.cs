@@ -16,6 +16,8 @@ internal sealed class DirtyKeys(IndexResources resources)
 
     public long Bytes { get; private set; }
 
+    public IEnumerable<(Slot Slot, byte[] Key)> All => _order;
+
     public void Add(Record record)
     {
         // One change reports its key several times.

@@ -15,8 +15,10 @@ internal sealed class IndexHost(RecordStore store, IndexDefinition definition) :
 
     private readonly WorkMeter _meter = new();
     private readonly RecordValue _value = new(store.Elements);
+    private readonly SipHash13 _hasher = store.Options.Hasher;
     private (Coroutine Work, RecordTable Table, TransactionId Cut)? _sliced;
     private Record _copy;
+    private bool _ownsCut;
     private bool _isAborted;
 
     public long Steps => _meter.Steps;
@@ -26,9 +28,14 @@ internal sealed class IndexHost(RecordStore store, IndexDefinition definition) :
     /// <summary>Whether work waits for <see cref="Resume"/>.</summary>
     public bool IsSuspended => _sliced is not null;
 
+    /// <summary>The time of the keys that work in slices sees; null if too many of them have changed since.</summary>
+    public ulong? FrozenTimeMs => store.Cuts.Find(_sliced!.Value.Cut)?.TimeMs;
+
     public bool Covers(Record record) => record.Type == definition.KeyType && definition.Covers(record.Key);
 
     public void Meter(long steps) => _meter.Add(steps);
+
+    public ulong HashOf(ReadOnlySpan<byte> bytes) => _hasher.Hash(bytes);
 
     public IStoredValue? Open(ushort slot, ReadOnlySpan<byte> key)
     {
@@ -77,15 +84,11 @@ internal sealed class IndexHost(RecordStore store, IndexDefinition definition) :
         }
     }
 
-    /// <summary>Prepares work for <see cref="Resume"/>.</summary>
-    /// <param name="work">The work.</param>
-    /// <param name="freezesKeys">Whether it sees all keys as they are now. Otherwise it sees each as it is when opened.</param>
-    public void Begin(Action work, bool freezesKeys)
-    {
-        TransactionId cut = freezesKeys ? store.Cuts.BeginLocal(Covers) : default;
-        _sliced = (new Coroutine(() => RunUntilAborted(work)), store.Tables.Acquire(), cut);
-        (_meter.AtLimit, _isAborted) = (Suspend, false);
-    }
+    /// <summary>Prepares work for <see cref="Resume"/>. It sees each key as it is when opened.</summary>
+    public void Begin(Action work) => Begin(work, cut: default, ownsCut: false);
+
+    /// <summary>Prepares work that sees all keys as they are in a cut, or without one as they are now.</summary>
+    public void BeginFrozen(Action work, TransactionId cut) => Begin(work, cut.IsNone ? store.Cuts.BeginLocal(Covers) : cut, cut.IsNone);
 
     /// <summary>Runs a slice; true once the work is done. After an exception, the host must be disposed.</summary>
     public bool Resume()
@@ -115,7 +118,7 @@ internal sealed class IndexHost(RecordStore store, IndexDefinition definition) :
 
         work.Dispose();
         FreeCopy(table);
-        store.Cuts.End(cut);
+        store.Cuts.End(_ownsCut ? cut : default);
         store.Tables.Release(table);
         _meter.RemoveLimit();
         (_sliced, _meter.AtLimit) = (null, null);
@@ -131,6 +134,12 @@ internal sealed class IndexHost(RecordStore store, IndexDefinition definition) :
         {
             // Its owner has discarded it.
         }
+    }
+
+    private void Begin(Action work, TransactionId cut, bool ownsCut)
+    {
+        _sliced = (new Coroutine(() => RunUntilAborted(work)), store.Tables.Acquire(), cut);
+        (_meter.AtLimit, _isAborted, _ownsCut) = (Suspend, false, ownsCut);
     }
 
     private void Suspend()

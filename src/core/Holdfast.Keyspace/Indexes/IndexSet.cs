@@ -11,13 +11,15 @@ public sealed class IndexSet
     private readonly RecordStore _store;
     private readonly SlabHeap _heap;
     private readonly BlockHeap _blocks;
+
+    // The indexes that have failed or may have work, and those whose backlog the last entry has grown. No tick or write visits the others.
+    private readonly Queue<Member> _busy = new();
+    private readonly HashSet<Member> _behind = [];
     private IndexCatalog _catalog = IndexCatalog.Empty;
     private RecordTable? _table;
     private Member[] _members = [];
-    private PrefixFilter _prefixes = PrefixFilter.Empty;
+    private PrefixTable<int> _prefixes = new([]);
     private long _maxBytes = long.MaxValue;
-    private bool _isBehind;
-    private int _turn;
 
     internal IndexSet(KeyspaceArena arena, RecordStore store)
     {
@@ -41,7 +43,7 @@ public sealed class IndexSet
         get
         {
             bool hasWork = IsOutdated;
-            foreach (Member member in _members)
+            foreach (Member member in _busy)
             {
                 hasWork |= member.Index?.HasWork ?? member.ShouldRetry(RoomBytes);
             }
@@ -51,11 +53,11 @@ public sealed class IndexSet
     }
 
     /// <summary>Whether a query may have to wait for a build.</summary>
-    public bool IsBuilding => IsOutdated || Array.Exists(_members, static member => member.Index is { IsBuilding: true });
+    public bool IsBuilding => IsOutdated || _busy.Any(static member => member.Index is { IsBuilding: true });
 
     /// <summary>The indexes that have failed. Each stays listed until a new build has finished.</summary>
     public IEnumerable<(byte[] Name, string Reason)> Failures =>
-        _members.Where(static member => member.Failure.Length > 0).Select(static member => (member.Entry.Name, member.Failure));
+        _busy.Where(static member => member.Failure.Length > 0).Select(static member => (member.Entry.Name, member.Failure));
 
     /// <summary>The steps of all updates and queries so far.</summary>
     public long Steps { get; internal set; }
@@ -79,7 +81,7 @@ public sealed class IndexSet
     /// <summary>Called after each entry. One that has added to a backlog pays for a slice, so writers can't outrun an index.</summary>
     public void KeepUp()
     {
-        if (_isBehind)
+        if (_behind.Count > 0)
         {
             ReduceBacklogs();
         }
@@ -89,17 +91,20 @@ public sealed class IndexSet
     public void RunSlice()
     {
         FollowCatalog();
-        for (long start = Steps, left = _members.Length; left > 0 && Steps == start; left--)
+        for (long start = Steps, left = _busy.Count; left > 0 && Steps == start; left--)
         {
-            _turn = (_turn + 1) % _members.Length;
-            Member member = _members[_turn];
+            Member member = _busy.Dequeue();
+            member.IsQueued = false;
             if (member.Index is null && member.ShouldRetry(RoomBytes))
             {
                 member.RoomAtLastRetry = RoomBytes;
                 Start(member);
             }
 
-            _ = Update(member, isThorough: true);
+            if (!Update(member, isThorough: true))
+            {
+                Enqueue(member);
+            }
         }
     }
 
@@ -107,20 +112,22 @@ public sealed class IndexSet
     public void Discard()
     {
         Array.ForEach(_members, static member => member.Drop());
-        (_members, _catalog) = ([], IndexCatalog.Empty);
+        (_members, _catalog, _prefixes) = ([], IndexCatalog.Empty, new([]));
+        _busy.Clear();
+        _behind.Clear();
     }
 
     /// <summary>Called before and after a collection changes.</summary>
     internal void Mark(Record record)
     {
-        if (!_prefixes.MayMatch(record.Key))
+        for (int match = _prefixes.First(record.Key); match >= 0; match = _prefixes.Next(match))
         {
-            return;
-        }
-
-        foreach (Member member in _members)
-        {
-            _isBehind |= member.Index is { } index && index.Mark(record) && index.IsBehind;
+            if (_members[_prefixes[match]] is { Index: { } index } member && index.Mark(record))
+            {
+                _store.Cuts.NoteIndexedChange(record);
+                Enqueue(member);
+                _ = index.IsBehind && _behind.Add(member);
+            }
         }
     }
 
@@ -170,7 +177,13 @@ public sealed class IndexSet
         }
 
         Steps += index.Steps - steps;
-        return isDone && member.Index is not null;
+        isDone &= member.Index is not null;
+        if (!isDone)
+        {
+            Enqueue(member);
+        }
+
+        return isDone;
     }
 
     /// <summary>Frees dropped indexes until the budget is used up. Returns whether there is more.</summary>
@@ -196,11 +209,21 @@ public sealed class IndexSet
 
     private void ReduceBacklogs()
     {
-        _isBehind = false;
         FollowCatalog();
-        foreach (Member member in _members)
+        foreach (Member member in _behind)
         {
             _ = member.Index is { IsBehind: true } && Update(member, isThorough: false);
+        }
+
+        _behind.Clear();
+    }
+
+    private void Enqueue(Member member)
+    {
+        if (!member.IsQueued)
+        {
+            member.IsQueued = true;
+            _busy.Enqueue(member);
         }
     }
 
@@ -214,21 +237,48 @@ public sealed class IndexSet
 
     private void ReplaceMembers()
     {
-        Member[] reusable = _table == _store.Table ? _members : [];
-        Member[] next =
-            [.. Catalog.Entries.Select(entry => Array.Find(reusable, old => old.Entry.IsSameIndex(entry)) ?? Start(new(entry)))];
-        foreach (Member dropped in _members.Except(next))
+        // A change keeps the order of the other entries, so most members are found by comparing a reference.
+        var next = new Member[Catalog.Entries.Count];
+        bool[] isKept = new bool[_members.Length];
+        for (int at = 0, old = -1; at < next.Length; at++)
+        {
+            int found = FindReusable(Catalog.Entries[at], expected: old + 1);
+            (next[at], old) = found < 0 ? (Start(new(Catalog.Entries[at])), old) : (_members[found], found);
+            if (found >= 0)
+            {
+                isKept[found] = true;
+            }
+        }
+
+        foreach (Member dropped in _members.Where((_, at) => !isKept[at]))
         {
             dropped.Drop();
+            dropped.IsQueued = false;
+        }
+
+        for (int left = _busy.Count; left > 0; left--)
+        {
+            if (_busy.Dequeue() is { IsQueued: true } kept)
+            {
+                _busy.Enqueue(kept);
+            }
         }
 
         (_members, _catalog, _table) = (next, Catalog, _store.Table);
-        _prefixes = new PrefixFilter([.. next.SelectMany(static member => member.Prefixes)]);
+        _prefixes = Resources.PrefixesOf(Catalog, at => next[at].Prefixes);
         _table.Indexes = next.Length > 0 ? this : null;
     }
 
+    // The position of the member that has an entry's index; -1 if none has.
+    private int FindReusable(CatalogEntry entry, int expected) =>
+        _table != _store.Table ? -1
+        : expected < _members.Length && _catalog.Entries[expected] == entry ? expected
+        : _catalog.IndexOf(entry.Name) is >= 0 and int at && _members[at].Entry.IsSameIndex(entry) ? at
+        : -1;
+
     private Member Start(Member member)
     {
+        Enqueue(member);
         try
         {
             member.Index = new PartitionIndex(member.Entry.Definition, _store, _blocks, Resources);
@@ -258,6 +308,8 @@ public sealed class IndexSet
         public long NeededBytes { get; private set; }
 
         public long RoomAtLastRetry { get; set; }
+
+        public bool IsQueued { get; set; }
 
         /// <summary>Whether to rebuild it without a query. Each retry needs a quarter more room than the last, so retries end.</summary>
         public bool ShouldRetry(long roomBytes) => roomBytes > NeededBytes && roomBytes - RoomAtLastRetry > RoomAtLastRetry / 4;

@@ -28,12 +28,15 @@ internal sealed class PartitionIndex : IDisposable
         (_host, _walk) = (new IndexHost(store, definition), new PrefixWalk(definition.Prefixes));
         (_dirty, _maxWorkBytes) = (new DirtyKeys(resources), CallContext.WorkMemoryFor(store.Options.ReadResultLimit));
         _writer = new IndexWriter(definition, Tree, _host, _maxWorkBytes);
-        _read = Read;
+        (_read, StartRevision) = (Read, store.Clock.Revision);
     }
 
     public IndexDefinition Definition { get; }
 
     public IndexTree Tree { get; }
+
+    /// <summary>It has seen all changes after this revision.</summary>
+    public Revision StartRevision { get; }
 
     public IndexTotals Totals => _writer.Totals;
 
@@ -52,8 +55,8 @@ internal sealed class PartitionIndex : IDisposable
     /// <summary>How often keys were marked.</summary>
     public long Marks { get; private set; }
 
-    /// <summary>Whether its next update waits for that of another index.</summary>
-    public bool WaitsForTurn => _host.IsSuspended && _resources.SlicedUpdate is { IsSuspended: true } running && running != _host;
+    /// <summary>How many queries wait to take a <see cref="Snapshot"/>. It starts no further key meanwhile.</summary>
+    public int AwaitedSnapshots { get; set; }
 
     public bool IsBehind => _dirty.Count > MaxBacklog || HasOverflowed;
 
@@ -62,6 +65,9 @@ internal sealed class PartitionIndex : IDisposable
         Bytes = Tree.Bytes,
         Progress = IsBuilding ? Math.Min(MaxUnfinishedProgress, _walk.Visited / (1.0 + _store.Table.Count)) : 1,
     };
+
+    // Its next update waits for that of another index.
+    private bool WaitsForTurn => _resources.SlicedUpdate is { IsSuspended: true } running && running != _host;
 
     /// <summary>Notes that a record is about to change or has changed; false if it doesn't belong to the index.</summary>
     public bool Mark(Record record)
@@ -90,6 +96,15 @@ internal sealed class PartitionIndex : IDisposable
         return isDone;
     }
 
+    /// <summary>Its state between two updates, with the keys that are not indexed yet, and those that have changed since a cut.</summary>
+    public IndexSnapshot Snapshot(KeyspaceCut? cut)
+    {
+        Invariant.Require(!IsUpdating && !IsBuilding, "a snapshot of an index has only whole keys");
+        IEnumerable<(Slot, byte[])> changed =
+            cut?.IndexedChanges!.Where(key => Definition.Covers(key.Key)).Select(static key => (key.Value, key.Key)) ?? [];
+        return new(Tree.Snapshot(), Totals, [.. _dirty.All.Concat(changed).DistinctBy(static key => key.Item2, BytesComparer.Instance)]);
+    }
+
 #if !SHIPPING
     /// <summary>See <see cref="PlantedBugs.LosesIndexMarksOnUndo"/>.</summary>
     public void LoseMarks() => _dirty.Clear();
@@ -110,6 +125,11 @@ internal sealed class PartitionIndex : IDisposable
             {
                 // The slice ends in any case, so that other indexes get their turn.
                 _resources.SlicedUpdate = WaitsForTurn ? _resources.SlicedUpdate : _host.Resume() ? null : _host;
+                return false;
+            }
+
+            if (AwaitedSnapshots > 0)
+            {
                 return false;
             }
 
@@ -157,13 +177,11 @@ internal sealed class PartitionIndex : IDisposable
         }
     }
 
-    private void UpdateInSlices(Slot slot, byte[] key) => _host.Begin(
-        () =>
-        {
-            _ = Read(Find(slot, key));
-            _writer.Store();
-        },
-        freezesKeys: false);
+    private void UpdateInSlices(Slot slot, byte[] key) => _host.Begin(() =>
+    {
+        _ = Read(Find(slot, key));
+        _writer.Store();
+    });
 
     private FoundKey Find(Slot slot, byte[] key) => new(slot, key, _store.Table.Find(slot, key));
 

@@ -40,15 +40,26 @@ internal sealed class StoredCatalog(SessionTable sessions)
         ReadOnlySpan<byte> conditions = call.Next();
         bool hasId = BinaryPrimitives.TryReadUInt64LittleEndian(conditions, out ulong expectedId);
         _ = BinaryPrimitives.TryReadUInt32LittleEndian(conditions[(hasId ? sizeof(ulong) : 0)..], out uint lastMove);
-        if (IndexCatalog.Read(call.Next()) is not { } next || call.OpenCatalog() is not { } catalog)
+        ReadOnlySpan<byte> content = call.Next();
+        bool isSplice = call.Rules.HasLargeCatalogs && conditions.Length == CatalogRequests.SpliceAt + CatalogSplice.Size;
+        IndexCatalog? next = isSplice ? null : IndexCatalog.Read(content);
+        if (!(isSplice || next is { IsSmall: true } || (next is not null && call.Rules.HasLargeCatalogs))
+            || call.OpenCatalog() is not { } catalog)
         {
             return call.RefuseSyntax();
         }
 
         // The sender has a key for each owner in its layout. After any later move, one of them is in a partition that took part in one.
-        if (!catalog.IsPrepared && (call.SlotVersion > lastMove || (hasId && expectedId != (catalog._pending ?? catalog.Current).Id)))
+        IndexCatalog old = catalog._pending ?? catalog.Current;
+        if (!catalog.IsPrepared && (call.SlotVersion > lastMove || (hasId && expectedId != old.Id)))
         {
             return ApplyStatus.ConditionFailed;
+        }
+
+        next ??= CatalogSplice.Read(conditions[CatalogRequests.SpliceAt..]).Apply(old, content);
+        if (next is null)
+        {
+            return call.RefuseSyntax();
         }
 
         catalog._pending = next;

@@ -100,6 +100,9 @@ internal readonly record struct ReplayRules(uint Level, int Shares = 1)
     /// <summary>The record of the catalog stays when the last index is dropped, so that its version never repeats.</summary>
     public bool KeepsEmptiedCatalog => Level >= FeatureLevels.ChangeTimes;
 
+    /// <summary>The catalog may exceed the limits of 0.4.0, and a call may replace only a part of it.</summary>
+    public bool HasLargeCatalogs => Level >= FeatureLevels.LargeCatalogs;
+
     /// <summary>The history has only the first elements of a copy that is too large to describe.</summary>
     public bool HasBriefCopies => Level >= FeatureLevels.BriefCopies;
 

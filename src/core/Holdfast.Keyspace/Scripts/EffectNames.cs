@@ -1,5 +1,6 @@
 using Holdfast.Api;
 using Holdfast.Primitives;
+using Holdfast.Search;
 
 namespace Holdfast.Keyspace;
 
@@ -23,6 +24,10 @@ public static class EffectNames
         for (ReadOnlySpan<byte> rest = effects.Listings; ScriptListing.TryRead(ref rest, out ScriptListing listing);)
         {
             visitor.VisitRange(listing.Start, listing.End, isWritten: false);
+            if (listing.IsSearch)
+            {
+                visitor.VisitRange(CatalogRequests.KeyPrefix, CatalogRequests.EndOfKeys, isWritten: false);
+            }
         }
     }
 }

@@ -182,23 +182,30 @@ public sealed class EffectsRunner
     {
         while (ScriptListing.TryRead(ref listings, out ScriptListing listing))
         {
-            var names = new NameSum(_hasher);
-            if (listing.To == ScanCursor.Zero)
-            {
-                _reader.List(new ListQuery { Start = listing.Start, End = listing.End, KeysOnly = true }, ref names);
-            }
-            else
-            {
-                _reader.Scan(listing.From, listing.To, int.MaxValue, ref names);
-            }
-
-            if (names.Digest != listing.Digest)
+            if (listing.IsSearch
+                ? listing.From == ScriptListing.Outdated || listing.Digest != (ulong)_store.Catalog.Version
+                : listing.Digest != DigestOf(listing))
             {
                 return false;
             }
         }
 
         return true;
+    }
+
+    private ulong DigestOf(in ScriptListing listing)
+    {
+        var names = new NameSum(_hasher);
+        if (listing.To == ScanCursor.Zero)
+        {
+            _reader.List(new ListQuery { Start = listing.Start, End = listing.End, KeysOnly = true }, ref names);
+        }
+        else
+        {
+            _reader.Scan(listing.From, listing.To, int.MaxValue, ref names);
+        }
+
+        return names.Digest;
     }
 
     private struct NameSum(SipHash13 hasher) : IPairVisitor

@@ -6,8 +6,10 @@ namespace Holdfast.Search.Aggregation;
 /// <param name="maxWork">The most operations. One handles a cell or a few bytes.</param>
 /// <param name="reserve">Reserves further bytes, or throws.</param>
 /// <param name="seed">Chooses the samples.</param>
-public sealed class AggregateRun(long maxWork, Action<long> reserve, ulong seed)
+/// <param name="checkProgress">Called regularly. It may pause the run, or end it with an exception.</param>
+public sealed class AggregateRun(long maxWork, Action<long> reserve, ulong seed, Action checkProgress)
 {
+    private const int WorkPerCheck = 16_384;
     private const int BytesPerOperation = 16;
     private const int MinStepBytes = 16 << 10;
     private const int MaxYoungBytes = 1 << 20;
@@ -16,6 +18,7 @@ public sealed class AggregateRun(long maxWork, Action<long> reserve, ulong seed)
     private const int MaxYoungBytesPerItem = 1024;
 
     private long _work;
+    private long _checkedWork;
     private long _keptBytes;
     private long _youngBytes;
     private long _rowBytes;
@@ -32,6 +35,12 @@ public sealed class AggregateRun(long maxWork, Action<long> reserve, ulong seed)
     internal void Work(long bytes)
     {
         _work += 1 + (bytes / BytesPerOperation);
+        if (_work - _checkedWork > WorkPerCheck)
+        {
+            _checkedWork = _work;
+            checkProgress();
+        }
+
         if (IsOutOfWork)
         {
             throw SearchException.OverLimit("the aggregation", maxWork, "operations; match fewer keys or simplify it");

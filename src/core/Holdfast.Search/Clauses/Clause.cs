@@ -6,6 +6,8 @@ namespace Holdfast.Search;
 /// <summary>The state of one query in one partition. Clauses are tested against its current row.</summary>
 internal sealed record QueryContext(IndexDefinition Definition, IItemTree Tree, IIndexHost Host, TermStatistics Statistics, long MaxBytes)
 {
+    public TermStatistics Statistics { get; set; } = Statistics;
+
     public IndexRow Row { get; } = new();
 
     /// <summary>The phrases that were tested on this row. Nested ones would otherwise take exponential time.</summary>
@@ -40,7 +42,7 @@ internal sealed record QueryContext(IndexDefinition Definition, IItemTree Tree, 
         Host.Meter(IndexLayout.LookupSteps);
         FieldReader reader = Host.Open(Row.Slot, Row.Key) is { } stored
             ? new FieldReader(stored, Host, MaxBytes)
-            : throw new SearchException("ERR too many keys changed during the query; retry");
+            : throw SearchException.TooManyChanges();
         Document = Definition.KeyType == KeyType.Json ? reader.Document : null;
         return reader;
     }

@@ -27,7 +27,14 @@ public sealed class PartitionSearch
     {
         if (_request.Result == IndexResult.Statistics)
         {
-            return CountWords();
+            var output = new ByteBuffer();
+            CountWords().Write(output);
+            return output.Segment;
+        }
+
+        if (_request.UsesOwnStatistics)
+        {
+            _query.Statistics = CountWords();
         }
 
         if (_totals.InvalidKeys > 0)
@@ -51,12 +58,10 @@ public sealed class PartitionSearch
         return _writer.Finish(total);
     }
 
-    private ArraySegment<byte> CountWords()
+    private TermStatistics CountWords()
     {
         IEnumerable<long> counts = _search.Words.Select(word => word.Postings(_query).Runs(_query).Sum(static run => run.End - run.Start));
-        var output = new ByteBuffer();
-        new TermStatistics([_totals.Keys, _totals.TextLength, .. counts]).Write(output);
-        return output.Segment;
+        return new([_totals.Keys, _totals.TextLength, .. counts]);
     }
 
     private bool WriteAny()

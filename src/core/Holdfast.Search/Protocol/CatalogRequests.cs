@@ -10,6 +10,9 @@ namespace Holdfast.Search;
 /// </summary>
 public static class CatalogRequests
 {
+    /// <summary>Where the conditions of a call have their <see cref="CatalogSplice"/>, if they have one.</summary>
+    public const int SpliceAt = sizeof(ulong) + sizeof(uint);
+
     /// <summary>Nothing is stored under these keys. They route the calls to their partitions, and serve as locks.</summary>
     public static ReadOnlySpan<byte> KeyPrefix => [0xFF, (byte)'f', (byte)'t', (byte)'{'];
 
@@ -28,15 +31,33 @@ public static class CatalogRequests
     /// </summary>
     public static Request Replace(IndexCatalog expected, IndexCatalog next, SlotLayout layout, Func<byte[], Slot> slotOf)
     {
-        byte[][] keys = FindKeys(layout, slotOf);
         byte[] version = new byte[layout.Version > 0 ? sizeof(uint) : 0];
         _ = BinaryPrimitives.TryWriteUInt32LittleEndian(version, layout.Version);
         byte[] expectedId = new byte[sizeof(ulong)];
         BinaryPrimitives.WriteUInt64LittleEndian(expectedId, expected.Id);
+        return ToBatch(FindKeys(layout, slotOf), [.. expectedId, .. version], version, next.Encoded);
+    }
+
+    /// <summary>
+    /// As <see cref="Replace"/>, but it sends only the difference, and so also fails if any copy is not the expected one. It needs
+    /// <see cref="FeatureLevels.LargeCatalogs"/>.
+    /// </summary>
+    public static Request Change(IndexCatalog expected, IndexCatalog next, SlotLayout layout, Func<byte[], Slot> slotOf)
+    {
+        byte[] conditions = new byte[SpliceAt + CatalogSplice.Size];
+        var writer = new ByteWriter(conditions);
+        writer.UInt64(expected.Id);
+        writer.UInt32(layout.Version);
+        CatalogSplice.Between(expected.Encoded, next.Encoded, out ReadOnlySpan<byte> inserted).Write(ref writer);
+        return ToBatch(FindKeys(layout, slotOf), conditions, conditions, inserted.ToArray());
+    }
+
+    private static Request ToBatch(byte[][] keys, byte[] firstConditions, byte[] otherConditions, byte[] content)
+    {
         var batch = new BatchBuilder();
         foreach (byte[] key in keys)
         {
-            byte[][] arguments = [key, key == keys[0] ? [.. expectedId, .. version] : version, next.Encoded];
+            byte[][] arguments = [key, key == keys[0] ? firstConditions : otherConditions, content];
             byte[] body = new byte[CallBody.HeaderBytes + arguments.Sum(static argument => CallBodyWriter.SizeOf(argument))];
             var writer = new CallBodyWriter(body, Function.SetIndexes, 1, arguments.Length);
             foreach (byte[] argument in arguments)

@@ -24,6 +24,9 @@ public enum IndexResult : byte
 /// <param name="Index">The position of the index in that catalog.</param>
 public sealed record IndexRequest(IndexResult Result, ulong CatalogId, int Index)
 {
+    private const int AllFieldsFlag = 1;
+    private const int OwnStatisticsFlag = 2;
+
     /// <summary>The arguments of <c>FT.SEARCH</c> after the name of the index.</summary>
     public byte[][] Arguments { get; init; } = [];
 
@@ -36,17 +39,23 @@ public sealed record IndexRequest(IndexResult Result, ulong CatalogId, int Index
     /// <summary>Whether the hits have their whole key, besides the fields of <c>RETURN</c>.</summary>
     public bool AddsAllFields { get; init; }
 
+    /// <summary>Whether the partition is the only one, and so scores with its own statistics. Nodes of 0.4.0 don't know this.</summary>
+    public bool UsesOwnStatistics { get; init; }
+
     /// <summary>The statistics of all partitions, if the query needs them.</summary>
     public TermStatistics Statistics { get; init; } = TermStatistics.None;
 
     public static IndexRequest Read(ReadOnlySpan<byte> encoded)
     {
         var reader = new ByteReader(encoded);
-        var request = new IndexRequest((IndexResult)reader.Byte(), reader.Varint(), (int)reader.Varint())
+        (var result, ulong catalogId, int index) = ((IndexResult)reader.Byte(), reader.Varint(), (int)reader.Varint());
+        (int skip, int take, byte flags) = ((int)reader.Varint(), (int)reader.Varint(), reader.Byte());
+        var request = new IndexRequest(result, catalogId, index)
         {
-            Skip = (int)reader.Varint(),
-            Take = (int)reader.Varint(),
-            AddsAllFields = reader.Byte() != 0,
+            Skip = skip,
+            Take = take,
+            AddsAllFields = (flags & AllFieldsFlag) != 0,
+            UsesOwnStatistics = (flags & OwnStatisticsFlag) != 0,
             Arguments = ByteBuffer.ReadList(ref reader),
             Statistics = TermStatistics.Read(reader.Bytes((ulong)reader.Remaining)),
         };
@@ -58,7 +67,8 @@ public sealed record IndexRequest(IndexResult Result, ulong CatalogId, int Index
     public ArraySegment<byte> Encode()
     {
         var output = new ByteBuffer();
-        foreach (long number in (ReadOnlySpan<long>)[(long)Result, (long)CatalogId, Index, Skip, Take, AddsAllFields ? 1 : 0])
+        int flags = (AddsAllFields ? AllFieldsFlag : 0) | (UsesOwnStatistics ? OwnStatisticsFlag : 0);
+        foreach (long number in (ReadOnlySpan<long>)[(long)Result, (long)CatalogId, Index, Skip, Take, flags])
         {
             output.AddVarint(number);
         }

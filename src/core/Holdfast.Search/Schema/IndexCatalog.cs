@@ -17,11 +17,23 @@ public sealed class CatalogEntry(byte[] name, byte[][] arguments, byte[][] alias
     /// <exception cref="SearchException">The arguments are invalid.</exception>
     public IndexDefinition Definition => field ??= new IndexDefinition(arguments);
 
+    /// <summary>Its part of <see cref="IndexCatalog.Encoded"/>.</summary>
+    internal byte[] Encoded => field ??= Encode();
+
     public bool HasAlias(byte[] alias) => aliases.Contains(alias, BytesComparer.Instance);
 
     /// <summary>Whether the two differ at most in their aliases.</summary>
     public bool IsSameIndex(CatalogEntry other) =>
-        name.AsSpan().SequenceEqual(other.Name) && arguments.SequenceEqual(other.Arguments, BytesComparer.Instance);
+        this == other || (name.AsSpan().SequenceEqual(other.Name) && arguments.SequenceEqual(other.Arguments, BytesComparer.Instance));
+
+    private byte[] Encode()
+    {
+        var output = new ByteBuffer();
+        output.AddCounted(name);
+        output.AddList(arguments);
+        output.AddList(aliases);
+        return output.Written.ToArray();
+    }
 }
 
 /// <summary>
@@ -30,8 +42,11 @@ public sealed class CatalogEntry(byte[] name, byte[][] arguments, byte[][] alias
 /// </summary>
 public sealed class IndexCatalog
 {
-    private const int MaxIndexes = 256;
-    private const int MaxBytes = 512 << 10;
+    public const int MaxIndexes = 4096;
+
+    private const int MaxBytes = 2 << 20;
+    private const int MaxSmallIndexes = 256;
+    private const int MaxSmallBytes = 512 << 10;
 
     // A parsed catalog can take many times its size, so all partitions of a process share one.
     private static readonly WeakReference<IndexCatalog?> LastRead = new(null);
@@ -54,23 +69,28 @@ public sealed class IndexCatalog
     /// <summary>The FNV-1a hash of the encoding. Log entries refer to it, so it never changes.</summary>
     public ulong Id { get; }
 
+    /// <summary>Whether it is within the limits that hold below <see cref="Api.FeatureLevels.LargeCatalogs"/>.</summary>
+    public bool IsSmall => Entries.Count <= MaxSmallIndexes && Encoded.Length <= MaxSmallBytes;
+
+    private Dictionary<byte[], int> Positions => field ??= FindPositions();
+
     /// <summary>Null if the encoding is malformed or exceeds a limit.</summary>
     public static IndexCatalog? Read(ReadOnlySpan<byte> encoded)
     {
-        if (LastRead.TryGetTarget(out IndexCatalog? catalog) && encoded.SequenceEqual(catalog.Encoded))
+        IndexCatalog last = LastRead.TryGetTarget(out IndexCatalog? known) ? known : Empty;
+        if (encoded.SequenceEqual(last.Encoded))
         {
-            return catalog;
+            return last;
         }
 
         List<CatalogEntry> entries = [];
         var reader = new ByteReader(encoded);
         while (!reader.IsAtEnd && !reader.Failed && encoded.Length <= MaxBytes && entries.Count < MaxIndexes)
         {
-            entries.Add(
-                new(ByteBuffer.ReadCounted(ref reader).ToArray(), ByteBuffer.ReadList(ref reader), ByteBuffer.ReadList(ref reader)));
+            entries.Add(last.ReadEntry(encoded[^reader.Remaining..], ref reader));
         }
 
-        catalog = reader.Failed || !reader.IsAtEnd ? null : encoded.IsEmpty ? Empty : new(entries, encoded.ToArray());
+        IndexCatalog? catalog = reader.Failed || !reader.IsAtEnd ? null : encoded.IsEmpty ? Empty : new(entries, encoded.ToArray());
         LastRead.SetTarget(catalog);
         return catalog;
     }
@@ -79,31 +99,44 @@ public sealed class IndexCatalog
     public static IndexCatalog Of(IEnumerable<CatalogEntry> entries)
     {
         (List<CatalogEntry> all, ByteBuffer output) = ([.. entries], new());
-        foreach (CatalogEntry entry in all)
-        {
-            output.AddCounted(entry.Name);
-            output.AddList(entry.Arguments);
-            output.AddList(entry.Aliases);
-        }
-
+        all.ForEach(entry => output.Add(entry.Encoded));
         return all.Count > MaxIndexes ? throw SearchException.OverLimit("the cluster", MaxIndexes, "indexes")
             : output.Length > MaxBytes ? throw SearchException.OverLimit("the size of all index definitions", MaxBytes, "bytes")
             : new(all, output.Written.ToArray());
     }
 
     /// <summary>The position of the index with a name or an alias; -1 if there is none.</summary>
-    public int IndexOf(byte[] name)
-    {
-        int at = Entries.Count - 1;
-        while (at >= 0 && !Entries[at].Name.AsSpan().SequenceEqual(name) && !Entries[at].HasAlias(name))
-        {
-            at--;
-        }
-
-        return at;
-    }
+    public int IndexOf(ReadOnlySpan<byte> name) =>
+        Positions.GetAlternateLookup<ReadOnlySpan<byte>>().TryGetValue(name, out int at) ? at : -1;
 
     /// <summary>A catalog in which an entry is replaced, or removed for null.</summary>
     public IndexCatalog Replace(CatalogEntry old, CatalogEntry? replacement) =>
         Of(Entries.Select(entry => entry == old ? replacement : entry).OfType<CatalogEntry>());
+
+    // A change leaves most entries as they are. Reusing them saves parsing their definitions again.
+    private CatalogEntry ReadEntry(scoped ReadOnlySpan<byte> rest, ref ByteReader reader)
+    {
+        ReadOnlySpan<byte> name = ByteBuffer.ReadCounted(ref reader);
+        if (IndexOf(name) is >= 0 and int at && rest.StartsWith(Entries[at].Encoded))
+        {
+            _ = reader.Bytes((ulong)(Entries[at].Encoded.Length - (rest.Length - reader.Remaining)));
+            return Entries[at];
+        }
+
+        return new(name.ToArray(), ByteBuffer.ReadList(ref reader), ByteBuffer.ReadList(ref reader));
+    }
+
+    private Dictionary<byte[], int> FindPositions()
+    {
+        var positions = new Dictionary<byte[], int>(Entries.Count, BytesComparer.Instance);
+        foreach ((int at, CatalogEntry entry) in Entries.Index())
+        {
+            foreach (byte[] name in (ReadOnlySpan<byte[]>)[entry.Name, .. entry.Aliases])
+            {
+                positions[name] = at;
+            }
+        }
+
+        return positions;
+    }
 }

@@ -74,6 +74,13 @@ public sealed class IndexDefinition
     /// <summary>The options with which Redis trades features for memory. The features stay available here.</summary>
     public IReadOnlyList<string> StorageHints => _storageHints;
 
+    /// <summary>Everything in a key that its row depends on.</summary>
+    internal FieldSource[] IndexedSources => field ??=
+    [
+        .. Fields.Where(static one => !one.Has(FieldOptions.NoIndex)).Select(static one => one.Source).Append(ScoreField)
+            .OfType<FieldSource>(),
+    ];
+
     public IndexField? Find(string name) => _byName.GetValueOrDefault(name);
 
     /// <summary>Whether a stored key is in database 0, and has one of the prefixes.</summary>

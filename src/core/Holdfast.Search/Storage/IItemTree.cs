@@ -41,6 +41,9 @@ public interface IIndexHost
     /// <summary>Counts steps of about 20 ns. It may suspend the caller, or abort it with an exception.</summary>
     void Meter(long steps);
 
+    /// <summary>A hash that clients can't predict.</summary>
+    ulong HashOf(ReadOnlySpan<byte> bytes);
+
     /// <summary>A key of the index's type; null if there is none. Valid until the next call.</summary>
     IStoredValue? Open(ushort slot, ReadOnlySpan<byte> key);
 }

@@ -4,8 +4,9 @@ using Holdfast.Primitives;
 namespace Holdfast.Search;
 
 /// <summary>
-/// A copy of everything that an index has for one key, except vectors. A row holds the key's slot, name and score, its text length plus
-/// one (zero unless it is fully indexed), and its terms in order. Each term is followed by its occurrences: a field number and a position.
+/// A copy of everything that an index has for one key, except vectors. A row holds the key's slot, name, <see cref="KeyDigest"/> and score,
+/// its text length plus one (zero unless it is fully indexed), and its terms in order. Each term is followed by its occurrences: a field
+/// number and a position.
 /// </summary>
 internal sealed class IndexRow
 {
@@ -47,12 +48,17 @@ internal sealed class IndexRow
     public static ReadOnlySpan<byte> KeyOf(ReadOnlySpan<byte> item) =>
         new ByteReader(item[(IndexLayout.NameBytes + sizeof(ushort))..]).Bytes16();
 
-    public static void WriteHead(long id, ushort slot, ReadOnlySpan<byte> key, float score, long textLength, ByteBuffer output)
+    public static ulong DigestOf(ReadOnlySpan<byte> item) =>
+        BinaryPrimitives.ReadUInt64LittleEndian(item[(IndexLayout.NameBytes + (2 * sizeof(ushort)) + KeyOf(item).Length)..]);
+
+    public static void WriteHead(
+        long id, ushort slot, ReadOnlySpan<byte> key, ulong digest, float score, long textLength, ByteBuffer output)
     {
         IndexLayout.Name(Section.Row, 0, id, output.Extend(IndexLayout.NameBytes));
-        var writer = new ByteWriter(output.Extend((2 * sizeof(ushort)) + key.Length + sizeof(float)));
+        var writer = new ByteWriter(output.Extend((2 * sizeof(ushort)) + key.Length + sizeof(ulong) + sizeof(float)));
         writer.UInt16(slot);
         writer.Bytes16(key);
+        writer.UInt64(digest);
         writer.UInt32(BitConverter.SingleToUInt32Bits(score));
         output.AddVarint(textLength + 1);
     }
@@ -78,6 +84,7 @@ internal sealed class IndexRow
         var reader = new ByteReader(item);
         _ = reader.Bytes(IndexLayout.NameBytes + sizeof(ushort));
         _ = reader.Bytes16();
+        _ = reader.UInt64();
         (Score, TextLength, _unread) = (BitConverter.UInt32BitsToSingle(reader.UInt32()), (long)reader.Varint() - 1, reader.Remaining);
     }
 

@@ -13,8 +13,10 @@ public sealed class IndexWriter(IndexDefinition definition, IItemTree tree, IInd
     private ByteBuffer _item = new();
     private (string Message, byte[] Key) _lastError = ("", []);
     private long _id;
+    private bool _isUnchanged;
 
-    public IndexTotals Totals { get; private set; }
+    /// <summary>They must be set first if the tree is not empty.</summary>
+    public IndexTotals Totals { get; set; }
 
     public IndexStatus Status => new()
     {
@@ -48,11 +50,18 @@ public sealed class IndexWriter(IndexDefinition definition, IItemTree tree, IInd
     /// <param name="stored">The key's value, or null if it is absent.</param>
     public long Read(ushort slot, ReadOnlySpan<byte> key, uint hash, IStoredValue? stored)
     {
+        ulong digest = stored is null ? KeyDigest.Unknown : KeyDigest.Of(definition, stored, host, maxKeyBytes);
         ReadOnlySpan<byte> row = FindRow(key, hash);
+        _isUnchanged = digest != KeyDigest.Unknown && !row.IsEmpty && IndexRow.DigestOf(row) == digest;
+        if (_isUnchanged)
+        {
+            return 0;
+        }
+
         host.Meter(row.Length / IndexLayout.BytesPerStep);
         _old.Load(row);
         _analyzer ??= new(definition, host, maxKeyBytes);
-        if (_analyzer.Analyze(_id, slot, key, stored) is { } error)
+        if (_analyzer.Analyze(_id, slot, key, digest, stored) is { } error)
         {
             _lastError = (error, key.ToArray());
         }
@@ -64,6 +73,11 @@ public sealed class IndexWriter(IndexDefinition definition, IItemTree tree, IInd
     /// <summary>Stores the differences that <see cref="Read"/> has found.</summary>
     public void Store()
     {
+        if (_isUnchanged)
+        {
+            return;
+        }
+
         if (!_old.Item.SequenceEqual(_new.Item))
         {
             StoreTerms();

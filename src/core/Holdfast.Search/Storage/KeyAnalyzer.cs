@@ -28,7 +28,7 @@ internal sealed class KeyAnalyzer(IndexDefinition definition, IIndexHost host, l
         definition.Fields.Where(static field => field.Vector is not null).ToDictionary(static field => field, static _ => new ByteBuffer());
 
     /// <summary>Returns why the key can't be indexed, if it can't.</summary>
-    public string? Analyze(long id, ushort slot, ReadOnlySpan<byte> key, IStoredValue? stored)
+    public string? Analyze(long id, ushort slot, ReadOnlySpan<byte> key, ulong digest, IStoredValue? stored)
     {
         Clear();
         if (stored is null)
@@ -47,7 +47,7 @@ internal sealed class KeyAnalyzer(IndexDefinition definition, IIndexHost host, l
             _terms.AddUncounted(Section.Deadline, 0, Numbers.ToSortable(deadlineMs, stackalloc byte[sizeof(double)]));
         }
 
-        IndexRow.WriteHead(id, slot, key, (float)score, error is null ? _textLength : -1, _row);
+        IndexRow.WriteHead(id, slot, key, digest, (float)score, error is null ? _textLength : -1, _row);
         _terms.MoveTo(_row);
         return error?.Message;
     }

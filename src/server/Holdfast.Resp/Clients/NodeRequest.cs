@@ -32,6 +32,12 @@ internal enum NodeRequestKind : byte
 
     /// <summary>The sender has dropped broadcasts. One byte follows: their kind.</summary>
     Dropped = 10,
+
+    /// <summary>See <see cref="Search.RemoteCursors.Peek"/>.</summary>
+    PeekCursor = 11,
+
+    /// <summary>See <see cref="Search.RemoteCursors.Move"/>.</summary>
+    MoveCursor = 12,
 }
 
 /// <summary>Encodes broadcasts: a kind, followed by arguments, each with its length as a little-endian u32.</summary>

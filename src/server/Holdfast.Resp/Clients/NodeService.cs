@@ -2,10 +2,11 @@ using System.Buffers;
 using System.Globalization;
 using System.Text;
 using Holdfast.Api;
+using Holdfast.Resp.Search;
 
 namespace Holdfast.Resp.Clients;
 
-/// <summary>Applies other nodes' CLIENT and MONITOR commands and key misses here. The sender has authorized them (docs/adr/0064).</summary>
+/// <summary>Serves other nodes' CLIENT, MONITOR, FT.CURSOR and key misses. The sender authorizes them (docs/adr/0064).</summary>
 internal sealed class NodeService(RespServer server) : INodeService
 {
     /// <inheritdoc/>
@@ -22,6 +23,10 @@ internal sealed class NodeService(RespServer server) : INodeService
         else if (request is [(byte)NodeRequestKind.Dropped, byte dropped])
         {
             OnLost(NodeRequest.KeyOf((NodeRequestKind)dropped));
+        }
+        else if (request is [(byte)NodeRequestKind.PeekCursor or (byte)NodeRequestKind.MoveCursor, .. ReadOnlySpan<byte> cursor])
+        {
+            RemoteCursors.Handle(server.Cursors, (NodeRequestKind)request[0], cursor, reply);
         }
         else if (request is [byte kind, .. ReadOnlySpan<byte> body])
         {

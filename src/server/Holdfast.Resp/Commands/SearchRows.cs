@@ -1,5 +1,7 @@
+using Holdfast.Primitives;
 using Holdfast.Resp.Protocol;
 using Holdfast.Resp.Search;
+using Holdfast.Resp.Transactions;
 using Holdfast.Search;
 
 namespace Holdfast.Resp.Commands;
@@ -9,13 +11,14 @@ internal static class SearchRows
 {
     public const string Group = "search";
 
-    private const string CommonLimits = "only in database 0, and not in MULTI or scripts";
+    private const string CommonLimits = "only in database 0";
+    private const string ChangeLimits = $"{CommonLimits}, and not in MULTI or scripts";
 
     public static IReadOnlyList<CommandSpec> All { get; } =
     [
         Change(CatalogChange.Create, -5, "index [option...] SCHEMA field...", "Create an index on hashes or documents") with
         {
-            Limits = $"{CommonLimits}; no FILTER, TEMPORARY, SKIPINITIALSCAN, GEOSHAPE, phonetics or other languages; "
+            Limits = $"{ChangeLimits}; no FILTER, TEMPORARY, SKIPINITIALSCAN, GEOSHAPE, phonetics or other languages; "
                 + "HNSW is searched exactly",
         },
         Change(CatalogChange.Alter, -6, "index SCHEMA ADD field...", "Add fields to an index"),
@@ -39,7 +42,9 @@ internal static class SearchRows
         Read("ft.cursor", -4, "action index cursor [option...]", "Read or delete a cursor of FT.AGGREGATE",
             static (session, arguments) => new CursorCommand(session, arguments)) with
         {
-            Limits = $"{CommonLimits}; only on the node that created the cursor",
+            Traits = CommandTraits.ReadOnly | CommandTraits.NoScript,
+            InTransaction = TransactionRule.Afterwards,
+            Limits = $"{CommonLimits}, and not in scripts",
         },
         new("ft.config", -2, CommandTraits.None, CommandCommands.Help)
         {
@@ -76,12 +81,12 @@ internal static class SearchRows
             (session, arguments) => new CatalogCommand(session, arguments, change)) with
         {
             Traits = CommandTraits.Write | CommandTraits.NoScript | CommandTraits.NoMulti,
+            Limits = ChangeLimits,
         };
 
     private static CommandSpec Read(
         string name, int arity, string syntax, string summary, Func<RespSession, byte[][], IndexCommand> create) =>
-        new(name, arity, CommandTraits.ReadOnly | CommandTraits.NoScript | CommandTraits.NoMulti,
-            (session, in command) => Start(session, command, create))
+        new(name, arity, CommandTraits.ReadOnly, (session, in command) => Start(session, command, create))
         {
             Arguments = syntax,
             OverPartitions = true,
@@ -99,6 +104,18 @@ internal static class SearchRows
             session.Writer.Error(session.Database != 0
                 ? SearchException.Unsupported("indexes in databases other than 0").Message
                 : SearchException.OverLimit("the search command", SearchQuery.MaxBytes, "bytes").Message);
+            return;
+        }
+
+        if (session.QueuingInto is not null)
+        {
+            ScriptCommands.QueueAsScript(session, command, isReadOnly: true);
+            return;
+        }
+
+        if (session.IsOfScript && !(session.Server.Cluster.Latest.FeatureLevel?.Active >= FeatureLevels.AtomicSearches))
+        {
+            session.Writer.Error("ERR search commands can run in transactions and scripts only when all nodes have been upgraded"u8);
             return;
         }
 

@@ -43,7 +43,7 @@ internal abstract class PartitionedReply(SlotLayout layout) : GatheredReply
             return;
         }
 
-        if (session.Layout == Layout && reply.Id != RequestId.Of(Number, RequestId.TimerPart))
+        if (LayoutOf(session) == Layout && reply.Id != RequestId.Of(Number, RequestId.TimerPart))
         {
             // This node has not learned of the move yet.
             (_awaitsTimer, Outstanding) = (true, 1);
@@ -59,14 +59,18 @@ internal abstract class PartitionedReply(SlotLayout layout) : GatheredReply
     /// <summary>Sends the requests again whose results depend on the old layout. None is in flight.</summary>
     protected abstract void Repeat(RespSession session);
 
+    /// <summary>The newest layout.</summary>
+    protected virtual SlotLayout LayoutOf(RespSession session) => session.Layout;
+
     /// <summary>Takes the newest layout. No result that was requested with the old one may be in use.</summary>
     protected void UpdateLayout(RespSession session) =>
-        (Layout, _deadlineMs) = (session.Layout, session.Layout == Layout ? _deadlineMs : null);
+        (Layout, _deadlineMs) = (LayoutOf(session), LayoutOf(session) == Layout ? _deadlineMs : null);
 
     /// <summary>Sends a request on all keys of a partition. By default, the part of its id is the partition.</summary>
     protected void SendTo(RespSession session, PartitionId partition, Request request, int? part = null)
     {
-        request.SlotVersion = !request.Cut.IsNone ? ReadSnapshot.SlotVersionFor(session)
+        // An index has only the partition's current slots, also for a search of a snapshot.
+        request.SlotVersion = !request.Cut.IsNone && request.Operation != Operation.Search ? ReadSnapshot.SlotVersionFor(session)
             : Layout.HasChanged ? Layout.VersionOf(partition)
             : null;
         (request.Partition, request.Id) = (partition, RequestId.Of(Number, part ?? (int)partition.Value));
@@ -79,6 +83,6 @@ internal abstract class PartitionedReply(SlotLayout layout) : GatheredReply
     private bool MayRepeat(RespSession session)
     {
         uint timeoutMs = session.Options.RequestTimeoutMs is > 0 and var own ? own : Limits.DefaultTimeoutMs;
-        return session.Layout != Layout || (!session.Context.IsCall && session.Context.NowMs < (_deadlineMs ??= _sentMs + timeoutMs));
+        return LayoutOf(session) != Layout || (!session.Context.IsCall && session.Context.NowMs < (_deadlineMs ??= _sentMs + timeoutMs));
     }
 }

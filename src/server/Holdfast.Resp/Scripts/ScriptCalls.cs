@@ -36,6 +36,8 @@ internal sealed class ScriptCalls : IRespOutput
             Access = server.Access,
             Streams = server.Streams,
             FoundingLevel = server.FoundingLevel,
+            SearchDialect = server.SearchDialect,
+            Cursors = server.Cursors,
         };
     }
 

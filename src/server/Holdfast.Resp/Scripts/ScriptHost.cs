@@ -56,7 +56,7 @@ internal sealed class ScriptHost
         }
 
         _usesLegacyNumbers = LuaNumberSetting.ValueOf(_server) == SharedSettings.LegacyNumbers;
-        (_run, _budget, _repliesInResp3) = (run, budget, false);
+        (_run, _budget, _repliesInResp3) = (run, budget, run.TakesEncodedReply && run.Resp3);
         var writer = new RespWriter(result, run.Resp3);
         try
         {
@@ -67,6 +67,12 @@ internal sealed class ScriptHost
             long garbageBytes = Math.Min(MaxGarbageBytes, Math.Min(Limits.MemoryBytes / 4, _server.Budget.Scripts.LimitBytes / 8));
             var limits = new LuaLimits(Steps: long.MaxValue, Limits.MemoryBytes, budget, garbageBytes);
             LuaValue value = run.Script.IsFunction ? RunFunction(run, limits) : RunScript(run, limits);
+            if (run.TakesEncodedReply && result.Length > 0)
+            {
+                budget.ChargeOutput(result.Length);
+                return;
+            }
+
             new LuaReply(writer, _repliesInResp3, result, budget).Write(value);
         }
         catch (LuaException failure)
@@ -260,7 +266,7 @@ internal sealed class ScriptHost
             : (spec.Traits & CommandTraits.NoScript) != CommandTraits.None ? "ERR This Redis command is not allowed from script"u8
             : _calls.FindDenial(spec, command) is { } denial ? Deny(denial)
             : spec.IsWrite && _run!.IsReadOnly ? "ERR Write commands are not allowed from read-only scripts."u8
-            : spec is { OverPartitions: true, Keys.First: 0, Name: not ("keys" or "scan") }
+            : spec is { OverPartitions: true, Keys.First: 0, Name: not ("keys" or "scan"), Group: not SearchRows.Group }
                 ? "ERR scripts can't use commands that operate on all keys"u8
             : default;
     }

@@ -25,7 +25,7 @@ internal sealed class AggregateCommand(RespSession session, byte[][] arguments) 
         AggregateResult? result = TryRunInline(RunPipeline);
         if (result is null)
         {
-            yield return Compute(long.MaxValue, () => result = RunPipeline(new AggregateRun(MaxWork, Reserve, _seed)));
+            yield return Compute(long.MaxValue, () => result = RunPipeline(new AggregateRun(MaxWork, Reserve, _seed, CheckProgress)));
         }
 
         yield return cursor.Rows is { } rows
@@ -50,7 +50,7 @@ internal sealed class AggregateCommand(RespSession session, byte[][] arguments) 
     // Strings and groups can multiply, so the input's size doesn't bound the work. Null if it is too much for the event loop.
     private AggregateResult? TryRunInline(Func<AggregateRun, AggregateResult> pipeline)
     {
-        var run = new AggregateRun(MaxInlineWork, Reserve, _seed);
+        var run = new AggregateRun(MaxInlineWork, Reserve, _seed, CheckProgress);
         try
         {
             return GatheredBytes <= MaxInlineInputBytes ? pipeline(run) : null;

@@ -6,7 +6,19 @@ using Holdfast.Search.Aggregation;
 namespace Holdfast.Resp.Search;
 
 /// <summary>A buffered result, and how far its user has read it.</summary>
-internal sealed record ResultCursor(string User, CatalogEntry Index, AggregateResult Result, int Position, int PageRows, int IdleMs);
+internal sealed record ResultCursor(string User, CatalogEntry Index, AggregateResult Result, int Position, int PageRows, int IdleMs)
+{
+    /// <summary>The next page, given the client's COUNT or zero. As in Redis, only a page that isn't full closes the cursor.</summary>
+    public CursorMove NextPage(int count)
+    {
+        int rows = count > 0 ? count : PageRows;
+        int end = Position + Math.Min(rows, Result.Count - Position);
+        return new(Position, end, rows, Closes: end - Position < rows);
+    }
+}
+
+/// <summary>What the read of a page does to a cursor.</summary>
+internal readonly record struct CursorMove(int Start, int End, int PageRows, bool Closes);
 
 /// <summary>The cursors of a node. Thread-safe.</summary>
 internal sealed class CursorStore(BudgetShare replies, IRespClock clock, ulong seed)
@@ -69,22 +81,25 @@ internal sealed class CursorStore(BudgetShare replies, IRespClock clock, ulong s
         }
     }
 
-    /// <summary>Replaces a cursor that is still at a position. As in Redis, only a page that isn't full closes it.</summary>
-    public void Advance(long id, int position, ResultCursor next)
+    /// <summary>False if the cursor is no longer at the start of the move.</summary>
+    public bool TryMove(long id, CursorMove move)
     {
         lock (_lock)
         {
-            if (EntryOf(id) is not { } entry || entry.Cursor.Position != position)
+            if (EntryOf(id) is not { } entry || entry.Cursor.Position != move.Start)
             {
-                throw new SearchException("TRYAGAIN not-applied: the cursor was moved or closed during the read");
+                return false;
             }
 
+            ResultCursor next = entry.Cursor with { Position = move.End, PageRows = move.PageRows };
             _entries.Remove(entry);
             _entries.Add(entry with { Cursor = next, ExpiresMs = clock.MonotonicMs + next.IdleMs });
-            if (next.Position - position < next.PageRows)
+            if (move.Closes)
             {
                 Close(id);
             }
+
+            return true;
         }
     }
 

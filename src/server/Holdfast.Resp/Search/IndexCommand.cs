@@ -1,10 +1,12 @@
 using System.Buffers;
 using System.Runtime.InteropServices;
+using Holdfast.Access;
 using Holdfast.Api;
 using Holdfast.Buffers;
 using Holdfast.Primitives;
 using Holdfast.Resp.Protocol;
 using Holdfast.Resp.Replies;
+using Holdfast.Resp.Scripts;
 using Holdfast.Search;
 
 namespace Holdfast.Resp.Search;
@@ -24,7 +26,10 @@ internal abstract class IndexCommand : PartitionedReply
     // When clients change the catalog concurrently, one succeeds in each attempt.
     private const int MaxAttempts = 512;
     private const int MaxUnchangedReads = 16;
+    private const int MaxSnapshots = 8;
     private const int MaxInlineBytes = 512 << 10;
+
+    private const string StoppedError = "ERR the query was stopped, because its client has left";
 
     // The memory of an argument besides its bytes.
     private const int BytesPerArgument = 32;
@@ -33,8 +38,15 @@ internal abstract class IndexCommand : PartitionedReply
     private const int RequestCopies = 2;
 
     private readonly Stack<IEnumerator<Wait>> _steps = new();
-    private readonly List<Action<byte[]>?> _handlers = [];
+
+    // For each request in flight: what takes its result, and the partition if it searches keys.
+    private readonly List<(Action<byte[]>? OnResult, PartitionId? Searched)> _handlers = [];
     private readonly ChunkedBuffer _reply = new();
+    private readonly QueryInstant _instant;
+    private readonly ScriptedSearch? _script;
+
+    // Takes the replies of a round that has no results: probes or a broadcast.
+    private ReplyAction? _onReply;
     private Reservation? _memory;
     private Reservation? _copies;
     private Exception? _workFailure;
@@ -46,13 +58,23 @@ internal abstract class IndexCommand : PartitionedReply
     private uint _refreshedVersion;
     private int _attempts;
     private int _unchangedReads;
+    private int _snapshots;
+    private volatile bool _isStopped;
 
     protected IndexCommand(RespSession session, byte[][] arguments)
-        : base(session.Layout)
+        : this(session, arguments, session.Server.Gate is CopiesGate gate ? new ScriptedSearch(gate) : null)
     {
+    }
+
+    private IndexCommand(RespSession session, byte[][] arguments, ScriptedSearch? script)
+        : base(script?.Layout ?? session.Layout)
+    {
+        (_script, _instant) = (script, new QueryInstant(session.Server.QuerySnapshots));
         (Session, Arguments, Number, IsWrite) = (session, arguments, session.NextNumber, session.Replies.Spec!.IsWrite);
         (Rights, Catalog, IsResp3) = (new IndexRights(session), session.Server.Indexes, session.Client.Resp3);
     }
+
+    protected delegate void ReplyAction(in Reply reply);
 
     protected RespSession Session { get; }
 
@@ -77,6 +99,15 @@ internal abstract class IndexCommand : PartitionedReply
     /// <summary>Whether it must not start with a cached catalog.</summary>
     protected virtual bool ReadsCatalog => IsWrite;
 
+    /// <summary>The snapshot that its requests read; none for the current state.</summary>
+    protected TransactionId Cut => _instant.Cut;
+
+    /// <summary>The level of the features that all nodes have.</summary>
+    protected uint Level => Session.Server.Cluster.Latest.FeatureLevel?.Active ?? 0;
+
+    // Identifies its requests at the leaders. All runs of a script must send the same requests.
+    private long Tag => _script is null ? Session.Client.Id ^ (long)(Number << 52) : 0;
+
     public void Start()
     {
         _steps.Push((ReadsCatalog ? Refresh(expectsChange: false) : Run()).GetEnumerator());
@@ -85,6 +116,11 @@ internal abstract class IndexCommand : PartitionedReply
         {
             Session.Gather(this, exclusive: true);
             Session.Replies.CountRequest(MemoryOf(Arguments));
+            if (!IsWrite && _script is null)
+            {
+                Session.QueryWatch.Begin(this);
+            }
+
             return;
         }
 
@@ -92,8 +128,24 @@ internal abstract class IndexCommand : PartitionedReply
         ReleaseMemory();
     }
 
+    /// <summary>Makes it fail soon, because its client has left.</summary>
+    public void Stop()
+    {
+        _isStopped = true;
+        Fail(StoppedError);
+        foreach (PartitionId partition in Layout.Owners)
+        {
+            Session.Send(new Request { Operation = Operation.EndCut, Partition = partition, Argument = Tag, Id = RequestId.Unheard });
+        }
+    }
+
     /// <inheritdoc/>
-    public override void Release(HeldReplies held) => ReleaseMemory();
+    public override void Release(HeldReplies held)
+    {
+        Session.QueryWatch.End(this);
+        _instant.Clear();
+        ReleaseMemory();
+    }
 
     /// <summary>The command. It fails by throwing a <see cref="SearchException"/>, and may be run again from its start.</summary>
     protected abstract IEnumerable<Wait> Run();
@@ -113,6 +165,14 @@ internal abstract class IndexCommand : PartitionedReply
         Session.Send(request);
     }
 
+    /// <summary>Sends a request that is not a search, and waits for its reply.</summary>
+    protected Wait Exchange(Request request, ReplyAction onReply)
+    {
+        _onReply = onReply;
+        Send(request);
+        return Wait.ForReplies;
+    }
+
     protected Wait SendToAll(IndexRequest request, Action<byte[]> onResult) =>
         SendToEach(_ => request, (_, result) => onResult(result));
 
@@ -124,9 +184,19 @@ internal abstract class IndexCommand : PartitionedReply
     {
         // Nothing that was read depends on the layout, and an old one would fail.
         UpdateLayout(Session);
-        Send(Session.Server.Routes is { } routes
-            ? CatalogRequests.Replace(Catalog, next, Layout, key => new Slot((ushort)routes.SlotOf(key)))
-            : CatalogRequests.Replace(Catalog, next, new SlotLayout(1), static _ => default));
+        if (!next.IsSmall && Level < FeatureLevels.LargeCatalogs)
+        {
+            throw new SearchException("ERR the cluster can have more indexes only when all nodes have been upgraded");
+        }
+
+        (SlotLayout layout, Func<byte[], Slot> slotOf) = Session.Server.Routes is { } routes
+            ? (Layout, new Func<byte[], Slot>(key => new Slot((ushort)routes.SlotOf(key))))
+            : (new SlotLayout(1), static _ => default);
+
+        // If the catalog is unchanged after a failure, its copies may differ. Sending it whole repairs that.
+        Send(Level >= FeatureLevels.LargeCatalogs && _unchangedReads == 0
+            ? CatalogRequests.Change(Catalog, next, layout, slotOf)
+            : CatalogRequests.Replace(Catalog, next, layout, slotOf));
         return Wait.ForReplies;
     }
 
@@ -151,6 +221,16 @@ internal abstract class IndexCommand : PartitionedReply
         return Wait.ForReplies;
     }
 
+    /// <summary>Long work within <see cref="Compute"/> calls this often. It throws if the work must end.</summary>
+    protected void CheckProgress()
+    {
+        _script?.AllowPause();
+        if (_isStopped)
+        {
+            throw new SearchException(StoppedError);
+        }
+    }
+
     /// <summary>Counts memory against the node's budget until the command ends. Also allowed within <see cref="Compute"/>.</summary>
     protected void Reserve(long bytes)
     {
@@ -169,14 +249,30 @@ internal abstract class IndexCommand : PartitionedReply
     }
 
     /// <inheritdoc/>
+    protected override SlotLayout LayoutOf(RespSession session) => _script?.Layout ?? session.Layout;
+
+    /// <inheritdoc/>
     protected override bool IsResult(FaultCode fault) => fault == FaultCode.ConditionFailed;
 
     /// <inheritdoc/>
     protected override bool Take(RespSession session, int part, in Reply reply)
     {
-        Action<byte[]>? onResult = _handlers[part];
-        _isOutdated |= reply.Fault != FaultCode.None || (onResult is not null && (reply.Flags & ReplyFlags.Found) == ReplyFlags.None);
-        if (onResult is not null && !_isOutdated && !HasMoved && !Failed)
+        if (_onReply is not null)
+        {
+            _onReply(reply);
+            return false;
+        }
+
+        (Action<byte[]>? onResult, PartitionId? searched) = _handlers[part];
+        if (searched is { } partition)
+        {
+            _instant.OnReply(reply);
+            _instant.OnResult(partition, reply.Revision);
+        }
+
+        _isOutdated |= !_instant.IsBroken
+            && (reply.Fault != FaultCode.None || (onResult is not null && (reply.Flags & ReplyFlags.Found) == ReplyFlags.None));
+        if (onResult is not null && !_isOutdated && !_instant.IsBroken && !HasMoved && !Failed)
         {
             TakeResult(reply.Payload, onResult);
         }
@@ -190,6 +286,7 @@ internal abstract class IndexCommand : PartitionedReply
         while (Outstanding == 0 && !HasMoved && !Failed && _steps.Count > 0)
         {
             _handlers.Clear();
+            _onReply = null;
             try
             {
                 Advance();
@@ -217,7 +314,17 @@ internal abstract class IndexCommand : PartitionedReply
     }
 
     /// <inheritdoc/>
-    protected override void WriteResult(RespWriter writer) => writer.Encoded(_reply);
+    protected override void WriteResult(RespWriter writer)
+    {
+        if (_script is null)
+        {
+            writer.Encoded(_reply);
+        }
+        else
+        {
+            _script.Write(_reply, (ValueOutput)Session.Context.Output.Writer);
+        }
+    }
 
     private static int MemoryOf(byte[][] arguments) => arguments.Sum(static argument => BytesPerArgument + argument.Length);
 
@@ -227,7 +334,9 @@ internal abstract class IndexCommand : PartitionedReply
         BudgetShare share = Session.Server.Budget.QueryCopies;
         int[] partitions = [.. Enumerable.Range(0, Layout.Owners.Count).Where(partition => requestOf(partition) is not null)];
         IndexRequest first = requestOf(partitions[0])!;
-        byte[] prefix = Catalog.Entries[first.Index].Definition.CommonPrefix;
+        IndexDefinition definition = Catalog.Entries[first.Index].Definition;
+        _script?.RequireUnchanged(definition);
+        byte[] prefix = definition.CommonPrefix;
         long bytes = RequestCopies * (prefix.Length + MemoryOf(first.Arguments) + first.Statistics.Bytes);
         _keepsResults = first.Result != IndexResult.Statistics;
         foreach (int[] round in partitions.Chunk((int)Math.Clamp(share.LimitBytes / Math.Max(1, bytes), 1, partitions.Length)))
@@ -241,6 +350,37 @@ internal abstract class IndexCommand : PartitionedReply
             yield return Wait.ForReplies;
             _copies?.Add(-_copies.Bytes);
         }
+
+        // Statistics are followed by a query, and a script's commit does its own validation.
+        if (first.Result is not (IndexResult.Statistics or IndexResult.Status) && !IsWrite && _script is null
+            && Level >= FeatureLevels.AtomicSearches && !Session.Options.Bugs.SkipsQueryProbes)
+        {
+            yield return Probe(prefix);
+        }
+    }
+
+    private Wait Probe(byte[] prefix)
+    {
+        _onReply = _instant.OnReply;
+        foreach ((PartitionId partition, Revision revision) in _instant.Probes)
+        {
+            SendTo(Session, partition, DatabaseProbes.ForChanges(prefix) with { Revision = revision });
+        }
+
+        return Wait.ForReplies;
+    }
+
+    private IEnumerable<Wait> RunOnSnapshot()
+    {
+        if (++_snapshots > MaxSnapshots)
+        {
+            throw new SearchException("TRYAGAIN not-applied: the index's keys keep changing, and no snapshot of them could be read");
+        }
+
+        (Action resume, IRespOutput output) = (ExpectResumption(), Session.Context.Output);
+        _instant.TakeSnapshot(() => output.Post(resume));
+        yield return Wait.ForReplies;
+        yield return new Wait(Run());
     }
 
     private void SendRound(int[] partitions, byte[] prefix, Func<int, IndexRequest?> requestOf, Action<int, byte[]> onResult)
@@ -250,15 +390,10 @@ internal abstract class IndexCommand : PartitionedReply
         {
             IndexRequest request = requestOf(partition)!;
             last = request == last.Request ? last : (request, request.Encode());
-            var search = new Request { Operation = Operation.Search, Key = prefix, Value = last.Encoded };
-            SendSearch(Layout.Owners[partition], search, result => onResult(partition, result));
+            var search = new Request { Operation = Operation.Search, Key = prefix, Value = last.Encoded, Cut = Cut, Argument = Tag };
+            _handlers.Add((result => onResult(partition, result), Layout.Owners[partition]));
+            SendTo(Session, Layout.Owners[partition], search, part: _handlers.Count - 1);
         }
-    }
-
-    private void SendSearch(PartitionId partition, Request search, Action<byte[]> onResult)
-    {
-        _handlers.Add(onResult);
-        SendTo(Session, partition, search, part: _handlers.Count - 1);
     }
 
     private Wait WaitFor(Reservation memory, long bytes)
@@ -288,7 +423,7 @@ internal abstract class IndexCommand : PartitionedReply
     private ulong Expect()
     {
         Outstanding++;
-        _handlers.Add(null);
+        _handlers.Add(default);
         return RequestId.Of(Number, _handlers.Count - 1);
     }
 
@@ -309,7 +444,7 @@ internal abstract class IndexCommand : PartitionedReply
             // Its results go now, so that other queries can finish. Otherwise a burst would fail them all.
             Fail(refusal.Message);
             _steps.Clear();
-            CollectionsMarshal.AsSpan(_handlers).Fill(static _ => { });
+            CollectionsMarshal.AsSpan(_handlers).Fill((static _ => { }, null));
             _memory?.Dispose();
         }
     }
@@ -321,6 +456,10 @@ internal abstract class IndexCommand : PartitionedReply
         if (_isOutdated)
         {
             Restart();
+        }
+        else if (_instant.IsBroken)
+        {
+            Reset(RunOnSnapshot());
         }
         else if (_workFailure is not null)
         {
@@ -350,6 +489,7 @@ internal abstract class IndexCommand : PartitionedReply
         _steps.Clear();
         _steps.Push(steps.GetEnumerator());
         _reply.Clear();
+        _instant.Clear();
         _memory?.Add(-_memory.Bytes);
         _copies?.Add(-_copies.Bytes);
         (_isOutdated, _hasResult, _keepsResults, GatheredBytes) = (false, false, false, 0);
@@ -361,8 +501,8 @@ internal abstract class IndexCommand : PartitionedReply
         (_isFresh, _readsCatalog) = (true, true);
         UpdateLayout(Session);
         Request read = CatalogRequests.Read(Layout);
-        SendSearch(read.Partition, read, encoded =>
-            Catalog = encoded.AsSpan().SequenceEqual(previous.Encoded) ? previous : IndexCatalog.Read(encoded)!);
+        _handlers.Add((OnCatalog, null));
+        SendTo(Session, read.Partition, read, part: _handlers.Count - 1);
         yield return Wait.ForReplies;
         (Session.Server.Indexes, _readsCatalog) = (Catalog, false);
 
@@ -381,6 +521,9 @@ internal abstract class IndexCommand : PartitionedReply
         }
 
         yield return new Wait(Run());
+
+        void OnCatalog(byte[] encoded) =>
+            Catalog = encoded.AsSpan().SequenceEqual(previous.Encoded) ? previous : IndexCatalog.Read(encoded)!;
     }
 
     // A change also fails if this node has missed a move. A partition then refuses this empty listing, so the command awaits the layout.
@@ -395,7 +538,7 @@ internal abstract class IndexCommand : PartitionedReply
         };
         foreach (PartitionId partition in Layout.Owners)
         {
-            _handlers.Add(null);
+            _handlers.Add(default);
             SendTo(Session, partition, list, part: _handlers.Count - 1);
         }
 

@@ -1,4 +1,5 @@
 using System.Text;
+using Holdfast.Primitives;
 using Holdfast.Search;
 
 namespace Holdfast.Resp.Search;
@@ -30,8 +31,9 @@ internal abstract class QueryCommand(RespSession session, byte[][] arguments) : 
     /// <summary>Adds a query to the <see cref="Request"/>, and gathers its statistics if it is scored.</summary>
     protected Wait Prepare(SearchQuery query, bool isScored)
     {
-        Request = Request with { Arguments = query.Arguments };
-        return isScored ? new Wait(AddStatistics()) : Wait.ForReplies;
+        bool usesOwn = isScored && Layout.Owners.Count == 1 && Level >= FeatureLevels.AtomicSearches;
+        Request = Request with { Arguments = query.Arguments, UsesOwnStatistics = usesOwn };
+        return isScored && !usesOwn ? new Wait(AddStatistics()) : Wait.ForReplies;
     }
 
     /// <summary>Requests pages until the merge has its hits.</summary>
@@ -48,7 +50,7 @@ internal abstract class QueryCommand(RespSession session, byte[][] arguments) : 
 
     private IEnumerable<Wait> AddStatistics()
     {
-        if (_statistics?.Catalog != Catalog)
+        if (_statistics?.Catalog != Catalog || !Cut.IsNone)
         {
             TermStatistics sum = Request.Statistics;
             yield return SendToAll(Request with { Result = IndexResult.Statistics }, counts => sum = sum.Add(TermStatistics.Read(counts)));

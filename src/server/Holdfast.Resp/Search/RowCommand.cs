@@ -1,4 +1,3 @@
-using Holdfast.Resp.Protocol;
 using Holdfast.Search.Aggregation;
 
 namespace Holdfast.Resp.Search;
@@ -17,40 +16,6 @@ internal abstract class RowCommand(RespSession session, byte[][] arguments) : Qu
             Reserve(bytes);
         }
 
-        return Compute(bytes, () =>
-        {
-            var list = new ResultList(Writer, IsResp3, partsPerRow: 1);
-            list.Begin(result.Total, end - start);
-            for (int i = start; i < end; i++)
-            {
-                Cell[] pairs = result.RowAt(i);
-                list.BeginRow();
-                list.Part("extra_attributes"u8).Map(pairs.Length / 2);
-                WriteCells(Writer, pairs);
-                list.EndRow();
-            }
-
-            list.End(result.Total);
-        });
-    }
-
-    private static void WriteCells(RespWriter writer, Cell[] cells)
-    {
-        foreach (Cell cell in cells)
-        {
-            if (cell.Kind == CellKind.List)
-            {
-                writer.Array(cell.Items.Length);
-                WriteCells(writer, cell.Items);
-            }
-            else if (cell.Kind == CellKind.Null)
-            {
-                writer.Null();
-            }
-            else
-            {
-                writer.Bulk(cell.Text);
-            }
-        }
+        return Compute(bytes, () => RowWriter.Write(Writer, IsResp3, result, start, end));
     }
 }

@@ -8,6 +8,7 @@ namespace Holdfast.Resp;
 // How a connection ends.
 public sealed partial class RespSession
 {
+    private Search.QueryWatch? _queryWatch;
     private const int MaxUnsentRejectionBytes = 1 << 20;
 
     private bool _hasEffect;
@@ -32,6 +33,8 @@ public sealed partial class RespSession
         "redis-py" or "go-redis" => RetryUnit.Pipeline,
         _ => RetryUnit.Unknown,
     };
+
+    internal Search.QueryWatch QueryWatch => _queryWatch ??= new(Context, _requests);
 
     private static ReadOnlySpan<byte> NotStarted => "ERR the node stopped before the command started"u8;
 
@@ -111,6 +114,7 @@ public sealed partial class RespSession
         {
             Replies.Blocked?.Leave(this);
             Client.Transfer?.Stop(this);
+            _queryWatch?.Running?.Stop();
             StopTracking();
             UnsubscribeAll();
 

@@ -52,6 +52,21 @@ public sealed class IndexWorkTests : IDisposable
     }
 
     [Fact]
+    public void A_forwarded_search_can_be_stopped()
+    {
+        var count = new IndexRequest(IndexResult.BestHits, Catalog.Id, Index: 0) { Arguments = Words("*") };
+        var request = new Request { Id = 1, Operation = Operation.Search, Value = count.Encode(), Argument = 7 };
+        BatchSink search = _client.Begin(_outside, Fakes.Requests.Encode(request));
+
+        _client.Exchange(_outside, Fakes.Requests.Encode(new Request { Id = 1, Operation = Operation.EndCut, Argument = 8 }));
+        Assert.Null(search.Reply);
+        _client.Exchange(_outside, Fakes.Requests.Encode(new Request { Id = 1, Operation = Operation.EndCut, Argument = 7 }));
+
+        Assert.Equal(FaultCode.InvalidArgument, _client.Wait(search).Fault);
+        Assert.True(IndexesAt(_leader)!.IsBuilding);
+    }
+
+    [Fact]
     [Trait("Tier", "Extended")]
     public void A_replica_is_replaced_only_after_the_new_one_has_built_its_indexes()
     {

@@ -87,7 +87,7 @@ public sealed class IndexRestoreTests : IDisposable
     public async Task Too_many_indexes_are_refused_before_any_key_is_written()
     {
         await BackUpAsync("a x");
-        _other.SetIndexes([.. Enumerable.Range(0, 256).Select(static i => $"{i} x")]);
+        _other.SetIndexes([.. Enumerable.Range(0, Search.IndexCatalog.MaxIndexes).Select(static i => $"{i} x")]);
 
         await Assert.ThrowsAsync<BackupRefusedException>(() => RestoreAsync(new RestoreOptions()));
         Assert.Empty(_other.All());

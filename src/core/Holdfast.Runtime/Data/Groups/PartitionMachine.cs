@@ -370,7 +370,7 @@ internal sealed partial class PartitionMachine(
     public Reply BeginSearch(scoped in Request request, out ISlicedRead? rest)
     {
         var reply = new Reply { Id = request.Id, ServedBy = self, Partition = partition };
-        SearchRead.Begin(this, request.Value, ref reply, out rest);
+        SearchRead.Begin(this, request, ref reply, out rest);
         return reply;
     }
 

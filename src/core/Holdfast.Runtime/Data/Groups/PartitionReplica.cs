@@ -459,10 +459,12 @@ internal sealed partial class PartitionReplica : Replica, IReadSource
         else if (request.Operation == Operation.EndCut)
         {
             Cuts.End(request.Cut);
+            LongWork.Indexes.Stop(request.Argument);
         }
         else if (!request.Cut.IsNone)
         {
-            Cuts.Read(request.Cut, isDone: request.Operation != Operation.Count && (reply.Flags & ReplyFlags.More) == ReplyFlags.None);
+            bool isPage = request.Operation is not (Operation.Count or Operation.Search);
+            Cuts.Read(request.Cut, isDone: isPage && (reply.Flags & ReplyFlags.More) == ReplyFlags.None);
         }
 
         reply.StalenessMs = request.MaxStalenessMs is null ? null : ReplicaReads.StalenessOf(request);

@@ -18,7 +18,7 @@ internal sealed class IndexWork(PartitionReplica replica)
     // A build keeps one of so many turns, so that a small index doesn't wait for a large one in other partitions.
     private const int TurnsPerOwnSlice = 16;
 
-    // A leader doesn't learn that the client of a forwarded search has left.
+    // The node that forwarded a search may fail before it can stop that search.
     private const long MaxSearchMicros = 60_000_000;
 
     // Nodes report their builds once a second.
@@ -33,9 +33,6 @@ internal sealed class IndexWork(PartitionReplica replica)
     public int SearchCount => _searches.Count;
 
     public bool NeedsSlices => _searches.Count > 0 || (_isUpdating && replica.IsSound);
-
-    /// <summary>Whether entries must wait until an index has caught up for a search.</summary>
-    public bool PausesEntries { get; private set; }
 
     /// <summary>Whether an index is being built, and no search can run meanwhile.</summary>
     public bool OnlyBuilds => _isUpdating && replica.IsSound && replica.Machine.State.Indexes.IsBuilding
@@ -96,8 +93,19 @@ internal sealed class IndexWork(PartitionReplica replica)
         {
             _searches.RemoveAt(running[_turn]);
         }
+    }
 
-        PausesEntries = _searches.Exists(static waiting => waiting.Search.IsStarved);
+    /// <summary>Fails the searches with a <see cref="SearchRead.Tag"/>.</summary>
+    public void Stop(long tag)
+    {
+        for (int at = _searches.Count - 1; at >= 0 && tag != 0; at--)
+        {
+            if (_searches[at].Search.Tag == tag)
+            {
+                _searches[at].Read.Refuse(FaultCode.InvalidArgument, "the query was stopped, because its client has left");
+                _searches.RemoveAt(at);
+            }
+        }
     }
 
     /// <summary>Fails the searches, and drops the indexes of a state that is replaced or can't be trusted.</summary>
@@ -105,7 +113,7 @@ internal sealed class IndexWork(PartitionReplica replica)
     {
         _searches.ForEach(static waiting => waiting.Read.Refuse());
         _searches.Clear();
-        PausesEntries = _isUpdating = false;
+        _isUpdating = false;
         replica.Machine.State.Indexes.Discard();
     }
 }

@@ -57,7 +57,7 @@ internal sealed class ReplicaWork(PartitionReplica replica)
     /// <param name="isAssembled">Whether its command came in pieces, and so has an array of its own.</param>
     public bool MayApply(in Entry entry, bool isAssembled)
     {
-        if (Scheduler.IsTurnUsedUp || Indexes.PausesEntries)
+        if (Scheduler.IsTurnUsedUp)
         {
             _wantsPause = true;
             return false;
@@ -113,7 +113,7 @@ internal sealed class ReplicaWork(PartitionReplica replica)
             return;
         }
 
-        (_wantsPause, _isPaused) = (false, _isWriting || Indexes.PausesEntries);
+        (_wantsPause, _isPaused) = (false, _isWriting);
         replica.Raft.PauseApply();
         if (_isPaused)
         {
@@ -128,7 +128,7 @@ internal sealed class ReplicaWork(PartitionReplica replica)
     /// <summary>Lets consensus deliver entries again, unless a long write is still running.</summary>
     public void ResumeIfReady(GroupSet groups)
     {
-        if (_isPaused && !_isWriting && !Indexes.PausesEntries)
+        if (_isPaused && !_isWriting)
         {
             _isPaused = false;
             replica.Raft.ResumeApply();

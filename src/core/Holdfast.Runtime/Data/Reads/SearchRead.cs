@@ -16,30 +16,34 @@ internal sealed class SearchRead : ISlicedRead
     private const int SharesOfReplyBudget = 8;
 
     private readonly PartitionMachine _machine;
+    private readonly TransactionId _cut;
     private IndexRead? _read;
 
-    private SearchRead(PartitionMachine machine) => _machine = machine;
+    private SearchRead(PartitionMachine machine, in Request request) => (_machine, _cut, Tag) = (machine, request.Cut, request.Argument);
 
-    /// <inheritdoc cref="IndexRead.IsStarved"/>
-    public bool IsStarved => _read is { IsStarved: true };
+    /// <summary>An <see cref="Operation.EndCut"/> with this argument stops it. Zero if nothing does.</summary>
+    public long Tag { get; }
 
     /// <inheritdoc cref="IndexRead.WaitsForBuild"/>
     public bool WaitsForBuild => _read is { WaitsForBuild: true };
 
-    /// <summary>Whether it waits neither for a build nor for memory.</summary>
-    public bool CanRun => _read is not ({ WaitsForBuild: true } or { WaitsForMemory: true });
+    /// <summary>Whether it waits for no build, no memory and no other query.</summary>
+    public bool CanRun => _read is not ({ WaitsForBuild: true } or { WaitsForMemory: true } or { WaitsForTurn: true });
 
-    /// <summary>Runs the first slice. If that is not enough, <paramref name="rest"/> completes the reply.</summary>
-    public static void Begin(PartitionMachine machine, scoped ReadOnlySpan<byte> request, ref Reply reply, out ISlicedRead? rest)
+    /// <summary>
+    /// Runs the first slice. If that is not enough, <paramref name="rest"/> completes the reply. It has the revision that was read, and as
+    /// its number the catalog's version. Without a result, <see cref="ReplyFlags.More"/> means that the cut can't be searched.
+    /// </summary>
+    public static void Begin(PartitionMachine machine, scoped in Request request, ref Reply reply, out ISlicedRead? rest)
     {
         rest = null;
-        if (request.IsEmpty)
+        (reply.Revision, reply.Number) = (machine.State.Revision, machine.State.Indexes.CatalogVersion);
+        if (request.Value.IsEmpty)
         {
             reply.Flags = ReplyFlags.Found;
             reply.Payload = machine.State.Indexes.Catalog.Encoded;
-            reply.Number = machine.State.Indexes.CatalogVersion;
         }
-        else if (new SearchRead(machine) is var read && !read.Step(request, ref reply))
+        else if (new SearchRead(machine, request) is var read && !read.Step(request.Value, ref reply))
         {
             rest = read;
         }
@@ -56,7 +60,7 @@ internal sealed class SearchRead : ISlicedRead
         try
         {
             long maxBytes = Math.Min(MaxResultBytes, _machine.MaxReadBytes / SharesOfReplyBudget);
-            _read ??= new IndexRead(_machine.State, _machine.State.Indexes.Resources.Requests.Read(request), maxBytes);
+            _read ??= new IndexRead(_machine.State, _machine.State.Indexes.Resources.Requests.Read(request), maxBytes, _cut);
             if (!_read.Step())
             {
                 return false;
@@ -71,6 +75,7 @@ internal sealed class SearchRead : ISlicedRead
             return true;
         }
 
+        (reply.Revision, reply.Flags) = (_read.Revision, _read.LacksCut ? ReplyFlags.More : ReplyFlags.None);
         if (_read.Result is { } result)
         {
             SharedArrays.Add(result);

@@ -53,9 +53,11 @@ internal static class RequestCheck
             isSpread = true;
         }
 
-        if (!request.Cut.IsNone && (request.Operation is not (Operation.List or Operation.Scan or Operation.Count or Operation.EndCut) || request.MaxStalenessMs is not null || (request.Flags & RequestFlags.Stale) != RequestFlags.None))
+        if (!request.Cut.IsNone
+            && (request.Operation is not (Operation.List or Operation.Scan or Operation.Count or Operation.Search or Operation.EndCut)
+                || request.MaxStalenessMs is not null || (request.Flags & RequestFlags.Stale) != RequestFlags.None))
         {
-            return Fault(FaultCode.BadRequest, "only list, scan and count requests can read from a snapshot, and only on the leader");
+            return Fault(FaultCode.BadRequest, "only list, scan, count and search requests can read from a snapshot, and only on the leader");
         }
 
         if (request.Operation == Operation.ReadBatch)

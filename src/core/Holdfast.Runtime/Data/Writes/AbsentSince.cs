@@ -23,6 +23,9 @@ internal sealed class AbsentSince(ClusterClock clock)
     /// <summary>The revision that adds a time to <see cref="RequestFlags.IfAbsent"/>, or to a plain check that follows it.</summary>
     public static Revision Encode(ulong timeMs) => new(Marker | timeMs);
 
+    /// <summary>The replica whose command is being translated.</summary>
+    public PartitionReplica Leader => _leader!;
+
     /// <summary>Starts a command of this replica.</summary>
     public void Begin(PartitionReplica leader) => _leader = leader;
 

@@ -211,6 +211,7 @@ internal sealed class CommandTranslator(PlantedBugs bugs)
 
     private void WriteEffects(ScriptEffects effects, PartitionBy partitionBy, PooledBuffer output)
     {
+        effects.Listings = Absences is null ? effects.Listings : SearchedRanges.Resolve(Absences.Leader, effects.Listings);
         Range header = output.SkipHeader(ScriptEffects.HeaderBytes + effects.Receipts.Length + effects.Listings.Length);
         ReadOnlySpan<byte> rest = effects.Operations;
         for (; Request.TryRead(rest, out Request operation, out int consumed) == OperationStatus.Done; rest = rest[consumed..])

@@ -6,7 +6,7 @@ using Holdfast.Runtime.Data.Groups;
 
 namespace Holdfast.Runtime.Data.Drafts.Copies;
 
-/// <summary>A range of one partition that a run has listed. The commit checks that it still holds the same names.</summary>
+/// <summary>A range of one partition that a run has listed. The commit checks it as a <see cref="ScriptListing"/>.</summary>
 internal sealed class ListedRange(PartitionId partition, PartitionReplica? replica)
 {
     public PartitionId Partition => partition;
@@ -77,6 +77,28 @@ internal sealed class KeyListings(KeySources sources, Workspace workspace)
         return number is null
             ? Refuse("too many keys"u8) with { Fault = FaultCode.ValueTooLarge }
             : new Reply { Number = number.Value, Payload = _page.WrittenSpan };
+    }
+
+    /// <summary>Replies to a search with the result of the partition's leader. The commit checks that the prefix is unchanged.</summary>
+    public Reply Search(scoped in Request request)
+    {
+        if (!workspace.TryQuery(request, out Reply reply))
+        {
+            return Refuse("the result is being fetched"u8);
+        }
+
+        if (reply.Fault == FaultCode.None)
+        {
+            Add(new ListedRange(request.Partition, replica: null)
+            {
+                Start = request.Key.ToArray(),
+                End = KeyRange.EndOfPrefix(request.Key),
+                From = new ScanCursor(reply.Revision.Value + 1),
+                Digest = (ulong)reply.Number,
+            });
+        }
+
+        return reply;
     }
 
     private static Reply Refuse(ReadOnlySpan<byte> why) =>

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Text;
 using Holdfast.Api;
 using Holdfast.Buffers;
 using Holdfast.Keyspace;
@@ -293,7 +294,7 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
         if (_queries.TryAdd(key, null))
         {
             _openQueries++;
-            PartitionId partition = request.Partition;
+            (PartitionId partition, bool isSearch) = (request.Partition, request.Operation == Operation.Search);
             List<PartitionId>? awaited = request.Operation == Operation.Listeners ? null : _listing ??= [];
             awaited?.Add(partition);
             request.TimeMs = request.TimeMs == 0 && awaited is not null ? StoppedMs : request.TimeMs;
@@ -303,7 +304,7 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
                 awaited?.Remove(partition);
                 services.Given.Observe(answer, Layout);
                 HasFailed |= answer.Fault.Row().IsPassing;
-                _queries[key] = Encode(answer);
+                _queries[key] = isSearch && !_isDisposed && !TryCount(answer.Payload.Length) ? EncodeOverLimit() : Encode(answer);
             });
         }
 
@@ -545,12 +546,25 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
         }
     }
 
+    private byte[] EncodeOverLimit() => Encode(new Reply
+    {
+        Fault = FaultCode.ValueTooLarge,
+        Outcome = Outcome.NotApplied,
+        Payload = Encoding.UTF8.GetBytes(services.Limits.FetchError),
+    });
+
     private bool TryCount(FetchedKey key, long bytes)
+    {
+        bool fits = TryCount(bytes);
+        key.Problem = bytes > 0 && _allowance.IsExceeded ? services.Limits.FetchError : key.Problem;
+        return fits;
+    }
+
+    private bool TryCount(long bytes)
     {
         _allowance.Bytes += bytes;
         if (bytes > 0 && _allowance.IsExceeded)
         {
-            key.Problem = services.Limits.FetchError;
             return false;
         }
 

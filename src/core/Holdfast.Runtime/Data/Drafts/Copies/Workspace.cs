@@ -235,6 +235,17 @@ internal sealed class Workspace : IKeyCopies, IDisposable
     public void SetFullMemoryRule(FullMemoryRule rule) => _demand.Rule = rule;
 
     /// <inheritdoc/>
+    public void RequireUnchanged(ReadOnlySpan<byte> prefix, string problem)
+    {
+        byte[] start = prefix.ToArray();
+        _cost += Keys.Count;
+        if (IsFlushed(start) || FindChanged().Any(key => key.Name.StartsWith(start) && KeyDatabase.Of(key.Name) == KeyDatabase.Of(start)))
+        {
+            Problem ??= problem;
+        }
+    }
+
+    /// <inheritdoc/>
     public void GiveUp() => IsGivenUp = true;
 
     /// <inheritdoc/>
@@ -336,6 +347,8 @@ internal sealed class Workspace : IKeyCopies, IDisposable
                 return TryQuery(request, out Reply listeners) ? listeners : default;
             case Operation.List or Operation.Scan:
                 return Listings.Execute(request);
+            case Operation.Search:
+                return Listings.Search(request);
             case Operation.Flush or Operation.Listing when ScriptNumber > 1:
                 Problem ??= "a transaction on a whole database runs alone";
                 return Unsupported();

@@ -1,0 +1,39 @@
+using Holdfast.Api;
+using Holdfast.Buffers;
+using Holdfast.Primitives;
+using Holdfast.Resp.Protocol;
+using Holdfast.Resp.Scripts;
+using Holdfast.Search;
+
+namespace Holdfast.Resp.Search;
+
+/// <summary>What differs for a search command in a script. A transaction queues such a command as a script.</summary>
+internal sealed class ScriptedSearch(CopiesGate gate)
+{
+    private const string FollowsWrite =
+        "a query can't follow a write under its index's prefixes in the same transaction or script; query first, or after the commit";
+
+    /// <summary>The real layout. Other commands of scripts see one partition.</summary>
+    public SlotLayout Layout => gate.Copies!.Layout ?? gate.Layout!;
+
+    /// <summary>Ends the script if an index doesn't show its writes.</summary>
+    public void RequireUnchanged(IndexDefinition index) =>
+        Array.ForEach(index.Prefixes, prefix => gate.Copies!.RequireUnchanged(prefix, FollowsWrite));
+
+    /// <summary>Lets the script pause or end within long work.</summary>
+    public void AllowPause() => gate.Budget!.Charge(0);
+
+    /// <summary>Gives the script its reply. That of a queued command bypasses Lua, whose tables have no nulls and no order.</summary>
+    public void Write(ChunkedBuffer reply, ValueOutput output)
+    {
+        if (gate.Run is { TakesEncodedReply: true } queued)
+        {
+            reply.CopyTo(queued.Result);
+            output.Builder.Add((byte)'_', -1);
+        }
+        else
+        {
+            EncodedReply.Replay(reply.Join(), output.Builder);
+        }
+    }
+}
