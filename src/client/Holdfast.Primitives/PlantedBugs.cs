@@ -182,7 +182,7 @@ public sealed record PlantedBugs
     /// <summary>A query doesn't first index the keys that have changed.</summary>
     public bool SkipsIndexDrain { get => Enabled && field; init; }
 
-    /// <summary>A query doesn't wait for the transactions that have locked its keys.</summary>
+    /// <summary>A query and its probes don't wait for the transactions that have locked its keys.</summary>
     public bool SearchesPastLocks { get => Enabled && field; init; }
 
     /// <summary>A query doesn't check that the results of its partitions are of one instant.</summary>

@@ -21,7 +21,9 @@ internal sealed partial class PartitionMachine
     }
 
     /// <summary>True only with a planted bug.</summary>
-    public bool IgnoresLocks(in Request read) => Bugs.ReadsPastLocks || (Bugs.SearchesPastLocks && read.Operation == Operation.Search);
+    public bool IgnoresLocks(in Request read) => Bugs.ReadsPastLocks
+        || (Bugs.SearchesPastLocks
+            && read is { Operation: Operation.Search } or { Operation: Operation.List, Flags: RequestFlags.IfRevision });
 
     private struct LockedSearch(KeyspaceState state) : INameVisitor
     {
