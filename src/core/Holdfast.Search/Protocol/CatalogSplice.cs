@@ -49,6 +49,6 @@ public readonly record struct CatalogSplice(uint Start, uint RemovedBytes)
         writer.Bytes(old.Encoded.AsSpan(0, (int)Start));
         writer.Bytes(inserted);
         writer.Bytes(rest);
-        return IndexCatalog.Read(next.Memory.Span[..length]);
+        return IndexCatalog.Read(next.Memory.Span[..length], old);
     }
 }

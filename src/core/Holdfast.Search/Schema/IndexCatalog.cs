@@ -75,7 +75,9 @@ public sealed class IndexCatalog
     private Dictionary<byte[], int> Positions => field ??= FindPositions();
 
     /// <summary>Null if the encoding is malformed or exceeds a limit.</summary>
-    public static IndexCatalog? Read(ReadOnlySpan<byte> encoded)
+    /// <param name="encoded">The encoding.</param>
+    /// <param name="similar">A catalog whose entries it may share; by default the one that was read last.</param>
+    public static IndexCatalog? Read(ReadOnlySpan<byte> encoded, IndexCatalog? similar = null)
     {
         IndexCatalog last = LastRead.TryGetTarget(out IndexCatalog? known) ? known : Empty;
         if (encoded.SequenceEqual(last.Encoded))
@@ -87,7 +89,7 @@ public sealed class IndexCatalog
         var reader = new ByteReader(encoded);
         while (!reader.IsAtEnd && !reader.Failed && encoded.Length <= MaxBytes && entries.Count < MaxIndexes)
         {
-            entries.Add(last.ReadEntry(encoded[^reader.Remaining..], ref reader));
+            entries.Add((similar ?? last).ReadEntry(encoded[^reader.Remaining..], ref reader));
         }
 
         IndexCatalog? catalog = reader.Failed || !reader.IsAtEnd ? null : encoded.IsEmpty ? Empty : new(entries, encoded.ToArray());
