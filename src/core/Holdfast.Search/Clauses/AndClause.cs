@@ -11,6 +11,22 @@ internal sealed class AndClause(List<Clause> parts) : Clause
     public override List<PostingRange>? Plan(QueryContext query) =>
         parts.Select(part => part.Plan(query)).OfType<List<PostingRange>>().MinBy(PostingRange.CountOf);
 
+    // It takes the terms of one part. Alternatives such as (@tenant:{a} @id:{1}) | (@tenant:{a} @id:{2}) mostly differ in the last.
+    public override bool TryAddKeyTerms(List<byte[]> terms)
+    {
+        for (int at = parts.Count - 1, count = terms.Count; at >= 0; at--)
+        {
+            if (parts[at].TryAddKeyTerms(terms))
+            {
+                return true;
+            }
+
+            terms.RemoveRange(count, terms.Count - count);
+        }
+
+        return false;
+    }
+
     public override bool Matches(QueryContext query)
     {
         foreach (Clause part in parts)

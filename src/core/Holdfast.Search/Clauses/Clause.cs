@@ -72,6 +72,9 @@ internal abstract class Clause
     /// <summary>Postings that include all matching keys; null if any key may match.</summary>
     public virtual List<PostingRange>? Plan(QueryContext query) => null;
 
+    /// <summary>Adds terms of which every matching row has one. If it knows none, it returns false, and may leave some added.</summary>
+    public virtual bool TryAddKeyTerms(List<byte[]> terms) => false;
+
     public abstract bool Matches(QueryContext query);
 
     /// <summary>Whether a row matches that lacks the terms of a field; null if that may depend on them.</summary>

@@ -3,6 +3,8 @@ namespace Holdfast.Search;
 /// <summary>Without parts, it matches nothing.</summary>
 internal sealed class OrClause(List<Clause> parts) : Clause
 {
+    private readonly TermLookup? _lookup = TermLookup.Of(parts);
+
     public override List<PostingRange>? Plan(QueryContext query)
     {
         List<PostingRange> all = [];
@@ -19,9 +21,13 @@ internal sealed class OrClause(List<Clause> parts) : Clause
         return all;
     }
 
+    // A long one keeps its terms to itself, so that nesting doesn't multiply their memory.
+    public override bool TryAddKeyTerms(List<byte[]> terms) =>
+        parts.Count < TermLookup.MinParts && parts.TrueForAll(part => part.TryAddKeyTerms(terms));
+
     public override bool Matches(QueryContext query)
     {
-        foreach (Clause part in parts)
+        foreach (Clause part in Candidates(query))
         {
             query.Host.Meter(1);
             if (part.Matches(query))
@@ -39,7 +45,7 @@ internal sealed class OrClause(List<Clause> parts) : Clause
     public override double Score(QueryContext query)
     {
         double score = 0;
-        foreach (Clause part in parts)
+        foreach (Clause part in Candidates(query))
         {
             score += part.Matches(query) ? part.Score(query) : 0;
         }
@@ -49,7 +55,7 @@ internal sealed class OrClause(List<Clause> parts) : Clause
 
     public override void AddPositions(QueryContext query, List<int> positions)
     {
-        foreach (Clause part in parts)
+        foreach (Clause part in Candidates(query))
         {
             if (part.Matches(query))
             {
@@ -57,4 +63,6 @@ internal sealed class OrClause(List<Clause> parts) : Clause
             }
         }
     }
+
+    private List<Clause> Candidates(QueryContext query) => _lookup?.CandidatesFor(query) ?? parts;
 }

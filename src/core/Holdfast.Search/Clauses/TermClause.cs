@@ -11,6 +11,12 @@ internal class TermClause(TermRange terms) : Clause
 
     public override List<PostingRange> Plan(QueryContext query) => [Postings(query)];
 
+    public override bool TryAddKeyTerms(List<byte[]> terms)
+    {
+        terms.Add(Terms.Start);
+        return Terms.IsExact;
+    }
+
     public override bool Matches(QueryContext query) => First(query) >= 0;
 
     public override bool? MatchesWithout(QueryContext query, IndexField field) => Reads(field) ? null : Matches(query);

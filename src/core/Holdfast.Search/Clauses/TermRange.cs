@@ -24,7 +24,7 @@ internal sealed record TermRange(byte[] Start, byte[] End, Predicate<ReadOnlySpa
             return isAfter ? IndexLayout.After(term) : term;
         }
 
-        return new(Edge(min.Number, min.IsExclusive), Edge(max.Number, !max.IsExclusive));
+        return new(Edge(min.Number, min.IsExclusive), Edge(max.Number, !max.IsExclusive)) { IsExact = min == max && !min.IsExclusive };
     }
 
     /// <summary>Reads a longitude, a latitude, a radius and its unit.</summary>

@@ -19,7 +19,7 @@ public sealed class SearchQuery
     private const int MaxPathsBytes = 256 << 10;
 
     // The memory of the parsed parts.
-    private const int BytesPerTerm = 200;
+    private const int BytesPerTerm = 240;
     private const int BytesPerArgument = 64;
     private const int TextCopies = 4;
 
