@@ -108,4 +108,7 @@ public static class FeatureLevels
 
     /// <summary>The first level at which the index catalog has its larger limits, and can be changed in part.</summary>
     public const uint LargeCatalogs = 19;
+
+    /// <summary>The first level at which all nodes parse the newer index definitions, and return tag values and best scores.</summary>
+    public const uint SearchOptions = 19;
 }

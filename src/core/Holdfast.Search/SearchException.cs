@@ -9,6 +9,8 @@ public sealed class SearchException(string message) : FormatException(message)
 
     public static SearchException Unsupported(string feature) => new($"ERR Holdfast does not support {feature}");
 
+    public static SearchException NeedsUpgrade(string feature) => new($"ERR {feature} is available only when all nodes have been upgraded");
+
     public static SearchException OverLimit(string subject, long limit, string unit) =>
         new($"ERR {subject} exceeds the limit of {limit} {unit}");
 

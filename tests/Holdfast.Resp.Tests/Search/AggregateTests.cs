@@ -94,7 +94,7 @@ public sealed class AggregateTests(Shop shop) : IClassFixture<Shop>
     [InlineData("APPLY matched_terms()", "support the function 'matched_terms'")]
     [InlineData("APPLY @name+1", "'rake' to a number")]
     [InlineData("APPLY (1", "Syntax error at offset 2")]
-    [InlineData("SCORER TFIDF ADDSCORES", "support SCORER TFIDF")]
+    [InlineData("SCORER HAMMING ADDSCORES", "support SCORER HAMMING")]
     [InlineData("WITHSCHEMA", "support WITHSCHEMA")]
     public void Errors_name_their_cause(string steps, string error) => Assert.Contains(error, Run(steps), StringComparison.Ordinal);
 

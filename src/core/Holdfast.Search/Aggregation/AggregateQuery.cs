@@ -42,7 +42,7 @@ public sealed class AggregateQuery
 
         var plain = new SearchQuery(definition, [.. _search]);
 
-        // redis-py always names TFIDF, so the scorer is checked only if scores are used.
+        // redis-py always names TFIDF, which older nodes refuse, so the scorer is sent only if scores are used.
         if (plain.ShowsScores && _scorer is not null)
         {
             _search.AddRange([.. "SCORER"u8], _scorer);

@@ -45,16 +45,18 @@ internal sealed class AndClause(List<Clause> parts) : Clause
     public override bool? MatchesWithout(QueryContext query, IndexField field) =>
         parts.Aggregate(Slop is null && !IsInOrder ? true : default(bool?), (all, part) => all & part.MatchesWithout(query, field));
 
-    public override double Score(QueryContext query)
+    public override double Score(QueryContext query, Scorer scorer)
     {
         double score = 0;
         foreach (Clause part in parts)
         {
-            score += part.Score(query);
+            score += part.Score(query, scorer);
         }
 
         return Weight * score;
     }
+
+    public override List<Clause> MatchingParts(QueryContext query) => parts;
 
     public override void AddPositions(QueryContext query, List<int> positions) =>
         parts.ForEach(part => part.AddPositions(query, positions));

@@ -1,5 +1,6 @@
 using Holdfast.Api;
 using Holdfast.Json;
+using Holdfast.Primitives;
 
 namespace Holdfast.Search;
 
@@ -47,6 +48,23 @@ internal sealed record QueryContext(IndexDefinition Definition, IItemTree Tree, 
         return reader;
     }
 
+    /// <summary>The occurrences of one of the row's words in some fields, weighted by those; null if there are none.</summary>
+    public double? FrequencyAt(int term, IndexField[]? fields, List<int>? positions)
+    {
+        double? frequency = null;
+        for (ByteReader reader = Row.OccurrencesAt(term); !reader.IsAtEnd; Host.Meter(1))
+        {
+            (IndexField field, int position) = (Definition.Fields[reader.Byte()], (int)reader.Varint());
+            if (fields is null || Array.IndexOf(fields, field) >= 0)
+            {
+                frequency = (frequency ?? 0) + field.Weight;
+                positions?.Add(position);
+            }
+        }
+
+        return frequency;
+    }
+
     public void RequirePositions(long count)
     {
         const int MaxPositions = 1_000_000;
@@ -81,7 +99,26 @@ internal abstract class Clause
     public virtual bool? MatchesWithout(QueryContext query, IndexField field) => Matches(query);
 
     /// <summary>The score of a row that matches.</summary>
-    public virtual double Score(QueryContext query) => 0;
+    public virtual double Score(QueryContext query, Scorer scorer) => 0;
+
+    /// <summary>Its direct parts that match, given that it matches itself.</summary>
+    public virtual List<Clause> MatchingParts(QueryContext query) => [];
+
+    /// <summary>Visits the words that count for the score of a row that matches.</summary>
+    public void VisitWords(QueryContext query, Action<WordClause> visit)
+    {
+        query.Host.Meter(1);
+        if (this is WordClause word)
+        {
+            visit(word);
+            return;
+        }
+
+        foreach (Clause part in MatchingParts(query))
+        {
+            part.VisitWords(query, visit);
+        }
+    }
 
     /// <summary>Adds the positions of the words that match.</summary>
     public virtual void AddPositions(QueryContext query, List<int> positions)
@@ -106,7 +143,9 @@ internal sealed class OptionalClause(Clause inner) : Clause
 {
     public override bool Matches(QueryContext query) => true;
 
-    public override double Score(QueryContext query) => inner.Matches(query) ? Weight * inner.Score(query) : 0;
+    public override double Score(QueryContext query, Scorer scorer) => inner.Matches(query) ? Weight * inner.Score(query, scorer) : 0;
+
+    public override List<Clause> MatchingParts(QueryContext query) => inner.Matches(query) ? [inner] : [];
 }
 
 /// <summary><c>INKEYS</c>.</summary>

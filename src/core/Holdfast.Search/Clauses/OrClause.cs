@@ -42,16 +42,18 @@ internal sealed class OrClause(List<Clause> parts) : Clause
     public override bool? MatchesWithout(QueryContext query, IndexField field) =>
         parts.Aggregate((bool?)false, (any, part) => any | part.MatchesWithout(query, field));
 
-    public override double Score(QueryContext query)
+    public override double Score(QueryContext query, Scorer scorer)
     {
         double score = 0;
         foreach (Clause part in Candidates(query))
         {
-            score += part.Matches(query) ? part.Score(query) : 0;
+            score = part.Matches(query) ? scorer.JoinAlternatives(score, part.Score(query, scorer)) : score;
         }
 
         return Weight * score;
     }
+
+    public override List<Clause> MatchingParts(QueryContext query) => Candidates(query).FindAll(part => part.Matches(query));
 
     public override void AddPositions(QueryContext query, List<int> positions)
     {

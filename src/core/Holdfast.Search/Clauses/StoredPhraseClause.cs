@@ -18,7 +18,9 @@ internal sealed class StoredPhraseClause(byte[] phrase, Clause? indexed, IndexFi
     public override bool? MatchesWithout(QueryContext query, IndexField field) =>
         indexed?.MatchesWithout(query, field) == false ? false : null;
 
-    public override double Score(QueryContext query) => Weight * (indexed?.Score(query) ?? 0);
+    public override double Score(QueryContext query, Scorer scorer) => Weight * (indexed?.Score(query, scorer) ?? 0);
+
+    public override List<Clause> MatchingParts(QueryContext query) => indexed is null ? [] : [indexed];
 
     public override void AddPositions(QueryContext query, List<int> positions) => indexed?.AddPositions(query, positions);
 

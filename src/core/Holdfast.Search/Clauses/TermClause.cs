@@ -1,5 +1,3 @@
-using Holdfast.Primitives;
-
 namespace Holdfast.Search;
 
 /// <summary>The key must have a term in a range.</summary>
@@ -54,8 +52,8 @@ internal sealed class WordClause(TermRange terms, IndexField[]? fields, int numb
     public override bool Matches(QueryContext query) =>
         fields is null ? base.Matches(query) : Frequency(query, positions: null) is not null;
 
-    public override double Score(QueryContext query) =>
-        Weight * query.Statistics.Score(number, Frequency(query, positions: null) ?? 0, query.Row.TextLength);
+    public override double Score(QueryContext query, Scorer scorer) =>
+        Weight * scorer.ScoreWord(query, number, Frequency(query, positions: null) ?? 0);
 
     public override void AddPositions(QueryContext query, List<int> positions)
     {
@@ -71,15 +69,7 @@ internal sealed class WordClause(TermRange terms, IndexField[]? fields, int numb
         double? frequency = null;
         for (int at = First(query); at >= 0; at = Next(query, at + 1))
         {
-            for (ByteReader reader = query.Row.OccurrencesAt(at); !reader.IsAtEnd; query.Host.Meter(1))
-            {
-                (IndexField field, int position) = (query.Definition.Fields[reader.Byte()], (int)reader.Varint());
-                if (fields is null || Array.IndexOf(fields, field) >= 0)
-                {
-                    frequency = (frequency ?? 0) + field.Weight;
-                    positions?.Add(position);
-                }
-            }
+            frequency = query.FrequencyAt(at, fields, positions) is { } more ? (frequency ?? 0) + more : frequency;
         }
 
         return frequency;

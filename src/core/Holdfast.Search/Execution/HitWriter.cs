@@ -11,13 +11,15 @@ internal sealed class HitWriter
     private readonly QueryContext _query;
     private readonly SearchQuery _search;
     private readonly bool _hasAllFields;
+    private readonly double _scoreUnit;
     private readonly ByteBuffer _page = new();
     private readonly ByteBuffer _rank = new();
     private readonly List<Column> _added = [];
 
-    public HitWriter(QueryContext query, SearchQuery search, bool addsAllFields)
+    public HitWriter(QueryContext query, SearchQuery search, IndexRequest request)
     {
-        (_query, _search, _hasAllFields) = (query, search, addsAllFields || search.ReturnsAllFields);
+        (_query, _search, _hasAllFields) = (query, search, request.AddsAllFields || search.ReturnsAllFields);
+        _scoreUnit = request.BestScore > 0 ? request.BestScore : 1;
         _page.Extend(HitPage.HeaderBytes);
     }
 
@@ -25,8 +27,7 @@ internal sealed class HitWriter
 
     public int Bytes => _page.Length;
 
-    /// <summary>Only words count. Without any, it is the key's own score.</summary>
-    public double Score => _query.Row.Score * (_search.Words.Count == 0 ? 1 : _search.Filter.Score(_query));
+    public double Score => _search.Scorer.ScoreRow(_query, _search.Text) / _scoreUnit;
 
     public static SearchException TooLarge(long maxBytes) =>
         SearchException.OverLimit("the result of one partition", maxBytes, "bytes; request fewer keys or fields");

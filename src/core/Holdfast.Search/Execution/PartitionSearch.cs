@@ -14,7 +14,7 @@ public sealed class PartitionSearch
     {
         (_request, _search, _totals) = (request, search, totals);
         _query = new QueryContext(search.Definition, tree, host, request.Statistics, maxBytes);
-        _writer = new HitWriter(_query, search, request.AddsAllFields);
+        _writer = new HitWriter(_query, search, request);
         _best = new BestHits(_query, request.Take, search.RanksDescending);
     }
 
@@ -40,6 +40,11 @@ public sealed class PartitionSearch
         if (_totals.InvalidKeys > 0)
         {
             UnindexedKeys.RequireNoMatch(_query, _search.Filter);
+        }
+
+        if (_request.Result == IndexResult.BestScore)
+        {
+            return MatchSummaries.BestScore(_query, _search, _totals);
         }
 
         if (_request.Result == IndexResult.AnyHits)

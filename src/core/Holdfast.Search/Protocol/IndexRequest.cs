@@ -16,6 +16,9 @@ public enum IndexResult : byte
 
     /// <summary>A <see cref="HitPage"/> with any matches. Its total counts only those.</summary>
     AnyHits = 4,
+
+    /// <summary>The highest score of a match (f64); 0 if there is none.</summary>
+    BestScore = 5,
 }
 
 /// <summary>The value of a search request to one partition.</summary>
@@ -26,6 +29,7 @@ public sealed record IndexRequest(IndexResult Result, ulong CatalogId, int Index
 {
     private const int AllFieldsFlag = 1;
     private const int OwnStatisticsFlag = 2;
+    private const int BestScoreFlag = 4;
 
     /// <summary>The arguments of <c>FT.SEARCH</c> after the name of the index.</summary>
     public byte[][] Arguments { get; init; } = [];
@@ -45,6 +49,9 @@ public sealed record IndexRequest(IndexResult Result, ulong CatalogId, int Index
     /// <summary>The statistics of all partitions, if the query needs them.</summary>
     public TermStatistics Statistics { get; init; } = TermStatistics.None;
 
+    /// <summary>The highest score in all partitions, by which those of the hits are divided; 0 leaves them as they are.</summary>
+    public double BestScore { get; init; }
+
     public static IndexRequest Read(ReadOnlySpan<byte> encoded)
     {
         var reader = new ByteReader(encoded);
@@ -57,9 +64,10 @@ public sealed record IndexRequest(IndexResult Result, ulong CatalogId, int Index
             AddsAllFields = (flags & AllFieldsFlag) != 0,
             UsesOwnStatistics = (flags & OwnStatisticsFlag) != 0,
             Arguments = ByteBuffer.ReadList(ref reader),
+            BestScore = (flags & BestScoreFlag) == 0 ? 0 : BitConverter.UInt64BitsToDouble(reader.UInt64()),
             Statistics = TermStatistics.Read(reader.Bytes((ulong)reader.Remaining)),
         };
-        return reader.Failed || request is not { Result: >= IndexResult.Status and <= IndexResult.AnyHits, Index: >= 0, Take: >= 0 }
+        return reader.Failed || request is not { Result: >= IndexResult.Status and <= IndexResult.BestScore, Index: >= 0, Take: >= 0 }
             ? throw new SearchException("ERR the search request is malformed")
             : request;
     }
@@ -67,13 +75,19 @@ public sealed record IndexRequest(IndexResult Result, ulong CatalogId, int Index
     public ArraySegment<byte> Encode()
     {
         var output = new ByteBuffer();
-        int flags = (AddsAllFields ? AllFieldsFlag : 0) | (UsesOwnStatistics ? OwnStatisticsFlag : 0);
+        int flags = (AddsAllFields ? AllFieldsFlag : 0) | (UsesOwnStatistics ? OwnStatisticsFlag : 0)
+            | (BestScore > 0 ? BestScoreFlag : 0);
         foreach (long number in (ReadOnlySpan<long>)[(long)Result, (long)CatalogId, Index, Skip, Take, flags])
         {
             output.AddVarint(number);
         }
 
         output.AddList(Arguments);
+        if (BestScore > 0)
+        {
+            output.AddDouble(BestScore);
+        }
+
         Statistics.Write(output);
         return output.Segment;
     }

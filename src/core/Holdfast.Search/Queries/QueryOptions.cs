@@ -6,6 +6,7 @@ namespace Holdfast.Search;
 internal sealed class QueryOptions
 {
     private const int MaxDialect = 4;
+    private const int MaxTanhFactor = 10_000;
 
     private Dictionary<string, byte[]>? _parameters;
 
@@ -16,6 +17,8 @@ internal sealed class QueryOptions
 
     /// <summary>Whether words match without stemming.</summary>
     public bool IsVerbatim { get; private set; }
+
+    public Scorer Scorer { get; private set; } = new();
 
     public bool KeepsStopWords { get; private set; }
 
@@ -67,10 +70,14 @@ internal sealed class QueryOptions
             case "LANGUAGE":
                 IndexDefinition.ReadLanguage(arguments);
                 break;
-            case "SCORER" or "FORMAT":
-                return arguments.TakeKeyword(option) is var value && (option, value) is ("SCORER", "BM25STD") or ("FORMAT", "STRING")
-                    ? true
-                    : throw SearchException.Unsupported($"{option} {value}");
+            case "SCORER":
+                Scorer = Scorer with { Kind = Scorer.KindOf(arguments.TakeKeyword(option)) };
+                break;
+            case "BM25STD_TANH_FACTOR":
+                Scorer = Scorer with { TanhFactor = arguments.TakeInteger(option, 1, MaxTanhFactor) };
+                break;
+            case "FORMAT":
+                return arguments.TryTake("STRING") ? true : throw SearchException.Unsupported($"{option} {arguments.TakeKeyword(option)}");
             case "TIMEOUT":
                 // In Redis it only allows a partial result, and a complete one is always valid.
                 _ = arguments.TakeInteger(option);

@@ -46,6 +46,7 @@ public sealed class SearchQuery
         var parser = new QueryParser(text, definition, _options);
         (Clause filter, Neighbors) = parser.Parse();
         (Filter, Words, _vectors) = (_filters.Count == 0 ? filter : new AndClause([filter, .. _filters]), parser.Words, parser.Vectors);
+        Text = Words.Count == 0 ? null : filter;
         SortBy = _sortName is null ? null : ResolveSort(_sortName is [(byte)'@', .. var name] ? name : _sortName);
         Columns = HasContent ? ReadColumns() : [];
         if (Columns.Count > MaxColumns)
@@ -89,12 +90,21 @@ public sealed class SearchQuery
     public int? NeighborCount => Neighbors?.Count;
 
     /// <summary>Whether the reply depends on the <see cref="TermStatistics"/>.</summary>
-    public bool NeedsStatistics => Words.Count > 0 && Limit > 0 && (ShowsScores || (SortBy is null && Neighbors is null));
+    public bool NeedsStatistics =>
+        Text is not null && Scorer.NeedsStatistics && Limit > 0 && (ShowsScores || (SortBy is null && Neighbors is null));
+
+    /// <summary>Whether the reply depends on <see cref="IndexRequest.BestScore"/>.</summary>
+    public bool NeedsBestScore => Scorer.Kind == ScorerKind.Bm25Normalized && Limit > 0 && ShowsScores;
 
     /// <summary>The names under which hits have their distances.</summary>
     public IEnumerable<string> DistanceNames => _vectors.Select(static vector => vector.DistanceName).OfType<string>();
 
     internal Clause Filter { get; }
+
+    /// <summary>The query without the filters of its options; null if it has no words.</summary>
+    internal Clause? Text { get; }
+
+    internal Scorer Scorer => _options.Scorer;
 
     internal Neighbors? Neighbors { get; }
 

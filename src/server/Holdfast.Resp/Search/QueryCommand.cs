@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using System.Text;
 using Holdfast.Primitives;
 using Holdfast.Search;
@@ -28,12 +29,21 @@ internal abstract class QueryCommand(RespSession session, byte[][] arguments) : 
         return Catalog.Entries[index].Definition;
     }
 
-    /// <summary>Adds a query to the <see cref="Request"/>, and gathers its statistics if it is scored.</summary>
+    /// <summary>Adds a query to the <see cref="Request"/>, and gathers what its scores depend on.</summary>
     protected Wait Prepare(SearchQuery query, bool isScored)
     {
         bool usesOwn = isScored && Layout.Owners.Count == 1 && Level >= FeatureLevels.AtomicSearches;
         Request = Request with { Arguments = query.Arguments, UsesOwnStatistics = usesOwn };
-        return isScored && !usesOwn ? new Wait(AddStatistics()) : Wait.ForReplies;
+        return new Wait(AddScoreInputs(isScored && !usesOwn, query.NeedsBestScore));
+    }
+
+    /// <summary>Refuses a feature whose requests older nodes would call malformed.</summary>
+    protected void RequireUpgrade(string feature)
+    {
+        if (Level < FeatureLevels.SearchOptions)
+        {
+            throw SearchException.NeedsUpgrade(feature);
+        }
     }
 
     /// <summary>Requests pages until the merge has its hits.</summary>
@@ -45,6 +55,24 @@ internal abstract class QueryCommand(RespSession session, byte[][] arguments) : 
                 partition => merge.MissingFrom(partition) is (int skip, int take) ? Request with { Skip = skip, Take = take } : null,
                 (partition, page) => merge.Add(partition, new HitPage(page)));
             yield return Compute(GatheredBytes, merge.Merge);
+        }
+    }
+
+    private IEnumerable<Wait> AddScoreInputs(bool needsStatistics, bool needsBestScore)
+    {
+        if (needsStatistics)
+        {
+            yield return new Wait(AddStatistics());
+        }
+
+        if (needsBestScore)
+        {
+            RequireUpgrade("SCORER BM25STD.NORM");
+            double best = 0;
+            yield return SendToAll(
+                Request with { Result = IndexResult.BestScore },
+                score => best = Math.Max(best, BinaryPrimitives.ReadDoubleLittleEndian(score)));
+            Request = Request with { BestScore = best };
         }
     }
 
