@@ -9,6 +9,7 @@ public sealed class PartitionSearch
     private readonly QueryContext _query;
     private readonly HitWriter _writer;
     private readonly BestHits _best;
+    private SummaryWriter? _summary;
 
     public PartitionSearch(IndexRequest request, SearchQuery search, IItemTree tree, IndexTotals totals, IIndexHost host, long maxBytes)
     {
@@ -19,7 +20,7 @@ public sealed class PartitionSearch
     }
 
     /// <summary>The memory that it holds, with its result so far but without its query.</summary>
-    public long Bytes => _query.Bytes + _best.Bytes + _writer.Bytes;
+    public long Bytes => _query.Bytes + _best.Bytes + _writer.Bytes + (_summary?.Bytes ?? 0);
 
     /// <summary>Returns the encoded result.</summary>
     /// <exception cref="FormatException">The result exceeds a limit, or may lack a key.</exception>
@@ -42,9 +43,9 @@ public sealed class PartitionSearch
             UnindexedKeys.RequireNoMatch(_query, _search.Filter);
         }
 
-        if (_request.Result == IndexResult.BestScore)
+        if (_request.Result is IndexResult.BestScore or IndexResult.Tags)
         {
-            return MatchSummaries.BestScore(_query, _search, _totals);
+            return (_summary = new SummaryWriter(_query, _search)).Write(_request.Result, _totals);
         }
 
         if (_request.Result == IndexResult.AnyHits)

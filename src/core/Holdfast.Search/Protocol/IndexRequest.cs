@@ -19,6 +19,9 @@ public enum IndexResult : byte
 
     /// <summary>The highest score of a match (f64); 0 if there is none.</summary>
     BestScore = 5,
+
+    /// <summary>A <see cref="TagList"/> of the only field in the query's <c>RETURN</c>.</summary>
+    Tags = 6,
 }
 
 /// <summary>The value of a search request to one partition.</summary>
@@ -67,7 +70,7 @@ public sealed record IndexRequest(IndexResult Result, ulong CatalogId, int Index
             BestScore = (flags & BestScoreFlag) == 0 ? 0 : BitConverter.UInt64BitsToDouble(reader.UInt64()),
             Statistics = TermStatistics.Read(reader.Bytes((ulong)reader.Remaining)),
         };
-        return reader.Failed || request is not { Result: >= IndexResult.Status and <= IndexResult.BestScore, Index: >= 0, Take: >= 0 }
+        return reader.Failed || request is not { Result: >= IndexResult.Status and <= IndexResult.Tags, Index: >= 0, Take: >= 0 }
             ? throw new SearchException("ERR the search request is malformed")
             : request;
     }

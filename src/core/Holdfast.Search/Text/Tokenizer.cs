@@ -93,6 +93,21 @@ internal static class Tokenizer
         }
     }
 
+    /// <summary>Gives a term its zero bytes back.</summary>
+    public static ArraySegment<byte> RestoreZeros(ArraySegment<byte> term)
+    {
+        ReadOnlySpan<byte> rest = term;
+        ByteBuffer? restored = null;
+        for (; rest.IndexOf(EncodedZero) is >= 0 and var at; rest = rest[(at + EncodedZero.Length)..])
+        {
+            (restored ??= new()).Add(rest[..at]);
+            restored.Add(0);
+        }
+
+        restored?.Add(rest);
+        return restored?.Segment ?? term;
+    }
+
     private static bool IsEscape(ReadOnlySpan<byte> text) => text is [(byte)'\\', var next, ..] && !char.IsAsciiLetterOrDigit((char)next);
 
     private static void Replace(Span<byte> text, ReadOnlySpan<byte> old, ReadOnlySpan<byte> sameLength)

@@ -39,6 +39,8 @@ internal static class SearchRows
         {
             Limits = $"{CommonLimits}; no matched_terms or scorers other than BM25STD",
         },
+        Read("ft.tagvals", 3, "index field", "List the distinct values of a tag field",
+            static (session, arguments) => new TagValuesCommand(session, arguments)),
         Read("ft.cursor", -4, "action index cursor [option...]", "Read or delete a cursor of FT.AGGREGATE",
             static (session, arguments) => new CursorCommand(session, arguments)) with
         {
