@@ -16,7 +16,7 @@ public sealed class SearchCommandTests : IDisposable
     [InlineData("* SORTBY name WITHSORTKEYS RETURN 3 price AS p LIMIT 1 2", "*7 :4 d:4 $gift *0 d:2 $hose *2 p 12.5")]
     [InlineData("@kind:{$k} PARAMS 2 k A LIMIT 0 0 DIALECT 2", "*1 :2")]
     [InlineData("gift RETURN 3 __key AS id", "*3 :1 d:4 *2 id d:4")]
-    [InlineData("* HIGHLIGHT", "-ERR Holdfast does not support HIGHLIGHT in FT.SEARCH")]
+    [InlineData("* EXPLAINSCORE", "-ERR Holdfast does not support EXPLAINSCORE in FT.SEARCH")]
     [InlineData("@price:[1", "-Syntax error at offset 9 near")]
     public void Options_shape_the_reply(string query, string expected) => Assert.Equal(expected, _shop.Run($"FT.SEARCH i {query}"));
 

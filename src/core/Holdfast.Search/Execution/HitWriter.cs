@@ -12,6 +12,7 @@ internal sealed class HitWriter
     private readonly SearchQuery _search;
     private readonly bool _hasAllFields;
     private readonly double _scoreUnit;
+    private readonly Highlighter? _highlighter;
     private readonly ByteBuffer _page = new();
     private readonly ByteBuffer _rank = new();
     private readonly List<Column> _added = [];
@@ -20,12 +21,13 @@ internal sealed class HitWriter
     {
         (_query, _search, _hasAllFields) = (query, search, request.AddsAllFields || search.ReturnsAllFields);
         _scoreUnit = request.BestScore > 0 ? request.BestScore : 1;
+        _highlighter = search.Highlights is { } options ? new Highlighter(query, search.Text, options) : null;
         _page.Extend(HitPage.HeaderBytes);
     }
 
     public int Count { get; private set; }
 
-    public int Bytes => _page.Length;
+    public long Bytes => _page.Length + (_highlighter?.Bytes ?? 0);
 
     public double Score => _search.Scorer.ScoreRow(_query, _search.Text) / _scoreUnit;
 
@@ -149,6 +151,11 @@ internal sealed class HitWriter
         {
             AddField(column.Name, _query.Row.Key);
         }
+        else if (column.Source is not null && _highlighter?.FieldOf(column.Field, column.Source.Identifier) is { } marked
+            && reader.TryReadOnlyText(column.Source, out ReadOnlySpan<byte> plain))
+        {
+            AddField(column.Name, _highlighter.Rewrite(marked, plain));
+        }
         else if (column.Source is { } source)
         {
             if (_search.ReturnsAllMatches ? reader.TryReadAll(source, out ReadOnlySpan<byte> text) : reader.TryReadFirst(source, out text))
@@ -185,7 +192,7 @@ internal sealed class HitWriter
         {
             if (hash.TryGetFieldAt(at, out ReadOnlySpan<byte> name, out ReadOnlySpan<byte> value) && !IsColumn(name) && !IsPayload(name))
             {
-                AddField(name, value);
+                AddField(name, _highlighter?.FieldOf(known: null, name) is { } marked ? _highlighter.Rewrite(marked, value) : value);
             }
         }
     }

@@ -54,6 +54,11 @@ public sealed class SearchQuery
             throw SearchException.OverLimit("a row", MaxColumns, "named fields");
         }
 
+        if (Highlights is not null && ReturnsAllFields && definition.KeyType == KeyType.Json)
+        {
+            throw new SearchException("HIGHLIGHT/SUMMARIZE on JSON indexes requires RETURN with explicit field names");
+        }
+
         Bytes = (parser.TermCount * BytesPerTerm) + (command.Length * BytesPerArgument) + (_pathsBytes * DocumentPath.MemoryPerByte)
             + (TextCopies * (text.Length + _options.SubstitutedBytes));
     }
@@ -105,6 +110,8 @@ public sealed class SearchQuery
     internal Clause? Text { get; }
 
     internal Scorer Scorer => _options.Scorer;
+
+    internal HighlightOptions? Highlights { get; private set; }
 
     internal Neighbors? Neighbors { get; }
 
@@ -163,7 +170,13 @@ public sealed class SearchQuery
             case "INKEYS":
                 _filters.Add(new KeysClause(new(arguments.TakeList(option), BytesComparer.Instance)));
                 break;
-            case "HIGHLIGHT" or "SUMMARIZE" or "EXPLAINSCORE" or "EXPANDER" or "PAYLOAD":
+            case "HIGHLIGHT":
+                (Highlights ??= new(Definition)).ReadHighlight(arguments);
+                break;
+            case "SUMMARIZE":
+                (Highlights ??= new(Definition)).ReadSummarize(arguments);
+                break;
+            case "EXPLAINSCORE" or "EXPANDER" or "PAYLOAD":
                 throw SearchException.Unsupported($"{option} in FT.SEARCH");
             case var other when !_options.TryRead(other, arguments, Definition):
                 throw ArgumentCursor.Unknown(other);

@@ -33,6 +33,19 @@ internal struct FieldReader(IStoredValue stored, IIndexHost host, long maxBytes)
         return !text.IsEmpty && !WasNull;
     }
 
+    /// <summary>As <see cref="TryReadFirst"/>, but a path must match just one value, which is a string.</summary>
+    public bool TryReadOnlyText(FieldSource source, out ReadOnlySpan<byte> value)
+    {
+        if (source.Path is null)
+        {
+            return TryReadFirst(source, out value);
+        }
+
+        byte[]? quoted = Document.Select(source.Path) is [[(byte)'"', ..] only] ? only : null;
+        value = quoted is null ? default : Document.Unquote(quoted);
+        return quoted is not null;
+    }
+
     /// <summary>As <see cref="TryReadFirst"/>, but a path gives a JSON array of all matches.</summary>
     public bool TryReadAll(FieldSource source, out ReadOnlySpan<byte> value)
     {

@@ -28,11 +28,14 @@ internal static class Tokenizer
     }
 
     /// <summary>Takes the next word from a text, and appends it in its normal form. False at the end.</summary>
-    public static bool TryTakeWord(ref ReadOnlySpan<byte> text, ByteBuffer output)
+    public static bool TryTakeWord(ref ReadOnlySpan<byte> text, ByteBuffer output) => TryTakeWord(ref text, output, out _);
+
+    /// <summary>Also gives the length that the word had in the text.</summary>
+    public static bool TryTakeWord(ref ReadOnlySpan<byte> text, ByteBuffer output, out int length)
     {
-        for (; !text.IsEmpty; text = text[1..])
+        for (length = 0; !text.IsEmpty; text = text[1..])
         {
-            if (WordLength(text) is > 0 and var length)
+            if ((length = WordLength(text)) > 0)
             {
                 Normalize(Unescape(text[..length]), keepsCase: false, output);
                 text = text[length..];

@@ -32,12 +32,12 @@ internal static class SearchRows
         Read("ft.search", -3, "index query [option...]", "Find the keys that match a query",
             static (session, arguments) => new SearchCommand(session, arguments)) with
         {
-            Limits = $"{CommonLimits}; no HIGHLIGHT, SUMMARIZE, PAYLOAD or scorers other than BM25STD",
+            Limits = $"{CommonLimits}; no PAYLOAD, EXPLAINSCORE, EXPANDER or SCORER HAMMING",
         },
         Read("ft.aggregate", -3, "index query [option...]", "Group, transform and sort the matches of a query",
             static (session, arguments) => new AggregateCommand(session, arguments)) with
         {
-            Limits = $"{CommonLimits}; no matched_terms or scorers other than BM25STD",
+            Limits = $"{CommonLimits}; no matched_terms or SCORER HAMMING",
         },
         Read("ft.tagvals", 3, "index field", "List the distinct values of a tag field",
             static (session, arguments) => new TagValuesCommand(session, arguments)),
