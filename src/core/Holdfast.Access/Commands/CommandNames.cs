@@ -60,7 +60,7 @@ public static class CommandNames
         @json @write @slow json.arrappend json.arrinsert json.arrpop json.arrtrim json.clear json.del json.forget json.merge json.mset
             json.numincrby json.nummultby json.numpowby json.set json.strappend json.toggle
         @json @slow json.debug|help
-        @search @read @slow ft._list ft.aggregate ft.cursor ft.info ft.search ft.tagvals
+        @search @read @slow ft._list ft.aggregate ft.cursor ft.hybrid ft.info ft.search ft.tagvals
         @search @write @slow ft.aliasadd ft.aliasdel ft.aliasupdate ft.alter ft.create
         @search @write @slow @dangerous ft.drop ft.dropindex
         @search @admin @slow @dangerous ft.config|get ft.config|set
@@ -112,7 +112,7 @@ public static class CommandNames
         cms.initbyprob cms.merge cms.query commandlog commandlog|get commandlog|help commandlog|len commandlog|reset failover
         ft._aliasaddifnx ft._aliasdelifx ft._alterifnx ft._createifnx ft._debug ft._dropifx ft._dropindexifx ft._restoreifnx|schema ft.add
         ft.aliaslist ft.cursor|del ft.cursor|gc ft.cursor|profile ft.cursor|read ft.del
-        ft.dictadd ft.dictdel ft.dictdump ft.explain ft.explaincli ft.get ft.hybrid ft.internal_update ft.mget ft.profile ft.safeadd
+        ft.dictadd ft.dictdel ft.dictdump ft.explain ft.explaincli ft.get ft.internal_update ft.mget ft.profile ft.safeadd
         ft.spellcheck ft.sugadd ft.sugdel ft.sugget ft.suglen ft.synadd ft.syndump ft.synupdate migrate module|load module|loadex
         module|unload pfdebug pfselftest replicaof restore-asking script|debug script|show search.clusterinfo search.clusterrefresh
         search.clusterset slaveof tdigest.add tdigest.byrank tdigest.byrevrank tdigest.cdf tdigest.create tdigest.info tdigest.max

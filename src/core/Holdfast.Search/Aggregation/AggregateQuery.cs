@@ -6,37 +6,28 @@ public sealed class AggregateQuery
     public const int MaxIdleMs = 300_000;
 
     private const int DefaultCursorRows = 1000;
-    private const int MaxSteps = 256;
-    private const int MaxExpressionBytes = 64 << 10;
     private const int MaxMergedRows = 1_000_000;
     private const int SortedHitBytes = 32;
 
     private readonly RowSource _source;
     private readonly QueryOptions _options = new();
     private readonly List<byte[]> _search = [];
-    private readonly List<IStep> _steps = [];
-    private RowLayout _layout;
+    private readonly Pipeline _pipeline;
     private GroupStep? _count;
     private byte[]? _scorer;
-    private int _expressionBytes;
 
     /// <exception cref="SearchException">The query or its options are invalid.</exception>
     public AggregateQuery(IndexDefinition definition, byte[][] command)
     {
         _source = new RowSource(definition);
-        _layout = _source.Layout;
+        _pipeline = new Pipeline(_source);
         var arguments = new ArgumentCursor(command);
         _search.Add(arguments.Take("the query"));
         while (arguments.HasMore)
         {
-            if (!TryReadStep(arguments))
+            if (!_pipeline.TryRead(arguments))
             {
                 ReadOption(arguments, definition);
-            }
-
-            if (_steps.Count > MaxSteps)
-            {
-                throw SearchException.OverLimit("the aggregation", MaxSteps, "steps");
             }
         }
 
@@ -69,7 +60,7 @@ public sealed class AggregateQuery
 
     public bool NeedsStatistics => Search.NeedsStatistics && (IsMerged || Search.ShowsScores);
 
-    public bool NeedsAllFields => _source.LoadsAll && _layout == _source.Layout;
+    public bool NeedsAllFields => _pipeline.NeedsAllFields;
 
     /// <summary>The rows of each page; null without a cursor.</summary>
     public int? CursorRows { get; private set; }
@@ -112,43 +103,7 @@ public sealed class AggregateQuery
     private AggregateResult Run(IEnumerable<Hit> hits, long total, AggregateRun run)
     {
         run.Total = total;
-        IEnumerable<Cell[]> input = _count?.FromCount(total, run) ?? _source.Read(hits, run);
-        return new AggregateResult(_steps.Aggregate(input, (rows, step) => step.Run(rows, run)), _layout, run);
-    }
-
-    private bool TryReadStep(ArgumentCursor arguments)
-    {
-        if (arguments.TryTake("GROUPBY"))
-        {
-            var group = new GroupStep(arguments, _layout);
-            _steps.Add(group);
-            _layout = group.Layout;
-        }
-        else if (arguments.TryTake("APPLY"))
-        {
-            byte[] text = arguments.Take("APPLY");
-            (Expression expression, byte[] name) = (Compile(text), arguments.TryTake("AS") ? arguments.Take("AS") : text);
-            int slot = _layout.Find(name) ?? _layout.Add(name);
-            _steps.Add(new ApplyStep(expression, slot));
-        }
-        else if (arguments.TryTake("FILTER"))
-        {
-            _steps.Add(new FilterStep(Compile(arguments.Take("FILTER"))));
-        }
-        else if (arguments.TryTake("SORTBY"))
-        {
-            (_steps is [.., PageStep { Keys: [] } last] ? last : AddPage()).ReadSort(arguments, _layout);
-        }
-        else if (arguments.TryTake("LIMIT"))
-        {
-            (_steps is [.., PageStep { HasLimit: false } last] ? last : AddPage()).ReadLimit(arguments);
-        }
-        else
-        {
-            return false;
-        }
-
-        return true;
+        return _pipeline.Run(_count?.FromCount(total, run) ?? _source.Read(hits, run), run);
     }
 
     private void ReadOption(ArgumentCursor arguments, IndexDefinition definition)
@@ -157,9 +112,6 @@ public sealed class AggregateQuery
         string option = arguments.TakeKeyword();
         switch (option)
         {
-            case "LOAD":
-                _source.ReadLoad(_layout == _source.Layout ? arguments : throw new SearchException("LOAD cannot be applied after GROUPBY"));
-                break;
             case "ADDSCORES":
                 _search.Add([.. "WITHSCORES"u8]);
                 break;
@@ -186,20 +138,9 @@ public sealed class AggregateQuery
         }
     }
 
-    private Expression Compile(byte[] text) => (_expressionBytes += text.Length) <= MaxExpressionBytes
-        ? new ExpressionParser(text, _layout).Parse()
-        : throw SearchException.OverLimit("the text of all expressions", MaxExpressionBytes, "bytes");
-
-    private PageStep AddPage()
-    {
-        var page = new PageStep();
-        _steps.Add(page);
-        return page;
-    }
-
     private void PushDownFirstStep()
     {
-        switch (_steps.FirstOrDefault())
+        switch (_pipeline.Steps.FirstOrDefault())
         {
             case GroupStep { OnlyCounts: true } count:
                 _count = count;
@@ -217,7 +158,7 @@ public sealed class AggregateQuery
                 return;
         }
 
-        _steps.RemoveAt(0);
+        _pipeline.Steps.RemoveAt(0);
     }
 
     private void MergeHits(int offset, int count)

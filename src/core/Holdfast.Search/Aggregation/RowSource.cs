@@ -22,8 +22,12 @@ internal sealed class RowSource
 
     public bool LoadsAll { get; private set; }
 
+    /// <summary>Whether the command has a <c>LOAD</c>.</summary>
+    public bool HasLoad { get; private set; }
+
     public void ReadLoad(ArgumentCursor arguments)
     {
+        HasLoad = true;
         if (arguments.TryTake("*"))
         {
             LoadsAll = true;
@@ -36,6 +40,24 @@ internal sealed class RowSource
             byte[] source = RowLayout.NameOf(fields.Take("LOAD"));
             Load(source, fields.TryTake("AS") ? fields.Take("AS") : source);
         }
+    }
+
+    public void LoadKey() => Load([.. "__key"u8], [.. "__key"u8]);
+
+    /// <summary>Takes the slots that show a name away from the keys, because the caller fills them. Call it before binding.</summary>
+    public int[] Claim(byte[] name, bool addsIfUnused)
+    {
+        if (addsIfUnused)
+        {
+            Load(name, name);
+        }
+
+        int[] slots = [.. _sources.Where(source => source.Value.AsSpan().SequenceEqual(name)).Select(static source => source.Key)];
+        Array.ForEach(slots, slot => _sources.Remove(slot));
+        _implicit.RemoveAll(used => used.AsSpan().SequenceEqual(name));
+        return slots.Length > 0 || !addsIfUnused
+            ? slots
+            : throw new SearchException($"Property `{SearchException.Quote(name)}` specified more than once");
     }
 
     /// <summary>The name of the NUMERIC field in a slot, if it has one.</summary>

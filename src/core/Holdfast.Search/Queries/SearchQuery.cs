@@ -104,6 +104,8 @@ public sealed class SearchQuery
     /// <summary>The names under which hits have their distances.</summary>
     public IEnumerable<string> DistanceNames => _vectors.Select(static vector => vector.DistanceName).OfType<string>();
 
+    internal bool HasVectors => _vectors.Count > 0;
+
     internal Clause Filter { get; }
 
     /// <summary>The query without the filters of its options; null if it has no words.</summary>

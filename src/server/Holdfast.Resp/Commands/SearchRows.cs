@@ -39,6 +39,12 @@ internal static class SearchRows
         {
             Limits = $"{CommonLimits}; no matched_terms or SCORER HAMMING",
         },
+        Read("ft.hybrid", -7, "index SEARCH query [option...] VSIM field vector [option...]", "Rank keys by both text and a vector",
+            static (session, arguments) => new HybridCommand(session, arguments)) with
+        {
+            Since = "8.4.0",
+            Limits = $"{CommonLimits}; no EXPLAINSCORE or WITHCURSOR",
+        },
         Read("ft.tagvals", 3, "index field", "List the distinct values of a tag field",
             static (session, arguments) => new TagValuesCommand(session, arguments)),
         Read("ft.cursor", -4, "action index cursor [option...]", "Read or delete a cursor of FT.AGGREGATE",

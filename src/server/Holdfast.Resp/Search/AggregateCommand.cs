@@ -6,12 +6,6 @@ namespace Holdfast.Resp.Search;
 /// <c>FT.AGGREGATE</c>.
 internal sealed class AggregateCommand(RespSession session, byte[][] arguments) : RowCommand(session, arguments)
 {
-    private const long MaxWork = 500_000_000;
-    private const long MaxInlineWork = 100_000;
-    private const long MaxInlineInputBytes = 128 << 10;
-
-    private readonly ulong _seed = (ulong)session.Server.Clock.UnixTimeMicroseconds;
-
     /// <inheritdoc/>
     protected override IEnumerable<Wait> Run()
     {
@@ -22,12 +16,8 @@ internal sealed class AggregateCommand(RespSession session, byte[][] arguments) 
             ? SendToAll(Request with { Result = IndexResult.AnyHits, Take = int.MaxValue }, page => pages.Add(new HitPage(page)))
             : new Wait(Complete(merge));
 
-        AggregateResult? result = TryRunInline(RunPipeline);
-        if (result is null)
-        {
-            yield return Compute(long.MaxValue, () => result = RunPipeline(new AggregateRun(MaxWork, Reserve, _seed, CheckProgress)));
-        }
-
+        AggregateResult? result = null;
+        yield return Aggregate(run => result = RunPipeline(run));
         yield return cursor.Rows is { } rows
             ? new Wait(OpenCursor(result!, rows, cursor.IdleMs))
             : WriteRows(result!, 0, result!.Count);
@@ -45,20 +35,6 @@ internal sealed class AggregateCommand(RespSession session, byte[][] arguments) 
         (merge, cursor) = (query.IsMerged ? new HitMerge(query.Search, SlotCounts) : null, (query.CursorRows, query.IdleMs));
         Request = Request with { AddsAllFields = query.NeedsAllFields };
         return Prepare(query.Search, query.NeedsStatistics);
-    }
-
-    // Strings and groups can multiply, so the input's size doesn't bound the work. Null if it is too much for the event loop.
-    private AggregateResult? TryRunInline(Func<AggregateRun, AggregateResult> pipeline)
-    {
-        var run = new AggregateRun(MaxInlineWork, Reserve, _seed, CheckProgress);
-        try
-        {
-            return GatheredBytes <= MaxInlineInputBytes ? pipeline(run) : null;
-        }
-        catch (SearchException) when (run.IsOutOfWork)
-        {
-            return null;
-        }
     }
 
     private IEnumerable<Wait> OpenCursor(AggregateResult result, int rows, int idleMs)

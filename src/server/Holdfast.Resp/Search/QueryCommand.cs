@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Globalization;
 using System.Text;
 using Holdfast.Primitives;
 using Holdfast.Search;
@@ -13,6 +14,8 @@ internal abstract class QueryCommand(RespSession session, byte[][] arguments) : 
 
     // They don't depend on where the keys are. Keeping them lets a query end between two moves even if both its rounds don't fit there.
     private (IndexCatalog Catalog, TermStatistics Counts)? _statistics;
+
+    protected int DefaultDialect => int.Parse(_dialect, CultureInfo.InvariantCulture);
 
     /// <summary>The query and its options. The default dialect comes first, so that the client's overrides it.</summary>
     protected byte[][] Query => _dialect == DialectSetting.Default

@@ -12,14 +12,19 @@ internal static class RowWriter
         list.Begin(result.Total, end - start);
         for (int i = start; i < end; i++)
         {
-            Cell[] pairs = result.RowAt(i);
             list.BeginRow();
-            list.Part("extra_attributes"u8).Map(pairs.Length / 2);
-            WriteCells(writer, pairs);
+            WriteRow(list.Part("extra_attributes"u8), result.RowAt(i));
             list.EndRow();
         }
 
         list.End(result.Total);
+    }
+
+    /// <summary>Writes names and values as a map.</summary>
+    public static void WriteRow(RespWriter writer, Cell[] pairs)
+    {
+        writer.Map(pairs.Length / 2);
+        WriteCells(writer, pairs);
     }
 
     private static void WriteCells(RespWriter writer, Cell[] cells)

@@ -29,7 +29,7 @@ internal static class CommandNames
     /// <summary>Commands that store nothing: they are about their connection or the script cache, or only read an index.</summary>
     private static readonly FrozenSet<string> WithoutData = Set("""
         AUTH HELLO CLIENT RESET QUIT EXIT PING ECHO WATCH UNWATCH READONLY READWRITE ASKING MONITOR SCRIPT
-        SUBSCRIBE PSUBSCRIBE SSUBSCRIBE UNSUBSCRIBE PUNSUBSCRIBE SUNSUBSCRIBE FT.SEARCH FT.AGGREGATE FT.INFO FT._LIST
+        SUBSCRIBE PSUBSCRIBE SSUBSCRIBE UNSUBSCRIBE PUNSUBSCRIBE SUNSUBSCRIBE FT.SEARCH FT.AGGREGATE FT.INFO FT._LIST FT.HYBRID FT.TAGVALS
         """);
 
     /// <summary>The writes to arrays and vector sets, which Holdfast lacks.</summary>
