@@ -13,7 +13,7 @@ public sealed class Shop : IDisposable
 
     internal Shop(long budgetBytes)
     {
-        Node = new FakeNode(4, routes: new FakeShards(), access: Users.Access, budgetBytes: budgetBytes, computeWorker: Worker);
+        Node = new FakeNode(4, Cluster, routes: new FakeShards(), access: Users.Access, budgetBytes: budgetBytes, computeWorker: Worker);
         Client = Node.Connect();
         Assert.Equal("+OK", Run("FT.CREATE i PREFIX 1 d: SCHEMA name TEXT SORTABLE kind TAG price NUMERIC"));
         Run("HSET d:1 name Rake kind a price 30 uses x,y");
@@ -21,6 +21,8 @@ public sealed class Shop : IDisposable
         Run("HSET d:3 name Axe kind b price 4");
         Run("HSET d:4 name gift");
     }
+
+    internal FakeCluster Cluster { get; } = new();
 
     internal FakeUsers Users { get; } = new();
 

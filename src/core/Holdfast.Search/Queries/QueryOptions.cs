@@ -18,6 +18,9 @@ internal sealed class QueryOptions
     /// <summary>Whether words match without stemming.</summary>
     public bool IsVerbatim { get; private set; }
 
+    /// <summary>Null for that of the index.</summary>
+    public Language? Language { get; private set; }
+
     public Scorer Scorer { get; private set; } = new();
 
     public bool KeepsStopWords { get; private set; }
@@ -68,7 +71,7 @@ internal sealed class QueryOptions
                 ReadParameters(new ArgumentCursor(arguments.TakeList(option)));
                 break;
             case "LANGUAGE":
-                IndexDefinition.ReadLanguage(arguments);
+                Language = Language.Named(arguments.TakeKeyword(option));
                 break;
             case "SCORER":
                 Scorer = Scorer with { Kind = Scorer.KindOf(arguments.TakeKeyword(option)) };

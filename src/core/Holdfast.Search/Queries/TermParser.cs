@@ -8,6 +8,7 @@ internal sealed class TermParser(QueryScanner scanner, IndexDefinition definitio
     private const int MinAffixBytes = 2;
 
     private (IndexField[]? Of, IndexField[]? Fields) _stemmed;
+    private Stemmer? _stemmer;
 
     public int Count { get; private set; }
 
@@ -165,8 +166,7 @@ internal sealed class TermParser(QueryScanner scanner, IndexDefinition definitio
             return forms[0];
         }
 
-        Span<byte> stem = [.. word];
-        stem = stem[..EnglishStemmer.Stem(stem)];
+        ReadOnlySpan<byte> stem = (_stemmer ??= new(options.Language ?? definition.Language)).StemOf(word);
         forms.Add(Word(Section.Stem, stem, fields));
         if (!stem.SequenceEqual(word))
         {

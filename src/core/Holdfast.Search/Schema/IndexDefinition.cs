@@ -68,6 +68,11 @@ public sealed class IndexDefinition
     /// <summary>The hash field that <c>WITHPAYLOADS</c> returns. It is among a hit's fields only if requested by name.</summary>
     public FieldSource? PayloadField { get; }
 
+    public Language Language { get; private set; } = Language.English;
+
+    /// <summary>A part of it that nodes below <see cref="FeatureLevels.SearchOptions"/> can't parse; null if there is none.</summary>
+    public string? NewerOption => Language != Language.English ? $"LANGUAGE {Language.Name}" : null;
+
     /// <summary>Null for the default ones.</summary>
     public byte[][]? StopWords { get; private set; }
 
@@ -95,14 +100,6 @@ public sealed class IndexDefinition
         }
 
         return false;
-    }
-
-    internal static void ReadLanguage(ArgumentCursor arguments)
-    {
-        if (arguments.TakeKeyword("LANGUAGE") is not "ENGLISH" and var language)
-        {
-            throw SearchException.Unsupported($"LANGUAGE {language}");
-        }
     }
 
     internal bool IsStopWord(ReadOnlySpan<byte> word) => _stopWords.Contains(word);
@@ -137,7 +134,7 @@ public sealed class IndexDefinition
                 StopWords = [.. arguments.TakeList(option).Select(static word => Tokenizer.Normalize(word))];
                 break;
             case "LANGUAGE":
-                ReadLanguage(arguments);
+                Language = Language.Named(arguments.TakeKeyword(option));
                 break;
             case "NOOFFSETS" or "NOHL" or "NOFIELDS" or "NOFREQS" or "MAXTEXTFIELDS":
                 _storageHints.Add(option);

@@ -15,6 +15,7 @@ internal sealed class KeyAnalyzer(IndexDefinition definition, IIndexHost host, l
     private readonly TermList _terms = new(host, maxBytes);
     private readonly ByteBuffer _word = new();
     private readonly ByteBuffer _row = new();
+    private Stemmer? _stemmer;
     private IndexField? _currentField;
     private int _position;
     private int _gapAfter;
@@ -248,14 +249,13 @@ internal sealed class KeyAnalyzer(IndexDefinition definition, IIndexHost host, l
 
     private void AddWord(IndexField field)
     {
-        int length = _word.Length;
         _textLength += Math.Max(1, (long)field.Weight);
         _terms.Add(Section.Word, field.Number, _word.Written, ++_position);
-        if (length >= MinStemmedBytes && !field.Has(FieldOptions.NoStem))
+        if (_word.Length >= MinStemmedBytes && !field.Has(FieldOptions.NoStem))
         {
-            _word.Add(_word.Written);
-            Span<byte> stem = _word.Written.Slice(length, EnglishStemmer.Stem(_word.Written[length..]));
-            if (!stem.SequenceEqual(_word.Written[..length]))
+            host.Meter(Stemmer.Steps);
+            ReadOnlySpan<byte> stem = (_stemmer ??= new(definition.Language)).StemOf(_word.Written);
+            if (!stem.SequenceEqual(_word.Written))
             {
                 _terms.Add(Section.Stem, field.Number, stem, _position);
             }

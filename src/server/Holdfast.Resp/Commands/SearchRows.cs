@@ -18,7 +18,7 @@ internal static class SearchRows
     [
         Change(CatalogChange.Create, -5, "index [option...] SCHEMA field...", "Create an index on hashes or documents") with
         {
-            Limits = $"{ChangeLimits}; no FILTER, TEMPORARY, SKIPINITIALSCAN, GEOSHAPE, phonetics or other languages; "
+            Limits = $"{ChangeLimits}; no FILTER, TEMPORARY, SKIPINITIALSCAN, LANGUAGE_FIELD, GEOSHAPE or phonetics; "
                 + "HNSW is searched exactly",
         },
         Change(CatalogChange.Alter, -6, "index SCHEMA ADD field...", "Add fields to an index"),

@@ -1,5 +1,6 @@
 using Holdfast.Api;
 using Holdfast.Buffers;
+using Holdfast.Primitives;
 using Holdfast.Search;
 
 namespace Holdfast.Resp.Search;
@@ -71,7 +72,11 @@ internal sealed class CatalogCommand(RespSession session, byte[][] arguments, Ca
             throw new SearchException($"ERR {BufferBudget.DescribeTooLarge("the size of all index definitions", maxBytes)}");
         }
 
-        _ = entry.Definition;
+        if (entry.Definition.NewerOption is { } option && Level < FeatureLevels.SearchOptions)
+        {
+            throw SearchException.NeedsUpgrade(option);
+        }
+
         Rights.Require(entry);
         return entry;
     }

@@ -29,6 +29,7 @@ internal sealed class InfoCommand(RespSession session, byte[][] arguments) : Ind
     {
         ["key_type"] = definition.KeyType == KeyType.Json ? "JSON" : "HASH",
         ["prefixes"] = definition.Prefixes,
+        ["default_language"] = definition.Language == Language.English ? null : definition.Language.Name,
         ["default_score"] = definition.Score,
         ["score_field"] = definition.ScoreField?.Identifier,
         ["payload_field"] = definition.PayloadField?.Identifier,
