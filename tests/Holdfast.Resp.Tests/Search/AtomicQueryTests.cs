@@ -16,6 +16,7 @@ public sealed class AtomicQueryTests : IDisposable
     [InlineData(3, "FT.SEARCH i rake|gift WITHSCORES WITHSORTKEYS SORTBY price")]
     [InlineData(3, "FT.AGGREGATE i * GROUPBY 1 @kind REDUCE COUNT 0 SORTBY 1 @kind")]
     [InlineData(3, "FT.INFO i")]
+    [InlineData(3, "FT.TAGVALS i kind")]
     [InlineData(2, "FT._LIST")]
     [InlineData(2, "FT.SEARCH absent *")]
     public void A_queued_command_has_the_same_reply_as_a_plain_one(int protocol, string command)

@@ -39,6 +39,19 @@ public sealed class HybridTests : IDisposable
         Run("SEARCH red SCORER DISMAX YIELD_SCORE_AS w VSIM @my-v $p KNN 2 K 1 YIELD_SCORE_AS v LOAD 1 @__key"));
 
     [Fact]
+    public void A_search_without_words_adds_no_score() => Assert.Equal(
+        ":2 *2 *4 __key j:0 __score 1 *4 __key j:1 __score 0",
+        Run("SEARCH @g:{b} VSIM @my-v $p KNN 2 K 1 COMBINE LINEAR 4 ALPHA 1 BETA 1"));
+
+    [Fact]
+    public void It_runs_in_a_transaction()
+    {
+        _shop.Run("MULTI");
+        Assert.Equal("+QUEUED", Run("SEARCH red SCORER BM25STD.NORM VSIM @my-v $p COMBINE LINEAR 4 ALPHA 1 BETA 0 LIMIT 0 1"));
+        Assert.Equal("*1 *8 +total_results :4 +results *1 *4 __key j:3 __score 1 +warnings *0 +execution_time 0", _shop.Run("EXEC"));
+    }
+
+    [Fact]
     public void Without_a_limit_it_returns_ten_rows()
     {
         foreach (int number in Enumerable.Range(4, 30))
@@ -74,6 +87,8 @@ public sealed class HybridTests : IDisposable
     public void An_invalid_command_names_its_fault(string command, string error) =>
         Assert.Contains(error, Run(command), StringComparison.Ordinal);
 
-    private string Run(string command) =>
-        Regex.Replace(_shop.Run($"FT.HYBRID j {command} PARAMS 2 p", Origin), @"^\*8 \+total_results |\+results | \+warnings .*", "");
+    // Leaves the total and the rows.
+    private string Run(string command) => Regex.Replace(
+        _shop.Run($"FT.HYBRID j {command} PARAMS 2 p", Origin), @"^\*8 \+total_results |\+results | \+warnings .*", "",
+        RegexOptions.NonBacktracking);
 }

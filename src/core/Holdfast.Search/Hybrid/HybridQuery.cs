@@ -62,7 +62,10 @@ public sealed class HybridQuery
     /// <summary>Takes the hits of both searches, with the best first.</summary>
     public AggregateResult Run(List<Hit> byText, List<Hit> byVector, AggregateRun run)
     {
-        List<FusedHit> fused = _fusion.Fuse(byText.Select(static hit => new ScoredHit(hit, hit.Score)), _vector.Score(byVector), run);
+        // As in Redis, conditions without words add nothing to the combined score.
+        bool onlyFilters = TextSearch is { Text: null, Filter: not AllClause, Scorer.Kind: not ScorerKind.KeyScore };
+        IEnumerable<ScoredHit> scored = byText.Select(hit => new ScoredHit(hit, onlyFilters ? 0 : hit.Score));
+        List<FusedHit> fused = _fusion.Fuse(scored, _vector.Score(byVector), run);
         run.Total = fused.Count;
         return _pipeline.Run(_source.Read(fused.Select(static one => one.Hit), run).Select((row, at) => AddScores(row, fused[at])), run);
     }
