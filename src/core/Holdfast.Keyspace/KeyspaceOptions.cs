@@ -20,6 +20,9 @@ public sealed record KeyspaceOptions
     /// <summary>A few milliseconds of work.</summary>
     public const int DefaultSliceSteps = 250_000;
 
+    /// <summary>A scan of so many vectors takes about as long as a search of their graph.</summary>
+    public const int DefaultMinGraphVectors = 1000;
+
     /// <summary>Keeps a short log entry from causing much work. Part of what the log means: never changes.</summary>
     public const int DefaultMaxBatchWorkBytes = 1 << 30;
 
@@ -62,6 +65,9 @@ public sealed record KeyspaceOptions
     /// The steps, about 20 ns each, after which a <see cref="LongCall"/> lets other work run. It changes no result, so replicas may differ.
     /// </summary>
     public int SliceSteps { get; init; } = DefaultSliceSteps;
+
+    /// <summary>An HNSW field with fewer vectors is scanned.</summary>
+    public int MinGraphVectors { get; init; } = DefaultMinGraphVectors;
 
     /// <summary>
     /// A heap with less unused memory is not compacted. Zero, for tests, moves all pieces in every pass. Replicas may differ in it.

@@ -15,9 +15,16 @@ internal sealed class IndexedPartitions : IDisposable
     private readonly KeyspaceOptions _options;
 
     public IndexedPartitions(
-        string definition, int partitions = 1, int sliceSteps = KeyspaceOptions.DefaultSliceSteps, int resultLimit = 0, int limitShares = 1)
+        string definition, int partitions = 1, int sliceSteps = KeyspaceOptions.DefaultSliceSteps, int resultLimit = 0, int limitShares = 1,
+        int minGraphVectors = KeyspaceOptions.DefaultMinGraphVectors)
     {
-        _options = Collect.Moving with { SliceSteps = sliceSteps, ReadResultLimit = resultLimit, LimitShares = limitShares };
+        _options = Collect.Moving with
+        {
+            SliceSteps = sliceSteps,
+            ReadResultLimit = resultLimit,
+            LimitShares = limitShares,
+            MinGraphVectors = minGraphVectors,
+        };
         States = [.. Enumerable.Range(0, partitions).Select(_ => new KeyspaceState(_arena, _options))];
         Catalog = IndexCatalog.Of([new CatalogEntry(Bytes("index"), Bytes(definition.Split(' ')), [])]);
         ApplyToAll(Command.Level(FeatureLevels.Newest));

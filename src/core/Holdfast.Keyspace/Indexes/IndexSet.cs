@@ -11,6 +11,7 @@ public sealed class IndexSet
     private readonly RecordStore _store;
     private readonly SlabHeap _heap;
     private readonly BlockHeap _blocks;
+    private readonly NodeHeap _nodes;
 
     // The indexes that have failed or may have work, and those whose backlog the last entry has grown. No tick or write visits the others.
     private readonly Queue<Member> _busy = new();
@@ -24,7 +25,7 @@ public sealed class IndexSet
     internal IndexSet(KeyspaceArena arena, RecordStore store)
     {
         (_store, _heap) = (store, new SlabHeap(arena));
-        _blocks = new BlockHeap(_heap);
+        (_blocks, _nodes) = (new BlockHeap(_heap), new NodeHeap(_heap));
     }
 
     /// <summary>The replicated definitions.</summary>
@@ -54,6 +55,9 @@ public sealed class IndexSet
 
     /// <summary>Whether a query may have to wait for a build.</summary>
     public bool IsBuilding => IsOutdated || _busy.Any(static member => member.Index is { IsBuilding: true });
+
+    /// <summary>Whether a vector graph has background work.</summary>
+    public bool HasGraphWork => _busy.Any(static member => member.Index is { Tree.Vectors.HasWork: true });
 
     /// <summary>The indexes that have failed. Each stays listed until a new build has finished.</summary>
     public IEnumerable<(byte[] Name, string Reason)> Failures =>
@@ -104,6 +108,11 @@ public sealed class IndexSet
             if (!Update(member, isThorough: true))
             {
                 Enqueue(member);
+            }
+
+            if (member.Index is { IsBuilding: false, Tree.Vectors.HasWork: true })
+            {
+                UpdateGraphs(member);
             }
         }
     }
@@ -158,13 +167,13 @@ public sealed class IndexSet
             return false;
         }
 
-        (long steps, long bytes, bool isDone) = (index.Steps, index.Tree.Bytes, false);
+        (long steps, long bytes, bool isDone) = (index.Steps, index.Bytes, false);
         try
         {
             isDone = index.Update(isThorough);
-            if (UsedBytes > _maxBytes && index.Tree.Bytes > bytes)
+            if (UsedBytes > _maxBytes && index.Bytes > bytes)
             {
-                member.Fail("it doesn't fit into the memory limit; free memory or raise --max-memory", 2 * index.Tree.Bytes);
+                member.Fail("it doesn't fit into the memory limit; free memory or raise --max-memory", 2 * index.Bytes);
             }
             else if (!index.IsBuilding)
             {
@@ -178,7 +187,7 @@ public sealed class IndexSet
 
         Steps += index.Steps - steps;
         isDone &= member.Index is not null;
-        if (!isDone)
+        if (!isDone || index.Tree.Vectors.IsUnfinished)
         {
             Enqueue(member);
         }
@@ -190,7 +199,7 @@ public sealed class IndexSet
     internal bool Reclaim(ref long budget)
     {
         _blocks.Reclaim(ref budget);
-        return _blocks.HasEnded;
+        return _nodes.Reclaim(ref budget) || _blocks.HasEnded;
     }
 
     internal IPieceWalk NewPieceWalk() => new PieceWalk(this);
@@ -200,12 +209,25 @@ public sealed class IndexSet
     {
         Discard();
         _blocks.Forget();
+        _nodes.Forget();
         _store.Tables.Discard(_heap);
     }
 
 #if !SHIPPING
     internal void LoseMarks() => Array.ForEach(_members, static member => member.Index?.LoseMarks());
 #endif
+
+    private void UpdateGraphs(Member member)
+    {
+        try
+        {
+            Steps += member.Index!.UpdateGraphs();
+        }
+        catch (Exception failure) when (failure is not InvariantViolationException)
+        {
+            member.Fail(failure.Message, neededBytes: 0);
+        }
+    }
 
     private void ReduceBacklogs()
     {
@@ -281,7 +303,7 @@ public sealed class IndexSet
         Enqueue(member);
         try
         {
-            member.Index = new PartitionIndex(member.Entry.Definition, _store, _blocks, Resources);
+            member.Index = new PartitionIndex(member.Entry.Definition, _store, _blocks, _nodes, Resources);
             member.Prefixes = member.Index.Definition.Prefixes;
         }
         catch (SearchException invalid)
@@ -333,15 +355,17 @@ public sealed class IndexSet
     {
         private int _member;
         private long _nextItem;
+        private (int Field, long Node) _nextNode;
 
-        public void Restart() => (_member, _nextItem) = (0, 0);
+        public void Restart() => (_member, _nextItem, _nextNode) = (0, 0, default);
 
         public bool Continue(ref long budget)
         {
-            for (; _member < indexes._members.Length; (_member, _nextItem) = (_member + 1, 0))
+            for (; _member < indexes._members.Length; (_member, _nextItem, _nextNode) = (_member + 1, 0, default))
             {
                 if (indexes._members[_member].Index is { IsUpdating: false } index
-                    && !index.Tree.Evacuate(indexes._heap, ref _nextItem, ref budget))
+                    && !(index.Tree.Vectors.Evacuate(ref _nextNode, ref budget)
+                        && index.Tree.Evacuate(indexes._heap, ref _nextItem, ref budget)))
                 {
                     return false;
                 }

@@ -10,13 +10,15 @@ internal sealed class IndexTree : IItemTree, IDisposable
     private Block _leaf;
     private long _leafStart;
 
-    public IndexTree(BlockHeap blocks)
+    public IndexTree(BlockHeap blocks, IndexVectors vectors)
     {
-        _blocks = blocks;
+        (_blocks, Vectors) = (blocks, vectors);
         _items.Open(blocks, Block.None, 0);
     }
 
     public long Count => _items.Count;
+
+    public IndexVectors Vectors { get; }
 
     public ReadOnlySpan<byte> this[long position]
     {
@@ -53,7 +55,7 @@ internal sealed class IndexTree : IItemTree, IDisposable
 
     public IndexTree Snapshot()
     {
-        var snapshot = new IndexTree(_blocks);
+        var snapshot = new IndexTree(_blocks, Vectors.Snapshot());
         BlockHeap.Share(_items.Root);
         snapshot._items.Open(_blocks, _items.Root, Count);
         return snapshot;
@@ -62,6 +64,7 @@ internal sealed class IndexTree : IItemTree, IDisposable
     public void Dispose()
     {
         _items.Clear();
+        Vectors.Dispose();
         _leaf = Block.None;
     }
 }

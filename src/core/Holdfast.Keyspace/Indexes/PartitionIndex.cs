@@ -11,6 +11,9 @@ internal sealed class PartitionIndex : IDisposable
     // An index with a smaller backlog isn't the reason why the engine's backlogs are too large.
     private const int MinOverflowBytes = 16 << 10;
 
+    // A graph takes far longer to build than the rest of an index, and each request meanwhile waits for several of its slices.
+    private const int GraphSliceDivisor = 2;
+
     private const double MaxUnfinishedProgress = 0.99;
 
     private readonly RecordStore _store;
@@ -22,9 +25,10 @@ internal sealed class PartitionIndex : IDisposable
     private readonly long _maxWorkBytes;
     private readonly Func<FoundKey, long> _read;
 
-    public PartitionIndex(IndexDefinition definition, RecordStore store, BlockHeap blocks, IndexResources resources)
+    public PartitionIndex(IndexDefinition definition, RecordStore store, BlockHeap blocks, NodeHeap nodes, IndexResources resources)
     {
-        (Definition, Tree, _store, _resources) = (definition, new IndexTree(blocks), store, resources);
+        var vectors = new IndexVectors(definition, nodes, store.Options.MinGraphVectors);
+        (Definition, Tree, _store, _resources) = (definition, new IndexTree(blocks, vectors), store, resources);
         (_host, _walk) = (new IndexHost(store, definition), new PrefixWalk(definition.Prefixes));
         (_dirty, _maxWorkBytes) = (new DirtyKeys(resources), CallContext.WorkMemoryFor(store.Options.ReadResultLimit));
         _writer = new IndexWriter(definition, Tree, _host, _maxWorkBytes);
@@ -42,9 +46,11 @@ internal sealed class PartitionIndex : IDisposable
 
     public long Steps => _host.Steps;
 
+    public long Bytes => Tree.Bytes + Tree.Vectors.Bytes;
+
     public bool IsBuilding => !_walk.IsDone;
 
-    public bool HasWork => IsBuilding || _dirty.Count > 0 || _host.IsSuspended || HasOverflowed;
+    public bool HasWork => IsBuilding || _dirty.Count > 0 || _host.IsSuspended || HasOverflowed || Tree.Vectors.HasWork;
 
     /// <summary>Whether an update waits for its next slice. It may point into the tree.</summary>
     public bool IsUpdating => _host.IsSuspended;
@@ -62,7 +68,10 @@ internal sealed class PartitionIndex : IDisposable
 
     public IndexStatus Status => _writer.Status with
     {
-        Bytes = Tree.Bytes,
+        Bytes = Bytes,
+        VectorBytes = Tree.Vectors.Bytes,
+        GraphVectors = Tree.Vectors.GraphVectors,
+        WaitingVectors = Tree.Vectors.WaitingVectors,
         Progress = IsBuilding ? Math.Min(MaxUnfinishedProgress, _walk.Visited / (1.0 + _store.Table.Count)) : 1,
     };
 
@@ -95,6 +104,9 @@ internal sealed class PartitionIndex : IDisposable
 
         return isDone;
     }
+
+    /// <summary>Gives its graphs a slice, and returns the steps. No query or write waits for that work.</summary>
+    public long UpdateGraphs() => Tree.Vectors.Work(Math.Max(1, _host.SliceSteps / GraphSliceDivisor));
 
     /// <summary>Its state between two updates, with the keys that are not indexed yet, and those that have changed since a cut.</summary>
     public IndexSnapshot Snapshot(KeyspaceCut? cut)

@@ -186,6 +186,9 @@ public sealed record EngineOptions
     /// <summary>The steps, about 20 ns each, after which a long command lets other work run (docs/adr/0052).</summary>
     public int SliceSteps { get; init; } = Keyspace.KeyspaceOptions.DefaultSliceSteps;
 
+    /// <inheritdoc cref="Keyspace.KeyspaceOptions.MinGraphVectors"/>
+    public int MinGraphVectors { get; init; } = Keyspace.KeyspaceOptions.DefaultMinGraphVectors;
+
     /// <summary>See <see cref="Keyspace.KeyspaceOptions.MinCompactedBytes"/>.</summary>
     public long MinCompactedBytes { get; init; } = Keyspace.KeyspaceOptions.DefaultMinCompactedBytes;
 
@@ -334,6 +337,7 @@ public sealed record EngineOptions
         // Part of what the log means, so it must not follow the map, which gains partitions.
         LimitShares = LimitShares.Of((int)formed.Partitions),
         SliceSteps = SliceSteps,
+        MinGraphVectors = MinGraphVectors,
         MinCompactedBytes = MinCompactedBytes,
         MaxValueBytes = (int)formed.MaxValueBytes,
         MaxReplyBytes = MaxReplyBytes,

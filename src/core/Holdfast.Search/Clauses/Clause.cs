@@ -14,6 +14,9 @@ internal sealed record QueryContext(IndexDefinition Definition, IItemTree Tree, 
     /// <summary>The phrases that were tested on this row. Nested ones would otherwise take exponential time.</summary>
     public Dictionary<Clause, bool>? Phrases { get; set; }
 
+    /// <summary>The distances that a KNN search has computed, by the IDs of their keys.</summary>
+    public (VectorClause? Vector, Dictionary<long, double> Distances) Neighbors { get; set; }
+
     /// <summary>The memory of its plan, and of the IDs that it has seen.</summary>
     public long PlanBytes { get; set; }
 

@@ -1,9 +1,18 @@
 namespace Holdfast.Search;
 
+/// <summary>How a KNN query searches a field that has a graph.</summary>
+internal enum VectorPolicy : byte
+{
+    Cheapest,
+    Scan,
+    Graph,
+}
+
 /// <summary>The key must have a vector within a radius of a point. That of a KNN query is infinite.</summary>
 internal sealed class VectorClause : Clause
 {
     private readonly byte[] _point;
+    private readonly byte[] _code;
     private readonly double _radius;
 
     public VectorClause(IndexField field, byte[] point, double radius)
@@ -14,31 +23,74 @@ internal sealed class VectorClause : Clause
                 + $"query vector blob size ({point.Length}) does not match index's expected size ({field.Vector.Bytes}).");
         }
 
-        (Field, _point, _radius) = (field, [.. point], radius);
-        field.Vector.Prepare(_point);
+        (Field, _point, _code, _radius) = (field, field.Vector.Prepare(point), new byte[field.Vector.Coder.Bytes], radius);
+        field.Vector.Coder.Encode(point, _code);
     }
 
     public IndexField Field { get; }
 
+    /// <summary>The <see cref="VectorCoder"/>'s form of the point.</summary>
+    public ReadOnlySpan<byte> Code => _code;
+
     /// <summary>The name under which hits have their distance; null if they don't.</summary>
     public string? DistanceName { get; set; }
 
-    public override bool Matches(QueryContext query) => Distance(query, _radius) is not null;
+    /// <summary>The query's <c>EF_RUNTIME</c>.</summary>
+    public int? Width { get; set; }
+
+    public VectorPolicy Policy { get; set; }
+
+    public override bool Matches(QueryContext query) => Distance(query) is not null;
 
     public override bool? MatchesWithout(QueryContext query, IndexField field) => field.Number == Field.Number ? null : Matches(query);
 
-    /// <summary>The distance of the current row; null if it has no vector within the radius and a further bound.</summary>
-    public double? Distance(QueryContext query, double bound = double.PositiveInfinity)
+    /// <summary>The distance of the current row; null if it has no vector within the radius.</summary>
+    public double? Distance(QueryContext query)
     {
-        query.Host.Meter(IndexLayout.LookupSteps);
-        return Distance(query, query.Tree.Find(Section.Vector, Field.Number, query.Row.Id), Math.Min(bound, _radius));
+        if (query.Neighbors.Vector == this && query.Neighbors.Distances.TryGetValue(query.Row.Id, out double known))
+        {
+            return known;
+        }
+
+        return EntriesOf(query) is { IsEmpty: false } entries && query.Tree.Vectors.Of(Field).LowerBound(_code, entries, query.Host) <= _radius
+            ? ExactDistance(query, _radius)
+            : null;
     }
 
-    public double? Distance(QueryContext query, ReadOnlySpan<byte> item, double bound)
+    /// <summary>The distance of the current row, which must be indexed; null if it has no vector within a bound.</summary>
+    public double? ExactDistance(QueryContext query, double bound)
     {
-        query.Host.Meter(2 + (item.Length / (2 * IndexLayout.BytesPerStep)));
-        return !item.IsEmpty && Field.Vector!.Distance(_point, item[IndexLayout.NameBytes..], bound) is var distance && distance <= bound
-            ? distance
-            : null;
+        (FieldVectors vectors, VectorFormat format) = (query.Tree.Vectors.Of(Field), Field.Vector!);
+        double? least = null;
+        if (vectors.HasCopies)
+        {
+            for (ReadOnlySpan<byte> entries = EntriesOf(query); !entries.IsEmpty; entries = entries[vectors.EntryBytes..])
+            {
+                Compare(entries[sizeof(int)..vectors.EntryBytes]);
+            }
+        }
+        else if (!Field.Has(FieldOptions.NoIndex) && query.Open().TryReadFirst(Field.Source, out ReadOnlySpan<byte> value)
+            && value.Length == format.Bytes)
+        {
+            Compare(value);
+        }
+
+        return least;
+
+        void Compare(ReadOnlySpan<byte> vector)
+        {
+            query.Host.Meter(2 + (format.Dimensions / 16));
+            if (format.Distance(_point, vector, bound) is var distance && distance <= bound)
+            {
+                least = bound = distance;
+            }
+        }
+    }
+
+    /// <summary>The <see cref="FieldVectors"/> entries of the current row.</summary>
+    public ReadOnlySpan<byte> EntriesOf(QueryContext query)
+    {
+        query.Host.Meter(IndexLayout.LookupSteps);
+        return query.Tree.FindEntries(Field, query.Row.Id);
     }
 }

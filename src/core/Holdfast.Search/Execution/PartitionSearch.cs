@@ -10,6 +10,7 @@ public sealed class PartitionSearch
     private readonly HitWriter _writer;
     private readonly BestHits _best;
     private SummaryWriter? _summary;
+    private NearestSearch? _nearest;
 
     public PartitionSearch(IndexRequest request, SearchQuery search, IItemTree tree, IndexTotals totals, IIndexHost host, long maxBytes)
     {
@@ -20,7 +21,7 @@ public sealed class PartitionSearch
     }
 
     /// <summary>The memory that it holds, with its result so far but without its query.</summary>
-    public long Bytes => _query.Bytes + _best.Bytes + _writer.Bytes + (_summary?.Bytes ?? 0);
+    public long Bytes => _query.Bytes + _best.Bytes + _writer.Bytes + (_summary?.Bytes ?? 0) + (_nearest?.Bytes ?? 0);
 
     /// <summary>Returns the encoded result.</summary>
     /// <exception cref="FormatException">The result exceeds a limit, or may lack a key.</exception>
@@ -100,39 +101,12 @@ public sealed class PartitionSearch
     // The total only says whether there may be further neighbors.
     private long FindNearest(VectorClause vector)
     {
-        if (_request.Take > 0 && _search.Filter is AllClause)
+        if (_request.Take > 0)
         {
-            ScanVectors(vector);
-        }
-        else if (_request.Take > 0)
-        {
-            MatchFinder.Visit(_query, _search.Filter, _totals, () =>
-            {
-                if (vector.Distance(_query, _best.Bound) is { } distance)
-                {
-                    _best.Offer(_writer.RankOf(distance));
-                }
-
-                return true;
-            });
+            _nearest = new NearestSearch(_query, _search.Filter, vector, _totals, _best);
+            _nearest.Run(_request.Take);
         }
 
         return _best.Count == _request.Take ? _best.Count + 1 : _best.Count;
-    }
-
-    private void ScanVectors(VectorClause vector)
-    {
-        byte[] section = IndexLayout.Term(Section.Vector, vector.Field.Number, default);
-        double bound = _best.Bound;
-        for (long at = _query.PositionOf(section), end = _query.PositionOf(IndexLayout.After(section)); at < end; at++)
-        {
-            ReadOnlySpan<byte> item = _query.Tree[at];
-            if (vector.Distance(_query, item, bound) is { } distance)
-            {
-                _query.Load(IndexLayout.IdOf(item[..IndexLayout.NameBytes]));
-                _best.Offer(_writer.RankOf(distance));
-                bound = _best.Bound;
-            }
-        }
     }
 }

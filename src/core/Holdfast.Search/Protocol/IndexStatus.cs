@@ -27,6 +27,15 @@ public sealed record IndexStatus
 
     public byte[] LastErrorKey { get; init; } = [];
 
+    /// <summary>The part of <see cref="Bytes"/> in the codes and graphs of vectors.</summary>
+    public long VectorBytes { get; init; }
+
+    /// <inheritdoc cref="IndexVectors.GraphVectors"/>
+    public long GraphVectors { get; init; }
+
+    /// <inheritdoc cref="IndexVectors.WaitingVectors"/>
+    public long WaitingVectors { get; init; }
+
     public static IndexStatus Read(ReadOnlySpan<byte> encoded)
     {
         var reader = new ByteReader(encoded);
@@ -40,6 +49,11 @@ public sealed record IndexStatus
             Failure = Encoding.UTF8.GetString(ByteBuffer.ReadCounted(ref reader)),
             LastError = Encoding.UTF8.GetString(ByteBuffer.ReadCounted(ref reader)),
             LastErrorKey = ByteBuffer.ReadCounted(ref reader).ToArray(),
+
+            // The status of an older node ends here, so these read as zero.
+            VectorBytes = (long)reader.Varint(),
+            GraphVectors = (long)reader.Varint(),
+            WaitingVectors = (long)reader.Varint(),
         };
     }
 
@@ -51,6 +65,7 @@ public sealed record IndexStatus
         output.AddCounted(Encoding.UTF8.GetBytes(Failure));
         output.AddCounted(Encoding.UTF8.GetBytes(LastError));
         output.AddCounted(LastErrorKey);
+        Array.ForEach([VectorBytes, GraphVectors, WaitingVectors], output.AddVarint);
         return output.Segment;
     }
 }

@@ -8,7 +8,7 @@ internal sealed class FieldParser(QueryScanner scanner, IndexDefinition definiti
 
     public List<VectorClause> Vectors { get; } = [];
 
-    /// <summary>Sets an option of a vector search. Those that tune an approximate search can't improve an exact one.</summary>
+    /// <summary>Sets an option of a vector search. Ranges are exact, and filters need no batches, so some have no effect.</summary>
     public static void SetOption(VectorClause vector, string name, ArgumentCursor value)
     {
         switch (name)
@@ -16,10 +16,14 @@ internal sealed class FieldParser(QueryScanner scanner, IndexDefinition definiti
             case "AS" or "YIELD_DISTANCE_AS":
                 vector.DistanceName = value.TakeText(name);
                 break;
-            case "EF_RUNTIME" or "EPSILON" or "BATCH_SIZE" or "SHARD_K_RATIO":
+            case "EF_RUNTIME":
+                vector.Width = VectorFormat.TakeWidth(value);
+                break;
+            case "EPSILON" or "BATCH_SIZE" or "SHARD_K_RATIO":
                 _ = value.TakeNumber(name);
                 break;
-            case "HYBRID_POLICY" when value.TakeKeyword(name) is "ADHOC_BF" or "BATCHES":
+            case "HYBRID_POLICY" when value.TakeKeyword(name) is ("ADHOC_BF" or "BATCHES") and var policy:
+                vector.Policy = policy == "BATCHES" ? VectorPolicy.Graph : VectorPolicy.Scan;
                 break;
             default:
                 throw new SearchException($"Invalid option {name} (Error parsing vector similarity parameters)");

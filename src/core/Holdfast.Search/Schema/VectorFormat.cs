@@ -1,6 +1,9 @@
+using System.Buffers;
+using System.Runtime.InteropServices;
+
 namespace Holdfast.Search;
 
-/// <summary>The parameters of a vector field. Every algorithm is searched exactly, so those of a graph are only reported.</summary>
+/// <summary>The parameters of a vector field.</summary>
 public sealed class VectorFormat
 {
     private const int MaxDimensions = 16_384;
@@ -22,12 +25,18 @@ public sealed class VectorFormat
         {
             throw new SearchException($"Missing mandatory parameter: cannot create {Algorithm} index without {string.Join(", ", missing)}");
         }
+
+        Coder = new VectorCoder(Type, Dimensions, Metric);
     }
 
     public string Algorithm { get; }
 
-    /// <summary>Whether the numbers have 64 bits instead of 32.</summary>
-    public bool IsDouble { get; private set; }
+    public bool HasGraph => Algorithm == "HNSW";
+
+    public string TypeName => Type.Name;
+
+    /// <summary>Whether nodes below feature level 19 can't parse its type.</summary>
+    public bool IsNewType => Type != VectorType.Float32 && Type != VectorType.Float64;
 
     public int Dimensions { get; private set; }
 
@@ -37,33 +46,69 @@ public sealed class VectorFormat
 
     public int EfConstruction { get; private set; } = 200;
 
-    internal int Bytes => Dimensions * (IsDouble ? sizeof(double) : sizeof(float));
+    /// <summary>Null for the default.</summary>
+    public int? EfRuntime { get; private set; }
 
-    /// <summary>Converts a vector to the form that <see cref="Distance"/> takes.</summary>
-    internal void Prepare(Span<byte> vector)
+    internal VectorType Type { get; private set; } = VectorType.Float32;
+
+    internal VectorCoder Coder { get; }
+
+    internal int Bytes => Dimensions * Type.Bytes;
+
+    private bool IsDouble => Type == VectorType.Float64;
+
+    // Smaller types are compared as FLOAT32.
+    private int PreparedBytes => Dimensions * Math.Max(sizeof(float), Type.Bytes);
+
+    /// <summary>Reads a value of <c>EF_RUNTIME</c>. Earlier releases have accepted any number, so one below 1 selects the default.</summary>
+    internal static int? TakeWidth(ArgumentCursor arguments) =>
+        arguments.TakeNumber("EF_RUNTIME") is >= 1 and var width ? (int)Math.Min(width, int.MaxValue) : null;
+
+    /// <summary>Converts a vector to the point that <see cref="Distance"/> takes.</summary>
+    internal byte[] Prepare(ReadOnlySpan<byte> vector)
     {
+        byte[] point = new byte[PreparedBytes];
+        Prepare(vector, point);
+        return point;
+    }
+
+    /// <summary>The exact distance, or any number above the bound if it is above it.</summary>
+    internal double Distance(ReadOnlySpan<byte> point, ReadOnlySpan<byte> vector, double bound)
+    {
+        if (Metric != DistanceMetric.Cosine && Bytes == PreparedBytes)
+        {
+            return Compare(point, vector, bound);
+        }
+
+        byte[] other = ArrayPool<byte>.Shared.Rent(PreparedBytes);
+        Prepare(vector, other.AsSpan(0, PreparedBytes));
+        double distance = Compare(point, other.AsSpan(0, PreparedBytes), bound);
+        ArrayPool<byte>.Shared.Return(other);
+        return distance;
+    }
+
+    private double Compare(ReadOnlySpan<byte> left, ReadOnlySpan<byte> right, double bound) =>
+        IsDouble ? VectorMath<double>.Distance(Metric, left, right, bound) : VectorMath<float>.Distance(Metric, left, right, bound);
+
+    private void Prepare(ReadOnlySpan<byte> vector, Span<byte> point)
+    {
+        if (IsDouble)
+        {
+            vector.CopyTo(point);
+        }
+        else
+        {
+            Type.Read(vector, MemoryMarshal.Cast<byte, float>(point));
+        }
+
         if (Metric == DistanceMetric.Cosine && IsDouble)
         {
-            VectorMath<double>.Normalize(vector);
+            VectorMath<double>.Normalize(point);
         }
         else if (Metric == DistanceMetric.Cosine)
         {
-            VectorMath<float>.Normalize(vector);
+            VectorMath<float>.Normalize(point);
         }
-    }
-
-    /// <summary>The distance to the nearest of a key's vectors, or any number above the bound if it is above it.</summary>
-    internal double Distance(ReadOnlySpan<byte> point, ReadOnlySpan<byte> vectors, double bound)
-    {
-        double least = double.PositiveInfinity;
-        for (; !vectors.IsEmpty; vectors = vectors[point.Length..])
-        {
-            least = Math.Min(least, IsDouble
-                ? VectorMath<double>.Distance(Metric, point, vectors[..point.Length], bound)
-                : VectorMath<float>.Distance(Metric, point, vectors[..point.Length], bound));
-        }
-
-        return least;
     }
 
     private void Read(string option, ArgumentCursor arguments)
@@ -72,7 +117,7 @@ public sealed class VectorFormat
         {
             case "TYPE":
                 string type = arguments.TakeKeyword(option);
-                IsDouble = type is "FLOAT32" or "FLOAT64" ? type == "FLOAT64" : throw SearchException.Unsupported($"vectors of {type}");
+                Type = VectorType.Find(type) ?? throw SearchException.Unsupported($"vectors of {type}");
                 break;
             case "DIM":
                 Dimensions = arguments.TakeInteger(option, 1, MaxDimensions);
@@ -92,7 +137,10 @@ public sealed class VectorFormat
             case "EF_CONSTRUCTION":
                 EfConstruction = arguments.TakeInteger(option);
                 break;
-            case "EF_RUNTIME" or "EPSILON" or "INITIAL_CAP" or "BLOCK_SIZE":
+            case "EF_RUNTIME":
+                EfRuntime = TakeWidth(arguments);
+                break;
+            case "EPSILON" or "INITIAL_CAP" or "BLOCK_SIZE":
                 _ = arguments.TakeNumber(option);
                 break;
             default:

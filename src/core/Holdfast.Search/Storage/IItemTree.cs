@@ -7,6 +7,9 @@ public interface IItemTree
 {
     long Count { get; }
 
+    /// <summary>The nodes that its items refer to.</summary>
+    IndexVectors Vectors { get; }
+
     /// <summary>Valid until the next change.</summary>
     ReadOnlySpan<byte> this[long position] { get; }
 

@@ -28,7 +28,7 @@ internal enum Section : byte
 /// term     section, field number, bytes
 /// posting  term, 0, ID
 /// row      section, 0, 0, ID, and an <see cref="IndexRow"/>
-/// vectors  section, field number, 0, ID, and the vectors of that field
+/// vectors  section, field number, 0, ID, and the entries of <see cref="FieldVectors"/>
 /// </code>
 /// </summary>
 internal static class IndexLayout
@@ -67,4 +67,8 @@ internal static class IndexLayout
     /// <summary>A key's row or vectors, with their name; empty if there are none.</summary>
     public static ReadOnlySpan<byte> Find(this IItemTree tree, Section section, byte field, long id) =>
         tree.Find(Name(section, field, id, stackalloc byte[NameBytes]));
+
+    /// <summary>The entries of a key's vectors; empty if there are none.</summary>
+    public static ReadOnlySpan<byte> FindEntries(this IItemTree tree, IndexField field, long id) =>
+        tree.Find(Section.Vector, field.Number, id) is { IsEmpty: false } item ? item[NameBytes..] : default;
 }

@@ -67,7 +67,14 @@ public sealed class IndexWriter(IndexDefinition definition, IItemTree tree, IInd
         }
 
         _new.Load(_analyzer.Row);
-        return (long)(_old.TermCount + _new.TermCount) * IndexLayout.ChangeSteps;
+        long steps = (long)(_old.TermCount + _new.TermCount) * IndexLayout.ChangeSteps;
+        foreach ((IndexField field, ByteBuffer vectors) in _analyzer.Vectors)
+        {
+            steps += (long)vectors.Length / field.Vector!.Bytes * field.Vector.Coder.EncodeSteps;
+            steps += (long)tree.FindEntries(field, _id).Length / tree.Vectors.Of(field).EntryBytes * IndexLayout.LookupSteps;
+        }
+
+        return steps;
     }
 
     /// <summary>Stores the differences that <see cref="Read"/> has found.</summary>
@@ -88,7 +95,7 @@ public sealed class IndexWriter(IndexDefinition definition, IItemTree tree, IInd
 
         foreach ((IndexField field, ByteBuffer vectors) in _analyzer!.Vectors)
         {
-            StoreNamed(Section.Vector, field.Number, vectors.Written);
+            StoreVectors(field, vectors.Written);
         }
 
         // Frees the buffers of a large key.
@@ -148,6 +155,14 @@ public sealed class IndexWriter(IndexDefinition definition, IItemTree tree, IInd
                 StoreItem(_item.Length, exists: order > 0);
             }
         }
+    }
+
+    private void StoreVectors(IndexField field, ReadOnlySpan<byte> vectors)
+    {
+        host.Meter(2 * IndexLayout.LookupSteps);
+        IndexLayout.Name(Section.Vector, field.Number, _id, _item.Extend(IndexLayout.NameBytes));
+        tree.Vectors.Of(field).Replace(_id, tree.FindEntries(field, _id), vectors, host, _item);
+        StoreItem(IndexLayout.NameBytes, exists: !vectors.IsEmpty);
     }
 
     private void StoreNamed(Section section, byte field, ReadOnlySpan<byte> value)

@@ -1,4 +1,3 @@
-using System.Buffers.Binary;
 using System.Globalization;
 using Holdfast.Json;
 
@@ -168,18 +167,10 @@ internal sealed class KeyAnalyzer(IndexDefinition definition, IIndexHost host, l
         {
             host.Meter(NumberSteps);
             if (_word.Length == field.Vector!.Bytes
-                || !double.TryParse(list[element], NumberStyles.Float, CultureInfo.InvariantCulture, out double number))
+                || !double.TryParse(list[element], NumberStyles.Float, CultureInfo.InvariantCulture, out double number)
+                || !field.Vector.Type.TryWrite(number, _word.Extend(field.Vector.Type.Bytes)))
             {
                 throw Invalid(field, list);
-            }
-
-            if (field.Vector.IsDouble)
-            {
-                _word.AddDouble(number);
-            }
-            else
-            {
-                BinaryPrimitives.WriteSingleLittleEndian(_word.Extend(sizeof(float)), (float)number);
             }
         }
 
@@ -215,7 +206,6 @@ internal sealed class KeyAnalyzer(IndexDefinition definition, IIndexHost host, l
             case FieldType.Vector when value.Length == field.Vector!.Bytes:
                 _terms.Count(value.Length);
                 Vectors[field].Add(value);
-                field.Vector.Prepare(Vectors[field].Written[^value.Length..]);
                 break;
             default:
                 throw Invalid(field, value);

@@ -60,6 +60,7 @@ internal sealed class InfoCommand(RespSession session, byte[][] arguments) : Ind
         IndexDefinition definition = entry.Definition;
         (long keys, long records) = (parts.Sum(static part => part.Keys), parts.Sum(static part => part.Records));
         long bytes = parts.Sum(static part => part.Bytes);
+        bool hasVectors = Array.Exists(definition.Fields, static field => field.Vector is not null);
         return new()
         {
             ["index_name"] = entry.Name,
@@ -87,13 +88,16 @@ internal sealed class InfoCommand(RespSession session, byte[][] arguments) : Ind
             ["stopwords_list"] = definition.StopWords,
             ["Index Errors"] = DescribeErrors(parts),
             ["aliases"] = entry.Aliases,
-            ["vector_search"] = Array.Exists(definition.Fields, static field => field.Vector is not null) ? "exact" : null,
+            ["vector_search"] = !hasVectors ? null : parts.Exists(static part => part.GraphVectors > 0) ? "approximate" : "exact",
+            ["vector_index_sz_mb"] = hasVectors ? parts.Sum(static part => part.VectorBytes) / Megabyte : null,
+            ["vectors_in_graph"] = hasVectors ? parts.Sum(static part => part.GraphVectors - part.WaitingVectors) : null,
+            ["vectors_awaiting_graph"] = hasVectors ? parts.Sum(static part => part.WaitingVectors) : null,
         };
     }
 
     private object Describe(IndexField field)
     {
-        VectorFormat? vector = field.Vector, graph = vector?.Algorithm == "HNSW" ? vector : null;
+        VectorFormat? vector = field.Vector, graph = vector is { HasGraph: true } ? vector : null;
         string[] flags = [.. Enum.GetValues<FieldOptions>().Where(field.Has).Select(KeywordOf)];
         var map = new Map
         {
@@ -103,11 +107,12 @@ internal sealed class InfoCommand(RespSession session, byte[][] arguments) : Ind
             ["WEIGHT"] = field.Type == FieldType.Text ? field.Weight : null,
             ["SEPARATOR"] = field.Type != FieldType.Tag ? null : field.Separator is { } separator ? new[] { separator } : "",
             ["algorithm"] = vector?.Algorithm,
-            ["data_type"] = vector is null ? null : vector.IsDouble ? "FLOAT64" : "FLOAT32",
+            ["data_type"] = vector?.TypeName,
             ["dim"] = (long?)vector?.Dimensions,
             ["distance_metric"] = vector is null ? null : KeywordOf(vector.Metric),
             ["M"] = (long?)graph?.M,
             ["ef_construction"] = (long?)graph?.EfConstruction,
+            ["ef_runtime"] = (long?)graph?.EfRuntime,
             ["flags"] = IsResp3 ? flags : null,
         };
         return IsResp3 ? map : (object[])[.. map.Items, .. flags];

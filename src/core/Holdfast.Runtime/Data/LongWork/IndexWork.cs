@@ -34,12 +34,13 @@ internal sealed class IndexWork(PartitionReplica replica)
 
     public bool NeedsSlices => _searches.Count > 0 || (_isUpdating && replica.IsSound);
 
-    /// <summary>Whether an index is being built, and no search can run meanwhile.</summary>
-    public bool OnlyBuilds => _isUpdating && replica.IsSound && replica.Machine.State.Indexes.IsBuilding
+    /// <summary>Whether an index or a graph is being built, and no search can run meanwhile.</summary>
+    public bool OnlyBuilds => _isUpdating && replica.IsSound && replica.Machine.State.Indexes is { IsBuilding: true } or { HasGraphWork: true }
         && _searches.TrueForAll(static waiting => waiting.Search.WaitsForBuild);
 
-    /// <summary>The order of builds. Leaders come first, because queries wait only for them.</summary>
-    public (bool IsFollower, uint Partition) BuildOrder => (!replica.IsLeader, replica.Group.Partition.Value);
+    /// <summary>The order of builds. Queries wait only for leaders, and never for graphs.</summary>
+    public (bool IsGraph, bool IsFollower, uint Partition) BuildOrder =>
+        (!replica.Machine.State.Indexes.IsBuilding, !replica.IsLeader, replica.Group.Partition.Value);
 
     /// <summary>Counts a turn of the build; true if the first build in <see cref="BuildOrder"/> gets it.</summary>
     public bool YieldsTurn() => _buildTurn++ % TurnsPerOwnSlice != 0;

@@ -118,6 +118,7 @@ internal sealed class IndexInfo
                 .. Option("DISTANCE_METRIC", Require(attribute, "distance_metric")),
                 .. Option("M", Find(attribute, "M")),
                 .. Option("EF_CONSTRUCTION", Find(attribute, "ef_construction")),
+                .. Option("EF_RUNTIME", Find(attribute, "ef_runtime")),
             ]);
         _arguments.AddRange(options.Where(static word => Array.Exists(Enum.GetNames<FieldOptions>(), flag => Is(word, flag)))
             .OrderBy(PlaceOf));

@@ -23,10 +23,41 @@ internal static class VectorMath<T>
     {
         Span<T> numbers = MemoryMarshal.Cast<byte, T>(vector);
         T length = T.Sqrt(Product(numbers, numbers));
-        for (int i = 0; i < numbers.Length && length > T.Zero; i++)
+        if (length > T.Zero)
         {
-            numbers[i] /= length;
+            foreach (ref Vector<T> part in MemoryMarshal.Cast<T, Vector<T>>(numbers[..TailOf(numbers)]))
+            {
+                part /= length;
+            }
+
+            foreach (ref T number in numbers[TailOf(numbers)..])
+            {
+                number /= length;
+            }
         }
+    }
+
+    /// <summary>The least and the greatest number, unless one is NaN.</summary>
+    public static (T Min, T Max) Range(ReadOnlySpan<T> numbers)
+    {
+        Vector<T> low = new(numbers[0]), high = low;
+        foreach (Vector<T> part in MemoryMarshal.Cast<T, Vector<T>>(numbers[..TailOf(numbers)]))
+        {
+            (low, high) = (Vector.MinNative(low, part), Vector.MaxNative(high, part));
+        }
+
+        (T min, T max) = (numbers[0], numbers[0]);
+        for (int i = 0; i < Vector<T>.Count; i++)
+        {
+            (min, max) = (T.Min(min, low[i]), T.Max(max, high[i]));
+        }
+
+        foreach (T number in numbers[TailOf(numbers)..])
+        {
+            (min, max) = (T.Min(min, number), T.Max(max, number));
+        }
+
+        return (min, max);
     }
 
     /// <summary>The distance, or any number above the bound if the distance is above it.</summary>
@@ -38,7 +69,7 @@ internal static class VectorMath<T>
         return T.IsNaN(distance) ? double.PositiveInfinity : double.CreateTruncating(distance);
     }
 
-    private static T Product(ReadOnlySpan<T> left, ReadOnlySpan<T> right)
+    public static T Product(ReadOnlySpan<T> left, ReadOnlySpan<T> right)
     {
         ReadOnlySpan<Vector<T>> x = MemoryMarshal.Cast<T, Vector<T>>(left);
         ReadOnlySpan<Vector<T>> y = MemoryMarshal.Cast<T, Vector<T>>(right);
@@ -57,7 +88,7 @@ internal static class VectorMath<T>
         return sum;
     }
 
-    // Reading memory dominates a scan, and most vectors exceed the bound within their first part.
+    // Reading memory dominates, so it stops as soon as the bound is exceeded.
     private static T SquaredDistance(ReadOnlySpan<T> left, ReadOnlySpan<T> right, double bound)
     {
         ReadOnlySpan<Vector<T>> x = MemoryMarshal.Cast<T, Vector<T>>(left);
