@@ -11,8 +11,7 @@ internal enum VectorPolicy : byte
 /// <summary>The key must have a vector within a radius of a point. That of a KNN query is infinite.</summary>
 internal sealed class VectorClause : Clause
 {
-    private readonly byte[] _point;
-    private readonly byte[] _code;
+    private readonly byte[] _vector;
     private readonly double _radius;
 
     public VectorClause(IndexField field, byte[] point, double radius)
@@ -23,14 +22,13 @@ internal sealed class VectorClause : Clause
                 + $"query vector blob size ({point.Length}) does not match index's expected size ({field.Vector.Bytes}).");
         }
 
-        (Field, _point, _code, _radius) = (field, field.Vector.Prepare(point), new byte[field.Vector.Coder.Bytes], radius);
-        field.Vector.Coder.Encode(point, _code);
+        (Field, _vector, _radius) = (field, point, radius);
     }
 
     public IndexField Field { get; }
 
-    /// <summary>The <see cref="VectorCoder"/>'s form of the point.</summary>
-    public ReadOnlySpan<byte> Code => _code;
+    /// <summary>The <see cref="VectorCoder"/>'s form of the point. Only partitions need it.</summary>
+    public byte[] Code => field ??= Field.Vector!.Coder.Encode(_vector);
 
     /// <summary>The name under which hits have their distance; null if they don't.</summary>
     public string? DistanceName { get; set; }
@@ -39,6 +37,8 @@ internal sealed class VectorClause : Clause
     public int? Width { get; set; }
 
     public VectorPolicy Policy { get; set; }
+
+    private byte[] Point => field ??= Field.Vector!.Prepare(_vector);
 
     public override bool Matches(QueryContext query) => Distance(query) is not null;
 
@@ -52,7 +52,8 @@ internal sealed class VectorClause : Clause
             return known;
         }
 
-        return EntriesOf(query) is { IsEmpty: false } entries && query.Tree.Vectors.Of(Field).LowerBound(_code, entries, query.Host) <= _radius
+        ReadOnlySpan<byte> entries = EntriesOf(query);
+        return !entries.IsEmpty && query.Tree.Vectors.Of(Field).LowerBound(Code, entries, query.Host) <= _radius
             ? ExactDistance(query, _radius)
             : null;
     }
@@ -80,7 +81,7 @@ internal sealed class VectorClause : Clause
         void Compare(ReadOnlySpan<byte> vector)
         {
             query.Host.Meter(2 + (format.Dimensions / 16));
-            if (format.Distance(_point, vector, bound) is var distance && distance <= bound)
+            if (format.Distance(Point, vector, bound) is var distance && distance <= bound)
             {
                 least = bound = distance;
             }

@@ -60,7 +60,7 @@ public sealed class VectorFormat
     // Smaller types are compared as FLOAT32.
     private int PreparedBytes => Dimensions * Math.Max(sizeof(float), Type.Bytes);
 
-    /// <summary>Reads a value of <c>EF_RUNTIME</c>. Earlier releases have accepted any number, so one below 1 selects the default.</summary>
+    /// <summary>Reads <c>EF_RUNTIME</c>. Earlier releases have accepted any number, so one below 1 selects the default.</summary>
     internal static int? TakeWidth(ArgumentCursor arguments) =>
         arguments.TakeNumber("EF_RUNTIME") is >= 1 and var width ? (int)Math.Min(width, int.MaxValue) : null;
 

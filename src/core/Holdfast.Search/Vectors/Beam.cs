@@ -3,7 +3,8 @@ namespace Holdfast.Search;
 /// <summary>A node with its <see cref="VectorCoder.Estimate"/>, as an integer that sorts in the same order.</summary>
 internal readonly record struct Candidate(int Node, int Rank) : IComparable<Candidate>
 {
-    public static int RankOf(float estimate) => BitConverter.SingleToInt32Bits(estimate) is var bits && bits < 0 ? bits ^ int.MaxValue : bits;
+    public static int RankOf(float estimate) =>
+        BitConverter.SingleToInt32Bits(estimate) is var bits && bits < 0 ? bits ^ int.MaxValue : bits;
 
     public int CompareTo(Candidate other) => (Rank, Node).CompareTo((other.Rank, other.Node));
 }
@@ -16,6 +17,7 @@ internal sealed class Beam(Graph graph)
 {
     private const int BytesPerVisit = 24;
     private const int StepsPerNode = 12;
+    private const int WidthPerDescentWidth = 8;
 
     private readonly NodeTable _nodes = graph.Nodes;
     private readonly byte[] _target = new byte[graph.Coder.Bytes];
@@ -36,6 +38,9 @@ internal sealed class Beam(Graph graph)
     public NodeSet Unlinked { get; } = new();
 
     public long Bytes => (long)_visited.Capacity * BytesPerVisit;
+
+    /// <summary>The width for a level on the way down. With a single result, a search often ends in the wrong cluster.</summary>
+    public static int DescentWidth(int width) => 1 + (width / WidthPerDescentWidth);
 
     public void Aim(ReadOnlySpan<byte> code)
     {

@@ -18,7 +18,7 @@ internal sealed class GraphLinker(Graph graph, int m)
         beam.Aim(_nodes.CodeOf(node));
         for (int level = entryLevel; level >= 0; level--)
         {
-            beam.BeginLevel(level, level <= topLevel ? width : 1);
+            beam.BeginLevel(level, level <= topLevel ? width : Beam.DescentWidth(width));
             beam.StartAt(level <= topLevel ? node : NodeTable.None);
             while (beam.TryTake(out Candidate next))
             {

@@ -29,7 +29,7 @@ public sealed unsafe class NodeTable
 {
     internal const int None = -1;
 
-    private const int MinCapacity = 256;
+    private const int MinCapacity = 8;
     private const int CacheLineBytes = 64;
     private const int MaxPrefetchedBytes = 2048;
 
@@ -119,6 +119,11 @@ public sealed unsafe class NodeTable
     /// <summary>Offers the nodes from a number on to a compaction, until the budget is used up. Returns whether it is done.</summary>
     internal bool Evacuate(ref long next, ref long budget)
     {
+        if (next == 0 && _capacity > 0)
+        {
+            _addresses = (nint*)_heap.Evacuate((nint)_addresses, _capacity * sizeof(nint), ref budget);
+        }
+
         for (; next < End && budget > 0; next++, budget -= VisitCost)
         {
             if (Has((int)next))

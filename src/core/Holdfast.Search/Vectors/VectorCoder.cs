@@ -15,6 +15,9 @@ internal sealed class VectorCoder(VectorType type, int dimensions, DistanceMetri
     // Covers the rounding errors of exact distances, so that a bound also holds for the computed ones.
     private const double Tolerance = 1e-4;
 
+    // L2 distances round only relative to themselves, so a code's error must cover just the rounding of its own products.
+    private const double L2Tolerance = 2e-6;
+
     // Outside these lengths, exact distances may overflow or underflow.
     private const double MinLength = 1e-15;
     private const double MaxLength = 1e15;
@@ -28,6 +31,13 @@ internal sealed class VectorCoder(VectorType type, int dimensions, DistanceMetri
     public int Steps { get; } = 3 + (dimensions / 192);
 
     public int EncodeSteps => 8 + (dimensions / 4);
+
+    public byte[] Encode(ReadOnlySpan<byte> vector)
+    {
+        byte[] code = new byte[Bytes];
+        Encode(vector, code);
+        return code;
+    }
 
     public void Encode(ReadOnlySpan<byte> vector, Span<byte> code)
     {
@@ -59,7 +69,7 @@ internal sealed class VectorCoder(VectorType type, int dimensions, DistanceMetri
         }
 
         double least = Math.Max(0, Math.Sqrt(SquaredDistance(left, right)) - x.Error - y.Error);
-        return metric == DistanceMetric.L2 ? least * least : (least * least / 2) - Tolerance;
+        return metric == DistanceMetric.L2 ? least * least * (1 - Tolerance) : (least * least / 2) - Tolerance;
     }
 
     /// <summary>Whether two codes differ by little more than their errors.</summary>
@@ -98,7 +108,8 @@ internal sealed class VectorCoder(VectorType type, int dimensions, DistanceMetri
             sum += output[i];
         }
 
-        return new Head(square, start, scale, (float)(Math.Sqrt(error) + (Tolerance * length * factor)), sum);
+        double slack = (metric == DistanceMetric.L2 ? L2Tolerance : Tolerance) * length * factor;
+        return new Head(square, start, scale, (float)(Math.Sqrt(error) + slack), sum);
     }
 
     private double SquaredDistance(ReadOnlySpan<byte> left, ReadOnlySpan<byte> right) =>
