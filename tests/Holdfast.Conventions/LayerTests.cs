@@ -32,7 +32,7 @@ public sealed class LayerTests
         ["Io"] = ["Buffers", "Primitives"],
         ["Backup"] = ["Api", "Io", "Placement", "Primitives", "Redis", "Search"],
         ["Resp"] = ["Access", "Api", "Buffers", "Lua", "Primitives", "Redis", "Search"],
-        ["Rest"] = ["Access", "Api", "Backup", "Buffers", "Primitives", "Redis"],
+        ["Rest"] = ["Access", "Api", "Backup", "Buffers", "Primitives", "Redis", "Search"],
         ["Etcd"] = ["Access", "Api", "Backup", "Buffers", "EtcdWatch", "Primitives", "Rest"],
         ["Server"] = [.. BelowRuntime, "Runtime", "Backup", "Buffers", "Io", "Resp", "Rest", "Etcd"],
 

@@ -66,7 +66,18 @@ public sealed record HotKeyBody(KeyNameBody Key, uint Partition, long Commands, 
 /// <param name="Largest">The largest measured keys, and the largest of those without a TTL. Their sizes are exact.</param>
 public sealed record MemoryReportBody(
     bool Complete, bool Exact, double Progress, long MeasuredKeys, long? TotalKeys, long? TotalBytes,
-    IReadOnlyList<PrefixUsageBody> Prefixes, IReadOnlyList<TypeUsageBody> Types, IReadOnlyList<LargeKeyBody> Largest);
+    IReadOnlyList<PrefixUsageBody> Prefixes, IReadOnlyList<TypeUsageBody> Types, IReadOnlyList<LargeKeyBody> Largest)
+{
+    /// <summary>The search indexes, the largest first; null if the user can't read all keys, or they could not be read.</summary>
+    public IReadOnlyList<IndexUsageBody>? Indexes { get; init; }
+}
+
+/// <summary>The memory of a search index, in addition to that of its keys.</summary>
+/// <param name="Name">Its name.</param>
+/// <param name="Keys">How many keys it has.</param>
+/// <param name="Bytes">Its size.</param>
+/// <param name="VectorBytes">The part of that size in the codes and graphs of vectors.</param>
+public sealed record IndexUsageBody(KeyNameBody Name, long Keys, long Bytes, long VectorBytes);
 
 /// <summary>The memory of a group of keys.</summary>
 /// <param name="Keys">How many keys there are.</param>

@@ -124,7 +124,10 @@ internal sealed class MemoryCalls(
             }
         }
 
-        MemoryReportBody report = analysis.Report(sampler.TotalKeys, isComplete: true);
+        MemoryReportBody report = analysis.Report(sampler.TotalKeys, isComplete: true) with
+        {
+            Indexes = viewer.ReadsAll ? await IndexSizes.ReadAsync(gateCall, retry, call.Aborted) : null,
+        };
         await (streams ? WriteLineAsync(call, report) : call.Response.WriteJsonAsync(200, report, RestJson.Default.MemoryReportBody));
         return null;
     }

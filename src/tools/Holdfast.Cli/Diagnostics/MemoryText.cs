@@ -34,6 +34,11 @@ internal static class MemoryText
         WriteTable(host, ["size", "keys", "without TTL", "types", "prefix"], report.Prefixes.Where(row => row.Depth <= depth).Select(row =>
             (string[])[.. Figures(row.Usage), string.Join(',', row.Types), NameOf(row)]));
         WriteTable(host, ["size", "keys", "without TTL", "type"], report.Types.Select(row => (string[])[.. Figures(row.Usage), row.Type]));
+        WriteTable(host, ["size", "keys", "of it vectors", "search index"], (report.Indexes ?? []).Select(static index => (string[])
+        [
+            Units.Size(index.Bytes), KeyText.Count(index.Keys), index.VectorBytes == 0 ? "-" : Units.Size(index.VectorBytes),
+            KeyText.Of(index.Name),
+        ]));
         string which = report.Exact ? "largest keys" : "largest measured keys";
         WriteKeys(host, which, report.Largest);
         WriteKeys(host, $"{which} without a TTL", report.Largest.Where(static key => key.TtlMs is null));

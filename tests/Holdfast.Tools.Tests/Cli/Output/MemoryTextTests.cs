@@ -28,6 +28,10 @@ public sealed class MemoryTextTests
         Assert.Contains("MiB (from only 2 keys)", text, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task Search_indexes_are_listed_with_their_sizes() => Assert.Matches(
+        @"search index\s+3(\.0)? MiB\s+40\s+2(\.0)? MiB\s+notes", await PrintAsync(actualMiB: 100, marginMiB: 1, measuredKeys: 500));
+
     /// <summary>Prints a report that estimates 100 MiB.</summary>
     private static async Task<string> PrintAsync(long actualMiB, long? marginMiB, int measuredKeys)
     {
@@ -35,6 +39,7 @@ public sealed class MemoryTextTests
         var usage = new { keys = 1_000, bytes = 100 * MiB, margin_bytes = marginMiB * MiB, measured_keys = measuredKeys };
         node.Answer("GET /v1/memory?progress=true&sample=100000", $$"""
             {"complete":true,"total_keys":1000,"total_bytes":{{actualMiB * MiB}},"prefixes":[],"largest":[],
+            "indexes":[{"name":{"database":0,"name":"notes"},"keys":40,"bytes":{{3 * MiB}},"vector_bytes":{{2 * MiB}} }],
             "types":[{"type":"hash","usage":{{JsonSerializer.Serialize(usage)}} }]}
             """.ReplaceLineEndings(""));
         var cli = new CliRun();

@@ -1,6 +1,6 @@
 // Generated from the OpenAPI document. To update it, run:
 // HOLDFAST_REWRITE=1 dotnet test tests/Holdfast.Server.Tests --filter ConsoleTypes
-// Checksum: 3820203d0e2b15f61b829eb544b59b256a678759b0a651e7a8e8d66695011c24
+// Checksum: b2fecf395129656b293f181941cd8def65f6b4caed6baa668ddb98975cb632f8
 
 export type paths = Record<string, never>;
 export type webhooks = Record<string, never>;
@@ -824,6 +824,17 @@ export interface components {
                 readonly elements: number | null;
                 readonly ttl_ms: number | null;
             }[];
+            readonly indexes: readonly {
+                readonly name: {
+                    readonly database: number;
+                    readonly name: string;
+                    /** @default null */
+                    readonly encoding?: string;
+                };
+                readonly keys: number;
+                readonly bytes: number;
+                readonly vector_bytes: number;
+            }[] | null;
         };
         /** @description The data of a `ready` event */
         readonly StreamReady: Record<string, never>;
