@@ -188,6 +188,9 @@ public sealed record PlantedBugs
     /// <summary>A query doesn't check that the results of its partitions are of one instant.</summary>
     public bool SkipsQueryProbes { get => Enabled && field; init; }
 
+    /// <summary>Queries don't compare the vectors that wait to be inserted into a graph.</summary>
+    public bool HidesUnlinkedVectors { get => Enabled && field; init; }
+
     /// <summary>After an undo, no key is marked as changed, although an index has not read its earlier change yet.</summary>
     public bool LosesIndexMarksOnUndo { get => Enabled && field; init; }
 

@@ -18,10 +18,20 @@ public class SearchSeedTests
         Assert.Empty(result.Work.Missing(WorkKind.SearchWithHits, WorkKind.IndexDropped));
     }
 
+    [Fact]
+    public void Queries_see_every_acknowledged_write_while_the_cluster_is_resized()
+    {
+        SeedResult result = SeedRunner.Run(5, Options.Resizing(), new EngineFactory());
+
+        Assert.True(result.Violation is null, result.Report);
+        Assert.Empty(result.Work.Missing(WorkKind.SearchWithHits, WorkKind.SearchWithHits));
+    }
+
     [Theory]
     [Trait("Tier", "Long")]
     [InlineData(PlantedBug.SkipsIndexDrain, 7)]
     [InlineData(PlantedBug.SearchesPastLocks, 7)]
+    [InlineData(PlantedBug.HidesUnlinkedVectors, 7)]
     [InlineData(PlantedBug.LosesIndexMarksOnUndo, 7)]
     public void A_planted_bug_is_found(PlantedBug bug, ulong seed) =>
         Assert.NotNull(BugHunt.Find(bug, Options, new EngineFactory(), seed, seeds: 10, SearchHistory.Rule));

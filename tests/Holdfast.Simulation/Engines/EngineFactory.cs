@@ -43,6 +43,7 @@ public sealed class EngineFactory : ISimNodeFactory
 
             // One node runs the commands of large collections in slices. Its state is compared with the others'.
             SliceSteps = environment.Id.Value == 1 ? 300 : int.MaxValue,
+            MinGraphVectors = 2,
 
             // The same node keeps moving all its keys in memory.
             MinCompactedBytes = environment.Id.Value == 1 ? 0 : long.MaxValue,
@@ -187,6 +188,7 @@ public sealed class EngineFactory : ISimNodeFactory
         SearchesPastLocks = bug == PlantedBug.SearchesPastLocks,
         SkipsQueryProbes = bug == PlantedBug.SkipsQueryProbes,
         KeepsFailedCommands = bug == PlantedBug.KeepsFailedCommands,
+        HidesUnlinkedVectors = bug == PlantedBug.HidesUnlinkedVectors,
         LosesIndexMarksOnUndo = bug == PlantedBug.LosesIndexMarksOnUndo,
         KeepsRevisionOnTake = bug == PlantedBug.KeepsRevisionOnTake,
         SnapshotsReturnedSlots = bug == PlantedBug.SnapshotsReturnedSlots,

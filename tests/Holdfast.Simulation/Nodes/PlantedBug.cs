@@ -204,6 +204,9 @@ public enum PlantedBug
     /// <summary>A query doesn't check that the results of its partitions are of one instant.</summary>
     SkipsQueryProbes,
 
+    /// <summary>A KNN query finds a new vector only once it is in the graph.</summary>
+    HidesUnlinkedVectors,
+
     /// <summary>Undoing a batch makes the indexes forget which keys have changed.</summary>
     LosesIndexMarksOnUndo,
 

@@ -17,6 +17,9 @@ internal sealed record VersionQuery(PipelinedCommand Command, string[] Keys, Pre
 {
     public string Index => Command.Words[1];
 
+    /// <summary>Whether other keys may fill the places that its keys leave, as in a KNN query.</summary>
+    public bool AddsOtherKeys { get; init; }
+
     public bool FindsNoIndex => Command.Reply?.EndsWith("no such index", StringComparison.Ordinal) == true;
 }
 
@@ -54,7 +57,7 @@ internal sealed class SearchHistory
         foreach (string[] hit in words.Skip(1).Chunk(3))
         {
             if (hit is not [var key, "n", var text] || !int.TryParse(text, CultureInfo.InvariantCulture, out int version)
-                || !query.Keys.Contains(key) || !query.Matches(version) || !hits.TryAdd(key, version))
+                || !(query.AddsOtherKeys || query.Keys.Contains(key)) || !query.Matches(version) || !hits.TryAdd(key, version))
             {
                 return Explain(query, hit[0], "is repeated, or its content doesn't match the query");
             }

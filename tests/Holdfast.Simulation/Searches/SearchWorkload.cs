@@ -1,3 +1,5 @@
+using System.Runtime.InteropServices;
+using System.Text;
 using Holdfast.Primitives;
 
 namespace Holdfast.Simulation;
@@ -18,6 +20,7 @@ internal sealed class SearchWorkload(SeededRandom random)
     private const string DocumentIndex = "documents";
     private const string TemporaryIndex = "temporary";
     private const string DocumentPrefix = "ft:j:";
+    private const string Vector = "VECTOR HNSW 6 TYPE FLOAT32 DIM 2 DISTANCE_METRIC L2";
     private const string WriteBoth = "redis.call('JSON.SET', KEYS[1], '$', ARGV[1]) return redis.call('HSET', KEYS[2], unpack(ARGV, 2))";
 
     private int _writes;
@@ -40,8 +43,8 @@ internal sealed class SearchWorkload(SeededRandom random)
     public PipelinedCommand Create(string index)
     {
         string definition = index == DocumentIndex
-            ? $"ON JSON PREFIX 1 {DocumentPrefix} SCHEMA $.g AS g NUMERIC $.n AS n NUMERIC $.t AS t TAG $.w AS w TEXT"
-            : $"PREFIX 1 {HashPrefix} SCHEMA g NUMERIC n NUMERIC t TAG w TEXT";
+            ? $"ON JSON PREFIX 1 {DocumentPrefix} SCHEMA $.g AS g NUMERIC $.n AS n NUMERIC $.t AS t TAG $.w AS w TEXT $.v AS v {Vector}"
+            : $"PREFIX 1 {HashPrefix} SCHEMA g NUMERIC n NUMERIC t TAG w TEXT v {Vector}";
         return Record(["FT.CREATE", index, .. definition.Split(' ')], new Change(index, Version: 1, []));
     }
 
@@ -76,6 +79,11 @@ internal sealed class SearchWorkload(SeededRandom random)
     {
         group = random.Chance(0.1) ? random.Next(group + 1) : group;
         index = index == HashIndex && random.Chance(0.3) ? TemporaryIndex : index;
+        if (random.Chance(0.3))
+        {
+            return NextNearestQuery(index, group);
+        }
+
         (int tag, int word, int least) = (random.Next(Tags), random.Next(Words), _version - random.Next(20));
         (string Text, Predicate<int> Matches) filter = random.Next(6) switch
         {
@@ -90,8 +98,24 @@ internal sealed class SearchWorkload(SeededRandom random)
         return command;
     }
 
+    // The vectors of a group are close together, and far from all others.
+    private static float[] VectorOf(int group, int version) => [100 * group, version % 11];
+
+    private static string Blob(float[] vector) => Encoding.Latin1.GetString(MemoryMarshal.AsBytes(vector.AsSpan()));
+
     private static string[] KeysOf(string prefix, int group) =>
         [.. Enumerable.Range(0, KeysPerType).Select(key => $"{prefix}{group}:{key}")];
+
+    // The groups lie on a line, where a graph search is exact. The policy makes even so small a partition use its graph.
+    private PipelinedCommand NextNearestQuery(string index, int group)
+    {
+        string query = $"*=>[KNN {KeysPerType} @v $p EF_RUNTIME {KeysPerType + 1} HYBRID_POLICY BATCHES]";
+        var command = new PipelinedCommand(
+            "FT.SEARCH", index, query, "RETURN", "1", "n", "PARAMS", "2", "p", Blob(VectorOf(group, _version)), "DIALECT", "2");
+        string[] keys = KeysOf(index == DocumentIndex ? DocumentPrefix : HashPrefix, group);
+        Queries.Add(new VersionQuery(command, keys, static _ => true) { AddsOtherKeys = true });
+        return command;
+    }
 
     // A deadline outlasts later writes, so only the first key of a type gets one.
     private string PickKey(string prefix, bool expires) => KeysOf(prefix, Group)[expires ? 0 : random.Next(1, KeysPerType)];
@@ -99,13 +123,16 @@ internal sealed class SearchWorkload(SeededRandom random)
     private Change SetHash(bool expires = false)
     {
         (string key, int n) = (PickKey(HashPrefix, expires), NextVersion());
-        return new(key, n, ["HSET", key, "g", $"{Group}", "n", $"{n}", "t", $"t{n % Tags}", "w", $"w{n % Words}"], expires);
+        string[] fields = ["g", $"{Group}", "n", $"{n}", "t", $"t{n % Tags}", "w", $"w{n % Words}", "v", Blob(VectorOf(Group, n))];
+        return new(key, n, ["HSET", key, .. fields], expires);
     }
 
     private Change SetDocument(bool expires = false)
     {
         (string key, int n) = (PickKey(DocumentPrefix, expires), NextVersion());
-        return new(key, n, ["JSON.SET", key, "$", $$"""{"g":{{Group}},"n":{{n}},"t":"t{{n % Tags}}","w":"w{{n % Words}}"}"""], expires);
+        string vector = string.Join(',', VectorOf(Group, n));
+        string document = $$"""{"g":{{Group}},"n":{{n}},"t":"t{{n % Tags}}","w":"w{{n % Words}}","v":[{{vector}}]}""";
+        return new(key, n, ["JSON.SET", key, "$", document], expires);
     }
 
     private int NextVersion() => _version += random.Next(1, 3);

@@ -97,6 +97,13 @@ internal sealed class PartitionIndex : IDisposable
     public bool Update(bool isThorough)
     {
         bool isDone = RunSlice(isThorough);
+#if !SHIPPING
+        if (_store.Options.Bugs.HidesUnlinkedVectors)
+        {
+            Tree.Vectors.HideUnlinked();
+        }
+#endif
+
         if (_resources.SlicedUpdate != _host)
         {
             _writer.Trim();

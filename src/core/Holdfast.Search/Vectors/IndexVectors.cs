@@ -57,6 +57,11 @@ public sealed class IndexVectors : IDisposable
         return next.Field >= _fields.Length;
     }
 
+#if !SHIPPING
+    /// <summary>A mistake for the simulator to find.</summary>
+    public void HideUnlinked() => Array.ForEach(_fields, static one => one.Store.Graph.Unlinked.CopyFrom(new NodeSet()));
+#endif
+
     /// <inheritdoc/>
     public void Dispose()
     {
