@@ -101,7 +101,7 @@ class Index:
     def search(self, ef: int | None, parts: int = PARTS) -> list[list[int]]:
         condition = "*" if parts == PARTS else f"@part:[0 ({parts}]"
         query = f"{condition}=>[KNN {NEIGHBORS} @v $v {f'EF_RUNTIME {ef}' if ef else ''} AS distance]"
-        options = ["SORTBY", "distance", "RETURN", 1, "distance", "DIALECT", 2]
+        options = ["SORTBY", "distance", "RETURN", "1", "distance", "DIALECT", "2"]
         call = self._node.connection.call
         replies = [call("FT.SEARCH", self._name, query, "PARAMS", 2, "v", point.tobytes(), *options) for point in self._queries]
         return [[self._image_of[int(key.partition(b":")[2])] for key in reply[1::2]] for reply in replies]
@@ -165,6 +165,9 @@ def measure(node: Holdfast, images: Any, queries: Any, rounds: int) -> None:
     )
     tables.row("Query at that recall, CPU µs", statistics.median(ours), statistics.median(theirs), ratio(ours, theirs), "ratio ≤ 1.5")
     tables.row(f"The same among {few:,} vectors", statistics.median(smaller), "", ratio(ours, smaller), "ratio of all to these ≤ 2.5")
+
+    # Holdfast scans if EF_RUNTIME asks for all vectors.
+    tables.row("Exact query, CPU µs", large.query_micros(count), "", "", "")
 
     def report(name: str, parts: int) -> None:
         among = recall if parts == PARTS else truth.recall_among(image for image in range(count) if image % PARTS < parts)

@@ -79,7 +79,8 @@ public sealed class VectorGraphTests
         Array.ForEach([.. Enumerable.Range(0, copies)], i => world.Set($"copy{i}", new VectorKey(0, common)));
         Fill(world, "later", 300);
 
-        Assert.All(world.Search($"*=>[KNN {copies} @v $p HYBRID_POLICY BATCHES AS d]", common), static hit => Assert.Equal(0, hit.Distance));
+        string query = $"*=>[KNN {copies} @v $p HYBRID_POLICY BATCHES AS d]";
+        Assert.Equal(new double[copies], world.Search(query, common).Select(static hit => hit.Distance));
         Assert.All(world.Keys, key => Assert.Equal(0, world.Search(Nearest, key.Value.Vectors[0])[0].Distance));
     }
 

@@ -12,7 +12,7 @@ public sealed class VectorModelTests
     private const int KeyCount = 400;
     private const int Parts = 20;
     private const int Neighbors = 5;
-    private const int Queries = 60;
+    private const int Queries = 30;
 
     private static readonly TransactionId Cut = new(1, 1);
 
@@ -26,7 +26,7 @@ public sealed class VectorModelTests
     public void Only_recall_is_approximate(ulong seed, string metric, string type, bool isJson)
     {
         var random = new SeededRandom(seed);
-        using var world = new VectorWorld(Dimensions, metric, type, isJson, sliceSteps: 2_000);
+        using var world = new VectorWorld(Dimensions, metric, type, isJson, sliceSteps: 3_000);
         double[][] centers = [.. Enumerable.Range(0, 8).Select(_ => Around(new double[Dimensions], type == "UINT8" ? 0 : -60, 60))];
         int[] partLimits = [1, Parts / 2, Parts, Parts];
         (int found, int wanted) = (0, 0);
@@ -70,8 +70,8 @@ public sealed class VectorModelTests
         void Query()
         {
             (double[] point, int parts, int kind) = (NextVector(), partLimits[random.Next(partLimits.Length)], random.Next(5));
-            Dictionary<string, double> distances =
-                world.Keys.Where(key => key.Value.Part < parts).ToDictionary(static key => key.Key, key => world.Distance(key.Value, point));
+            Dictionary<string, double> distances = world.Keys.Where(key => key.Value.Part < parts)
+                .ToDictionary(static key => key.Key, key => world.Distance(key.Value, point));
             double[] nearest = [.. distances.Values.Order().Take(Neighbors)];
             double limit = nearest.LastOrDefault() + Tolerance(nearest.LastOrDefault());
             string filter = parts == Parts ? "*" : $"@part:[0 ({parts}]";

@@ -35,7 +35,8 @@ internal sealed class IndexWork(PartitionReplica replica)
     public bool NeedsSlices => _searches.Count > 0 || (_isUpdating && replica.IsSound);
 
     /// <summary>Whether an index or a graph is being built, and no search can run meanwhile.</summary>
-    public bool OnlyBuilds => _isUpdating && replica.IsSound && replica.Machine.State.Indexes is { IsBuilding: true } or { HasGraphWork: true }
+    public bool OnlyBuilds => _isUpdating && replica.IsSound
+        && replica.Machine.State.Indexes is { IsBuilding: true } or { HasGraphWork: true }
         && _searches.TrueForAll(static waiting => waiting.Search.WaitsForBuild);
 
     /// <summary>The order of builds. Queries wait only for leaders, and never for graphs.</summary>
