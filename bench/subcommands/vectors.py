@@ -23,6 +23,9 @@ PARTS = 100
 MIB = 1 << 20
 IDLE_SECONDS = 0.5
 
+# A JIT build needs about 10,000 queries to reach its steady speed.
+WARM_RUNS = 20
+
 # The numbers of the nearest images for each query, given EF_RUNTIME.
 Search = Callable[[int], list[list[int]]]
 
@@ -157,6 +160,9 @@ def measure(node: Holdfast, images: Any, queries: Any, rounds: int) -> None:
     tables.row("Build, CPU s", large.build_seconds, library.build_seconds, large.build_seconds / library.build_seconds, "ratio ≤ 2")
 
     small = Index(node, b"small", images[:few], queries)
+    for _ in range(WARM_RUNS):
+        small.search(EF_CHOICES[0])
+        small.search(EF_CHOICES[0], PARTS // 2)
     ef, library_ef, small_ef = least_ef(large.search, recall), least_ef(library.search, recall), least_ef(small.search, small_recall)
     tables.row(f"The least `EF_RUNTIME` for a recall of {RECALL}", ef, library_ef, "", "")
     tables.row("Recall with it", f"{recall(large.search(ef)):.3f}", f"{recall(library.search(library_ef)):.3f}", "", f"≥ {RECALL}")
