@@ -53,6 +53,7 @@ public sealed class LanguageTests : IDisposable
     [InlineData("FT.CREATE k LANGUAGE german SCHEMA t TEXT", "LANGUAGE german")]
     [InlineData("FT.TAGVALS i kind", "FT.TAGVALS")]
     [InlineData("FT.SEARCH i gift SCORER BM25STD.NORM WITHSCORES", "SCORER BM25STD.NORM")]
+    [InlineData("FT.CREATE v SCHEMA v VECTOR FLAT 6 TYPE INT8 DIM 2 DISTANCE_METRIC L2", "TYPE INT8")]
     public void What_older_nodes_cannot_read_waits_for_the_upgrade(string command, string feature)
     {
         const uint Level = FeatureLevels.SearchOptions - 1;

@@ -71,7 +71,9 @@ public sealed class IndexDefinition
     public Language Language { get; private set; } = Language.English;
 
     /// <summary>A part of it that nodes below <see cref="FeatureLevels.SearchOptions"/> can't parse; null if there is none.</summary>
-    public string? NewerOption => Language != Language.English ? $"LANGUAGE {Language.Name}" : null;
+    public string? NewerOption => Language != Language.English ? $"LANGUAGE {Language.Name}"
+        : Array.Find(Fields, static one => one.Vector is { IsNewType: true })?.Vector is { } vector ? $"TYPE {vector.TypeName}"
+        : null;
 
     /// <summary>Null for the default ones.</summary>
     public byte[][]? StopWords { get; private set; }

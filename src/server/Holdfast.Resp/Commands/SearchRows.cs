@@ -18,8 +18,7 @@ internal static class SearchRows
     [
         Change(CatalogChange.Create, -5, "index [option...] SCHEMA field...", "Create an index on hashes or documents") with
         {
-            Limits = $"{ChangeLimits}; no FILTER, TEMPORARY, SKIPINITIALSCAN, LANGUAGE_FIELD, GEOSHAPE or phonetics; "
-                + "HNSW is searched exactly",
+            Limits = $"{ChangeLimits}; no FILTER, TEMPORARY, SKIPINITIALSCAN, LANGUAGE_FIELD, GEOSHAPE or phonetics",
         },
         Change(CatalogChange.Alter, -6, "index SCHEMA ADD field...", "Add fields to an index"),
         Change(CatalogChange.DropIndex, -2, "index [DD]", "Delete an index, and with DD its keys"),
