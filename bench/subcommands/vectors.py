@@ -26,6 +26,9 @@ IDLE_SECONDS = 0.5
 # A JIT build needs about 10,000 queries to reach its steady speed.
 WARM_RUNS = 20
 
+# An idle node polls for the next request, so with single queries, its CPU time would include that of this slow client.
+PIPELINE = 50
+
 # The numbers of the nearest images for each query, given EF_RUNTIME.
 Search = Callable[[int], list[list[int]]]
 
@@ -105,8 +108,13 @@ class Index:
         condition = "*" if parts == PARTS else f"@part:[0 ({parts}]"
         query = f"{condition}=>[KNN {NEIGHBORS} @v $v {f'EF_RUNTIME {ef}' if ef else ''} AS distance]"
         options = ["SORTBY", "distance", "RETURN", "1", "distance", "DIALECT", "2"]
-        call = self._node.connection.call
-        replies = [call("FT.SEARCH", self._name, query, "PARAMS", 2, "v", point.tobytes(), *options) for point in self._queries]
+        commands = [encode("FT.SEARCH", self._name, query, "PARAMS", 2, "v", point.tobytes(), *options) for point in self._queries]
+        connection = self._node.connection
+        replies = []
+        for start in range(0, len(commands), PIPELINE):
+            batch = commands[start : start + PIPELINE]
+            connection.socket.sendall(b"".join(batch))
+            replies += [connection.read() for _ in batch]
         return [[self._image_of[int(key.partition(b":")[2])] for key in reply[1::2]] for reply in replies]
 
     def query_micros(self, ef: int | None, parts: int = PARTS) -> float:
