@@ -11,7 +11,7 @@ internal sealed class IndexSnapshot(IndexTree tree, IndexTotals totals, (Slot Sl
 {
     public IndexTree Tree => tree;
 
-    public IndexTotals Totals => totals;
+    public IndexTotals Totals { get; private set; } = totals;
 
     /// <summary>Whether <see cref="CatchUp"/> is suspended.</summary>
     public bool IsCatchingUp { get; private set; }
@@ -20,7 +20,7 @@ internal sealed class IndexSnapshot(IndexTree tree, IndexTotals totals, (Slot Sl
     /// <exception cref="SearchException">The host has lost those keys.</exception>
     public void CatchUp(IndexDefinition definition, IndexHost host, RecordStore store)
     {
-        var writer = new IndexWriter(definition, tree, host, CallContext.WorkMemoryFor(store.Options.ReadResultLimit)) { Totals = totals };
+        var writer = new IndexWriter(definition, tree, host, CallContext.WorkMemoryFor(store.Options.ReadResultLimit)) { Totals = Totals };
         IsCatchingUp = true;
         foreach ((Slot slot, byte[] key) in outdated)
         {
@@ -32,7 +32,7 @@ internal sealed class IndexSnapshot(IndexTree tree, IndexTotals totals, (Slot Sl
             Update(slot, key);
         }
 
-        (totals, IsCatchingUp) = (writer.Totals, false);
+        (Totals, IsCatchingUp) = (writer.Totals, false);
 
         void Update(ushort slot, byte[] key)
         {
