@@ -47,9 +47,12 @@ public sealed partial class BenchCommandTests : IDisposable
         Ended help = (await Tool.RunAsync(Bench, ["--help"])).Succeeded();
         Assert.Equal(
             Subcommand().Matches(help.Out).Select(match => match.Value.Trim()).Order(StringComparer.Ordinal),
-            cases.Select(each => each.Arguments[0]).Order(StringComparer.Ordinal));
+            cases.Select(each => each.Arguments[0]).Append("vectors").Order(StringComparer.Ordinal));
 
         await RunAsync(cases);
+
+        // That one needs a data set and its own Python environment, which the tests don't install.
+        Assert.Contains("conda-forge's hnswlib", (await Tool.RunAsync(Bench, OnCluster("vectors"))).Error, StringComparison.Ordinal);
 
         string page = await ReadAsync("page.md");
         Assert.Matches(
