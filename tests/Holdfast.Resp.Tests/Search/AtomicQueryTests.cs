@@ -43,7 +43,10 @@ public sealed class AtomicQueryTests : IDisposable
     [InlineData("FLUSHDB")]
     public void A_query_after_a_write_under_its_prefix_fails_the_whole_transaction(string write)
     {
-        Assert.Contains(Refusal, Execute(write, "FT.SEARCH i *"), StringComparison.Ordinal);
+        string reply = Execute(write, "FT.SEARCH i *");
+
+        Assert.Contains(Refusal, reply, StringComparison.Ordinal);
+        Assert.DoesNotContain("too-large", reply, StringComparison.Ordinal);
         Assert.Equal(":4", _shop.Run("DBSIZE"));
     }
 

@@ -147,7 +147,7 @@ internal sealed class RoundRun(ScriptServices services, Workspace workspace, int
 
         if (!fits)
         {
-            return Fail(call, FaultCode.ValueTooLarge, workspace.Problem ?? Commit.TooLarge);
+            return Fail(call, workspace.ProblemFault, workspace.Problem ?? Commit.TooLarge);
         }
 
         // A message counts as a write, so that a retry doesn't publish it again.

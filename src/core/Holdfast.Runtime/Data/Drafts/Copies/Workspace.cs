@@ -109,6 +109,9 @@ internal sealed class Workspace : IKeyCopies, IDisposable
     /// <summary>Why the running script can't go on, whatever is fetched; null if it can.</summary>
     public string? Problem { get; set; }
 
+    /// <summary>The fault for <see cref="Problem"/>, and for a commit that is too large.</summary>
+    public FaultCode ProblemFault { get; private set; } = FaultCode.ValueTooLarge;
+
     /// <summary>Whether the run saw something that only a commit can confirm, such as a key that has expired but is still stored.</summary>
     public bool NeedsCommit { get; set; }
 
@@ -241,7 +244,7 @@ internal sealed class Workspace : IKeyCopies, IDisposable
         _cost += Keys.Count;
         if (IsFlushed(start) || FindChanged().Any(key => key.Name.StartsWith(start) && KeyDatabase.Of(key.Name) == KeyDatabase.Of(start)))
         {
-            Problem ??= problem;
+            (Problem, ProblemFault) = (problem, FaultCode.InvalidArgument);
         }
     }
 
