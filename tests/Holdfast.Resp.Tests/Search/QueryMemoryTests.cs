@@ -45,4 +45,19 @@ public sealed class QueryMemoryTests : IDisposable
     [Fact]
     public void Definitions_that_would_fill_a_small_node_are_refused() => Assert.Contains(
         "--max-buffer-memory", _shop.Run("FT.CREATE large SCHEMA", new string('f', 20_000), "TEXT"), StringComparison.Ordinal);
+
+    [Fact]
+    public void As_many_indexes_fit_if_their_defaults_are_spelled_out()
+    {
+        int Fill(string schema)
+        {
+            _shop.Run("FLUSHALL");
+            return Enumerable.Range(0, 4_000).TakeWhile(i => _shop.Run($"FT.CREATE t{i} {schema}") == "+OK").Count();
+        }
+
+        int plain = Fill("SCHEMA title TEXT kind TAG");
+
+        Assert.InRange(plain, 400, 3_999);
+        Assert.Equal(plain, Fill("ON HASH PREFIX 0 SCORE 1 SCHEMA title AS title TEXT WEIGHT 1 kind AS kind TAG SEPARATOR ,"));
+    }
 }

@@ -17,6 +17,12 @@ public sealed class CatalogEntry(byte[] name, byte[][] arguments, byte[][] alias
     /// <exception cref="SearchException">The arguments are invalid.</exception>
     public IndexDefinition Definition => field ??= new IndexDefinition(arguments);
 
+    /// <summary>
+    /// About the most memory that it takes when parsed. Options that only spell out a default add nothing, so an index costs the same
+    /// after an export and an import.
+    /// </summary>
+    public long ParsedBytes => field > 0 ? field : field = Measure();
+
     /// <summary>Its part of <see cref="IndexCatalog.Encoded"/>.</summary>
     internal byte[] Encoded => field ??= Encode();
 
@@ -25,6 +31,16 @@ public sealed class CatalogEntry(byte[] name, byte[][] arguments, byte[][] alias
     /// <summary>Whether the two differ at most in their aliases.</summary>
     public bool IsSameIndex(CatalogEntry other) =>
         this == other || (name.AsSpan().SequenceEqual(other.Name) && arguments.SequenceEqual(other.Arguments, BytesComparer.Instance));
+
+    private long Measure()
+    {
+        const int BytesPerField = 512, BytesPerItem = 64, ArgumentsPerField = 20;
+        int fields = 1 + Definition.Fields.Length;
+        long items = Definition.Prefixes.Length + (Definition.StopWords?.Length ?? 0) + aliases.Length
+            + Definition.Fields.Sum(static one => one.Source.Identifier.Length)
+            + Math.Max(0, arguments.Length - (fields * ArgumentsPerField));
+        return (fields * BytesPerField) + (items * BytesPerItem);
+    }
 
     private byte[] Encode()
     {

@@ -23,9 +23,6 @@ internal sealed class CatalogCommand(RespSession session, byte[][] arguments, Ca
 {
     private const int DeletedKeysPerStep = 2048;
 
-    // Parsed definitions take up to 64 times their text, and stay in memory.
-    private const int BudgetBytesPerCatalogByte = 128;
-
     private byte[] Name => Arguments[0];
 
     /// <inheritdoc/>
@@ -42,8 +39,6 @@ internal sealed class CatalogCommand(RespSession session, byte[][] arguments, Ca
         };
         Writer.Ok();
     }
-
-    private static long SizeOf(CatalogEntry entry) => entry.Arguments.Sum(static argument => 1 + argument.Length);
 
     private IndexCatalog Create() => Catalog.IndexOf(Name) >= 0
         ? throw new SearchException("Index already exists")
@@ -65,11 +60,12 @@ internal sealed class CatalogCommand(RespSession session, byte[][] arguments, Ca
 
     private CatalogEntry Checked(CatalogEntry entry)
     {
-        long maxBytes = Session.Server.Budget.Bytes / BudgetBytesPerCatalogByte;
-        long otherBytes = Catalog.Entries.Where(other => !other.Name.AsSpan().SequenceEqual(entry.Name)).Sum(SizeOf);
-        if (otherBytes + SizeOf(entry) > maxBytes)
+        // Parsed definitions stay in memory.
+        long maxBytes = Session.Server.Budget.Bytes / 2;
+        long otherBytes = Catalog.Entries.Where(other => !other.Name.SequenceEqual(entry.Name)).Sum(static other => other.ParsedBytes);
+        if (otherBytes + entry.ParsedBytes > maxBytes)
         {
-            throw new SearchException($"ERR {BufferBudget.DescribeTooLarge("the size of all index definitions", maxBytes)}");
+            throw new SearchException($"ERR {BufferBudget.DescribeTooLarge("the memory of all index definitions", maxBytes)}");
         }
 
         if (entry.Definition.NewerOption is { } option && Level < FeatureLevels.SearchOptions)
