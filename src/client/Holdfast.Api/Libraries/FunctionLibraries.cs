@@ -34,8 +34,31 @@ public sealed record FunctionLibraries(ulong Version, IReadOnlyList<FunctionLibr
         return new(Version + 1, all);
     }
 
+    /// <summary>Whether a library has this name.</summary>
+    public bool Contains(string name) =>
+        PositionOf(All.Count, at => All[at].Name, name) is var found && found < All.Count && All[found].Name == name;
+
+    /// <summary>How many instances two versions of a list share at their start, and at their end. A change leaves most of them.</summary>
+    public static (int Start, int End) CountShared<T>(IReadOnlyList<T> old, IReadOnlyList<T> next)
+        where T : class
+    {
+        (int start, int end, int oldCount, int nextCount) = (0, 0, old.Count, next.Count);
+        while (start < Math.Min(oldCount, nextCount) && old[start] == next[start])
+        {
+            start++;
+        }
+
+        while (start + end < Math.Min(oldCount, nextCount) && old[oldCount - end - 1] == next[nextCount - end - 1])
+        {
+            end++;
+        }
+
+        return (start, end);
+    }
+
     /// <summary>Removes libraries from a list that is sorted by name, and then adds or replaces others.</summary>
-    public static void Edit<T>(IList<T> sorted, IEnumerable<string> removed, IEnumerable<T> put, Func<T, string> nameOf)
+    public static void Edit<T>(
+        IList<T> sorted, IEnumerable<string> removed, IEnumerable<T> put, Func<T, string> nameOf, Action<T>? onRemoved = null)
     {
         foreach (string name in removed)
         {
@@ -50,19 +73,26 @@ public sealed record FunctionLibraries(ulong Version, IReadOnlyList<FunctionLibr
         // Returns the index at which the name belongs.
         int Remove(string name)
         {
-            (int low, int high) = (0, sorted.Count);
-            while (low < high)
+            int found = PositionOf(sorted.Count, at => nameOf(sorted[at]), name);
+            if (found < sorted.Count && nameOf(sorted[found]) == name)
             {
-                int middle = (low + high) / 2;
-                (low, high) = string.CompareOrdinal(nameOf(sorted[middle]), name) < 0 ? (middle + 1, high) : (low, middle);
+                onRemoved?.Invoke(sorted[found]);
+                sorted.RemoveAt(found);
             }
 
-            if (low < sorted.Count && nameOf(sorted[low]) == name)
-            {
-                sorted.RemoveAt(low);
-            }
-
-            return low;
+            return found;
         }
+    }
+
+    private static int PositionOf(int count, Func<int, string> nameAt, string name)
+    {
+        (int low, int high) = (0, count);
+        while (low < high)
+        {
+            int middle = (low + high) / 2;
+            (low, high) = string.CompareOrdinal(nameAt(middle), name) < 0 ? (middle + 1, high) : (low, middle);
+        }
+
+        return low;
     }
 }

@@ -12,6 +12,7 @@ internal sealed class SystemRecords
     private volatile UserDirectory _users = UserDirectory.Open;
     private volatile FunctionLibraries _libraries = FunctionLibraries.None;
     private volatile SharedSettings _settings = SharedSettings.None;
+    private LibraryRecord[] _libraryRecords = [];
 
     public UserDirectory Users => _users;
 
@@ -37,7 +38,8 @@ internal sealed class SystemRecords
     public void SetLibraries(LibraryState state)
     {
         StoredLibraries = state;
-        _libraries = LibraryRecords.Read(state, _libraries);
+        _libraries = LibraryRecords.Read(state, _libraries, _libraryRecords);
+        _libraryRecords = [.. state.Libraries];
     }
 
     public void SetSettings(SettingState state) =>

@@ -46,8 +46,8 @@ internal sealed class SystemReplica(RaftNode raft, SystemSnapshot state) : Repli
         }
         else if (command.Libraries is { } libraries)
         {
-            LibraryRecords.Apply(State, libraries);
-            _libraryBytes = null;
+            long addedBytes = LibraryRecords.Apply(State, libraries);
+            _libraryBytes += addedBytes;
         }
         else
         {

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Runtime.InteropServices;
 using Holdfast.Api;
 
 namespace Holdfast.Resp.Scripts.Functions;
@@ -10,16 +11,17 @@ internal sealed class FunctionCatalog
     public static readonly FunctionCatalog Empty =
         new(FunctionLibraries.None, [], ImmutableDictionary.Create<string, Entry>(StringComparer.OrdinalIgnoreCase));
 
+    private readonly List<LoadedLibrary> _libraries;
     private readonly ImmutableDictionary<string, Entry> _functions;
 
     private FunctionCatalog(FunctionLibraries source, List<LoadedLibrary> libraries, ImmutableDictionary<string, Entry> functions) =>
-        (Source, Libraries, _functions) = (source, libraries, functions);
+        (Source, _libraries, _functions) = (source, libraries, functions);
 
     /// <summary>What it was made of.</summary>
     public FunctionLibraries Source { get; }
 
     /// <summary>The libraries, by name.</summary>
-    public IReadOnlyList<LoadedLibrary> Libraries { get; }
+    public IReadOnlyList<LoadedLibrary> Libraries => _libraries;
 
     /// <summary>The number of functions in all libraries.</summary>
     public int FunctionCount { get; private init; }
@@ -33,21 +35,27 @@ internal sealed class FunctionCatalog
     /// <summary>Makes the catalog of another version, and compiles only the libraries that have changed.</summary>
     public FunctionCatalog Follow(FunctionLibraries source, LibraryLoader loader)
     {
+        // The positions differ if a library could not be loaded.
+        (int start, int end) = _libraries.Count == Source.All.Count ? FunctionLibraries.CountShared(Source.All, source.All) : (0, 0);
+        ReadOnlySpan<LoadedLibrary> known = CollectionsMarshal.AsSpan(_libraries);
+        ReadOnlySpan<LoadedLibrary> old = known[start..^end];
         List<LoadedLibrary> libraries = new(source.All.Count);
         List<LoadedLibrary> added = [];
         List<LoadedLibrary> removed = [];
-        int next = 0;
-        foreach (FunctionLibrary library in source.All)
+        libraries.AddRange(known[..start]);
+        for (int at = start; at < source.All.Count - end; at++)
         {
             // Both lists are sorted by name.
-            while (next < Libraries.Count && string.CompareOrdinal(Libraries[next].Name, library.Name) < 0)
+            FunctionLibrary library = source.All[at];
+            for (; !old.IsEmpty && string.CompareOrdinal(old[0].Name, library.Name) < 0; old = old[1..])
             {
-                removed.Add(Libraries[next++]);
+                removed.Add(old[0]);
             }
 
-            if (next < Libraries.Count && Libraries[next].Text.Span.SequenceEqual(library.Text.Span))
+            if (!old.IsEmpty && old[0].Text.Span.SequenceEqual(library.Text.Span))
             {
-                libraries.Add(Libraries[next++]);
+                libraries.Add(old[0]);
+                old = old[1..];
             }
             else if (TryLoad(library, loader) is { } loaded)
             {
@@ -56,7 +64,8 @@ internal sealed class FunctionCatalog
             }
         }
 
-        removed.AddRange(Libraries.Skip(next));
+        removed.AddRange(old);
+        libraries.AddRange(known[^end..]);
 
         // A restored backup can repeat the name of a function, which must then outlive one of its libraries.
         bool hasRepeats = _functions.Count < FunctionCount;

@@ -30,7 +30,7 @@ internal sealed class FunctionStore(Func<FunctionLibraries> libraries, long maxC
     {
         FunctionCatalog now = Current;
         LibraryHeader header = LibraryHeader.Read(text);
-        if (!replaces && now.Source.All.Any(library => library.Name == header.Name))
+        if (!replaces && now.Source.Contains(header.Name))
         {
             throw new FunctionRefusedException($"Library '{header.Name}' already exists");
         }
@@ -45,7 +45,9 @@ internal sealed class FunctionStore(Func<FunctionLibraries> libraries, long maxC
     public LibraryChange Delete(string name)
     {
         FunctionLibraries now = Current.Source;
-        return now.All.Any(library => library.Name == name) ? new LibraryChange(now.Version) { Removed = [name] } : throw new FunctionRefusedException("Library not found");
+        return now.Contains(name)
+            ? new LibraryChange(now.Version) { Removed = [name] }
+            : throw new FunctionRefusedException("Library not found");
     }
 
     /// <summary>What removes all.</summary>
