@@ -17,7 +17,7 @@ internal sealed class InstantWorkload(SeededRandom random)
     private const string Claim = "if redis.call('FT.SEARCH', ARGV[1], ARGV[2], 'LIMIT', 0, 0)[1] == 0 then "
         + "return redis.call('HSET', KEYS[1], unpack(ARGV, 3)) end return 0";
 
-    private readonly List<(PipelinedCommand Command, bool IsOfCopies)> _queries = [];
+    private readonly List<(PipelinedCommand Command, bool ReadsCopies)> _queries = [];
     private int _version;
     private int _claims;
 
@@ -37,9 +37,9 @@ internal sealed class InstantWorkload(SeededRandom random)
     }
 
     /// <summary>Describes a reply that no single state could give; null if there is none.</summary>
-    public string? FindViolation() => _queries.Find(static query => !IsPossible(query.Command, query.IsOfCopies)).Command?.ToString();
+    public string? FindViolation() => _queries.Find(static query => !IsPossible(query.Command, query.ReadsCopies)).Command?.ToString();
 
-    private static bool IsPossible(PipelinedCommand query, bool isOfCopies)
+    private static bool IsPossible(PipelinedCommand query, bool readsCopies)
     {
         if (query is not { Outcome: CommandOutcome.Done, Reply: [>= '1' and <= '9', ..] })
         {
@@ -47,7 +47,7 @@ internal sealed class InstantWorkload(SeededRandom random)
         }
 
         string[] versions = [.. query.Reply.Split(' ').Skip(1).Chunk(3).Select(static hit => hit[^1])];
-        return versions.Length == (isOfCopies ? Copies : 1) && versions.Distinct().Count() == 1;
+        return versions.Length == (readsCopies ? Copies : 1) && versions.Distinct().Count() == 1;
     }
 
     private static string CopyKey(int number) => $"{SearchWorkload.HashPrefix}copy:{number}";

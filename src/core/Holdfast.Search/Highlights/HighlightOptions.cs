@@ -2,7 +2,7 @@ using System.Text;
 
 namespace Holdfast.Search;
 
-/// <summary>What <c>HIGHLIGHT</c> writes before and after each matching word.</summary>
+/// <summary>The tags that <c>HIGHLIGHT</c> writes before and after each matching word.</summary>
 internal sealed record WordTags(byte[] Open, byte[] Close);
 
 /// <summary>The options of <c>SUMMARIZE</c>.</summary>

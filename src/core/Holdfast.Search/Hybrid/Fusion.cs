@@ -29,7 +29,7 @@ internal sealed class Fusion
     private double? _textWeight;
     private double? _vectorWeight;
 
-    /// <summary>How many hits of each search take part.</summary>
+    /// <summary>The number of hits that are merged from each search.</summary>
     public int Window { get; private set; } = 20;
 
     public byte[]? ScoreName { get; private set; }

@@ -58,7 +58,7 @@ internal sealed record Scorer(ScorerKind Kind = ScorerKind.Bm25Standard, int Tan
         };
     }
 
-    /// <summary>What a word adds, given its position in the statistics and its weighted occurrences in the current row.</summary>
+    /// <summary>The score of a word, given its position in the statistics and its weighted occurrences in the current row.</summary>
     public double ScoreWord(QueryContext query, int word, double frequency)
     {
         TermStatistics counts = query.Statistics;

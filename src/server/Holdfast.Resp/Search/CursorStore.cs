@@ -17,7 +17,7 @@ internal sealed record ResultCursor(string User, CatalogEntry Index, AggregateRe
     }
 }
 
-/// <summary>What the read of a page does to a cursor.</summary>
+/// <summary>The change of a cursor when a page is read.</summary>
 internal readonly record struct CursorMove(int Start, int End, int PageRows, bool Closes);
 
 /// <summary>The cursors of a node. Thread-safe.</summary>

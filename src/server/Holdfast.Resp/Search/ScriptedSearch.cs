@@ -7,7 +7,7 @@ using Holdfast.Search;
 
 namespace Holdfast.Resp.Search;
 
-/// <summary>What differs for a search command in a script. A transaction queues such a command as a script.</summary>
+/// <summary>Adapts a search command to a script. A transaction queues such a command as a script.</summary>
 internal sealed class ScriptedSearch(CopiesGate gate)
 {
     private const string FollowsWrite =
