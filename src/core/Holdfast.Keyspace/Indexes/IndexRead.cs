@@ -39,6 +39,9 @@ public sealed class IndexRead(KeyspaceState keyspace, IndexRequest request, long
     /// <summary>The revision of the keys that the result shows, unless it is that of a cut.</summary>
     public Revision Revision { get; private set; }
 
+    /// <inheritdoc cref="IndexWriter.FirstDeadlineMs"/>
+    public ulong? FirstDeadlineMs { get; private set; }
+
     /// <summary>Whether its cut is not here, or too much has changed since.</summary>
     public bool LacksCut { get; private set; }
 
@@ -136,6 +139,7 @@ public sealed class IndexRead(KeyspaceState keyspace, IndexRequest request, long
             return false;
         }
 
+        FirstDeadlineMs = index.FirstDeadlineMs;
         SearchQuery? query = request.Result == IndexResult.Status ? null
             : _resources.RunningQueryOf(request) ?? _resources.Requests.Parse(request, index.Definition);
         var host = new IndexHost(keyspace.Store, index.Definition);

@@ -20,6 +20,7 @@ public sealed class IndexSet
     private RecordTable? _table;
     private Member[] _members = [];
     private PrefixTable<int> _prefixes = new([]);
+    private PrefixChanges? _changes;
     private long _maxBytes = long.MaxValue;
 
     internal IndexSet(KeyspaceArena arena, RecordStore store)
@@ -82,6 +83,10 @@ public sealed class IndexSet
     /// <summary>An index that grows by more than this is discarded, and fails its queries. Null is no limit.</summary>
     public void LimitGrowth(long? roomBytes) => _maxBytes = UsedBytes + roomBytes ?? long.MaxValue;
 
+    /// <summary>Whether an indexed key under one of the indexes' prefixes may have changed since a search read a revision.</summary>
+    public bool MayHaveChanged(ReadOnlySpan<byte> prefix, Revision since) =>
+        IsOutdated || since > _store.Clock.Revision || _changes?.MayHaveChanged(prefix, since) != false;
+
     /// <summary>Called after each entry. One that has added to a backlog pays for a slice, so writers can't outrun an index.</summary>
     public void KeepUp()
     {
@@ -121,7 +126,7 @@ public sealed class IndexSet
     public void Discard()
     {
         Array.ForEach(_members, static member => member.Drop());
-        (_members, _catalog, _prefixes) = ([], IndexCatalog.Empty, new([]));
+        (_members, _catalog, _prefixes, _changes) = ([], IndexCatalog.Empty, new([]), null);
         _busy.Clear();
         _behind.Clear();
     }
@@ -131,8 +136,15 @@ public sealed class IndexSet
     {
         for (int match = _prefixes.First(record.Key); match >= 0; match = _prefixes.Next(match))
         {
-            if (_members[_prefixes[match]] is { Index: { } index } member && index.Mark(record))
+            Member member = _members[_prefixes[match]];
+            if (member.Index is not { } index)
             {
+                // It may have been searched before it failed.
+                _changes!.Mark(match);
+            }
+            else if (index.Mark(record))
+            {
+                _changes!.Mark(match);
                 _store.Cuts.NoteIndexedChange(record);
                 Enqueue(member);
                 _ = index.IsBehind && _behind.Add(member);
@@ -144,6 +156,7 @@ public sealed class IndexSet
     internal Member Open(int position, bool mayRebuild)
     {
         FollowCatalog();
+        _changes!.OnSearch(_store.Clock.Revision);
         Member member = _members[position];
         if (mayRebuild && member.Index is null && RoomBytes > member.NeededBytes)
         {
@@ -288,6 +301,7 @@ public sealed class IndexSet
 
         (_members, _catalog, _table) = (next, Catalog, _store.Table);
         _prefixes = Resources.PrefixesOf(Catalog, at => next[at].Prefixes);
+        _changes = new PrefixChanges(_prefixes, _store.Clock.Revision);
         _table.Indexes = next.Length > 0 ? this : null;
     }
 

@@ -44,6 +44,9 @@ internal sealed class PartitionIndex : IDisposable
 
     public IndexTotals Totals => _writer.Totals;
 
+    /// <inheritdoc cref="IndexWriter.FirstDeadlineMs"/>
+    public ulong? FirstDeadlineMs => _writer.FirstDeadlineMs;
+
     public long Steps => _host.Steps;
 
     public long Bytes => Tree.Bytes + Tree.Vectors.Bytes;

@@ -16,7 +16,12 @@ internal sealed class PrefixTable<T>
         }
     }
 
+    /// <summary>The matches are the numbers below this.</summary>
+    public int Count => _entries.Length;
+
     public T this[int match] => _entries[match].Value;
+
+    public int LengthOf(int match) => _entries[match].Prefix.Length;
 
     /// <summary>The match with the key's longest prefix; -1 if there is none.</summary>
     public int First(ReadOnlySpan<byte> key)

@@ -27,19 +27,24 @@ public sealed class IndexWriter(IndexDefinition definition, IItemTree tree, IInd
         LastErrorKey = _lastError.Key,
     };
 
+    /// <summary>When the first indexed key or field expires, in ms since the Unix epoch; null if none does.</summary>
+    public ulong? FirstDeadlineMs =>
+        FirstDeadline is { IsEmpty: false } first ? (ulong)Numbers.FromSortable(first[IndexLayout.TermHeadBytes..]) : null;
+
+    // Deadlines are the last section.
+    private ReadOnlySpan<byte> FirstDeadline =>
+        tree.Count > 0 && tree[tree.Count - 1][0] == (byte)Section.Deadline ? tree[tree.PositionOf([(byte)Section.Deadline])] : default;
+
     /// <summary>A key that has expired, or lost a field, since it was indexed; null if there is none.</summary>
     public (ushort Slot, byte[] Key)? FindExpired(ulong timeMs)
     {
-        // Deadlines are the last section.
-        if (tree.Count == 0 || tree[tree.Count - 1][0] != (byte)Section.Deadline
-            || (tree[tree.PositionOf([(byte)Section.Deadline])] is var first
-                && Numbers.FromSortable(first[IndexLayout.TermHeadBytes..]) > timeMs))
+        if (!(FirstDeadlineMs <= timeMs))
         {
             return null;
         }
 
         var row = new IndexRow();
-        row.Load(tree.Find(Section.Row, 0, IndexLayout.IdOf(first)));
+        row.Load(tree.Find(Section.Row, 0, IndexLayout.IdOf(FirstDeadline)));
         return (row.Slot, row.Key.ToArray());
     }
 

@@ -32,7 +32,8 @@ internal sealed class SearchRead : ISlicedRead
 
     /// <summary>
     /// Runs the first slice. If that is not enough, <paramref name="rest"/> completes the reply. It has the revision that was read, and as
-    /// its number the catalog's version. Without a result, <see cref="ReplyFlags.More"/> means that the cut can't be searched.
+    /// its number the catalog's version. Its time to live is the <see cref="IndexRead.FirstDeadlineMs"/>, or zero. Without a result,
+    /// <see cref="ReplyFlags.More"/> means that the cut can't be searched.
     /// </summary>
     public static void Begin(PartitionMachine machine, scoped in Request request, ref Reply reply, out ISlicedRead? rest)
     {
@@ -79,7 +80,7 @@ internal sealed class SearchRead : ISlicedRead
         if (_read.Result is { } result)
         {
             SharedArrays.Add(result);
-            reply.Flags = ReplyFlags.Found;
+            (reply.Flags, reply.TimeToLiveMs) = (ReplyFlags.Found, _read.FirstDeadlineMs ?? 0);
             reply.Payload = result;
         }
 
