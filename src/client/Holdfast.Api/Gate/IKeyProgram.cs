@@ -83,8 +83,11 @@ public interface IKeyCopies
     /// <summary>The layout for an <see cref="Operation.Search"/>, which goes to one partition; null if there is only one.</summary>
     SlotLayout? Layout => null;
 
-    /// <summary>Ends the program with an error if it has changed a key with a prefix. Searches don't see such changes.</summary>
-    void RequireUnchanged(ReadOnlySpan<byte> prefix, string problem) => throw new NotSupportedException();
+    /// <summary>
+    /// Names the prefixes of the index that the next searches read. It ends the program with an error if that has changed a key under one
+    /// of them, because searches don't see such changes.
+    /// </summary>
+    void BeginSearch(byte[][] prefixes, string problem) => throw new NotSupportedException();
 
     /// <summary>The program ends without effect: nothing that it did counts.</summary>
     void GiveUp();

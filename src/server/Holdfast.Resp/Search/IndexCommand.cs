@@ -335,7 +335,7 @@ internal abstract class IndexCommand : PartitionedReply
         int[] partitions = [.. Enumerable.Range(0, Layout.Owners.Count).Where(partition => requestOf(partition) is not null)];
         IndexRequest first = requestOf(partitions[0])!;
         IndexDefinition definition = Catalog.Entries[first.Index].Definition;
-        _script?.RequireUnchanged(definition);
+        _script?.Begin(definition);
         byte[] prefix = definition.CommonPrefix;
         long bytes = RequestCopies * (prefix.Length + MemoryOf(first.Arguments) + first.Statistics.Bytes);
         _keepsResults = first.Result != IndexResult.Statistics;

@@ -16,9 +16,8 @@ internal sealed class ScriptedSearch(CopiesGate gate)
     /// <summary>The real layout. Other commands of scripts see one partition.</summary>
     public SlotLayout Layout => gate.Copies!.Layout ?? gate.Layout!;
 
-    /// <summary>Ends the script if an index doesn't show its writes.</summary>
-    public void RequireUnchanged(IndexDefinition index) =>
-        Array.ForEach(index.Prefixes, prefix => gate.Copies!.RequireUnchanged(prefix, FollowsWrite));
+    /// <summary>Must precede the requests to an index. Ends the script if the index doesn't show its writes.</summary>
+    public void Begin(IndexDefinition index) => gate.Copies!.BeginSearch(index.Prefixes, FollowsWrite);
 
     /// <summary>Lets the script pause or end within long work.</summary>
     public void AllowPause() => gate.Budget!.Charge(0);

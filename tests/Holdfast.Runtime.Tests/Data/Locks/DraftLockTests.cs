@@ -53,6 +53,45 @@ public sealed class DraftLockTests : IDisposable
     }
 
     [Fact]
+    public void A_lock_on_prefixes_delays_only_the_writes_under_them()
+    {
+        Assert.True(IsGranted(holder: 1, Prefixes(holder: 1, "a:", "c:")));
+
+        ulong write = Send(Fakes.Requests.Put(++_lastId, "c:1", "value"));
+        AwaitReply(Send(Fakes.Requests.Put(++_lastId, "b:1", "value")));
+        AwaitReply(Send(Fakes.Requests.Encode(new Request { Id = ++_lastId, Operation = Operation.Clear, Key = "a;"u8, Value = "c:"u8 })));
+        AwaitReply(Send(Fakes.Requests.Get(++_lastId, "c:1")));
+
+        Assert.Null(_sink.Find(write));
+        Release(holder: 1);
+        AwaitReply(write);
+    }
+
+    [Fact]
+    public void Drafts_wait_for_each_other_only_if_their_prefixes_and_keys_overlap()
+    {
+        Assert.True(IsGranted(holder: 1, Prefixes(holder: 1, "a:1")));
+        Assert.True(IsGranted(holder: 2, "b:1"));
+
+        Assert.False(IsGranted(holder: 3, "a:12"));
+        Assert.False(IsGranted(holder: 4, Prefixes(holder: 4, "a:13")));
+        Assert.False(IsGranted(holder: 5, Prefixes(holder: 5, "b:")));
+        Assert.True(IsGranted(holder: 6, Prefixes(holder: 6, "a:2")));
+
+        Release(holder: 1);
+
+        Assert.True(IsGranted(holder: 4, Prefixes(holder: 4, "a:13")));
+    }
+
+    [Fact]
+    public void A_request_with_too_long_prefixes_locks_the_whole_partition()
+    {
+        Assert.True(IsGranted(holder: 1, Prefixes(holder: 1, new string('a', 40_000), new string('b', 40_000))));
+
+        Assert.False(IsGranted(holder: 2, "other"));
+    }
+
+    [Fact]
     public void A_write_that_has_waited_goes_before_a_younger_draft()
     {
         Assert.True(IsGranted(holder: 1, "key"));
@@ -131,6 +170,13 @@ public sealed class DraftLockTests : IDisposable
     {
         var value = new ArrayBufferWriter<byte>();
         LockRequest.WriteHeader(new TransactionAge(holder, 0), stopsTime, value);
+        return value;
+    }
+
+    private static ArrayBufferWriter<byte> Prefixes(ulong holder, params string[] prefixes)
+    {
+        var value = new ArrayBufferWriter<byte>();
+        LockRequest.WriteHeader(new TransactionAge(holder, 0), stopsTime: false, value, Array.ConvertAll(prefixes, Encoding.UTF8.GetBytes));
         return value;
     }
 

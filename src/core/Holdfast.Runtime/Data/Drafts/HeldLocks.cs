@@ -13,7 +13,7 @@ internal enum LockScope : byte
     /// <summary>Nothing, until it finds one of its keys in use.</summary>
     None,
 
-    /// <summary>Its keys.</summary>
+    /// <summary>Its keys, and the prefixes that it searches.</summary>
     Keys,
 
     /// <summary>The partitions of its keys, whose time stops too.</summary>
@@ -24,7 +24,7 @@ internal enum LockScope : byte
 /// The locks of one attempt at the leaders of its keys (<see cref="DraftLocks"/>). Each request names all of its keys in the partition,
 /// so the same message locks, waits and renews. A request that fails counts as granted, because the commit checks the keys anyway.
 /// </summary>
-internal sealed class HeldLocks(ScriptServices services, TransactionAge age, LockScope scope)
+internal sealed class HeldLocks(ScriptServices services, TransactionAge age, LockScope scope, byte[][] prefixes)
 {
     private const long RenewMicros = 200_000;
     private const long TimeoutMicros = 1_000_000;
@@ -64,10 +64,11 @@ internal sealed class HeldLocks(ScriptServices services, TransactionAge age, Loc
         }
     }
 
-    /// <summary>Adds a whole partition.</summary>
+    /// <summary>Adds a partition: the whole of it if that is the scope, and otherwise the prefixes.</summary>
     public void Add(PartitionId partition)
     {
-        if (PartOf(partition) is { IsWhole: false } part)
+        if (PartOf(partition) is { IsWhole: false } part
+            && (scope == LockScope.Partitions || part.Value.WrittenCount > LockRequest.MaxBytes))
         {
             LockWhole(part);
         }
@@ -121,7 +122,7 @@ internal sealed class HeldLocks(ScriptServices services, TransactionAge age, Loc
         if (!_parts.TryGetValue(partition, out Part? part) && !IsReleased && !services.Availability.IsInDoubt(partition))
         {
             _parts.Add(partition, part = new Part());
-            LockRequest.WriteHeader(age, StopsTime, part.Value);
+            LockRequest.WriteHeader(age, StopsTime, part.Value, prefixes);
         }
 
         return part;

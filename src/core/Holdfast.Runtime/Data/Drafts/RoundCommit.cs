@@ -175,8 +175,7 @@ internal sealed class RoundCommit(ScriptServices services, Workspace workspace)
         for (int i = 0; i < _acceptedRanges; i++)
         {
             ListedRange range = workspace.Listings.Ranges[i];
-            new ScriptListing { Digest = range.Digest, From = range.From, To = range.To, Start = range.Start, End = range.End }
-                .Write(Use(PartOf(range.Partition)).Listings ??= new());
+            range.ToListing().Write(Use(PartOf(range.Partition)).Listings ??= new());
         }
 
         if (_used.Count == 0)

@@ -25,6 +25,9 @@ internal sealed class RoundKeys(ScriptServices services, ulong round, Transactio
 
     // The keys that are to be read once the locks are granted.
     private readonly List<(byte[] Key, FetchDetail Detail)> _unread = [];
+
+    // The prefixes that its runs have searched, in all partitions. Whenever it locks its keys, it locks these too.
+    private readonly HashSet<byte[]> _searched = new(BytesComparer.Instance);
     private readonly DraftJob? _job = calls.Count > 0 ? calls[0].Job : null;
     private KeySearch? _search;
     private KeySources? _sources;
@@ -52,7 +55,7 @@ internal sealed class RoundKeys(ScriptServices services, ulong round, Transactio
 
     /// <summary>When the attempt last received data, or waited for its turn.</summary>
     public long LastProgressMicros =>
-        _sources is { AwaitsDraft: true } || IsQueued ? services.NowMicros : _sources?.LastReplyMicros ?? 0;
+        _sources is { AwaitsLongWork: true } || IsQueued ? services.NowMicros : _sources?.LastReplyMicros ?? 0;
 
     /// <inheritdoc cref="HeldLocks.IsQueued"/>
     public bool IsQueued => _locks is { IsQueued: true };
@@ -183,7 +186,12 @@ internal sealed class RoundKeys(ScriptServices services, ulong round, Transactio
     /// </summary>
     public bool MustRunAgain(Workspace workspace)
     {
-        HasListed |= workspace.Listings.Ranges.Count > 0;
+        foreach (ListedRange range in workspace.Listings.Ranges)
+        {
+            HasListed |= !range.IsSearch;
+            _ = range.IsSearch && _searched.Add(range.Start);
+        }
+
         bool isContended = MayLock && workspace.Keys.Exists(IsContended);
         if (!workspace.HasMisses && !isContended)
         {
@@ -252,6 +260,15 @@ internal sealed class RoundKeys(ScriptServices services, ulong round, Transactio
     public void Learn(List<ScriptKey> keys) =>
         keys.ForEach(key => _known[key.Name] = key.NeedsContent || _known.GetValueOrDefault(key.Name));
 
+    /// <summary>Keeps later attempts from locking the keys of calls that leave the round, unless a run turns out to use them.</summary>
+    public void Forget(IEnumerable<ScriptCall> leaving)
+    {
+        foreach (byte[] key in leaving.SelectMany(static call => call.Keys))
+        {
+            _known.Remove(key);
+        }
+    }
+
     public bool IncludesChanged(List<ScriptKey> keys) => keys.Exists(key => key.IsWritten && _known.ContainsKey(key.Name));
 
     public bool IncludesAny(IReadOnlyList<byte[]> keys)
@@ -268,7 +285,8 @@ internal sealed class RoundKeys(ScriptServices services, ulong round, Transactio
     }
 
     /// <summary>Whether a first attempt has used only declared keys. One with locks may have learned others.</summary>
-    public bool AreDeclared(List<ScriptKey> keys) => _locks is null && !HasListed && keys.TrueForAll(key => _known.ContainsKey(key.Name));
+    public bool AreDeclared(List<ScriptKey> keys) =>
+        _locks is null && !HasListed && _searched.Count == 0 && keys.TrueForAll(key => _known.ContainsKey(key.Name));
 
     public bool Overlaps(RoundKeys other) =>
         _known.Count > other._known.Count ? other.Overlaps(this) : _known.Keys.Any(other._known.ContainsKey);
@@ -282,6 +300,7 @@ internal sealed class RoundKeys(ScriptServices services, ulong round, Transactio
         }
 
         HasListed |= other.HasListed;
+        _searched.UnionWith(other._searched);
     }
 
     /// <inheritdoc/>
@@ -326,14 +345,15 @@ internal sealed class RoundKeys(ScriptServices services, ulong round, Transactio
 
     private void BeginLocking(LockScope scope)
     {
-        _locks ??= new HeldLocks(services, age, scope);
+        _locks ??= new HeldLocks(services, age, scope, [.. _searched]);
         _sources!.Locks = _job is null ? _locks : null;
         foreach (byte[] key in _known.Keys)
         {
             _locks.Add(key);
         }
 
-        for (uint i = 0; scope == LockScope.Partitions && HasListed && i < _sources.Layout.Partitions; i++)
+        bool needsAll = _searched.Count > 0 || (scope == LockScope.Partitions && HasListed);
+        for (uint i = 0; needsAll && i < _sources.Layout.Partitions; i++)
         {
             _locks.Add(new PartitionId(i));
         }

@@ -139,7 +139,8 @@ internal sealed class ScriptRound(
 
     /// <summary>
     /// Most scripts meet no conflict, and save the round trip for locks. A transaction on a draft is mostly a move between busy queues.
-    /// Locks on keys can't keep a listing from changing or a key from expiring, and a long script may use other keys in each run.
+    /// Locks on keys and prefixes can't keep a listing from changing or a key from expiring, and a long script may use other keys in each
+    /// run.
     /// </summary>
     private LockScope NextScope =>
         _conflicts >= (Keys.HasListed ? 1 : _long is not null || _firstDeadlineMs <= services.Clock.UnixMs ? 2 : MaxKeyConflicts)
@@ -469,6 +470,11 @@ internal sealed class ScriptRound(
         {
             CompleteWithoutKeys(run.Commit.Messages);
         }
+        else if (run.Commit is { HasEffects: false, OnDatabases: null } && workspace is { Keys: [], Listings.AreOfOneRevision: true })
+        {
+            // Each search was a linearizable read, and all saw the same state. Later writes don't matter.
+            Complete();
+        }
         else if (run.Commit is { HasEffects: false, TimeMs: 0 }
             && ReadConfirmation.TryStart(services, workspace, _deadlineMicros, OnConfirmed))
         {
@@ -593,7 +599,8 @@ internal sealed class ScriptRound(
         var sent = new SentCommit(
             commit.IsSpread ? [.. commit.WrittenKeys] : [], run.Scripts, commit.DependsOnDeadlines, workspace.Keys,
             commit.Messages, commit.OnDatabases, commit.Layout);
-        if (_attempts == 1 && merger.IsBehindOlder(this, workspace.Keys) && MayShare)
+        if (workspace.Listings.Ranges.Exists(static range => range.IsOutdated)
+            || (_attempts == 1 && merger.IsBehindOlder(this, workspace.Keys) && MayShare))
         {
             OnConflict(sent);
             return;
@@ -780,6 +787,7 @@ internal sealed class ScriptRound(
         Predicate<ScriptCall> isBystander = call => !call.HasMissedKeys && !Keys.WaitsForPartitionOf(call);
         if (!calls.TrueForAll(isBystander))
         {
+            Keys.Forget(calls.FindAll(isBystander));
             PutBack(isBystander);
         }
     }

@@ -20,6 +20,7 @@ namespace Holdfast.Runtime.Data.Locks;
 /// <item>The lock ends when the draft's commit is proposed (<see cref="OnProposed"/>), when the holder releases it, when its lease
 /// expires, or with the leadership.</item>
 /// </list>
+/// A draft that searches also locks the prefixes of its indexes (<see cref="PrefixLocks"/>).
 /// A lock on the whole partition can also <i>stop its time</i>, so that no key expires during the run. All clients wait meanwhile.
 /// </summary>
 /// <param name="replica">The partition's replica.</param>
@@ -36,6 +37,7 @@ internal sealed class DraftLocks(PartitionReplica replica, LoggedLocks logged, C
     private const long NextReplyMicros = 100_000;
 
     private readonly NameLocks _keys = new();
+    private readonly PrefixLocks _prefixes = new();
 
     // Oldest first.
     private readonly List<Holder> _holders = [];
@@ -50,7 +52,8 @@ internal sealed class DraftLocks(PartitionReplica replica, LoggedLocks logged, C
         || (ClientKey.Of(write.Session, write.Request) is null && RequestAges.Of(write.Request) is null);
 
     /// <summary>Whether a draft older than this age has locked a key.</summary>
-    public bool HasOlder(TransactionAge age, ReadOnlySpan<byte> key) => !IsEmpty && _keys.HasOlderConflict(key, writes: true, age);
+    public bool HasOlder(TransactionAge age, ReadOnlySpan<byte> key) =>
+        !IsEmpty && (_keys.HasOlderConflict(key, writes: true, age) || _prefixes.FindOldest(key) < age);
 
     /// <summary>The age of a draft that a request of this age must wait for; null if there is none.</summary>
     public TransactionAge? FindConflict(in LeaderRequest call, TransactionAge age)
@@ -72,7 +75,7 @@ internal sealed class DraftLocks(PartitionReplica replica, LoggedLocks logged, C
             return null;
         }
 
-        var search = new WriteSearch(_keys) { Oldest = StoppedMs is null ? null : _holders[0].Age };
+        var search = new WriteSearch(_keys, _prefixes) { Oldest = StoppedMs is null ? null : _holders[0].Age };
         if (search.Oldest is null && !request.IsOnSpace())
         {
             RequestNames.Visit(request, ref search);
@@ -95,7 +98,7 @@ internal sealed class DraftLocks(PartitionReplica replica, LoggedLocks logged, C
 
         var wanted = LockRequest.Read(request.Value);
         long replyMicros = nowMicros + (holder is null ? FirstReplyMicros : NextReplyMicros);
-        holder ??= Add(new Holder(id, wanted.Age, wanted.StopsTime));
+        holder ??= Add(new Holder(id, wanted.Age, wanted.StopsTime) { Prefixes = _prefixes.Hold(id, wanted.Age, wanted.Prefixes) });
         Reply(holder, LockRequest.Queued);
         (holder.Request, holder.LeaseMicros) = ((session, request.Id, replyMicros), nowMicros + LeaseMicros);
         (int count, bool wasWhole) = (_keys.NamesOf(id).Count, holder.IsWhole);
@@ -131,7 +134,7 @@ internal sealed class DraftLocks(PartitionReplica replica, LoggedLocks logged, C
                 continue;
             }
 
-            var search = new WriteSearch(_keys);
+            var search = new WriteSearch(_keys, _prefixes);
             holder.Turn ??= (holder.IsWhole || !PendingNames.TryVisit(replica, ref search) || search.Oldest is not null
                 ? replica.Raft.LastIndex
                 : replica.StateIndex, clock.UnixMs);
@@ -196,6 +199,7 @@ internal sealed class DraftLocks(PartitionReplica replica, LoggedLocks logged, C
             Reply(holder, LockRequest.Queued);
             _holders.Remove(holder);
             _keys.Release(holder.Id);
+            _prefixes.Release(holder.Id);
             onRelease();
         }
 
@@ -206,7 +210,11 @@ internal sealed class DraftLocks(PartitionReplica replica, LoggedLocks logged, C
     {
         return logged.HasUnknownKeys || (holder.IsWhole
             ? _holders[0].Age < holder.Age || CanEnd(logged.FindHolder(default, default, writes: false))
-            : _keys.NamesOf(holder.Id).Any(IsInUse));
+            : _keys.NamesOf(holder.Id).Any(IsInUse) || Array.Exists(holder.Prefixes, IsPrefixInUse));
+
+        bool IsPrefixInUse(PrefixLocks.PrefixRange prefix) => _prefixes.FindOldest(prefix.Start, prefix.End) < holder.Age
+            || _keys.HasOlderConflict(prefix.Start, prefix.End, writes: true, holder.Age)
+            || CanEnd(logged.FindHolder(prefix.Start, prefix.End, writes: false));
 
         // Blocked clients wait for a prepared write too, so they must not keep the holder from learning that it is stuck.
         bool IsInUse(byte[] key) => HasOlder(holder.Age, key) || (logged.FindHolder(key, writes: false) is { } prepared
@@ -252,6 +260,8 @@ internal sealed class DraftLocks(PartitionReplica replica, LoggedLocks logged, C
 
         public bool StopsTime => stopsTime;
 
+        public required PrefixLocks.PrefixRange[] Prefixes { get; init; }
+
         public bool IsWhole { get; set; }
 
         public long LeaseMicros { get; set; }
@@ -263,14 +273,27 @@ internal sealed class DraftLocks(PartitionReplica replica, LoggedLocks logged, C
         public (LogIndex Index, ulong SinceMs)? Turn { get; set; }
     }
 
-    private struct WriteSearch(NameLocks keys) : INameVisitor
+    private struct WriteSearch(NameLocks keys, PrefixLocks prefixes) : INameVisitor
     {
         public TransactionAge? Oldest { get; set; }
 
-        public void Visit(ReadOnlySpan<byte> name, bool isWritten) =>
-            Oldest = RequestAges.Older(Oldest, isWritten ? keys.OldestInTheWay(name, writes: true) : null);
+        public void Visit(ReadOnlySpan<byte> name, bool isWritten)
+        {
+            if (isWritten)
+            {
+                Add(keys.OldestInTheWay(name, writes: true), prefixes.FindOldest(name));
+            }
+        }
 
-        public void VisitRange(ReadOnlySpan<byte> start, ReadOnlySpan<byte> end, bool isWritten) =>
-            Oldest = RequestAges.Older(Oldest, isWritten ? keys.OldestInTheWay(start, end, writes: true) : null);
+        public void VisitRange(ReadOnlySpan<byte> start, ReadOnlySpan<byte> end, bool isWritten)
+        {
+            if (isWritten)
+            {
+                Add(keys.OldestInTheWay(start, end, writes: true), prefixes.FindOldest(start, end));
+            }
+        }
+
+        private void Add(TransactionAge? ofKey, TransactionAge? ofPrefix) =>
+            Oldest = RequestAges.Older(Oldest, RequestAges.Older(ofKey, ofPrefix));
     }
 }

@@ -5,9 +5,9 @@ using Holdfast.Primitives;
 namespace Holdfast.Runtime.Data.Locks;
 
 /// <summary>
-/// The value of an <see cref="Operation.LockKeys"/>: the holder's age (two u64), flags (u8), and its keys (u32+bytes each). An empty key
-/// stands for the whole partition. The reply's number is <see cref="Granted"/> or <see cref="Queued"/>, and its payload lists
-/// <see cref="StuckKey"/>s.
+/// The value of an <see cref="Operation.LockKeys"/>: the holder's age (two u64), flags (u8), its prefixes if a flag says so (a u32
+/// count, and u32+bytes each), and its keys (u32+bytes each). An empty key stands for the whole partition. The reply's number is
+/// <see cref="Granted"/> or <see cref="Queued"/>, and its payload lists <see cref="StuckKey"/>s.
 /// </summary>
 internal ref struct LockRequest
 {
@@ -20,6 +20,7 @@ internal ref struct LockRequest
     private const int HeaderBytes = (2 * sizeof(ulong)) + 1;
     private const byte WaitsForOlderFlag = 2;
     private const byte StopsTimeFlag = 4;
+    private const byte HasPrefixesFlag = 8;
 
     private ByteReader _keys;
 
@@ -28,20 +29,39 @@ internal ref struct LockRequest
     /// <summary>Whether the holder needs <see cref="DraftLocks.StoppedMs"/>.</summary>
     public bool StopsTime { get; private init; }
 
+    /// <summary>The prefixes that the holder searches. Drafts search only from <see cref="FeatureLevels.AtomicSearches"/> on.</summary>
+    public byte[][] Prefixes { get; private init; }
+
     public static LockRequest Read(ReadOnlySpan<byte> value)
     {
         var reader = new ByteReader(value);
         var age = new TransactionAge(reader.UInt64(), reader.UInt64());
-        bool stopsTime = (reader.Byte() & StopsTimeFlag) != 0;
-        return new LockRequest { Age = age, StopsTime = stopsTime, _keys = value.Length > MaxBytes ? new(WholePartition) : reader };
+        byte flags = reader.Byte();
+        return new LockRequest
+        {
+            Age = age,
+            StopsTime = (flags & StopsTimeFlag) != 0,
+            Prefixes = (flags & HasPrefixesFlag) != 0 && value.Length <= MaxBytes ? ReadPrefixes(ref reader) : [],
+            _keys = value.Length > MaxBytes ? new(WholePartition) : reader,
+        };
     }
 
-    public static void WriteHeader(TransactionAge age, bool stopsTime, ArrayBufferWriter<byte> value)
+    public static void WriteHeader(TransactionAge age, bool stopsTime, ArrayBufferWriter<byte> value, params byte[][] prefixes)
     {
-        var writer = new ByteWriter(value.GetSpan(HeaderBytes));
+        int prefixBytes = sizeof(uint) + prefixes.Sum(static prefix => sizeof(uint) + prefix.Length);
+        var writer = new ByteWriter(value.GetSpan(HeaderBytes + prefixBytes));
         writer.UInt64(age.Ms);
         writer.UInt64(age.Tie);
-        writer.Byte((byte)(WaitsForOlderFlag | (stopsTime ? StopsTimeFlag : 0)));
+        writer.Byte((byte)(WaitsForOlderFlag | (stopsTime ? StopsTimeFlag : 0) | (prefixes.Length > 0 ? HasPrefixesFlag : 0)));
+        if (prefixes.Length > 0)
+        {
+            writer.UInt32((uint)prefixes.Length);
+            foreach (byte[] prefix in prefixes)
+            {
+                writer.Bytes32(prefix);
+            }
+        }
+
         value.Advance(writer.Written);
     }
 
@@ -67,6 +87,17 @@ internal ref struct LockRequest
         bool hasMore = !_keys.IsAtEnd;
         key = hasMore ? _keys.Bytes32() : default;
         return hasMore && !_keys.Failed;
+    }
+
+    private static byte[][] ReadPrefixes(scoped ref ByteReader reader)
+    {
+        List<byte[]> prefixes = [];
+        for (uint left = reader.UInt32(); left > 0 && !reader.Failed; left--)
+        {
+            prefixes.Add(reader.Bytes32().ToArray());
+        }
+
+        return [.. prefixes];
     }
 }
 

@@ -4,11 +4,12 @@ using Holdfast.Keyspace;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Groups;
 using Holdfast.Runtime.Data.Locks;
+using Holdfast.Search;
 
 namespace Holdfast.Runtime.Data.Writes;
 
 /// <summary>
-/// The condition that no key under a prefix has changed since a script searched it (docs/adr/0084). It needs the change history, which
+/// The condition that no key under a prefix has changed since a script searched it (docs/adr/0084). It needs the indexes, which
 /// replicas don't agree on, so the leader evaluates it when it translates the commit for the log.
 /// </summary>
 internal static class SearchedRanges
@@ -29,11 +30,16 @@ internal static class SearchedRanges
         return listings;
     }
 
+    /// <summary>Whether the entries that a replica has applied may have changed the result of a search.</summary>
+    public static bool IsOutdated(KeyspaceState state, in ScriptListing search) => search.Digest != (ulong)state.Indexes.CatalogVersion
+        || (!search.Start.SequenceEqual(CatalogRequests.KeyPrefix)
+            && state.Indexes.MayHaveChanged(search.Start, since: new Revision(search.From.Value - 1)));
+
     private static bool MayHaveChanged(PartitionReplica leader, in ScriptListing search)
     {
         KeyspaceState state = leader.Machine.State;
         var pending = new WriteSearch(search.Start.ToArray());
-        return RecentChanges.MayHaveChanged(state, new Revision(search.From.Value - 1), search.Start)
+        return IsOutdated(state, search)
             || state.Locks.OldestInTheWay(search.Start, search.End, writes: false) is not null
             || !PendingNames.TryVisit(leader, ref pending) || pending.IsFound;
     }

@@ -3,6 +3,8 @@ using Holdfast.Api;
 using Holdfast.Keyspace;
 using Holdfast.Primitives;
 using Holdfast.Runtime.Data.Groups;
+using Holdfast.Runtime.Data.Writes;
+using Holdfast.Search;
 
 namespace Holdfast.Runtime.Data.Drafts.Copies;
 
@@ -11,7 +13,7 @@ internal sealed class ListedRange(PartitionId partition, PartitionReplica? repli
 {
     public PartitionId Partition => partition;
 
-    /// <summary>The replica that it was read from; null if it was fetched.</summary>
+    /// <summary>The replica that it was read from, or that can check a search; null if there is none on this engine.</summary>
     public PartitionReplica? Replica => replica;
 
     public byte[] Start { get; init; } = [];
@@ -24,6 +26,14 @@ internal sealed class ListedRange(PartitionId partition, PartitionReplica? repli
     public ScanCursor To { get; set; }
 
     public ulong Digest { get; set; }
+
+    /// <inheritdoc cref="ScriptListing.IsSearch"/>
+    public bool IsSearch => ToListing().IsSearch;
+
+    /// <summary>Whether it is a search, and a leader on this engine has seen a change since. No commit can pass then.</summary>
+    public bool IsOutdated { get; set; }
+
+    public ScriptListing ToListing() => new() { Digest = Digest, From = From, To = To, Start = Start, End = End };
 }
 
 /// <summary>KEYS and SCAN in a run: the names in the partitions, corrected by what the run has changed.</summary>
@@ -49,6 +59,14 @@ internal sealed class KeyListings(KeySources sources, Workspace workspace)
     private int _shown;
 
     public List<ListedRange> Ranges { get; } = [];
+
+    /// <summary>The prefixes of the index that the next searches read.</summary>
+    public byte[][] IndexPrefixes { get; set; } = [];
+
+    /// <summary>Whether there are ranges, and all are searches of one revision of one partition.</summary>
+    public bool AreOfOneRevision => Ranges is [var first, ..]
+        && Ranges.TrueForAll(range =>
+            range.IsSearch && (range.Partition, range.From, range.Digest) == (first.Partition, first.From, first.Digest));
 
     /// <summary>The bytes that <see cref="Ranges"/> add to a commit.</summary>
     public long Bytes { get; private set; }
@@ -79,7 +97,7 @@ internal sealed class KeyListings(KeySources sources, Workspace workspace)
             : new Reply { Number = number.Value, Payload = _page.WrittenSpan };
     }
 
-    /// <summary>Replies to a search with the result of the partition's leader. The commit checks that the prefix is unchanged.</summary>
+    /// <summary>Replies to a search with the result of the partition's leader. The commit checks that its keys are unchanged.</summary>
     public Reply Search(scoped in Request request)
     {
         if (!workspace.TryQuery(request, out Reply reply))
@@ -87,15 +105,33 @@ internal sealed class KeyListings(KeySources sources, Workspace workspace)
             return Refuse("the result is being fetched"u8);
         }
 
-        if (reply.Fault == FaultCode.None)
+        if (reply.Fault != FaultCode.None)
         {
-            Add(new ListedRange(request.Partition, replica: null)
+            return reply;
+        }
+
+        workspace.NoteDeadline(reply.TimeToLiveMs == 0 ? ulong.MaxValue : reply.TimeToLiveMs);
+
+        // Without a result from an index, the reply depends only on the catalog.
+        bool hasReadIndex = !request.Value.IsEmpty && reply.Flags.HasFlag(ReplyFlags.Found);
+        Invariant.Require(!hasReadIndex || IndexPrefixes.Length > 0, "a program names the prefixes that it searches");
+        foreach (byte[] prefix in hasReadIndex ? IndexPrefixes : [CatalogRequests.KeyPrefix.ToArray()])
+        {
+            var range = new ListedRange(request.Partition, sources.ReplicaOf(request.Partition))
             {
-                Start = request.Key.ToArray(),
-                End = KeyRange.EndOfPrefix(request.Key),
+                Start = prefix,
+                End = KeyRange.EndOfPrefix(prefix),
                 From = new ScanCursor(reply.Revision.Value + 1),
                 Digest = (ulong)reply.Number,
-            });
+            };
+            if (range.Replica is { Serves: true, Machine.State: var state })
+            {
+                range.IsOutdated = SearchedRanges.IsOutdated(state, range.ToListing());
+                workspace.NeedsCommit |= range.IsOutdated
+                    || state.Locks.OldestInTheWay(CatalogRequests.KeyPrefix, CatalogRequests.EndOfKeys, writes: false) is not null;
+            }
+
+            Add(range);
         }
 
         return reply;

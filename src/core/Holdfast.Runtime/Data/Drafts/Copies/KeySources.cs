@@ -105,6 +105,7 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
     private ScratchSpace? _contents;
     private int _openQueries;
     private int _openDrafts;
+    private int _openSearches;
     private long _resendMicros;
     private bool _hasSentDraft;
     private bool _isDisposed;
@@ -115,8 +116,8 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
     /// <summary>Whether replies are outstanding, or not yet stored.</summary>
     public bool IsFetching => _inFlight.Count + _unsent.Count + _openQueries > 0 || _unstored?.Count > 0;
 
-    /// <summary>Whether a leader is executing the requests for a remote key, or a large collection is being stored.</summary>
-    public bool AwaitsDraft => (_openDrafts > 0 || _unstored?.Count > 0) && !_isDisposed;
+    /// <summary>Whether a leader is executing a search or the requests for a remote key, or a large collection is being stored.</summary>
+    public bool AwaitsLongWork => (_openDrafts + _openSearches > 0 || _unstored?.Count > 0) && !_isDisposed;
 
     /// <summary>Whether the attempt is over: a read has failed or found no memory, or a key changed between two reads.</summary>
     public bool HasFailed { get; private set; }
@@ -297,10 +298,12 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
             (PartitionId partition, bool isSearch) = (request.Partition, request.Operation == Operation.Search);
             List<PartitionId>? awaited = request.Operation == Operation.Listeners ? null : _listing ??= [];
             awaited?.Add(partition);
+            _openSearches += isSearch ? 1 : 0;
             request.TimeMs = request.TimeMs == 0 && awaited is not null ? StoppedMs : request.TimeMs;
             services.Send(request, deadlineMicros, (in Reply answer) =>
             {
                 _openQueries--;
+                _openSearches -= isSearch ? 1 : 0;
                 awaited?.Remove(partition);
                 services.Given.Observe(answer, Layout);
                 HasFailed |= answer.Fault.Row().IsPassing;

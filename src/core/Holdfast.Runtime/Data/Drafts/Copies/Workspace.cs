@@ -238,11 +238,12 @@ internal sealed class Workspace : IKeyCopies, IDisposable
     public void SetFullMemoryRule(FullMemoryRule rule) => _demand.Rule = rule;
 
     /// <inheritdoc/>
-    public void RequireUnchanged(ReadOnlySpan<byte> prefix, string problem)
+    public void BeginSearch(byte[][] prefixes, string problem)
     {
-        byte[] start = prefix.ToArray();
-        _cost += Keys.Count;
-        if (IsFlushed(start) || FindChanged().Any(key => key.Name.StartsWith(start) && KeyDatabase.Of(key.Name) == KeyDatabase.Of(start)))
+        Listings.IndexPrefixes = prefixes;
+        _cost += (long)Keys.Count * prefixes.Length;
+        if (Array.Exists(prefixes, prefix => IsFlushed(prefix)
+            || FindChanged().Any(key => key.Name.StartsWith(prefix) && KeyDatabase.Of(key.Name) == KeyDatabase.Of(prefix))))
         {
             (Problem, ProblemFault) = (problem, FaultCode.InvalidArgument);
         }
