@@ -111,4 +111,7 @@ public static class FeatureLevels
 
     /// <summary>The first level at which all nodes parse the newer index definitions, and return tag values and best scores.</summary>
     public const uint SearchOptions = 19;
+
+    /// <summary>The first level at which a cluster can be a standby, or have one.</summary>
+    public const uint Standby = 19;
 }

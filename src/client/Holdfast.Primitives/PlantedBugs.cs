@@ -212,6 +212,12 @@ public sealed record PlantedBugs
     /// <summary>A request for all keys of a partition is served whichever version it names.</summary>
     public bool IgnoresSlotVersions { get => Enabled && field; init; }
 
+    /// <summary>The partitions of a standby apply the writes of clients, so only the front ends refuse them.</summary>
+    public bool IgnoresSiteFence { get => Enabled && field; init; }
+
+    /// <summary>The partitions of a standby serve reads while it applies changes in pieces.</summary>
+    public bool ReadsWhileLoading { get => Enabled && field; init; }
+
     /// <summary>Called at points of the write path, where the simulator throws exceptions.</summary>
     public Action? FailurePoint { get => Enabled ? field : null; init; }
 }

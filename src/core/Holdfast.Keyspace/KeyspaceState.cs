@@ -38,7 +38,11 @@ public sealed class KeyspaceState : IDisposable
         options.Validate();
         (_arena, Sessions) = (arena, sessions);
         table ??= new RecordTable(arena, options.Hasher, history.Chains);
-        Store = new RecordStore(arena, options, table, history, new AbsenceMarks(sessions, options), timeMs) { Catalog = new(sessions) };
+        Store = new RecordStore(arena, options, table, history, new AbsenceMarks(sessions, options), timeMs)
+        {
+            Catalog = new(sessions),
+            Site = new(sessions),
+        };
         Indexes = new IndexSet(arena, Store);
         Store.MaxValueBytes = Math.Max(options.MaxValueBytes, sessions.ValueLimit);
         Pieces = new PieceStore(sessions);
@@ -113,6 +117,12 @@ public sealed class KeyspaceState : IDisposable
 
     /// <summary>Whether a flush has keys left to delete. They stay locked until advances have deleted them all.</summary>
     public bool IsFlushing => _deleter.IsFlushing;
+
+    /// <summary>Whether it belongs to a standby. It then refuses the writes of clients, and removes no keys by itself.</summary>
+    public bool IsFenced => Store.Fence.Writer != 0;
+
+    /// <summary>Whether it belongs to a standby whose data is incomplete, so that clients must not read it.</summary>
+    public bool IsLoading => Store.Site.Current.IsLoading && Store.Fence.IsLoading && !Store.Options.Bugs.ReadsWhileLoading;
 
     /// <summary>Counts what has expired since this object was created.</summary>
     public ExpiryCounter Expired => Store.Expired;
@@ -259,7 +269,7 @@ public sealed class KeyspaceState : IDisposable
         store.FreeShown();
         result = default;
         store.Clock.MoveTo(command.StampMs);
-        if (command.Start is not null)
+        if ((command.Flags & (CommandFlags.HasStart | CommandFlags.HasWriter)) != CommandFlags.None)
         {
             store.Clock.ActingMs = CommandStart.ActingMsOf(command, store);
         }
@@ -279,6 +289,7 @@ public sealed class KeyspaceState : IDisposable
         store.Clock.ActingMs = store.Clock.TimeMs;
         Effects.KeepReceipts();
         store.Catalog.Commit();
+        store.Site.Commit();
         store.Marks.RemoveEnded();
         Lookahead.Clear();
         if (!Observers.IsEmpty)
@@ -295,6 +306,21 @@ public sealed class KeyspaceState : IDisposable
     /// <summary>Visits pairs in the order of unsigned key bytes.</summary>
     public ListResult List<TVisitor>(in ListQuery query, ref TVisitor visitor)
         where TVisitor : IPairVisitor, allows ref struct => _reader.List(query, ref visitor);
+
+    /// <summary>The same, with the expired keys that a standby still stores.</summary>
+    public ListResult ListStored<TVisitor>(in ListQuery query, ref TVisitor visitor)
+        where TVisitor : IPairVisitor, allows ref struct
+    {
+        Store.Clock.ActingMs = KeyspaceClock.ReplayMs;
+        try
+        {
+            return _reader.List(query, ref visitor);
+        }
+        finally
+        {
+            Store.Clock.ActingMs = TimeMs;
+        }
+    }
 
     /// <summary>
     /// Visits about so many pairs in the order of slot and hash, before an end. Returns where to resume, or <see cref="ScanCursor.Zero"/>

@@ -20,6 +20,12 @@ public enum BackupNoticeKind
 
     /// <summary>A restore failed after it had started to change the cluster.</summary>
     RestoreFailed,
+
+    /// <summary>A standby can't follow its primary, and will retry.</summary>
+    StandbyFailed,
+
+    /// <summary>A standby has begun or ended a full copy, or the role of the cluster has changed.</summary>
+    StandbyChanged,
 }
 
 /// <summary>Something that the backup service reports to the node's log.</summary>

@@ -1,6 +1,7 @@
 using Holdfast.Access;
 using Holdfast.Api;
 using Holdfast.Backup;
+using Holdfast.Backup.Standby;
 using Holdfast.Primitives;
 using Holdfast.Rest.Backups;
 using Holdfast.Rest.Batches;
@@ -22,6 +23,7 @@ using Holdfast.Rest.Problems;
 using Holdfast.Rest.Routing;
 using Holdfast.Rest.Sessions;
 using Holdfast.Rest.Spaces;
+using Holdfast.Rest.Standby;
 using Holdfast.Rest.Streaming;
 using Holdfast.Rest.Target;
 using Holdfast.Rest.Users;
@@ -48,7 +50,7 @@ internal sealed class RestFrontEnd : IDisposable
 
     public RestFrontEnd(
         IRequestGate gate, AccessControl access, IClusterViewSource cluster, IRouteMap routes, RequestCounts requests, LoginLinks links, BackupService backups, RestOptions options,
-        IHostApplicationLifetime lifetime)
+        StandbyService standby, IHostApplicationLifetime lifetime)
     {
         _calls = new GateCallPool(gate, routes, access, options.Traffic);
         Budget = new HttpBudget(options.Budget, requests.Incidents);
@@ -96,6 +98,7 @@ internal sealed class RestFrontEnd : IDisposable
             new UserCalls(access, _calls, passwords),
             new SessionCalls(access, sessions, passwords, links, _calls),
             new BackupCalls(backups, changes, access),
+            new StandbyCalls(standby, access, _isStopping),
             new KeyspaceAccessCalls(_calls),
             new KeyspaceCalls(cluster, _calls),
             _watches,

@@ -44,6 +44,9 @@ public sealed record ClusterView
     /// <summary>How the backups stand; null while no node takes any.</summary>
     public BackupView? Backup { get; init; }
 
+    /// <summary>The status of a standby; null for a primary, and while no node reports it.</summary>
+    public StandbyView? Standby { get; init; }
+
     /// <summary>The unfinished restores, the newest last. Clients see them as problems.</summary>
     [JsonIgnore]
     public IReadOnlyList<UnfinishedRestore> Restores { get; init; } = [];

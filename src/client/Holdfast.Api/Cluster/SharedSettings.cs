@@ -71,6 +71,9 @@ public sealed record SharedSettings(ulong Version, IReadOnlyDictionary<string, s
     /// <summary>The settings of a cluster in which none was changed.</summary>
     public static readonly SharedSettings None = new(0, new Dictionary<string, string>());
 
+    /// <summary>Whether the cluster is a standby. It is stored with the settings, but is not one of them.</summary>
+    public SiteRole Site { get; init; } = SiteRole.None;
+
     /// <summary>The feature level from which the cluster stores a value for a setting; null if it never does.</summary>
     public static uint? LevelOf(string name, string value) => name switch
     {
@@ -134,7 +137,7 @@ public sealed record SharedSettings(ulong Version, IReadOnlyDictionary<string, s
             values.Remove(name);
         }
 
-        return new(Version + 1, values);
+        return this with { Version = Version + 1, Values = values };
     }
 
     private static long? ParseNumber(string text) =>

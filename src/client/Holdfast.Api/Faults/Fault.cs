@@ -107,6 +107,12 @@ public enum FaultCode : byte
 
     /// <summary>The request is for slots that are moving, or have moved, to another partition.</summary>
     Moved = 28,
+
+    /// <summary>The cluster is a standby, which takes no writes from clients.</summary>
+    ReadOnly = 29,
+
+    /// <summary>The cluster is a standby whose data is incomplete for the moment.</summary>
+    Loading = 30,
 }
 
 /// <summary>A failed request: why, whether it took effect, and what to do.</summary>

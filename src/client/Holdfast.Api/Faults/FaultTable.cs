@@ -34,6 +34,8 @@ public static class FaultTable
         new(FaultCode.SnapshotGone, "snapshot-gone", 410),
         new(FaultCode.WrongType, "wrong-type", 409, "WRONGTYPE Operation against a key holding the wrong kind of value") { IsResult = true, IsOfOperation = true },
         new(FaultCode.Moved, "moved", 503, "TRYAGAIN not-applied: ") { IsPassing = true },
+        new(FaultCode.ReadOnly, "read-only", 409, "READONLY You can't write against a read only replica."),
+        new(FaultCode.Loading, "loading", 503, "LOADING Redis is loading the dataset in memory") { IsPassing = true },
     ];
 
     /// <summary>What is general about a fault. A later version may answer with one that is not known here: it is told as it came, and nothing is concluded from it.</summary>

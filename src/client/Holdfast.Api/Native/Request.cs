@@ -116,6 +116,11 @@ public ref struct Request
     /// </summary>
     public ulong TimeMs;
 
+    /// <summary>
+    /// The number with which a standby writes to its own partitions; zero for a client's request. Only nodes may set it (docs/adr/0086).
+    /// </summary>
+    public uint Writer;
+
     /// <summary>The bytes that <see cref="Write"/> produces.</summary>
     public readonly int EncodedBytes => HeaderBytes + RequestExtension.SizeOf(this) + Key.Length + Value.Length + Messages.Length;
 
@@ -291,7 +296,7 @@ public ref struct Request
         request.Value = frame[(HeaderBytes + extensionLength + keyLength)..];
         request.Messages = default;
         request.Token = default;
-        request.TimeMs = 0;
+        (request.TimeMs, request.Writer) = (0, 0);
         (request.Expiry, request.Session, request.IsInOrder, request.Fingerprint) = (default, default, false, 0);
         (request.MaxStalenessMs, request.Cut, request.Collections, request.ReplyLimit, request.Follows) = (null, default, null, 0, null);
         return extensionLength == 0

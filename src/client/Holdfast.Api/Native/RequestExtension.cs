@@ -12,6 +12,7 @@ namespace Holdfast.Api;
 /// 4 session of a forwarding node, whose writes are taken in order: as 2
 /// 5 cut: high u64, low u64
 /// 6 messages, which are the last bytes of the value: length u32
+/// 7 the writer of a standby: u32
 /// 128 how stale a read may be: milliseconds u32
 /// 129 what a page tells of collections: whether all elements u8, the element to go on at i64, its key's revision u64
 ///     (without elements, 1 in place of the revision means that the client knows JSON documents)
@@ -40,6 +41,7 @@ internal static class RequestExtension
     private const byte ForwarderType = 4;
     private const byte CutType = 5;
     private const byte MessagesType = 6;
+    private const byte WriterType = 7;
 
     /// <summary>A version that skips it has the leader answer, which is never staler.</summary>
     private const byte StalenessType = 128;
@@ -83,6 +85,7 @@ internal static class RequestExtension
         + (request.ReplyLimit == 0 ? 0 : FieldHeaderBytes + sizeof(uint))
         + (request.TimeMs == 0 ? 0 : FieldHeaderBytes + sizeof(ulong))
         + (request.SlotVersion is null ? 0 : FieldHeaderBytes + sizeof(uint))
+        + (request.Writer == 0 ? 0 : FieldHeaderBytes + sizeof(uint))
         + (request.Follows is null ? 0 : FollowsFieldBytes);
 
     /// <summary>Writes the fields into a span of exactly <see cref="SizeOf"/> bytes.</summary>
@@ -150,6 +153,11 @@ internal static class RequestExtension
         if (request.SlotVersion is { } version)
         {
             BinaryPrimitives.WriteUInt32LittleEndian(Field(ref output, SlotVersionType, sizeof(uint)), version);
+        }
+
+        if (request.Writer != 0)
+        {
+            BinaryPrimitives.WriteUInt32LittleEndian(Field(ref output, WriterType, sizeof(uint)), request.Writer);
         }
 
         if (request.Follows is { } follows)
@@ -234,6 +242,9 @@ internal static class RequestExtension
             case TimeType:
                 request.TimeMs = field.Length == sizeof(ulong) ? BinaryPrimitives.ReadUInt64LittleEndian(field) : 0;
                 return request.TimeMs != 0;
+            case WriterType:
+                request.Writer = field.Length == sizeof(uint) ? BinaryPrimitives.ReadUInt32LittleEndian(field) : 0;
+                return request.Writer != 0;
             case SlotVersionType:
                 request.SlotVersion = field.Length == sizeof(uint) ? BinaryPrimitives.ReadUInt32LittleEndian(field) : null;
                 return request.SlotVersion is not null;

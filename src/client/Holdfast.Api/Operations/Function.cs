@@ -1,6 +1,8 @@
 // A member that runs the Redis command of its name is described by its attribute.
 #pragma warning disable CS1591
 
+using Holdfast.Primitives;
+
 namespace Holdfast.Api;
 
 /// <summary>
@@ -439,4 +441,16 @@ public enum Function : ushort
     /// </summary>
     [Write("set-indexes", keys: 1, arguments: 2, IsAdmin = true, Needs = WriteNeed.Nothing, Event = KeyEvent.None)]
     SetIndexes = 440,
+
+    /// <summary>
+    /// Replaces the partition's site record (docs/adr/0086). The arguments are the conditions and the new record. The conditions are the
+    /// highest sequence number (u64) that the old one may have, and the last move (u32) that the partition may have taken part in. The
+    /// key is only locked.
+    /// </summary>
+    [Write("set-site", keys: 1, arguments: 2, Command = "standby", IsAdmin = true, Needs = WriteNeed.Nothing, Event = KeyEvent.None,
+        Level = FeatureLevels.Standby)]
+    SetSite = 441,
+
+    /// <summary>The site record of the key's partition, which is empty if it has none.</summary>
+    [Read("read-site", keys: 1, arguments: 0, Command = "standby", Level = FeatureLevels.Standby)] ReadSite = 442,
 }

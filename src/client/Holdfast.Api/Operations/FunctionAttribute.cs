@@ -10,10 +10,8 @@ namespace Holdfast.Api;
 [AttributeUsage(AttributeTargets.Field)]
 internal abstract class FunctionAttribute(string name, int keys, int arguments) : Attribute
 {
-#pragma warning disable CS0649 // Only a release that adds functions assigns it.
     /// <summary>The feature level of a function that the previous release lacks. Its nodes would stop at such a log entry.</summary>
     public uint Level;
-#pragma warning restore CS0649
 
     public bool Variadic;
 

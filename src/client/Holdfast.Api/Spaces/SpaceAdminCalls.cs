@@ -68,6 +68,10 @@ public static class SpaceAdminCalls
     /// <summary>Keeps the keys of a space, and otherwise treats it as restored. It is for a space that may have lost writes.</summary>
     public static SpaceCall<bool> Bump(SpaceName space) => Create([space.Key], Function.SpaceBump, static _ => { });
 
+    /// <summary>Gives all leases their full time again, and changes nothing else. It needs feature level 19.</summary>
+    public static SpaceCall<bool> RestartLeases(SpaceName space) =>
+        Create([space.Key], Function.SpaceBump, static output => output.Flag(true));
+
     /// <summary>Removes all keys, history and leases. Only the raised revision stays, for the next use of the name.</summary>
     public static SpaceCall<bool> Remove(SpaceName space) => Create([space.Key], Function.SpaceRemove, static _ => { });
 

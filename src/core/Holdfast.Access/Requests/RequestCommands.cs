@@ -105,7 +105,7 @@ public static class RequestCommands
     {
         Function.GeoRadius => RequiredCommands.Of("georadius_ro"),
         Function.GeoRadiusByMember => RequiredCommands.Of("georadiusbymember_ro"),
-        Function.SetIndexes => null,
+        Function.SetIndexes or Function.SetSite or Function.ReadSite => null,
         _ => new(CommandWord.Of(function.Row())),
     };
 

@@ -35,6 +35,7 @@ public static class Roles
         ["reader"] = reader,
         ["writer"] = writer,
         ["admin"] = ["+@all"],
+        ["standby"] = ["+standby", "+psync"],
     };
 
     private static IReadOnlyList<string>? Find(Dictionary<string, string[]> wordsOf, string role, IReadOnlyCollection<string> prefixes)
@@ -44,7 +45,7 @@ public static class Roles
             return null;
         }
 
-        string use = string.Equals(role, "reader", StringComparison.OrdinalIgnoreCase) ? "%R~" : "~";
+        string use = role.ToUpperInvariant() is "READER" or "STANDBY" ? "%R~" : "~";
         IEnumerable<string> keys = prefixes.Count == 0 ? [use + "*"] : prefixes.Select(prefix => use + Escape(prefix) + "*");
         IEnumerable<string> channels = prefixes.Count == 0 ? ["&*"] : prefixes.Select(prefix => "&" + Escape(prefix) + "*");
         return ["on", .. keys, .. channels, .. words];

@@ -52,6 +52,13 @@ public ref partial struct Command
     /// </summary>
     public int ResultLimit { get; set; }
 
+    /// <summary>The number of the standby that sent it; zero for a client. Only for a command that <see cref="RunsCalls"/>.</summary>
+    public uint Writer
+    {
+        readonly get;
+        set => (field, Flags) = (value, value == 0 ? Flags & ~CommandFlags.HasWriter : Flags | CommandFlags.HasWriter);
+    }
+
     /// <summary>Whether its result may be long.</summary>
     public readonly bool TakesResultLimit => RunsCalls || (Flags & CommandFlags.ReturnOldValue) != CommandFlags.None;
 

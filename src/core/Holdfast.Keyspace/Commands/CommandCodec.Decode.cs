@@ -54,6 +54,7 @@ public static partial class CommandCodec
         _ = reader.Bytes((flags & CommandFlags.HasTokenSlot) != CommandFlags.None ? sizeof(ushort) : 0u);
         _ = reader.Bytes((flags & CommandFlags.HasResultLimit) != CommandFlags.None ? sizeof(uint) : 0u);
         _ = reader.Bytes((flags & CommandFlags.HasStart) != CommandFlags.None ? CommandStart.Bytes : 0u);
+        _ = reader.Bytes((flags & CommandFlags.HasWriter) != CommandFlags.None ? sizeof(uint) : 0u);
         return reader.Bytes((uint)reader.Remaining);
     }
 
@@ -61,7 +62,7 @@ public static partial class CommandCodec
     internal static Span<byte> StartBlockOf(Span<byte> source)
     {
         Invariant.Require(TryDecodeOuter(source, out Command command) && command.Start is not null, "a start has a block to go into");
-        return source.Slice(HeaderSize + SizeOfBlocks(command) - CommandStart.Bytes, CommandStart.Bytes);
+        return source.Slice(HeaderSize + SizeOfBlocks(command) - SizeOfWriter(command) - CommandStart.Bytes, CommandStart.Bytes);
     }
 
     private static bool Succeeds(CommandError error, ref Command command)
@@ -179,7 +180,7 @@ public static partial class CommandCodec
                 or (>= CommandKind.ReleaseResults and <= CommandKind.ResetSlots) ? CommandFlags.HasStamp
             : CommandFlags.HasStamp | OriginFlags;
         blocks |= !inBatch && command.TakesResultLimit ? CommandFlags.HasResultLimit : CommandFlags.None;
-        blocks |= !inBatch && command.RunsCalls ? CommandFlags.HasStart : CommandFlags.None;
+        blocks |= !inBatch && command.RunsCalls ? CommandFlags.HasStart | CommandFlags.HasWriter : CommandFlags.None;
         if ((command.Flags & ~(FlagsOf(command.Kind) | blocks)) != CommandFlags.None)
         {
             return CommandError.UnknownFlags;
@@ -205,6 +206,12 @@ public static partial class CommandCodec
         {
             command.Start = new CommandStart(reader.UInt64(), reader.UInt64());
             error = reader.Failed ? CommandError.Truncated : CommandError.None;
+        }
+
+        if (error == CommandError.None && (command.Flags & CommandFlags.HasWriter) != CommandFlags.None)
+        {
+            command.Writer = reader.UInt32();
+            error = reader.Failed ? CommandError.Truncated : command.Writer > 0 ? CommandError.None : CommandError.OutOfRange;
         }
 
         return error;

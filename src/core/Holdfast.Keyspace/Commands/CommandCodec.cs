@@ -39,6 +39,7 @@ public enum CommandError
 /// block 10   token u8+bytes, fingerprint u64, with flag 13: slot u16
 /// block 11   result limit u32
 /// block 12   start time u64, digest of revisions u64
+/// block 14   writer u32
 ///
 /// put        slot u16, condition u8 [revision u64], [expiry u64], key u16+bytes, value u32+bytes
 /// append     slot u16, key u16+bytes, value u32+bytes
@@ -75,8 +76,8 @@ public enum CommandError
 /// </code>
 /// The revision is there when the condition is on one, the expiry when the flags say so: a deadline or a time to live. Blocks 9
 /// and 10 go with block 8 alone, not with each other, and not with an advance; a touch always has block 9, a level, a compare and an evict none. The steps of a
-/// transaction have block 8, and only a decision another one. Blocks 11 and 12 go only with a call, a batch,
-/// a prepare or a decision. Blocks 14 and 15 are kept for others.
+/// transaction have block 8, and only a decision another one. Blocks 11, 12 and 14 go only with a call, a batch,
+/// a prepare or a decision. Block 15 is unused.
 /// </summary>
 public static partial class CommandCodec
 {
@@ -238,6 +239,11 @@ public static partial class CommandCodec
         {
             writer.Bytes(start.ToArray());
         }
+
+        if (command.Writer != 0)
+        {
+            writer.UInt32(command.Writer);
+        }
     }
 
     private static void EncodeKeyed(in Command command, ref ByteWriter writer)
@@ -304,7 +310,9 @@ public static partial class CommandCodec
         CommandOriginKind.Token => sizeof(byte) + command.Origin.Token.Length + sizeof(ulong)
             + (command.Origin.Slot == default ? 0 : sizeof(ushort)),
         _ => 0,
-    } + (command.ResultLimit == 0 ? 0 : sizeof(uint)) + (command.Start is null ? 0 : CommandStart.Bytes);
+    } + (command.ResultLimit == 0 ? 0 : sizeof(uint)) + (command.Start is null ? 0 : CommandStart.Bytes) + SizeOfWriter(command);
+
+    private static int SizeOfWriter(in Command command) => command.Writer == 0 ? 0 : sizeof(uint);
 
     private static int SizeOf(Condition condition) =>
         sizeof(byte) + (Condition.HasRevision(condition.Kind) ? sizeof(ulong) : 0);

@@ -171,4 +171,7 @@ public enum CommandFlags : ushort
 
     /// <summary>The block of the idempotency token ends with <see cref="CommandOrigin.Slot"/>.</summary>
     HasTokenSlot = 1 << 13,
+
+    /// <summary>A block holds <see cref="Command.Writer"/>.</summary>
+    HasWriter = 1 << 14,
 }

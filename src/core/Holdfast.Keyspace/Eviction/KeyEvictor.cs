@@ -29,7 +29,7 @@ public sealed class KeyEvictor
 
     /// <summary>How many keys a policy chooses from, including those that are spared.</summary>
     public long CountEvictable(EvictionPolicy policy) =>
-        policy == EvictionPolicy.NoEviction ? 0
+        policy == EvictionPolicy.NoEviction || _store.Fence.Writer != 0 ? 0
         : policy.IsVolatile() ? Table.CountWithDeadline
         : Table.VisibleCount;
 

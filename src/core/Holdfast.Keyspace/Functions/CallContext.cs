@@ -329,6 +329,15 @@ internal ref struct CallContext
     /// <inheritdoc cref="CallScope.OpenCatalog"/>
     public readonly StoredCatalog? OpenCatalog() => _scope.OpenCatalog();
 
+    /// <inheritdoc cref="CallScope.OpenSite"/>
+    public readonly StoredSite? OpenSite() => _scope.OpenSite();
+
+    /// <inheritdoc cref="RecordStore.Fence"/>
+    public readonly Redis.SiteFence SiteFence => _scope.Store.Fence;
+
+    /// <inheritdoc cref="CallScope.Revives"/>
+    public readonly bool Revives(in CallKey key) => _scope.Revives(key);
+
     /// <summary>Removes a key, if it is there.</summary>
     public readonly void Remove(in CallKey key) => _scope.Delete(key);
 

@@ -254,6 +254,13 @@ internal sealed class CallScope(RecordStore store, RecordEditor editor, Collecti
     /// <summary>The index definitions, to change them; null for a call that runs on copies.</summary>
     public StoredCatalog? OpenCatalog() => MayChangeKeys() && !store.Options.IsScratch ? store.Catalog : null;
 
+    /// <summary>The site record, to change it; null unless a standby's own batch is running.</summary>
+    public StoredSite? OpenSite() => MayChangeKeys() && store.Clock.IsReplaying ? store.Site : null;
+
+    /// <summary>Whether a standby's change finds a key, or some of its fields, that readers have already seen expire.</summary>
+    public bool Revives(in CallKey key) => store.Clock.IsReplaying && Find(key) is { IsNone: false } record
+        && (record.IsPast(store.Clock.TimeMs) || record.HasDueFields(store.Clock.TimeMs));
+
     private Record FindAny(in CallKey key) => Frame.Owner is { } call ? call.Find(key.Key) : store.Locate(key.Slot, key.Key).Record;
 
     private bool MayChangeKeys()

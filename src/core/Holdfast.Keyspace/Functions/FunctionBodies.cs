@@ -11,7 +11,7 @@ internal static class FunctionBodies
     [
         .. BitFieldFunctions.All, .. BitFunctions.All, .. BoundedIncrement.All, .. CommonSubsequence.All, .. ConditionalWrites.All,
         .. HyperLogLogFunctions.All, .. KeyFunctions.All, .. LockFunctions.All, .. SortFunctions.All, .. StringFunctions.All,
-        .. WholeFunctions.All, .. StoredCatalog.Functions,
+        .. WholeFunctions.All, .. StoredCatalog.Functions, .. StoredSite.Functions,
         .. StoredTypes.All.SelectMany(static type => type.Functions.Select(own => own with { IsOfCollection = !type.Number.IsHidden() })),
     ]);
 

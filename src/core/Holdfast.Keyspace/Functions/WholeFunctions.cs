@@ -97,6 +97,7 @@ internal static class WholeFunctions
             return call.Refuse(StoredErrors.EditTypeUnknown);
         }
 
+        bool revives = !isNew && call.Revives(key);
         if (StoredTypes.Of(reader.Type).Open(call, key, isNew) is not { } edit)
         {
             return ApplyStatus.WrongType;
@@ -110,6 +111,12 @@ internal static class WholeFunctions
         if (call.TryOmit(edit))
         {
             return ApplyStatus.Applied;
+        }
+
+        if (revives)
+        {
+            // A backup or a watch may have taken the key for absent, so steps alone would mislead it.
+            edit.OmitSteps();
         }
 
         EditReplay.Apply(log, edit);

@@ -173,7 +173,15 @@ internal sealed class HandOverRunner
             Catalog = _store.Catalog.Current.Encoded,
         };
         long bytes = contents.Bytes + contents.CopiedBytes;
-        PooledBuffer encoded = parcel.Encode(contents.Keys, [.. contents.SessionRecords, .. contents.CopiedTokens], bytes);
+        List<Record> sessionRecords = [.. contents.SessionRecords, .. contents.CopiedTokens];
+        if (_sessions.Find(SessionKey.Site) is { IsNone: false } site)
+        {
+            // The target may be idle, or get the slot whose owner has the newest record.
+            sessionRecords.Add(site);
+            bytes += Parcel.SizeOf(site);
+        }
+
+        PooledBuffer encoded = parcel.Encode(contents.Keys, sessionRecords, bytes);
         _sessions.Put(SessionKey.Parcel, encoded.Written);
         encoded.Clear();
         _store.StoredBytes += bytes;
@@ -219,6 +227,11 @@ internal sealed class HandOverRunner
                 loader.Begin(head, key);
                 Record record = loader.Feed(ref rest);
                 table.Add(table.PlaceOf(record), record);
+            }
+            else if (key.SequenceEqual(SessionKey.Site))
+            {
+                _store.Site.Adopt(Redis.SiteFence.Read(rest[..(int)head.ValueLength])!);
+                rest = rest[(int)head.ValueLength..];
             }
             else
             {

@@ -212,7 +212,7 @@ public sealed class CommandLookahead
             }
 
             step = note.Body;
-            (_actingMs, _resultLimit) = (note.TimeMs, kind == CommandKind.Prepare ? _resultLimit : 0);
+            (_actingMs, _resultLimit) = (note.ActingMs, kind == CommandKind.Prepare ? _resultLimit : 0);
             _lasting = step.Operations.Length >= Estimates.SliceSteps ? new NativeBytes(step.Operations).Memory : default;
             _borrowed = _lasting.IsEmpty || this == _state.Lookahead ? null : (step.Id, _lasting);
         }

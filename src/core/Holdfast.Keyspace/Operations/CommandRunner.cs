@@ -21,7 +21,11 @@ internal sealed class CommandRunner(
     {
         KeyspaceClock clock = store.Clock;
         Revision before = clock.Revision;
-        if (command.Kind is CommandKind.Put or CommandKind.Append or CommandKind.Delete or CommandKind.Increment)
+        if (command.Writer != store.Site.Current.Writer && SiteGuard.Check(store, command) is not ApplyStatus.Applied and var refusal)
+        {
+            (result.Status, result.FailedAt) = (refusal, -1);
+        }
+        else if (command.Kind is CommandKind.Put or CommandKind.Append or CommandKind.Delete or CommandKind.Increment)
         {
             operations.Apply(command, ref result);
         }

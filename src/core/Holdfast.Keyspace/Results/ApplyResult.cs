@@ -60,6 +60,12 @@ public enum ApplyStatus : byte
 
     /// <summary>A step of a hand-over can't be applied yet: <see cref="ApplyResult.Payload"/> has the reason.</summary>
     Busy = 16,
+
+    /// <summary>The partition takes only the writes of another <see cref="Command.Writer"/>.</summary>
+    ReadOnly = 17,
+
+    /// <summary>The partition belongs to a standby whose data is incomplete.</summary>
+    Loading = 18,
 }
 
 /// <summary>

@@ -92,8 +92,9 @@ internal sealed class RetryFilter(SessionTable sessions, RecordStore store, Comm
         {
             result.Status = ApplyStatus.SessionsFull;
         }
-        else if (TryExecute(command, ref result))
+        else if (TryExecute(command, ref result) && result.Status is not (ApplyStatus.ReadOnly or ApplyStatus.Loading))
         {
+            // The refusal of a standby is not stored, so that the same token works after a takeover.
             sessions.Keep(call, command.Origin.Slot, command.Origin.Fingerprint, _clock.TimeMs, result, Buffer.WrittenSpan);
             PassResults(batchResults);
         }

@@ -20,6 +20,7 @@ namespace Holdfast.Keyspace;
 /// index definitions  8 u8
 /// slots    9 u8
 /// parcel   10 u8
+/// site     11 u8
 /// </code>
 /// </summary>
 internal static class SessionKey
@@ -39,6 +40,7 @@ internal static class SessionKey
     private const byte IndexesMark = 8;
     private const byte SlotsMark = 9;
     private const byte ParcelMark = 10;
+    private const byte SiteMark = 11;
 
     public const int AbsenceSize = 1 + sizeof(ulong);
     public const int TransactionSize = 1 + TransactionId.Size;
@@ -61,6 +63,9 @@ internal static class SessionKey
 
     /// <summary>The key of a source's parcel, until it is dropped.</summary>
     public static ReadOnlySpan<byte> Parcel => [ParcelMark];
+
+    /// <summary>The key of the <see cref="StoredSite"/>, once the cluster has been a standby.</summary>
+    public static ReadOnlySpan<byte> Site => [SiteMark];
 
     /// <summary>Writes the key of a result of its own, which begins with its block's and that with its session's.</summary>
     public static void WriteResult(Span<byte> key, ulong id, ulong sequence)

@@ -154,6 +154,7 @@ internal sealed partial class SessionTable(RecordTable state, Revision changes)
                 : key.SequenceEqual(SessionKey.Flush) ? !record.HasDeadline && FlushPosition.IsWellFormed(record.Value)
                 : key.SequenceEqual(SessionKey.Indexes) ? !record.HasDeadline && IndexCatalog.Read(record.Value) is not null
                 : key.SequenceEqual(SessionKey.Slots) ? !record.HasDeadline && SlotOwnership.Read(record.Value) is not null
+                : key.SequenceEqual(SessionKey.Site) ? !record.HasDeadline && Redis.SiteFence.Read(record.Value) is not null
                 : key.SequenceEqual(SessionKey.Parcel) ? !record.HasDeadline && Parcel.IsIntact(record.Value)
                 : SessionKey.IsToken(key) && record.HasDeadline && record.Value.Length >= FingerprintSize
                     && KeptResult.TryRead(record.Value[FingerprintSize..], ref result, out _));

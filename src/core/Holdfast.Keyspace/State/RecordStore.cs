@@ -44,6 +44,11 @@ internal sealed class RecordStore
 
     public required StoredCatalog Catalog { get; init; }
 
+    public required StoredSite Site { get; init; }
+
+    /// <summary>The fence that applies. A partition without slots misses the changes of its record, and has no keys to guard.</summary>
+    public Redis.SiteFence Fence => Ownership is { Slots.Count: 0 } ? Redis.SiteFence.None : Site.Current;
+
     public BatchUndo Undo { get; } = new();
 
     public LastUses LastUses { get; } = new();
@@ -325,6 +330,7 @@ internal sealed class RecordStore
         Undo.Revert(Table, History.Chains);
         Cuts.AfterRollBack();
         Catalog.RollBack();
+        Site.RollBack();
 #if !SHIPPING
         if (Options.Bugs.LosesIndexMarksOnUndo)
         {

@@ -32,6 +32,11 @@ public readonly record struct CommandStart(ulong TimeMs, ulong Revisions)
     /// <summary>The time that a command's operations see if it is applied next.</summary>
     internal static ulong ActingMsOf(in Command command, RecordStore store)
     {
+        if (command.Writer != 0 && command.Kind != CommandKind.Call)
+        {
+            return KeyspaceClock.ReplayMs;
+        }
+
         ulong groupMs = Math.Max(store.Clock.TimeMs, command.StampMs);
         return command.Start is { TimeMs: > 0 } start && start.TimeMs < groupMs
             && Inspect(command, new KeyDigest(store.Table, start.TimeMs, groupMs)) is { NeedsGroupTime: false } keys

@@ -29,9 +29,12 @@ internal sealed class ExpirySweep(RecordStore store, CallScope scope, SessionTab
 
     private RecordTable Table => store.Table;
 
-    private Record FirstKey => TrySkipLockedKeys() ? Table.FirstToExpire : Record.None;
+    // On a standby, the primary decides whether a key expires or was renewed in time.
+    private bool MaySweep => store.Fence.Writer == 0 && TrySkipLockedKeys();
 
-    private ulong FirstFieldMs => TrySkipLockedKeys() ? Table.Fields.FirstMs : 0;
+    private Record FirstKey => MaySweep ? Table.FirstToExpire : Record.None;
+
+    private ulong FirstFieldMs => MaySweep ? Table.Fields.FirstMs : 0;
 
     // Zero, for no field deadline, wraps around to after all times.
     private bool HasPastDeadline => (Table.FirstToExpire is { IsNone: false } key && key.DeadlineMs <= TimeMs)

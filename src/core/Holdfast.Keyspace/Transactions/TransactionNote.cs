@@ -21,16 +21,24 @@ public enum TransactionNoteKind : byte
 /// <code>
 /// 0 u8 kind   1 u64 group time when it was prepared   9 the body of the entry that prepared or decided it; of one that is over, nothing
 /// </code>
+/// The highest bit of the time marks a transaction that acts at <see cref="KeyspaceClock.ReplayMs"/>.
 /// </summary>
 public readonly ref struct TransactionNote
 {
+    internal const ulong ReplayBit = 1UL << 63;
+
     internal const int HeadSize = 1 + sizeof(ulong);
 
     /// <summary>What it says.</summary>
     public TransactionNoteKind Kind { get; private init; }
 
     /// <summary>Group time when it was prepared or decided.</summary>
-    public ulong TimeMs { get; private init; }
+    public ulong TimeMs => StoredMs & ~ReplayBit;
+
+    /// <summary>The time that its operations see.</summary>
+    internal ulong ActingMs => StoredMs == TimeMs ? TimeMs : KeyspaceClock.ReplayMs;
+
+    private ulong StoredMs { get; init; }
 
     /// <summary>The entry's body; of a transaction that is over, none.</summary>
     public TransactionBody Body { get; private init; }
@@ -58,7 +66,7 @@ public readonly ref struct TransactionNote
         bool isWhole = kind == TransactionNoteKind.Over
             ? value.Length == HeadSize
             : kind is TransactionNoteKind.Intent or TransactionNoteKind.Committed && TransactionBody.TryRead(value[HeadSize..], out body);
-        note = new TransactionNote { Kind = kind, TimeMs = BinaryPrimitives.ReadUInt64LittleEndian(value[1..]), Body = body };
+        note = new TransactionNote { Kind = kind, StoredMs = BinaryPrimitives.ReadUInt64LittleEndian(value[1..]), Body = body };
         return isWhole;
     }
 }

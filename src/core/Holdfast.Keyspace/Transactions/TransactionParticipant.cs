@@ -53,7 +53,7 @@ internal sealed class TransactionParticipant(
             {
                 // The first trial may have failed or never run, so this one makes all checks again.
                 locks.Unlock(body.Id);
-                RunLocalTrial(body, note.TimeMs, ref result, output);
+                RunLocalTrial(body, note.ActingMs, ref result, output);
                 KeepCut(body, result);
                 locks.Lock(body);
             }
@@ -86,7 +86,8 @@ internal sealed class TransactionParticipant(
             RunLocalTrial(body, _clock.ActingMs, ref result, output);
         }
 
-        sessions.Note(body.Id, TransactionNoteKind.Intent, _clock.ActingMs, command.Value, untilMs: 0);
+        ulong notedMs = _clock.IsReplaying ? _clock.TimeMs | TransactionNote.ReplayBit : _clock.ActingMs;
+        sessions.Note(body.Id, TransactionNoteKind.Intent, notedMs, command.Value, untilMs: 0);
         store.StoredBytes += command.Value.Length;
         KeepCut(body, result);
         locks.Lock(body);
@@ -260,9 +261,9 @@ internal sealed class TransactionParticipant(
 
     private void RunPrepared(scoped TransactionNote intent, ref ApplyResult result, IBufferWriter<byte>? output)
     {
-        batches.IsPrepared = store.Catalog.IsPrepared = true;
-        Run(intent.Body, intent.TimeMs, BatchUse.Prepared, ref result, output);
-        batches.IsPrepared = store.Catalog.IsPrepared = false;
+        batches.IsPrepared = store.Catalog.IsPrepared = store.Site.IsPrepared = true;
+        Run(intent.Body, intent.ActingMs, BatchUse.Prepared, ref result, output);
+        batches.IsPrepared = store.Catalog.IsPrepared = store.Site.IsPrepared = false;
         Invariant.Require(result.Status == ApplyStatus.Applied, "what was prepared can be done");
     }
 

@@ -145,6 +145,20 @@ public sealed partial class Engine : IEngine, IMemoryControl
     }
 
     /// <inheritdoc/>
+    public StandbyView? Standby
+    {
+        get => _parts.Host.Standby;
+        set => _parts.Host.Standby = value;
+    }
+
+    /// <inheritdoc/>
+    public Action? OnSiteChanged
+    {
+        get => _requests.Records.OnSiteChanged;
+        set => _requests.Records.OnSiteChanged = value;
+    }
+
+    /// <inheritdoc/>
     public IReadOnlyList<HostProblem> HostProblems
     {
         get => _parts.Host.Problems;

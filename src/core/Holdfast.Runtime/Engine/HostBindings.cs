@@ -7,12 +7,20 @@ namespace Holdfast.Runtime;
 internal sealed class HostBindings
 {
     private volatile BackupView? _backup;
+    private volatile StandbyView? _standby;
 
     /// <inheritdoc cref="IEngine.Backup"/>
     public BackupView? Backup
     {
         get => _backup;
         set => _backup = value;
+    }
+
+    /// <inheritdoc cref="IEngine.Standby"/>
+    public StandbyView? Standby
+    {
+        get => _standby;
+        set => _standby = value;
     }
 
     /// <inheritdoc cref="IEngine.HostProblems"/>

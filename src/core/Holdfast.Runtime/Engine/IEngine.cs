@@ -43,6 +43,12 @@ public interface IEngine : IDisposable
     /// <summary>How the backups stand that this process takes; null when it takes none. Any thread may set it.</summary>
     BackupView? Backup { get; set; }
 
+    /// <summary>The status of the standby while this node follows the primary; null otherwise. Any thread may set it.</summary>
+    StandbyView? Standby { get; set; }
+
+    /// <summary>Is called on the engine's thread after <see cref="SharedSettings.Site"/> has changed. It must not block.</summary>
+    Action? OnSiteChanged { get; set; }
+
     /// <summary>The problems that the host has found in its configuration. Any thread may set them.</summary>
     IReadOnlyList<HostProblem> HostProblems { get; set; }
 

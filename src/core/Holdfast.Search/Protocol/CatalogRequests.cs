@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using Holdfast.Api;
 using Holdfast.Primitives;
+using Holdfast.Redis;
 
 namespace Holdfast.Search;
 
@@ -35,7 +36,7 @@ public static class CatalogRequests
         _ = BinaryPrimitives.TryWriteUInt32LittleEndian(version, layout.Version);
         byte[] expectedId = new byte[sizeof(ulong)];
         BinaryPrimitives.WriteUInt64LittleEndian(expectedId, expected.Id);
-        return ToBatch(FindKeys(layout, slotOf), [.. expectedId, .. version], version, next.Encoded);
+        return ToBatch(OwnerKeys.Find(KeyPrefix, layout, slotOf), [.. expectedId, .. version], version, next.Encoded);
     }
 
     /// <summary>
@@ -49,7 +50,7 @@ public static class CatalogRequests
         writer.UInt64(expected.Id);
         writer.UInt32(layout.Version);
         CatalogSplice.Between(expected.Encoded, next.Encoded, out ReadOnlySpan<byte> inserted).Write(ref writer);
-        return ToBatch(FindKeys(layout, slotOf), conditions, conditions, inserted.ToArray());
+        return ToBatch(OwnerKeys.Find(KeyPrefix, layout, slotOf), conditions, conditions, inserted.ToArray());
     }
 
     private static Request ToBatch(byte[][] keys, byte[] firstConditions, byte[] otherConditions, byte[] content)
@@ -57,29 +58,10 @@ public static class CatalogRequests
         var batch = new BatchBuilder();
         foreach (byte[] key in keys)
         {
-            byte[][] arguments = [key, key == keys[0] ? firstConditions : otherConditions, content];
-            byte[] body = new byte[CallBody.HeaderBytes + arguments.Sum(static argument => CallBodyWriter.SizeOf(argument))];
-            var writer = new CallBodyWriter(body, Function.SetIndexes, 1, arguments.Length);
-            foreach (byte[] argument in arguments)
-            {
-                writer.Add(argument);
-            }
-
+            byte[] body = CallBodies.Of(Function.SetIndexes, key, key == keys[0] ? firstConditions : otherConditions, content);
             batch.Add(new Request { Operation = Operation.Call, Key = key, Value = body });
         }
 
         return batch.ToRequest(keys[0]);
-    }
-
-    private static byte[][] FindKeys(SlotLayout layout, Func<byte[], Slot> slotOf)
-    {
-        byte[]?[] keys = new byte[layout.Partitions][];
-        for (int tag = 0, left = layout.Owners.Count; left > 0; tag++)
-        {
-            byte[] key = [.. KeyPrefix, .. Numbers.Format(tag), (byte)'}'];
-            left -= (keys[layout.PartitionOf(slotOf(key)).Value] ??= key) == key ? 1 : 0;
-        }
-
-        return [.. keys.OfType<byte[]>()];
     }
 }

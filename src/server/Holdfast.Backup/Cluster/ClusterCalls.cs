@@ -26,6 +26,12 @@ internal sealed class ClusterCalls(IBackupCluster cluster, TimeProvider clock)
     /// <summary>The cluster.</summary>
     public IBackupCluster Cluster => cluster;
 
+    /// <summary>The <see cref="Request.Writer"/> of all requests.</summary>
+    public uint Writer { get; init; }
+
+    /// <summary>If set, a write that finds the memory full is retried until it fits, and this gets each refusal.</summary>
+    public Action<Fault>? OnMemoryFull { get; init; }
+
     /// <inheritdoc cref="IBackupCluster.Layout"/>
     public SlotLayout Layout => cluster.Layout;
 
@@ -81,6 +87,17 @@ internal sealed class ClusterCalls(IBackupCluster cluster, TimeProvider clock)
         static _ => new Request { Operation = Operation.Changes, Flags = RequestFlags.FromNow, Value = HistoryUse.Query },
         static answer => ((ulong)ReplyOf(answer).Number, HistoryUse.Read(ReplyOf(answer).Payload)),
         cancellation);
+
+    /// <summary>Lets the revisions of all partitions continue after one, and with them those of spaces that don't exist yet.</summary>
+    public async Task RaiseRevisionsAsync(ulong revision, CancellationToken cancellation)
+    {
+        // A partition that is added meanwhile may take slots from one that is not raised yet.
+        for (int raised = 0; raised < Layout.Partitions;)
+        {
+            raised = (await AskAllAsync(
+                _ => new Request { Operation = Operation.RaiseRevision, Revision = new(revision) }, static _ => true, cancellation)).Length;
+        }
+    }
 
     /// <summary>The index definitions.</summary>
     public async Task<IndexCatalog> ReadIndexesAsync(CancellationToken cancellation) => (await ReadDefinitionsAsync(cancellation)).Indexes;
@@ -258,7 +275,9 @@ internal sealed class ClusterCalls(IBackupCluster cluster, TimeProvider clock)
     /// <summary>Sends a request, and returns the encoded reply.</summary>
     /// <exception cref="BackupRefusedException">It failed.</exception>
     public Task<byte[]> AskAsync(Request request, CancellationToken cancellation) =>
-        AskAsync(Encode(request), isTied: request.SlotVersion is not null || request.Binding != Binding.None, cancellation);
+        AskAsync(
+            Encode(request with { Writer = Writer }), isTied: request.SlotVersion is not null || request.Binding != Binding.None,
+            cancellation);
 
     /// <summary>
     /// Sends a batch whose check always fails under the number of a refused write (docs/adr/0009). Returns false if it took the number, so
@@ -272,7 +291,7 @@ internal sealed class ClusterCalls(IBackupCluster cluster, TimeProvider clock)
         Request fence = batch.ToRequest("0"u8, anySlot: true) with { Session = number, Partition = home, Binding = Binding.Home };
         try
         {
-            await AskAsync(Encode(fence), isTied: false, cancellation);
+            await AskAsync(Encode(fence with { Writer = Writer }), isTied: false, cancellation);
             return true;
         }
         catch (BackupRefusedException refused) when (refused.Fault.Code is FaultCode.ConditionFailed or FaultCode.IdempotencyMismatch)
@@ -395,7 +414,12 @@ internal sealed class ClusterCalls(IBackupCluster cluster, TimeProvider clock)
                 return answer;
             }
 
-            if ((isTied && fault.Code == FaultCode.Moved) || !ShouldRetry(fault.Code, clock.GetElapsedTime(began)))
+            if (fault.Code == FaultCode.MemoryFull && OnMemoryFull is { } report)
+            {
+                report(fault);
+                began = clock.GetTimestamp();
+            }
+            else if ((isTied && fault.Code == FaultCode.Moved) || !ShouldRetry(fault.Code, clock.GetElapsedTime(began)))
             {
                 throw new BackupRefusedException(Explain(fault, request.Span));
             }

@@ -17,7 +17,7 @@ internal static class DataReader
     /// <summary>Reads a file that a manifest names, and unpacks one block at a time.</summary>
     /// <exception cref="DamagedBackupException">It is missing, or isn't what was written.</exception>
     public static async IAsyncEnumerable<DataBlock> ReadAsync(
-        IBackupStore store, BackupFile file, [EnumeratorCancellation] CancellationToken cancellation)
+        IFileSource store, BackupFile file, [EnumeratorCancellation] CancellationToken cancellation)
     {
         byte[] packed = await VerifyAsync(store, file, cancellation);
         await using var unpacker = new GZipStream(new MemoryStream(packed), CompressionMode.Decompress);
@@ -34,7 +34,7 @@ internal static class DataReader
 
     /// <summary>Checks a file's checksum, and returns its packed content.</summary>
     /// <exception cref="DamagedBackupException">It is missing, or isn't what was written.</exception>
-    public static async Task<byte[]> VerifyAsync(IBackupStore store, BackupFile file, CancellationToken cancellation)
+    public static async Task<byte[]> VerifyAsync(IFileSource store, BackupFile file, CancellationToken cancellation)
     {
         byte[] packed = await store.ReadAsync(file.Name, cancellation)
             ?? throw new DamagedBackupException(file.Name, "the file is missing");

@@ -13,7 +13,7 @@ namespace Holdfast.Backup.Format;
 /// <code>u32 partition   u32 length of what follows   changes, as Api's ChangeItem encodes them</code>
 /// A file is as large as can well be held in memory, since stores want to know its length before they take it. One caller.
 /// </summary>
-internal sealed class DataWriter(IBackupStore store, string cluster, string id) : IAsyncDisposable
+internal sealed class DataWriter(IFileSink store, string cluster, string id) : IAsyncDisposable
 {
     /// <summary>The bytes before the changes of a block.</summary>
     public const int BlockHeaderBytes = 8;

@@ -25,7 +25,7 @@ internal static class BackupCheck
     /// <param name="cancellation">Ends it.</param>
     /// <exception cref="DamagedBackupException">A file isn't whole.</exception>
     public static async Task RunAsync(
-        IBackupStore store, RestorePlan plan, KeyCounter? keys, EditedKeys? edited, Stints? stints, IProgress<BackupProgress>? progress,
+        IFileSource store, RestorePlan plan, KeyCounter? keys, EditedKeys? edited, Stints? stints, IProgress<BackupProgress>? progress,
         CancellationToken cancellation)
     {
         int all = plan.Parts.Sum(static part => part.Manifest.Files.Count);

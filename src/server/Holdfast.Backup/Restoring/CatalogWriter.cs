@@ -15,6 +15,9 @@ internal sealed class CatalogWriter(ClusterCalls calls, byte[] encoded, bool kee
 
     private readonly IndexCatalog _restored = IndexCatalog.Read(encoded) ?? throw Refusal("their definitions are malformed");
 
+    /// <summary>Whether the cluster's other indexes are dropped after all.</summary>
+    public bool DropsOthers { get; init; }
+
     /// <exception cref="BackupRefusedException">The cluster can't take the indexes.</exception>
     public async Task CheckAsync(CancellationToken cancellation) => Merge(await calls.ReadIndexesAsync(cancellation));
 
@@ -23,10 +26,16 @@ internal sealed class CatalogWriter(ClusterCalls calls, byte[] encoded, bool kee
         for (int attempt = 1; ; attempt++)
         {
             IndexCatalog current = await calls.ReadIndexesAsync(cancellation);
+            if (DropsOthers && current.Id == _restored.Id)
+            {
+                return;
+            }
+
             try
             {
                 await calls.AskAsync(
-                    CatalogRequests.Replace(current, Merge(current), calls.Layout, key => calls.SlotOf(key)), cancellation);
+                    CatalogRequests.Replace(current, DropsOthers ? _restored : Merge(current), calls.Layout, key => calls.SlotOf(key)),
+                    cancellation);
                 return;
             }
             catch (BackupRefusedException changed) when (changed.Fault.Code == FaultCode.ConditionFailed && attempt < MaxAttempts)

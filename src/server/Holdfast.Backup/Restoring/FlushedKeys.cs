@@ -41,6 +41,12 @@ internal sealed class FlushedKeys
         }
     }
 
+    /// <summary>The number of slots that were flushed. This and <see cref="Covers"/> need manifests that list their slots.</summary>
+    public int FlushedSlots => _bySlot?.Count(static revision => revision > 0) ?? 0;
+
+    /// <summary>Whether a key's slot was flushed.</summary>
+    public bool Covers(ReadOnlySpan<byte> key) => _bySlot?[SlotHash.Of(key, _partitionBy).Value] > 0;
+
     /// <summary>Whether a change in a block of a partition is gone.</summary>
     public bool Contains(int partition, in ChangeItem change) =>
         change.Revision.Value <= (_bySlot?[SlotHash.Of(change.Key, _partitionBy).Value] ?? _byPartition.At(partition));

@@ -10,10 +10,16 @@ namespace Holdfast.Backup.Restoring;
 /// still exists. Once a key is evicted, such writes are skipped until the backup replaces or deletes the key.
 /// A key keeps its writer when its slot moves, so that its writes stay in order. The batches then span partitions.
 /// </summary>
-internal sealed class PartitionWriter(ClusterCalls calls, EvictionCounter evictions, TimeProvider clock)
+/// <param name="calls">The cluster.</param>
+/// <param name="evictions">Null for a standby, where no key disappears by itself.</param>
+/// <param name="clock">The time.</param>
+internal sealed class PartitionWriter(ClusterCalls calls, EvictionCounter? evictions, TimeProvider clock)
 {
     private const int MaxOperations = KeyBatches.MaxKeys;
     private const int MaxBytes = 1 << 20;
+
+    /// <summary>For all partitions together. A request takes about three times its bytes while it is built and sent.</summary>
+    private const long MaxBufferedBytes = 4 << 20;
 
     // A node extends a string of this length in place. It would build a shorter or absent one on its managed heap.
     private const int SeedBytes = 4 << 10;
@@ -91,6 +97,20 @@ internal sealed class PartitionWriter(ClusterCalls calls, EvictionCounter evicti
         return _full.Count > 0;
     }
 
+    /// <summary>Sends the batch of a full writer, and those of all writers if they hold too much together.</summary>
+    public static async Task SendAsync(PartitionWriter? full, PartitionWriter[] writers, CancellationToken cancellation)
+    {
+        if (full is not null)
+        {
+            await full.SendAsync(cancellation);
+        }
+
+        if (writers.Sum(static writer => writer.Bytes) > MaxBufferedBytes)
+        {
+            await Task.WhenAll(writers.Select(writer => writer.FlushAsync(cancellation)));
+        }
+    }
+
     /// <summary>Sends what was added, once what was sent before is done.</summary>
     public async Task SendAsync(CancellationToken cancellation)
     {
@@ -115,7 +135,7 @@ internal sealed class PartitionWriter(ClusterCalls calls, EvictionCounter evicti
     public async Task DeleteIncompleteAsync(bool hasFailed, CancellationToken cancellation)
     {
         await Task.WhenAny(_sent);
-        foreach (byte[][] some in (hasFailed || evictions.Count > 0 ? _doubtful : []).Chunk(MaxOperations))
+        foreach (byte[][] some in (hasFailed || evictions?.Count > 0 ? _doubtful : []).Chunk(MaxOperations))
         {
             // The session also keeps an abandoned batch from being applied later.
             await RunAsync([.. some.Select(static key => new Write(Operation.Delete, key, []))], hasSession: true, cancellation);
@@ -177,6 +197,12 @@ internal sealed class PartitionWriter(ClusterCalls calls, EvictionCounter evicti
 
     private async Task WriteAsync(List<Write> writes, CancellationToken cancellation)
     {
+        if (evictions is null)
+        {
+            await RunAsync(writes, hasSession: true, cancellation);
+            return;
+        }
+
         // The parts of a collection are adjacent, so only the last key of a batch can be unfinished.
         byte[]? open = writes[^1].Operation is Operation.Call or Operation.Expire ? writes[^1].Key : null;
         List<Write> required = [.. writes.DistinctBy(static write => write.Key, BytesComparer.Instance)
@@ -203,7 +229,7 @@ internal sealed class PartitionWriter(ClusterCalls calls, EvictionCounter evicti
             }
             catch (BackupRefusedException refused) when (refused.Fault.Code == FaultCode.ConditionFailed && required.Count > 0)
             {
-                required = await RemoveAbsentAsync(required, cancellation);
+                required = await RemoveAbsentAsync(required, evictions, cancellation);
             }
         }
     }
@@ -225,18 +251,18 @@ internal sealed class PartitionWriter(ClusterCalls calls, EvictionCounter evicti
         }
     }
 
-    private async Task<List<Write>> RemoveAbsentAsync(List<Write> required, CancellationToken cancellation)
+    private async Task<List<Write>> RemoveAbsentAsync(List<Write> required, EvictionCounter counter, CancellationToken cancellation)
     {
         List<bool> found = await calls.FindAsync(required.ConvertAll(static write => write.Key), cancellation);
         foreach (Write absent in required.Where((_, i) => !found[i]))
         {
             // A hash also disappears when all its fields expire, and is then right to start again. Evictions are reported late.
-            if (!absent.IsHash || (evictions.MayEvict && evictions.Count > 0))
+            if (!absent.IsHash || (counter.MayEvict && counter.Count > 0))
             {
                 _evicted.Add(EditedKeys.HashOf(absent.Key));
-                evictions.Add();
+                counter.Add();
             }
-            else if (evictions.MayEvict)
+            else if (counter.MayEvict)
             {
                 _doubtful.Add(absent.Key);
             }

@@ -30,7 +30,7 @@ internal static class Replay
     /// <summary>Reads the copy and the changes, in the order in which they are applied or with the copy last.</summary>
     /// <exception cref="DamagedBackupException">A file isn't whole.</exception>
     public static async IAsyncEnumerable<ReplayedBlock> ReadAsync(
-        IBackupStore store, RestorePlan plan, bool copyLast, [EnumeratorCancellation] CancellationToken cancellation)
+        IFileSource store, RestorePlan plan, bool copyLast, [EnumeratorCancellation] CancellationToken cancellation)
     {
         var flushed = new FlushedKeys(plan);
         IReadOnlyList<ulong> reached = [];

@@ -35,17 +35,8 @@ internal sealed class RestoredRevisions(ClusterCalls calls, TimeProvider clock, 
     }
 
     /// <summary>Raises the revisions of ordinary keys, and with them those of all spaces that don't exist yet.</summary>
-    public async Task RaisePartitionsAsync(CancellationToken cancellation)
-    {
-        var revision = new Revision(HighestPosition + Revision.MaxLost);
-
-        // A partition that is added meanwhile may take slots from one that is not raised yet.
-        for (int raised = 0; IsOtherCluster && raised < calls.Layout.Partitions;)
-        {
-            raised = (await calls.AskAllAsync(
-                _ => new Request { Operation = Operation.RaiseRevision, Revision = revision }, static _ => true, cancellation)).Length;
-        }
-    }
+    public Task RaisePartitionsAsync(CancellationToken cancellation) =>
+        IsOtherCluster ? calls.RaiseRevisionsAsync(HighestPosition + Revision.MaxLost, cancellation) : Task.CompletedTask;
 
     /// <summary>The revision after which a space must continue; zero if its own revision is high enough.</summary>
     public async Task<long> FindFloorAsync(SpaceName space, CancellationToken cancellation)

@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using System.Text.Json;
 using Holdfast.Api;
 using Holdfast.Backup.Cluster;
@@ -16,11 +15,6 @@ namespace Holdfast.Backup.Restoring;
 /// </summary>
 internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeProvider clock, IProgress<BackupProgress> progress)
 {
-    private const int SessionKeyBytes = 32;
-
-    /// <summary>For all partitions together. A request takes about three times its bytes while it is built and sent.</summary>
-    private const long MaxBufferedBytes = 4 << 20;
-
     /// <summary>
     /// Changes up to this size overwrite their key in one batch. Staging keys would leave the cluster's indexes half empty, which costs
     /// small keys a tenth more memory permanently. A larger key that overwrites nothing is staged early, to bound the temporary file.
@@ -32,6 +26,7 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
     private readonly ClusterCalls _calls = new(cluster, clock);
     private readonly StagedKeys _staged = new(new ClusterCalls(cluster, clock));
     private readonly AbsentKeyWriter _absent = new(new ClusterCalls(cluster, clock), clock);
+    private readonly RecordWriter _records = new(new ClusterCalls(cluster, clock), clock);
     private readonly KeyFilter _names = new();
     private readonly UnfinishedRestores _unfinished = new(new ClusterCalls(cluster, clock), clock);
     private Dictionary<SpaceName, SpaceWriter> _spaces = [];
@@ -168,7 +163,7 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
         }
 
         IEnumerable<SpaceAccess> spaceAccess = (options.WithSettings ? plan.Users?.Spaces : null) ?? [];
-        await RestoreUsersAsync(
+        await _records.ChangeUsersAsync(
             [.. spaceAccess.Select(static space => new SpaceAccessChange(SpaceAccessAction.Restore, Restored: space).In(space.Keyspace))],
             cancellation);
         await PublishSpacesAsync(options.Replaces, revisions, cancellation);
@@ -181,11 +176,11 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
         }
 
         await (indexes?.WriteAsync(cancellation) ?? Task.CompletedTask);
-        await (place.AreAll ? SettingsWriter.WriteAsync(_calls, plan.Parts.Last().Manifest, cancellation) : Task.CompletedTask);
+        await (place.AreAll ? SettingsWriter.WriteAsync(cluster, _records, plan.Parts.Last().Manifest, cancellation) : Task.CompletedTask);
         if (options.WithSettings)
         {
             await RestoreNameAsync(plan.Parts.Last().Manifest, cancellation);
-            await RestoreUsersAsync(plan.Users?.Users ?? [], cancellation);
+            await _records.ChangeUsersAsync(plan.Users?.Users ?? [], cancellation);
         }
 
         return result with { Written = written };
@@ -218,8 +213,8 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
         (IReadOnlyList<UserChange> users, IReadOnlyList<UserChange> access) = protection.FindChanges();
         try
         {
-            await RestoreUsersAsync(users, cancellation);
-            await RestoreUsersAsync(access, cancellation);
+            await _records.ChangeUsersAsync(users, cancellation);
+            await _records.ChangeUsersAsync(access, cancellation);
         }
         catch (BackupRefusedException refused)
         {
@@ -320,7 +315,7 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
         {
             // Until a writer has to wait for the cluster, or changes have to be staged.
             changes = changes[^Take(changes.Span, read, place, writers, out PartitionWriter? full, out Staging? staging)..];
-            await SendAsync(full, writers, cancellation);
+            await PartitionWriter.SendAsync(full, writers, cancellation);
             if (staging is null)
             {
                 continue;
@@ -330,7 +325,7 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
             {
                 byte[] name = _staged.NameOf(staging.Name, next.Change, _edited, staging.IsComplete);
                 PartitionWriter writer = WriterOf(name, writers);
-                await SendAsync(writer.Add(name, next.Change, next.Continues) ? writer : null, writers, cancellation);
+                await PartitionWriter.SendAsync(writer.Add(name, next.Change, next.Continues) ? writer : null, writers, cancellation);
             }
 
             // One block of small edits can complete thousands of large keys.
@@ -339,19 +334,6 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
     }
 
     private PartitionWriter WriterOf(byte[] name, PartitionWriter[] writers) => writers[_layout.PartitionOf(_calls.SlotOf(name)).Value];
-
-    private static async Task SendAsync(PartitionWriter? full, PartitionWriter[] writers, CancellationToken cancellation)
-    {
-        if (full is not null)
-        {
-            await full.SendAsync(cancellation);
-        }
-
-        if (writers.Sum(static writer => writer.Bytes) > MaxBufferedBytes)
-        {
-            await Task.WhenAll(writers.Select(writer => writer.FlushAsync(cancellation)));
-        }
-    }
 
     private async Task PublishIfDueAsync(
         long position, PartitionWriter[] writers, EvictionCounter evictions, CancellationToken cancellation)
@@ -433,25 +415,8 @@ internal sealed class Restorer(IBackupCluster cluster, IBackupStore store, TimeP
     }
 
     /// <summary>Each takes the place of the one of its name; others stay.</summary>
-    private async Task RestoreLibrariesAsync(FunctionLibrary[] libraries, CancellationToken cancellation)
-    {
-        byte[] change = JsonSerializer.SerializeToUtf8Bytes(new LibraryChange(cluster.Libraries.Version) { Put = libraries }, LibraryJson.Default.LibraryChange);
-        await _calls.AskAsync(new Request { Operation = Operation.SetLibraries, Value = change }, cancellation);
-    }
-
-    private async Task RestoreUsersAsync(IReadOnlyList<UserChange> users, CancellationToken cancellation)
-    {
-        // The one who may do everything comes first: in a cluster with users somebody must be able to make the next.
-        foreach (UserChange user in users.OrderByDescending(static user => user.Rules.Contains("+@all")))
-        {
-            UserChange asked = user with { AskedMs = clock.GetUtcNow().ToUnixTimeMilliseconds(), SessionKey = RandomNumberGenerator.GetBytes(SessionKeyBytes) };
-
-            // The backup's administrator may come after the user that replaces this cluster's. The status shows mistyped rules.
-            asked = asked with { Force = true, KeepsUnknownCommands = true };
-            byte[] change = JsonSerializer.SerializeToUtf8Bytes(asked, UserJson.Default.UserChange);
-            await _calls.AskAsync(new Request { Operation = Operation.SetUser, Value = change }, cancellation);
-        }
-    }
+    private Task RestoreLibrariesAsync(FunctionLibrary[] libraries, CancellationToken cancellation) =>
+        _records.ChangeLibrariesAsync(new LibraryChange(cluster.Libraries.Version) { Put = libraries }, cancellation);
 
     /// <summary>Changes to write under the staging key of a name, and whether they are its last.</summary>
     private sealed record Staging(byte[] Name, IEnumerable<DeferredChange> Changes, bool IsComplete);

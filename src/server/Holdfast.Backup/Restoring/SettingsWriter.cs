@@ -1,4 +1,3 @@
-using System.Text;
 using Holdfast.Api;
 using Holdfast.Backup.Cluster;
 using Holdfast.Backup.Format;
@@ -22,18 +21,16 @@ internal static class SettingsWriter
     /// Gives another cluster the settings that it has not stored itself. Its own stay, as do those of the backup's cluster: an operator
     /// may just have raised <c>maxmemory</c> to make room for the restore.
     /// </summary>
-    public static async Task WriteAsync(ClusterCalls calls, BackupManifest newest, CancellationToken cancellation)
+    public static async Task WriteAsync(IBackupCluster cluster, RecordWriter records, BackupManifest newest, CancellationToken cancellation)
     {
-        if (newest.Settings is null || newest.Cluster == calls.Cluster.View.Id)
+        if (newest.Settings is null || newest.Cluster == cluster.View.Id)
         {
             return;
         }
 
-        foreach ((string name, string value) in newest.Settings.Where(setting => !calls.Cluster.Settings.Values.ContainsKey(setting.Key)))
+        foreach ((string name, string value) in newest.Settings.Where(setting => !cluster.Settings.Values.ContainsKey(setting.Key)))
         {
-            await calls.AskAsync(
-                new Request { Operation = Operation.SetSetting, Key = Encoding.UTF8.GetBytes(name), Value = Encoding.UTF8.GetBytes(value) },
-                cancellation);
+            await records.ChangeSettingAsync(name, value, cancellation);
         }
     }
 }

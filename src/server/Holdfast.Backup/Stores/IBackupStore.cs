@@ -4,18 +4,10 @@ namespace Holdfast.Backup.Stores;
 /// Where backups are: named files, by the same names in a folder and in an S3-compatible store, so that one can be copied to the other. Names have parts of
 /// letters, digits, <c>.</c> and <c>-</c> with <c>/</c> between them. Thread-safe.
 /// </summary>
-public interface IBackupStore
+public interface IBackupStore : IFileSink, IFileSource
 {
     /// <summary>What operators call it: a folder's path, or <c>s3://bucket/prefix</c>.</summary>
     string Place { get; }
-
-    /// <summary>Writes a new file: whoever reads sees all of it or nothing.</summary>
-    /// <exception cref="BackupStoreException">It can't be written.</exception>
-    Task WriteAsync(string name, ReadOnlyMemory<byte> content, CancellationToken cancellation);
-
-    /// <summary>A file's content; null when there is none of that name.</summary>
-    /// <exception cref="BackupStoreException">It can't be read.</exception>
-    Task<byte[]?> ReadAsync(string name, CancellationToken cancellation);
 
     /// <summary>All files below a folder, in the byte order of their names.</summary>
     /// <param name="folder">The folder, with a <c>/</c> at its end.</param>
@@ -27,6 +19,22 @@ public interface IBackupStore
     /// <summary>Deletes a file, if it is there.</summary>
     /// <exception cref="BackupStoreException">It can't be deleted.</exception>
     Task DeleteAsync(string name, CancellationToken cancellation);
+}
+
+/// <summary>Takes the files of a backup. Thread-safe.</summary>
+public interface IFileSink
+{
+    /// <summary>Writes a new file: whoever reads sees all of it or nothing.</summary>
+    /// <exception cref="BackupStoreException">It can't be written.</exception>
+    Task WriteAsync(string name, ReadOnlyMemory<byte> content, CancellationToken cancellation);
+}
+
+/// <summary>Supplies the files of a backup.</summary>
+public interface IFileSource
+{
+    /// <summary>A file's content; null when there is none of that name.</summary>
+    /// <exception cref="BackupStoreException">It can't be read.</exception>
+    Task<byte[]?> ReadAsync(string name, CancellationToken cancellation);
 }
 
 /// <summary>A file as a listing shows it.</summary>

@@ -105,7 +105,7 @@ internal sealed class BackupWork(IBackupCluster cluster, IBackupStore store, Tim
         _changes!.NoteCopy(moment);
         _copy = new PairCopy(_calls, store, clock, IsForUndo);
         _copyEnds = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        _copying = _copy.RunAsync(moment, _copyEnds.Token);
+        _copying = CopyAndRecordAsync(_copy, moment, _copyEnds.Token);
     }
 
     /// <summary>Takes over a copy that has ended, or throws what it failed with.</summary>
@@ -214,6 +214,13 @@ internal sealed class BackupWork(IBackupCluster cluster, IBackupStore store, Tim
             await Task.WhenAny(copying);
             _copyEnds.Dispose();
         }
+    }
+
+    private async Task<(string Id, BackupManifest Manifest)> CopyAndRecordAsync(PairCopy copy, Moment began, CancellationToken cancellation)
+    {
+        (string id, BackupManifest manifest) = await copy.RunAsync(began, cancellation);
+        await ManifestFiles.WriteAsync(store, manifest, id, cancellation);
+        return (id, manifest);
     }
 
     /// <summary>Whether the manifests lead to the present moment without a gap.</summary>

@@ -63,14 +63,24 @@ internal sealed class ChangePart(
             : _readers.ElementAtOrDefault(partition)?.Flushes.LastOrDefault(revision => revision <= end) ?? 0),
     ];
 
-    /// <summary>See <see cref="BackupManifest.SlotFlushes"/>.</summary>
-    public IEnumerable<SlotFlush> DescribeFlushes() => _readers.SelectMany((reader, partition) => overflows.Partitions.Contains(partition)
-        ? [SlotFlush.Of(partition, to.Positions[partition] - 1, SlotsOf(partition), [])]
-        : reader!.DescribeFlushes(SlotsOf(partition)));
+    /// <summary>Fills in what a manifest says about the changes that were written, except for their files.</summary>
+    public BackupManifest Describe(BackupManifest manifest) => manifest with
+    {
+        From = from,
+        To = to.Positions,
+        Flushed = FlushedBy(to.Positions),
+        SlotFlushes = manifest.PartitionBy is not null && DescribeFlushes().ToArray() is [_, ..] flushes ? flushes : null,
+        WholePartitions = overflows.Partitions.Count > 0 ? [.. overflows.Partitions] : null,
+        Count = Count,
+    };
 
     /// <summary>Whether the content of all keys is known at a stop.</summary>
     public bool CanRestore(ulong[] stop) => _untold.AreKnownAt(stop)
         && overflows.Partitions.All(partition => stop.At(partition) <= from.At(partition) || stop[partition] == to.Positions[partition]);
+
+    private IEnumerable<SlotFlush> DescribeFlushes() => _readers.SelectMany((reader, partition) => overflows.Partitions.Contains(partition)
+        ? [SlotFlush.Of(partition, to.Positions[partition] - 1, SlotsOf(partition), [])]
+        : reader!.DescribeFlushes(SlotsOf(partition)));
 
     private SlotSet SlotsOf(int partition) => to.Layout!.SlotsOf(new PartitionId((uint)partition));
 

@@ -18,14 +18,6 @@ namespace Holdfast.Backup.Taking;
 /// <param name="points">Writes the named restore points.</param>
 internal sealed class ChangeStream(ClusterCalls calls, IBackupStore store, TimeProvider clock, Moment start, PointWriter points)
 {
-    private const int MaxAttempts = 10;
-
-    /// <summary>Each attempt copies the partitions that overflowed again.</summary>
-    private const int MaxAttemptsWithOverflows = 4;
-
-    /// <summary>The attempt after the first loss of a kept moment, which may have had no room for a string that was replaced.</summary>
-    private const int WholeStringsAttempt = 3;
-
     private long _usersVersion = -1;
     private ulong _librariesVersion;
     private ulong _settingsVersion;
@@ -82,48 +74,14 @@ internal sealed class ChangeStream(ClusterCalls calls, IBackupStore store, TimeP
             return null;
         }
 
-        if (!Reached.Positions.AreUpTo(now))
-        {
-            // The cluster went back, as after the recovery from a lost majority.
-            throw new ChangesLostException(
-                Enumerable.Range(0, Reached.Positions.Length).First(partition => now.At(partition) < Reached.Positions[partition]));
-        }
-
-        Overflows? overflows = null;
+        ChangeAttempts.RequireProgress(Reached.Positions, now);
         HistoryMoments? histories = null;
-        for (int attempt = 1; ; attempt++)
-        {
-            // A moment that is kept takes memory, and hardly any backup needs it.
-            Moment moment =
-                await (attempt == 1 ? calls.TakeMomentAsync(countKeys: true, cancellation) : calls.KeepMomentAsync(cancellation));
-            overflows ??= new Overflows(moment.Layout!.Owners.Count, ClusterClock.At(moment, clock));
-            histories ??= new HistoryMoments(calls, moment, clock.GetUtcNow());
-            try
-            {
-                int maxStringBytes = attempt == WholeStringsAttempt ? calls.MaxWholeStringBytes : calls.MaxChangedStringBytes;
-                if (await WriteAsync(moment, overflows, histories, maxStringBytes, cancellation) is { } manifest)
-                {
-                    (_settingsVersion, _spaceRevisions) = (settingsVersion, manifest.SpaceRevisions!);
-                    return manifest;
-                }
-            }
-            catch (BackupRefusedException refused) when (refused.Fault.Code == FaultCode.ValueTooLarge && attempt == WholeStringsAttempt)
-            {
-                // The next attempt reads the string in parts again.
-            }
-            catch (BackupRefusedException lost) when (lost.Fault.Code == FaultCode.SnapshotGone && attempt < MaxAttempts)
-            {
-                // So much was written meanwhile that it isn't kept any more.
-                if (overflows.Partitions.Count > 0 && attempt >= MaxAttemptsWithOverflows)
-                {
-                    throw new ChangesLostException(overflows.Partitions.First());
-                }
-            }
-            finally
-            {
-                await calls.EndMomentAsync(moment);
-            }
-        }
+        BackupManifest manifest = await new ChangeAttempts(calls, clock) { CountsKeys = true, CopiesOverflows = true }.RunAsync(
+            (moment, overflows, maxStringBytes) =>
+                WriteAsync(moment, overflows, histories ??= new(calls, moment, clock.GetUtcNow()), maxStringBytes, cancellation),
+            cancellation);
+        (_settingsVersion, _spaceRevisions) = (settingsVersion, manifest.SpaceRevisions!);
+        return manifest;
     }
 
     /// <summary>Writes what has changed until a moment; null when that has to be repeated with a kept moment.</summary>
@@ -155,13 +113,8 @@ internal sealed class ChangeStream(ClusterCalls calls, IBackupStore store, TimeP
         IReadOnlyList<MomentGap>? gaps = Sampler?.FindGaps([Reached, .. restorable.OrderBy(static one => one.Time), moment]);
         BackupMoment[] described =
             [.. Describe(samples, part).Concat(found.Select(one => Describe(one, part))).OrderBy(static one => one.Time)];
-        BackupManifest manifest = ManifestFiles.New(calls.Cluster, BackupKind.Changes, moment.Time) with
+        BackupManifest manifest = part.Describe(ManifestFiles.New(calls.Cluster, BackupKind.Changes, moment.Time)) with
         {
-            From = Reached.Positions,
-            To = moment.Positions,
-            Flushed = part.FlushedBy(moment.Positions),
-            WholePartitions = overflows.Partitions.Count > 0 ? [.. overflows.Partitions] : null,
-            Count = part.Count,
             Keys = moment.Keys,
             Users = NewUsersIn(definitions),
             Libraries = NewLibrariesIn(definitions),
@@ -174,11 +127,7 @@ internal sealed class ChangeStream(ClusterCalls calls, IBackupStore store, TimeP
             Files = await writer.CompleteAsync(cancellation),
             Indexes = HasNewIndexes(definitions, samples) ? definitions.Indexes.Encoded : null,
         };
-        manifest = manifest with
-        {
-            TotalBytes = Sampler is null ? null : TotalBytes + manifest.Bytes,
-            SlotFlushes = manifest.PartitionBy is not null && part.DescribeFlushes().ToArray() is [_, ..] flushes ? flushes : null,
-        };
+        manifest = manifest with { TotalBytes = Sampler is null ? null : TotalBytes + manifest.Bytes };
         await ManifestFiles.WriteAsync(store, manifest, id, cancellation);
         foreach (NamedPoint point in named)
         {

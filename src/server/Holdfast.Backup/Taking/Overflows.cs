@@ -10,6 +10,9 @@ internal sealed class Overflows(int owners, ClusterClock clock)
 
     private readonly SortedSet<int> _partitions = [];
 
+    /// <summary>Whether it takes any partition.</summary>
+    public bool IsAllowed { get; init; } = true;
+
     /// <summary>The partitions.</summary>
     public IReadOnlyCollection<int> Partitions => _partitions;
 
@@ -18,5 +21,5 @@ internal sealed class Overflows(int owners, ClusterClock clock)
 
     /// <summary>Adds a partition, given the bytes copied of the others. Returns false if it takes a full backup instead.</summary>
     public bool TryAdd(int partition, long copiedBytes) =>
-        (_partitions.Count < Math.Max(1, owners / 2) || copiedBytes <= MaxBytesOfMost) && _partitions.Add(partition);
+        IsAllowed && (_partitions.Count < Math.Max(1, owners / 2) || copiedBytes <= MaxBytesOfMost) && _partitions.Add(partition);
 }

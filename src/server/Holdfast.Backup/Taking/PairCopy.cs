@@ -7,7 +7,7 @@ using Holdfast.Primitives;
 namespace Holdfast.Backup.Taking;
 
 /// <summary>Copies all pairs while others write. What changes meanwhile is in the changes since the copy began, whatever the copy has of it.</summary>
-internal sealed class PairCopy(ClusterCalls calls, IBackupStore store, TimeProvider clock, bool isForUndo)
+internal sealed class PairCopy(ClusterCalls calls, IFileSink store, TimeProvider clock, bool isForUndo)
 {
     private const int MostAttempts = 10;
 
@@ -19,7 +19,7 @@ internal sealed class PairCopy(ClusterCalls calls, IBackupStore store, TimeProvi
     /// <summary>How many pairs and bytes were copied until now.</summary>
     public (long Pairs, long Bytes) Progress => (Volatile.Read(ref _count), Volatile.Read(ref _bytes));
 
-    /// <summary>Copies all, and writes the manifest.</summary>
+    /// <summary>Copies all. The caller stores the manifest.</summary>
     /// <param name="began">The moment from which on changes are written.</param>
     /// <param name="cancellation">Ends it.</param>
     /// <returns>The manifest's id, and the manifest.</returns>
@@ -50,7 +50,6 @@ internal sealed class PairCopy(ClusterCalls calls, IBackupStore store, TimeProvi
             Indexes = began.Definitions?.Indexes.Encoded,
             Versions = began.Versions,
         };
-        await ManifestFiles.WriteAsync(store, manifest, id, cancellation);
         return (id, manifest);
     }
 

@@ -83,6 +83,12 @@ internal abstract class WaitingReply(IReadOnlyList<byte[]> keys, User user) : Ga
     /// <summary>Waits for a turn at any key.</summary>
     protected void Await(RespSession session)
     {
+        if (IsWrite && session.Server.IsStandby)
+        {
+            End(session, "UNBLOCKED force unblock from blocking operation, instance state changed (master -> replica?)"u8);
+            return;
+        }
+
         (IsWaiting, session.Client.BlockedCommand) = (true, this);
         long left = Math.Min(((_untilMicros - session.Context.NowMicros) / 1_000) + 1, Math.Min(PollMs ?? MostWaitMs, MostWaitMs));
         for (int i = 0; i < keys.Count; i++)

@@ -452,6 +452,13 @@ public sealed partial class RespSession : IClientSink, IBudgetedSink, IDisposabl
             return false;
         }
 
+        if (spec.IsWrite && Server.IsStandby)
+        {
+            Writer.Error(FaultCode.ReadOnly.Row().RedisText!);
+            Transaction?.Doom();
+            return false;
+        }
+
         return true;
     }
 

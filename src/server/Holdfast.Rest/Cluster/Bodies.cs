@@ -26,6 +26,7 @@ internal sealed record ClusterBody(
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] FeatureLevelView? FeatureLevel,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] JoiningNeeds? Joining,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] BackupView? Backup,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] StandbyView? Standby,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] ResizeView? Resize,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] OperationView? Operation);
 

@@ -39,6 +39,7 @@ internal sealed class ClusterCalls(IClusterViewSource source, Func<JoiningNeeds>
             view.FeatureLevel,
             joining is null ? null : joining() with { Flags = JoiningFlags.Of(view, backups, Right.Backup.IsOf(call.Login.User)) },
             view.Backup,
+            view.Standby,
             view.Resize,
             operation);
         await call.Response.WriteJsonAsync(200, body, RestJson.Default.ClusterBody);

@@ -14,6 +14,7 @@ using Holdfast.Rest.Listing;
 using Holdfast.Rest.Locks;
 using Holdfast.Rest.Sessions;
 using Holdfast.Rest.Spaces;
+using Holdfast.Rest.Standby;
 using Holdfast.Rest.Users;
 
 namespace Holdfast.Rest.Json;
@@ -70,6 +71,9 @@ namespace Holdfast.Rest.Json;
 [JsonSerializable(typeof(NewSecretBody))]
 [JsonSerializable(typeof(MadeSecretBody))]
 [JsonSerializable(typeof(EndedSessionsBody))]
+[JsonSerializable(typeof(SiteBody))]
+[JsonSerializable(typeof(FollowBody))]
+[JsonSerializable(typeof(PromoteBody))]
 [JsonSerializable(typeof(BackupsBody))]
 [JsonSerializable(typeof(BackupScheduleBody))]
 [JsonSerializable(typeof(BackupBody))]

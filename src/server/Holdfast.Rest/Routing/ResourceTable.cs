@@ -15,6 +15,7 @@ using Holdfast.Rest.OpenApi;
 using Holdfast.Rest.Problems;
 using Holdfast.Rest.Sessions;
 using Holdfast.Rest.Spaces;
+using Holdfast.Rest.Standby;
 using Holdfast.Rest.Streaming;
 using Holdfast.Rest.Users;
 using Holdfast.Rest.Watching;
@@ -68,6 +69,7 @@ internal sealed partial class ResourceTable
         UserCalls users,
         SessionCalls sessions,
         BackupCalls backups,
+        StandbyCalls standby,
         KeyspaceAccessCalls keyspaceAccess,
         KeyspaceCalls keyspaces,
         WatchCalls watches,
@@ -104,6 +106,7 @@ internal sealed partial class ResourceTable
         AddOperations(operations);
         AddUsers(users, sessions);
         AddBackups(backups);
+        AddStandby(standby);
         AddKeyspaceAccess(keyspaceAccess);
         AddKeyspaces(keyspaces);
         _fixed["/v1/watch"] = new Resource(new Verb(Get, Right.To(Operation.Changes), watches.WatchAsync, WatchDocs.Watch));
@@ -250,6 +253,21 @@ internal sealed partial class ResourceTable
         _fixed["/v1/restore"] = new Resource(
             new Verb(Post, Right.Restore, Serving(backups.RestoreAsync), BackupDocs.Restore, IsWrite: true),
             new Verb(Delete, Right.Restore, Serving(backups.AbandonAsync), BackupDocs.Abandon, IsWrite: true));
+    }
+
+    private void AddStandby(StandbyCalls standby)
+    {
+        void Add(string path, Right right, Handler handler, CallDoc doc, bool isWrite = true) =>
+            _fixed["/v1/standby" + path] = new Resource(new Verb(Post, right, Serving(handler), doc, isWrite));
+        _fixed["/v1/standby"] = new Resource(
+            new Verb(Get, Right.Info, Serving(standby.ShowAsync), StandbyDocs.Show),
+            new Verb(Head, Right.Info, Serving(standby.ShowAsync), StandbyDocs.Show),
+            new Verb(Put, Right.ChangeSite, Serving(standby.FollowAsync), StandbyDocs.Follow, IsWrite: true));
+        Add("/switchover", Right.ChangeSite, standby.SwitchOverAsync, StandbyDocs.SwitchOver);
+        Add("/promote", Right.ChangeSite, standby.PromoteAsync, StandbyDocs.Promote);
+        _fixed["/v1/standby/link"] = Readable(Right.Link, Serving(standby.DescribeAsync), StandbyDocs.Describe);
+        Add("/link/changes", Right.Link, standby.ReadAsync, StandbyDocs.Read, isWrite: false);
+        Add("/link/yield", Right.Link, standby.YieldAsync, StandbyDocs.Yield);
     }
 
     private void AddKeyspaceAccess(KeyspaceAccessCalls access) => AddPattern(

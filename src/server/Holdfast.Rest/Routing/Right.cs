@@ -37,6 +37,12 @@ internal sealed class Right
     /// <summary>To overwrite keys from a backup.</summary>
     public static Right Restore { get; } = new(RequiredCommands.Of("save", "restore").Named("save"));
 
+    /// <summary>To read all data and users as a standby, and to take over. With PSYNC, '+@all -@admin' doesn't include it.</summary>
+    public static Right Link { get; } = new(RequiredCommands.Of("standby", "psync").Named("standby"));
+
+    /// <summary>To make the cluster a standby, which replaces its users, or a primary.</summary>
+    public static Right ChangeSite { get; } = new(RequiredCommands.Of("standby", "acl|setuser").Named("standby"));
+
     /// <summary>To list the Redis clients.</summary>
     public static Right Clients { get; } = AnyOf("client|list");
 

@@ -122,11 +122,11 @@ internal sealed class NativeConnection(ClientLoop loop, AccessControl access, De
                 Refuse(request.Id, FaultCode.Stopping, "the node is stopping"u8);
                 passed = end + consumed;
             }
-            else if (request.TimeMs != 0 || HasRank(request))
+            else if (request.TimeMs != 0 || request.Writer != 0 || HasRank(request))
             {
                 // A past time would shorten the write's TTL. With a rank, a client could hold up all others on a key.
                 Submit(data[passed..end]);
-                Refuse(request.Id, FaultCode.BadRequest, "only nodes can set the time of a request, or its rank"u8);
+                Refuse(request.Id, FaultCode.BadRequest, "only nodes can set the time of a request, its writer, or its rank"u8);
                 passed = end + consumed;
             }
             else if (request.Operation == Operation.LogIn && _user!.BeginsPasswordCheck(request))

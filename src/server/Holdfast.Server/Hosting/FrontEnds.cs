@@ -57,6 +57,7 @@ internal sealed class FrontEnds : IAsyncDisposable
     private readonly NodeLog _log;
     private readonly AccessControl _access;
     private readonly BackupService _backups;
+    private readonly StandbyHost _standby;
     private readonly Endpoint _address;
     private IDisposable? _push;
     private int _turn;
@@ -120,8 +121,10 @@ internal sealed class FrontEnds : IAsyncDisposable
             ClientIdBase = Random.Shared.NextInt64(RespIdentity.MaxClientIdBase),
         };
         string scratchDirectory = files?.Directory ?? Path.GetTempPath();
+        var cluster = new BackedUpNode(gate, engine.View, _access, () => engine.Libraries, () => engine.Settings);
+        _standby = new StandbyHost(cluster, engine, tls, scratchDirectory, log);
         _backups = new BackupService(
-            new BackedUpNode(gate, engine.View, _access, () => engine.Libraries, () => engine.Settings),
+            cluster,
             options.Backups is { } place ? BackupStores.Open(place) : null, TimeProvider.System, log.Report,
             shown => engine.Backup = shown)
         {
@@ -188,7 +191,8 @@ internal sealed class FrontEnds : IAsyncDisposable
             Etcd = etcd.ReadActivity,
             EtcdMetrics = http => etcd.ReadMetrics(_app!.Services, http),
         };
-        _app = HttpHost.Create(_http, gate, _access, engine.View, engine.Routes, engine.Requests, _backups, restOptions, etcd, log);
+        _app = HttpHost.Create(
+            _http, gate, _access, engine.View, engine.Routes, engine.Requests, _backups, _standby.Service, restOptions, etcd, log);
         _log = log;
         _users = new UserKeeper(options, files?.Directory, gate, engine.View, _access, secret, log);
         IConnectionHandler? Handle(Protocol protocol) => protocol switch
@@ -285,6 +289,7 @@ internal sealed class FrontEnds : IAsyncDisposable
         _loops[0].Resp.Start();
         _push = MetricsPush.Start(_options.OtlpEndpoint, _address.ToString(), _app.Services.GetRequiredService<NodeMetrics>(), _log);
         _backups.Start();
+        _standby.Start();
         return _app.StartAsync();
     }
 
@@ -325,6 +330,7 @@ internal sealed class FrontEnds : IAsyncDisposable
         CloseListeners();
         _push?.Dispose();
         await _backups.DisposeAsync();
+        await _standby.DisposeAsync();
         await _users.DisposeAsync();
         await _app.DisposeAsync();
     }

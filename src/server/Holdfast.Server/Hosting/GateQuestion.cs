@@ -9,10 +9,10 @@ internal sealed class GateQuestion : IReplySink, IMessageSink
     private readonly TaskCompletionSource<byte[]> _answer = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <summary>Makes it. Gives the encoded <see cref="Reply"/>.</summary>
-    public static Task<byte[]> AskAsync(IRequestGate gate, Operation operation, byte[] value)
+    public static Task<byte[]> AskAsync(IRequestGate gate, Operation operation, byte[] value, uint writer = 0)
     {
         var request = new ArrayBufferWriter<byte>();
-        new Request { Id = 1, Operation = operation, Value = value }.Write(request);
+        new Request { Id = 1, Operation = operation, Value = value, Writer = writer }.Write(request);
         return AskAsync(gate, request.WrittenMemory);
     }
 

@@ -1,6 +1,7 @@
 using Holdfast.Access;
 using Holdfast.Api;
 using Holdfast.Backup;
+using Holdfast.Backup.Standby;
 using Holdfast.ConsoleSite;
 using Holdfast.Etcd;
 using Holdfast.Net.Kestrel;
@@ -24,7 +25,7 @@ internal static class HttpHost
     /// <summary>Makes the application; it serves once started.</summary>
     public static WebApplication Create(
         HandoffListenerFactory connections, IRequestGate gate, AccessControl access, IClusterViewSource cluster, IRouteMap routes, RequestCounts requests, BackupService backups,
-        RestOptions options, EtcdEndpoints etcd, NodeLog log)
+        StandbyService standby, RestOptions options, EtcdEndpoints etcd, NodeLog log)
     {
         // Nothing comes from the folder that the node is started in or from ASP.NET's variables: the defaults would also watch that
         // folder, often the data's, and pay for each write to the log.
@@ -63,6 +64,7 @@ internal static class HttpHost
         builder.Services.AddSingleton(routes);
         builder.Services.AddSingleton(requests);
         builder.Services.AddSingleton(backups);
+        builder.Services.AddSingleton(standby);
         builder.Services.AddHoldfastRest(options);
         WebApplication app = builder.Build();
         app.Use(static next => http =>

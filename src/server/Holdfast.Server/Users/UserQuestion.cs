@@ -13,7 +13,10 @@ internal static class UserQuestion
     public static async Task<Fault?> AskAsync(IRequestGate gate, UserChange change, long unixMs)
     {
         change = change with { AskedMs = unixMs, SessionKey = RandomNumberGenerator.GetBytes(SecretText.RandomBytes) };
-        byte[] answer = await GateQuestion.AskAsync(gate, Operation.SetUser, JsonSerializer.SerializeToUtf8Bytes(change, UserJson.Default.UserChange));
+        byte[] json = JsonSerializer.SerializeToUtf8Bytes(change, UserJson.Default.UserChange);
+
+        // A standby takes these too: its nodes could otherwise not start with configured users, nor let a locked-out operator in.
+        byte[] answer = await GateQuestion.AskAsync(gate, Operation.SetUser, json, SiteRole.AnyWriter);
         _ = Reply.TryRead(answer, out Reply reply, out _);
         return reply.Fault == FaultCode.None ? null : reply.ToFault();
     }

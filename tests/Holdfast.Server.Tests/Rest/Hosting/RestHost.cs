@@ -4,6 +4,8 @@ using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Holdfast.Api;
 using Holdfast.Backup;
+using Holdfast.Backup.Standby;
+using Holdfast.Backup.Standby.Link;
 using Holdfast.Rest.Routing;
 using Holdfast.Rest.Sessions;
 using Holdfast.Rest.Tests.Fakes;
@@ -79,6 +81,14 @@ public sealed class RestHost : IAsyncDisposable
         builder.Services.AddSingleton<IRouteMap>(gate);
         builder.Services.AddSingleton<RequestCounts>();
         builder.Services.AddSingleton(new BackupService(new NoBackups(cluster), store: null, TimeProvider.System, static _ => { }, static _ => { }));
+        builder.Services.AddSingleton(new StandbyService(new NoBackups(cluster), new StandbyOptions
+        {
+            Clock = TimeProvider.System,
+            Connect = static peer => new HttpSiteLink(peer, certificate: null),
+            DescribeSelf = static () => new SiteAddress([], Tls: false),
+            Log = static _ => { },
+            Publish = static _ => { },
+        }));
         builder.Services.AddHoldfastRest(options);
         WebApplication app = builder.Build();
         RestHost? host = null;

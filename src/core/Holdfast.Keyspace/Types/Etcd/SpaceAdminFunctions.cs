@@ -1,4 +1,5 @@
 using Holdfast.Api;
+using Holdfast.Primitives;
 
 namespace Holdfast.Keyspace;
 
@@ -127,6 +128,12 @@ internal static class SpaceAdminFunctions
 
     private static SpaceError Bump(in CallContext call, SpaceEdit space, ReadOnlyMemory<byte> argument, SpaceOutput output)
     {
+        if (argument.Span is [1] && call.Rules.Level >= FeatureLevels.Standby)
+        {
+            RestartLeases(call, space);
+            return SpaceError.None;
+        }
+
         if (!argument.IsEmpty)
         {
             return SpaceError.Malformed;
@@ -166,6 +173,11 @@ internal static class SpaceAdminFunctions
         space.Compact(revision);
         CompactedChanges.Forget(space);
         space.SetHead(space.View.Head with { MinRevision = revision, Restores = restores + 1 });
+        RestartLeases(call, space);
+    }
+
+    private static void RestartLeases(in CallContext call, SpaceEdit space)
+    {
         ItemRange leases = space.View.AllOf(SpacePart.Lease);
         for (long index = leases.Start; index < leases.End; index++)
         {

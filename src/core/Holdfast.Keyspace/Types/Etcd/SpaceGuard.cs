@@ -19,7 +19,7 @@ internal static class SpaceGuard
 
     private static bool WritesReservedKey(RecordStore store, in Command command)
     {
-        if (!store.Rules.GuardsSpaces)
+        if (!store.Rules.GuardsSpaces || store.Clock.IsReplaying)
         {
             return false;
         }

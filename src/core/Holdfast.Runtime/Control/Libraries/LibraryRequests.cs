@@ -23,6 +23,9 @@ internal sealed class LibraryRequests(
         "another client changed the function libraries at the same time; retry");
 
     /// <inheritdoc/>
+    protected override SiteRole Site => records.Settings.Site;
+
+    /// <inheritdoc/>
     protected override Progress Check(Change change)
     {
         if (change.Proposed?.Libraries is not { } update || records.StoredLibraries is not { } state || state.Version < update.Version)

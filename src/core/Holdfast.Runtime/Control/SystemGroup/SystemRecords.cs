@@ -42,6 +42,19 @@ internal sealed class SystemRecords
         _libraryRecords = [.. state.Libraries];
     }
 
-    public void SetSettings(SettingState state) =>
-        _settings = new(state.Version, state.Settings.ToDictionary(setting => setting.Name, setting => setting.Value));
+    /// <inheritdoc cref="IEngine.OnSiteChanged"/>
+    public Action? OnSiteChanged { get; set; }
+
+    public void SetSettings(SettingState state)
+    {
+        SiteRole former = _settings.Site;
+        _settings = new(state.Version, state.Settings.ToDictionary(setting => setting.Name, setting => setting.Value))
+        {
+            Site = state.Site is { } site ? new(site.Version, site.IsStandby, site.CopiesUsers, site.Details.Memory) : SiteRole.None,
+        };
+        if (_settings.Site.Version != former.Version)
+        {
+            OnSiteChanged?.Invoke();
+        }
+    }
 }

@@ -38,6 +38,11 @@ internal sealed class SystemReplica(RaftNode raft, SystemSnapshot state) : Repli
         }
 
         SystemCommand command = SystemCommand.Parser.ParseFrom(entry.Data.Span);
+        if (PrecedesSiteChange(State, command))
+        {
+            return;
+        }
+
         if (command.User is { } update)
         {
             // The first change, a rotation and a change with an id also affect other fields than the user's record.
@@ -59,10 +64,16 @@ internal sealed class SystemReplica(RaftNode raft, SystemSnapshot state) : Repli
     /// <summary>Applies a command to a state. The first bootstrap wins: a second one, proposed by a leader that did not know, changes nothing.</summary>
     public static void Apply(SystemSnapshot state, ReadOnlySpan<byte> command) => Apply(state, SystemCommand.Parser.ParseFrom(command));
 
+    // The proposer may not have known that the cluster had become a standby.
+    private static bool PrecedesSiteChange(SystemSnapshot state, SystemCommand command) =>
+        (command.User is not null || command.Libraries is not null) && command.SiteVersion != (state.Settings?.Site?.Version ?? 0);
+
     private static void Apply(SystemSnapshot state, SystemCommand decoded)
     {
         switch (decoded.CommandCase)
         {
+            case var _ when PrecedesSiteChange(state, decoded):
+                break;
             case SystemCommand.CommandOneofCase.Bootstrap when state.Map is null:
                 state.Formation = decoded.Bootstrap.Formation;
                 state.Map = decoded.Bootstrap.Map;

@@ -80,6 +80,12 @@ internal abstract class SystemRequestQueue(NodeId self, ISystemGroup group, Raft
     /// <summary>Whether the last proposal has lost to another change, so that the next one need not wait for the retry interval.</summary>
     protected virtual bool IsSuperseded(Change change) => false;
 
+    /// <summary>The cluster's role, for a queue whose records a standby copies.</summary>
+    protected virtual SiteRole Site => SiteRole.None;
+
+    /// <summary>Whether a request changes something that a standby copies from its primary.</summary>
+    protected virtual bool IsCopied(Change change) => true;
+
     /// <summary>Whether a request that times out may still take effect.</summary>
     protected virtual bool MayTakeEffect(Change change) => change.Proposed is not null;
 
@@ -111,6 +117,12 @@ internal abstract class SystemRequestQueue(NodeId self, ISystemGroup group, Raft
             return progress;
         }
 
+        if (Site.IsStandby && change.Request.Decode().Writer == 0 && IsCopied(change))
+        {
+            Outcome outcome = MayTakeEffect(change) ? Outcome.Unknown : Outcome.NotApplied;
+            return Fail(change, new Fault(FaultCode.ReadOnly, outcome, SiteRole.ReadOnlyDetail));
+        }
+
         if (change.Request.DeadlineMicros <= NowMicros)
         {
             return Fail(change, MayTakeEffect(change)
@@ -127,6 +139,7 @@ internal abstract class SystemRequestQueue(NodeId self, ISystemGroup group, Raft
         (SystemCommand? command, Fault? fault) = PlanOrFail(change);
         if (command is not null)
         {
+            command.SiteVersion = Site.Version;
             change.Proposed = command;
             change.RetryMicros = NowMicros + RetryMicros;
             group.Propose(command);

@@ -28,6 +28,13 @@ internal sealed class UserRequests(
     private (ulong Version, long Micros) _lastWin;
 
     /// <inheritdoc/>
+    protected override SiteRole Site => records.Settings.Site;
+
+    /// <summary>Browser sessions belong to one site.</summary>
+    protected override bool IsCopied(Change change) => Site.CopiesUsers && ReadJson(change, UserJson.Default.UserChange)?.Kind
+        is not (UserChangeKind.RotateSessionKey or UserChangeKind.EndSessions or UserChangeKind.LogOut);
+
+    /// <inheritdoc/>
     protected override Progress Check(Change change)
     {
         if (change.Proposed?.User is { Id: not 0 } proposed)

@@ -90,6 +90,7 @@ internal sealed class ClusterDescriber(
             Leaders = DescribeLeaders(ClusterMaps.NewestOf(manifest()) ?? new ClusterMap()),
             MaxValueBytes = ValueLimits.Of(manifest()) ?? 0,
             Backup = NodeReports.FindBackup(peers.All.Where(peers.IsUp).Select(static peer => peer.Report)),
+            Standby = StandbyReports.Find(peers.All.Where(peers.IsUp).Select(static peer => peer.Report)),
             Epoch = ClusterMaps.EpochOf(ClusterMaps.NewestOf(manifest())),
             Version = options.Version,
             Self = options.Self.Value,

@@ -83,6 +83,7 @@ internal sealed class NodeProblems(
             .. host.Problems.Select(problem => problem.About($"node {node.Id}")),
             FindDamage(),
             NodeReports.ProblemOf(host.Backup, node.Id),
+            StandbyReports.ProblemOf(host.Standby),
             options.FailsOnPurpose is { } flag ? StartCheck.OnPurpose(options, flag) : null,
             node.FeatureLevel > options.MaxFeatureLevel ? StartCheck.LevelIsHigher(options, node.FeatureLevel) : null,
             FindOlderCopy(),

@@ -137,6 +137,7 @@ internal sealed class NodeReporter(EngineParts parts, DirectoryMarks marks, Leve
             Load = ReportedLoad.Tell(parts.Requests.Counts, _node.StartedMicros, nowMicros),
             DiskTotalBytes = disk.TotalBytes,
             Backup = NodeReports.Tell(parts.Host.Backup),
+            Standby = StandbyReports.Write(parts.Host.Standby),
             TakesMessages = true,
             TakesBroadcasts = true,
             SyncUs = Math.Max(usualSyncMicros, syncInProgressMicros),

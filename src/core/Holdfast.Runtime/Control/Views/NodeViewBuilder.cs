@@ -55,6 +55,7 @@ internal sealed class NodeViewBuilder(
             Placement = ResizeStatus.WithProgress(placement.Describe(HasReaders), view.Resize),
             Events = events.All,
             Backup = host.Backup is { IsStandby: false } own ? own : view.Backup,
+            Standby = host.Standby ?? view.Standby,
             ClockSkewMs = wallClock.SkewMs,
             LeadershipsBegun = totals.ElectionsWon,
             ElectionsStarted = totals.ElectionsStarted,

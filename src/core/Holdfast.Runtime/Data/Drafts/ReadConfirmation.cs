@@ -39,5 +39,6 @@ internal static class ReadConfirmation
     }
 
     private static bool IsCurrentLeader(PartitionReplica? replica) =>
-        replica is { Serves: true } && replica.AppliedTerm == replica.Raft.Term && replica.StateIndex >= replica.Raft.Commit;
+        replica is { Serves: true, Machine.State.IsLoading: false }
+        && replica.AppliedTerm == replica.Raft.Term && replica.StateIndex >= replica.Raft.Commit;
 }

@@ -63,7 +63,7 @@ internal sealed partial class PartitionMachine
         ListResult result;
         if (request.Cut.IsNone || Bugs.ShowsNowForMoments)
         {
-            result = State.List(query, ref page);
+            result = request.Writer == 0 ? State.List(query, ref page) : State.ListStored(query, ref page);
         }
         else if (State.Cuts.List(request.Cut, query, ref page, out result) is { } loss)
         {

@@ -540,11 +540,15 @@ internal sealed partial class PartitionMachine(
         ApplyStatus.SessionsFull or ApplyStatus.TransactionOver or ApplyStatus.Busy => FaultCode.Overloaded,
         ApplyStatus.InvalidArgument => FaultCode.InvalidArgument,
         ApplyStatus.WrongType => FaultCode.WrongType,
+        ApplyStatus.ReadOnly => FaultCode.ReadOnly,
+        ApplyStatus.Loading => FaultCode.Loading,
         _ => throw Invariant.Unreachable("every status of apply has a reply"),
     };
 
-    private static ReadOnlySpan<byte> Detail(FaultCode fault) => fault switch
+    public static ReadOnlySpan<byte> Detail(FaultCode fault) => fault switch
     {
+        FaultCode.ReadOnly => Encoding.UTF8.GetBytes(SiteRole.ReadOnlyDetail),
+        FaultCode.Loading => "this cluster is a standby, and is loading data from its primary; retry later"u8,
         FaultCode.ConditionFailed => "the key's revision does not match the condition"u8,
         FaultCode.NotAnInteger => "value is not an integer or out of range"u8,
         FaultCode.WrongType => "the key holds a value of the wrong type for this operation"u8,

@@ -23,6 +23,15 @@ internal static class GuardedRead
             {
                 _ when !machine.Serves(request, slot) && !(machine.Bugs.ReadsGivenSlots && request.Operation.HasKey()) =>
                     Replies.Moved(machine.Self, request.Id, machine.Partition),
+                not (Operation.Changes or Operation.EndCut) when machine.State.IsLoading && request.Writer == 0 => new Reply
+                {
+                    Id = request.Id,
+                    ServedBy = machine.Self,
+                    Partition = machine.Partition,
+                    Fault = FaultCode.Loading,
+                    Outcome = Outcome.NotApplied,
+                    Payload = PartitionMachine.Detail(FaultCode.Loading),
+                },
                 Operation.Query => machine.BeginQuery(request, slot, out rest, notesUses),
                 Operation.ReadBatch => machine.BeginBatch(request, out rest),
                 Operation.Search => machine.BeginSearch(request, out rest),

@@ -30,7 +30,7 @@ internal sealed class SpaceUpkeep(GroupSet groups, ClusterClock wallClock, Engin
         long nowMicros = clock.Raft.Micros;
         memory.TrackSpaces(replica, nowMicros);
         if (!replica.Serves || replica.AppliedTerm != replica.Raft.Term || !wallClock.IsSettled
-            || replica.Locks.Drafts.StoppedMs is not null)
+            || replica.Locks.Drafts.StoppedMs is not null || replica.Machine.State.IsFenced)
         {
             replica.Spaces = replica.Spaces with { BlockedMicros = nowMicros };
             return ulong.MaxValue;

@@ -72,6 +72,7 @@ internal static class StepRequest
             Fingerprint = options.Fingerprint,
             ReplyLimit = options.ReplyLimit,
             TimeMs = options.TimeMs,
+            Writer = options.Writer,
             SlotVersion = options.SlotVersion,
         };
         output.GetSpan(step.EncodedBytes + body.EncodedBytes + (int)(operations?.Length ?? 0));

@@ -47,7 +47,7 @@ internal sealed class StepSender(IRequestRouter router, IReplySink sink, Attempt
         TransactionBody body = transaction.Describe(ModeOf(transaction) | transaction.Scope);
         body.Members = transaction.Round is { } round ? round.Describe(part) : default;
         var options = new Request { Argument = transaction.Claim.Argument, TimeMs = transaction.TimeMs, SlotVersion = part.SlotVersion };
-        options.Revision = new Revision(transaction.Rank);
+        (options.Revision, options.Writer) = (new Revision(transaction.Rank), transaction.Writer);
         ulong id = Track(Operation.Prepare, transaction, part);
         Write(Operation.Prepare, part.Partition, id, timers.TimeoutMs(transaction.NextMicros), body, options, part.Operations);
     }

@@ -83,6 +83,9 @@ internal sealed class Transaction(PendingRequest request, PartitionReplica home,
     /// <summary>The <see cref="Api.Request.TimeMs"/> of the current attempt's prepares.</summary>
     public ulong TimeMs { get; set; } = request.Decode().TimeMs;
 
+    /// <summary>The <see cref="Api.Request.Writer"/> of its steps.</summary>
+    public uint Writer { get; } = request.Decode().Writer;
+
     /// <summary>How many of its attempts have failed because a key of its draft had changed.</summary>
     public int Conflicts { get; set; }
 

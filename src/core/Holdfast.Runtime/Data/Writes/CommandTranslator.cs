@@ -65,6 +65,11 @@ internal sealed class CommandTranslator(PlantedBugs bugs)
             command.Start = start;
         }
 
+        if (request.Writer != 0 && command.RunsCalls)
+        {
+            command.Writer = request.Writer;
+        }
+
         command.StampMs = stampMs;
         command.Origin = OriginOf(request, request.Token.IsEmpty ? default : TokenSlotOf(request, partitionBy, state.FeatureLevel));
         command.ResultLimit = !command.TakesResultLimit

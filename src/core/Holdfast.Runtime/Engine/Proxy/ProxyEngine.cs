@@ -139,6 +139,16 @@ public sealed class ProxyEngine : IEngine
     public BackupView? Backup { get; set; }
 
     /// <inheritdoc/>
+    public StandbyView? Standby { get; set; }
+
+    /// <inheritdoc/>
+    public Action? OnSiteChanged
+    {
+        get => _requests.Records.OnSiteChanged;
+        set => _requests.Records.OnSiteChanged = value;
+    }
+
+    /// <inheritdoc/>
     public IReadOnlyList<HostProblem> HostProblems { get; set; } = [];
 
     /// <inheritdoc/>

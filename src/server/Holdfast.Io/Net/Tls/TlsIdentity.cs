@@ -58,6 +58,12 @@ public sealed class TlsIdentity
     /// <summary>The certificate that clients see.</summary>
     public X509Certificate2 Certificate { get; }
 
+    /// <summary>The certificate with its chain, for a connection to another site.</summary>
+    public SslStreamCertificateContext Chain => _shown;
+
+    /// <summary>The authorities in PEM; null if there are none.</summary>
+    public string? AuthoritiesPem => HasAuthorities ? _authorities.CustomTrustStore.ExportCertificatePems() : null;
+
     internal byte[] Hash { get; }
 
     internal bool HasAuthorities { get; }

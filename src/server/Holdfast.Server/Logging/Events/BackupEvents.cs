@@ -25,6 +25,12 @@ internal static partial class BackupEvents
         "the change history overflowed, so the backup copied all keys of these partitions: {Partitions}")]
     public static partial void BackupPartitionsCopied(this ILogger log, string partitions);
 
+    [LoggerMessage(6006, LogLevel.Error, "the standby gets no changes from its primary, and will retry: {Reason}")]
+    public static partial void StandbyFailed(this ILogger log, string reason, Exception? exception);
+
+    [LoggerMessage(6007, LogLevel.Information, "standby: {Detail}")]
+    public static partial void StandbyChanged(this ILogger log, string detail);
+
     /// <summary>Logs what the backup service reports.</summary>
     public static void Report(this ILogger log, BackupNotice notice)
     {
@@ -44,6 +50,12 @@ internal static partial class BackupEvents
                 break;
             case BackupNoticeKind.PartitionsCopied:
                 log.BackupPartitionsCopied(notice.Detail);
+                break;
+            case BackupNoticeKind.StandbyFailed:
+                log.StandbyFailed(notice.Detail, notice.Unexpected);
+                break;
+            case BackupNoticeKind.StandbyChanged:
+                log.StandbyChanged(notice.Detail);
                 break;
             default:
                 log.BackupFailed(notice.Activity, notice.Detail, notice.Unexpected);

@@ -25,7 +25,7 @@ internal static class MergeRules
     /// <summary>Whether a batch may be a member. A partition refuses the step if its work is too much.</summary>
     public static bool CanMerge(in Request batch)
     {
-        if (batch.Operation != Operation.Batch || batch.Value.Length + batch.Messages.Length > MaxBytes)
+        if (batch.Operation != Operation.Batch || batch.Writer != 0 || batch.Value.Length + batch.Messages.Length > MaxBytes)
         {
             return false;
         }
