@@ -1,6 +1,6 @@
 namespace Holdfast.Api;
 
-/// <summary>The role of a cluster among the sites that hold the same data (docs/adr/0086).</summary>
+/// <summary>The role of a cluster among the sites that hold the same data (docs/adr/0087).</summary>
 /// <param name="Version">Rises with each change; zero for a cluster that never was a standby.</param>
 /// <param name="IsStandby">Whether it refuses the writes of clients.</param>
 /// <param name="CopiesUsers">Whether a standby's users are those of its primary.</param>

@@ -117,7 +117,7 @@ public ref struct Request
     public ulong TimeMs;
 
     /// <summary>
-    /// The number with which a standby writes to its own partitions; zero for a client's request. Only nodes may set it (docs/adr/0086).
+    /// The number with which a standby writes to its own partitions; zero for a client's request. Only nodes may set it (docs/adr/0087).
     /// </summary>
     public uint Writer;
 

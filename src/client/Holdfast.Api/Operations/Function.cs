@@ -443,7 +443,7 @@ public enum Function : ushort
     SetIndexes = 440,
 
     /// <summary>
-    /// Replaces the partition's site record (docs/adr/0086). The arguments are the conditions and the new record. The conditions are the
+    /// Replaces the partition's site record (docs/adr/0087). The arguments are the conditions and the new record. The conditions are the
     /// highest sequence number (u64) that the old one may have, and the last move (u32) that the partition may have taken part in. The
     /// key is only locked.
     /// </summary>

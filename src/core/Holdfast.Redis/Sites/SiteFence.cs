@@ -3,7 +3,7 @@ using Holdfast.Primitives;
 namespace Holdfast.Redis;
 
 /// <summary>
-/// The site record of a partition, which decides whose writes it applies (docs/adr/0086). Little-endian:
+/// The site record of a partition, which decides whose writes it applies (docs/adr/0087). Little-endian:
 /// <code>sequence u64, writer u32, loading u8, details</code>
 /// </summary>
 /// <param name="Sequence">Rises with each change in any partition.</param>

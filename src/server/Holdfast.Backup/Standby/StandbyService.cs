@@ -10,7 +10,7 @@ using Holdfast.Primitives;
 namespace Holdfast.Backup.Standby;
 
 /// <summary>
-/// What a node does about a second site (docs/adr/0086). Any node serves the other site's requests, and the leader of the system group
+/// What a node does about a second site (docs/adr/0087). Any node serves the other site's requests, and the leader of the system group
 /// follows the primary. Refusals are a <see cref="BackupRefusedException"/>. Thread-safe.
 /// </summary>
 public sealed class StandbyService

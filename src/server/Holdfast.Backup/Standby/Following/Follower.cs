@@ -10,7 +10,7 @@ namespace Holdfast.Backup.Standby.Following;
 
 /// <summary>
 /// Carries out the <see cref="SiteRecord"/> while this node leads the system group: it follows the primary, takes over, or notifies a
-/// former primary. All that it must remember is stored, so the next leader continues (docs/adr/0086).
+/// former primary. All that it must remember is stored, so the next leader continues (docs/adr/0087).
 /// </summary>
 /// <param name="host">The node.</param>
 /// <param name="term">The term in which the node leads.</param>
