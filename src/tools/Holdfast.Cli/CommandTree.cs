@@ -50,6 +50,7 @@ internal static class CommandTree
         ("recover", host => new RecoverCommand(host)),
         ("backup", BackupCommands.Of),
         ("restore", host => new RestoreCommand(host)),
+        ("standby", StandbyCommand.Of),
         ("migrate", MigrateCommands.Of),
         ("etcd", EtcdCommand.Of),
     ];

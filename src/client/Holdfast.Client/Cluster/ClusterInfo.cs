@@ -62,6 +62,9 @@ public sealed record ClusterInfo
     /// <summary>How the backups stand; null while no node takes any.</summary>
     public BackupInfo? Backup { get; init; }
 
+    /// <summary>The status of a standby; null if the cluster accepts writes.</summary>
+    public StandbyInfo? Standby { get; init; }
+
     /// <summary>What a new node has to be started with so that the others hear it; null from versions that don't say.</summary>
     public JoiningInfo? Joining { get; init; }
 }
@@ -74,6 +77,25 @@ public sealed class LeadersInfo
 
     /// <summary>The node that leaders gather on while it is up; null while they are spread.</summary>
     public uint? GatheredAt { get; init; }
+}
+
+/// <summary>The status of a cluster that follows another.</summary>
+public sealed class StandbyInfo
+{
+    /// <summary><c>connecting</c>, <c>copying</c>, <c>following</c>, <c>failing</c>, <c>diverged</c> or <c>taking-over</c>.</summary>
+    public string? State { get; init; }
+
+    /// <summary>The endpoints of its primary, separated by commas.</summary>
+    public string? Primary { get; init; }
+
+    /// <summary>It has all writes that the primary acknowledged before this time; null while it has no complete copy.</summary>
+    public DateTimeOffset? DataUntil { get; init; }
+
+    /// <summary>The age of <see cref="DataUntil"/> in ms.</summary>
+    public long? LagMs { get; init; }
+
+    /// <summary>Why it is failing or has diverged.</summary>
+    public string? Problem { get; init; }
 }
 
 /// <summary>What a new node or a proxy has to be started with so that the node that answered hears it.</summary>

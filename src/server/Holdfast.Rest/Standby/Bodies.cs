@@ -12,17 +12,17 @@ namespace Holdfast.Rest.Standby;
 /// <param name="Self">The endpoints at which the primary reaches this cluster. The default is the addresses of its nodes.</param>
 /// <param name="Replace">Whether this cluster's data may be discarded.</param>
 /// <param name="Users">Whether the primary's users replace this cluster's, which is the default.</param>
-internal sealed record FollowBody(
+public sealed record FollowBody(
     IReadOnlyList<string>? Primary, string? User, string? Secret, bool? Tls, string? Ca, IReadOnlyList<string>? Self, bool? Replace,
     bool? Users);
 
 /// <summary>The body of <c>POST /v1/standby/promote</c>.</summary>
 /// <param name="Detach">Whether the former primary is left alone, instead of becoming a standby.</param>
 /// <param name="AcceptIncomplete">Whether to promote even in the middle of a full copy.</param>
-internal sealed record PromoteBody(bool? Detach, bool? AcceptIncomplete);
+public sealed record PromoteBody(bool? Detach, bool? AcceptIncomplete);
 
 /// <summary>The role of a cluster, as <see cref="Backup.Standby.SiteStatus"/> describes it.</summary>
-internal sealed record SiteBody(
+public sealed record SiteBody(
     string Role,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] StandbyView? Standby,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] string? PrimaryId,
@@ -36,4 +36,4 @@ internal sealed record SiteBody(
 /// <param name="From">The id of the cluster that it had followed.</param>
 /// <param name="Lossless">Whether it had all writes of that cluster.</param>
 /// <param name="DataUntil">It had at least those from before this time; null if it had no complete copy.</param>
-internal sealed record TakeoverBody(DateTimeOffset Time, string? From, bool Lossless, DateTimeOffset? DataUntil);
+public sealed record TakeoverBody(DateTimeOffset Time, string? From, bool Lossless, DateTimeOffset? DataUntil);

@@ -55,7 +55,7 @@ internal sealed partial record BundlePart(string File, string Path, Func<string,
         Json("status.json", "/v1/cluster", """
             id name label epoch version partitions replicas partition_by health problems code since node system leader term voters
             leaders mode gathered_at feature_level active newest held_back_by supports why backup until checked
-            wanted_replicas tolerated_failures
+            wanted_replicas tolerated_failures standby state data_until lag_ms clock_skew_ms
             """),
         new("metrics.txt", "/metrics", FilterMetrics),
         Json("events.json", "/v1/events?limit=1000", "events id time kind level code node"),

@@ -12,7 +12,7 @@ namespace Holdfast.Cli.Commands;
 internal static class OldServer
 {
     /// <summary>The variable that redis-cli takes a password from.</summary>
-    private const string SecretVariable = "REDISCLI_AUTH";
+    public const string SecretVariable = "REDISCLI_AUTH";
 
     private static Argument<string> Argument { get; } = new("server")
     {

@@ -25,7 +25,7 @@ internal sealed class UserAddCommand : UserCommand
         {
             if (!result.HasRights())
             {
-                result.AddError("the user needs permissions: add --role reader, writer or admin, or add --rule");
+                result.AddError("the user needs permissions: add --role reader, writer, admin or standby, or add --rule");
             }
 
             if (result.GetValue(NoSecret) && result.GetResult(UserSecrets.TimeToLive) is not null)

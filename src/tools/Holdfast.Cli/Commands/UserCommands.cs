@@ -10,7 +10,7 @@ namespace Holdfast.Cli.Commands;
 /// <summary>The commands about users, and the flags by which they say what a user may do.</summary>
 internal static class UserCommands
 {
-    private static readonly string[] Roles = ["reader", "writer", "admin"];
+    private static readonly string[] Roles = ["reader", "writer", "admin", "standby"];
 
     private static readonly Option<string?> Role = RoleOption();
 
@@ -104,5 +104,9 @@ internal static class UserCommands
         Switches.Parsed(name, description, "n", Parsers.Between(0, int.MaxValue), "a non-negative integer");
 
     private static Option<string?> RoleOption() =>
-        new Option<string?>("--role") { Description = "Role of the user: reader, writer or admin", HelpName = "role" }.OneOf(Roles);
+        new Option<string?>("--role")
+        {
+            Description = "Role of the user: reader, writer, admin, or standby for the link of a standby cluster",
+            HelpName = "role",
+        }.OneOf(Roles);
 }

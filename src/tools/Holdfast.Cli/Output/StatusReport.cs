@@ -49,6 +49,11 @@ internal sealed record StatusReport(ClusterInfo Cluster, IReadOnlyList<NodeInfo>
             output.WriteLine($"nodes that may fail without an outage: {tolerated}{DescribeWantedReplicas()}");
         }
 
+        if (Cluster.Standby is { } standby)
+        {
+            output.WriteLine(StandbyText.Summarize(standby.Primary, standby.State, standby.LagMs));
+        }
+
         foreach (string line in Cluster.Resize is { } resize ? ResizeReport.DescribeState(resize) : [])
         {
             output.WriteLine(line);
