@@ -47,3 +47,28 @@ tests:
           - { labels: '{job="failing"}', value: 1 }
           - { labels: '{job="paused"}', value: 1 }
           - { labels: '{job="stalled"}', value: 1 }
+  - interval: 1m
+    input_series:
+      - { series: 'holdfast_standby{job="primary",instance="a"}', values: '0x10' }
+      - { series: 'holdfast_standby{job="healthy",instance="a"}', values: '1x10' }
+      - { series: 'holdfast_standby_state{job="healthy",instance="a",state="failing"}', values: '0x10' }
+      - { series: 'holdfast_standby_lag_seconds{job="healthy",instance="a"}', values: '0.2x10' }
+      - { series: 'holdfast_standby{job="slow",instance="a"}', values: '1x10' }
+      - { series: 'holdfast_standby_state{job="slow",instance="a",state="failing"}', values: '0x10' }
+      - { series: 'holdfast_standby_lag_seconds{job="slow",instance="a"}', values: '40x10' }
+      # A standby has no lag until its copy is complete.
+      - { series: 'holdfast_standby{job="copying",instance="a"}', values: '1x10' }
+      # These two lack writes too, but raise only one alert each.
+      - { series: 'holdfast_standby{job="cut",instance="a"}', values: '1x10' }
+      - { series: 'holdfast_standby_state{job="cut",instance="a",state="failing"}', values: '1x10' }
+      - { series: 'holdfast_standby_lag_seconds{job="cut",instance="a"}', values: '0+60x10' }
+      - { series: 'holdfast_standby{job="diverged",instance="a"}', values: '1x10' }
+      - { series: 'holdfast_standby_state{job="diverged",instance="a",state="diverged"}', values: '1x10' }
+    promql_expr_test:
+      - expr: 'count by (alertname, job) (ALERTS{alertstate="firing"})'
+        eval_time: 10m
+        exp_samples:
+          - { labels: '{alertname="HoldfastStandbyBehind", job="copying"}', value: 1 }
+          - { labels: '{alertname="HoldfastStandbyBehind", job="slow"}', value: 1 }
+          - { labels: '{alertname="HoldfastStandbyNotFollowing", job="cut"}', value: 1 }
+          - { labels: '{alertname="HoldfastStandbyNotFollowing", job="diverged"}', value: 1 }

@@ -160,6 +160,26 @@ groups:
           summary: 'No backup of {{ $labels.job }} has been verified for {{ $value | humanizeDuration }}'
           description: 'The latest backups may not be restorable.'
           runbook_url: docs/operations/alerts.md#holdfastbackupunchecked
+      - alert: HoldfastStandbyNotFollowing
+        expr: 'max by (job) (holdfast_standby_state{state=~"failing|diverged"}) > 0'
+        for: 1m
+        labels: { severity: page }
+        annotations:
+          summary: 'The standby in {{ $labels.job }} gets no changes from its primary'
+          description: 'The primary is lost, the link is broken, or the standby has diverged.'
+          runbook_url: docs/operations/alerts.md#holdfaststandbynotfollowing
+      - alert: HoldfastStandbyBehind
+        expr: |
+          max by (job) (
+            (holdfast_standby_lag_seconds > 30 or (holdfast_standby == 1 unless holdfast_standby_lag_seconds))
+            unless ignoring (state) (holdfast_standby_state{state=~"failing|diverged"} == 1)
+          )
+        for: 5m
+        labels: { severity: warn }
+        annotations:
+          summary: 'The standby in {{ $labels.job }} is more than 30 seconds behind, or has no complete copy'
+          description: 'If the primary is lost now, so are the writes that the standby lacks.'
+          runbook_url: docs/operations/alerts.md#holdfaststandbybehind
       - alert: HoldfastRequestsRefused
         expr: |
           sum by (job) (rate(holdfast_requests_total{outcome=~"refused|unknown"}[5m]))

@@ -41,6 +41,7 @@ internal static class ClusterMetrics
         }
 
         WriteBackup(list, view.Backup);
+        StandbyMetrics.Write(list, view.Standby);
         WriteSpaces(list, [.. view.Partitions.SelectMany(static partition => partition.Spaces)]);
         if (view.Placement is { } placement)
         {

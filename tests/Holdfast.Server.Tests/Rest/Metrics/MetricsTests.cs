@@ -46,6 +46,30 @@ public sealed partial class MetricsTests : HostedTest
     }
 
     [Fact]
+    public async Task A_standby_has_a_state_and_has_a_lag_only_with_a_complete_copy()
+    {
+        async Task<string> ScrapeAsync(StandbyView? standby)
+        {
+            Host.Cluster.Current = SampleViews.WithEverything with { Standby = standby };
+            return (await Host.SendAsync("GET", "/metrics")).Text;
+        }
+
+        string primary = await ScrapeAsync(null);
+        Has(primary, "holdfast_standby 0");
+        Assert.DoesNotContain("holdfast_standby_", primary, StringComparison.Ordinal);
+
+        string copying = await ScrapeAsync(new(StandbyState.Copying, "a:8000"));
+        Has(copying, "holdfast_standby 1");
+        Has(copying, "holdfast_standby_state{state=\"copying\"} 1");
+        Assert.DoesNotContain("holdfast_standby_lag_seconds", copying, StringComparison.Ordinal);
+
+        string takingOver = await ScrapeAsync(new(StandbyState.TakingOver, "a:8000") { LagMs = 1_500 });
+        Has(takingOver, "holdfast_standby_state{state=\"copying\"} 0");
+        Has(takingOver, "holdfast_standby_state{state=\"taking-over\"} 1");
+        Has(takingOver, "holdfast_standby_lag_seconds 1.5");
+    }
+
+    [Fact]
     public async Task The_resident_memory_is_labelled_by_part() =>
         Has((await Host.SendAsync("GET", "/metrics")).Text, "holdfast_resident_memory_bytes{part=\"history\"} 7");
 

@@ -20,6 +20,7 @@ internal static class SampleViews
         Problems = [new ProblemView("node-down", default, "", "") { Node = 1 }],
         ClockSkewMs = -250,
         Backup = new BackupView(DateTimeOffset.UnixEpoch.AddDays(2), DateTimeOffset.UnixEpoch.AddDays(1)),
+        Standby = new StandbyView(StandbyState.Following, "a:8000") { DataUntil = DateTimeOffset.UnixEpoch, LagMs = 250 },
         LeadershipsBegun = 5,
         ElectionsStarted = 2,
         Timing = new TimingView(new ElectionTimeoutView(600, "elections keep failing"), [new RoundTripView(1, 20_500)]),
