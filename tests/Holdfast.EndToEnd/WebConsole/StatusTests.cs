@@ -14,6 +14,7 @@ namespace Holdfast.EndToEnd.WebConsole;
 public sealed class StatusTests(SteadyCluster steady, Browser browser)
 {
     private volatile string _state = "ok";
+    private volatile string? _standby;
 
     [FactNeeding(Browser.Program)]
     public async Task The_loss_of_the_majority_shows_within_a_second_even_while_leaders_are_still_named()
@@ -41,6 +42,17 @@ public sealed class StatusTests(SteadyCluster steady, Browser browser)
         await page.GetByRole(AriaRole.Link, new() { Name = "Nodes", Exact = true }).ClickAsync();
         await Expect(page.GetByText("3 of 3 are up. Nodes 1 and 2 are loading their data from disk.")).ToBeVisibleAsync();
         await Expect(page.GetByRole(AriaRole.Cell, new() { Name = "loading 5 of 16 replicas left" })).ToHaveCountAsync(2);
+    }
+
+    [FactNeeding(Browser.Program)]
+    public async Task A_standby_shows_its_lag_on_the_overview_and_says_on_other_screens_that_it_is_read_only()
+    {
+        _standby = """{"state":"following","primary":"a1:8000,a2:8000","data_until":"2026-03-04T12:00:00Z","lag_ms":12000}""";
+        IPage page = await OpenAsync("Healthy");
+        await Expect(page.Locator(".facts dd")).ToContainTextAsync(["a1:8000, a2:8000", "Following", "12 s", "Mar"]);
+        await page.GetByRole(AriaRole.Link, new() { Name = "Nodes", Exact = true }).ClickAsync();
+        await Expect(page.GetByText("3 of 3 are up.")).ToBeVisibleAsync();
+        await Expect(page.GetByText("Read-only standby. Make changes on its primary, a1:8000.")).ToBeVisibleAsync();
     }
 
     private static Task ExpectStateAsync(IPage page, string state) =>
@@ -71,6 +83,7 @@ public sealed class StatusTests(SteadyCluster steady, Browser browser)
         {
             problems.Clear();
             body["health"] = state == "ok" ? "ok" : "degraded";
+            body["standby"] = JsonNode.Parse(_standby ?? "null");
         }
 
         foreach (JsonNode? node in (body["nodes"] as JsonArray ?? []).Skip(1))

@@ -8,6 +8,8 @@ export type ProblemBody = ClusterBody['problems'][number];
 export type JoiningBody = NonNullable<ClusterBody['joining']>;
 /** Absent while no node takes backups. */
 export type BackupBody = NonNullable<ClusterBody['backup']>;
+/** Absent on a primary. */
+export type StandbyBody = NonNullable<ClusterBody['standby']>;
 export type NodeBody = Schemas['Nodes']['nodes'][number];
 export type PartitionBody = Schemas['Partitions']['partitions'][number];
 export type ReplicaBody = PartitionBody['replicas'][number];

@@ -1,6 +1,6 @@
 // Generated from the OpenAPI document. To update it, run:
 // HOLDFAST_REWRITE=1 dotnet test tests/Holdfast.Server.Tests --filter ConsoleTypes
-// Checksum: b2fecf395129656b293f181941cd8def65f6b4caed6baa668ddb98975cb632f8
+// Checksum: fa05da1e219358a5834bcf08a5a359464b4e65e16253bb885db53700a237a380
 
 export type paths = Record<string, never>;
 export type webhooks = Record<string, never>;
@@ -288,6 +288,16 @@ export interface components {
                 readonly checked: string | null;
                 /** Format: date-time */
                 readonly gap_since?: string;
+            };
+            readonly standby?: {
+                /** @enum {unknown} */
+                readonly state: "connecting" | "copying" | "following" | "failing" | "diverged" | "taking-over";
+                readonly primary: string;
+                /** Format: date-time */
+                readonly data_until: string | null;
+                readonly lag_ms: number | null;
+                readonly clock_skew_ms: number;
+                readonly problem: string | null;
             };
             readonly resize?: {
                 readonly from: number;
@@ -946,6 +956,45 @@ export interface components {
             }[];
             readonly received_by: number | null;
         };
+        readonly Site: {
+            readonly role: string;
+            readonly standby?: {
+                /** @enum {unknown} */
+                readonly state: "connecting" | "copying" | "following" | "failing" | "diverged" | "taking-over";
+                readonly primary: string;
+                /** Format: date-time */
+                readonly data_until: string | null;
+                readonly lag_ms: number | null;
+                readonly clock_skew_ms: number;
+                readonly problem: string | null;
+            };
+            readonly primary_id?: string;
+            readonly loading?: boolean;
+            readonly writes?: number;
+            readonly took_over?: {
+                /** Format: date-time */
+                readonly time: string;
+                readonly from: string | null;
+                readonly lossless: boolean;
+                /** Format: date-time */
+                readonly data_until: string | null;
+            };
+            readonly unnotified?: string;
+        };
+        readonly Follow: {
+            readonly primary?: readonly string[] | null;
+            readonly user?: string | null;
+            readonly secret?: string | null;
+            readonly tls?: boolean | null;
+            readonly ca?: string | null;
+            readonly self?: readonly string[] | null;
+            readonly replace?: boolean | null;
+            readonly users?: boolean | null;
+        };
+        readonly Promote: {
+            readonly detach?: boolean | null;
+            readonly accept_incomplete?: boolean | null;
+        };
         /** @description The data of a `message` event */
         readonly ChannelMessage: {
             readonly channel: string;
@@ -994,7 +1043,7 @@ export interface components {
                 readonly name: string;
                 readonly enabled: boolean;
                 /** @enum {string|null} */
-                readonly role: "admin" | "reader" | "writer" | null;
+                readonly role: "admin" | "reader" | "standby" | "writer" | null;
                 readonly prefixes: readonly string[] | null;
                 readonly rules: readonly string[];
                 readonly secrets: readonly {
@@ -1029,7 +1078,7 @@ export interface components {
             readonly no_secret?: boolean;
             readonly enabled?: boolean | null;
             /** @enum {string|null} */
-            readonly role?: "admin" | "reader" | "writer" | null;
+            readonly role?: "admin" | "reader" | "standby" | "writer" | null;
             readonly prefixes?: readonly string[] | null;
             readonly rules?: readonly string[] | null;
             readonly limits?: {
@@ -1047,7 +1096,7 @@ export interface components {
                 readonly name: string;
                 readonly enabled: boolean;
                 /** @enum {string|null} */
-                readonly role: "admin" | "reader" | "writer" | null;
+                readonly role: "admin" | "reader" | "standby" | "writer" | null;
                 readonly prefixes: readonly string[] | null;
                 readonly rules: readonly string[];
                 readonly secrets: readonly {
@@ -1077,7 +1126,7 @@ export interface components {
             readonly name: string;
             readonly enabled: boolean;
             /** @enum {string|null} */
-            readonly role: "admin" | "reader" | "writer" | null;
+            readonly role: "admin" | "reader" | "standby" | "writer" | null;
             readonly prefixes: readonly string[] | null;
             readonly rules: readonly string[];
             readonly secrets: readonly {
@@ -1104,7 +1153,7 @@ export interface components {
         readonly UserChange: {
             readonly enabled?: boolean | null;
             /** @enum {string|null} */
-            readonly role?: "admin" | "reader" | "writer" | null;
+            readonly role?: "admin" | "reader" | "standby" | "writer" | null;
             readonly prefixes?: readonly string[] | null;
             readonly rules?: readonly string[] | null;
             readonly limits?: {

@@ -1,4 +1,5 @@
 // What stands around every screen: the cluster's name and state, the way to the screens, and notes on the connection.
+import type { StandbyBody } from '../api/cluster.js';
 import { logOut, type Session } from '../api/session.js';
 import { baseOf, currentBase, home } from '../api/nodes.js';
 import { now, refresh } from '../cluster/live.js';
@@ -28,7 +29,7 @@ export function drawFrame(): void {
   document.body.classList.toggle('stale', silentSince !== null || loggedOutSince() !== null);
   render(place('.top'), top(cluster, verdict));
   render(place('.side'), h('ul', SCREENS.map((row) => entry(row, cluster, verdict))));
-  render(place('.notes'), note());
+  render(place('.notes'), [note(), cluster?.about.standby && standbyNote(cluster.about.standby)]);
 }
 
 const top = (cluster: Cluster | null, verdict: Verdict | null): Child => [
@@ -77,6 +78,9 @@ function otherConsoles(cluster: Cluster | null): Child {
     others.map(({ id, address: at }, index) =>
       [index > 0 ? ', ' : ' ', h('a', { href: `${baseOf(at)}console/${location.hash}` }, `node ${id}`)]), '.'];
 }
+
+const standbyNote = ({ primary }: StandbyBody): HTMLElement => h('div.note.info', { key: 'standby' }, icon('lock'),
+  h('span', h('b', 'Read-only standby.'), ` Make changes on its primary, ${primary.split(',')[0]}.`));
 
 /** While the page can't reach the node that it came from, or any. */
 function note(): Child {

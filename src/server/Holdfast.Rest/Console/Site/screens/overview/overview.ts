@@ -15,6 +15,7 @@ import { home } from '../../api/nodes.js';
 import { figures } from './figures.js';
 import { keyspacesPanel } from './keyspaces.js';
 import { nodesPanel } from './nodes.js';
+import { standbyPanel } from './standby.js';
 import { speak, trouble } from './troubles.js';
 
 const REFRESH_MS = 7500;
@@ -45,8 +46,8 @@ export function overview(page: Page): Screen {
     render: () => {
       const { cluster } = page;
       const verdict = judge(cluster, now());
-      return h('div.page', speak(verdict), troublesOf(cluster).map(trouble), hintsPanel(page),
-        cluster.isEmpty && keyspaces.length === 0 && verdict.level === 'ok' ? firstKey(page) : null,
+      return h('div.page', speak(verdict), troublesOf(cluster).map(trouble), standbyPanel(cluster.about.standby), hintsPanel(page),
+        cluster.isEmpty && keyspaces.length === 0 && verdict.level === 'ok' && !cluster.about.standby ? firstKey(page) : null,
         figures(cluster, load, now().silentSince !== null || loggedOutSince() !== null, span, choose), nodesPanel(cluster, load),
         keyspacesPanel(keyspaces));
     },

@@ -11,6 +11,7 @@ export const ROLES: Readonly<Record<Role, readonly [name: string, meaning: strin
   reader: ['Reader', 'reads and watches'],
   writer: ['Writer', 'reads, writes, deletes'],
   admin: ['Admin', 'also manages nodes and users'],
+  standby: ['Standby', 'copies everything to a second site'],
 };
 const CHOICES: readonly (readonly [string, string])[] = [
   ...Object.entries(ROLES).map(([role, words]) => [role, words.join(': ')] as const),
