@@ -335,6 +335,9 @@ internal ref struct CallContext
     /// <inheritdoc cref="RecordStore.Fence"/>
     public readonly Redis.SiteFence SiteFence => _scope.Store.Fence;
 
+    /// <inheritdoc cref="KeyspaceClock.IsReplaying"/>
+    public readonly bool IsReplaying => _scope.Store.Clock.IsReplaying;
+
     /// <inheritdoc cref="CallScope.Revives"/>
     public readonly bool Revives(in CallKey key) => _scope.Revives(key);
 

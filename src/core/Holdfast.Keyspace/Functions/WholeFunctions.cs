@@ -92,7 +92,7 @@ internal static class WholeFunctions
         ReadOnlySpan<byte> deadline = call.Next();
         var reader = new EditReader(log);
         bool isNew = reader.TryRead(out EditItem first) && first.Step == EditStep.Clear;
-        if (!MayHold(call, reader.Type))
+        if (!MayHold(call, reader.Type) && !(reader.Type == KeyType.Space && call.IsReplaying))
         {
             return call.Refuse(StoredErrors.EditTypeUnknown);
         }

@@ -227,7 +227,7 @@ internal static class ConnectionCommands
         writer.Bulk("mode"u8);
         writer.Bulk(session.Options.Sentinel ? "sentinel" : ServerInfo.ModeOf(session.IsCluster));
         writer.Bulk("role"u8);
-        writer.Bulk(session.Options.Replica ? "replica"u8 : "master"u8);
+        writer.Bulk(session.Options.Replica || session.Server.IsStandby ? "replica"u8 : "master"u8);
         writer.Bulk("modules"u8);
         OperatorCommands.WriteModules(writer);
     }

@@ -5,7 +5,6 @@ using Holdfast.Resp.Monitoring;
 using Holdfast.Resp.Protocol;
 using Holdfast.Resp.Replies;
 using Holdfast.Resp.Saving;
-using Holdfast.Resp.Sentinel;
 
 namespace Holdfast.Resp.Commands;
 
@@ -103,14 +102,13 @@ internal static class OperatorCommands
             return;
         }
 
-        if (session.Options.Replica)
+        if (Upstream.Of(session.Server, session.Options.Replica) is { } master)
         {
-            SentinelInstance master = session.Server.Sentinel.Describe().Master;
             writer.Array(5);
             writer.Bulk("slave"u8);
-            writer.Bulk(master.Node.Host);
+            writer.Bulk(master.Host);
             writer.Integer(master.Port);
-            writer.Bulk(master.IsDown ? "connect"u8 : "connected"u8);
+            writer.Bulk(master.IsUp ? "connected"u8 : master.IsCopying ? "sync"u8 : "connect"u8);
             writer.Integer(0);
             return;
         }

@@ -5,7 +5,6 @@ using Holdfast.Api;
 using Holdfast.Primitives;
 using Holdfast.Resp.Commands;
 using Holdfast.Resp.Saving;
-using Holdfast.Resp.Sentinel;
 
 namespace Holdfast.Resp.Monitoring;
 
@@ -229,16 +228,16 @@ internal static class ServerInfo
     private static void AppendRole(StringBuilder text, RespServer server, bool replica)
     {
         // A plain Redis client looks for the node that takes writes: every node does.
-        Line(text, "role", replica ? "slave" : "master");
-        if (replica)
+        var master = Upstream.Of(server, replica);
+        Line(text, "role", master is null ? "master" : "slave");
+        if (master is not null)
         {
-            SentinelInstance master = server.Sentinel.Describe().Master;
-            Line(text, "master_host", master.Node.Host);
+            Line(text, "master_host", master.Host);
             Line(text, "master_port", master.Port);
-            Line(text, "master_link_status", master.IsDown ? "down" : "up");
-            Line(text, "master_sync_in_progress", 0);
+            Line(text, "master_link_status", master.IsUp ? "up" : "down");
+            Line(text, "master_sync_in_progress", master.IsCopying ? 1 : 0);
             Line(text, "slave_repl_offset", 0);
-            Line(text, "slave_read_only", 0);
+            Line(text, "slave_read_only", server.IsStandby ? 1 : 0);
         }
     }
 

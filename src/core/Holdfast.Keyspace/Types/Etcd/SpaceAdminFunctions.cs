@@ -128,7 +128,8 @@ internal static class SpaceAdminFunctions
 
     private static SpaceError Bump(in CallContext call, SpaceEdit space, ReadOnlyMemory<byte> argument, SpaceOutput output)
     {
-        if (argument.Span is [1] && call.Rules.Level >= FeatureLevels.Standby)
+        var input = new SpaceDecoder(argument);
+        if (call.Rules.Level >= FeatureLevels.Standby && !argument.IsEmpty && input.Flag() && input.IsComplete)
         {
             RestartLeases(call, space);
             return SpaceError.None;

@@ -42,6 +42,7 @@ internal sealed class BlockedClients(PartitionReplica replica, NodeId self, Clus
     private int _waiting;
     private ulong _lastArrival;
     private uint _slotVersion;
+    private bool _isFenced;
     private LogIndex? _wakeAt;
 
     /// <summary>The node's limit for pending requests. The partition gets its part of that, but at least one share.</summary>
@@ -210,6 +211,13 @@ internal sealed class BlockedClients(PartitionReplica replica, NodeId self, Clus
         {
             _slotVersion = State.SlotVersion;
             _changed.UnionWith(_queues.Values);
+        }
+
+        if (_isFenced != State.IsFenced)
+        {
+            // Those who would write leave for the new primary. Readers of streams wait again.
+            _isFenced = State.IsFenced;
+            Array.ForEach([.. _queues.Values], queue => Dismiss(queue, static _ => true));
         }
 
         foreach (KeyQueue queue in _changed)

@@ -74,11 +74,11 @@ internal sealed class Follower(SiteHost host, ulong term) : IDisposable
     private TimeSpan OnFailure(Exception failure)
     {
         bool isExpected = failure is SiteLinkException or BackupRefusedException or BackupStoreException or DamagedBackupException;
+        bool isOfLink = failure is SiteLinkException { Code: not FaultCode.SnapshotGone };
         Status.Fail(
-            isExpected ? failure.Message : $"unexpected {failure.GetType().Name}: {failure.Message}", isExpected ? null : failure,
+            isExpected ? failure.Message : $"unexpected {failure.GetType().Name}: {failure.Message}", isExpected ? null : failure, isOfLink,
             hasDiverged: failure is SiteLinkException { Code: FaultCode.ConditionFailed });
         _claim = failure is SiteLinkException ? _claim : null;
-        bool isOfLink = failure is SiteLinkException { Code: not FaultCode.SnapshotGone };
         TimeSpan delay = StepInterval / 2 * (1 << Math.Min(_failures++, 10));
         return new[] { delay, isOfLink ? MaxLinkDelay : MaxLocalDelay }.Min();
     }
@@ -192,7 +192,7 @@ internal sealed class Follower(SiteHost host, ulong term) : IDisposable
     {
         (long began, DateTimeOffset sent) = (_clock.GetTimestamp(), _clock.GetUtcNow());
         bool isCopy = _lacksChanges || state.Position.Positions is null;
-        using var files = new FileSpool(host.Storage) { OnFile = () => Status.Progress(StateOf(isCopy)) };
+        using var files = new FileSpool(host.Storage) { OnFile = () => Status.Receive(StateOf(isCopy)) };
         if (await ReceiveAsync(site, state.Position, isCopy, files, untilChange) is not { } reply)
         {
             return TimeSpan.Zero;
@@ -209,7 +209,7 @@ internal sealed class Follower(SiteHost host, ulong term) : IDisposable
         };
         if (reply.Parts.Count > 0 || reply.Digests != _known || !(sent - state.Position.DataUntil < IdleStoreInterval))
         {
-            Status.Progress(StateOf(isCopy));
+            Status.Receive(StateOf(isCopy));
             _claim = (await ApplyAsync(site, state, calls, reply, files, reached, cancellation), calls);
             (_known, _usersVersion) = (reply.Digests, host.Cluster.Users?.Version ?? 0);
         }
@@ -277,7 +277,16 @@ internal sealed class Follower(SiteHost host, ulong term) : IDisposable
             await ((Task)applying).WaitAsync(change).ConfigureAwait(SiteHost.IgnoresCancellation);
         }
 
-        return await applying;
+        try
+        {
+            return await applying;
+        }
+        catch (BackupRefusedException misfit) when (misfit.Fault.Code is FaultCode.InvalidArgument or FaultCode.WrongType)
+        {
+            // Only a bug can cause this, and the same change would never fit.
+            _lacksChanges = true;
+            throw new InvalidOperationException($"a change doesn't fit its key, so a full copy follows: {misfit.Message}", misfit);
+        }
     }
 
     private async Task<TimeSpan> NotifyAsync(SiteRecord site, CancellationToken cancellation)

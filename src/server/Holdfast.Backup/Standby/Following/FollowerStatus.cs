@@ -13,7 +13,7 @@ internal sealed class FollowerStatus(TimeProvider clock, Action<BackupNotice> lo
     private StandbyState _state;
     private DateTimeOffset? _dataUntil;
     private long _skewMs;
-    private (string Cause, Exception? Unexpected)? _failure;
+    private (string Cause, Exception? Unexpected, bool IsOfLink)? _failure;
     private bool _isLogged;
     private long _progressAt = clock.GetTimestamp();
     private long? _waitingSince;
@@ -59,6 +59,18 @@ internal sealed class FollowerStatus(TimeProvider clock, Action<BackupNotice> lo
         }
     }
 
+    /// <summary>Records that data has arrived. That ends a failure of the link, but not one of applying the data.</summary>
+    public void Receive(StandbyState state)
+    {
+        lock (_lock)
+        {
+            if (_failure is not { IsOfLink: false })
+            {
+                Progress(state);
+            }
+        }
+    }
+
     /// <summary>Records up to which time the standby has the primary's writes.</summary>
     public void SetData(DateTimeOffset? until, long skewMs)
     {
@@ -78,12 +90,12 @@ internal sealed class FollowerStatus(TimeProvider clock, Action<BackupNotice> lo
     }
 
     /// <summary>Records why the follower can't advance. An exception that indicates a bug is logged with its stack.</summary>
-    public void Fail(string cause, Exception? unexpected = null, bool hasDiverged = false)
+    public void Fail(string cause, Exception? unexpected = null, bool isOfLink = false, bool hasDiverged = false)
     {
         lock (_lock)
         {
-            _failure = (cause, unexpected);
-            _state = hasDiverged ? StandbyState.Diverged : _state;
+            _failure = (cause, unexpected, isOfLink);
+            _state = hasDiverged ? StandbyState.Diverged : _state == StandbyState.Diverged ? StandbyState.Connecting : _state;
         }
     }
 }
