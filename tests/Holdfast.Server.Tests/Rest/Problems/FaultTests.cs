@@ -35,6 +35,8 @@ public sealed class FaultTests : HostedTest
         { FaultCode.SnapshotGone, 410 },
         { FaultCode.WrongType, 409 },
         { FaultCode.Moved, 503 },
+        { FaultCode.ReadOnly, 409 },
+        { FaultCode.Loading, 503 },
     };
 
     [Fact]

@@ -110,6 +110,15 @@ public sealed partial class RightsTests : HostedTest
         ("PATCH /v1/backups", "admin", "/v1/backups", """{"every":"30s"}"""),
         ("POST /v1/restore", "admin", "/v1/restore", "{}"),
         ("DELETE /v1/restore", "admin", "/v1/restore", null),
+        ("GET /v1/standby", "reader", "/v1/standby", null),
+        ("HEAD /v1/standby", "reader", "/v1/standby", null),
+        ("PUT /v1/standby", "admin", "/v1/standby", "{}"),
+        ("POST /v1/standby/switchover", "admin", "/v1/standby/switchover", null),
+        ("POST /v1/standby/promote", "admin", "/v1/standby/promote", "{}"),
+        ("GET /v1/standby/link", "admin", "/v1/standby/link", null),
+        ("HEAD /v1/standby/link", "admin", "/v1/standby/link", null),
+        ("POST /v1/standby/link/changes", "admin", "/v1/standby/link/changes", "{}"),
+        ("POST /v1/standby/link/yield", "admin", "/v1/standby/link/yield", "{}"),
         ("GET /v1/etcd", "reader", "/v1/etcd", null),
         ("HEAD /v1/etcd", "reader", "/v1/etcd", null),
         ("GET /v1/etcd/*/access", "admin", "/v1/etcd/default/access", null),
@@ -146,6 +155,17 @@ public sealed partial class RightsTests : HostedTest
                 bool isAllowed = Array.IndexOf(Callers, caller) >= Array.IndexOf(Callers, least);
                 Assert.True(isAllowed ? status is not (401 or 403) : status == refused, $"{verb} is {status} for {caller}");
             }
+        }
+    }
+
+    [Fact]
+    public async Task The_standby_role_may_use_only_the_routes_of_the_link()
+    {
+        Users.SetRole("link", "standby");
+        foreach ((string verb, _, string target, string? body) in Calls.Where(static call => call.Least is not ("anybody" or "nothing")))
+        {
+            int status = await StatusAsync(verb.Split(' ')[0], target, body, "link");
+            Assert.True(target.StartsWith("/v1/standby/link", StringComparison.Ordinal) == (status != 403), $"{verb} is {status}");
         }
     }
 
@@ -187,6 +207,7 @@ public sealed partial class RightsTests : HostedTest
     [InlineData("+@all -@string", "POST /v1/locks/a", false)]
     [InlineData("+@all -acl|deluser", "DELETE /v1/users/ada", false)]
     [InlineData("+@all -@write", "POST /v1/restore", false)]
+    [InlineData("+@all -@admin", "GET /v1/standby/link", false)]
     [InlineData("+move", "POST /v1/cluster/partitions/0/move?from=1&to=2", false)]
     public async Task A_request_needs_the_Redis_commands_that_it_equals(string rules, string request, bool allowed)
     {

@@ -98,7 +98,7 @@ public sealed class UserTests : HostedTest
     [Theory]
     [InlineData("""{"role":"reader"}""", 400, "Missing required field: 'name'")]
     [InlineData("""{"name":"a b"}""", 400, "no spaces")]
-    [InlineData("""{"name":"ada","role":"king"}""", 400, "Unknown role 'king'. The valid roles are reader, writer, admin.")]
+    [InlineData("""{"name":"ada","role":"king"}""", 400, "Unknown role 'king'. The valid roles are reader, writer, admin, standby.")]
     [InlineData("""{"name":"ada","prefixes":["a"]}""", 400, "'prefixes'")]
     [InlineData("""{"name":"ada","rules":["+@nothing"]}""", 400, "'+@nothing'")]
     [InlineData("""{"name":"ada","rules":[null]}""", 400, "An item is null")]
