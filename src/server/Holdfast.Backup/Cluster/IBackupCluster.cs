@@ -29,6 +29,9 @@ public interface IBackupCluster
     /// <param name="request">The encoded <see cref="Request"/>.</param>
     /// <param name="cancellation">Ends the wait.</param>
     Task<byte[]> AskAsync(ReadOnlyMemory<byte> request, CancellationToken cancellation);
+
+    /// <summary>A random, nonzero id for a session of writes. The simulator derives it from its seed.</summary>
+    ulong NewSessionId() => (ulong)Random.Shared.NextInt64(1, long.MaxValue);
 }
 
 /// <summary>The cluster didn't do what a backup or a restore needs.</summary>

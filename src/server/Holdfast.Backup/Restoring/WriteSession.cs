@@ -37,7 +37,7 @@ internal sealed class WriteSession(ClusterCalls calls, TimeProvider clock)
         // Only one partition knows a session.
         bool isNew = _last.IsNone || Idle > MaxIdle || home != _home;
         ulong sequence = isNew ? 1 : _last.Sequence + 1;
-        _last = new SessionNumber(isNew ? (ulong)Random.Shared.NextInt64(1, long.MaxValue) : _last.Session, sequence, sequence);
+        _last = new SessionNumber(isNew ? calls.Cluster.NewSessionId() : _last.Session, sequence, sequence);
         (_home, _usedAt) = (home, clock.GetTimestamp());
         try
         {
