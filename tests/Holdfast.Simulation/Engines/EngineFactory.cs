@@ -195,5 +195,7 @@ public sealed class EngineFactory : ISimNodeFactory
         ReadsGivenSlots = bug == PlantedBug.ReadsGivenSlots,
         ChecksSlotsBeforeResults = bug == PlantedBug.ChecksSlotsBeforeResults,
         IgnoresSlotVersions = bug == PlantedBug.IgnoresSlotVersions,
+        IgnoresSiteFence = bug == PlantedBug.IgnoresSiteFence,
+        ReadsWhileLoading = bug == PlantedBug.ReadsWhileLoading,
     };
 }

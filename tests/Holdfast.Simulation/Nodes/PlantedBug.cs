@@ -230,4 +230,10 @@ public enum PlantedBug
 
     /// <summary>A request for all keys of a partition is served whichever version it names.</summary>
     IgnoresSlotVersions,
+
+    /// <summary>A partition applies the writes of clients after its cluster has yielded to its standby.</summary>
+    IgnoresSiteFence,
+
+    /// <summary>A standby serves reads while it applies a full copy or a flush in pieces.</summary>
+    ReadsWhileLoading,
 }

@@ -54,5 +54,6 @@ public sealed record SeedResult
         + $"{Work[WorkKind.SentAgain]} sent again, {Work[WorkKind.Resolved]} resolved, {Work[WorkKind.Batch]} batches, "
         + $"{Work[WorkKind.Merged]} merged, {Work[WorkKind.Packed]} packs, {Work[WorkKind.SideOperation]} operations of further clients, "
         + $"{Work[WorkKind.LogRead]} log reads, {(Work[WorkKind.SlotMove] == 0 ? "" : $"{Work[WorkKind.SlotMove]} moves, ")}"
+        + $"{(Work[WorkKind.FullCopy] == 0 ? "" : $"{Work[WorkKind.Switchover]} switchovers, {Work[WorkKind.FullCopy]} full copies, ")}"
         + $"{VirtualMicros / 1e6:F1} s, hash {TraceHash:x16}{(Undecided.Count == 0 ? "" : $", {Undecided.Count} keys undecided")}{(Violation is null ? "" : $", BROKE {Violation.Rule}")}");
 }

@@ -36,6 +36,11 @@ public sealed class SeedRunner : IDisposable
     /// <summary>Runs a seed. The result is a function of the arguments alone.</summary>
     public static SeedResult Run(ulong seed, SimulationOptions options, ISimNodeFactory factory)
     {
+        if (options.World.HasStandby)
+        {
+            return StandbyRunner.Run(seed, options, factory);
+        }
+
         using SeedRunner runner = new(seed, options, factory);
         return runner.Run();
     }

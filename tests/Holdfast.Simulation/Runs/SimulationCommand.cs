@@ -10,7 +10,8 @@ public static class SimulationCommand
     private const string Usage = "usage: --seed N | --seeds A..B | --soak 10m [--from N]  [--plant BUG] [--faults KIND,KIND|none]"
         + " [--proxies N] [--types all|strings] [--locks yes|no]"
         + " [--streams yes|no] [--pipelines yes|no] [--eviction yes|no] [--engines N] [--loading yes|no] [--bursts yes|no]"
-        + " [--limits small|real] [--timing mixed|fixed] [--etcd yes|no] [--claims yes|no] [--search yes|no] [--resizes yes|no]";
+        + " [--limits small|real] [--timing mixed|fixed] [--etcd yes|no] [--claims yes|no] [--search yes|no] [--resizes yes|no]"
+        + " [--standby yes|no]";
 
     // In a soak, one seed in so many is about the formation of a cluster alone: of those that have strings and no locks.
     private const int FoundingEach = 20;
@@ -46,6 +47,9 @@ public static class SimulationCommand
 
     // Five of this many seeds resize the cluster. It is a prime, so that resizes combine with every other option.
     private const int ResizesEach = 17;
+
+    // One of this many seeds has a standby. It is a prime too.
+    private const int StandbyEach = 19;
 
     /// <summary>Runs seeds and prints their counts. 0: all rules held; 1: one was broken, and the report says how to see it again; 2: bad usage.</summary>
     public static int Run(IReadOnlyList<string> args, ISimNodeFactory factory, TextWriter output)
@@ -92,6 +96,11 @@ public static class SimulationCommand
         options = IsOpen("--resizes") && IsOpen("--plant") && seed % ResizesEach < 5 ? options.Resizing() : options;
         options = IsOpen("--engines") && IsOpen("--plant") && seed % EnginesEach == 1 ? WithEngines(options, MostEngines) : options;
         options = IsOpen("--loading") && IsOpen("--plant") && seed % LoadingEach == 1 ? LoadingSlowly(options) : options;
+        if (options.World.HasStandby || (IsOpen("--standby") && IsOpen("--plant") && seed % StandbyEach == 6))
+        {
+            return options.WithStandby();
+        }
+
         if (options.World.HasMixedTiming || (IsOpen("--timing") && IsOpen("--plant") && seed % TimingEach == 2))
         {
             // Slow links and small limits together make requests so slow that they are retried.
@@ -155,6 +164,9 @@ public static class SimulationCommand
                     break;
                 case "--resizes" when value is "yes" or "no":
                     options = value == "yes" ? options.Resizing() : options;
+                    break;
+                case "--standby" when value is "yes" or "no":
+                    options = value == "yes" ? options.WithStandby() : options;
                     break;
                 case "--faults" when TryParseFaults(value, out FaultKind[] faults):
                     options = WithFaults(options, faults);

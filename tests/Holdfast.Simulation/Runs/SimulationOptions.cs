@@ -68,6 +68,9 @@ public sealed record SimulationOptions
     /// <summary>These options, with an operator who keeps resizing the cluster.</summary>
     public SimulationOptions Resizing() => this with { World = World with { HasResizes = true } };
 
+    /// <summary>These options, with a second cluster as the standby.</summary>
+    public SimulationOptions WithStandby() => this with { World = World with { HasStandby = true } };
+
     /// <summary>These options, without any faults.</summary>
     public SimulationOptions Healthy() => this with { World = World with { IsHealthy = true }, Faults = [] };
 
@@ -98,6 +101,7 @@ public sealed record SimulationOptions
         PlantedBug.ContinuesAfterLimits => WithSmallLimits(),
         PlantedBug.StretchesLeases => MixingTiming(),
         PlantedBug.ChecksSlotsBeforeResults => Resizing().Healthy(),
+        PlantedBug.IgnoresSiteFence or PlantedBug.ReadsWhileLoading => WithStandby(),
         >= PlantedBug.PassesMarkersEarly => Resizing(),
         >= PlantedBug.ReportsProgressEarly and <= PlantedBug.ProlongsLeasesForever => WithEtcd(),
 
@@ -176,6 +180,7 @@ public sealed record SimulationOptions
             PlantedBug.SnapshotsReturnedSlots => [FaultKind.ForcedSnapshot, FaultKind.SlowDisk, FaultKind.Crash],
             PlantedBug.PassesMarkersEarly or PlantedBug.KeepsRevisionOnTake => [],
             PlantedBug.ReadsGivenSlots or PlantedBug.IgnoresSlotVersions => [FaultKind.Clog],
+            PlantedBug.IgnoresSiteFence or PlantedBug.ReadsWhileLoading => [],
             PlantedBug.PreparedTooSoon => [FaultKind.Upgrade],
             PlantedBug.LosesLocksInSnapshots or PlantedBug.TakesOpenForCommitted or PlantedBug.TakesOpenForAborted => [FaultKind.CrashInTransaction, FaultKind.ForcedSnapshot],
             _ => Faults,

@@ -217,6 +217,27 @@ public enum WorkKind
 
     /// <summary>That database was flushed.</summary>
     CensusFlush,
+
+    /// <summary>A standby received a full copy.</summary>
+    FullCopy,
+
+    /// <summary>A standby took over in a switchover.</summary>
+    Switchover,
+
+    /// <summary>A standby refused a write.</summary>
+    ReadOnlyRefusal,
+
+    /// <summary>A standby refused a read while it was loading.</summary>
+    LoadingRefusal,
+
+    /// <summary>A cluster with a standby was flushed.</summary>
+    SiteFlush,
+
+    /// <summary>A standby was promoted without its primary.</summary>
+    Promotion,
+
+    /// <summary>A former primary had diverged, and its data was replaced.</summary>
+    ReplacingFailback,
 }
 
 /// <summary>How often each kind of work occurred.</summary>

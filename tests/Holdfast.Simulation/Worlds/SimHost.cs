@@ -92,6 +92,9 @@ public sealed class SimHost
         }
     }
 
+    /// <summary>Is called after each start of a process.</summary>
+    internal Action? OnStarted { get; set; }
+
     /// <summary>It stands still.</summary>
     public bool IsPaused => _world.Now < _pausedUntil;
 
@@ -195,6 +198,7 @@ public sealed class SimHost
 
         _world.Record(TraceKind.Start, Index, Boot);
         _world.After(1, _tickEvent);
+        OnStarted?.Invoke();
     }
 
     /// <summary>The machine loses power: the process ends at once, and with it what its disk had not synced.</summary>

@@ -77,4 +77,5 @@ internal enum TraceKind
     Fault,
     Heal,
     Violation,
+    Standby,
 }

@@ -13,18 +13,30 @@ public sealed class World : IDisposable
 {
     private const int MaxEventsPerMoment = 1_000_000;
 
-    private readonly EventQueue _events = new();
+    /// <summary>Added to the numbers of the second site's nodes in the trace.</summary>
+    private const int SecondSiteNodes = 100;
+
+    private readonly Timeline _time;
+    private readonly int _firstTracedNode;
     private readonly List<SimHost> _hosts = [];
     private readonly List<IWorldInvariant> _invariants = [];
 
     /// <summary>A world in which nothing runs yet.</summary>
     public World(ulong seed, WorldOptions options, ISimNodeFactory factory)
+        : this(seed, options, factory, new Timeline(options.TraceCapacity), new SeededRandom(seed))
     {
+    }
+
+    /// <summary>A second cluster, which shares the time, the trace and the violation of the first.</summary>
+    internal World(World first, WorldOptions options)
+        : this(first.Seed, options, first.Factory, first._time, first.Random.Fork()) => _firstTracedNode = SecondSiteNodes;
+
+    private World(ulong seed, WorldOptions options, ISimNodeFactory factory, Timeline time, SeededRandom random)
+    {
+        _time = time;
         Seed = seed;
         Options = options;
         Factory = factory;
-        Trace = new Trace(options.TraceCapacity);
-        SeededRandom random = new(seed);
         Random = random.Fork();
         int founders = options.Nodes ?? (random.Chance(0.5) ? 3 : 5);
         Founders = Enumerable.Range(0, founders).Select(AddressOf).ToArray();
@@ -87,7 +99,7 @@ public sealed class World : IDisposable
     public MemorySettings Memory { get; }
 
     /// <summary>Virtual time in µs.</summary>
-    public long Now { get; private set; }
+    public long Now { get => _time.Now; private set => _time.Now = value; }
 
     /// <summary>
     /// The moment in µs from which so many wall clocks were wrong at once that the median of a majority of them may have been, too;
@@ -108,7 +120,7 @@ public sealed class World : IDisposable
     public IReadOnlyList<string> Founders { get; }
 
     /// <summary>What happened.</summary>
-    public Trace Trace { get; }
+    public Trace Trace => _time.Trace;
 
     /// <summary>How often each fault occurred.</summary>
     public FaultCounts Faults { get; } = new();
@@ -119,7 +131,7 @@ public sealed class World : IDisposable
     public IList<IWorldInvariant> Invariants => _invariants;
 
     /// <summary>The first rule that was broken; the world stands still from then on.</summary>
-    public Violation? Violation { get; private set; }
+    public Violation? Violation { get => _time.Violation; private set => _time.Violation = value; }
 
     internal ISimNodeFactory Factory { get; }
 
@@ -130,14 +142,14 @@ public sealed class World : IDisposable
     public void After(long delay, Action action)
     {
         Invariant.Require(delay >= 0, "nothing is scheduled in the past");
-        _events.Add(Now + delay, action);
+        _time.Events.Add(Now + delay, action);
     }
 
     /// <summary>Lets time pass until a moment, or until a rule is broken.</summary>
     public void Run(long until)
     {
         int eventsOfMoment = 0;
-        while (Violation is null && _events.TryTake(until, out long at, out Action action))
+        while (Violation is null && _time.Events.TryTake(until, out long at, out Action action))
         {
             eventsOfMoment = at == Now ? eventsOfMoment + 1 : 0;
             Now = at;
@@ -176,6 +188,7 @@ public sealed class World : IDisposable
     {
         if (Violation is null)
         {
+            explanation = _firstTracedNode == 0 ? explanation : $"at the second site: {explanation}";
             Violation = new Violation(Seed, Now, rule, explanation, Options.Arguments);
             Record(TraceKind.Violation, -1, note: $"{rule}: {explanation}");
         }
@@ -200,7 +213,7 @@ public sealed class World : IDisposable
     internal PartitionId PartitionOf(string key) => Layout.PartitionOf(SlotHash.Of(Encoding.Latin1.GetBytes(key)));
 
     internal void Record(TraceKind kind, int node, long detail = 0, ulong content = 0, object? note = null) =>
-        Trace.Record(Now, kind, node, detail, content, note);
+        Trace.Record(Now, kind, node < 0 ? node : _firstTracedNode + node, detail, content, note);
 
     /// <summary>A fault occurred.</summary>
     internal void Count(FaultKind kind) => Faults.Increment(kind);

@@ -20,6 +20,9 @@ public sealed record WorldOptions
     /// <summary>Whether an operator keeps splitting and merging the cluster.</summary>
     public bool HasResizes { get; init; }
 
+    /// <summary>Whether a second cluster is the standby of the first. The run then has clients of its own, and no others.</summary>
+    public bool HasStandby { get; init; }
+
     /// <summary>Whether the run has no faults at all, so that resizes must cause no errors.</summary>
     public bool IsHealthy { get; init; }
 
@@ -90,6 +93,7 @@ public sealed record WorldOptions
         + (HasClaims ? " --claims yes" : "")
         + (HasSearch ? " --search yes" : "")
         + (HasResizes ? " --resizes yes" : "")
+        + (HasStandby ? " --standby yes" : "")
         + (IsHealthy ? " --faults none" : "")
         + (HasBursts ? " --bursts yes" : "")
         + (HasMixedTiming ? " --timing mixed" : "")
