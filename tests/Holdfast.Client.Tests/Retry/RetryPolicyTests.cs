@@ -18,6 +18,7 @@ public sealed class RetryPolicyTests
     [InlineData(FaultCode.Stopping)]
     [InlineData(FaultCode.Timeout)]
     [InlineData(FaultCode.TooManyRequests)]
+    [InlineData(FaultCode.Loading)]
     public void A_passing_fault_of_a_write_that_was_not_applied_is_retried(FaultCode code)
     {
         RetryDecision decision = new RetryPolicy(Write, 1).AfterFault(new Fault(code, Outcome.NotApplied, "x"), 0);
@@ -35,6 +36,7 @@ public sealed class RetryPolicyTests
     [InlineData(FaultCode.LoginRequired)]
     [InlineData(FaultCode.Forbidden)]
     [InlineData(FaultCode.AlreadyExists)]
+    [InlineData(FaultCode.ReadOnly)]
     public void A_lasting_fault_is_told_at_once(FaultCode code)
     {
         var fault = new Fault(code, Outcome.NotApplied, "x");
@@ -75,6 +77,17 @@ public sealed class RetryPolicyTests
         Assert.False(late.Again);
         Assert.Equal(Outcome.Unknown, late.Fault.Outcome);
         Assert.Equal(Outcome.Unknown, policy.AfterUnreachable("nobody", 5000).Fault.Outcome);
+    }
+
+    [Fact]
+    public void A_write_without_a_reply_stays_unknown_if_the_cluster_has_become_a_standby()
+    {
+        var policy = new RetryPolicy(RepeatableWrite, 1);
+        policy.AfterSilence(sent: true, "lost", 0);
+
+        RetryDecision refused = policy.AfterFault(new Fault(FaultCode.ReadOnly, Outcome.NotApplied, "x"), 1);
+
+        Assert.Equal(new RetryDecision(false, 0, new Fault(FaultCode.ReadOnly, Outcome.Unknown, "x")), refused);
     }
 
     [Fact]

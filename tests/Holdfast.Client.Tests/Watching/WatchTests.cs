@@ -152,8 +152,10 @@ public sealed class WatchTests
         Assert.Equal(Token("c", 1, 3), watch.Current.Token);
     }
 
-    [Fact]
-    public async Task A_token_of_another_epoch_gives_a_gap_in_each_partition_and_goes_on_from_now()
+    [Theory]
+    [InlineData("c", 7)]
+    [InlineData("other", 1)]
+    public async Task A_token_of_another_epoch_or_cluster_gives_a_gap_in_each_partition_and_goes_on_from_now(string cluster, uint epoch)
     {
         var log = new ChangeLog(2);
         log.Add(1, ChangeKind.Put, "a", "1");
@@ -161,7 +163,7 @@ public sealed class WatchTests
         await using FakeNode _ = node;
         await using HoldfastClient __ = client;
 
-        string token = Token("c", 7, 5, 6);
+        string token = Token(cluster, epoch, 5, 6);
         await using IAsyncEnumerator<WatchEvent> watch = client.WatchAsync(From(token, "b")).GetAsyncEnumerator();
         await AssertGapAsync(watch, 0, from: 5, to: 0, WatchGapReason.Epoch);
         Assert.Null(watch.Current.Token);
@@ -247,8 +249,6 @@ public sealed class WatchTests
     [Theory]
     [InlineData("", "is malformed")]
     [InlineData("AAAA", "is malformed")]
-    [InlineData("other", "belongs to another cluster")]
-    [InlineData("other epoch too", "belongs to another cluster")]
     [InlineData("too many partitions", "is malformed")]
     [InlineData("future", "a revision that the cluster has not reached")]
     public async Task A_token_that_is_of_no_use_is_refused(string which, string why)
@@ -258,8 +258,6 @@ public sealed class WatchTests
         await using HoldfastClient __ = client;
         string token = which switch
         {
-            "other" => Token("d", 1, 0),
-            "other epoch too" => Token("d", 2, 0),
             "too many partitions" => Token("c", 1, new ulong[SlotLayout.MaxPartitions + 1]),
             "future" => Token("c", 1, 9),
             _ => which,

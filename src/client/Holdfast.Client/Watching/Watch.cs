@@ -34,8 +34,7 @@ internal sealed class Watch(Caller caller, ClusterIdentity identity, HoldfastCli
             await using (polls.ConfigureAwait(false))
             {
                 polls.Continue(_cursor);
-                while (await polls.NextAsync(cancellationToken).ConfigureAwait(false) is var (partition, page)
-                    && !HistoryCursor.HasLostMarkers(page.Flags))
+                while (await NextAsync(polls, cancellationToken).ConfigureAwait(false) is var (partition, page))
                 {
                     List<WatchEvent> events = EventsOf(partition, page);
                     polls.Continue(_cursor);
@@ -55,11 +54,11 @@ internal sealed class Watch(Caller caller, ClusterIdentity identity, HoldfastCli
     {
         // Fetched each time: a recovery may have started another epoch since the client was created.
         ClusterInfo cluster = await identity.AskAsync(timeout: null, cancellationToken).ConfigureAwait(false);
-        _cluster = WatchToken.FingerprintOf(cluster.Id ?? string.Empty);
+        _cluster = FingerprintOf(cluster);
         _epoch = (uint)cluster.Epoch;
         WatchToken? from = wanted.From is { } text ? TokenOf(text) : null;
         Revision[] resumed = from?.Positions.ToArray() ?? [];
-        bool resumes = from?.Epoch == _epoch;
+        bool resumes = from?.Cluster == _cluster && from.Epoch == _epoch;
 
         // The token may name partitions that the node has not reported yet.
         Revision[] ends = await ReadEndsAsync(Math.Max(cluster.Partitions, resumes ? resumed.Length : 0), cancellationToken)
@@ -74,6 +73,46 @@ internal sealed class Watch(Caller caller, ClusterIdentity identity, HoldfastCli
         return resumes || from is null ? [] : GapsSince(resumed, WatchGapReason.Epoch);
     }
 
+    /// <summary>The next page; null if a marker is lost, or if the endpoints now lead to a cluster that has taken over.</summary>
+    private async ValueTask<(int Partition, Answer Page)?> NextAsync(ChangePolls polls, CancellationToken cancellationToken)
+    {
+        try
+        {
+            (int partition, Answer page) = await polls.NextAsync(cancellationToken).ConfigureAwait(false);
+
+            // A takeover raises the revisions. The other cluster's history may have dropped that jump, and then reports a gap.
+            bool isSuspect = (ulong)page.Number >= _cursor[partition].Value + (Revision.MaxLost / 2) || page.Flags.HasFlag(ReplyFlags.Gap);
+            bool isOver = HistoryCursor.HasLostMarkers(page.Flags)
+                || (isSuspect && FingerprintOf(await IdentifyAsync(cancellationToken).ConfigureAwait(false)) != _cluster);
+            return isOver ? null : (partition, page);
+        }
+        catch (HoldfastException refusal) when (refusal.Code == FaultCode.BadRequest)
+        {
+            // The other cluster may have fewer partitions.
+            if (FingerprintOf(await IdentifyAsync(cancellationToken).ConfigureAwait(false)) == _cluster)
+            {
+                throw;
+            }
+
+            return null;
+        }
+    }
+
+    private async Task<ClusterInfo> IdentifyAsync(CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            try
+            {
+                return await identity.AskAsync(timeout: null, cancellationToken).ConfigureAwait(false);
+            }
+            catch (HoldfastException failure) when (!ChangePolls.IsFinal(failure))
+            {
+                await Task.Delay(ChangePolls.Pause, options.Clock, cancellationToken).ConfigureAwait(false);
+            }
+        }
+    }
+
     /// <summary>Continues from the ends of all partitions, since a lost marker leaves the order of the others unknown.</summary>
     private async Task<IEnumerable<WatchEvent>> SkipToEndsAsync(CancellationToken cancellationToken)
     {
@@ -82,6 +121,14 @@ internal sealed class Watch(Caller caller, ClusterIdentity identity, HoldfastCli
         {
             try
             {
+                ClusterInfo cluster = await IdentifyAsync(cancellationToken).ConfigureAwait(false);
+                if (FingerprintOf(cluster) != _cluster)
+                {
+                    _cursor = new HistoryCursor(await ReadEndsAsync(cluster.Partitions, cancellationToken).ConfigureAwait(false));
+                    (_cluster, _epoch) = (FingerprintOf(cluster), (uint)cluster.Epoch);
+                    return GapsSince(from, WatchGapReason.Epoch);
+                }
+
                 Revision[] ends = await ReadEndsAsync(from.Length, cancellationToken).ConfigureAwait(false);
                 _cursor.Advance(ends);
                 return GapsSince(from, WatchGapReason.History);
@@ -106,16 +153,12 @@ internal sealed class Watch(Caller caller, ClusterIdentity identity, HoldfastCli
         return Array.ConvertAll(ends, static end => new Revision((ulong)end.Number));
     }
 
-    /// <summary>A token of this cluster, of whatever epoch.</summary>
-    private WatchToken TokenOf(string text)
-    {
-        if (!WatchToken.TryParse(text, out WatchToken? token) || token.Positions.Length > SlotLayout.MaxPartitions)
-        {
-            throw Refusal("the resume token is malformed");
-        }
+    private static uint FingerprintOf(ClusterInfo cluster) => WatchToken.FingerprintOf(cluster.Id ?? string.Empty);
 
-        return token.Cluster == _cluster ? token : throw Refusal("the resume token belongs to another cluster");
-    }
+    private static WatchToken TokenOf(string text) =>
+        WatchToken.TryParse(text, out WatchToken? token) && token.Positions.Length <= SlotLayout.MaxPartitions
+            ? token
+            : throw Refusal("the resume token is malformed");
 
     /// <summary>A gap for each partition. They have no tokens: a caller that saw only some of them must see all again.</summary>
     private WatchEvent[] GapsSince(Revision[] from, WatchGapReason reason) => Array.ConvertAll(

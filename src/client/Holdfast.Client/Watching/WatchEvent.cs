@@ -34,7 +34,7 @@ public enum WatchGapReason
     /// <summary>They are not kept any more.</summary>
     History = 1,
 
-    /// <summary><c>holdfast recover</c> started a new history, in which earlier revisions have no meaning.</summary>
+    /// <summary><c>holdfast recover</c> or a takeover started a new history, in which earlier revisions have no meaning.</summary>
     Epoch = 2,
 }
 

@@ -101,12 +101,9 @@ internal sealed class WatchCalls : IDisposable
     {
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(call.Aborted, hub.Stopped);
         WatchOrigin origin = await FindOriginAsync(call, ended.Token);
-        if (query.From is { } token && token.Cluster != origin.Cluster)
-        {
-            return Refuse(call, Problem.Of(FaultCode.BadRequest, "The watch can't resume: the event ID belongs to another cluster."));
-        }
 
-        bool goesOn = query.From?.Epoch == origin.Epoch;
+        // After a takeover, a client comes with a token of the former primary, and gets a gap.
+        bool goesOn = query.From is { } token && token.Cluster == origin.Cluster && token.Epoch == origin.Epoch;
         (Revision[] ends, _, Problem? problem) = await FindEndsAsync(call, goesOn ? query.From : null, ended.Token);
         if (problem is not null)
         {

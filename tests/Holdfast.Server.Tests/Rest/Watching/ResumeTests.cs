@@ -131,11 +131,13 @@ public sealed class ResumeTests : WatchTest
             new Told("gap", Token16(0, 0, 0, 0, 2), """{"partition":4,"from":0,"to":2,"reason":"history"}"""), await client.NextChangeAsync());
     }
 
-    [Fact]
-    public async Task A_token_of_another_epoch_gives_a_gap_in_each_partition_and_goes_on_from_now()
+    [Theory]
+    [InlineData("a1b2", 7)]
+    [InlineData("ffff", 1)]
+    public async Task A_token_of_another_epoch_or_cluster_gives_a_gap_in_each_partition_and_goes_on_from_now(string cluster, uint epoch)
     {
         Changes.Put(1, "a", "1");
-        using WatchClient client = await WatchClient.OpenAsync(Host, "?from=" + Token("a1b2", 7, [5, 6, .. new ulong[14]]));
+        using WatchClient client = await WatchClient.OpenAsync(Host, "?from=" + Token(cluster, epoch, [5, 6, .. new ulong[14]]));
 
         Assert.Equal(new Told("gap", null, """{"partition":0,"from":5,"to":0,"reason":"epoch"}"""), await client.NextAsync());
         Assert.Equal(new Told("gap", null, """{"partition":1,"from":6,"to":1,"reason":"epoch"}"""), await client.NextAsync());
@@ -146,15 +148,11 @@ public sealed class ResumeTests : WatchTest
     }
 
     [Fact]
-    public async Task A_token_of_the_future_or_of_another_cluster_is_refused()
+    public async Task A_token_of_the_future_is_refused()
     {
-        string[] tokens = [Token16(1), Token("ffff", 1, new ulong[16])];
-        foreach (string token in tokens)
-        {
-            Answer answer = await Host.SendAsync("GET", "/v1/watch?from=" + token);
-            Assert.Equal(400, answer.Status);
-            Assert.Contains("bad-request", answer.Text, StringComparison.Ordinal);
-        }
+        Answer answer = await Host.SendAsync("GET", "/v1/watch?from=" + Token16(1));
+        Assert.Equal(400, answer.Status);
+        Assert.Contains("bad-request", answer.Text, StringComparison.Ordinal);
     }
 
     [Fact]
