@@ -46,7 +46,14 @@ public sealed class SiteCommands
         DateTimeOffset? until = position.DataUntil is null ? null : new[] { position.DataUntil, view.DataUntil }.Max();
         long? lagMs = until is { } time ? Math.Max(0, (long)(_host.Clock.GetUtcNow() - time).TotalMilliseconds) : null;
         view = view with { Primary = site.Peer!.ToString(), DataUntil = until, LagMs = view.LagMs < lagMs ? view.LagMs : lagMs };
-        return new SiteStatus(view) { PrimaryId = site.PeerId, IsLoading = isLoading, Writes = position.Writes };
+        return new SiteStatus(view)
+        {
+            PrimaryId = site.PeerId,
+            CopiesUsers = site.CopiesUsers,
+            IsLoading = isLoading,
+            Writes = position.Writes,
+            Time = _host.Clock.GetUtcNow(),
+        };
     }
 
     /// <summary>Makes this cluster a standby, or changes how it reaches its primary.</summary>

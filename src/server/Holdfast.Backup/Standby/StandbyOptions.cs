@@ -46,11 +46,17 @@ public sealed record SiteStatus(StandbyView? Standby)
     /// <summary>Of a standby: the id of its primary.</summary>
     public string? PrimaryId { get; init; }
 
+    /// <summary>Of a standby: whether the primary's users replace its own.</summary>
+    public bool CopiesUsers { get; init; }
+
     /// <summary>Of a standby: whether its data is incomplete for the moment.</summary>
     public bool IsLoading { get; init; }
 
     /// <summary>Of a standby: a count that rises with each write of the primary that it applies.</summary>
     public long Writes { get; init; }
+
+    /// <summary>Of a standby: this node's time, which can be compared with <see cref="StandbyView.DataUntil"/>.</summary>
+    public DateTimeOffset? Time { get; init; }
 
     /// <summary>Of a primary: its last takeover.</summary>
     public SiteFork? TookOver { get; init; }

@@ -29,7 +29,16 @@ public sealed record SiteBody(
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] bool? Loading,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] long? Writes,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] TakeoverBody? TookOver,
-    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] string? Unnotified);
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] string? Unnotified)
+{
+    /// <summary>Whether a standby copies the users, or a primary did before it took over. A migration doesn't.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public bool? Users { get; init; }
+
+    /// <summary>Of a standby: the node's time.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public DateTimeOffset? Time { get; init; }
+}
 
 /// <summary>The last takeover of a primary.</summary>
 /// <param name="Time">When it took over.</param>

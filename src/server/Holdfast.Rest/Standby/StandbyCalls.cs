@@ -184,7 +184,11 @@ internal sealed class StandbyCalls(StandbyService standby, AccessControl access,
         var body = new SiteBody(
             isStandby ? "standby" : "primary", status.Standby, status.PrimaryId, isStandby ? status.IsLoading : null,
             isStandby ? status.Writes : null,
-            status.TookOver is { } fork ? new TakeoverBody(fork.Time, fork.Former, fork.IsFinal, fork.DataUntil) : null, status.Unnotified);
+            status.TookOver is { } fork ? new TakeoverBody(fork.Time, fork.Former, fork.IsFinal, fork.DataUntil) : null, status.Unnotified)
+        {
+            Users = isStandby ? status.CopiesUsers : !status.TookOver?.KeptUsers,
+            Time = status.Time,
+        };
         await call.Response.WriteJsonAsync(200, body, RestJson.Default.SiteBody);
     }
 }

@@ -9,7 +9,6 @@ using Holdfast.Redis;
 using Holdfast.RedisClient;
 using Holdfast.Transfer.Inventory;
 using Holdfast.Transfer.Migrate;
-using Holdfast.Transfer.Migrate.Changes;
 using Holdfast.Transfer.Migrate.Comparing;
 using Holdfast.Transfer.Redis;
 
@@ -52,14 +51,28 @@ internal sealed class MigrateCompareCommand : ClientCommand
         try
         {
             await (other is null ? MigrationLogin.CheckAsync(OldServer.AddressIn(call), cluster, cancellationToken) : Task.CompletedTask);
-            Migration? migration = await ReadMigrationAsync(call, cluster, cancellationToken);
+            bool hasStandby = other is not null && await HasStandbyAsync(call, other, cancellationToken);
+
+            // A standby has its primary's record, and the same deadlines.
+            Migration? migration = hasStandby ? null : await ReadMigrationAsync(call, cluster, cancellationToken);
             var comparison = new Comparison(
                 async stop => new ServerPair(await OpenOldAsync(stop), await RedisLink.OpenAsync(cluster, stop)),
-                TimeSpan.FromMilliseconds(migration?.LaterMs ?? 0), call.Flags.GetValue(Sample), call.Host.Clock, progress.Show);
+                TimeSpan.FromMilliseconds(migration?.LaterMs ?? 0), call.Flags.GetValue(Sample), call.Host.Clock, progress.Show)
+            {
+                IsCopying = migration?.State == MigrationState.Copying,
+            };
             found = await comparison.RunAsync(cancellationToken);
-            IEnumerable<InventoryItem> items = ItemsOf(call, migration, withRevision: other is not null);
+
+            // A standby gets revisions above its primary's when it takes over.
+            IEnumerable<InventoryItem> items = ItemsOf(call, withRevision: other is not null && !hasStandby);
             others = await CompareOthersAsync(
                 call, cluster, other ?? await FindClusterAsync(call, cluster, cancellationToken), items, cancellationToken);
+        }
+        catch (RedisErrorException loading) when (loading.Code == "LOADING")
+        {
+            throw new CommandFailedException(
+                "the comparison ended early, because one side is still loading its data: compare again when the copy is complete",
+                ExitStatus.Refused);
         }
         catch (Exception failure) when (failure is IOException or RedisErrorException)
         {
@@ -83,18 +96,15 @@ internal sealed class MigrateCompareCommand : ClientCommand
         return report.Same ? ExitStatus.Done : ExitStatus.Failed;
     }
 
-    private static IEnumerable<InventoryItem> ItemsOf(Invocation call, Migration? migration, bool withRevision)
-    {
-        bool isPending = migration is { State: not MigrationState.Switched } && HoldfastAddress.Is(migration.From);
-        if (isPending)
-        {
-            call.Host.Error.WriteLine(
-                "etcd keyspaces, functions, indexes and settings are copied at the switch: to check them, compare again after it");
-        }
+    private static IEnumerable<InventoryItem> ItemsOf(Invocation call, bool withRevision) => InventoryItems.All
+        .Except([InventoryItem.Keys, InventoryItem.Deadlines, .. call.NewLosses().Accepted])
+        .Where(item => item == InventoryItem.Users ? call.Flags.GetValue(Users) : withRevision || item != InventoryItem.Revision);
 
-        IEnumerable<InventoryItem> items =
-            InventoryCopy.Items.Where(item => !isPending && (withRevision || item != InventoryItem.Revision));
-        return (call.Flags.GetValue(Users) ? items.Append(InventoryItem.Users) : items).Except(call.NewLosses().Accepted);
+    private static async Task<bool> HasStandbyAsync(Invocation call, HoldfastClientOptions other, CancellationToken cancellationToken)
+    {
+        await using ClientLease old = call.Host.Connect(other);
+        return (await call.Client.GetClusterAsync(cancellationToken)).Standby is not null
+            || (await old.Client.GetClusterAsync(cancellationToken)).Standby is not null;
     }
 
     private static async Task<IReadOnlyList<InventoryDifference>> CompareOthersAsync(

@@ -3,9 +3,8 @@ using Holdfast.Cli.Hosting;
 using Holdfast.Cli.Http;
 using Holdfast.Cli.Output;
 using Holdfast.Cli.Settings;
+using Holdfast.Cli.Standby;
 using Holdfast.Client;
-using Holdfast.Transfer.Inventory;
-using Holdfast.Transfer.Migrate.Changes;
 using Holdfast.Transfer.Migrate.Following;
 
 namespace Holdfast.Cli.Commands;
@@ -34,13 +33,14 @@ internal sealed class MigrateFollowCommand : ClientCommand
         bool replace = call.Flags.GetValue(Replace);
         if (OldServer.HoldfastIn(call, options) is { } other)
         {
-            other = await SecretOwner.AddToAsync(other, cancellationToken);
-            await using ClientLease old = call.Host.Connect(other);
-            await using ClusterInventory source = ClusterHttp.OpenInventory(old.Client, other);
-            await using ClusterInventory target = ClusterHttp.OpenInventory(call.Client, options);
-            var inventory = new InventoryCopy(source, other, target, options);
-            await new HoldfastFollower(call.Host.Clock, call.Client, options, other, inventory, progress)
-                .RunAsync(old.Client, replace, cancellationToken);
+            if (other.ClientCertificates is not null)
+            {
+                progress.Log("the nodes connect to the old cluster themselves, so they present their own certificates there");
+            }
+
+            using var standby = new StandbyApi(options);
+            await new ClusterFollow(call.Host.Clock, call.Client, standby, progress)
+                .RunAsync(StandbyLink.To(other) with { Tls = other.UseTls }, replace, cancellationToken);
             return ExitStatus.Done;
         }
 

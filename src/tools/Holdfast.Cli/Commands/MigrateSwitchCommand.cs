@@ -2,6 +2,8 @@ using System.CommandLine;
 using Holdfast.Api;
 using Holdfast.Cli.Hosting;
 using Holdfast.Cli.Output;
+using Holdfast.Cli.Settings;
+using Holdfast.Cli.Standby;
 using Holdfast.Client;
 using Holdfast.Primitives;
 using Holdfast.Transfer.Inventory;
@@ -37,6 +39,15 @@ internal sealed class MigrateSwitchCommand : ClientCommand
 
     protected override async Task<int> RunAsync(Invocation call, CancellationToken cancellationToken)
     {
+        using var standby = new StandbyApi(ClientSettings.Options(call.Settings, patient: true));
+        if (await new ClusterSwitch(call.Host.Clock, call.Client, standby).TryRunAsync(call.Flags.GetValue(Lost), cancellationToken)
+            is { } note)
+        {
+            call.Say($"the cluster has taken over: it {note}");
+            call.Say("point your clients at the cluster now");
+            return ExitStatus.Done;
+        }
+
         Migration record = await ReadAsync(call.Client, cancellationToken);
         if (record is { State: MigrationState.Switched, LaterMs: 0 })
         {
@@ -87,7 +98,7 @@ internal sealed class MigrateSwitchCommand : ClientCommand
                 + (record.IsFenceSaved
                     ? ", which is now also in its configuration file"
                     : ". It accepts them again after a restart, unless you add 'min-replicas-to-write 1000000' to its configuration")
-            : isLost || HoldfastAddress.Is(record.From) ? "point your clients at the cluster now"
+            : isLost ? "point your clients at the cluster now"
             : $"point your clients at the cluster now: writes on the old server are paused for {hold.TotalSeconds:0.#} s. "
                 + "After that, it acknowledges writes that never reach the cluster");
         await call.Host.Out.FlushAsync(cancellationToken);
@@ -161,7 +172,6 @@ internal sealed class MigrateSwitchCommand : ClientCommand
     }
 
     private static async Task<Migration> ReadAsync(IHoldfastClient client, CancellationToken cancellationToken) =>
-        await client.GetAsync(Migration.Key, cancellationToken: cancellationToken) is { } stored
-            ? Migration.Parse(stored.Value)
-            : throw new CommandFailedException("the cluster is not following another server: run 'holdfast migrate follow' first");
+        await Migration.ReadAsync(client, cancellationToken)
+            ?? throw new CommandFailedException("the cluster is not following another server: run 'holdfast migrate follow' first");
 }

@@ -46,7 +46,7 @@ internal static class FailureText
         { Code: FaultCode.NoLeader } => $"a majority of the partition's nodes must be up: see '{ProgramName.Typed} status'",
         { Code: FaultCode.DiskFull } => "free up space on the nodes' disks; deletes still work",
         { Code: FaultCode.MemoryFull } => "delete keys, or raise the nodes' --max-memory",
-        { Code: FaultCode.ReadOnly } => $"nothing was changed: write to the primary, which '{ProgramName.Typed} standby status' shows",
+        { Code: FaultCode.ReadOnly } => $"nothing was changed; '{ProgramName.Typed} standby status' shows the primary",
         { Code: FaultCode.Loading } => $"try again when the standby has a complete copy: see '{ProgramName.Typed} standby status'",
         { Code: FaultCode.LoginRequired } => "set HOLDFAST_SECRET to a user's secret, or use --secret-file",
         { Code: FaultCode.Forbidden } => $"an administrator can grant the permission: see '{ProgramName.Typed} user set --help'",

@@ -45,13 +45,12 @@ internal sealed class ClusterHttp(HoldfastClientOptions options) : IClusterHttp
     }
 
     public async Task<string> ImportAsync(
-        SpaceName space, string? id, KeyspacePart part, long? revision, bool replaces, CancellationToken cancellationToken)
+        SpaceName space, string? id, KeyspacePart part, long? revision, CancellationToken cancellationToken)
     {
         ImportPartBody body = KeyspaceApi.PartOf(part.Leases, part.Keys) with
         {
             Id = id,
             Revision = revision,
-            Replace = replaces,
             Private = part.Protection == KeyspaceProtection.Private,
         };
         return (await AwaitAsync(_keyspaces.ImportAsync(space, body, cancellationToken))).Id;

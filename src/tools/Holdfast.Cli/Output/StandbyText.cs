@@ -32,7 +32,7 @@ internal static class StandbyText
             ?
             [
                 Summarize(standby.Primary, JsonNamingPolicy.KebabCaseLower.ConvertName(standby.State.ToString()), standby.LagMs),
-                DescribeData(standby),
+                standby.DataUntil is null ? null : DescribeData(standby),
                 site.Loading == true ? "it refuses reads until its data is complete" : null,
                 standby.Problem is { } problem ? $"problem: {problem}" : null,
             ]

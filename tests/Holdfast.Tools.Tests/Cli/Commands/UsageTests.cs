@@ -53,7 +53,7 @@ public sealed class UsageTests
     [InlineData("the user needs permissions", "user", "add", "ada")]
     [InlineData("--leaders: 'near' is not 'auto', 'spread' or 'together'", "cluster", "update", "--leaders", "near")]
     [InlineData("--kind: 'all' is not 'cluster', 'data' or 'access'", "events", "--kind", "all")]
-    [InlineData("--role: 'root' is not 'reader', 'writer' or 'admin'", "user", "add", "ada", "--role", "root")]
+    [InlineData("--role: 'root' is not 'reader', 'writer', 'admin' or 'standby'", "user", "add", "ada", "--role", "root")]
     [InlineData("--prefix is empty: omit it to allow all keys", "user", "add", "ada", "--role", "reader", "--prefix", "")]
     [InlineData("--prefix limits a role to certain keys", "user", "set", "ada", "--on", "--prefix", "a")]
     [InlineData("cannot be used with --no-secret", "user", "add", "ada", "--role", "reader", "--no-secret", "--ttl", "1d")]

@@ -66,14 +66,15 @@ public sealed class InventoryContractTests : IDisposable
 
         await old.CallAsync("XTRIM", "jobs", "MAXLEN", "1");
         Assert.Matches("pending entries.*jobs.*--accept-loss keys\n", await RunAsync(1, old, "export", _directory.PathOf("all.resp")));
-        await using var follower = new RunningFollower($"holdfast://{old.Node.Endpoint}", copy.Node);
-        await AwaitFollowingAsync(copy);
-        Assert.Matches("pending entries.*jobs.*--accept-loss keys\n", await RunAsync(1, copy, "migrate", "switch"));
+        await using RunningFollower mirror = await RunningFollower.MirrorAsync(old.Node, copy.Node);
+        await mirror.SaysAsync("can't mirror pending entries");
     }
 
-    [Fact]
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
     [Trait("Tier", "Extended")]
-    public async Task A_migration_fits_its_transactions_to_a_node_with_small_buffers()
+    public async Task A_copy_fits_its_transactions_to_a_node_with_small_buffers(bool isMirror)
     {
         await using SampleNode old = await SampleNode.StartAsync(KeyType.String);
         await using SampleNode copy =
@@ -84,11 +85,13 @@ public sealed class InventoryContractTests : IDisposable
             await old.CallAsync("RPUSH", "list", element);
         }
 
-        await using var follower = new RunningFollower($"holdfast://{old.Node.Endpoint}", copy.Node);
-        await AwaitFollowingAsync(copy);
+        await using RunningFollower follower = isMirror
+            ? await RunningFollower.MirrorAsync(old.Node, copy.Node)
+            : new RunningFollower($"holdfast://{old.Node.Endpoint}", copy.Node);
+        await follower.SaysAsync("in sync");
         await old.CallAsync("EVAL", "for i = 1, 50 do redis.call('SET', '{k}' .. i, ARGV[1]) end", "1", "{k}", element);
-        await copy.RunAsync("migrate", "switch");
-        await CompareAsync(0, old, copy);
+        await SampleNode.UntilAsync(async () => (await copy.TryAsync("EXISTS", "{k}50")).Number == 1);
+        await CompareAsync(0, old, copy, "--accept-loss", "revision");
     }
 
     [Fact]
@@ -113,8 +116,10 @@ public sealed class InventoryContractTests : IDisposable
         await using SampleNode old = await StartFilledAsync();
         await using SampleNode copy = await SampleNode.StartAsync(KeyType.String, static options => options with { Partitions = 3 });
         await using var follower = new RunningFollower($"holdfast://{old.Node.Endpoint}", copy.Node);
-        await AwaitFollowingAsync(copy);
-        Assert.Contains("compare again after it", await CompareAsync(0, old, copy), StringComparison.Ordinal);
+        await follower.SaysAsync("in sync");
+        await CompareAsync(0, old, copy);
+        await CompareAsync(0, copy, old);
+        Assert.Contains("users are not exported", await RunAsync(0, copy, "export", _directory.PathOf("all")), StringComparison.Ordinal);
         await copy.RunAsync("migrate", "switch");
         await follower.SaysAsync("users are not copied");
 
@@ -191,9 +196,6 @@ public sealed class InventoryContractTests : IDisposable
 
         return node;
     }
-
-    private static Task AwaitFollowingAsync(SampleNode copy) => SampleNode.UntilAsync(async () =>
-        (await copy.CallAsync("GET", "holdfast:migration")).Text?.Contains("following", StringComparison.Ordinal) == true);
 
     /// <summary>The copy has each item, and <c>compare</c> finds each one once it is removed.</summary>
     private static async Task AssertCompleteAsync(SampleNode old, SampleNode copy)

@@ -63,6 +63,16 @@ public sealed class CompareCommandTests : IAsyncLifetime, IDisposable
     public void Dispose() => _redis?.Dispose();
 
     [RedisFact]
+    public async Task Counts_that_differ_during_the_first_copy_are_a_difference_although_the_keys_arrive()
+    {
+        await _node!.Client.PutAsync(Migration.Key, new Migration("redis://old", MigrationState.Copying, "").ToBytes());
+        await GiveAsync(_there!, "SET late 1");
+
+        CliRun run = await CompareAsync(1, () => GiveAsync(_here!, "SET late 1"));
+        Assert.Contains("3 3 2 The key counts differ.", Plain(run), StringComparison.Ordinal);
+    }
+
+    [RedisFact]
     public async Task Keys_are_the_same_whatever_each_side_keeps_them_in()
     {
         await GiveAsync(_there!, "SELECT 0", "PFCOUNT visits", "SADD numbers x", "SREM numbers x", "PEXPIREAT later 4102444798000", $"SET {System.Text.Encoding.UTF8.GetString(Migration.MirrorKey)} 1");

@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Json;
 using Holdfast.Api;
 using Holdfast.Cli.Tests.Support;
+using Holdfast.Cli.Tests.Types;
 using Holdfast.Transfer.Migrate;
 using Holdfast.Transfer.Migrate.Changes;
 
@@ -85,17 +86,30 @@ public sealed class EvictionTests : IDisposable
     }
 
     [Fact]
-    public async Task A_copy_of_a_cluster_skips_a_collection_that_is_evicted_between_its_parts()
+    public async Task A_mirror_skips_a_collection_that_is_evicted_between_its_parts()
     {
         await using var source = new HostedNode();
         await using ServerKeys old = await ServerKeys.OpenAsync(source.Endpoint);
         await old.GiveAsync(LongSet());
         await using HostedNode node = NewNode(EvictionPolicy.AllKeysLru);
         await using ServerKeys cluster = await ServerKeys.OpenAsync(node.Endpoint);
-        await using var follower = new RunningFollower($"holdfast://{source.Endpoint}", node);
-        await follower.SaysAsync("all keys are in sync");
-        await follower.SaysAsync("evicted");
+        await using RunningFollower mirror = await RunningFollower.MirrorAsync(source, node);
+        await mirror.SaysAsync("all keys are in sync");
+        await mirror.SaysAsync("evicted");
         Assert.Equal("0", await cluster.AskAsync("EXISTS", "long"));
+    }
+
+    [Fact]
+    public async Task A_migration_from_a_cluster_says_that_the_data_does_not_fit()
+    {
+        await using SampleNode source = await SampleNode.StartAsync(KeyType.String);
+        await using ServerKeys old = await ServerKeys.OpenAsync(source.Node.Endpoint);
+        await old.GiveAsync(LongSet());
+        await using SampleNode node = await SampleNode.StartAsync(
+            KeyType.String, static options => options with { MaxMemoryBytes = 4 << 20, EvictionPolicy = EvictionPolicy.AllKeysLru });
+        await using var follower = new RunningFollower($"holdfast://{source.Node.Endpoint}", node.Node);
+        await follower.SaysAsync("memory");
+        Assert.DoesNotContain("in sync", follower.Output, StringComparison.Ordinal);
     }
 
     [SourceTheory(SourceKind.Redis7)]

@@ -116,7 +116,7 @@ public sealed class IndexMigrationTests
     }
 
     [Fact]
-    public async Task A_switch_copies_the_indexes_of_a_cluster_and_a_mirror_only_adds_new_ones()
+    public async Task A_migration_copies_the_indexes_of_a_cluster_and_a_mirror_only_adds_new_ones()
     {
         const string Create = "FT.CREATE first ON JSON PREFIX 1 a: SCORE 0.5 STOPWORDS 1 x SCHEMA $.t AS t TAG $.w TEXT WEIGHT 3 NOSTEM "
             + "$.v AS v VECTOR HNSW 8 TYPE FLOAT64 DIM 3 DISTANCE_METRIC COSINE M 4";
@@ -125,8 +125,7 @@ public sealed class IndexMigrationTests
         await old.CallAsync([.. Create.Split(' ').Select(static word => (RedisWord)word)]);
         await old.CallAsync("FT.ALIASADD", "current", "first");
         await using var follower = new RunningFollower($"holdfast://{old.Node.Endpoint}", node.Node);
-        await SampleNode.UntilAsync(async () =>
-            (await node.CallAsync("GET", "holdfast:migration")).Text?.Contains("following", StringComparison.Ordinal) == true);
+        await follower.SaysAsync("in sync");
         await node.RunAsync("migrate", "switch");
         Assert.Equal(
             (await old.CallAsync("FT.INFO", "current")).Items.Take(8).Select(old.TextOf),
@@ -136,7 +135,7 @@ public sealed class IndexMigrationTests
         await old.CallAsync("FT.CREATE", "own", "SCHEMA", "n", "NUMERIC");
         await using RedisLink from = await SampleNode.ConnectAsync(node.Node);
         await using RedisLink to = await SampleNode.ConnectAsync(old.Node);
-        Assert.Null(await IndexMirror.RunAsync(from, to, replaces: false, fence: null, default));
+        Assert.Null(await IndexMirror.RunAsync(from, to, fence: null, default));
         Assert.Equal(["first", "own", "second"], await NamesAsync(old));
 
         await node.CallAsync("FT.ALTER", "second", "SCHEMA", "ADD", "color", "TAG");

@@ -28,9 +28,7 @@ public sealed class MigrationLoginTests : IDisposable
         var run = new CliRun { HasNodes = true, Interrupt = interrupt.Token };
 
         await using var follower = new RunningFollower($"holdfast://:{Secret}@{source.Node.Endpoint}", target.Node, "--secret-file", file);
-        await SampleNode.UntilAsync(async () => follower.Status.IsCompleted
-            || (await target.CallAsync("GET", "holdfast:migration")).Text?.Contains("following", StringComparison.Ordinal) == true);
-        Assert.False(follower.Status.IsCompleted, follower.Output);
+        await follower.SaysAsync("in sync");
         Assert.True(await run.RunAsync(["migrate", "compare", url, .. flags]) == 0, run.Output + run.Error);
         Assert.True(await run.RunAsync(["migrate", "compare", url, "--user", "ada", .. flags]) == 0, run.Output + run.Error);
         Assert.True(await run.RunAsync(["migrate", "switch", .. flags]) == 0, run.Error);
@@ -40,6 +38,22 @@ public sealed class MigrationLoginTests : IDisposable
         await SampleNode.UntilAsync(async () => mirror.IsCompleted || (await source.CallAsync("GET", "after")).Text == "2");
         await interrupt.CancelAsync();
         Assert.True(await mirror == 0, run.Error);
+    }
+
+    [Fact]
+    public async Task A_private_etcd_keyspace_stays_private_although_the_users_are_not_copied()
+    {
+        await using SampleNode source = await StartSecuredAsync();
+        await using SampleNode target = await StartSecuredAsync();
+        string file = _directory.Write("ada", Secret);
+        await source.RunAsync("etcd", "access", "default", "--private", "--secret-file", file);
+        string[] show = ["etcd", "access", "default", "--secret-file", file];
+        Assert.DoesNotContain("private", await target.RunAsync(show), StringComparison.Ordinal);
+
+        await using var follower = new RunningFollower($"holdfast://:{Secret}@{source.Node.Endpoint}", target.Node, "--secret-file", file);
+        await follower.SaysAsync("in sync");
+
+        Assert.Contains("private", await target.RunAsync(show), StringComparison.Ordinal);
     }
 
     [Fact]

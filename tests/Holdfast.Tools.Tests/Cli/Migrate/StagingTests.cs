@@ -46,7 +46,7 @@ public sealed class StagingTests
 
     [Fact]
     [Trait("Tier", "Extended")]
-    public async Task A_copy_of_a_cluster_shows_a_collection_only_when_it_is_whole()
+    public async Task A_mirror_shows_a_collection_only_when_it_is_whole()
     {
         await using var source = new HostedNode();
         await using ServerKeys old = await ServerKeys.OpenAsync(source.Endpoint);
@@ -55,8 +55,8 @@ public sealed class StagingTests
         await using var node = new HostedNode();
         await using ServerKeys cluster = await ServerKeys.OpenAsync(node.Endpoint);
 
-        await using var follower = new RunningFollower($"holdfast://{source.Endpoint}", node);
-        for (Task copying = follower.SaysAsync("all keys are in sync"); !copying.IsCompleted;)
+        await using RunningFollower mirror = await RunningFollower.MirrorAsync(source, node);
+        for (Task copying = mirror.SaysAsync("all keys are in sync"); !copying.IsCompleted;)
         {
             Assert.Contains(await cluster.AskAsync("LLEN", "long"), AbsentOrWhole);
         }

@@ -10,19 +10,21 @@ internal sealed class CuttingRelay : IAsyncDisposable
 {
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
     private readonly CancellationTokenSource _over = new();
-    private readonly Endpoint _target;
     private readonly SeededRandom _random;
     private readonly int _cuts;
     private readonly Task _accepting;
 
     public CuttingRelay(Endpoint target, SeededRandom random, int cuts)
     {
-        (_target, _random, _cuts) = (target, random, cuts);
+        (Target, _random, _cuts) = (target, random, cuts);
         _listener.Start();
         _accepting = AcceptAsync();
     }
 
     public Endpoint Endpoint => new("127.0.0.1", ((IPEndPoint)_listener.LocalEndpoint).Port);
+
+    /// <summary>Where new connections lead.</summary>
+    public Endpoint Target { get; set; }
 
     public int Connections { get; private set; }
 
@@ -58,7 +60,15 @@ internal sealed class CuttingRelay : IAsyncDisposable
         using (client)
         {
             using var node = new TcpClient();
-            await node.ConnectAsync(_target.Host, _target.Port, _over.Token);
+            try
+            {
+                await node.ConnectAsync(Target.Host, Target.Port, _over.Token);
+            }
+            catch (Exception failure) when (failure is SocketException or OperationCanceledException)
+            {
+                return;
+            }
+
             await Task.WhenAny(CopyAsync(client, node, requests), CopyAsync(node, client, replies));
         }
     }

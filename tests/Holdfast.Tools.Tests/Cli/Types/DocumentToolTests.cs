@@ -166,17 +166,20 @@ public sealed class DocumentToolTests : IDisposable
         Assert.Equal("ReJSON-RL …", EditText.Of(edit));
     }
 
-    [Fact]
-    public async Task A_follower_copies_documents_and_their_changes_and_keeps_their_deadlines()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_copy_of_a_cluster_has_its_documents_and_their_changes_and_deadlines(bool isMirror)
     {
         await using SampleNode old = await SampleNode.StartAsync(KeyType.Json);
         await using SampleNode node = await SampleNode.StartAsync(KeyType.Json);
         await old.CallAsync("JSON.MSET", "large", "$", Wide, "small", "$", "{}");
         await old.CallAsync("PEXPIREAT", "large", DeadlineMs);
         await old.CallAsync("PEXPIREAT", "small", DeadlineMs);
-        using var interrupt = new CancellationTokenSource();
-        var run = new CliRun { HasNodes = true, Interrupt = interrupt.Token };
-        Task<int> follower = run.RunAsync("migrate", "follow", $"holdfast://{old.Node.Endpoint}", "--endpoint", $"{node.Node.Endpoint}");
+        await using RunningFollower follower = isMirror
+            ? await RunningFollower.MirrorAsync(old.Node, node.Node)
+            : new RunningFollower($"holdfast://{old.Node.Endpoint}", node.Node);
+        await follower.SaysAsync("in sync");
         RedisWord[][] changes =
         [
             ["PING"], old.Add("small", 1), old.Add("large", 1), old.Add("small", 2, textBytes: 3_000), ["JSON.DEL", "small", "$.m1"],
@@ -186,15 +189,12 @@ public sealed class DocumentToolTests : IDisposable
         {
             await old.CallAsync(change);
             string expected = await old.ReadAllAsync();
-            await SampleNode.UntilAsync(async () => follower.IsCompleted || await node.ReadAllAsync() == expected);
-            Assert.False(follower.IsCompleted, run.Error);
+            await SampleNode.UntilAsync(async () => follower.Status.IsCompleted || await node.ReadAllAsync() == expected);
+            Assert.False(follower.Status.IsCompleted, follower.Output);
             Assert.All(
                 [await node.CallAsync("PEXPIRETIME", "large"), await node.CallAsync("PEXPIRETIME", "small")],
                 static deadline => Assert.Equal(DeadlineMs, deadline.Number));
         }
-
-        await interrupt.CancelAsync();
-        await follower;
     }
 
     [Theory]
@@ -206,7 +206,7 @@ public sealed class DocumentToolTests : IDisposable
         await using SampleNode node = await SampleNode.StartAsync(KeyType.Json);
         await old.CallAsync("JSON.MSET", "deleted", "$", "1", "skipped", "$", "1");
         await old.CallAsync("SET", "string", "1");
-        await using CopyTarget target = await CopyTarget.OpenAsync(await SampleNode.ConnectAsync(old.Node), Migration.MirrorKey, default);
+        await using CopyTarget target = await CopyTarget.OpenAsync(await SampleNode.ConnectAsync(old.Node), default);
         await using RedisLink link = await SampleNode.ConnectAsync(node.Node);
         var skipped = new MissingKeys();
         skipped.Add(new SourceKey(0, "skipped"));

@@ -16,7 +16,9 @@ internal sealed class DefinitionWriter(ClusterCalls calls, TimeProvider clock)
     public async Task WriteRecordsAsync(FeedReply reply, bool copiesUsers, CancellationToken cancellation)
     {
         // The standby of a primary without users keeps its own, because it would otherwise be open to everybody.
-        await (copiesUsers && reply.Users is { } users ? WriteUsersAsync(users, cancellation) : Task.CompletedTask);
+        await (reply.Users is not { } users ? Task.CompletedTask
+            : copiesUsers ? WriteUsersAsync(users, cancellation)
+            : ProtectSpacesAsync(users, cancellation));
         await (reply.Libraries is { } libraries ? WriteLibrariesAsync(libraries.All, cancellation) : Task.CompletedTask);
         await (reply.Settings is { } settings ? WriteSettingsAsync(settings, cancellation) : Task.CompletedTask);
     }
@@ -60,6 +62,20 @@ internal sealed class DefinitionWriter(ClusterCalls calls, TimeProvider clock)
             .UnionBy(spaces.Keys.Select(static name => new SpaceAccess(name, IsPrivate: false, [])), static one => one.Keyspace);
         await _records.ChangeUsersAsync(
             [.. access.SelectMany(one => ChangesTo(one, spaces.GetValueOrDefault(one.Keyspace)))], cancellation);
+    }
+
+    /// <summary>A private space stays private, with its own users, also in a cluster that keeps its other users.</summary>
+    private async Task ProtectSpacesAsync(BackupUsers wanted, CancellationToken cancellation)
+    {
+        SpaceName[] spaces =
+        [
+            .. (wanted.Spaces ?? []).Select(static access => SpaceName.TryParse(access.Keyspace, out SpaceName? name) ? name : null)
+                .OfType<SpaceName>(),
+        ];
+        var plan = new SpaceProtectionPlan(wanted, calls.Cluster.Users, new RestoreOptions(), spaces) { Used = new HashSet<SpaceName>() };
+        (IReadOnlyList<UserChange> members, IReadOnlyList<UserChange> access) = plan.FindChanges();
+        await _records.ChangeUsersAsync(members, cancellation);
+        await _records.ChangeUsersAsync(access, cancellation);
     }
 
     private Task WriteLibrariesAsync(IReadOnlyList<FunctionLibrary> wanted, CancellationToken cancellation)

@@ -35,6 +35,7 @@ internal static class Takeover
             Definitions = position.Definitions,
             DataUntil = position.DataUntil,
             IsFinal = plan.Kind == TakeoverKind.Planned,
+            KeptUsers = !site.CopiesUsers,
         };
         var own = new SitePosition { SiteVersion = position.SiteVersion, Term = position.Term, Fork = fork };
         await store.WriteAsync(state.Next(own) with { Writer = 0, IsLoading = false }, cancellation);

@@ -45,6 +45,9 @@ public sealed record SiteFork(ulong Epoch, IReadOnlyList<ulong> Start, DateTimeO
 
     /// <summary>Whether the former primary had stopped its writes, and had sent all of them.</summary>
     public bool IsFinal { get; init; }
+
+    /// <summary>Whether it had kept its own users, as the destination of a migration does.</summary>
+    public bool KeptUsers { get; init; }
 }
 
 /// <summary>What a site says about itself.</summary>

@@ -11,8 +11,7 @@ internal interface IClusterHttp : IDisposable
     Task<KeyspaceProtection> ReadProtectionAsync(SpaceName space, CancellationToken cancellationToken);
 
     /// <summary>Sends a part of an import, and returns the ID for the next one. Only the last part has a revision.</summary>
-    Task<string> ImportAsync(
-        SpaceName space, string? id, KeyspacePart part, long? revision, bool replaces, CancellationToken cancellationToken);
+    Task<string> ImportAsync(SpaceName space, string? id, KeyspacePart part, long? revision, CancellationToken cancellationToken);
 
     /// <summary>The shared settings that a new cluster would not have.</summary>
     Task<IReadOnlyDictionary<string, string>> ReadSettingsAsync(CancellationToken cancellationToken);

@@ -12,9 +12,6 @@ internal sealed class InventoryWriter(ClusterInventory target, Losses losses)
     /// <summary>The import ID of each keyspace that lacks its last part; null once it has failed.</summary>
     private readonly Dictionary<InventoryRecord, string?> _unfinished = [];
 
-    /// <summary>Whether the source has stopped, and the target takes over: its keyspaces are replaced, and skip no revisions.</summary>
-    public bool TakesOver { get; init; }
-
     public async Task WriteAsync(InventoryRecord record, CancellationToken cancellationToken)
     {
         string? why = await InventorySource.TryAsync(() => record.Item switch
@@ -81,8 +78,8 @@ internal sealed class InventoryWriter(ClusterInventory target, Losses losses)
 
         try
         {
-            long? revision = record.Revision + (TakesOver ? 0 : RevisionMargin);
-            id = await target.Http.ImportAsync(space, part.IsFirst ? null : id, part, revision, TakesOver, cancellationToken);
+            long? revision = record.Revision + RevisionMargin;
+            id = await target.Http.ImportAsync(space, part.IsFirst ? null : id, part, revision, cancellationToken);
             _unfinished[keyspace] = revision is null ? id : null;
         }
         catch (HoldfastException inUse) when (inUse.Code == FaultCode.AlreadyExists)

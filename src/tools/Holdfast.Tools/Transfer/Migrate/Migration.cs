@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Holdfast.Api;
+using Holdfast.Client;
 using Holdfast.Transfer.Replay;
 
 namespace Holdfast.Transfer.Migrate;
@@ -86,14 +87,17 @@ internal sealed record Migration(string From, MigrationState State, string Place
     /// <summary>In a mirror's record: whether other clients may have written to the Redis since the switch.</summary>
     public bool HasForeignWrites { get; init; }
 
-    /// <summary>Whether the cluster took over without the last changes of the Redis.</summary>
+    /// <summary>Whether the cluster took over without the last changes of the other server.</summary>
     public bool WasSourceLost { get; init; }
 
-    /// <summary>In the record of a cluster's copy: the <see cref="Changes.Omissions.Text"/>.</summary>
+    /// <summary>In a mirror's record: the <see cref="Changes.Omissions.Text"/>.</summary>
     public string? Omitted { get; init; }
 
     /// <summary>Of a cluster that has taken over: the token of a watch that tells all changes since.</summary>
     public string? Since { get; init; }
+
+    /// <summary>Whether clients may have written before <see cref="Since"/>, because the switch was interrupted.</summary>
+    public bool IsSinceLate { get; init; }
 
     /// <summary>The <see cref="Primitives.SlotLayout"/> at <see cref="Since"/>; null if no slot had moved.</summary>
     public byte[]? SinceLayout { get; init; }
@@ -126,6 +130,10 @@ internal sealed record Migration(string From, MigrationState State, string Place
 
         return false;
     }
+
+    /// <summary>The record of a cluster; null if it has none.</summary>
+    public static async Task<Migration?> ReadAsync(IHoldfastClient cluster, CancellationToken cancellationToken) =>
+        await cluster.GetAsync(Key, cancellationToken: cancellationToken) is { } stored ? Parse(stored.Value) : null;
 
     /// <exception cref="TransferException">It is none.</exception>
     public static Migration Parse(ReadOnlySpan<byte> json)

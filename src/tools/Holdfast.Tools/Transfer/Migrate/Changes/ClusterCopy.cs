@@ -59,9 +59,6 @@ internal sealed class ClusterCopy : IAsyncDisposable
     /// <summary>How many changes it has taken.</summary>
     public long Changes { get; private set; }
 
-    /// <summary>How many of them were writes, and not keys that expired.</summary>
-    public long Writes { get; private set; }
-
     /// <summary>How many keys were copied whole, and not by their changes.</summary>
     public long Copied { get; private set; }
 
@@ -163,7 +160,6 @@ internal sealed class ClusterCopy : IAsyncDisposable
         }
 
         Changes += page.Events.Count;
-        Writes += page.Events.Count(change => change.Kind != WatchEventKind.Expire);
         return next with { Token = page.Token };
     }
 
@@ -407,7 +403,7 @@ internal sealed class ClusterCopy : IAsyncDisposable
 
     private Migration RecordAt(CopyPosition place) => _record = _record with
     {
-        State = !place.IsWhole ? MigrationState.Copying : _record.State == MigrationState.Copying ? MigrationState.Following : _record.State,
+        State = place.IsWhole ? MigrationState.Following : MigrationState.Copying,
         Place = place.ToString(),
         AheadKeys = _target.Ahead.Count,
         Step = _record.Step + 1,

@@ -29,9 +29,6 @@ internal sealed record CopyPosition(string Token)
         ? [.. token.Positions.ToArray().Select(position => position.Value)]
         : throw new TransferException($"'{text}' is not a valid watch token");
 
-    /// <summary>The token of a place that <see cref="ToString"/> wrote.</summary>
-    public static string TokenOf(string text) => text.Split(' ')[0];
-
     /// <summary>As <see cref="ToString"/> wrote it.</summary>
     /// <exception cref="TransferException">It is none.</exception>
     public static CopyPosition Parse(string text)

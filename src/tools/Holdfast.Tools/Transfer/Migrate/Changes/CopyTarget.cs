@@ -21,14 +21,13 @@ internal sealed class CopyTarget : IAsyncDisposable
     private const int ClaimWordsBesidesIds = 11;
 
     private readonly RedisLink _link;
-    private readonly byte[] _recordKey;
-    private readonly byte[] _aheadKey;
+    private readonly byte[] _recordKey = Migration.MirrorKey;
+    private readonly byte[] _aheadKey = [.. Migration.MirrorKey, .. Migration.AheadSuffix];
     private byte[]? _record;
     private int _database;
     private bool _mayEvictRecord;
 
-    private CopyTarget(RedisLink link, byte[] recordKey) =>
-        (_link, _recordKey, _aheadKey, Ahead) = (link, recordKey, [.. recordKey, .. Migration.AheadSuffix], new KeysAhead([.. recordKey, .. Migration.AheadSuffix]));
+    private CopyTarget(RedisLink link) => (_link, Ahead) = (link, new KeysAhead(_aheadKey));
 
     /// <summary>How far the copy is, as it was found or last written; null when there is no record.</summary>
     public Migration? Record => _record is null ? null : Migration.Parse(_record);
@@ -49,11 +48,10 @@ internal sealed class CopyTarget : IAsyncDisposable
 
     /// <summary>Reads how far a copy is.</summary>
     /// <param name="link">The server; the copy's from now on.</param>
-    /// <param name="recordKey">The key that says it.</param>
     /// <param name="cancellationToken">Ends it.</param>
-    public static async Task<CopyTarget> OpenAsync(RedisLink link, byte[] recordKey, CancellationToken cancellationToken)
+    public static async Task<CopyTarget> OpenAsync(RedisLink link, CancellationToken cancellationToken)
     {
-        var target = new CopyTarget(link, recordKey);
+        var target = new CopyTarget(link);
         try
         {
             link.Add("SELECT", 0);
@@ -81,12 +79,11 @@ internal sealed class CopyTarget : IAsyncDisposable
 
     /// <summary>Begins a copy, whatever was known of one before.</summary>
     /// <param name="record">How far it is.</param>
-    /// <param name="first">What is done together with that.</param>
     /// <param name="cancellationToken">Ends it.</param>
-    public async Task BeginAsync(Migration record, IEnumerable<KeyCommand> first, CancellationToken cancellationToken)
+    public async Task BeginAsync(Migration record, CancellationToken cancellationToken)
     {
         (Ahead, Omissions) = (new KeysAhead(_aheadKey), new Omissions(null));
-        while (await TryWriteAsync([.. first, new KeyCommand(_aheadKey, 0, ["DEL", _aheadKey])], record, cancellationToken) is null)
+        while (await TryWriteAsync([new KeyCommand(_aheadKey, 0, ["DEL", _aheadKey])], record, cancellationToken) is null)
         {
             // Somebody has written the same record again.
         }
@@ -160,8 +157,8 @@ internal sealed class CopyTarget : IAsyncDisposable
         var info = new RedisInfo($"{memory.Text}\n{stats.Text}");
         string? policy = info.Text("maxmemory_policy");
 
-        // A cluster never evicts the record, but the Redis that gets a mirror does.
-        _mayEvictRecord = policy?.StartsWith("allkeys", StringComparison.Ordinal) == true && KeptKeys.Mirror.SequenceEqual(_recordKey);
+        // A cluster never evicts the record, but a Redis does.
+        _mayEvictRecord = policy?.StartsWith("allkeys", StringComparison.Ordinal) == true;
         return policy is null ? null : new EvictionState(policy != "noeviction", info.Number("evicted_keys"));
     }
 

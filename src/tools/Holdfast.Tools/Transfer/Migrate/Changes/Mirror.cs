@@ -138,9 +138,13 @@ internal sealed class Mirror(
 
     private async Task<Migration> BeginAsync(CancellationToken cancellationToken)
     {
-        Migration? migration = await cluster.Client.GetAsync(Migration.Key, cancellationToken: cancellationToken) is { } stored
-            ? Migration.Parse(stored.Value)
-            : null;
+        if ((await cluster.Client.GetClusterAsync(cancellationToken)).Standby is { } standby)
+        {
+            // Its record would be the primary's.
+            throw new TransferException($"this cluster is still following {standby.Primary}: run 'holdfast migrate switch' first");
+        }
+
+        Migration? migration = await Migration.ReadAsync(cluster.Client, cancellationToken);
         return migration is { State: MigrationState.Switched, Since: not null }
             ? migration
             : throw new TransferException(migration is null
@@ -151,7 +155,7 @@ internal sealed class Mirror(
     private async Task<ClusterCopy> OpenAsync(Migration migration, CancellationToken cancellationToken)
     {
         RedisLink link = await RedisLink.OpenAsync(server, options, cancellationToken);
-        CopyTarget target = await CopyTarget.OpenAsync(link, Migration.MirrorKey, cancellationToken);
+        CopyTarget target = await CopyTarget.OpenAsync(link, cancellationToken);
         try
         {
             Migration? found = target.Record?.Since == migration.Since ? target.Record : null;
@@ -207,6 +211,7 @@ internal sealed class Mirror(
         // If an earlier mirror's record was evicted, replaying the changes would apply them twice.
         string? doubt = migration.RunId is { } atSwitch && target.Support.RunId is { } now && now != atSwitch
             ? "has restarted since the switch, or is another server"
+            : migration.IsSinceLate ? "may lack the first writes after the switch"
             : target.Record is null && await target.ReadEvictionsAsync(cancellationToken) is { HasPolicy: true, Total: > 0 }
                 ? "has evicted keys"
                 : null;
@@ -218,7 +223,7 @@ internal sealed class Mirror(
         }
 
         var record = new Migration("a cluster of Holdfast", MigrationState.Following, place.ToString()) { Since = migration.Since };
-        await target.BeginAsync(record, [], cancellationToken);
+        await target.BeginAsync(record, cancellationToken);
         progress.Log($"mirroring all changes since the switch to {server}");
         return record;
     }
@@ -244,7 +249,7 @@ internal sealed class Mirror(
             progress.Log($"can't write the function libraries to {server}: {error}");
         }
 
-        string? indexError = await IndexMirror.RunAsync(from, to, replaces: false, _fence, cancellationToken)
+        string? indexError = await IndexMirror.RunAsync(from, to, _fence, cancellationToken)
             ?? await IndexMirror.ExtendAsync(from, to, _fence, _aliases, cancellationToken);
         if (indexError is not null && indexError != _indexError)
         {

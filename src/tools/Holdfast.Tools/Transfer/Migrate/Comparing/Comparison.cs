@@ -38,6 +38,9 @@ internal sealed class Comparison(Func<CancellationToken, Task<ServerPair>> conne
     private bool _tellsMoments;
     private bool _isPart;
 
+    /// <summary>Whether the first copy is in progress. Missing keys may then arrive before they are checked, so the counts decide.</summary>
+    public bool IsCopying { get; init; }
+
     public async Task<ComparisonResult> RunAsync(CancellationToken cancellationToken)
     {
         try
@@ -116,7 +119,9 @@ internal sealed class Comparison(Func<CancellationToken, Task<ServerPair>> conne
 
             // Keys count as long as they are not removed, which may take a while after they have expired. Where all keys are compared, their numbers tell nothing more.
             double tolerated = old.Expiring + (CountTolerance * old.Keys);
-            yield return new DatabaseCount(database, old.Keys, own.Keys, database >= KeyDatabase.Count || (sample is not null && !_isPart && Math.Abs(old.Keys - own.Keys) > tolerated));
+            bool differs = database >= KeyDatabase.Count
+                || (IsCopying ? old.Keys != own.Keys : sample is not null && !_isPart && Math.Abs(old.Keys - own.Keys) > tolerated);
+            yield return new DatabaseCount(database, old.Keys, own.Keys, differs);
         }
     }
 

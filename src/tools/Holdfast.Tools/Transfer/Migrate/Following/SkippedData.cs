@@ -12,8 +12,7 @@ internal static class SkippedData
     {
         var missing = new MissingKeys();
         missing.Load(record.Missing);
-        foreach (string key in missing.All.Select(SkipReport.Describe).Concat(record.Unstorable?.Split('\n') ?? [])
-            .Concat(record.Omitted?.Split('\n') ?? []))
+        foreach (string key in missing.All.Select(SkipReport.Describe).Concat(record.Unstorable?.Split('\n') ?? []))
         {
             losses.Add(InventoryItem.Keys, $"skipped {key}");
         }

@@ -11,15 +11,13 @@ internal static class IndexMirror
     /// <summary>Creates the indexes that the server lacks. Returns the first error; null if there was none.</summary>
     /// <param name="cluster">A connection to the cluster.</param>
     /// <param name="server">A connection to a Redis, or to another cluster.</param>
-    /// <param name="replaces">Whether to drop the server's indexes first. Those of a Redis may have options that the cluster lacks.</param>
     /// <param name="fence">The server's fence; null if it has none.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
-    public static async Task<string?> RunAsync(
-        RedisLink cluster, RedisLink server, bool replaces, WriteFence? fence, CancellationToken cancellationToken)
+    public static async Task<string?> RunAsync(RedisLink cluster, RedisLink server, WriteFence? fence, CancellationToken cancellationToken)
     {
         RedisReply names = await server.CallAsync(["FT._LIST"], cancellationToken);
         byte[][] existing = [.. names.Items.Select(static name => name.Bytes ?? [])];
-        IndexList wanted = await IndexList.ReadAsync(cluster, excluded: replaces ? [] : existing, cancellationToken);
+        IndexList wanted = await IndexList.ReadAsync(cluster, excluded: existing, cancellationToken);
         if ((wanted.Refusal ?? wanted.All.FirstOrDefault(static index => index.Problem is not null)?.Problem) is { } unreadable)
         {
             return unreadable;
@@ -32,8 +30,7 @@ internal static class IndexMirror
         }
 
         string? error = null;
-        IEnumerable<byte[][]> drops = replaces ? existing.Select(static name => (byte[][])[CommandWords.Word("FT.DROPINDEX"), name]) : [];
-        foreach (byte[][] words in drops.Concat(wanted.All.SelectMany(static index => index.Commands)))
+        foreach (byte[][] words in wanted.All.SelectMany(static index => index.Commands))
         {
             string? refusal = await WriteAsync(server, fence, words, cancellationToken);
             error ??= refusal;
