@@ -41,7 +41,7 @@ internal sealed class Right
     public static Right Link { get; } = new(RequiredCommands.Of("standby", "psync").Named("standby"));
 
     /// <summary>To make the cluster a standby, which replaces its users, or a primary.</summary>
-    public static Right ChangeSite { get; } = new(RequiredCommands.Of("standby", "acl|setuser").Named("standby"));
+    public static Right ChangeSite { get; } = new(RequiredCommands.Of("standby", "acl|setuser"));
 
     /// <summary>To list the Redis clients.</summary>
     public static Right Clients { get; } = AnyOf("client|list");
