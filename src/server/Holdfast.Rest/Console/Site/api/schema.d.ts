@@ -1,6 +1,6 @@
 // Generated from the OpenAPI document. To update it, run:
 // HOLDFAST_REWRITE=1 dotnet test tests/Holdfast.Server.Tests --filter ConsoleTypes
-// Checksum: fa05da1e219358a5834bcf08a5a359464b4e65e16253bb885db53700a237a380
+// Checksum: 55ebaf2038064ae73a1b91a2878914e961af9207eecf2015629e6a195bc71980
 
 export type paths = Record<string, never>;
 export type webhooks = Record<string, never>;
@@ -980,6 +980,9 @@ export interface components {
                 readonly data_until: string | null;
             };
             readonly unnotified?: string;
+            readonly users?: boolean;
+            /** Format: date-time */
+            readonly time?: string;
         };
         readonly Follow: {
             readonly primary?: readonly string[] | null;
