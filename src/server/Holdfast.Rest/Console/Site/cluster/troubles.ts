@@ -177,7 +177,7 @@ const TELL: Readonly<Record<string, Tell>> = {
     fix: 'If it is no longer running, resume or abandon it on the Backups screen.',
     acts: [['Show the backups', '#/backups']],
   }),
-  'standby-failing': () => ({ level: 'bad', title: 'The standby has received no changes', acts: [] }),
+  'standby-failing': () => ({ level: 'bad', title: 'The standby has been failing', acts: [] }),
   'standby-diverged': () => ({ level: 'bad', title: 'The standby has diverged from its primary', standsAlone: true, acts: [] }),
   'standby-behind': () => ({ title: 'The standby has been behind its primary', acts: [] }),
   'standby-clock-skew': () => ({ title: 'The clocks of the two sites have differed', acts: [] }),
