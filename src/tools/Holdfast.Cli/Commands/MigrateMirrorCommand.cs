@@ -2,6 +2,7 @@ using Holdfast.Cli.Hosting;
 using Holdfast.Cli.Http;
 using Holdfast.Cli.Output;
 using Holdfast.Cli.Settings;
+using Holdfast.Cli.Standby;
 using Holdfast.Client;
 using Holdfast.RedisClient;
 using Holdfast.Transfer.Inventory;
@@ -30,6 +31,15 @@ internal sealed class MigrateMirrorCommand : ClientCommand
 
         HoldfastClientOptions options =
             await SecretOwner.AddToAsync(ClientSettings.Options(call.Settings, patient: true), cancellationToken);
+
+        // A standby has its primary's record. The view can be a second old, but nodes before 0.5 have only that.
+        using var standby = new StandbyApi(options);
+        if ((await call.Client.GetClusterAsync(cancellationToken)).Standby is not null
+            && (await standby.ReadAsync(cancellationToken)).Standby is { } status)
+        {
+            throw new CommandFailedException($"this cluster is still following {status.Primary}: run 'holdfast migrate switch' first");
+        }
+
         Losses losses = call.NewLosses();
         await using ClusterInventory cluster = ClusterHttp.OpenInventory(call.Client, options);
         await new Mirror(call.Host.Clock, cluster, options, server, new ConsoleProgress(call.Host)).RunAsync(losses, cancellationToken);

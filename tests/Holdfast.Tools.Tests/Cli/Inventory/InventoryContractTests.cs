@@ -90,7 +90,7 @@ public sealed class InventoryContractTests : IDisposable
             : new RunningFollower($"holdfast://{old.Node.Endpoint}", copy.Node);
         await follower.SaysAsync("in sync");
         await old.CallAsync("EVAL", "for i = 1, 50 do redis.call('SET', '{k}' .. i, ARGV[1]) end", "1", "{k}", element);
-        await SampleNode.UntilAsync(async () => (await copy.TryAsync("EXISTS", "{k}50")).Number == 1);
+        await SampleNode.UntilAsync(async () => (await copy.TryAsync("EXISTS", "{k}50")).Text == "1");
         await CompareAsync(0, old, copy, "--accept-loss", "revision");
     }
 
@@ -119,7 +119,7 @@ public sealed class InventoryContractTests : IDisposable
         await follower.SaysAsync("in sync");
         await CompareAsync(0, old, copy);
         await CompareAsync(0, copy, old);
-        Assert.Contains("users are not exported", await RunAsync(0, copy, "export", _directory.PathOf("all")), StringComparison.Ordinal);
+        Assert.Contains("\"etcd\"", await copy.RunAsync("export", "-"), StringComparison.Ordinal);
         await copy.RunAsync("migrate", "switch");
         await follower.SaysAsync("users are not copied");
 

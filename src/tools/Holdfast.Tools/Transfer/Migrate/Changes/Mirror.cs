@@ -138,12 +138,6 @@ internal sealed class Mirror(
 
     private async Task<Migration> BeginAsync(CancellationToken cancellationToken)
     {
-        if ((await cluster.Client.GetClusterAsync(cancellationToken)).Standby is { } standby)
-        {
-            // Its record would be the primary's.
-            throw new TransferException($"this cluster is still following {standby.Primary}: run 'holdfast migrate switch' first");
-        }
-
         Migration? migration = await Migration.ReadAsync(cluster.Client, cancellationToken);
         return migration is { State: MigrationState.Switched, Since: not null }
             ? migration
