@@ -44,18 +44,28 @@ public sealed class PackageTests(PackageFolder packages)
     {
         int port = FreePorts.Take(1);
         await using var node = NodeProcess.Start(["server", "--port", $"{port}", "--data", packages["data"], "--resp-cluster-port", "off"]);
-        string page = await File.ReadAllTextAsync(Path.Combine(Repository.Root, "docs", "guides", "dotnet.md"));
-        string example = page.Split("```")[1]["csharp".Length..];
-        Directory.CreateDirectory(packages["app"]);
-        await File.WriteAllTextAsync(packages["app/app.csproj"], Project);
-        await File.WriteAllTextAsync(packages["app/Program.cs"], example.Replace("localhost:8000", $"localhost:{port}", StringComparison.Ordinal));
-
-        await packages.DotnetAsync("app", "add", "package", "Holdfast.Client");
-        await packages.DotnetAsync("app", "build", "--no-restore", "-o", "out", "-nodeReuse:false", "-p:UseSharedCompilation=false");
+        string example = await ReadExampleAsync("# .NET client");
+        string app = await BuildAsync("app", example.Replace("localhost:8000", $"localhost:{port}", StringComparison.Ordinal));
 
         using var client = new NodeClient(port);
         await Patience.UntilAsync("the node is ready", async () => await client.GetAsync("greeting") is null, () => node.Log);
-        Assert.Equal("hello\n", (await Tool.RunAsync("dotnet", [packages["app/out/app.dll"]])).Succeeded().Out);
+        Assert.Equal("hello\n", (await Tool.RunAsync("dotnet", [app])).Succeeded().Out);
+    }
+
+    [Fact]
+    public async Task The_guides_example_for_tests_starts_a_node_that_deletes_its_data_afterward()
+    {
+        await packages.InstallToolAsync();
+        string app = await BuildAsync("test", await ReadExampleAsync("## In tests"));
+        string temporary = Directory.CreateDirectory(packages["temporary"]).FullName;
+        string path = $"PATH={packages["tools"]}:{Environment.GetEnvironmentVariable("PATH")}";
+
+        // The node inherits standard error, so this returns once it has exited too.
+        Ended ended = await Tool.RunAsync("env", [path, $"TMPDIR={temporary}", "dotnet", app]);
+
+        Assert.Equal("hello\n", ended.Succeeded().Out);
+        Assert.Contains($"started with the data in {temporary}", ended.Error, StringComparison.Ordinal);
+        Assert.Empty(Directory.GetDirectories(temporary, "holdfast-*"));
     }
 
     [Fact]
@@ -87,6 +97,22 @@ public sealed class PackageTests(PackageFolder packages)
             await using ZipArchive package = await ZipFile.OpenReadAsync(file);
             Assert.Contains("THIRD-PARTY-NOTICES", package.Entries.Select(entry => entry.FullName));
         }
+    }
+
+    private static async Task<string> ReadExampleAsync(string heading)
+    {
+        string page = await File.ReadAllTextAsync(Path.Combine(Repository.Root, "docs", "guides", "dotnet.md"));
+        return page[page.IndexOf(heading, StringComparison.Ordinal)..].Split("```")[1]["csharp".Length..];
+    }
+
+    private async Task<string> BuildAsync(string folder, string program)
+    {
+        Directory.CreateDirectory(packages[folder]);
+        await File.WriteAllTextAsync(packages[$"{folder}/app.csproj"], Project);
+        await File.WriteAllTextAsync(packages[$"{folder}/Program.cs"], program);
+        await packages.DotnetAsync(folder, "add", "package", "Holdfast.Client");
+        await packages.DotnetAsync(folder, "build", "--no-restore", "-o", "out", "-nodeReuse:false", "-p:UseSharedCompilation=false");
+        return packages[$"{folder}/out/app.dll"];
     }
 
     private async Task<IEnumerable<string>> DependenciesAsync(string name)

@@ -9,8 +9,11 @@ public sealed record DevOptions
     /// <summary>The number of nodes, at least 1.</summary>
     public int Nodes { get; init; } = 3;
 
-    /// <summary>The first node's port; the others take the next ones.</summary>
+    /// <summary>The first node's port; the others take the next ones. With 0, each node takes a free port.</summary>
     public int Port { get; init; } = Endpoint.Default.Port;
+
+    /// <summary>Whether the data is in a temporary directory instead of <see cref="Data"/>, and is deleted at the stop.</summary>
+    public bool IsTemporary => Port == 0;
 
     /// <summary>
     /// The first node's port for cluster-aware Redis clients; the others take the next ones. 0 is none; null is each node's port + 10000.

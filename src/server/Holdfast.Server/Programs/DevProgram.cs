@@ -29,6 +29,18 @@ public static class DevProgram
 
     internal static async Task<int> RunAsync(DevOptions options, ProcessLog output, CancellationToken cancellationToken)
     {
+        if (!options.IsTemporary)
+        {
+            return await RunNodesAsync(options, [.. Enumerable.Range(options.Port, options.Nodes)], output, cancellationToken);
+        }
+
+        using var cluster = new TemporaryCluster(cancellationToken);
+        options = options with { Data = cluster.Data, RespClusterPort = options.RespClusterPort ?? 0 };
+        return await RunNodesAsync(options, TemporaryCluster.FindFreePorts(options.Nodes), output, cluster.Stopping);
+    }
+
+    private static async Task<int> RunNodesAsync(DevOptions options, int[] ports, ProcessLog output, CancellationToken cancellationToken)
+    {
         PrivateFiles.CreateFolder(options.Data);
         string? authority = options.Tls.AuthorityFile;
         if (options.Tls is { Mode: not TlsMode.Off, CertificateFile: null })
@@ -40,7 +52,7 @@ public static class DevProgram
         // SHUTDOWN stops all nodes, because one that has stopped alone can't be started again in this process.
         using var stop = new ProcessStop(cancellationToken);
         ServerOptions[] nodes =
-            [.. Enumerable.Range(0, options.Nodes).Select(id => OptionsOf(options, id) with { RequestStop = stop.Request })];
+            [.. Enumerable.Range(0, options.Nodes).Select(id => OptionsOf(options, ports, id) with { RequestStop = stop.Request })];
         NodeLog[] logs = [.. nodes.Select((_, id) => output.For($"node {id}"))];
         List<NodeHost> hosts = [];
         var logOf = new Dictionary<NodeHost, NodeLog>();
@@ -67,7 +79,10 @@ public static class DevProgram
             return 1;
         }
 
-        SayWhere(options, hosts);
+        if (!options.IsTemporary)
+        {
+            SayWhere(options, hosts);
+        }
 
         // Several nodes that each report the same changes would bury the instructions, so they do so only on request.
         Dictionary<NodeHost, ClusterStory> stories = hosts.Where(host => logOf[host].IsEnabled(LogLevel.Debug))
@@ -84,8 +99,14 @@ public static class DevProgram
         Task<int[]> stopped = Task.WhenAll(hosts.Select(host => RunNodeAsync(host, output, logOf[host], stop.Token)));
         if (await IsReadyBeforeAsync(stopped, hosts))
         {
+            if (options.IsTemporary)
+            {
+                // Tests read this first line as their connection string.
+                Console.WriteLine(string.Join(',', hosts.Select(static host => host.Address)));
+            }
+
             Console.WriteLine($"Console: {hosts[0].MakeConsoleLink()}");
-            SayWhatToTry(options, authority);
+            SayWhatToTry(options, ports, authority);
         }
 
         return (await stopped).Max();
@@ -124,14 +145,11 @@ public static class DevProgram
         return !stopped.IsCompleted;
     }
 
-    private static ServerOptions OptionsOf(DevOptions options, int id) => new()
+    private static ServerOptions OptionsOf(DevOptions options, int[] ports, int id) => new()
     {
-        Port = options.Port + id,
+        Port = ports[id],
         RespClusterPort = options.RespClusterPort is > 0 and int first ? first + id : options.RespClusterPort,
-        Peers =
-        [
-            .. Enumerable.Range(0, options.Nodes).Where(other => other != id).Select(other => new Endpoint("localhost", options.Port + other)),
-        ],
+        Peers = [.. ports.Where(port => port != ports[id]).Select(static port => new Endpoint("localhost", port))],
         Data = Path.Combine(options.Data, string.Create(CultureInfo.InvariantCulture, $"node-{id}")),
         Backups = options.Backups,
         Engines = 1,
@@ -159,9 +177,10 @@ public static class DevProgram
         }
     }
 
-    /// <param name="options">The ports.</param>
+    /// <param name="options">The security settings.</param>
+    /// <param name="ports">The nodes' ports.</param>
     /// <param name="authority">The file with the authority that clients trust the nodes by; null where it isn't known.</param>
-    private static void SayWhatToTry(DevOptions options, string? authority)
+    private static void SayWhatToTry(DevOptions options, int[] ports, string? authority)
     {
         bool usesTls = options.Tls.Mode != TlsMode.Off;
         string file = authority is null ? "CA-FILE" : authority.Contains(' ', StringComparison.Ordinal) ? $"\"{authority}\"" : authority;
@@ -173,8 +192,8 @@ public static class DevProgram
         }
 
         Console.WriteLine("Try, in another terminal:");
-        Console.WriteLine($"  {curl}:{options.Port}/v1/kv/greeting -d hello");
-        Console.WriteLine($"  redis-cli {(usesTls ? $"--tls --cacert {file} " : string.Empty)}-p {options.Port + options.Nodes - 1} GET greeting");
-        Console.WriteLine($"  {ProgramName.Typed} status --endpoint localhost:{options.Port}{(usesTls ? $" --tls-ca {file}" : string.Empty)}");
+        Console.WriteLine($"  {curl}:{ports[0]}/v1/kv/greeting -d hello");
+        Console.WriteLine($"  redis-cli {(usesTls ? $"--tls --cacert {file} " : string.Empty)}-p {ports[^1]} GET greeting");
+        Console.WriteLine($"  {ProgramName.Typed} status --endpoint localhost:{ports[0]}{(usesTls ? $" --tls-ca {file}" : string.Empty)}");
     }
 }

@@ -73,6 +73,10 @@ internal static class ServerSettings
         null, static (string text, out string? value) => InventoryItems.Parse(value = text) is [_, ..],
         $"a list of {InventoryItems.Format(InventoryItems.All)}");
 
+    private static readonly Setting<int> DevPort = new(
+        "port", new(Subject.Network, "port", "Port of the first node, or 0 for a temporary cluster on free ports", "8000"),
+        Endpoint.Default.Port, Parsers.Between(0, ushort.MaxValue), PortText + ", or 0");
+
     private static readonly Setting<string> DevData = new(
         "data", new(Subject.Storage, "directory", "Directory that holds the nodes' data directories", "data"),
         "data", Parsers.Text, "a directory");
@@ -287,7 +291,7 @@ internal static class ServerSettings
     /// <summary>What <c>dev</c> takes.</summary>
     public static IReadOnlyList<Setting> OfDev { get; } =
     [
-        Nodes, Port, RespClusterPort, DevData, Backups, SecretFile, Partitions, PartitionKey,
+        Nodes, DevPort, RespClusterPort, DevData, Backups, SecretFile, Partitions, PartitionKey,
         .. TimingSettings.All, .. MonitoringSettings.OfLog, .. TlsSettings.All,
     ];
 
@@ -420,7 +424,7 @@ internal static class ServerSettings
         var options = new DevOptions
         {
             Nodes = Nodes.In(sources),
-            Port = Port.In(sources),
+            Port = DevPort.In(sources),
             RespClusterPort = RespClusterPort.In(sources),
             Data = DevData.In(sources),
             Backups = Backups.In(sources),
@@ -433,6 +437,11 @@ internal static class ServerSettings
             AdminSecret = SecurityChecks.AdminSecret,
         };
         SecurityChecks.RefuseShortSecret(options.AdminSecret);
+        if (options.IsTemporary && sources.Find(DevData) is var (_, from))
+        {
+            throw new UsageException($"{from}: a cluster with --port 0 deletes its data when it stops; to keep the data, choose a port");
+        }
+
         return Math.Max(options.Port, options.RespClusterPort ?? 0) + options.Nodes - 1 <= ushort.MaxValue
             ? options
             : throw new UsageException(

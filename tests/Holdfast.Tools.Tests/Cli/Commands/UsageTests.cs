@@ -38,6 +38,7 @@ public sealed class UsageTests
     [InlineData("add --insecure", "server", "--bind", "0.0.0.0")]
     [InlineData("add --cluster-secret-file", "proxy", "--cluster-secret-optional")]
     [InlineData("lower --port", "dev", "--port", "65534")]
+    [InlineData("to keep the data, choose a port", "dev", "--port", "0", "--data", "d")]
     [InlineData("--limit must be at least 1", "watch", "--limit", "0")]
     [InlineData("'63k' is not a size of at least 64KiB", "server", "--watch-history", "63k")]
     [InlineData("'64MiB,soon' is not a size of at least", "server", "--watch-history", "64MiB,soon")]
