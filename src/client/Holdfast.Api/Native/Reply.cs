@@ -39,7 +39,7 @@ public ref struct Reply
     /// <summary>The value's length (get, measure, append), the sum (increment), the keys deleted, the count, the next cursor, or the revision to go on from (changes).</summary>
     public long Number;
 
-    /// <summary>The remaining time to live in ms; zero when the key does not expire.</summary>
+    /// <summary>The remaining time to live in ms; zero when the key does not expire. In a backup's listing: the time it was made.</summary>
     public ulong TimeToLiveMs;
 
     /// <summary>The node whose replica answered.</summary>

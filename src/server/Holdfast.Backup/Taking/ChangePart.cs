@@ -156,7 +156,7 @@ internal sealed class ChangePart(
         ListPlace? next = ListPlace.At([]);
         while (next is { } place)
         {
-            next = block.AddPage(await calls.ListAsync(partition, place, to, cancellation), overflows.Clock.DeadlineOf);
+            next = block.AddPage(await calls.ListAsync(partition, place, to, cancellation), overflows.Clock);
             await block.WriteAsync(isLast: next is null, cancellation);
         }
 

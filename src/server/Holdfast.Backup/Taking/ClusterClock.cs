@@ -1,3 +1,4 @@
+using Holdfast.Api;
 using Holdfast.Backup.Cluster;
 
 namespace Holdfast.Backup.Taking;
@@ -11,7 +12,9 @@ internal readonly record struct ClusterClock(TimeProvider Local, long AheadMs)
     public static ClusterClock At(Moment moment, TimeProvider local) =>
         new(local, (long)moment.ClusterMs - moment.Time.ToUnixTimeMilliseconds());
 
-    /// <summary>The deadline in ms since the Unix epoch; zero for a key that doesn't expire.</summary>
-    public ulong DeadlineOf(ulong timeToLiveMs) =>
-        timeToLiveMs == 0 ? 0 : (ulong)(Local.GetUtcNow().ToUnixTimeMilliseconds() + AheadMs) + timeToLiveMs;
+    /// <summary>The deadline of a listed key in ms since the Unix epoch; zero if it doesn't expire.</summary>
+    /// <remarks>During an upgrade, a leader may not send the time of its listing. The deadline is then late by the reply's delay.</remarks>
+    public ulong DeadlineOf(in PageItem pair, in Reply listing) => pair.TimeToLiveMs == 0 ? 0
+        : listing.TimeToLiveMs != 0 ? listing.TimeToLiveMs + pair.TimeToLiveMs
+        : (ulong)(Local.GetUtcNow().ToUnixTimeMilliseconds() + AheadMs) + pair.TimeToLiveMs;
 }

@@ -191,11 +191,8 @@ public sealed class DocumentToolTests : IDisposable
             string expected = await old.ReadAllAsync();
             await SampleNode.UntilAsync(async () => follower.Status.IsCompleted || await node.ReadAllAsync() == expected);
             Assert.False(follower.Status.IsCompleted, follower.Output);
-
-            // A standby's full copy reads the time that is left, so its deadlines are later by the time that a page takes.
-            Assert.All(
-                [await node.CallAsync("PEXPIRETIME", "large"), await node.CallAsync("PEXPIRETIME", "small")],
-                deadline => Assert.InRange(deadline.Number - DeadlineMs, 0, isMirror ? 0 : ServedNode.Patience.TotalMilliseconds));
+            Assert.Equal(DeadlineMs, (await node.CallAsync("PEXPIRETIME", "large")).Number);
+            Assert.Equal(DeadlineMs, (await node.CallAsync("PEXPIRETIME", "small")).Number);
         }
     }
 

@@ -92,6 +92,9 @@ internal sealed partial class PartitionMachine
 
         PageWork = (result.Count + (result.NextKey.IsEmpty ? 0L : MaxPassedOver)) * CostOfKey;
         reply.Number = result.Count;
+
+        // Backups add the times to live to this, to get the exact deadlines.
+        reply.TimeToLiveMs = query.WithSpaces ? NowMs : 0;
         reply.Flags = result.More || page.HasMore ? ReplyFlags.More : ReplyFlags.None;
         reply.Payload = _page.WrittenSpan;
     }
