@@ -25,7 +25,7 @@ internal static partial class BackupEvents
         "the change history overflowed, so the backup copied all keys of these partitions: {Partitions}")]
     public static partial void BackupPartitionsCopied(this ILogger log, string partitions);
 
-    [LoggerMessage(6006, LogLevel.Error, "the standby gets no changes from its primary, and will retry: {Reason}")]
+    [LoggerMessage(6006, LogLevel.Error, "the standby gets no changes from its primary: {Reason}")]
     public static partial void StandbyFailed(this ILogger log, string reason, Exception? exception);
 
     [LoggerMessage(6007, LogLevel.Information, "standby: {Detail}")]
