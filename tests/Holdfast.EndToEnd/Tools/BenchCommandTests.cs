@@ -143,6 +143,9 @@ public sealed partial class BenchCommandTests : IDisposable
         new(OnCluster("steady --seconds 2 --past 1000 --nodes 1 --svg steady.svg"), $@"^(?=.*\n\| 2 \| ).*({Row("1")}|{Row("2")})"),
         new(OnCluster($"commands --loads set-c4,lightget-c2-p16 --keys 1000 {ShortRounds}"), Row("SET c4") + Row("LIGHTGET c2 P16")),
         new(OnCluster("resize --megabytes 1 --seconds 1 --partitions 2 --nodes 1"), Row("Split") + Row("Merge")),
+        new(
+            OnCluster("standby --keys 1000 --rate 200 --seconds 0.5 --warm 0.1 --switchovers 2 --requests 200 --nodes 1"),
+            Row("Lag at p99, ms") + Row("Write pause of a switchover, s") + Row("Promotion, until the first write, s") + Row("Stalled")),
         new(OnCluster("large --mebibytes 1 --seconds 0.05 --nodes 1"), Row("Read 1 MiB | HTTP") + Row("Write 1 MiB | Redis")),
         new(
             ["instructions", "--program", Repository.BenchProgram("Holdfast.Bench.Micro")],
