@@ -75,7 +75,12 @@ public sealed class StandbyService
     }
 
     /// <inheritdoc cref="SiteCommands.YieldAsync"/>
-    public Task YieldAsync(YieldRequest request, CancellationToken cancellation) => Commands.YieldAsync(request, cancellation);
+    public async Task YieldAsync(YieldRequest request, CancellationToken cancellation)
+    {
+        // A node that lacks its id would pass for another cluster, and the successor would stop notifying this one.
+        RequireLevel();
+        await Commands.YieldAsync(request, cancellation);
+    }
 
     private ClusterView RequireLevel() => _host.Cluster.View switch
     {
