@@ -29,8 +29,8 @@ public sealed class FaultPlan
             _actions.Add(random.Pick(possible));
         }
 
-        // A move begins only in a sound cluster, so it gets its own faults (see Inject) and fewer others.
-        _pauseMs = (int)random.Spread(80, 3) * (world.Options.HasResizes ? 4 : 1);
+        // A move or a switchover begins only in a sound cluster, so it gets its own faults (see Inject) and fewer others.
+        _pauseMs = (int)random.Spread(80, 3) * (world.Options.HasResizes || world.Options.HasStandby ? 4 : 1);
     }
 
     /// <summary>The kinds that plans choose only when told to: damage and loss beyond what replication promises to bear.</summary>

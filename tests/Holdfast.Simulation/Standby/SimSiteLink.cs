@@ -33,7 +33,7 @@ internal sealed class SimSiteLink(SiteNetwork network, ProcessContext caller, Si
             await files.WriteAsync(name, content, cancellation);
         }
 
-        network.Observe(reply);
+        network.Observe(target, reply);
         return ViaJson(reply, SiteJson.Default.FeedReply);
 
         async Task<(FeedReply, SentFiles)> ServeAsync(StandbyService service)

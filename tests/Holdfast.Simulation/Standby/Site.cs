@@ -1,3 +1,4 @@
+using System.Text;
 using Holdfast.Api;
 using Holdfast.Backup.Standby.Link;
 
@@ -45,7 +46,7 @@ internal sealed class Site
 
     /// <summary>The status as each node sees it, for the report of a violation.</summary>
     public string Explain() => string.Join('\n', Running.Select(process =>
-        $"{this} n{process.Host.Index}: {System.Text.Encoding.UTF8.GetString(process.Settings.Site.Details.Span)} {process.View.Standby} "
+        $"{this} n{process.Host.Index}: {Encoding.UTF8.GetString(process.Settings.Site.Details.Span)} {process.View.Standby} "
         + process.Host.Node!.Explanation));
 
     /// <inheritdoc/>

@@ -6,9 +6,9 @@ namespace Holdfast.Simulation;
 /// <summary>Writers that use whichever site accepts them, and readers at both sites.</summary>
 internal sealed class SiteClients(IReadOnlyList<Site> sites, SiteHistory history, WorkCounts work)
 {
-    private const int Writers = 4;
+    private const int Writers = 3;
     private const uint TimeoutMs = 1_000;
-    private const int BurstRequests = 15;
+    private const int BurstRequests = 8;
 
     private readonly World _world = sites[0].World;
     private readonly SeededRandom _random = sites[0].World.Random.Fork();
@@ -20,6 +20,8 @@ internal sealed class SiteClients(IReadOnlyList<Site> sites, SiteHistory history
     public bool UsesBothSites { get; set; }
 
     public bool HasStoppedWriting { get; set; }
+
+    public bool HasStoppedReading { get; set; }
 
     /// <summary>The reads that have succeeded.</summary>
     public int Reads { get; private set; }
@@ -36,7 +38,7 @@ internal sealed class SiteClients(IReadOnlyList<Site> sites, SiteHistory history
     }
 
     /// <summary>Reads often for a moment, because a standby is loading only briefly.</summary>
-    public void ReadInBurst() => Burst(Read);
+    public void ReadInBurst(Site standby) => Burst(() => Read(standby));
 
     /// <summary>Writes often for a moment, so that writes are in flight when the primary stops accepting them.</summary>
     public void WriteInBurst() => Burst(() => Write(DrawKind()));
@@ -78,8 +80,12 @@ internal sealed class SiteClients(IReadOnlyList<Site> sites, SiteHistory history
 
     private void KeepReading()
     {
-        Read();
-        _world.After(_random.Next(250_000), KeepReading);
+        if (!HasStoppedReading)
+        {
+            Read(sites[0]);
+            Read(sites[1]);
+            _world.After(_random.Next(500_000), KeepReading);
+        }
     }
 
     private void Write(SiteWriteKind kind, int ttlMs = 0, Action? onAcknowledged = null)
@@ -121,10 +127,10 @@ internal sealed class SiteClients(IReadOnlyList<Site> sites, SiteHistory history
         });
     }
 
-    private void Read()
+    private void Read(Site site)
     {
         long began = _world.Now;
-        foreach (Site site in sites.Take(UsesBothSites ? 2 : 1))
+        if (site.Index == 0 || UsesBothSites)
         {
             Send(site, SiteState.CreateRequest(), (in Reply reply) =>
             {

@@ -74,7 +74,7 @@ internal sealed class SiteHistory(World first, World second)
         Expect(rule, missing);
 
         void Expect(string rule, string? broken) =>
-            first.Expect(rule, broken is null ? null : FormattableString.Invariant($"site {site + 1} at {state.ReadAt / 1e6:F6} s: {broken}"));
+            first.Expect(rule, broken is null ? null : $"site {site + 1}, read at {SiteWrite.Format(state.ReadAt)}: {broken}");
     }
 
     private static string? FindWrongBalance(SiteState state, SiteWrite[] shown)

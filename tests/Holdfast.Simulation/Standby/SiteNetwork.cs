@@ -22,7 +22,7 @@ internal sealed class SiteNetwork(World world, WorkCounts work)
     public bool ForbidsCopies { get; set; }
 
     /// <summary>Is called when a standby gets a reply that it applies in pieces.</summary>
-    public Action? OnPieces { get; set; }
+    public Action<Site>? OnPieces { get; set; }
 
     /// <summary>Is called when a request to yield arrives.</summary>
     public Action? OnYield { get; set; }
@@ -61,13 +61,13 @@ internal sealed class SiteNetwork(World world, WorkCounts work)
     public void Observe(FeedRequest request) =>
         world.Expect(CopyRule, ForbidsCopies && request.From is null ? $"{request}" : null);
 
-    public void Observe(FeedReply reply)
+    public void Observe(Site primary, FeedReply reply)
     {
         bool isCopy = reply.Parts is [{ Kind: BackupKind.Pairs }, ..];
         work.Add(WorkKind.FullCopy, isCopy ? 1 : 0);
         if (isCopy || reply.Parts.Any(static part => part.SlotFlushes is not null))
         {
-            OnPieces?.Invoke();
+            OnPieces?.Invoke(Sites[1 - primary.Index]);
         }
     }
 }

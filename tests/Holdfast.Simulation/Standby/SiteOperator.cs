@@ -44,8 +44,8 @@ internal sealed class SiteOperator(SiteNetwork network, SiteHistory history, Wor
         });
     }
 
-    public void WaitUntilFollowing() =>
-        Repeat("status", () => ReadStatus(Standby) is { IsLoading: false, Standby: { State: StandbyState.Following, DataUntil: not null } });
+    public void WaitUntilFollowing() => Repeat(
+        "status", () => ReadStatus(Standby) is { IsLoading: false, Standby: { State: StandbyState.Following, DataUntil: not null } });
 
     public void SwitchOver()
     {
@@ -64,11 +64,12 @@ internal sealed class SiteOperator(SiteNetwork network, SiteHistory history, Wor
 
         SiteStatus? status = null;
         Repeat("status", () => (status = ReadStatus(Primary))?.TookOver is not null);
-        bool hasRightClocks = Primary.World.Faults[FaultKind.ClockJump] == 0
-            && network.Sites.TrueForAll(static site => site.World.Hosts.All(static host => host.Clock.SetByMicros == 0));
-        if (status?.TookOver?.DataUntil is { } until && hasRightClocks && Standby.World.Faults[FaultKind.ClockJump] == 0)
+        bool hasRightClocks = network.Sites.TrueForAll(static site =>
+            site.World.Faults[FaultKind.ClockJump] == 0 && site.World.Hosts.All(static host => host.Clock.SetByMicros == 0));
+        if (status?.TookOver?.DataUntil is { } until && hasRightClocks)
         {
-            history.RequireWritesBefore(((until.ToUnixTimeMilliseconds() - History.EpochMs) * VirtualTime.Millisecond) - SimClock.SpreadMicros);
+            long untilMicros = (until.ToUnixTimeMilliseconds() - History.EpochMs) * VirtualTime.Millisecond;
+            history.RequireWritesBefore(untilMicros - SimClock.SpreadMicros);
         }
     }
 
@@ -119,7 +120,8 @@ internal sealed class SiteOperator(SiteNetwork network, SiteHistory history, Wor
         site.World.Record(TraceKind.Standby, process.Host.Index, note: $"{name} begins");
         process.Start(() => command(process.Service.Commands), refusal => (hasEnded, _refusal) = (true, refusal));
         _world.RunUntil(() => hasEnded || !process.Context.IsAlive, deadline);
-        site.World.Record(TraceKind.Standby, process.Host.Index, note: $"{name} {(hasEnded ? "ends" : "is interrupted")} {_refusal?.Detail}");
+        string outcome = hasEnded ? _refusal?.Detail ?? "done" : "interrupted";
+        site.World.Record(TraceKind.Standby, process.Host.Index, note: $"{name}: {outcome}");
         return hasEnded && _refusal is null;
     }
 }

@@ -63,6 +63,8 @@ internal sealed class SiteWrite
     /// <summary>Of a renewal: the length of the lease after it; zero until a client has seen that.</summary>
     public long LeaseLength { get; set; }
 
+    public static string Format(long time) => time == Never ? "never" : string.Create(CultureInfo.InvariantCulture, $"{time / 1e6:F6} s");
+
     public Request ToRequest()
     {
         byte[] id = Encoding.ASCII.GetBytes(Id.ToString(CultureInfo.InvariantCulture));
@@ -89,10 +91,9 @@ internal sealed class SiteWrite
     }
 
     /// <inheritdoc/>
-    public override string ToString() => string.Create(
-        CultureInfo.InvariantCulture,
-        $"{Kind} {Id} (log {Log}, sent to site {Site + 1} at {BeganAt / 1e6:F6} s{(IsAcknowledged ? ", acknowledged" : "")}, known at "
-        + $"{string.Join(" and ", KnownAt.Select(static at => at == Never ? "-" : (at / 1e6).ToString("F6", CultureInfo.InvariantCulture)))})");
+    public override string ToString() =>
+        $"{Kind} {Id} (log {Log}, sent to site {Site + 1} at {Format(BeganAt)}{(IsAcknowledged ? ", acknowledged" : "")}, "
+        + $"known at {Format(KnownAt[0])} and {Format(KnownAt[1])})";
 
     private static Request Push(byte[] key, byte[] id) =>
         new() { Operation = Operation.Call, Key = key, Value = CallBodies.Of(Function.RPush, key, id) };

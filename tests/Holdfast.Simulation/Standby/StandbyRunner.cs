@@ -19,7 +19,7 @@ internal sealed class StandbyRunner
     private StandbyRunner(SimulationOptions options, World first, World second)
     {
         (_options, _world) = (options, first);
-        _calmAt = options.WarmUpMicros + (2 * options.FaultMicros);
+        _calmAt = options.WarmUpMicros + options.FaultMicros;
         _network = new SiteNetwork(first, _work);
 
         // A standby needs the newest feature level, and deadlines need clocks that agree between the sites.
@@ -30,7 +30,7 @@ internal sealed class StandbyRunner
         {
             Flushes = first.Random.Chance(0.4) || options.World.Bug == PlantedBug.ReadsWhileLoading,
         };
-        (_network.OnPieces, _network.OnYield) = (_clients.ReadInBurst, _clients.WriteInBurst);
+        (_network.OnPieces, _network.OnYield) = (OnPieces, OnYield);
         _operator = new SiteOperator(_network, _history, _work, deadline: _calmAt + options.MendMicros);
     }
 
@@ -42,7 +42,7 @@ internal sealed class StandbyRunner
         // The clients read all keys at once, and count on them to stay.
         WorldOptions site = options.World with { HasSmallLimits = false, HasEviction = false };
         using World first = new(seed, site, factory);
-        using World second = new(first, site with { Partitions = first.Random.Pick([1, 2, 3, 5]) });
+        using World second = new(first, site with { Nodes = 3, Partitions = first.Random.Pick([1, 2, 3, 5]) });
         return new StandbyRunner(options, first, second).Run();
     }
 
@@ -64,6 +64,7 @@ internal sealed class StandbyRunner
         _world.Run(Math.Max(_calmAt, _world.Now + VirtualTime.Second));
         Sites.ForEach(CheckResize);
         CheckEqualSites();
+        _clients.HasStoppedReading = true;
         Sites.ForEach(CheckCluster);
         return Result();
     }
@@ -77,10 +78,10 @@ internal sealed class StandbyRunner
         // A flush is applied in pieces, and a standby that is interrupted between them needs a full copy.
         _network.ForbidsCopies = !_clients.Flushes && Sites.TrueForAll(static site => site.World.KeepsAllHistory);
         bool promotes = _world.Random.Chance(0.4);
-        long until = _calmAt - (promotes ? _options.FaultMicros * 2 / 3 : 0);
-        for (int i = 0; _world.Violation is null && (i < MinSwitchovers || _world.Now < until); i++)
+        long until = _calmAt - (promotes ? _options.FaultMicros / 2 : 0);
+        for (int i = 0; _world.Violation is null && (i < (promotes ? 0 : MinSwitchovers) || _world.Now < until); i++)
         {
-            _operator.Wait(maxMicros: 2_000_000);
+            _operator.Wait(maxMicros: 1_500_000);
             _operator.SwitchOver();
             _clients.Redirect(_operator.Primary);
         }
@@ -92,10 +93,36 @@ internal sealed class StandbyRunner
             _operator.Promote();
             _clients.Redirect(_operator.Primary);
             _operator.Wait(maxMicros: 3_000_000);
+            if (_world.Random.Chance(0.7))
+            {
+                Await(_world, "a former primary learns of the promotion", () =>
+                    _operator.Standby.Role is { IsStandby: true } ? null : "it is still a primary");
+            }
+
             _operator.Follow();
         }
 
         _operator.WaitUntilFollowing();
+    }
+
+    private void OnPieces(Site standby)
+    {
+        _clients.ReadInBurst(standby);
+        InjectSoon(standby);
+    }
+
+    private void OnYield()
+    {
+        _clients.WriteInBurst();
+        Sites.ForEach(InjectSoon);
+    }
+
+    private void InjectSoon(Site site)
+    {
+        if (_world.Random.Chance(0.5))
+        {
+            _world.After(_world.Random.Next(_world.Random.Chance(0.5) ? 30_000 : 300_000), site.Plan.Inject);
+        }
     }
 
     private void CheckResize(Site site) =>
@@ -108,7 +135,7 @@ internal sealed class StandbyRunner
         Await(_world, "the primary accepts writes in calm", () =>
             _history.Writes.Any(write => write.IsAcknowledged && write.BeganAt > since) ? null : "none was acknowledged");
         _clients.HasStoppedWriting = true;
-        since = _world.Now + (2 * VirtualTime.Second);
+        since = _world.Now + VirtualTime.Second;
         Await(_world, "both sites converge in calm", () =>
             _history.Latest is not [{ } one, { } other] || Math.Min(one.ReadAt, other.ReadAt) < since ? "a site serves no reads"
             : one.HasSameWrites(other) ? null

@@ -92,8 +92,8 @@ public sealed class World : IDisposable
     /// <summary>Whether partitions keep all changes that a run makes, so that no watch sees a gap; else so few that many do.</summary>
     public bool KeepsAllHistory { get; }
 
-    /// <summary>How many bytes of its changes each partition keeps.</summary>
-    public long HistoryBytes => KeepsAllHistory ? 1L << 30 : 2_048;
+    /// <summary>How many bytes of its changes each partition keeps. A standby needs those that are made during a full copy.</summary>
+    public long HistoryBytes => KeepsAllHistory ? 1L << 30 : Options.HasStandby ? 12_288 : 2_048;
 
     /// <summary>How much memory each node gives its keys, and which of them make room.</summary>
     public MemorySettings Memory { get; }
