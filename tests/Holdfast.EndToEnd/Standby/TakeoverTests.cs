@@ -1,0 +1,116 @@
+using System.Globalization;
+using System.Text.Json.Nodes;
+using Holdfast.EndToEnd.EtcdApi;
+using Holdfast.EndToEnd.Harness;
+using Holdfast.Redis;
+using Xunit.Abstractions;
+using static Holdfast.EndToEnd.EtcdApi.EtcdText;
+
+namespace Holdfast.EndToEnd.Standby;
+
+[Trait("Tier", "Extended")]
+public sealed class TakeoverTests(ITestOutputHelper output)
+{
+    [Fact]
+    public async Task A_switchover_and_one_back_lose_no_write_and_need_no_full_copy()
+    {
+        await using Site first = await Site.StartAsync(output, partitions: 2);
+        await using Site second = await Site.StartAsync(output);
+        string lease = await first.Etcd.GrantAsync();
+        await first.Etcd.PutAsync("etcd/leased", "value", lease);
+        await second.FollowAsync(first);
+        long count = 0;
+
+        foreach ((Site from, Site to) in new[] { (first, second), (second, first) })
+        {
+            Task counting = CountUntilRefusedAsync(from);
+            await to.SwitchOverAsync();
+            await counting.WaitAsync(Patience.Bound);
+
+            Assert.Equal(++count, (await to.CallAsync("INCR count")).OrThrow().Number);
+            Assert.True((bool)(await to.StatusAsync())["took_over"]!["lossless"]!);
+            await from.CatchUpAsync();
+            Assert.Equal(count, (await from.CallAsync("GET count")).OrThrow().Number);
+        }
+
+        Assert.Equal((0, 1), (first.FullCopies, second.FullCopies));
+        Assert.Equal(["etcd/leased"], await first.Etcd.ListAsync("etcd"));
+        await first.Etcd.CallAsync("lease/revoke", new { ID = lease });
+        await second.CatchUpAsync();
+        Assert.Empty(await second.Etcd.ListAsync("etcd"));
+
+        async Task CountUntilRefusedAsync(Site site)
+        {
+            RedisReply reply;
+            while (!(reply = await site.CallAsync("INCR count")).IsError)
+            {
+                Assert.Equal(++count, reply.Number);
+                await Task.Delay(TimeSpan.FromMilliseconds(5));
+            }
+
+            Assert.StartsWith("READONLY", reply.Text, StringComparison.Ordinal);
+        }
+    }
+
+    [Fact]
+    public async Task A_switchover_ends_the_waits_of_blocked_consumers_at_the_former_primary()
+    {
+        await using Site first = await Site.StartAsync(output);
+        await using Site second = await Site.StartAsync(output);
+        (await first.CallAsync("XGROUP CREATE stream workers $ MKSTREAM")).OrThrow();
+        await second.FollowAsync(first);
+        Task<RedisReply>[] waits =
+            [first.CallAsync("BLPOP list 0"), first.CallAsync("XREADGROUP GROUP workers ada BLOCK 0 STREAMS stream >")];
+        await first.Cluster.UntilAsync("both are blocked", async () =>
+            (await first.CallAsync("INFO clients")).Text!.Contains("blocked_clients:2", StringComparison.Ordinal));
+
+        await second.SwitchOverAsync();
+
+        Assert.All(await Task.WhenAll(waits).WaitAsync(Patience.Bound), reply => Assert.Matches("^(READONLY|UNBLOCKED)", reply.Text));
+    }
+
+    [Fact]
+    public async Task After_a_promotion_a_diverged_primary_keeps_its_writes_until_the_operator_accepts_their_loss()
+    {
+        await using Site first = await Site.StartAsync(output);
+        await using Site second = await Site.StartAsync(output);
+        await first.Cluster.PutAsync(0, "early", "value");
+        long copied = RevisionOf(await first.Etcd.PutAsync("etcd/early"));
+        DateTimeOffset written = DateTimeOffset.UtcNow;
+        await second.FollowAsync(first);
+        first.Inbound.Cut();
+        await first.Cluster.PutAsync(0, "lost", "value");
+        DateTimeOffset lostAt = DateTimeOffset.UtcNow;
+        long lost = RevisionOf(await first.Etcd.PutAsync("etcd/lost"));
+
+        Assert.InRange(await second.PromoteAsync(), written, lostAt);
+
+        await second.Cluster.PutAsync(0, "later", "value");
+        Assert.Equal(["early", "later"], await KeysAsync(second));
+        Assert.InRange(RevisionOf(await second.Etcd.PutAsync("etcd/later")), lost + 1, long.MaxValue);
+        using GatewayResponses watch =
+            await second.Etcd.OpenAsync("watch", new { create_request = new { key = Utf8("etcd/lost"), start_revision = copied + 1 } });
+        Assert.True((bool?)(await watch.ReadResultAsync())["created"]);
+        Assert.NotNull((await watch.ReadResultAsync())["compact_revision"]);
+
+        first.Inbound.Heal();
+        await first.WaitForStateAsync("diverged");
+        await first.AssertRefusesWritesAsync();
+        Ended refused = await first.TryFollowAsync(second);
+        Assert.NotEqual(0, refused.Status);
+        Assert.Contains("--replace", refused.Error, StringComparison.Ordinal);
+        Assert.Equal(["early", "lost"], await KeysAsync(first));
+        Ended comparison = await second.Cluster.HoldfastAsync(0, ["migrate", "compare", $"holdfast://{first.Cluster.AddressOf(0)}"]);
+        Assert.NotEqual(0, comparison.Status);
+        Assert.Contains("lost", comparison.Out, StringComparison.Ordinal);
+
+        await first.FollowAsync(second, "--replace");
+        Assert.Equal(["early", "later"], await KeysAsync(first));
+        Assert.Equal(["etcd/early", "etcd/later"], await first.Etcd.ListAsync("etcd"));
+    }
+
+    private static long RevisionOf(JsonNode reply) => long.Parse((string)reply["header"]!["revision"]!, CultureInfo.InvariantCulture);
+
+    private static async Task<string[]> KeysAsync(Site site) =>
+        [.. (await site.CallAsync("KEYS *")).OrThrow().Items.Select(key => key.Text!).Order(StringComparer.Ordinal)];
+}
