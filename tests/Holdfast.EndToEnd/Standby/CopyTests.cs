@@ -68,10 +68,7 @@ public sealed class CopyTests(ITestOutputHelper output)
                 Assert.NotEqual(before[i], expected);
                 Assert.Equal(before[i] = expected, $"{read}: {Show(await standby.CallAsync(Parse(read, round)))}");
             }
-
-            // A full copy can move a deadline later, by the time that the primary took to read the key.
-            long slack = round == "1" ? (long)Patience.Bound.TotalMilliseconds : 0;
-            Assert.InRange((await standby.CallAsync("PEXPIRETIME expiring")).Number, deadline, deadline + slack);
+            Assert.Equal(deadline, (await standby.CallAsync("PEXPIRETIME expiring")).Number);
             Assert.Equal(round, (await standby.CallAsync("FCALL_RO f 0")).Text);
             Assert.Equal("OK", (await standby.CallAsync($"AUTH ada secret{round}")).Text);
             Assert.Equal($"[maxmemory-policy {policy}]", Show(await standby.CallAsync("CONFIG GET maxmemory-policy")));

@@ -105,7 +105,9 @@ public sealed class StandbyService
         }
         finally
         {
+#pragma warning disable VSTHRD103 // CancelAsync would leave the simulator's one thread
             ending.Cancel();
+#pragma warning restore VSTHRD103
             await Task.WhenAny(following);
             _publish(null);
         }

@@ -134,7 +134,7 @@ internal sealed class ChangePart(
             // A key has the revision of its last change, which a restore compares with the position of that change's partition.
             PairBlock block = blocks[last.Partition] = blocks.GetValueOrDefault(last.Partition) ?? new PairBlock(writer, last.Partition);
             long before = block.Count;
-            await block.AddAsync(calls, to, ListPlace.At(key), _ => deadlineMs, cancellation);
+            await block.AddAsync(calls, to, ListPlace.At(key), (in _, in _) => deadlineMs, cancellation);
             if (block.Count == before && deadlineMs != 0)
             {
                 // It has expired, but is not removed yet. Its earlier value must not come back.
@@ -156,7 +156,7 @@ internal sealed class ChangePart(
         ListPlace? next = ListPlace.At([]);
         while (next is { } place)
         {
-            next = block.AddPage(await calls.ListAsync(partition, place, to, cancellation), overflows.Clock);
+            next = block.AddPage(await calls.ListAsync(partition, place, to, cancellation), overflows.Clock.DeadlineOf);
             await block.WriteAsync(isLast: next is null, cancellation);
         }
 

@@ -12,7 +12,7 @@ internal readonly record struct ClusterClock(TimeProvider Local, long AheadMs)
     public static ClusterClock At(Moment moment, TimeProvider local) =>
         new(local, (long)moment.ClusterMs - moment.Time.ToUnixTimeMilliseconds());
 
-    /// <summary>The deadline of a listed key in ms since the Unix epoch; zero if it doesn't expire.</summary>
+    /// <inheritdoc cref="DeadlineReader"/>
     /// <remarks>During an upgrade, a leader may not send the time of its listing. The deadline is then late by the reply's delay.</remarks>
     public ulong DeadlineOf(in PageItem pair, in Reply listing) => pair.TimeToLiveMs == 0 ? 0
         : listing.TimeToLiveMs != 0 ? listing.TimeToLiveMs + pair.TimeToLiveMs

@@ -6,6 +6,9 @@ using Holdfast.Primitives;
 
 namespace Holdfast.Backup.Taking;
 
+/// <summary>The deadline of a listed key in ms since the Unix epoch; zero if it doesn't expire.</summary>
+internal delegate ulong DeadlineReader(in PageItem pair, in Reply listing);
+
 /// <summary>Gathers pairs of one partition as changes that make them, some of which the writer then gets at once.</summary>
 internal sealed class PairBlock(DataWriter writer, int partition)
 {
@@ -43,7 +46,7 @@ internal sealed class PairBlock(DataWriter writer, int partition)
         Add(new ChangeItem { Kind = ChangeKind.Expire, Revision = revision, Key = key });
 
     /// <summary>Adds the pairs of a listing's reply. Returns where the listing continues; null at its end.</summary>
-    public ListPlace? AddPage(byte[] answer, ClusterClock clock, KeyWalk.Pass? pass = null)
+    public ListPlace? AddPage(byte[] answer, DeadlineReader deadlineOf, KeyWalk.Pass? pass = null)
     {
         Reply reply = ClusterCalls.ReplyOf(answer);
         if (reply.Number == 0 && (reply.Flags & ReplyFlags.More) != ReplyFlags.None)
@@ -63,7 +66,7 @@ internal sealed class PairBlock(DataWriter writer, int partition)
                 continue;
             }
 
-            Add(pair, clock.DeadlineOf(pair, reply));
+            Add(pair, deadlineOf(pair, reply));
         }
 
         return (reply.Flags & ReplyFlags.More) == ReplyFlags.None ? null : ListPlace.After(last);
@@ -73,21 +76,21 @@ internal sealed class PairBlock(DataWriter writer, int partition)
     /// <param name="calls">The cluster.</param>
     /// <param name="kept">The moment to read; null for the present.</param>
     /// <param name="start">The key, or a place inside it.</param>
-    /// <param name="clock">For its deadline.</param>
+    /// <param name="deadlineOf">When it expires.</param>
     /// <param name="cancellation">Ends it.</param>
     /// <exception cref="BackupRefusedException">The moment isn't kept any more, or the key has changed.</exception>
-    public async Task AddAsync(ClusterCalls calls, Moment? kept, ListPlace start, ClusterClock clock, CancellationToken cancellation)
+    public async Task AddAsync(ClusterCalls calls, Moment? kept, ListPlace start, DeadlineReader deadlineOf, CancellationToken cancellation)
     {
         ListPlace? next = start;
         while (next is { } place)
         {
-            next = Take(await calls.ListKeyAsync(place, kept, cancellation), start.Key, clock);
+            next = Take(await calls.ListKeyAsync(place, kept, cancellation), start.Key, deadlineOf);
             await WriteAsync(isLast: false, cancellation);
         }
     }
 
     /// <summary>Adds a key's current string from one reply. Returns false if it has none, or one that is too long for that.</summary>
-    public async Task<bool> TryAddStringAsync(ClusterCalls calls, byte[] key, ClusterClock clock, CancellationToken cancellation)
+    public async Task<bool> TryAddStringAsync(ClusterCalls calls, byte[] key, DeadlineReader deadlineOf, CancellationToken cancellation)
     {
         byte[] answer;
         try
@@ -110,7 +113,7 @@ internal sealed class PairBlock(DataWriter writer, int partition)
                 pair.Value = pair.Value[at..end];
             }
 
-            Add(pair, clock.DeadlineOf(pair, ClusterCalls.ReplyOf(answer)));
+            Add(pair, deadlineOf(pair, ClusterCalls.ReplyOf(answer)));
             if (pair.Next == 0)
             {
                 return true;
@@ -146,7 +149,7 @@ internal sealed class PairBlock(DataWriter writer, int partition)
         Bytes += _changes.WrittenCount - before;
     }
 
-    private ListPlace? Take(byte[] answer, byte[] key, ClusterClock clock)
+    private ListPlace? Take(byte[] answer, byte[] key, DeadlineReader deadlineOf)
     {
         if (!TryFind(answer, key, out PageItem pair))
         {
@@ -154,7 +157,7 @@ internal sealed class PairBlock(DataWriter writer, int partition)
             return null;
         }
 
-        Add(pair, clock.DeadlineOf(pair, ClusterCalls.ReplyOf(answer)));
+        Add(pair, deadlineOf(pair, ClusterCalls.ReplyOf(answer)));
         return pair.Next > 0 ? ListPlace.After(pair) : null;
     }
 }

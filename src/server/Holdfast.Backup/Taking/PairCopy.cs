@@ -68,7 +68,7 @@ internal sealed class PairCopy(ClusterCalls calls, IFileSink store, TimeProvider
             else
             {
                 byte[]? page = await pass.ReadAsync(place, static at => at.ToRequest() with { MaxStalenessMs = 0 }, cancellation);
-                next = page is null ? null : block.AddPage(page, _clusterClock, pass);
+                next = page is null ? null : block.AddPage(page, _clusterClock.DeadlineOf, pass);
             }
 
             await block.WriteAsync(isLast: next is null, cancellation);
@@ -85,7 +85,7 @@ internal sealed class PairCopy(ClusterCalls calls, IFileSink store, TimeProvider
     {
         try
         {
-            await block.AddAsync(calls, kept: null, place, _clusterClock, cancellation);
+            await block.AddAsync(calls, kept: null, place, _clusterClock.DeadlineOf, cancellation);
         }
         catch (BackupRefusedException changed) when (changed.Fault.Code == FaultCode.SnapshotGone)
         {
@@ -102,7 +102,7 @@ internal sealed class PairCopy(ClusterCalls calls, IFileSink store, TimeProvider
             try
             {
                 long before = block.Count;
-                await block.AddAsync(calls, moment, ListPlace.At(key), _clusterClock, cancellation);
+                await block.AddAsync(calls, moment, ListPlace.At(key), _clusterClock.DeadlineOf, cancellation);
                 if (block.Count == before)
                 {
                     // This cancels the parts that were added. The changes lack an expiry until the key is removed.
@@ -114,7 +114,7 @@ internal sealed class PairCopy(ClusterCalls calls, IFileSink store, TimeProvider
             catch (BackupRefusedException lost) when (lost.Fault.Code == FaultCode.SnapshotGone && attempt < MostAttempts)
             {
                 // The new parts supersede the earlier ones. A cut may have no room for a string that is replaced.
-                if (await block.TryAddStringAsync(calls, key, _clusterClock, cancellation))
+                if (await block.TryAddStringAsync(calls, key, _clusterClock.DeadlineOf, cancellation))
                 {
                     return;
                 }

@@ -218,7 +218,7 @@ public sealed class StringPartsTests : IDisposable
         ListPlace? next = ListPlace.At([]);
         for (int page = 0; page < 2; page++)
         {
-            next = block.AddPage(await calls.ListAsync(0, Assert.NotNull(next), moment, default), clock: default);
+            next = block.AddPage(await calls.ListAsync(0, Assert.NotNull(next), moment, default), static (in _, in _) => 0);
         }
 
         Assert.Null(next);

@@ -44,7 +44,12 @@ internal sealed class FileSpool(TableStorage storage) : IFileSink, IFileSource, 
     }
 
     /// <inheritdoc/>
-    public Task<byte[]?> ReadAsync(string name, CancellationToken cancellation)
+    public Task<byte[]?> ReadAsync(string name, CancellationToken cancellation) => Task.FromResult(Read(name));
+
+    /// <inheritdoc/>
+    public void Dispose() => _overflow?.Dispose();
+
+    private byte[]? Read(string name)
     {
         if (_files.TryGetValue(name, out (byte[]? Content, long Offset, int Length) file) && file.Content is null)
         {
@@ -53,9 +58,6 @@ internal sealed class FileSpool(TableStorage storage) : IFileSink, IFileSource, 
             _overflow.ReadExactly(file.Content);
         }
 
-        return Task.FromResult(file.Content);
+        return file.Content;
     }
-
-    /// <inheritdoc/>
-    public void Dispose() => _overflow?.Dispose();
 }

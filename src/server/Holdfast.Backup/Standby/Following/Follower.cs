@@ -270,7 +270,9 @@ internal sealed class Follower(SiteHost host, ulong term) : IDisposable
             CancellationToken change = host.NextChange;
             if (host.Store.Record is { Replaces: true } or { Takeover.AcceptsIncomplete: true })
             {
+#pragma warning disable VSTHRD103 // CancelAsync would leave the simulator's one thread
                 ending.Cancel();
+#pragma warning restore VSTHRD103
                 break;
             }
 

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Holdfast.Backup.Cluster;
 using Holdfast.Backup.Restoring;
 using Holdfast.Backup.Standby.Link;
@@ -7,6 +8,7 @@ using Holdfast.Backup.Standby.State;
 namespace Holdfast.Backup.Standby.Following;
 
 /// <summary>What the commands and the <see cref="Follower"/> of a node share. Thread-safe.</summary>
+[SuppressMessage("Design", "CA1001", Justification = "A token source without a timer owns nothing.")]
 internal sealed class SiteHost
 {
     /// <summary>For a wait that ends early when the role changes.</summary>

@@ -113,7 +113,9 @@ internal sealed class ChangeFeed(ClusterCalls calls, SiteStore store, Definition
         }
         finally
         {
+#pragma warning disable VSTHRD103 // CancelAsync would leave the simulator's one thread
             ending.Cancel();
+#pragma warning restore VSTHRD103
             await Task.WhenAny(copying);
         }
     }
