@@ -19,6 +19,7 @@ internal sealed class BareStore : IDisposable
         Store = new RecordStore(_arena, options, new RecordTable(_arena, options.Hasher, history.Chains), history, marks, timeMs: 100)
         {
             Catalog = new StoredCatalog(Sessions),
+            Site = new(Sessions),
         };
     }
 

@@ -6,7 +6,7 @@ namespace Holdfast.Api;
 [JsonConverter(typeof(KebabCase<StandbyState>))]
 public enum StandbyState
 {
-    /// <summary>It has not reached its primary yet.</summary>
+    /// <summary>It has not reached its primary yet, or is electing the node that does.</summary>
     Connecting = 0,
 
     /// <summary>It receives or loads a full copy.</summary>

@@ -43,7 +43,7 @@ public interface IEngine : IDisposable
     /// <summary>How the backups stand that this process takes; null when it takes none. Any thread may set it.</summary>
     BackupView? Backup { get; set; }
 
-    /// <summary>The status of the standby while this node follows the primary; null otherwise. Any thread may set it.</summary>
+    /// <summary>The status of the standby as this node knows it; null in a primary. Any thread may set it.</summary>
     StandbyView? Standby { get; set; }
 
     /// <summary>Is called on the engine's thread after <see cref="SharedSettings.Site"/> has changed. It must not block.</summary>

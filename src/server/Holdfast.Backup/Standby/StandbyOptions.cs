@@ -18,7 +18,7 @@ public sealed record StandbyOptions
     /// <summary>The node's log.</summary>
     public required Action<BackupNotice> Log { get; init; }
 
-    /// <summary>Receives the status several times a second while this node follows a primary, and null afterward.</summary>
+    /// <summary>Receives the status several times a second in a standby, and null in a primary.</summary>
     public required Action<StandbyView?> Publish { get; init; }
 
     /// <summary>The directory for a full copy until it is complete.</summary>

@@ -47,7 +47,9 @@ public sealed class StandbyService
         while (!cancellation.IsCancellationRequested)
         {
             using var untilChange = CancellationTokenSource.CreateLinkedTokenSource(cancellation, _host.NextChange);
-            bool hasWork = _host.Store.Record.Peer is not null;
+            SiteRecord site = _host.Store.Record;
+            bool hasWork = site.Peer is not null;
+            _publish(site.IsStandby ? new StandbyView(StandbyState.Connecting, site.Peer!.ToString()) : null);
             await (hasWork && LeadingTerm is { } term
                 ? LeadAsync(term, cancellation)
                 : Task.Delay(hasWork ? StatusInterval : Timeout.InfiniteTimeSpan, _host.Clock, untilChange.Token))
@@ -109,7 +111,6 @@ public sealed class StandbyService
             ending.Cancel();
 #pragma warning restore VSTHRD103
             await Task.WhenAny(following);
-            _publish(null);
         }
     }
 }

@@ -46,7 +46,7 @@ internal sealed class StandbyHost : IAsyncDisposable
         await _stopping.CancelAsync();
 
         // Requests to an engine that has stopped get no reply.
-        await Task.WhenAny(_work, Task.Delay(StopTimeout));
+        await _work.WaitAsync(StopTimeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _stopping.Dispose();
     }
 

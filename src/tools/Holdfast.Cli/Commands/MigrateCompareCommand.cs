@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text.Json;
+using Holdfast.Api;
 using Holdfast.Cli.Hosting;
 using Holdfast.Cli.Http;
 using Holdfast.Cli.Output;
@@ -103,8 +104,15 @@ internal sealed class MigrateCompareCommand : ClientCommand
     private static async Task<bool> HasStandbyAsync(Invocation call, HoldfastClientOptions other, CancellationToken cancellationToken)
     {
         await using ClientLease old = call.Host.Connect(other);
-        return (await call.Client.GetClusterAsync(cancellationToken)).Standby is not null
-            || (await old.Client.GetClusterAsync(cancellationToken)).Standby is not null;
+        bool isStandby = (await call.Client.GetClusterAsync(cancellationToken)).Standby is not null;
+        try
+        {
+            return (await old.Client.GetClusterAsync(cancellationToken)).Standby is not null || isStandby;
+        }
+        catch (HoldfastException refused) when (refused.Code == FaultCode.LoginRequired)
+        {
+            throw new CommandFailedException("the source needs a login: set REDISCLI_AUTH to a user's secret there", ExitStatus.Refused);
+        }
     }
 
     private static async Task<IReadOnlyList<InventoryDifference>> CompareOthersAsync(

@@ -10,7 +10,7 @@ internal static class StandbyText
 {
     /// <summary>The line of a standby in both status commands.</summary>
     public static string Summarize(string? primary, string? state, long? lagMs) =>
-        $"standby of {primary}: {state}, {(lagMs is { } lag ? $"lag {Age(lag)}" : "no complete copy")}";
+        $"standby of {primary}: {state}" + (lagMs is { } lag ? $", lag {Age(lag)}" : state == "diverged" ? "" : ", no complete copy");
 
     /// <summary>Up to which time a standby has the primary's data.</summary>
     public static string DescribeData(StandbyView standby) => standby.DataUntil is { } until

@@ -55,7 +55,7 @@ internal sealed class NodeViewBuilder(
             Placement = ResizeStatus.WithProgress(placement.Describe(HasReaders), view.Resize),
             Events = events.All,
             Backup = host.Backup is { IsStandby: false } own ? own : view.Backup,
-            Standby = host.Standby ?? view.Standby,
+            Standby = host.Standby is { } standby ? StandbyReports.Choose([standby, view.Standby]) : null,
             ClockSkewMs = wallClock.SkewMs,
             LeadershipsBegun = totals.ElectionsWon,
             ElectionsStarted = totals.ElectionsStarted,

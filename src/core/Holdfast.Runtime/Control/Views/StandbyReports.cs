@@ -3,7 +3,7 @@ using Holdfast.Wire.Control;
 
 namespace Holdfast.Runtime.Control.Views;
 
-/// <summary>The status of a standby, as the node that follows the primary reports it to the others.</summary>
+/// <summary>The status of a standby, as its nodes report it to each other.</summary>
 internal static class StandbyReports
 {
     /// <summary>Well above the lag of a standby that keeps up, and below the time for which the primary keeps its changes.</summary>
@@ -22,15 +22,11 @@ internal static class StandbyReports
     };
 
     public static StandbyView? Find(IEnumerable<NodeReport?> reports) =>
-        reports.Select(static report => report?.Standby).OfType<StandbyReport>().MaxBy(static one => one.DataUntilMs) is not { } found
-            ? null
-            : new StandbyView((StandbyState)found.State, found.Primary)
-            {
-                DataUntil = found.DataUntilMs > 0 ? DateTimeOffset.FromUnixTimeMilliseconds(found.DataUntilMs) : null,
-                LagMs = found.DataUntilMs > 0 ? found.LagMs : null,
-                Problem = found.Problem.Length > 0 ? found.Problem : null,
-                ClockSkewMs = found.ClockSkewMs,
-            };
+        Choose(reports.Select(static report => report?.Standby).OfType<StandbyReport>().Select(Read));
+
+    /// <summary>The status of the node that follows the primary. The others know only that the cluster is a standby.</summary>
+    public static StandbyView? Choose(IEnumerable<StandbyView?> views) =>
+        views.OfType<StandbyView>().MaxBy(static view => (view.State != StandbyState.Connecting, view.DataUntil));
 
     public static NodeProblem? ProblemOf(StandbyView? standby) => standby switch
     {
@@ -44,7 +40,7 @@ internal static class StandbyReports
         { Problem: { } cause } => new NodeProblem
         {
             Code = "standby-failing",
-            What = $"the standby gets no changes from {standby.Primary}: {cause}",
+            What = $"the standby gets no changes from its primary: {cause}",
             Remedy = "fix the cause, and it resumes automatically; if the primary is lost, run 'holdfast standby promote'",
         },
         { LagMs: > MaxLagMs } => new NodeProblem
@@ -61,5 +57,13 @@ internal static class StandbyReports
             Remedy = "synchronize the clocks of both sites with NTP",
         },
         _ => null,
+    };
+
+    private static StandbyView Read(StandbyReport report) => new((StandbyState)report.State, report.Primary)
+    {
+        DataUntil = report.DataUntilMs > 0 ? DateTimeOffset.FromUnixTimeMilliseconds(report.DataUntilMs) : null,
+        LagMs = report.DataUntilMs > 0 ? report.LagMs : null,
+        Problem = report.Problem.Length > 0 ? report.Problem : null,
+        ClockSkewMs = report.ClockSkewMs,
     };
 }
