@@ -24,6 +24,24 @@ internal static class EditScopes
     /// <summary>Whether it is a change of a space. Those are all edits.</summary>
     public static bool IsOfSpace(this in ChangeItem change) => change is { Kind: ChangeKind.Edit, Value: [(byte)KeyType.Space, ..] };
 
+    /// <summary>Whether it only updates a space's head or trims its history. An idle space does that to time its leases.</summary>
+    public static bool IsSpaceUpkeep(this in ChangeItem change)
+    {
+        const byte HeadPart = 0;
+        if (!change.IsOfSpace())
+        {
+            return false;
+        }
+
+        bool isUpkeep = true;
+        for (var reader = new EditReader(change.Value); isUpkeep && reader.TryRead(out EditItem step);)
+        {
+            isUpkeep = step is { Step: EditStep.Put, Name: [HeadPart, ..] } or { Step: EditStep.Trim };
+        }
+
+        return isUpkeep;
+    }
+
     /// <summary>What a change tells.</summary>
     public static EditScope Of(in ChangeItem change)
     {

@@ -50,8 +50,9 @@ internal sealed class StandbyPromoteCommand : StandbyCommand
 
         await ConfirmAsync(call, status, cancellationToken);
         SiteBody site = await standby.PromoteAsync(how, cancellationToken);
+        string data = site.TookOver is { } takeover ? ", " + StandbyText.DescribeData(takeover) : "";
         Print(
-            call, site, $"this cluster is now the primary{(site.TookOver is { } takeover ? ", " + StandbyText.DescribeData(takeover) : "")}",
+            call, site, $"this cluster is now the primary{data}",
             how.Detach == true ? $"the former primary at {status.Primary} is left as it is, and accepts writes if it is running"
                 : $"the former primary at {status.Primary} accepts writes until this cluster reaches it, so keep clients away from it",
             "point your clients at this cluster");
@@ -60,7 +61,8 @@ internal sealed class StandbyPromoteCommand : StandbyCommand
     private static async Task ConfirmAsync(Invocation call, StandbyView status, CancellationToken cancellationToken)
     {
         TextWriter output = call.Json ? call.Host.Error : call.Host.Out;
-        await output.WriteLineAsync($"this cluster is a standby of {status.Primary}; {StandbyText.DescribeData(status)}", cancellationToken);
+        await output.WriteLineAsync(
+            $"this cluster is a standby of {status.Primary}; {StandbyText.DescribeData(status)}", cancellationToken);
         await output.FlushAsync(cancellationToken);
         if (status is { State: StandbyState.Following, LagMs: <= MaxLiveLagMs } && !call.Flags.GetValue(Detach))
         {

@@ -72,7 +72,7 @@ internal sealed class ClusterSwitch(TimeProvider clock, IHoldfastClient cluster,
         }
     }
 
-    /// <summary>Waits until the cluster has all writes from before a time on its own clock, and returns a status that counts them.</summary>
+    /// <summary>Waits for all writes from before a time on the cluster's clock, and returns a status that counts them.</summary>
     private async Task<SiteBody> CatchUpAsync(DateTimeOffset time, CancellationToken cancellationToken)
     {
         long began = clock.GetTimestamp();

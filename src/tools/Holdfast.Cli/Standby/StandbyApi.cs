@@ -62,7 +62,8 @@ internal sealed class StandbyApi(HoldfastClientOptions options) : IDisposable
                     ? new CommandFailedException(failed.Fault.Detail, ExitStatus.Refused)
                     : UnknownOutcome(failed.Fault.Detail);
         }
-        catch (HoldfastException refused) when (refused.Code is FaultCode.ConditionFailed or FaultCode.AlreadyExists or FaultCode.BadRequest)
+        catch (HoldfastException refused)
+            when (refused.Code is FaultCode.ConditionFailed or FaultCode.AlreadyExists or FaultCode.BadRequest)
         {
             throw new CommandFailedException(refused.Fault.Detail);
         }

@@ -23,7 +23,8 @@ internal static class StandbyLink
         {
             certificates.ImportFromPemFile(file);
         }
-        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or CryptographicException or ArgumentException)
+        catch (Exception failure)
+            when (failure is IOException or UnauthorizedAccessException or CryptographicException or ArgumentException)
         {
             throw new UsageException($"can't read the CA certificates in {file}: {failure.Message}");
         }

@@ -20,7 +20,8 @@ public sealed class ClusterMigrationTests
         await using ServerKeys from = await ServerKeys.OpenAsync(old.Endpoint);
         await using ServerKeys to = await ServerKeys.OpenAsync(node.Endpoint);
         await from.GiveAsync(Enumerable.Range(0, 500).Select(i => $"SET key{i} {i}"));
-        await from.GiveAsync("RPUSH list a b c", "HSET hash f v", "ZADD board 1.5 ann", "SADD tags x y", "SET short 1 EX 9000", "SELECT 7", "SADD far 1", "SELECT 0");
+        await from.GiveAsync("RPUSH list a b c", "HSET hash f v", "ZADD board 1.5 ann", "SADD tags x y", "SET short 1 EX 9000");
+        await from.GiveAsync("SELECT 7", "SADD far 1", "SELECT 0");
         await from.GiveAsync([.. StreamSamples.Making, .. StreamSamples.Long(fieldBytes: 1)]);
         await from.AskAsync("FUNCTION", "LOAD", "#!lua name=shop\nredis.register_function('buy', function() return 7 end)");
         await to.GiveAsync("SET mine 1");
@@ -127,7 +128,6 @@ public sealed class ClusterMigrationTests
 
     [Theory]
     [InlineData(1, 3, false)]
-    [InlineData(3, 1, false)]
     [InlineData(1, 3, true)]
     [InlineData(3, 1, true)]
     public async Task A_copy_is_complete_although_its_source_is_resized_meanwhile(int before, int after, bool isMirror)

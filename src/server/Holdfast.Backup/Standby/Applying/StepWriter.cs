@@ -190,7 +190,7 @@ internal sealed class StepWriter(ClusterCalls calls, SiteStore store, TableStora
                 return Task.CompletedTask;
             }
 
-            _writes += change.Kind == ChangeKind.Expire ? 0 : 1;
+            _writes += change.Kind == ChangeKind.Expire || change.IsSpaceUpkeep() ? 0 : 1;
             return take(change.Key.ToArray(), change);
         }
     }

@@ -38,7 +38,7 @@ internal sealed class Comparison(Func<CancellationToken, Task<ServerPair>> conne
     private bool _tellsMoments;
     private bool _isPart;
 
-    /// <summary>Whether the first copy is in progress. Missing keys may then arrive before they are checked, so the counts decide.</summary>
+    /// <summary>Whether the first copy is in progress. Missing keys may arrive before their check, so the counts decide.</summary>
     public bool IsCopying { get; init; }
 
     public async Task<ComparisonResult> RunAsync(CancellationToken cancellationToken)
