@@ -18,7 +18,7 @@ public sealed class CopyTests(ITestOutputHelper output)
         ("APPEND string #", "GET string"),
         ("MSET gone1 x gone2 x; DEL gone#", "MGET gone1 gone2"),
         ("RPUSH list a# b#; LPOP list", "LRANGE list 0 -1"),
-        ("SADD set m#", "SORT set ALPHA"),
+        ("SADD set m#", "SMISMEMBER set m1 m2"),
         ("ZINCRBY scores #.5 ada", "ZRANGE scores 0 -1 WITHSCORES"),
         ("HINCRBY hash count #", "HGETALL hash"),
         ("HSET fields f# v; HPEXPIREAT fields 410244480000# FIELDS 1 f#", "HPEXPIRETIME fields FIELDS 2 f1 f2"),
