@@ -157,7 +157,7 @@ public sealed class RespServer(IRequestGate gate, IClusterViewSource cluster, IR
     /// <summary>The settings that the cluster stores for all nodes, as this node knows them.</summary>
     public Func<SharedSettings> SharedSettings { get; init; } = static () => Api.SharedSettings.None;
 
-    /// <summary>Whether the cluster is a standby. As in Redis, a write is then refused before it is queued or blocks.</summary>
+    /// <summary>Whether the cluster is a standby. It refuses a write or a message before that is queued or blocks.</summary>
     internal bool IsStandby => SharedSettings().Site.IsStandby;
 
     /// <summary>The feature level at which the cluster was created; 0 if that was before 0.4.0.</summary>

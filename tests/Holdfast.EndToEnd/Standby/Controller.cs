@@ -13,6 +13,8 @@ internal sealed class Controller : IAsyncDisposable
     private const string Events = "/api/v1/namespaces/default/events";
     private const string Leases = "/apis/coordination.k8s.io/v1/namespaces/default/leases";
 
+    private static readonly TimeSpan WriteInterval = TimeSpan.FromMilliseconds(200);
+
     private readonly ApiServer _server;
     private readonly Informer _informer;
     private readonly CancellationTokenSource _stop = new();
@@ -88,7 +90,7 @@ internal sealed class Controller : IAsyncDisposable
         JsonNode? lease = null;
         for (int number = 0; !_stop.IsCancellationRequested; number++)
         {
-            await Task.Delay(TimeSpan.FromMilliseconds(200));
+            await Task.Delay(WriteInterval);
             lease ??= await SendAsync(HttpMethod.Get, $"{Leases}/controller")
                 ?? await SendAsync(HttpMethod.Post, Leases, new { metadata = new { name = "controller" } });
             if (lease is null)

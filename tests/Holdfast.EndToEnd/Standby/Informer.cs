@@ -7,6 +7,8 @@ namespace Holdfast.EndToEnd.Standby;
 /// <summary>Mirrors a Kubernetes collection. It resumes a watch that ends, and lists again only after an error event.</summary>
 internal sealed class Informer(HttpClient api, string path)
 {
+    private static readonly TimeSpan ReconnectDelay = TimeSpan.FromMilliseconds(200);
+
     private volatile ImmutableHashSet<string> _names = [];
     private string? _version;
 
@@ -23,11 +25,11 @@ internal sealed class Informer(HttpClient api, string path)
             try
             {
                 await (_version is null ? ListAsync(stop) : WatchAsync(stop));
-                await Task.Delay(TimeSpan.FromMilliseconds(200), stop);
+                await Task.Delay(ReconnectDelay, stop);
             }
             catch (Exception failure) when (failure is HttpRequestException or IOException or OperationCanceledException)
             {
-                await Task.Delay(TimeSpan.FromMilliseconds(200), CancellationToken.None);
+                await Task.Delay(ReconnectDelay, CancellationToken.None);
             }
         }
     }

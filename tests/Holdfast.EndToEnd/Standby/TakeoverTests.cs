@@ -45,7 +45,6 @@ public sealed class TakeoverTests(ITestOutputHelper output)
             while (!(reply = await site.CallAsync("INCR count")).IsError)
             {
                 Assert.Equal(++count, reply.Number);
-                await Task.Delay(TimeSpan.FromMilliseconds(5));
             }
 
             Assert.StartsWith("READONLY", reply.Text, StringComparison.Ordinal);
@@ -67,6 +66,27 @@ public sealed class TakeoverTests(ITestOutputHelper output)
         await second.SwitchOverAsync();
 
         Assert.All(await Task.WhenAll(waits).WaitAsync(Patience.Bound), reply => Assert.Matches("^(READONLY|UNBLOCKED)", reply.Text));
+    }
+
+    [Fact]
+    public async Task A_standby_keeps_no_subscriber_that_would_miss_the_messages_of_the_primary()
+    {
+        await using Site first = await Site.StartAsync(output);
+        await using Site second = await Site.StartAsync(output);
+        await second.FollowAsync(first);
+        await using RedisLink subscriber = await RedisLink.OpenAsync(first.ClientOptions, CancellationToken.None);
+        subscriber.Add(["SUBSCRIBE", "news"]);
+        await subscriber.SendAsync(CancellationToken.None);
+        (await subscriber.ReadAsync(CancellationToken.None)).OrThrow();
+
+        await second.SwitchOverAsync();
+
+        using var timeout = new CancellationTokenSource(Patience.Bound);
+        await Assert.ThrowsAnyAsync<IOException>(async () => await subscriber.ReadAsync(timeout.Token));
+        Assert.StartsWith("READONLY", (await first.CallAsync("SUBSCRIBE news")).Text, StringComparison.Ordinal);
+        Assert.StartsWith("READONLY", (await first.CallAsync("PUBLISH news hello")).Text, StringComparison.Ordinal);
+        (await first.CallAsync("PSUBSCRIBE __keyspace@0__:*")).OrThrow();
+        (await second.CallAsync("SUBSCRIBE news")).OrThrow();
     }
 
     [Fact]

@@ -156,7 +156,7 @@ internal sealed class RequestPath
         return sessions;
     }
 
-    public void TickMessages(bool isIdle) => Messages.Tick(Records.Users, isIdle);
+    public void TickMessages(bool isIdle) => Messages.Tick(Records.Users, Records.Settings.Site.IsStandby, isIdle);
 
     /// <summary>Fails the requests whose deadlines have passed, and looks for partitions without a leader.</summary>
     public void ExpireLate()

@@ -72,7 +72,8 @@ internal static class PubSubCommands
             return;
         }
 
-        if (!HasMemory(session, command, kind) || !AreNames(session, command, from: 1, command.Count - 1))
+        if (!CanDeliver(session, command, kind) || !HasMemory(session, command, kind)
+            || !AreNames(session, command, from: 1, command.Count - 1))
         {
             return;
         }
@@ -96,6 +97,21 @@ internal static class PubSubCommands
         {
             start.Write(session.Writer);
         }
+    }
+
+    /// <summary>Checks that a subscriber would not silently miss the primary's messages, or writes the error reply.</summary>
+    private static bool CanDeliver(RespSession session, in RespCommand command, ChannelKind kind)
+    {
+        for (int i = 1; i < command.Count && session.Server.IsStandby && !session.Options.Sentinel; i++)
+        {
+            if (!Subscriptions.IsForNodeEvents(kind, command[i]))
+            {
+                session.Writer.Error("READONLY a standby doesn't get the messages of its primary; subscribe there"u8);
+                return false;
+            }
+        }
+
+        return true;
     }
 
     /// <summary>Checks that the command's new subscriptions fit within <c>maxmemory</c>, or writes the error reply.</summary>

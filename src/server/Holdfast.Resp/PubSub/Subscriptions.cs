@@ -157,7 +157,8 @@ internal sealed class Subscriptions(SessionContext context, SessionAccess access
         return false;
     }
 
-    private static bool IsForNodeEvents(ChannelKind kind, ReadOnlySpan<byte> name) => kind != ChannelKind.Shard
+    /// <summary>Whether a subscription is to events that this node creates itself.</summary>
+    public static bool IsForNodeEvents(ChannelKind kind, ReadOnlySpan<byte> name) => kind != ChannelKind.Shard
         && (KeyEvents.IsOurs(name) || name.SequenceEqual(InvalidationText.Channel)
             || SentinelEvents.Matches(kind, name, isOnSentinelPort: false));
 

@@ -452,7 +452,7 @@ public sealed partial class RespSession : IClientSink, IBudgetedSink, IDisposabl
             return false;
         }
 
-        if (spec.IsWrite && Server.IsStandby)
+        if ((spec.IsWrite || spec.Channels is { IsFirstAlone: true }) && Server.IsStandby)
         {
             Writer.Error(FaultCode.ReadOnly.Row().RedisText!);
             Transaction?.Doom();

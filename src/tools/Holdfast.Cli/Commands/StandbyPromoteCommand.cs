@@ -67,7 +67,7 @@ internal sealed class StandbyPromoteCommand : StandbyCommand
         if (status is { State: StandbyState.Following, LagMs: <= MaxLiveLagMs } && !call.Flags.GetValue(Detach))
         {
             await call.Host.Error.WriteLineAsync(
-                $"warning: the primary still replies; '{ProgramName.Typed} standby switchover' takes over without losing a write",
+                $"warning: the primary replied moments ago; if it is up, '{ProgramName.Typed} standby switchover' loses no write",
                 cancellationToken);
             await call.Host.Error.FlushAsync(cancellationToken);
         }

@@ -31,6 +31,7 @@ internal sealed class MessageHub
     private readonly Queue<(EngineSession Session, byte[] Request)> _held = new();
     private Peer? _usedRelay;
     private UserDirectory? _users;
+    private bool _wasStandby;
 
     public MessageHub(RequestPathSetup setup)
     {
@@ -139,8 +140,8 @@ internal sealed class MessageHub
     /// <summary>Gives messages to those who listen here.</summary>
     public void Deliver() => _deliveries.Deliver();
 
-    /// <summary>Time has passed: who has not answered by now is not waited for. And who listens is told when the users have changed.</summary>
-    public void Tick(UserDirectory users, bool isIdle)
+    /// <summary>Ends overdue waits for other nodes, and notifies subscribers of a change of the users or of the cluster's role.</summary>
+    public void Tick(UserDirectory users, bool isStandby, bool isIdle)
     {
         if (!_isFirstEngine)
         {
@@ -152,6 +153,13 @@ internal sealed class MessageHub
             AddLoss(LossNotice.AllChannels, default, _clock.Micros);
         }
 
+        if (isStandby && !_wasStandby)
+        {
+            // Messages are published at the other site from now on.
+            _deliveries.AddLoss(LossNotice.AllChannels, default, _clock.Micros, _listeners);
+        }
+
+        _wasStandby = isStandby;
         _sender.Tick();
         ReleaseHeld();
         _order.Tick(_clock.Micros);
