@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using Holdfast.EndToEnd.EtcdApi;
 using Holdfast.EndToEnd.Harness;
 using Holdfast.Redis;
+using Holdfast.RedisClient;
 using Xunit.Abstractions;
 using static Holdfast.EndToEnd.EtcdApi.EtcdText;
 

@@ -158,9 +158,13 @@ public sealed class HttpSiteLink : ISiteLink
                 _current = isOfNode ? (_current + 1) % _address.Endpoints.Count : _current;
                 if (left == 0 || !isOfNode)
                 {
-                    string cause = failure is OperationCanceledException
-                        ? $"no reply for {wait.TotalSeconds} seconds"
-                        : failure.GetBaseException().Message;
+                    string cause = failure switch
+                    {
+                        OperationCanceledException => $"no reply for {wait.TotalSeconds} seconds",
+                        HttpRequestException { HttpRequestError: HttpRequestError.SecureConnectionError } =>
+                            $"TLS failed (see --primary-ca and --primary-tls): {failure.GetBaseException().Message}",
+                        _ => failure.GetBaseException().Message,
+                    };
                     throw new SiteLinkException($"{endpoint}: {cause}", code);
                 }
             }
