@@ -61,7 +61,7 @@ public sealed class HoldfastClient : IHoldfastClient, IDisposable
         _caller = new Caller(options);
         _locks = new LockTaker(_caller, options);
         _cluster = new ClusterApi(options);
-        _identity = new ClusterIdentity(_cluster, options);
+        _identity = new ClusterIdentity(_cluster, _caller, options);
     }
 
     /// <inheritdoc/>
@@ -133,11 +133,14 @@ public sealed class HoldfastClient : IHoldfastClient, IDisposable
         ListOptions? options = null, [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
         ListOptions wanted = options ?? Everything;
-        SlotLayout layout = await AssumeLayoutAsync(wanted.Timeout, cancellationToken).ConfigureAwait(false);
+        (string? id, SlotLayout layout) = await _identity.AssumeAsync(wanted.Timeout, cancellationToken).ConfigureAwait(false);
         await foreach (ListItem item in Listings.Merged(_caller, layout, wanted, cancellationToken).ConfigureAwait(false))
         {
+            await _identity.ConfirmAsync(id, wanted.Timeout, cancellationToken).ConfigureAwait(false);
             yield return item;
         }
+
+        await _identity.ConfirmAsync(id, wanted.Timeout, cancellationToken).ConfigureAwait(false);
     }
 
     /// <inheritdoc/>
@@ -148,23 +151,14 @@ public sealed class HoldfastClient : IHoldfastClient, IDisposable
     /// <summary>Takes a snapshot of all partitions, which they keep until it is disposed.</summary>
     internal async Task<KeptMoment> TakeSnapshotAsync(CancellationToken cancellationToken)
     {
-        SlotLayout layout = await AssumeLayoutAsync(timeout: null, cancellationToken).ConfigureAwait(false);
+        (_, SlotLayout layout) = await _identity.AssumeAsync(timeout: null, cancellationToken).ConfigureAwait(false);
         return await KeptMoment.OfAllAsync(_caller, layout, new ListOptions { Snapshot = true }, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>The owners of the slots, as the connected node knows them now.</summary>
-    internal async Task<SlotLayout> GetLayoutAsync(CancellationToken cancellationToken)
-    {
-        try
-        {
-            return await _caller.ReadLayoutAsync(timeout: null, cancellationToken).ConfigureAwait(false);
-        }
-        catch (HoldfastException refusal) when (refusal.Code is FaultCode.Unsupported or FaultCode.Forbidden)
-        {
-            // The node is too old to move slots.
-            return await _identity.AssumeLayoutAsync(timeout: null, cancellationToken).ConfigureAwait(false);
-        }
-    }
+    internal async Task<SlotLayout> GetLayoutAsync(CancellationToken cancellationToken) =>
+        await _identity.TryReadLayoutAsync(timeout: null, cancellationToken).ConfigureAwait(false)
+        ?? (await _identity.AssumeAsync(timeout: null, cancellationToken).ConfigureAwait(false)).Layout;
 
     /// <inheritdoc/>
     public IAsyncEnumerable<WatchEvent> WatchAsync(WatchOptions? options = null, CancellationToken cancellationToken = default) =>
@@ -175,17 +169,20 @@ public sealed class HoldfastClient : IHoldfastClient, IDisposable
         ReadOnlyMemory<byte> prefix, WriteOptions? options = null, CancellationToken cancellationToken = default)
     {
         Call call = Write(Operation.Clear, options) with { Key = prefix, Value = KeyRange.EndOfPrefix(prefix.Span) };
-        SlotLayout layout = await AssumeLayoutAsync(call.Timeout, cancellationToken).ConfigureAwait(false);
-        return await AllPartitions.ClearAsync(_caller, layout, call, cancellationToken).ConfigureAwait(false);
+        (string? id, SlotLayout layout) = await _identity.AssumeAsync(call.Timeout, cancellationToken).ConfigureAwait(false);
+        long cleared = await AllPartitions.ClearAsync(_caller, layout, call, cancellationToken).ConfigureAwait(false);
+        await _identity.ConfirmAsync(id, call.Timeout, cancellationToken).ConfigureAwait(false);
+        return cleared;
     }
 
     /// <inheritdoc/>
     public async Task<long> CountAsync(ReadOptions? options = null, CancellationToken cancellationToken = default)
     {
         Call call = Read(Operation.Count, options);
-        SlotLayout layout = await AssumeLayoutAsync(call.Timeout, cancellationToken).ConfigureAwait(false);
+        (string? id, SlotLayout layout) = await _identity.AssumeAsync(call.Timeout, cancellationToken).ConfigureAwait(false);
         Answer[] counts = await AllPartitions.ReadAsync(_caller, layout, static current => current.Owners, call, cancellationToken)
             .ConfigureAwait(false);
+        await _identity.ConfirmAsync(id, call.Timeout, cancellationToken).ConfigureAwait(false);
         return counts.Sum(c => c.Number);
     }
 
@@ -253,9 +250,6 @@ public sealed class HoldfastClient : IHoldfastClient, IDisposable
     /// <summary>Asking again changes nothing.</summary>
     private static Call Placement(PartitionId partition, uint from, uint to) =>
         new() { Operation = Operation.Move, Partition = partition, Revision = new Revision(from), Argument = to, Repeatable = true };
-
-    private async ValueTask<SlotLayout> AssumeLayoutAsync(TimeSpan? timeout, CancellationToken cancellationToken) =>
-        _caller.Layout ?? await _identity.AssumeLayoutAsync(timeout, cancellationToken).ConfigureAwait(false);
 
     private static Call Read(Operation operation, ReadOptions? options)
     {

@@ -67,6 +67,13 @@ internal sealed class ChangeLog(int partitions)
     {
         lock (_lock)
         {
+            // As a node of 0.4.0 does. The client requests the layout after a reconnect.
+            if (request.Operation == Operation.Layout)
+            {
+                connection.Fault(request, FaultCode.Unsupported, Outcome.NotApplied);
+                return;
+            }
+
             Assert.Equal(Operation.Changes, request.Operation);
             if (request.Flags == RequestFlags.FromNow)
             {

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
+using Holdfast.Client;
 using Holdfast.EndToEnd.EtcdApi;
 using Holdfast.EndToEnd.Harness;
 using Holdfast.Redis;
@@ -88,6 +89,35 @@ public sealed class TakeoverTests(ITestOutputHelper output)
         Assert.StartsWith("READONLY", (await first.CallAsync("PUBLISH news hello")).Text, StringComparison.Ordinal);
         (await first.CallAsync("PSUBSCRIBE __keyspace@0__:*")).OrThrow();
         (await second.CallAsync("SUBSCRIBE news")).OrThrow();
+    }
+
+    [Fact]
+    public async Task A_client_that_moves_between_sites_with_different_partitions_finds_all_keys()
+    {
+        await using Site first = await Site.StartAsync(output);
+        await using Site second = await Site.StartAsync(output, partitions: 4);
+        await using var balancer = new Relay(first.Cluster);
+        await using var client = new HoldfastClient(first.ClientOptions with { Endpoints = [Endpoint.Parse(balancer.Endpoints[0])] });
+        await Task.WhenAll(Enumerable.Range(0, 50).Select(i => client.PutAsync($"key{i}", "value")));
+        Assert.Equal(50, await client.CountAsync());
+        await second.FollowAsync(first);
+
+        foreach (Site site in new[] { second, first })
+        {
+            await site.CatchUpAsync();
+            await site.SwitchOverAsync();
+            balancer.MoveTo(site.Cluster);
+            balancer.CloseConnections();
+            await site.Cluster.UntilAsync("the client writes there", async () =>
+            {
+                Task write = client.PutAsync("key0", "moved");
+                await write.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+                return write.IsCompletedSuccessfully;
+            });
+
+            Assert.Equal(50, await client.CountAsync());
+            Assert.Equal(50, await client.ListAsync().CountAsync());
+        }
     }
 
     [Fact]

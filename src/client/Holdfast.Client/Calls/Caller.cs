@@ -13,10 +13,18 @@ internal sealed class Caller(HoldfastClientOptions options) : IAsyncDisposable
 
     private readonly ConnectionPool _pool = new(options);
     private volatile SlotLayout? _layout;
+    private volatile ServerConnection? _lastUsed;
     private long _retries;
+    private long _reconnects;
 
     /// <summary>How many attempts were repeated.</summary>
     public long Retries => Volatile.Read(ref _retries);
+
+    /// <summary>How often the calls have gone on over another connection.</summary>
+    public long Reconnects => Volatile.Read(ref _reconnects);
+
+    /// <summary>Whether the connection of the last call has ended.</summary>
+    public bool WillReconnect => _lastUsed is { } last && last != _pool.Open;
 
     /// <summary>The client's clock.</summary>
     public TimeProvider Clock => options.Clock;
@@ -54,6 +62,13 @@ internal sealed class Caller(HoldfastClientOptions options) : IAsyncDisposable
         {
             ServerConnection? connection = _pool.Open ?? await _pool.ConnectAsync(failures, deadline.Left, cancellationToken)
                 .ConfigureAwait(false);
+            if (connection is not null && connection != _lastUsed)
+            {
+                // The count rises first, so that no other call gets a reply over this connection before it has.
+                Interlocked.Add(ref _reconnects, _lastUsed is null ? 0 : 1);
+                _lastUsed = connection;
+            }
+
             Attempt attempt = connection is null
                 ? Attempt.NeverSent(string.Empty)
                 : await connection.AttemptAsync(call, PatienceFor(call, deadline), options.Clock, cancellationToken).ConfigureAwait(false);

@@ -143,7 +143,7 @@ internal sealed class Watch(Caller caller, ClusterIdentity identity, HoldfastCli
     /// <summary>The ends of all partitions in one layout. Idle ones are included, or the watch would read their old history.</summary>
     private async Task<Revision[]> ReadEndsAsync(int partitions, CancellationToken cancellationToken)
     {
-        SlotLayout layout = caller.Layout ?? new SlotLayout(partitions);
+        (_, SlotLayout layout) = await identity.AssumeAsync(timeout: null, cancellationToken).ConfigureAwait(false);
         Answer[] ends = await AllPartitions.ReadAsync(
             caller,
             layout.WithPartitions(Math.Max(layout.Partitions, partitions)),
