@@ -355,7 +355,7 @@ public class NativeFormatTests
         Assert.Equal(
             "None=0 BadRequest=1 InvalidKey=2 KeyTooLarge=3 ValueTooLarge=4 NotAnInteger=5 Overflow=6 ConditionFailed=7 CrossSlot=8 "
             + "Overloaded=9 NoLeader=10 Starting=11 Stopping=12 Timeout=13 DiskFull=14 MemoryFull=15 Unsupported=16 NotFound=17 IdempotencyMismatch=18 SessionExpired=19 InvalidArgument=20 NotEnoughNodes=21 LoginRequired=22 Forbidden=23 TooManyRequests=24 AlreadyExists=25 SnapshotGone=26 WrongType=27"
-            + " Moved=28",
+            + " Moved=28 ReadOnly=29 Loading=30",
             Numbers<FaultCode>());
     }
 
@@ -396,12 +396,13 @@ public class NativeFormatTests
             TimeMs = 9,
             Binding = Binding.Home,
             SlotVersion = 10,
+            Writer = 11,
         };
 
         Assert.Equal(OperationStatus.Done, Request.TryRead(plain.WrittenSpan, out request, out _));
 
         Assert.Equal((plain.WrittenCount, false, 0UL), (request.EncodedBytes, request.IsInOrder, request.Fingerprint));
-        Assert.True(typeof(Request).GetFields().Count(field => !field.IsStatic) == 23, "reset a new field in Decode, and set it here");
+        Assert.True(typeof(Request).GetFields().Count(field => !field.IsStatic) == 24, "reset a new field in Decode, and set it here");
     }
 
     [Fact]

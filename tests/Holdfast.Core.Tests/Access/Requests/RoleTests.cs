@@ -154,6 +154,7 @@ public sealed class RoleTests : IAccessClock, IAccessLog
         raise-revision: admin
         read-batch: admin
         read-index: admin
+        read-site: admin
         release-results: admin
         rename: writer admin
         renew: writer admin
@@ -173,6 +174,7 @@ public sealed class RoleTests : IAccessClock, IAccessLog
         set-indexes: admin
         set-libraries: admin
         set-setting: admin
+        set-site: admin
         set-user: admin
         setbit: writer admin
         setrange: writer admin
