@@ -126,6 +126,13 @@ public sealed class ApiDocumentTests
         ("POST /v1/restore", "/v1/restore", """{"prefix":"none"}""", 404, null),
         ("POST /v1/restore", "/v1/restore", """{"cluster":"none"}""", 404, null),
         ("DELETE /v1/restore", "/v1/restore", null, 404, null),
+        ("GET /v1/standby", "/v1/standby", null, 200, null),
+        ("PUT /v1/standby", "/v1/standby", """{"primary":["SELF"]}""", 400, null),
+        ("POST /v1/standby/switchover", "/v1/standby/switchover", null, 412, null),
+        ("POST /v1/standby/promote", "/v1/standby/promote", "{}", 412, null),
+        ("GET /v1/standby/link", "/v1/standby/link", null, 200, null),
+        ("POST /v1/standby/link/changes", "/v1/standby/link/changes", """{"primary":"a","standby":"b"}""", 200, null),
+        ("POST /v1/standby/link/yield", "/v1/standby/link/yield", "{}", 400, null),
     ];
 
     [Fact]

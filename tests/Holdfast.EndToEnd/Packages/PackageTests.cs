@@ -56,15 +56,15 @@ public sealed class PackageTests(PackageFolder packages)
     public async Task The_guides_example_for_tests_starts_a_node_that_deletes_its_data_afterward()
     {
         await packages.InstallToolAsync();
-        string app = await BuildAsync("test", await ReadExampleAsync("## In tests"));
+        const string CountDirectories = """Console.WriteLine(Directory.GetDirectories(Path.GetTempPath(), "holdfast-*").Length);""";
+        string app = await BuildAsync("test", await ReadExampleAsync("## In tests") + CountDirectories);
         string temporary = Directory.CreateDirectory(packages["temporary"]).FullName;
         string path = $"PATH={packages["tools"]}:{Environment.GetEnvironmentVariable("PATH")}";
 
         // The node inherits standard error, so this returns once it has exited too.
         Ended ended = await Tool.RunAsync("env", [path, $"TMPDIR={temporary}", "dotnet", app]);
 
-        Assert.Equal("hello\n", ended.Succeeded().Out);
-        Assert.Contains($"started with the data in {temporary}", ended.Error, StringComparison.Ordinal);
+        Assert.Equal("hello\n1\n", ended.Succeeded().Out);
         Assert.Empty(Directory.GetDirectories(temporary, "holdfast-*"));
     }
 
