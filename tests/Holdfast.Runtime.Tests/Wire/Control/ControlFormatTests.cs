@@ -232,6 +232,7 @@ public class ControlFormatTests
         NodeReport.sentinel_port=41 UInt32
         NodeReport.setting_version=40 UInt64
         NodeReport.spare_history_bytes=70 Int64
+        NodeReport.standby=96 Message StandbyReport
         NodeReport.states=24 Message StateReport repeated
         NodeReport.sync_us=29 Int64
         NodeReport.takes_broadcasts=50 Bool
@@ -293,7 +294,12 @@ public class ControlFormatTests
         SettingRecord.name=1 String
         SettingRecord.value=2 String
         SettingState.settings=2 Message SettingRecord repeated
+        SettingState.site=3 Message SiteRecord
         SettingState.version=1 UInt64
+        SiteRecord.copies_users=3 Bool
+        SiteRecord.details=4 Bytes
+        SiteRecord.is_standby=2 Bool
+        SiteRecord.version=1 UInt64
         SlotSpan.first=1 UInt32
         SlotSpan.last=2 UInt32
         SnapshotHeader.configuration=4 Bytes
@@ -316,6 +322,12 @@ public class ControlFormatTests
         SpaceReport.versions=5 Int64
         SpoiledState.group=1 UInt32
         SpoiledState.through=2 UInt64
+        StandbyReport.clock_skew_ms=6 SInt64
+        StandbyReport.data_until_ms=3 Int64
+        StandbyReport.lag_ms=4 Int64
+        StandbyReport.primary=2 String
+        StandbyReport.problem=5 String
+        StandbyReport.state=1 UInt32
         StateReport.awaits_from=6 UInt64
         StateReport.checksum=4 Fixed64
         StateReport.group=1 UInt32
@@ -349,6 +361,7 @@ public class ControlFormatTests
         SystemCommand.libraries=6 Message LibraryUpdate
         SystemCommand.map=3 Message ClusterMap
         SystemCommand.settings=40 Message SettingState
+        SystemCommand.site_version=41 UInt64
         SystemCommand.user=4 Message UserUpdate
         SystemSnapshot.events=6 Message EventState
         SystemSnapshot.feature_level=3 UInt32
