@@ -121,6 +121,38 @@ public sealed class TakeoverTests(ITestOutputHelper output)
     }
 
     [Fact]
+    public async Task A_standby_holds_a_little_more_than_its_limit_and_can_be_promoted_while_it_waits_for_memory()
+    {
+        await using Site first = await Site.StartAsync(output, flags: "--max-memory=16MiB");
+        await using Site second = await Site.StartAsync(output, partitions: 4, flags: "--max-memory=15MiB");
+        int keys = 0;
+        await FillAsync();
+        await second.FollowAsync(first);
+        long copied = (await first.CallAsync("DBSIZE")).Number;
+        Assert.Equal(copied, (await second.CallAsync("DBSIZE")).Number);
+
+        // Small steps are transactions, which a promotion can give up.
+        for (int megabytes = 17; megabytes <= 24; megabytes++)
+        {
+            (await first.CallAsync($"CONFIG SET maxmemory {megabytes}mb")).OrThrow();
+            await FillAsync();
+        }
+
+        await second.WaitForStateAsync("failing");
+        await second.PromoteAsync();
+
+        Assert.InRange((await second.CallAsync("DBSIZE")).Number, copied, keys);
+
+        async Task FillAsync()
+        {
+            while (!(await first.CallAsync($"SET key{keys} {new string('x', 50_000)}")).IsError)
+            {
+                keys++;
+            }
+        }
+    }
+
+    [Fact]
     public async Task After_a_promotion_a_diverged_primary_keeps_its_writes_until_the_operator_accepts_their_loss()
     {
         await using Site first = await Site.StartAsync(output);

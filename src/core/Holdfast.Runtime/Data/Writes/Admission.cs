@@ -103,7 +103,9 @@ internal sealed class Admission(NodeId self, MemoryBudget memory, Evictor evicto
             return Full(FaultCode.DiskFull, "the disk is nearly full; writes resume automatically after you delete keys or add disk space");
         }
 
-        if (hasMemory || need != WriteNeed.Value)
+        // A standby can't evict, and the keys of a primary at the same limit may take slightly more memory here.
+        if (hasMemory || need != WriteNeed.Value
+            || (request.Writer != 0 && memory.FindFullest(replica) is { } node && node.ExcessBytes < node.MaxBytes / 8))
         {
             return null;
         }

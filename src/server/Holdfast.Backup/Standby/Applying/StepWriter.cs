@@ -30,6 +30,9 @@ internal sealed class StepWriter(ClusterCalls calls, SiteStore store, TableStora
     /// <summary>Takes a change that counts, and returns work that must end before the next one.</summary>
     private delegate Task ChangeHandler(byte[] key, in ChangeItem change);
 
+    /// <summary>Gives up a step that is one transaction. It may be waiting for memory, and must not hold up a promotion.</summary>
+    public required CancellationToken RoleChanged { get; init; }
+
     /// <summary>Applies a reply, and returns the state after it.</summary>
     /// <param name="state">The stored state, whose position the reply continues.</param>
     /// <param name="reply">The reply.</param>
@@ -126,9 +129,10 @@ internal sealed class StepWriter(ClusterCalls calls, SiteStore store, TableStora
         }
 
         writes.Clear();
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellation, RoleChanged);
         try
         {
-            await store.CommitStepAsync(calls, batch, next, cancellation);
+            await store.CommitStepAsync(calls, batch, next, either.Token);
             return next;
         }
         catch (BackupRefusedException refused) when (refused.Fault.Code == FaultCode.ValueTooLarge && batch.Count > 2)

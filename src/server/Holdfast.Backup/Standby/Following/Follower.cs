@@ -210,7 +210,7 @@ internal sealed class Follower(SiteHost host, ulong term) : IDisposable
         if (reply.Parts.Count > 0 || reply.Digests != _known || !(sent - state.Position.DataUntil < IdleStoreInterval))
         {
             Status.Receive(StateOf(isCopy));
-            _claim = (await ApplyAsync(site, state, calls, reply, files, reached, cancellation), calls);
+            _claim = (await ApplyAsync(site, state, calls, reply, files, reached, untilChange, cancellation), calls);
             (_known, _usersVersion) = (reply.Digests, host.Cluster.Users?.Version ?? 0);
         }
 
@@ -257,13 +257,13 @@ internal sealed class Follower(SiteHost host, ulong term) : IDisposable
         }
     }
 
-    /// <summary>A promotion waits for the changes that have arrived, because the data is incomplete until they are all applied.</summary>
+    /// <summary>A promotion waits for changes that are written in pieces, because the data is incomplete until then.</summary>
     private async Task<SiteState> ApplyAsync(
         SiteRecord site, SiteState state, ClusterCalls calls, FeedReply reply, FileSpool files, SitePosition reached,
-        CancellationToken cancellation)
+        CancellationToken untilChange, CancellationToken cancellation)
     {
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        var writer = new StepWriter(calls, host.Store, host.Storage, _clock);
+        var writer = new StepWriter(calls, host.Store, host.Storage, _clock) { RoleChanged = untilChange };
         Task<SiteState> applying = writer.ApplyAsync(state, reply, files, reached, site.CopiesUsers, ending.Token);
         while (!applying.IsCompleted)
         {
