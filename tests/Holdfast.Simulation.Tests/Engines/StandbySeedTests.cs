@@ -30,6 +30,14 @@ public class StandbySeedTests(ITestOutputHelper output)
         Assert.Equal(result.TraceHash, SeedRunner.Run(1, Short.Resizing(), new EngineFactory()).TraceHash);
     }
 
+    [Fact]
+    public void A_former_primary_is_not_called_diverged_because_a_node_of_its_successor_lags()
+    {
+        SeedResult result = SeedRunner.Run(976269, Options, new EngineFactory());
+
+        Assert.True(result.Violation is null, result.Report);
+    }
+
     /// <summary>See <see cref="EngineSeedTests.A_planted_bug_is_found"/>.</summary>
     [Theory]
     [Trait("Tier", "Long")]

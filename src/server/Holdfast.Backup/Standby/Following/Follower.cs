@@ -160,7 +160,9 @@ internal sealed class Follower(SiteHost host, ulong term) : IDisposable
     private async Task<TimeSpan> JoinAsync(SiteRecord site, SiteState state, ClusterCalls calls, CancellationToken cancellation)
     {
         SiteInfo primary = await LinkOf(site).DescribeAsync(cancellation);
-        if (primary.Id != site.PeerId || primary.Primary is not null)
+
+        // A node that lags can still have the role from before its cluster became a standby, and the fork from before that.
+        if (primary.Id != site.PeerId || primary.Primary is not null || primary.Epoch < site.Epoch)
         {
             throw new SiteLinkException(primary.Id != site.PeerId ? "another cluster is at that address now" : "it has not taken over yet");
         }
