@@ -87,7 +87,8 @@ public sealed class TakeoverTests(ITestOutputHelper output)
         await Assert.ThrowsAnyAsync<IOException>(async () => await subscriber.ReadAsync(timeout.Token));
         Assert.StartsWith("READONLY", (await first.CallAsync("SUBSCRIBE news")).Text, StringComparison.Ordinal);
         Assert.StartsWith("READONLY", (await first.CallAsync("PUBLISH news hello")).Text, StringComparison.Ordinal);
-        (await first.CallAsync("PSUBSCRIBE __keyspace@0__:*")).OrThrow();
+        Assert.StartsWith("READONLY", (await first.CallAsync("PSUBSCRIBE __keyspace@0__:*")).Text, StringComparison.Ordinal);
+        (await first.CallAsync("SUBSCRIBE __redis__:invalidate")).OrThrow();
         (await second.CallAsync("SUBSCRIBE news")).OrThrow();
     }
 

@@ -104,7 +104,7 @@ internal static class PubSubCommands
     {
         for (int i = 1; i < command.Count && session.Server.IsStandby && !session.Options.Sentinel; i++)
         {
-            if (!Subscriptions.IsForNodeEvents(kind, command[i]))
+            if (!session.Subscriptions.IsForNodeEvents(kind, command[i]))
             {
                 session.Writer.Error("READONLY a standby doesn't get the messages of its primary; subscribe there"u8);
                 return false;

@@ -157,9 +157,9 @@ internal sealed class Subscriptions(SessionContext context, SessionAccess access
         return false;
     }
 
-    /// <summary>Whether a subscription is to events that this node creates itself.</summary>
-    public static bool IsForNodeEvents(ChannelKind kind, ReadOnlySpan<byte> name) => kind != ChannelKind.Shard
-        && (KeyEvents.IsOurs(name) || name.SequenceEqual(InvalidationText.Channel)
+    /// <summary>Whether this node creates the events itself. A standby merges changes, so it has no keyspace events.</summary>
+    public bool IsForNodeEvents(ChannelKind kind, ReadOnlySpan<byte> name) => kind != ChannelKind.Shard
+        && ((KeyEvents.IsOurs(name) && !context.Server.IsStandby) || name.SequenceEqual(InvalidationText.Channel)
             || SentinelEvents.Matches(kind, name, isOnSentinelPort: false));
 
     private void Deliver(ReadOnlySpan<byte> channel, ReadOnlySpan<byte> text, bool toAllPatterns)
