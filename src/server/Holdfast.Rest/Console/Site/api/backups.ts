@@ -1,4 +1,4 @@
-// Copies of all keys outside the cluster (docs/reference/http-api.md, "Backups").
+// Copies of all keys outside the cluster (docs/internals/admin-api.md, "Backups").
 import { ask, askJson, sendJson, type Question } from './http.js';
 import { NoAnswer, Problem } from './problem.js';
 import { linesOf } from './stream.js';

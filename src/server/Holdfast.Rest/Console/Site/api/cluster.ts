@@ -1,4 +1,4 @@
-// What the calls below /v1/cluster answer (docs/reference/http-api.md).
+// What the calls below /v1/cluster answer (docs/internals/admin-api.md).
 import { askJson, type Question } from './http.js';
 import type { Schemas } from './types.js';
 

@@ -1,4 +1,4 @@
-// Reports on traffic, hot keys and memory (docs/reference/http-api.md).
+// Reports on traffic, hot keys and memory (docs/internals/admin-api.md).
 import { ask } from './http.js';
 import { readKey, type Key } from './key.js';
 import { NoAnswer, Problem } from './problem.js';

@@ -1,4 +1,4 @@
-// Changes of nodes and of what they hold. All but those of one partition can be asked for their plan, which changes nothing (docs/reference/http-api.md, "Nodes").
+// Changes of nodes and of what they hold. All but those of one partition can be asked for their plan, which changes nothing (docs/internals/admin-api.md, "Nodes").
 import type { ClusterBody, OperationBody } from './cluster.js';
 import { ask, sendJson } from './http.js';
 
