@@ -165,6 +165,7 @@ internal sealed class RestFrontEnd : IDisposable
         if (problem is not null)
         {
             problem = verb is { TellsError: true } ? problem with { Error = problem.Detail } : problem;
+            await RefusedBody.DiscardAsync(http.Request);
 
             // A method that a path does not have meant to change something, if methods of its name do.
             await http.Response.WriteProblemAsync(problem, verb?.IsWrite ?? !BrowserRules.IsSafe(http.Request.Method));

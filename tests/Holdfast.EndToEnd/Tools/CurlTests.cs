@@ -23,6 +23,19 @@ public sealed class CurlTests(SteadyCluster steady)
         Assert.Equal("""{"status":"ready"} 200""", await CurlAsync(0, "--http2-prior-knowledge", "/health/ready"));
 
     [FactNeeding("curl")]
+    public async Task Curl_gets_the_error_of_an_HTTP_2_request_that_is_refused_while_it_uploads()
+    {
+        // Above the initial flow-control window, so curl can't send it all before the server has seen the headers.
+        using var folder = new TemporaryFolder();
+        await File.WriteAllBytesAsync(folder["in"], new byte[1024 * 1024]);
+        for (int i = 0; i < 5; i++)
+        {
+            string put = await CurlAsync(0, "--http2-prior-knowledge", "-T", folder["in"], "/v1/kv/curl/refused?unknown=1");
+            Assert.Matches("Unknown parameter 'unknown'.* 400$", put);
+        }
+    }
+
+    [FactNeeding("curl")]
     public async Task A_large_value_comes_back_as_it_went_in()
     {
         using var folder = new TemporaryFolder();
