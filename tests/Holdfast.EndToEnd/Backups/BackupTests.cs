@@ -66,6 +66,34 @@ public sealed class BackupTests(ITestOutputHelper output)
     }
 
     [Fact]
+    public async Task The_list_in_a_new_cluster_prints_the_command_that_restores_the_lost_one()
+    {
+        using var folder = new TemporaryFolder();
+        string[] flags = ["--backups", folder["backups"], "--partitions", "1"];
+        string lostId;
+        await using (Cluster lost = await Cluster.StartAsync(output, 1, flags))
+        {
+            lostId = (await lost.Clients[0].JsonAsync("/v1/cluster")).GetProperty("id").GetString()!;
+            await lost.PutAsync(0, "a", "1");
+            (await lost.HoldfastAsync(0, ["backup", "now"])).Succeeded();
+            string own = (await lost.HoldfastAsync(0, ["backup", "list"])).Succeeded().Out;
+            Assert.DoesNotContain("holdfast restore", own, StringComparison.Ordinal);
+        }
+
+        await using Cluster cluster = await Cluster.StartAsync(output, 1, flags);
+        string id = (await cluster.Clients[0].JsonAsync("/v1/cluster")).GetProperty("id").GetString()!;
+        (await cluster.HoldfastAsync(0, ["backup", "now"])).Succeeded();
+
+        Ended list = (await cluster.HoldfastAsync(0, ["backup", "list"])).Succeeded();
+
+        Assert.Contains($"this cluster is {id}; the location has backups of 1 other cluster", list.Lines);
+        Assert.Contains($"the latest backup of cluster {lostId} has 1 key, as of ", list.Out, StringComparison.Ordinal);
+        string command = Assert.Single(list.Lines, static line => line.Contains("holdfast restore", StringComparison.Ordinal));
+        (await cluster.HoldfastAsync(0, command.Trim().Split(' ')[1..])).Succeeded();
+        Assert.Equal(["a"], (await cluster.ExportAsync(0)).Keys);
+    }
+
+    [Fact]
     public async Task A_place_that_can_not_be_written_to_is_a_problem_that_every_node_shows()
     {
         using var folder = new TemporaryFolder();

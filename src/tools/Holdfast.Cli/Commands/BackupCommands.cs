@@ -63,12 +63,21 @@ internal sealed class BackupListCommand : BackupCommand
             return ExitStatus.Done;
         }
 
+        string? ownId = (await call.Client.GetClusterAsync(cancellationToken)).Id;
+        BackedUpClusterBody[] others = [.. all.Clusters.Where(cluster => cluster.Id != ownId && cluster.Backups.Count > 0)];
         call.Say($"backups in {all.Place}: {Describe(all.Schedule)}");
+        if (others.Length > 0)
+        {
+            string count = Plural.Of(others.Length, "other cluster");
+            call.Say($"this cluster is {ownId ?? "not formed yet"}; the location has backups of {count}");
+        }
+
         if (all.Status is { } status)
         {
-            call.Say(status.Problem is { } problem ? $"the last attempt failed: {problem}"
+            string subject = others.Length > 0 ? "this cluster: " : "";
+            call.Say(subject + (status.Problem is { } problem ? $"the last attempt failed: {problem}"
                 : status.Until is { } until
-                    ? $"all writes acknowledged before {TextOf(until)} can be restored" : "the first backup is being taken");
+                    ? $"all writes acknowledged before {TextOf(until)} can be restored" : "the first backup is being taken"));
             if (status.GapSince is { } gap)
             {
                 call.Say($"the backups have had a gap since {TextOf(gap)}; a new full backup will close it");
@@ -95,6 +104,7 @@ internal sealed class BackupListCommand : BackupCommand
             }
         }
 
+        WriteRestoreCommands(call, others);
         return ExitStatus.Done;
     }
 
@@ -102,6 +112,19 @@ internal sealed class BackupListCommand : BackupCommand
     public static string Describe(BackupScheduleBody schedule) => schedule.Paused == true
         ? "paused"
         : $"incremental backup every {schedule.Every}, full backup every {schedule.CopyEvery}, kept for {schedule.Keep}";
+
+    /// <summary>A cluster that replaces a lost one has a new ID, so the restore must name the old one.</summary>
+    private static void WriteRestoreCommands(Invocation call, BackedUpClusterBody[] others)
+    {
+        foreach (BackedUpClusterBody cluster in others.OrderBy(static cluster => cluster.Backups[0].Until))
+        {
+            BackupBody latest = cluster.Backups[0];
+            call.Say("");
+            call.Say($"the latest backup of cluster {cluster.Id} has {Plural.Of(latest.Pairs, "key")}, as of {TextOf(latest.Until)}");
+            call.Say("to restore it into this cluster, with its users and their secrets:");
+            call.Say($"  holdfast restore --cluster {cluster.Id} --users");
+        }
+    }
 
     private static void WritePoints(Invocation call, IReadOnlyList<BackedUpClusterBody> clusters)
     {
