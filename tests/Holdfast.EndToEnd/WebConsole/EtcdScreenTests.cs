@@ -47,6 +47,8 @@ public sealed class EtcdScreenTests(Browser browser, EtcdNode node) : IClassFixt
             await ExpectTextAsync(page, "This is not a revision");
         }
 
+        await page.GetByLabel("At revision").FillAsync("999999999");
+        await ExpectTextAsync(page, "This revision doesn’t exist yet");
         await page.GetByLabel("At revision").FillAsync(first);
         await Expect(page.GetByRole(AriaRole.Link, new() { Name = "/pods/000" })).ToBeVisibleAsync();
         await events.CallAsync("kv/compaction", new { revision = long.Parse(first, CultureInfo.InvariantCulture) + 1 });

@@ -43,6 +43,9 @@ public sealed class ModulesTests(SteadyCluster steady, Browser browser)
     [FactNeeding(Browser.Program)]
     public Task Users_are_shown_with_their_roles() => HoldAsync("users");
 
+    [FactNeeding(Browser.Program)]
+    public Task Errors_are_shown_without_internal_details() => HoldAsync("errors");
+
     private async Task HoldAsync(params string[] areas)
     {
         IPage page = await browser.OpenAsync(steady.Nodes, 0);

@@ -45,7 +45,9 @@ export const mayBeTooLong = (failure: unknown): boolean => failure instanceof Pr
 
 function problemOf(error: string): Problem {
   const [, code = 'ERR', detail = error] = /^([A-Z]+) ([^]*)$/.exec(error) ?? [];
-  return new Problem(code === 'NOPERM' ? 403 : 400, code, detail, code === 'UNKNOWN' ? 'unknown' : null);
+  // The scripts are the console's own, so the line that failed tells the user nothing.
+  const reason = detail.replace(/ script: \w+, on @user_script:\d+\.$/, '');
+  return new Problem(code === 'NOPERM' ? 403 : 400, code, reason, code === 'UNKNOWN' ? 'unknown' : null);
 }
 
 export const listIn = (result: Result | undefined): readonly Result[] => result as readonly Result[];

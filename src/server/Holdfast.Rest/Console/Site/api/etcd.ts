@@ -58,6 +58,8 @@ const hexOf = (id: string): string => BigInt.asUintN(64, BigInt(id)).toString(16
 
 export const isCompacted = (failure: unknown): boolean => failure instanceof Problem && failure.detail.endsWith('has been compacted');
 
+export const isFuture = (failure: unknown): boolean => failure instanceof Problem && failure.detail.endsWith('is a future revision');
+
 /** The keys that start with a prefix. */
 export function rangeOfPrefix(prefix: Key): { readonly from: Key; readonly end: Key } {
   const kept = prefix.replace(/\xff+$/, '');

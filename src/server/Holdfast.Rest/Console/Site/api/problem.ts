@@ -12,7 +12,12 @@ interface EtcdError {
 const ETCD_CODES: Readonly<Record<number, string>> = { 7: 'forbidden', 16: 'login-required' };
 
 const fieldsOf = ({ code, message }: EtcdError): ProblemFields =>
-  ({ code: ETCD_CODES[code] ?? `grpc-${code}`, detail: message.replace(/^etcdserver: /, '') }) as ProblemFields;
+  ({ code: ETCD_CODES[code] ?? `grpc-${code}`, detail: message.replace(/^etcdserver: (?:mvcc: )?/, '') }) as ProblemFields;
+
+/** The page wrote the request's body, so a position in it tells the user nothing. The field's name does. */
+const withoutPosition = (detail: string): string => detail
+  .replace(/^A value has the wrong type\. See \$\S*\.(\w+), line \d+, byte \d+\.$/, 'The value for `$1` is not valid.')
+  .replace(/ See \$\S*, line \d+, byte \d+\.$/, '');
 
 /** What a node refused, in its own words (docs/reference/http-api.md). */
 export class Problem extends Error {
@@ -34,7 +39,7 @@ export class Problem extends Error {
   }
 
   static read(status: number, { code, detail, title, outcome }: ProblemFields, otherwise = ''): Problem {
-    return new Problem(status, code ?? `http-${status}`, detail ?? title ?? otherwise, outcome ?? null);
+    return new Problem(status, code ?? `http-${status}`, withoutPosition(detail ?? title ?? otherwise), outcome ?? null);
   }
 }
 

@@ -6,9 +6,14 @@ import { button } from './buttons.js';
 import { acts, dialog } from './dialogs.js';
 import { blank } from './panels.js';
 
+/** The codes that the manual doesn't list, because they stand for any error. */
+const GENERIC_CODE = /^(?:ERR|grpc-\d+)$/;
+
 /** What went wrong, in the words of the node that refused, and its code to look up. */
-export const explain = (failure: unknown): string =>
-  (failure instanceof Problem ? sentence(`${failure.detail.replace(/\.$/, '')} (\`${failure.code}\`).`) : failure instanceof Error ? failure.message : String(failure));
+export function explain(failure: unknown): string {
+  if (!(failure instanceof Problem)) return failure instanceof Error ? failure.message : String(failure);
+  return sentence(GENERIC_CODE.test(failure.code) ? failure.detail : `${failure.detail.replace(/\.$/, '')} (\`${failure.code}\`).`);
+}
 
 /** Stands where something could not be read. */
 export const unread = (title: string, failure: unknown, again: () => void): HTMLElement => blank('bad', title, explain(failure), button('Try again', { onclick: again }));

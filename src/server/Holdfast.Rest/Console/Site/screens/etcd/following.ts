@@ -1,5 +1,5 @@
 // Keeps one part of the screen up to date, and reloads it when its query changes.
-import { isCompacted } from '../../api/etcd.js';
+import { isCompacted, isFuture } from '../../api/etcd.js';
 import { Problem } from '../../api/problem.js';
 import type { Page } from '../../frame/page.js';
 import { explain, inset, unread } from '../../parts/failures.js';
@@ -55,6 +55,7 @@ const isRefusal = (failure: unknown): boolean => failure instanceof Problem && (
 
 function explainFailure(what: string, failure: unknown, retry: () => void): Child {
   if (isCompacted(failure)) return blank('events', 'This revision has been compacted', 'Choose a later one.');
+  if (isFuture(failure)) return blank('events', 'This revision doesn’t exist yet', 'Choose an earlier one.');
   if (failure instanceof Problem && failure.detail === 'user name is empty') return blank('lock', 'Log in to read this keyspace');
   return failure instanceof Problem && failure.code === 'forbidden'
     ? blank('lock', `You don’t have permission to read ${what}`,

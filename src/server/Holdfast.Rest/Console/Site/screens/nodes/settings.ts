@@ -25,6 +25,8 @@ interface Typed {
   weight: number;
 }
 
+const isWeight = (weight: number): boolean => Number.isInteger(weight) && weight >= 1 && weight <= MOST_WEIGHT;
+
 /** Asks for the plan of what is typed, once typing rests. */
 export function planner(page: Page, live: Live): { readonly answer: () => Answer; ask(wish: NodeChange | null): void } {
   let answer: Answer = null;
@@ -82,7 +84,8 @@ function placeFields(first: Readonly<Typed>, typed: Typed, cluster: Cluster, cha
       { hint: 'A group of nodes that can fail together, such as a rack. Replicas are spread across zones' }),
     h('datalist', { id: 'node-zones' }, cluster.zones.map((zone) => h('option', { value: zone }))),
     field('Weight', h('input', { id: 'node-weight', type: 'number', min: 1, max: MOST_WEIGHT, step: 1, value: first.weight, oninput: onweight }),
-      { hint: 'A node with weight 2 gets twice as much data as a node with weight 1' }));
+      { hint: 'A node with weight 2 gets twice as much data as a node with weight 1',
+        fault: isWeight(typed.weight) ? null : `Enter a whole number from 1 to ${MOST_WEIGHT}.` }));
 }
 
 export function update(page: Page, id: number, live: Live): () => Child {
@@ -92,7 +95,7 @@ export function update(page: Page, id: number, live: Live): () => Child {
   const plan = planner(page, live);
   let refusal: unknown = null;
   const wish = (): NodeChange => ({ kind: 'update', node: id, zone: typed.zone, weight: typed.weight });
-  const isNew = (): boolean => typed.zone !== (before?.zone ?? '') || typed.weight !== before?.weight;
+  const isNew = (): boolean => isWeight(typed.weight) && (typed.zone !== (before?.zone ?? '') || typed.weight !== before?.weight);
   const run = (): void => void send(wish(), `Node ${id} updated`, live, (why) => { refusal = why; });
   const changed = (): void => {
     refusal = null;
@@ -129,9 +132,10 @@ export function add(page: Page, live: Live): () => Child {
   const plan = planner(page, live);
   let refusal: unknown = null;
   const wish = (): NodeChange => ({ kind: 'add', ...typed });
+  const isComplete = (): boolean => typed.address !== '' && isWeight(typed.weight);
   const changed = (): void => {
     refusal = null;
-    plan.ask(typed.address ? wish() : null);
+    plan.ask(isComplete() ? wish() : null);
   };
   const onaddress = (event: Event): void => {
     typed.address = (event.currentTarget as HTMLInputElement).value.trim();
@@ -150,11 +154,12 @@ export function add(page: Page, live: Live): () => Child {
       }), { hint: 'The HOST:PORT at which the other nodes can reach it' }),
       placeFields(first, typed, page.cluster, changed),
       h('p', 'Run this on the new machine. The node joins automatically and receives its share of the replicas.'),
-      h('div', command(startOf(page.cluster, typed))),
+      h('div', isWeight(typed.weight) && command(startOf(page.cluster, typed))),
       obstacle(page.cluster, typed.address),
       joinedNote(joined),
       refusal ? inset('bad', explain(refusal)) : showAnswer(plan.answer()),
-      acts(button('Close', { onclick: live.close }), joined.length === 0 && button('Register it now', { disabled: !typed.address, onclick: () => void run() })),
+      acts(button('Close', { onclick: live.close }),
+        joined.length === 0 && button('Register it now', { disabled: !isComplete(), onclick: () => void run() })),
     ];
   };
 }
