@@ -130,6 +130,64 @@ public sealed class CollectionsTests(SteadyCluster steady, Browser browser) : IA
     }
 
     [FactNeeding(Browser.Program)]
+    public async Task A_deleted_JSON_value_is_recreated_if_its_parent_exists_and_otherwise_stays_a_draft()
+    {
+        const string Key = "recreated/document";
+        await RunAsync("JSON.SET", Key, "$", """{"a":{"b":1}}""");
+        await OpenAsync($"keys?key={Key}");
+        await SearchAsync("Path", "$.a.b");
+        ILocator value = Page.GetByRole(AriaRole.Region, new() { Name = "Value" });
+        async Task SaveAfterDeletionAsync(string seen, string text, string deleted)
+        {
+            await Expect(value).ToHaveTextAsync(seen);
+            await ClickAsync("Edit…");
+            await FillAsync("Value", text);
+            await RunAsync("JSON.DEL", Key, deleted);
+            await ClickAsync("Save");
+        }
+
+        await SaveAfterDeletionAsync("1", "2", "$.a.b");
+        await SubmitAsync("Recreate it with your version");
+        Assert.Equal("""{"a":{"b":2}}""", await RunAsync("JSON.GET", Key));
+
+        await SaveAfterDeletionAsync("2", "3", "$");
+        await Expect(Dialog.GetByRole(AriaRole.Button)).ToHaveTextAsync(["Leave it deleted", "Copy your version", "Keep the draft"]);
+        await SubmitAsync("Keep the draft");
+        await Page.EvaluateAsync("location.hash = '#/keys?prefix=recreated/'");
+        await Expect(Page.Locator(".panel", new() { HasText = "Unsaved drafts" })).ToContainTextAsync(Key);
+    }
+
+    [FactNeeding(Browser.Program)]
+    public async Task A_missing_key_is_created_with_its_own_name_and_other_input_is_kept()
+    {
+        await OpenAsync("keys?key=missing/key");
+        ILocator name = Dialog.GetByLabel("Key", new() { Exact = true });
+        await ClickAsync("New key");
+        await FillAsync("Key", "missing/canceled");
+        await FillAsync("Value", "kept");
+        await SubmitAsync("Cancel");
+
+        await ClickAsync("Create it");
+        await Expect(name).ToHaveValueAsync("missing/key");
+        await SubmitAsync("Create");
+
+        await ClickAsync("New key");
+        await Expect(name).ToHaveValueAsync("missing/canceled");
+    }
+
+    [FactNeeding(Browser.Program)]
+    public async Task Keys_with_binary_names_or_backslashes_are_found_by_the_names_that_are_shown()
+    {
+        await RunAsync("MSET", new { base64 = (byte[])[.. "found/"u8, 0xFF] }, "binary", "found/a\nb", "two lines", @"found/a\root", "plain");
+        await OpenAsync("keys");
+        foreach ((string name, string value) in new[] { (@"found/\xFF", "binary"), (@"found/a\root", "plain"), (@"found/a\nb", "two lines") })
+        {
+            await SearchAsync("Prefix or key", name);
+            await Expect(Page.GetByRole(AriaRole.Region, new() { Name = "Value" })).ToHaveTextAsync(value);
+        }
+    }
+
+    [FactNeeding(Browser.Program)]
     public async Task An_element_is_followed_when_its_list_shifts_and_never_mistaken_for_another()
     {
         await RunAsync("RPUSH", "edited/queue", "a", "b", "c", "x", "x", "d");

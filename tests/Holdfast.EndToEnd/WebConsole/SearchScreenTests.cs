@@ -53,6 +53,23 @@ public sealed class SearchScreenTests(SteadyCluster steady, Browser browser)
         await Expect(main).ToContainTextAsync("There is no such index");
     }
 
+    [FactNeeding(Browser.Program)]
+    public async Task The_suggested_query_works_with_punctuation_in_field_names()
+    {
+        await RunAsync("FT.CREATE dotted PREFIX 1 dotted/ SCHEMA first-name TEXT a.b TAG", "$ net", "NUMERIC");
+        await RunAsync("HSET dotted/1 first-name word a.b value", "$ net", "5");
+        IPage page = await browser.OpenAsync(steady.Nodes, 0, "search?index=dotted");
+        ILocator query = page.GetByLabel("Query");
+
+        await query.FillAsync((await query.GetAttributeAsync("placeholder"))!["Query, such as ".Length..]);
+        await query.PressAsync("Enter");
+        await page.WaitForURLAsync(url => url.Contains("query=", StringComparison.Ordinal));
+        await page.ReloadAsync();
+
+        await Expect(page.GetByRole(AriaRole.Table, new() { Name = "Results" })).ToContainTextAsync("dotted/1");
+        await RunAsync("FT.DROPINDEX dotted DD");
+    }
+
     private async Task CreateIndexesAsync()
     {
         const string Vector = "VECTOR FLAT 6 TYPE FLOAT32 DISTANCE_METRIC L2 DIM";

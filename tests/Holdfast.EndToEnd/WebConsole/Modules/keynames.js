@@ -1,6 +1,6 @@
 import { databaseOf, inDatabase } from '../api/databases.js';
 import { keyOf, keyParameters, readKey } from '../api/key.js';
-import { brief, folderOf, isPlain, keysLink, readLink, spell, spellName, typedKey, typedName } from '../parts/keynames.js';
+import { brief, findPrefix, folderOf, isPlain, keysLink, readLink, spell, spellName, typedKey, typedName } from '../parts/keynames.js';
 import { same } from './run.js';
 
 /** Any bytes, though mostly what people use. */
@@ -23,6 +23,13 @@ export default {
     same(typedKey(throughField(spell(one)), one), one, `the key that is shown as ${spell(one)}`);
     same(/[\p{Cc}\u2028\u202e\ufeff]/u.test(spell(one) + brief(one)), false, 'whether something in it is unseen');
     same(isPlain(one) || spell(one).includes('\\'), true, 'whether one sees that it is written in another way');
+  },
+
+  async 'every key is found by the name that is shown'(random) {
+    const database = random.below(16);
+    const [one, beside] = [key(random), key(random)].map((name) => inDatabase(database, name));
+    const found = await findPrefix(throughField(spellName(one)), beside, async (prefix) => Number(prefix === one));
+    same(found, one, `the key that is shown as ${spellName(one)}`);
   },
 
   'a key stays in its database when it is typed or left'(random) {

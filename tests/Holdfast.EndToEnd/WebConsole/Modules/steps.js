@@ -29,5 +29,7 @@ export default {
     same(told('hash', [{ op: 'put', field: 'f', value: 'é'.repeat(100) }]), `set [f] to [${'é'.repeat(59)}…]`, 'a hash');
     same(told('zset', [{ op: 'put', member: 'm', score: 7.5 }, { op: 'remove', index: 0, count: 3 }]), 'set [m] to 7.5; removed 3 elements', 'a sorted set');
     same([told('set', []), told('set', [], true)], ['expiry changed', 'a change too large to show'], 'no steps');
+    same(told('ReJSON-RL', [], true), 'JSON document changed', 'a document');
+    same(told('ReJSON-RL', [{ op: 'clear' }], true), 'new JSON document', 'a new document');
   },
 };

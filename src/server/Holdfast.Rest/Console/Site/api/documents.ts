@@ -12,6 +12,9 @@ export const COMMANDS_TO_CREATE_DOCUMENT = ['eval', 'exists', 'pexpire', 'json.s
 
 const MAX_READ_BYTES = 1024 * 1024;
 const FORMAT = ['INDENT', '  ', 'NEWLINE', '\n', 'SPACE', ' '];
+const MEMBER = /\.[^.[\]*]+|\[(?:"[^"]*"|'[^']*')\]/.source;
+/** A path that ends in a member's name, and has no wildcards or filters. It captures the parent. */
+const STATIC_MEMBER_PATH = new RegExp(`^(\\$(?:${MEMBER}|\\[-?\\d+\\])*)(?:${MEMBER})$`);
 
 /** The values that a path selects. */
 export interface Matches {
@@ -33,6 +36,15 @@ export async function readMatches(of: Named, path: string, question: Question = 
   const reply = result === null ? '' : new TextDecoder().decode(bytesIn(result));
   // Strings have no raw line breaks, so each match begins a line with exactly one indent.
   return { reply, count: reply.match(/\n {2}[^ \]}]/g)?.length ?? 0 };
+}
+
+/** JSON.SET creates a document at the root, or a member of an existing object. It adds no parents and no elements of arrays. */
+export async function canCreateAt(of: Named, path: string): Promise<boolean> {
+  if (path === ROOT) return true;
+  const [, parent] = STATIC_MEMBER_PATH.exec(path) ?? [];
+  if (parent === undefined) return false;
+  const matches = await readMatches(of, parent);
+  return matches === 'too large' || (matches.count === 1 && textOfMatches(matches).startsWith('{'));
 }
 
 /** A single match is shown without the array around it. */

@@ -36,14 +36,35 @@ function escape(key: Key): string {
 }
 
 /** Reads what was typed beside a key: in the way in which that key is written. */
-export function typedKey(text: string, beside: Key): Key {
-  if (isPlain(beside)) return keyOf(text);
+export const typedKey = (text: string, beside: Key): Key => (isPlain(beside) ? keyOf(text) : readEscapes(text));
+
+function readEscapes(text: string): Key {
   return text.split(/(\\x[0-9a-fA-F]{2}|\\[\\nrt])/).map((part, at) => (at % 2 === 0 ? keyOf(part)
     : part.startsWith('\\x') ? String.fromCharCode(parseInt(part.slice(2), 16)) : JSON.parse(`"${part}"`) as string)).join('') as Key;
 }
 
 /** Reads a name that was typed beside a key, and puts it in that key's database. */
 export const typedName = (text: string, beside: Key): Key => inDatabase(databaseOf(beside), typedKey(text, nameOf(beside)));
+
+/**
+ * The prefixes that a search text can mean, the likelier one first.
+ * A backslash is ambiguous: `a\xFF` is how a binary key is shown, but `App\roles` is how a plain one is.
+ */
+export function typedPrefixes(text: string, beside: Key): readonly [Key, ...Key[]] {
+  const database = databaseOf(beside);
+  const [literal, escaped] = [inDatabase(database, keyOf(text)), inDatabase(database, readEscapes(text))];
+  if (literal === escaped) return [literal];
+  return /\\x[0-9a-fA-F]{2}/.test(text) || !isPlain(nameOf(beside)) ? [escaped, literal] : [literal, escaped];
+}
+
+/** The first of those prefixes that has keys, or else the likelier one. */
+export async function findPrefix(text: string, beside: Key, count: (prefix: Key) => Promise<number>): Promise<Key> {
+  const prefixes = typedPrefixes(text, beside);
+  if (prefixes.length === 1) return prefixes[0];
+  // A failure is reported by the listing that follows.
+  const counts = await Promise.all(prefixes.map((prefix) => count(prefix).catch(() => 0)));
+  return prefixes.find((_, at) => counts[at]! > 0) ?? prefixes[0];
+}
 
 /** The folder that a key or folder is in: up to the last `/` or `:` before its end, but never outside its database. */
 export function folderOf(key: Key): Key {

@@ -6,7 +6,7 @@ import { link, type Page, type Screen } from '../../frame/page.js';
 import { button } from '../../parts/buttons.js';
 import { unread } from '../../parts/failures.js';
 import { plainInput } from '../../parts/fields.js';
-import { prefixParameters, readLink, spellName, typedName } from '../../parts/keynames.js';
+import { prefixParameters, readLink, spellName, typedPrefixes } from '../../parts/keynames.js';
 import { blank, bones, head } from '../../parts/panels.js';
 import { h, type Child } from '../../view/elements.js';
 import { icon } from '../../view/icons.js';
@@ -58,7 +58,7 @@ export function changes(page: Page): Screen {
   };
   const type = (text: string): void => {
     clearTimeout(typing);
-    typing = setTimeout(() => seek(typedName(text, prefix)), TYPING_MS);
+    typing = setTimeout(() => seek(typedPrefixes(text, prefix)[0]), TYPING_MS);
   };
   const showValues = (event: Event): void => {
     showsValues = (event.target as HTMLInputElement).checked;
@@ -111,7 +111,8 @@ export function changes(page: Page): Screen {
   const scope = (): string => (databaseOf(prefix) === 0 ? '' : ` in database ${databaseOf(prefix)}`);
 
   return {
-    render: () => h('div.page', head('Changes', `Live changes to keys${scope()}, newest first.`), h('section.panel', tools(), list())),
+    render: () => h('div.page', head('Changes', `Live changes to keys${scope()}, newest first. Keys of etcd keyspaces are not included.`),
+      h('section.panel', tools(), list())),
     moved: () => {
       const next = readLink(page.ask).prefix;
       if (next !== prefix) seek(next);

@@ -1,4 +1,5 @@
 // What one command did to a collection or a stream, in a line.
+import { DOCUMENT_TYPE } from '../../api/documents.js';
 import { readKey, type Key } from '../../api/key.js';
 import type { Edit, Step } from '../../api/watch.js';
 import { spell } from '../../parts/keynames.js';
@@ -14,6 +15,8 @@ type Alike = readonly [Step, ...Step[]];
 const MOST_BYTES = 120;
 
 export function wordsOf({ type, steps, hasMore }: Edit): readonly Word[] {
+  // A watch never reports the content of a document, however small the change is.
+  if (type === DOCUMENT_TYPE && hasMore) return [steps.some(({ op }) => op === 'clear') ? 'new JSON document' : 'JSON document changed'];
   const alike = new Map<string, [Step, ...Step[]]>();
   for (const step of type === 'stream' ? withoutBookkeeping(steps) : steps) {
     const kind = JSON.stringify([step.op, step.part, step.group, step.consumer]);

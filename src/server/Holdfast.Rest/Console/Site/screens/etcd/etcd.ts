@@ -1,12 +1,12 @@
 // etcd: browse the keys, revisions and leases of a keyspace.
-import { type KeyspaceBody, readKeyspaces } from '../../api/etcd.js';
+import { type KeyspaceBody, rangeOfPrefix, readKeyspaces, readRange } from '../../api/etcd.js';
 import { NO_KEY } from '../../api/key.js';
 import { replaceAddress } from '../../frame/address.js';
 import { link, type Page, type Screen } from '../../frame/page.js';
 import { choice, go } from '../../parts/buttons.js';
 import { unread } from '../../parts/failures.js';
 import { plainInput } from '../../parts/fields.js';
-import { spell, typedKey } from '../../parts/keynames.js';
+import { findPrefix, spell } from '../../parts/keynames.js';
 import { blank, bones, head } from '../../parts/panels.js';
 import { poll } from '../../parts/polling.js';
 import { type Child, h } from '../../view/elements.js';
@@ -39,13 +39,17 @@ export function etcd(page: Page): Screen {
   function type(changes: Partial<typeof typed>): void {
     typed = { ...typed, ...changes };
     clearTimeout(typing);
-    typing = setTimeout(() => {
-      const place = here();
-      replaceAddress(placeLink(place, {
-        prefix: typedKey(typed.prefix, place.prefix), from: NO_KEY, revision: readRevision(typed.revision) ?? place.revision, at: 0,
-      }));
-      page.redraw();
-    }, TYPING_PAUSE_MS);
+    typing = setTimeout(() => void seek(), TYPING_PAUSE_MS);
+  }
+
+  async function seek(): Promise<void> {
+    const [place, sought] = [here(), typed];
+    const revision = readRevision(sought.revision) ?? place.revision;
+    const prefix = await findPrefix(sought.prefix, place.prefix,
+      async (one) => (await readRange(place.keyspace, { ...rangeOfPrefix(one), revision }, page.end)).count);
+    if (sought !== typed || page.end.aborted) return;
+    replaceAddress(placeLink(place, { prefix, from: NO_KEY, revision, at: 0 }));
+    page.redraw();
   }
 
   function tools(place: Place): Child {

@@ -13,6 +13,7 @@ import { h, type Child } from '../../view/elements.js';
 import { bytes, clock, num, plural, rich } from '../../view/text.js';
 import { clear, clearingOf, forgetClearing, MOST_COUNTED, type Clearing } from './clearing.js';
 import { elementDrafts } from './collections/drafts.js';
+import { drafts as documentDrafts } from './documents/editor.js';
 import { valueDrafts } from './editing/drafts.js';
 import type { Databases } from './list/databases.js';
 import { formatName } from './formats/format.js';
@@ -122,7 +123,7 @@ function progress({ prefix, left, failure }: Clearing, again: () => void, close:
 }
 
 function unsaved(page: Page): Child {
-  const drafts = [...valueDrafts.all(page), ...elementDrafts.all(page)];
+  const drafts = [...valueDrafts.all(page), ...elementDrafts.all(page), ...documentDrafts.all(page)];
   return drafts.length > 0 && panel('Unsaved drafts', {}, h('div.plainrows', drafts.map(({ key, typed: time }) =>
     line(key, h('span.dim', clock(new Date(time)))))));
 }

@@ -31,7 +31,7 @@ import { isEditable, valuePanel } from './value/panel.js';
 const REFRESH_MS = 5000;
 
 export interface DetailActions {
-  create(beside: Key): void;
+  create(key: Key): void;
   /** Keys were written. */
   changed(): void;
 }

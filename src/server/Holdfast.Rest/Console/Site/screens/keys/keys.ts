@@ -18,10 +18,10 @@ export function keys(page: Page): Screen {
   /** On narrow pages the list and the right side take turns. */
   let isRight = false;
 
-  const create = (beside: Key): void => createKey(page.session, beside, (key) => {
+  const create = (beside: Key, isExact = false): void => createKey(page.session, beside, (key) => {
     changed();
     location.hash = keysLink({ prefix: list.prefix, key });
-  });
+  }, isExact);
   const changed = (): void => {
     list.refresh();
     all.refresh();
@@ -30,7 +30,7 @@ export function keys(page: Page): Screen {
   const databases = new Databases(page);
   const list = new KeyList(page, databases, create);
   const all = below(page, databases, () => list.refresh());
-  const one = new Detail(page, { create, changed });
+  const one = new Detail(page, { create: (key) => create(key, true), changed });
 
   function show(): void {
     const { prefix, key } = readLink(page.ask);

@@ -5,7 +5,7 @@ import type { Page } from '../../frame/page.js';
 import { button, go } from '../../parts/buttons.js';
 import { unread } from '../../parts/failures.js';
 import { plainInput } from '../../parts/fields.js';
-import { spell } from '../../parts/keynames.js';
+import { isPlain, spell } from '../../parts/keynames.js';
 import { pager } from '../../parts/paging.js';
 import { blank, bones, table } from '../../parts/panels.js';
 import { type Child, h } from '../../view/elements.js';
@@ -75,8 +75,12 @@ export function queryPanel(page: Page): QueryPanel {
   return { follow, render };
 }
 
+/** In a query, ASCII punctuation and spaces end a name unless they are escaped. */
+const escapeName = (name: string): string => name.replace(/[^\w\P{ASCII}]/gu, '\\$&');
+
 function placeholder({ fields }: Index): string {
-  const clauses = fields.filter(({ type }) => type in EXAMPLES).slice(0, 3).map(({ name, type }) => `@${spell(name)}:${EXAMPLES[type]}`);
+  const clauses = fields.filter(({ name, type }) => type in EXAMPLES && isPlain(name)).slice(0, 3)
+    .map(({ name, type }) => `@${escapeName(spell(name))}:${EXAMPLES[type]}`);
   return `Query, such as ${clauses.join(' ') || '*'}`;
 }
 

@@ -33,10 +33,14 @@ interface Unfinished {
 
 let unfinished: Unfinished | null = null;
 
-/** Asks for a new key. `beside` is the prefix or key that its name begins with, and gives its database. */
-export function createKey(session: Session, beside: Key, created: (key: Key) => void): void {
+/**
+ * Asks for a new key. `beside` is the prefix or key that its name begins with, and gives its database.
+ * `isExact`: the user has chosen that very key, so the kept input for another one is not offered.
+ */
+export function createKey(session: Session, beside: Key, created: (key: Key) => void, isExact = false): void {
   const fresh: Unfinished = { name: spellName(beside), type: 'string', input: EMPTY_INPUT, expiry: NEVER };
-  let { name, type, input, expiry } = unfinished ?? fresh;
+  const resumed = isExact && unfinished?.name !== fresh.name ? null : unfinished;
+  let { name, type, input, expiry } = resumed ?? fresh;
   let nameFault: string | null = null;
   let fault: Child = null;
   let state: 'typing' | 'sent' | 'done' = 'typing';
@@ -72,7 +76,6 @@ export function createKey(session: Session, beside: Key, created: (key: Key) => 
   }
 
   function finish(key: Key): void {
-    unfinished = null;
     live.close();
     toast(`Created ${brief(key)}`);
     created(key);
@@ -107,9 +110,10 @@ export function createKey(session: Session, beside: Key, created: (key: Key) => 
   const live = liveDialog(title, (opened) => () => content(opened), {
     submit: () => void create(),
     closed: () => {
-      if (state === 'done') return;
-      unfinished = input.name.text === '' && input.value.text === '' ? null : { name, type, input, expiry };
-      if (unfinished) toast('Not created. Your input was kept.', ['Continue', () => createKey(session, beside, created)]);
+      if (resumed) unfinished = null;
+      if (state === 'done' || (input.name.text === '' && input.value.text === '')) return;
+      unfinished = { name, type, input, expiry };
+      toast('Not created. Your input was kept.', ['Continue', () => createKey(session, beside, created)]);
     },
   });
 }

@@ -1,12 +1,12 @@
 // Edits one value of a JSON document. A save applies only if the value is still as it was shown, and the input is kept until then.
 import { named } from '../../../api/commands.js';
-import { changeDocument, readMatches, ROOT, textOfMatches, type Matches } from '../../../api/documents.js';
+import { canCreateAt, changeDocument, readMatches, ROOT, textOfMatches, type Matches } from '../../../api/documents.js';
 import type { Key } from '../../../api/key.js';
 import type { Page } from '../../../frame/page.js';
 import { button } from '../../../parts/buttons.js';
 import { acts, liveDialog, type Live } from '../../../parts/dialogs.js';
 import { refusal } from '../../../parts/failures.js';
-import { toast } from '../../../parts/toasts.js';
+import { copy, toast } from '../../../parts/toasts.js';
 import { h, type Child } from '../../../view/elements.js';
 import { icon } from '../../../view/icons.js';
 import { clock, shorten } from '../../../view/text.js';
@@ -31,10 +31,12 @@ interface DocumentDraft extends Target {
 interface Conflict {
   readonly theirs: Matches;
   readonly rows: Comparison;
+  /** Whether the value is gone, and its path can't be written. */
+  readonly isPathLost: boolean;
 }
 
 const idOf = ({ key, path }: Target): string => JSON.stringify([key, path]);
-const drafts = new DraftStore<DocumentDraft>('holdfast.document-drafts', idOf);
+export const drafts = new DraftStore<DocumentDraft>('holdfast.document-drafts', idOf);
 
 /** The draft that is in the editor, and so needs no offer. */
 let openDraft: string | null = null;
@@ -106,7 +108,7 @@ class DocumentEditor {
         button('Save', { kind: 'primary', type: 'submit', 'aria-busy': this.isSaving && 'true' })));
   }
 
-  private renderConflict({ theirs, rows }: Conflict): Child {
+  private renderConflict({ theirs, rows, isPathLost }: Conflict): Child {
     const ways = {
       keepTheirs: () => this.keepTheirs(),
       goOn: () => this.rebase(theirs),
@@ -115,6 +117,15 @@ class DocumentEditor {
         void this.save();
       },
     };
+    if (isPathLost) {
+      return h('div.drawn', { key: 'conflict' },
+        conflictNote('This value was deleted while you edited it, and it can’t be recreated at this path.',
+          'Nothing was saved. To restore the value, copy your version and add it to the document, or to a new one.'),
+        h('div.row', button('Leave it deleted', { onclick: ways.keepTheirs }),
+          button('Copy your version', { mark: 'copy', onclick: () => void copy(this.text, 'Value') }),
+          button('Keep the draft', { kind: 'push', onclick: () => this.live?.close() })));
+    }
+
     if (theirs.count === 0) {
       const advice = this.target.path === ROOT ? ' A recreated document never expires.' : '';
       return h('div.drawn', { key: 'conflict' },
@@ -160,8 +171,9 @@ class DocumentEditor {
     const theirText = textOfMatches(theirs);
     // If a reply was lost, the value is what the earlier attempt made of it.
     if (theirs.count === 1 && compact(theirText) === compact(text)) return this.finish(text);
+    const isPathLost = theirs.count === 0 && !await canCreateAt(named(key), path);
     const encoder = new TextEncoder();
-    this.conflict = { theirs, rows: compareValues(encoder.encode(theirText), encoder.encode(this.text)) };
+    this.conflict = { theirs, rows: compareValues(encoder.encode(theirText), encoder.encode(this.text)), isPathLost };
   }
 
   /** What was typed while the save was in flight stays as a draft. */

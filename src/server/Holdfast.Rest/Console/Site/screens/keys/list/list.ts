@@ -16,7 +16,7 @@ import { mayWriteBelow } from '../rights.js';
 import { TYPE_NAMES, typeName } from '../types.js';
 import type { Databases } from './databases.js';
 import { Listing } from './listing.js';
-import { nothing } from './nothing.js';
+import { nothing, type CreateKey } from './nothing.js';
 import { row, rowBeingRead } from './rows.js';
 import { Scroll } from './scroll.js';
 import { Search } from './search.js';
@@ -29,14 +29,19 @@ const place = (): HTMLElement | null => document.querySelector<HTMLElement>('.ke
 const focusFirst = (): void => place()?.querySelector<HTMLElement>('.key')?.focus();
 
 export class KeyList {
-  private readonly search = new Search({ seek: (prefix) => this.typed(prefix), enter: () => this.whenThere(() => this.enter()), descend: () => this.whenThere(focusFirst) });
+  private readonly search: Search;
   private scroll = new Scroll();
   private listing = new Listing(NO_KEY, () => this.changed());
   private open: Key | null = null;
   /** What to do once the first rows are there. */
   private waiting: (() => void) | null = null;
 
-  constructor(private readonly page: Page, private readonly databases: Databases, private readonly create: (beginning: Key) => void) {
+  constructor(private readonly page: Page, private readonly databases: Databases, private readonly create: CreateKey) {
+    this.search = new Search({
+      seek: (prefix) => this.typed(prefix),
+      enter: () => this.whenThere(() => this.enter()),
+      descend: () => this.whenThere(focusFirst),
+    }, page.end);
     page.every(TICK_MS, () => this.tick());
     // What somebody points at must not change under the pointer.
     page.every(REFRESH_MS, () => { if (!place()?.matches(':hover')) this.refresh(); });

@@ -7,7 +7,9 @@ import { brief, keysLink, spellName } from '../../../parts/keynames.js';
 import { blank } from '../../../parts/panels.js';
 import { mayReadBelow, mayWriteBelow, readable } from '../rights.js';
 
-export function nothing({ cluster, session }: Page, prefix: Key, create: (beginning: Key) => void): HTMLElement {
+export type CreateKey = (name: Key, isExact?: boolean) => void;
+
+export function nothing({ cluster, session }: Page, prefix: Key, create: CreateKey): HTMLElement {
   if (!mayReadBelow(session, prefix)) return hidden(session.user, prefix, readable(session, prefix));
   const mayWrite = mayWriteBelow(session, prefix);
   return cluster.isEmpty || !nameOf(prefix)
@@ -15,7 +17,7 @@ export function nothing({ cluster, session }: Page, prefix: Key, create: (beginn
       'Write the first one here, with `curl` or with any Redis client.',
       mayWrite && button('New key', { kind: 'primary', mark: 'plus', onclick: () => create(prefix) }))
     : blank('search', 'No keys with this prefix', `No key has the prefix \`${brief(prefix)}\`. Keys are case-sensitive.`,
-      mayWrite && button('Create this key', { onclick: () => create(prefix) }));
+      mayWrite && button('Create this key', { onclick: () => create(prefix, true) }));
 }
 
 /** For who may read other keys than these, or none. */

@@ -1,6 +1,7 @@
 import { NO_KEY, type Key } from '../../../api/key.js';
+import { countKeys } from '../../../api/keys.js';
 import { plainInput } from '../../../parts/fields.js';
-import { spellName, typedName } from '../../../parts/keynames.js';
+import { findPrefix, spellName } from '../../../parts/keynames.js';
 import { h } from '../../../view/elements.js';
 import { icon } from '../../../view/icons.js';
 
@@ -21,7 +22,7 @@ export class Search {
   private before = NO_KEY;
   private timer = 0;
 
-  constructor(private readonly actions: SearchActions) { }
+  constructor(private readonly actions: SearchActions, private readonly end: AbortSignal) { }
 
   /** Shows a prefix that was chosen elsewhere. */
   show(prefix: Key): void {
@@ -43,7 +44,7 @@ export class Search {
   private type(text: string): void {
     this.typed = text;
     clearTimeout(this.timer);
-    this.timer = setTimeout(() => this.seek(), PAUSE_MS);
+    this.timer = setTimeout(() => void this.seek(), PAUSE_MS);
   }
 
   private press(event: KeyboardEvent): void {
@@ -51,13 +52,15 @@ export class Search {
     if (event.key === 'Escape') event.preventDefault();
     if (event.key !== 'ArrowDown' && event.key !== 'Enter') return;
     event.preventDefault();
-    this.seek();
-    if (event.key === 'Enter') this.actions.enter();
-    else this.actions.descend();
+    void this.seek(event.key === 'Enter' ? this.actions.enter : this.actions.descend);
   }
 
-  private seek(): void {
+  private async seek(next?: () => void): Promise<void> {
     clearTimeout(this.timer);
-    this.actions.seek(typedName(this.typed, this.before));
+    const { typed, before, end } = this;
+    const prefix = await findPrefix(typed, before, async (one) => (await countKeys(one, 1, { signal: end })).keys);
+    if (typed !== this.typed || before !== this.before || end.aborted) return;
+    this.actions.seek(prefix);
+    next?.();
   }
 }
