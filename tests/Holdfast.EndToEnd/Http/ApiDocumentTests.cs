@@ -113,6 +113,7 @@ public sealed class ApiDocumentTests
         ("POST /v1/session", "/v1/session", """{"secret":"wrong"}""", 401, null),
         ("DELETE /v1/session", "/v1/session", null, 200, null),
         ("POST /v1/session/token", "/v1/session/token", null, 200, null),
+        ("POST /v1/session/password", "/v1/session/password", """{"current_password":"a","new_password":"0123456789"}""", 403, null),
         ("DELETE /v1/sessions", "/v1/sessions", null, 200, null),
         ("GET /health/live", "/health/live", null, 200, null),
         ("GET /health/ready", "/health/ready", null, 200, null),

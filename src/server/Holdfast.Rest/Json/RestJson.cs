@@ -89,6 +89,8 @@ namespace Holdfast.Rest.Json;
 [JsonSerializable(typeof(NewSessionBody))]
 [JsonSerializable(typeof(SessionBody))]
 [JsonSerializable(typeof(SessionTokenBody))]
+[JsonSerializable(typeof(PasswordChangeBody))]
+[JsonSerializable(typeof(ChangedPasswordBody))]
 internal sealed partial class RestJson : JsonSerializerContext
 {
     /// <summary>The same for rules of users, which are full of signs that need an escape in web pages alone.</summary>

@@ -241,6 +241,8 @@ internal sealed partial class ResourceTable
         _fixed["/v1/sessions"] = new Resource(
             new Verb(Delete, change, Serving(users.EndSessionsAsync), UserDocs.EndSessions, IsWrite: true));
         _fixed["/v1/session/token"] = new Resource(new Verb(Post, Right.OfEveryUser, Serving(sessions.PassAsync), SessionDocs.Pass));
+        _fixed["/v1/session/password"] = new Resource(
+            new Verb(Post, Right.OfEveryUser, Serving(sessions.ChangePasswordAsync), SessionDocs.ChangePassword, IsWrite: true));
     }
 
     private void AddBackups(BackupCalls backups)

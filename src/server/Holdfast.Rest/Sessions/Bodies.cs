@@ -18,6 +18,12 @@ internal sealed record SessionBody(
     bool LoggedIn,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] string? Token);
 
+/// <summary>The body of <c>POST /v1/session/password</c>.</summary>
+internal sealed record PasswordChangeBody([property: JsonRequired] string CurrentPassword, [property: JsonRequired] string NewPassword);
+
+/// <summary>The reply to <c>POST /v1/session/password</c>.</summary>
+internal sealed record ChangedPasswordBody(bool Changed);
+
 /// <summary>The answer of <c>POST /v1/session/token</c>.</summary>
 /// <param name="Token">What to send as a bearer; null where nobody has made users yet, so that none is needed.</param>
 internal sealed record SessionTokenBody(string? Token);

@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using Holdfast.Access;
 using Holdfast.Api;
 using Holdfast.Rest.Calls;
@@ -10,7 +11,7 @@ using Holdfast.Rest.Users;
 
 namespace Holdfast.Rest.Sessions;
 
-/// <summary>Logs browsers in and out. Thread-safe.</summary>
+/// <summary>Logs browsers in and out, and lets users change their own password. Thread-safe.</summary>
 internal sealed class SessionCalls(
     AccessControl access, BrowserSessions sessions, PasswordWork passwords, LoginLinks links, GateCallPool calls)
 {
@@ -61,6 +62,56 @@ internal sealed class SessionCalls(
         BrowserSessions.Forget(call.Response);
         await call.Response.WriteJsonAsync(200, new ClearBody(ended.Length), RestJson.Default.ClearBody);
         return null;
+    }
+
+    /// <summary><c>POST /v1/session/password</c>: replaces the caller's console password, given the current one.</summary>
+    public async ValueTask<Problem?> ChangePasswordAsync(RestCall call)
+    {
+        uint timeoutMs = 0;
+        (Problem? problem, PasswordChangeBody? body) = await JsonBody.ReadAsync(call, RestJson.Default.PasswordChangeBody);
+        problem ??= call.Query.Check() ?? CallOptions.ReadTimeout(call, out timeoutMs);
+        if ((problem ?? await ReplacePasswordAsync(call, body!, timeoutMs)) is { } refusal)
+        {
+            return refusal;
+        }
+
+        await call.Response.WriteJsonAsync(200, new ChangedPasswordBody(Changed: true), RestJson.Default.ChangedPasswordBody);
+        return null;
+    }
+
+    private async Task<Problem?> ReplacePasswordAsync(RestCall call, PasswordChangeBody body, uint timeoutMs)
+    {
+        if (body.NewPassword.Length < PasswordHash.LeastLength)
+        {
+            return Problem.Of(FaultCode.BadRequest, $"A password must have at least {PasswordHash.LeastLength} characters.");
+        }
+
+        string name = call.Login.User.Name;
+        if (call.Login.User.Password is not { } current)
+        {
+            return Problem.Of(FaultCode.Forbidden, $"User '{name}' has no console password. Only an administrator can set the first one.");
+        }
+
+        PasswordHash? next = null;
+        byte[] salt = RandomNumberGenerator.GetBytes(PasswordHash.SaltBytes);
+        void Hash() => next = current.IsOf(body.CurrentPassword) ? PasswordHash.Make(body.NewPassword, salt) : null;
+        if (await passwords.RunAsync(Hash, call.Aborted) is { } busy)
+        {
+            return busy;
+        }
+
+        // An administrator may have reset the password or disabled the user meanwhile. IfVersion covers changes not yet known here.
+        UserDirectory users = access.Users;
+        if (next is null || users.Find(name) is not { IsOn: true } user || user.Password?.ToString() != current.ToString())
+        {
+            access.RefuseLogin(name, call.Login.Caller, call.Login.Kind, "refused");
+            return Problem.Of(FaultCode.Forbidden, "The current password is wrong.");
+        }
+
+        var change = new UserChange { Kind = UserChangeKind.Update, Name = name, Password = next.ToString(), IfVersion = users.Version };
+        Fault? fault = await calls.ChangeUsersAsync(change, timeoutMs);
+        access.Note(RequestAudit.Describe(change), call.Login, fault?.Code.Name() ?? AccessEvent.IsDone);
+        return fault is null ? null : Problem.Of(fault.Value);
     }
 
     private async Task<Fault?> LogOutAsync(Login login)

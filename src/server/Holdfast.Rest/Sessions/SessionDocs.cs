@@ -28,6 +28,16 @@ internal static class SessionDocs
         Refusals = Refusals.OfChanges,
     };
 
+    /// <summary><c>POST /v1/session/password</c>.</summary>
+    public static readonly CallDoc ChangePassword = new("Changes the current user's console password")
+    {
+        Details = "Needs the current password, but no permission. All browser sessions and tokens of the user end.",
+        Parameters = [Parameters.Timeout],
+        Body = [ContentDoc.Json(Shape.Read(RestJson.Default.PasswordChangeBody))],
+        Answers = [AnswerDoc.Json(200, "Changed", Shape.Written(RestJson.Default.ChangedPasswordBody))],
+        Refusals = [412, .. Refusals.OfChanges],
+    };
+
     /// <summary><c>POST /v1/session/token</c>.</summary>
     public static readonly CallDoc Pass = new("Issues a token that lets the console send requests to other nodes")
     {

@@ -62,7 +62,7 @@ internal sealed class UserCalls(AccessControl access, GateCallPool calls, Passwo
             return problem ?? NoUser();
         }
 
-        call.Response.Headers.Location = "/v1/users/" + Uri.EscapeDataString(body.Name);
+        call.Response.Headers.Location = "/v1/users/" + UserPaths.Segment(body.Name);
         await call.Response.WriteJsonAsync(201, new MadeUserBody(UserViews.Describe(user, access), secret.Text), RestJson.Readable.MadeUserBody);
         return null;
     }
@@ -144,7 +144,9 @@ internal sealed class UserCalls(AccessControl access, GateCallPool calls, Passwo
 
     /// <summary>A name that stands in the path, where it is percent-encoded; one that can't be read is that of nobody.</summary>
     private static string NameIn(RestCall call, int segment) =>
-        PercentEncoding.TryDecode(call.Target.Path.Split('/')[segment], isQuery: false, out byte[]? name) ? Encoding.UTF8.GetString(name) : "";
+        PercentEncoding.TryDecode(call.Target.Path.Split('/')[segment], isQuery: false, out byte[]? name)
+            ? UserPaths.Name(Encoding.UTF8.GetString(name))
+            : "";
 
     private static async ValueTask<Problem?> AnswerRemovedAsync(RestCall call)
     {

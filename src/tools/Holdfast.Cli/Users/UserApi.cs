@@ -51,7 +51,7 @@ internal sealed class UserApi(HoldfastClientOptions options) : IDisposable
 
     public Task RemoveSecretAsync(string name, string secret, CancellationToken cancellationToken) =>
         CallAsync(
-            HttpMethod.Delete, $"{PathOf(name)}/secrets/{Uri.EscapeDataString(secret)}{ForceQuery}", [], UserAnswerJson.Default.ClearBody,
+            HttpMethod.Delete, $"{PathOf(name)}/secrets/{UserPaths.Segment(secret)}{ForceQuery}", [], UserAnswerJson.Default.ClearBody,
             cancellationToken);
 
     public Task EndSessionsAsync(CancellationToken cancellationToken) =>
@@ -59,7 +59,7 @@ internal sealed class UserApi(HoldfastClientOptions options) : IDisposable
 
     public void Dispose() => _http.Dispose();
 
-    private static string PathOf(string name) => $"{Users}/{Uri.EscapeDataString(name)}";
+    private static string PathOf(string name) => $"{Users}/{UserPaths.Segment(name)}";
 
     private async Task<T> CallAsync<T>(
         HttpMethod method, string path, byte[] body, JsonTypeInfo<T> type, CancellationToken cancellationToken)

@@ -104,6 +104,7 @@ public sealed partial class RightsTests : HostedTest
         ("POST /v1/session", "anybody", "/v1/session", "{}"),
         ("DELETE /v1/session", "anybody", "/v1/session", null),
         ("POST /v1/session/token", "nothing", "/v1/session/token", null),
+        ("POST /v1/session/password", "nothing", "/v1/session/password", "{}"),
         ("GET /v1/backups", "admin", "/v1/backups", null),
         ("HEAD /v1/backups", "admin", "/v1/backups", null),
         ("POST /v1/backups", "admin", "/v1/backups", null),
@@ -172,7 +173,7 @@ public sealed partial class RightsTests : HostedTest
     [Fact]
     public async Task Every_route_needs_commands_that_rules_can_deny()
     {
-        string[] withoutCommands = ["/health/live", "/health/ready", "/v1/session", "/v1/session/token"];
+        string[] withoutCommands = ["/health/live", "/health/ready", "/v1/session", "/v1/session/token", "/v1/session/password"];
         foreach ((string path, Resource resource) in Host.Routes.All)
         {
             // The Redis front end checks each command that is sent over HTTP.

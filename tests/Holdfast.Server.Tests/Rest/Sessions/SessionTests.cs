@@ -250,6 +250,46 @@ public sealed class SessionTests : HostedTest
         Assert.All(statuses, status => Assert.True(status is 401 or 429));
     }
 
+    [Fact]
+    public async Task Users_change_their_own_password_which_ends_their_sessions_and_changes_nothing_else()
+    {
+        AddAda();
+        User before = Users.Access.Users.Find("ada")!;
+        string cookie = CookieOf(await BeginAsync($$"""{"secret":"{{FakeUsers.SecretOf("ada")}}"}"""));
+        Users.UnixMs += 1000;
+
+        Answer changed = await ChangePasswordAsync($$"""{"current_password":"{{Password}}","new_password":"battery staple"}""", cookie);
+
+        User after = Users.Access.Users.Find("ada")!;
+        Assert.Equal((200, """{"changed":true}""", null), (changed.Status, changed.Text, changed.Header("Set-Cookie")));
+        Assert.True(after.Password!.IsOf("battery staple"));
+        Assert.Equal(before.Words, after.Words);
+        Assert.Equal(401, (await Host.SendAsync("GET", "/v1/session", cookie)).Status);
+        Assert.Equal(200, (await Host.SendAsync("GET", "/v1/session", FakeUsers.As("ada"))).Status);
+        Assert.Contains(Users.Told, told => told is { Event: "user", User: "ada", What: "Update ada", Outcome: "done" });
+    }
+
+    [Theory]
+    [InlineData("ada", """{"current_password":"wrong","new_password":"battery staple"}""", 403)]
+    [InlineData("bot", """{"current_password":"","new_password":"battery staple"}""", 403)]
+    [InlineData("ada", """{"new_password":"battery staple"}""", 400)]
+    [InlineData("ada", """{"current_password":null,"new_password":"battery staple"}""", 400)]
+    [InlineData("ada", """{"current_password":"correct horse","new_password":""}""", 400)]
+    [InlineData("ada", """{"current_password":"correct horse","new_password":"battery staple","role":"admin"}""", 400)]
+    [InlineData("ada", """{"current_password":"correct horse","new_password":"battery staple","user":"bot"}""", 400)]
+    public async Task A_password_change_takes_only_the_current_password_and_a_valid_new_one(string user, string body, int status)
+    {
+        AddAda();
+        Users.Set("bot", "on ~* +@read");
+        ulong version = Users.Access.Users.Version;
+
+        Assert.Equal(status, (await ChangePasswordAsync(body, FakeUsers.As(user))).Status);
+        Assert.Equal(version, Users.Access.Users.Version);
+    }
+
+    private Task<Answer> ChangePasswordAsync(string body, string credentials) =>
+        Host.SendAsync("POST", "/v1/session/password", Bytes(body), credentials);
+
     private static string CookieOf(Answer answer) => "Cookie: " + answer.Header("Set-Cookie")!.Split(';')[0];
 
     private static string BearerOf(Answer answer) => $"Authorization: Bearer {JsonElement.Parse(answer.Text).GetProperty("token").GetString()}";

@@ -42,6 +42,19 @@ public sealed class UserTests : HostedTest
         Assert.Equal(403, (await Host.SendAsync("GET", "/v1/kv/a", secret)).Status);
     }
 
+    [Theory]
+    [InlineData(".")]
+    [InlineData("..")]
+    public async Task A_name_that_clients_would_resolve_is_written_with_a_trailing_space(string name)
+    {
+        Answer made = await SendAsync("POST", "", $$$"""{"name":"{{{name}}}","secret":{"name":"{{{name}}}"}}""");
+
+        Assert.Equal($"/v1/users/{name}%20", made.Header("Location"));
+        Assert.Equal(200, (await SendAsync("DELETE", $"/{name}%20/secrets/{name}%20")).Status);
+        Assert.Equal(200, (await SendAsync("DELETE", $"/{name}%20")).Status);
+        Assert.Null(Users.Access.Users.Find(name));
+    }
+
     [Fact]
     public async Task A_user_may_do_without_a_secret()
     {

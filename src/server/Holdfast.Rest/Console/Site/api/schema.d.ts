@@ -1,6 +1,6 @@
 // Generated from the OpenAPI document. To update it, run:
 // HOLDFAST_REWRITE=1 dotnet test tests/Holdfast.Server.Tests --filter ConsoleTypes
-// Checksum: 55ebaf2038064ae73a1b91a2878914e961af9207eecf2015629e6a195bc71980
+// Checksum: 6f4bf018b1a43885e510cfa7146942c7a82e6a57e28776f7cffc55a00ddd0665
 
 export type paths = Record<string, never>;
 export type webhooks = Record<string, never>;
@@ -930,6 +930,13 @@ export interface components {
             readonly password?: string | null;
             readonly secret?: string | null;
             readonly link?: string | null;
+        };
+        readonly PasswordChange: {
+            readonly current_password: string;
+            readonly new_password: string;
+        };
+        readonly ChangedPassword: {
+            readonly changed: boolean;
         };
         readonly SessionToken: {
             readonly token: string | null;

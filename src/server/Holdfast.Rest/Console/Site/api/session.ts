@@ -10,6 +10,17 @@ const PATH = 'v1/session';
 
 export const whoAsks = (): Promise<Session> => askJson<Session>(PATH);
 
+/** Whether the page's own node is ready, and knows the same user. A login at another node has not changed this node's cookie. */
+export async function isHomeUsable(): Promise<boolean> {
+  try {
+    await askJsonAt(home, 'health/ready', { query: { writes: false } });
+    const [there, here] = await Promise.all([askJsonAt<Session>(home, PATH), whoAsks()]);
+    return there.user === here.user && there.logged_in === here.logged_in;
+  } catch {
+    return false;
+  }
+}
+
 export async function logIn(by: Schemas['NewSession']): Promise<Session> {
   const { token, ...session } = await sendJson<Schemas['Session']>('POST', PATH, by, { isLogin: true });
   keepToken(token ?? null);
@@ -27,6 +38,11 @@ export async function logOut(): Promise<void> {
   }
 
   keepToken(null);
+}
+
+/** Ends all sessions of the user, including this one. */
+export async function changePassword(change: Schemas['PasswordChange']): Promise<void> {
+  await sendJson('POST', `${PATH}/password`, change);
 }
 
 /** Gets what other nodes know this page's user by, in case its own is gone later. */

@@ -16,7 +16,9 @@ const PATH = 'v1/users';
 // A preview must also show a change that leaves no administrator.
 const DRY_RUN: Question = { query: { dry_run: true, force: true } };
 const forced = (force: boolean): Question => (force ? { query: { force } } : {});
-const pathOf = (name: string): string => `${PATH}/${encodeURIComponent(name)}`;
+/** Browsers resolve the segments `.` and `..`, even if they are percent-encoded. The server ignores a space after these names. */
+const segment = (name: string): string => encodeURIComponent(name === '.' || name === '..' ? `${name} ` : name);
+const pathOf = (name: string): string => `${PATH}/${segment(name)}`;
 
 export const readUsers = async (question?: Question): Promise<readonly User[]> => (await askJson<Schemas['Users']>(PATH, question)).users;
 /** `force` confirms a change that leaves no administrator. */
@@ -29,7 +31,7 @@ export const addUser = (user: NewUser): Promise<Schemas['MadeUser']> => sendJson
 export const addSecret = (name: string, secret: NewSecret): Promise<Schemas['MadeSecret']> =>
   sendJson('POST', `${pathOf(name)}/secrets`, secret);
 export const endSecret = (name: string, secret: string, force: boolean): Promise<unknown> =>
-  sendJson('DELETE', `${pathOf(name)}/secrets/${encodeURIComponent(secret)}`, undefined, forced(force));
+  sendJson('DELETE', `${pathOf(name)}/secrets/${segment(secret)}`, undefined, forced(force));
 
 /** The user as it would be. Nothing is changed. */
 export const rehearse = (name: string, change: UserChange, isNew: boolean, signal: AbortSignal): Promise<User> =>

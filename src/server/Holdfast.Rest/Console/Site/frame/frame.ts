@@ -15,6 +15,7 @@ import { clock, span } from '../view/text.js';
 import { address } from './address.js';
 import { help, search } from './keyboard.js';
 import { link } from './page.js';
+import { changeOwnPassword } from './password.js';
 import { may } from './rights.js';
 import { askToLogIn, currentSession, loggedOutSince } from './session.js';
 import { SCREENS, type ScreenRow } from './screens.js';
@@ -52,7 +53,8 @@ function asks(cluster: Cluster | null): string {
 const who = (session: Session): Child => [
   h('span.who.row.dim', icon('users'), h('span.clip', session.user), !may(session, 'write') && badge('read-only', '', 'lock')),
   menu('Session', 'session-menu', session.logged_in
-    ? [...own(session), ['Log out', `End this session of ${session.user}`,
+    ? [['Change password…', 'Needs your current password', () => changeOwnPassword(session.user)],
+      ...own(session), ['Log out', `End this session of ${session.user}`,
       () => void logOut().then(() => location.reload(), () => toast('You are still logged in: the cluster could not end the session.'))]]
     : [['Log in…', 'Log in with a password or a secret', askToLogIn]]),
 ];

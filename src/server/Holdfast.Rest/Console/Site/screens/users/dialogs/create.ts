@@ -4,10 +4,10 @@ import { button, choice } from '../../../parts/buttons.js';
 import { acts, liveDialog, type Live } from '../../../parts/dialogs.js';
 import { explain, refusal } from '../../../parts/failures.js';
 import { field, plainInput } from '../../../parts/fields.js';
+import { passwordFault, passwordField } from '../../../parts/password.js';
 import { toast } from '../../../parts/toasts.js';
 import { type Child } from '../../../view/elements.js';
 import { lifetimes } from './lifetimes.js';
-import { passwordField, passwordFault } from './password.js';
 import { rights } from './rights.js';
 import { showSecret } from './secret.js';
 

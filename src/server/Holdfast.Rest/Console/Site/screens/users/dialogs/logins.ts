@@ -7,13 +7,13 @@ import { acts, liveDialog, type Live } from '../../../parts/dialogs.js';
 import { attempt } from '../../../parts/failures.js';
 import { field, plainInput } from '../../../parts/fields.js';
 import { ACTIONS, table } from '../../../parts/panels.js';
+import { passwordFault, passwordField } from '../../../parts/password.js';
 import { toast } from '../../../parts/toasts.js';
 import { h, type Child } from '../../../view/elements.js';
 import { effectsOf, isOpen } from '../effects.js';
 import { ago, day } from '../times.js';
 import { confirm } from './confirm.js';
 import { lifetimes } from './lifetimes.js';
-import { passwordFault, passwordField } from './password.js';
 import { showSecret } from './secret.js';
 
 export interface Logins {

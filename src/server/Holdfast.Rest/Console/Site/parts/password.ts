@@ -1,5 +1,5 @@
 // Passwords that people choose. They are for this console; programs have secrets.
-import { field, plainInput } from '../../../parts/fields.js';
+import { field, plainInput } from './fields.js';
 
 const LEAST = 10;
 
