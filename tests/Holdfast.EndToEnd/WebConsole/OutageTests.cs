@@ -32,6 +32,11 @@ public sealed class OutageTests(Browser browser, ITestOutputHelper output)
         await Expect(page.GetByText($"This page lost its connection to {cluster.AddressOf(0)}")).ToBeVisibleAsync();
         await ExpectStateAsync(page, "At risk: all keys are available, but 16 of 16 partitions have only 2 of 3 replicas");
 
+        cluster.Start(0);
+        await Expect(page.GetByText("connected to node 0")).ToBeVisibleAsync();
+        await Expect(page.GetByText("This page lost its connection")).ToHaveCountAsync(0);
+
+        await cluster[0].KillAsync();
         await cluster[1].KillAsync();
         await ExpectStateAsync(page, "Outage: no key can be read or written");
 

@@ -24,6 +24,10 @@ export function leaveBase(left: string): void {
   if (currentBase() === left) asked = (asked + 1) % bases.length;
 }
 
+export function returnHome(): void {
+  asked = 0;
+}
+
 /** Other nodes don't get this page's cookie. The token stands in for it; it is short-lived, and scripts elsewhere can't read it. */
 export function keepToken(next: string | null): void {
   token = next;

@@ -1,6 +1,7 @@
 import { readCluster, type ClusterBody } from '../api/cluster.js';
 import { NoAnswer } from '../api/problem.js';
-import { currentBase, home, learnBases } from '../api/nodes.js';
+import { currentBase, home, learnBases, returnHome } from '../api/nodes.js';
+import { isHomeUsable } from '../api/session.js';
 import { readAll, type Cluster } from './cluster.js';
 
 const REST_MS = 2000;
@@ -31,6 +32,7 @@ let live: Live = { cluster: null, failure: null, silentSince: null, leftHome: nu
 let timer = 0;
 let reading: Promise<void> | null = null;
 let isChecking = false;
+let isTryingHome = false;
 let tell: () => void = () => undefined;
 
 export const now = (): Live => live;
@@ -71,6 +73,14 @@ function setUnconfirmed(isUnconfirmed: boolean): void {
   tell();
 }
 
+/** Runs beside the reads, so that a node that hangs doesn't delay them. */
+async function tryHome(): Promise<void> {
+  if (isTryingHome) return;
+  isTryingHome = true;
+  if (await isHomeUsable()) returnHome();
+  isTryingHome = false;
+}
+
 async function read(): Promise<void> {
   clearTimeout(timer);
   const began = performance.now();
@@ -79,6 +89,7 @@ async function read(): Promise<void> {
     learnBases(cluster.nodes.map((node) => node.address));
     const leftHome = currentBase() === home ? null : live.leftHome ?? new Date();
     live = { cluster, failure: null, silentSince: null, leftHome, isUnconfirmed: false };
+    if (leftHome) void tryHome();
   } catch (failure) {
     live = { ...live, failure, silentSince: failure instanceof NoAnswer ? live.silentSince ?? live.cluster?.heard ?? new Date() : null };
   }
