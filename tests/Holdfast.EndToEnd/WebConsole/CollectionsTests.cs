@@ -152,6 +152,7 @@ public sealed class CollectionsTests(SteadyCluster steady, Browser browser) : IA
 
         await SaveAfterDeletionAsync("2", "3", "$");
         await Expect(Dialog.GetByRole(AriaRole.Button)).ToHaveTextAsync(["Leave it deleted", "Copy your version", "Keep the draft"]);
+        await Expect(Dialog.GetByLabel("Value")).ToHaveValueAsync("3");
         await SubmitAsync("Keep the draft");
         await Page.EvaluateAsync("location.hash = '#/keys?prefix=recreated/'");
         await Expect(Page.Locator(".panel", new() { HasText = "Unsaved drafts" })).ToContainTextAsync(Key);
@@ -178,9 +179,11 @@ public sealed class CollectionsTests(SteadyCluster steady, Browser browser) : IA
     [FactNeeding(Browser.Program)]
     public async Task Keys_with_binary_names_or_backslashes_are_found_by_the_names_that_are_shown()
     {
-        await RunAsync("MSET", new { base64 = (byte[])[.. "found/"u8, 0xFF] }, "binary", "found/a\nb", "two lines", @"found/a\root", "plain");
+        var binary = new { base64 = (byte[])[.. "found/"u8, 0xFF] };
+        await RunAsync("MSET", binary, "binary", "found/a\nb", "two lines", @"found/a\root", "plain");
         await OpenAsync("keys");
-        foreach ((string name, string value) in new[] { (@"found/\xFF", "binary"), (@"found/a\root", "plain"), (@"found/a\nb", "two lines") })
+        (string, string)[] keys = [(@"found/\xFF", "binary"), (@"found/a\root", "plain"), (@"found/a\nb", "two lines")];
+        foreach ((string name, string value) in keys)
         {
             await SearchAsync("Prefix or key", name);
             await Expect(Page.GetByRole(AriaRole.Region, new() { Name = "Value" })).ToHaveTextAsync(value);

@@ -39,12 +39,14 @@ export function changeOwnPassword(user: string): void {
 
   const input = (name: keyof typeof typed, label: string): HTMLElement => field(label,
     plainInput(`password-${name}`, typed[name], (text) => { typed[name] = text; }, {
-      type: 'password', required: true, autofocus: name === 'current', autocomplete: name === 'current' ? 'current-password' : 'new-password',
+      type: 'password', required: true, autofocus: name === 'current',
+      autocomplete: name === 'current' ? 'current-password' : 'new-password',
     }), { fault: faults[name] ?? null });
   const live = liveDialog(`Change the password of ${user}`, ({ close }) => () => [
     h('div.drawn', failed),
     h('p', 'Your other console sessions will end. Your secrets keep working.'),
     input('current', 'Current password'), input('next', 'New password'), input('repeated', 'Repeat the new password'),
-    acts(button('Cancel', { onclick: close }), button('Change password', { kind: 'primary', type: 'submit', 'aria-busy': isBusy && 'true' })),
+    acts(button('Cancel', { onclick: close }),
+      button('Change password', { kind: 'primary', type: 'submit', 'aria-busy': isBusy && 'true' })),
   ], { submit: () => void submit() });
 }

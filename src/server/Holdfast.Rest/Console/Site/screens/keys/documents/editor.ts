@@ -121,6 +121,7 @@ class DocumentEditor {
       return h('div.drawn', { key: 'conflict' },
         conflictNote('This value was deleted while you edited it, and it can’t be recreated at this path.',
           'Nothing was saved. To restore the value, copy your version and add it to the document, or to a new one.'),
+        documentField(this.text, (text) => this.change(text), { rows: 8 }),
         h('div.row', button('Leave it deleted', { onclick: ways.keepTheirs }),
           button('Copy your version', { mark: 'copy', onclick: () => void copy(this.text, 'Value') }),
           button('Keep the draft', { kind: 'push', onclick: () => this.live?.close() })));
