@@ -21,6 +21,17 @@ public class ScriptEffectsTests
     }
 
     [Fact]
+    public void The_form_of_a_search_is_frozen()
+    {
+        var encoded = new ArrayBufferWriter<byte>();
+        new ScriptListing { Digest = 9, From = new ScanCursor(4), Start = "a"u8, End = "b"u8, DeadlineMs = 6 }.Write(encoded);
+
+        Assert.Equal(
+            "0900000000000000" + "0400000000000000" + "0000000000000000" + "010061" + "010062" + "0600000000000000",
+            Convert.ToHexString(encoded.WrittenSpan));
+    }
+
+    [Fact]
     public void Truncated_effects_and_a_receipt_without_a_session_are_refused()
     {
         byte[] whole = Convert.FromHexString(Frozen);

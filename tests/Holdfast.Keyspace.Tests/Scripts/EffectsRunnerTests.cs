@@ -75,6 +75,17 @@ public sealed class EffectsRunnerTests : IDisposable
         Assert.Equal(status, Apply(BatchOf(Command.Delete(default, "k:1"u8), listings: listings.WrittenSpan)));
     }
 
+    [Theory]
+    [InlineData(NowMs + 1, ApplyStatus.Applied)]
+    [InlineData(NowMs, ApplyStatus.ConditionFailed)]
+    public void A_search_holds_until_the_first_deadline_of_its_index_even_if_nothing_was_removed(ulong deadlineMs, ApplyStatus status)
+    {
+        var listings = new ArrayBufferWriter<byte>();
+        new ScriptListing { From = new ScanCursor(1), Start = "k:"u8, End = "k;"u8, DeadlineMs = deadlineMs }.Write(listings);
+
+        Assert.Equal(status, Apply(BatchOf(Command.Put(default, "result"u8, "1"u8), listings: listings.WrittenSpan)));
+    }
+
     private static byte[] Encode(in Command command)
     {
         var encoded = new ArrayBufferWriter<byte>();

@@ -103,14 +103,11 @@ public ref struct ScriptReceipt
 /// <summary>
 /// A range of keys that a script has listed with KEYS or SCAN. The effects fail if the range holds other names by now.
 /// <code>
-/// digest u64, from u64, to u64, start u16+bytes, end u16+bytes
+/// digest u64, from u64, to u64, start u16+bytes, end u16+bytes, and for a search: deadline u64
 /// </code>
 /// </summary>
 public ref struct ScriptListing
 {
-    /// <summary>The bytes besides the two ends.</summary>
-    public const int HeaderBytes = (3 * sizeof(ulong)) + (2 * sizeof(ushort));
-
     /// <summary>The sum of the hashes of the names, under the cluster's seed.</summary>
     public ulong Digest;
 
@@ -125,6 +122,12 @@ public ref struct ScriptListing
 
     /// <summary>The name after the range; empty for no bound.</summary>
     public ReadOnlySpan<byte> End;
+
+    /// <summary>For a search: when the first key or field of its index expires, in ms since the Unix epoch. It fails from then on.</summary>
+    public ulong DeadlineMs;
+
+    /// <summary>The length of its encoding.</summary>
+    public readonly int EncodedBytes => ((IsSearch ? 4 : 3) * sizeof(ulong)) + (2 * sizeof(ushort)) + Start.Length + End.Length;
 
     /// <summary>
     /// Whether it stands for a search of the range, which is a prefix. <see cref="From"/> is then one more than the revision that was
@@ -148,6 +151,7 @@ public ref struct ScriptListing
             Start = reader.Bytes16(),
             End = reader.Bytes16(),
         };
+        listing.DeadlineMs = listing.IsSearch ? reader.UInt64() : 0;
         listings = reader.Failed ? listings : listings[^reader.Remaining..];
         return !reader.Failed;
     }
@@ -155,12 +159,17 @@ public ref struct ScriptListing
     /// <summary>Encodes it.</summary>
     public readonly void Write(IBufferWriter<byte> output)
     {
-        var writer = new ByteWriter(output.GetSpan(HeaderBytes + Start.Length + End.Length));
+        var writer = new ByteWriter(output.GetSpan(EncodedBytes));
         writer.UInt64(Digest);
         writer.UInt64(From.Value);
         writer.UInt64(To.Value);
         writer.Bytes16(Start);
         writer.Bytes16(End);
+        if (IsSearch)
+        {
+            writer.UInt64(DeadlineMs);
+        }
+
         output.Advance(writer.Written);
     }
 }

@@ -81,7 +81,7 @@ public sealed class IndexRead(KeyspaceState keyspace, IndexRequest request, long
         bool isStarved = _slicesBehindWrites >= MaxSlicesBehindWrites && member.Index is { IsBuilding: false, HasOverflowed: false };
         bool isCurrent = (keyspace.Store.Options.Bugs.SkipsIndexDrain && member.Index is { IsBuilding: false })
             || (!(isStarved && !member.Index!.IsUpdating) && _indexes.Update(member, isThorough: true));
-        if (request.Result == IndexResult.Status && (isCurrent || member.Index is null or { IsBuilding: true }))
+        if (request.Result == IndexResult.Status && ((isCurrent && cut.IsNone) || member.Index is null or { IsBuilding: true }))
         {
             Result = (member.Index?.Status ?? new IndexStatus { Failure = member.Failure }).Encode();
             return true;
@@ -126,8 +126,10 @@ public sealed class IndexRead(KeyspaceState keyspace, IndexRequest request, long
     private bool Start(PartitionIndex index, bool isCurrent)
     {
         KeyspaceCut? frozen = cut.IsNone ? null : keyspace.Store.Cuts.Find(cut);
-        LacksCut = !cut.IsNone && (frozen?.IndexedChanges is null || frozen.Revision < index.StartRevision);
-        _isLong |= !isCurrent || frozen?.IndexedChanges?.Keys.Any(key => index.Definition.Covers(key)) == true;
+        LacksCut = !cut.IsNone
+            && (frozen?.IndexedChanges is null || frozen.Revision < index.StartRevision || frozen.Revision < _indexes.CatalogRevision);
+        _isLong |= !isCurrent || request.Result == IndexResult.Status
+            || frozen?.IndexedChanges?.Keys.Any(key => index.Definition.Covers(key)) == true;
         if (LacksCut || WaitsForMemory)
         {
             return LacksCut;

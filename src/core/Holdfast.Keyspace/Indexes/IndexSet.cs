@@ -72,6 +72,9 @@ public sealed class IndexSet
 
     internal long StepsBeforeRead { get; set; }
 
+    /// <summary>The catalog has not changed after this revision of the keys.</summary>
+    internal Revision CatalogRevision { get; private set; }
+
     internal SlabHeap Heap => _heap;
 
     internal long MemoryBytes => _heap.Bytes;
@@ -299,7 +302,7 @@ public sealed class IndexSet
             }
         }
 
-        (_members, _catalog, _table) = (next, Catalog, _store.Table);
+        (_members, _catalog, _table, CatalogRevision) = (next, Catalog, _store.Table, _store.Clock.Revision);
         _prefixes = Resources.PrefixesOf(Catalog, at => next[at].Prefixes);
         _changes = new PrefixChanges(_prefixes, _store.Clock.Revision);
         _table.Indexes = next.Length > 0 ? this : null;

@@ -165,7 +165,7 @@ internal sealed class PartitionIndex : IDisposable
             }
             else if (isThorough && _writer.FindExpired(_store.Clock.TimeMs) is { } expired)
             {
-                UpdateKey(Find(new Slot(expired.Slot), expired.Key));
+                RemoveExpired(Find(new Slot(expired.Slot), expired.Key));
             }
             else
             {
@@ -186,6 +186,17 @@ internal sealed class PartitionIndex : IDisposable
 
         return Steps < endSteps && !_host.IsSuspended;
     });
+
+    // The sweep may come later, and a search on an earlier cut must still find the key.
+    private void RemoveExpired(FoundKey key)
+    {
+        if (!key.Record.IsNone)
+        {
+            _store.Cuts.NoteIndexedChange(key.Record);
+        }
+
+        UpdateKey(key);
+    }
 
     private void UpdateKey(FoundKey key)
     {

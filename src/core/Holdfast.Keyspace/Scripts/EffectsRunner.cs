@@ -184,6 +184,7 @@ public sealed class EffectsRunner
         {
             if (listing.IsSearch
                 ? listing.From == ScriptListing.Outdated || listing.Digest != (ulong)_store.Catalog.Version
+                    || listing.DeadlineMs <= _store.Clock.TimeMs
                 : listing.Digest != DigestOf(listing))
             {
                 return false;

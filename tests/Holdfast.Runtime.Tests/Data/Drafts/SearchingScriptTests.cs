@@ -33,7 +33,7 @@ public sealed class SearchingScriptTests : IDisposable
     [InlineData(1, 4, false)]
     public void A_script_whose_index_keeps_changing_finishes_and_delays_no_other_key(int nodes, int partitions, bool writes)
     {
-        Counter script = Begin(nodes, partitions, writes);
+        Counter script = Begin(nodes, partitions, new Counter(writes ? Operation.Put : Operation.Get));
         (BatchSink write, int added, int addedBeforeCommit, int servedDuringLock) = (Add("d:new0"), 0, 0, 0);
 
         while (IsRunning)
@@ -66,7 +66,7 @@ public sealed class SearchingScriptTests : IDisposable
     [Fact]
     public void The_locks_last_as_long_as_a_slow_query()
     {
-        Counter script = Begin(nodes: 1, partitions: 1, writes: true);
+        Counter script = Begin(nodes: 1, partitions: 1, new Counter(Operation.Put));
         Assert.Equal(FaultCode.None, _client.Wait(Add("a:1")).Fault);
         _cluster.Until(() => HasLocks);
         _cluster.Steps(5);
@@ -83,7 +83,7 @@ public sealed class SearchingScriptTests : IDisposable
     [Fact]
     public void Writes_to_other_keys_do_not_repeat_a_query_however_large_they_are()
     {
-        Begin(nodes: 1, partitions: 1, writes: true);
+        Begin(nodes: 1, partitions: 1, new Counter(Operation.Put));
 
         while (IsRunning)
         {
@@ -97,7 +97,7 @@ public sealed class SearchingScriptTests : IDisposable
     [Fact]
     public void A_script_that_only_searches_one_partition_delays_no_writer()
     {
-        Counter script = Begin(nodes: 1, partitions: 1, writes: false);
+        Counter script = Begin(nodes: 1, partitions: 1, new Counter());
 
         for (int i = 0; IsRunning; i++)
         {
@@ -109,10 +109,59 @@ public sealed class SearchingScriptTests : IDisposable
         Assert.Equal(Documents, script.Found);
     }
 
+    [Theory]
+    [InlineData(1, 1)]
+    [InlineData(1, 4)]
+    [InlineData(3, 2)]
+    public void Queries_alone_see_one_instant_and_delay_no_client_while_their_keys_change_and_expire(int nodes, int partitions)
+    {
+        Counter script = Begin(nodes, partitions, new Counter { Queries = ["word", "(word)"] }, expiresEveryMs: 20);
+
+        for (int i = 0; IsRunning; i++)
+        {
+            Assert.Equal(FaultCode.None, _client.Wait(Add($"d:new{i % 8}")).Fault);
+            Assert.False(HasLocks);
+        }
+
+        AssertDone();
+        Assert.False(script.HasStoppedTime);
+        Assert.InRange(Assert.Single(script.Totals.Distinct()), 1, long.MaxValue);
+    }
+
+    [Fact]
+    public void Two_queries_see_one_instant_while_their_keys_only_expire()
+    {
+        Counter script = Begin(nodes: 1, partitions: 1, new Counter { Queries = ["word", "(word)"] }, expiresEveryMs: 20);
+
+        _cluster.Until(() => !IsRunning || HasLocks);
+
+        AssertDone();
+        Assert.InRange(Assert.Single(script.Totals.Distinct()), 1, Documents - 1);
+    }
+
+    [Fact]
+    public void A_script_that_writes_only_after_it_has_moved_to_a_snapshot_commits_nothing_outdated()
+    {
+        var script = new Counter(Operation.Put) { Queries = ["word", "(word)"], MinFoundForOperation = Documents + 1 };
+        Begin(nodes: 1, partitions: 2, script);
+        int addedBeforeCommit = 0;
+
+        for (int added = 1; IsRunning; added++)
+        {
+            _cluster.Steps(100);
+            Assert.Equal(FaultCode.None, _client.Wait(Add($"d:new{added}")).Fault);
+            addedBeforeCommit = _client.Get(0, "result") == "" ? added : addedBeforeCommit;
+        }
+
+        AssertDone();
+        Assert.Equal("done", _client.Get(0, "result"));
+        Assert.InRange(script.Found - Documents, Math.Max(1, addedBeforeCommit), int.MaxValue);
+    }
+
     [Fact]
     public void A_script_finishes_while_indexed_keys_keep_expiring()
     {
-        Counter script = Begin(nodes: 1, partitions: 2, writes: true, expiresEveryMs: 10);
+        Counter script = Begin(nodes: 1, partitions: 2, new Counter(Operation.Put), expiresEveryMs: 20);
 
         _cluster.Until(() => !IsRunning);
 
@@ -123,7 +172,7 @@ public sealed class SearchingScriptTests : IDisposable
     [Fact]
     public void A_script_does_not_commit_what_it_found_before_a_deletion_by_prefix()
     {
-        Counter script = Begin(nodes: 1, partitions: 1, writes: true);
+        Counter script = Begin(nodes: 1, partitions: 1, new Counter(Operation.Put));
 
         Assert.Equal(FaultCode.None, Exchange(new Request { Operation = Operation.Clear, Key = "d:"u8, Value = "d;"u8 }).Fault);
         _cluster.Until(() => !IsRunning);
@@ -137,7 +186,7 @@ public sealed class SearchingScriptTests : IDisposable
     [InlineData(2)]
     public void A_script_does_not_commit_what_it_found_before_a_flush(int partitions)
     {
-        Counter script = Begin(nodes: 1, partitions, writes: true);
+        Counter script = Begin(nodes: 1, partitions, new Counter(Operation.Put));
         var flush = new BatchBuilder();
         flush.Add(new Request { Operation = Operation.Flush });
 
@@ -157,7 +206,7 @@ public sealed class SearchingScriptTests : IDisposable
     private BatchSink Add(string key) => _client.Begin(0, Fakes.Requests.Call(1, Function.HSet, [key, "text", "word"]));
 
     // Returns when the first query has begun.
-    private Counter Begin(int nodes, int partitions, bool writes, int expiresEveryMs = 0)
+    private Counter Begin(int nodes, int partitions, Counter script, int expiresEveryMs = 0)
     {
         _cluster = TestCluster.Formed(nodes, partitions, static options => options with { SliceSteps = 40 });
         _client = new BatchClient(_cluster);
@@ -178,35 +227,58 @@ public sealed class SearchingScriptTests : IDisposable
         _cluster.Until(() => _cluster.Nodes.All(node => Enumerable.Range(0, partitions).All(partition =>
             node.Engine.FindReplica(new PartitionId((uint)partition).Group) is PartitionReplica { Machine.State.Indexes.HasWork: false })));
         _cluster.Nodes.ToList().ForEach(static node => node.TakesOneTurn = true);
-        var script = new Counter(writes);
         Assert.True(_cluster[0].Engine.Open(_sink).TryRun(1, script, [], timeoutMs: 0));
         _cluster.Steps(10);
         Assert.True(IsRunning);
         return script;
     }
 
-    /// <summary>Counts the indexed keys, and may then create the key <c>result</c>.</summary>
-    private sealed class Counter(bool writes) : IKeyProgram
+    /// <summary>Counts the indexed keys with each query, and may then read or create the key <c>result</c>.</summary>
+    private sealed class Counter(Operation? operation = null) : IKeyProgram
     {
-        public long Found { get; private set; }
+        public string[] Queries { get; init; } = ["word"];
+
+        public long MinFoundForOperation { get; init; }
+
+        public List<long> Totals { get; } = [];
+
+        public long Found => Totals.FirstOrDefault();
 
         public bool HasStoppedTime { get; private set; }
 
         public void Run(IKeyCopies copies)
         {
-            (Found, HasStoppedTime) = (0, HasStoppedTime || copies.StoppedMicros != 0);
+            HasStoppedTime |= copies.StoppedMicros != 0;
+            Totals.Clear();
             copies.BeginSearch(Catalog.Entries[0].Definition.Prefixes, "it has written");
-            var query = new IndexRequest(IndexResult.BestHits, Catalog.Id, Index: 0) { Arguments = Words("word") };
+            foreach (string text in Queries)
+            {
+                // As with Lua, a query is sent only once the one before it has its result.
+                if (Count(copies, text) is not { } total)
+                {
+                    return;
+                }
+
+                Totals.Add(total);
+            }
+
+            if (operation is { } next && Found >= MinFoundForOperation)
+            {
+                _ = Send(copies, new Request { Operation = next, Key = "result"u8, Value = next == Operation.Put ? "done"u8 : default });
+            }
+        }
+
+        private static long? Count(IKeyCopies copies, string text)
+        {
+            var query = new IndexRequest(IndexResult.BestHits, Catalog.Id, Index: 0) { Arguments = Words(text) };
+            long? total = 0;
             foreach (PartitionId partition in copies.Layout!.Owners)
             {
                 Reply reply = Send(copies, new Request { Operation = Operation.Search, Partition = partition, Value = query.Encode() });
-                Found += reply.Flags.HasFlag(ReplyFlags.Found) ? new HitPage(reply.Payload.ToArray()).Total : 0;
+                total += reply.Flags.HasFlag(ReplyFlags.Found) ? new HitPage(reply.Payload.ToArray()).Total : null;
             }
 
-            if (writes)
-            {
-                _ = Send(copies, new Request { Operation = Operation.Put, Key = "result"u8, Value = "done"u8 });
-            }
+            return total;
         }
 
         private static Reply Send(IKeyCopies copies, scoped in Request request)

@@ -73,7 +73,8 @@ internal sealed class RoundKeys(ScriptServices services, ulong round, Transactio
     public IEnumerable<PartitionId> AwaitedPartitions =>
         _readiness!.Partitions.Concat(_sources!.AwaitedPartitions).Concat(_locks?.Awaited ?? []);
 
-    private bool MayLock => _job is not { TakesNoLocks: true } && !services.Options.Bugs.ScriptsIgnorePendingWrites;
+    private bool MayLock =>
+        _job is not { TakesNoLocks: true } && _sources!.Snapshot is null && !services.Options.Bugs.ScriptsIgnorePendingWrites;
 
     /// <summary>Starts to lock the known keys, or to read them.</summary>
     public void BeginAttempt(int attempt, LockScope scope, long deadlineMicros)
@@ -83,6 +84,7 @@ internal sealed class RoundKeys(ScriptServices services, ulong round, Transactio
         {
             AvoidsLeaderless = _job is null,
             IsShared = _job is null && !calls[0].IsLong,
+            Snapshot = calls[0].SearchesSnapshot ? new SearchSnapshot(services, deadlineMicros) : null,
         };
         (_readiness, _locks) = (new KeyReadiness(services, deadlineMicros), null);
         (_hasWaitedForLocks, _wereReplicasReady) = (false, false);

@@ -93,7 +93,7 @@ internal sealed class RoundRun(ScriptServices services, Workspace workspace, int
     {
         Scripts++;
         workspace.BeginScript();
-        (bool hadMisses, int fetchMisses) = (workspace.HasMisses, workspace.FetchMisses);
+        (bool hadMisses, int fetchMisses, int ranges) = (workspace.HasMisses, workspace.FetchMisses, workspace.Listings.Ranges.Count);
         if (EndsSlowSearch && !hadMisses && !call.IsLong && call.KeepsMissingKeys(script))
         {
             OnInterrupted(call, script);
@@ -152,6 +152,8 @@ internal sealed class RoundRun(ScriptServices services, Workspace workspace, int
 
         // A message counts as a write, so that a retry doesn't publish it again.
         call.Accept(Commit.Messages.Accept(script) || hasWritten);
+        call.HasOnlySearched = (script == call.Program || call.HasOnlySearched) && call is { HasWritten: false, NeedsReceipt: false }
+            && !workspace.HasUsedKey && workspace.OnDatabases is null && workspace.Listings.AreSearchesFrom(ranges);
         _accepted++;
         Spanning += workspace.IsSpanning ? 1 : 0;
         return !(workspace.IsGivenUp && workspace.Pending.Count > 0) && workspace.OnDatabases is null;

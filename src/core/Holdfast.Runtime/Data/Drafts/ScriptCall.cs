@@ -40,6 +40,7 @@ internal sealed class ScriptCall(EngineSession? session, ulong id, IKeyProgram? 
     private ArrayBufferWriter<byte>? _reply;
     private int _acceptedBytes;
     private int _completed;
+    private bool _hasTriedSnapshot;
     private HashSet<PartitionId>? _neededPartitions;
 
     public IKeyProgram? Program => program;
@@ -95,6 +96,12 @@ internal sealed class ScriptCall(EngineSession? session, ulong id, IKeyProgram? 
     /// <summary>Whether its scripts changed a key or published a message in the last run.</summary>
     public bool HasWritten { get; private set; }
 
+    /// <summary>Whether its scripts searched in the last run, and did nothing else.</summary>
+    public bool HasOnlySearched { get; set; }
+
+    /// <summary>Whether its round searches a snapshot. It shares rounds only with other such calls.</summary>
+    public bool SearchesSnapshot { get; private set; }
+
     /// <summary>Whether it needs a receipt even if it changes no key.</summary>
     public bool NeedsReceipt { get; set; }
 
@@ -137,6 +144,17 @@ internal sealed class ScriptCall(EngineSession? session, ulong id, IKeyProgram? 
 
     /// <summary>Whether a script finds its data so slowly that it should run in slices, where it can wait for it.</summary>
     public bool KeepsMissingKeys(IKeyProgram script) => _misses.Script == script && _misses.Runs >= MaxRunsWithMisses && Job is null;
+
+    /// <summary>
+    /// Moves a call that only searches to a snapshot, or takes it off its snapshot for good. Returns whether
+    /// <see cref="SearchesSnapshot"/> has changed.
+    /// </summary>
+    public bool TrySwitchSnapshot()
+    {
+        bool switches = SearchesSnapshot || (HasOnlySearched && !_hasTriedSnapshot);
+        (SearchesSnapshot, _hasTriedSnapshot) = (switches && !SearchesSnapshot, _hasTriedSnapshot || switches);
+        return switches;
+    }
 
     /// <summary>Forgets the last run.</summary>
     public void BeginRun() => Restart(ScriptStatus.Done);

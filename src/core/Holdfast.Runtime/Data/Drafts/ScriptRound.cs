@@ -128,7 +128,8 @@ internal sealed class ScriptRound(
 
     private RoundKeys Keys => field ??= new RoundKeys(services, number, age, calls, _memory);
 
-    private bool MayShare => _job is null && _maxScripts > 1 && !_memory.NeedsClaim && !calls.Exists(static call => call.RunsAlone);
+    private bool MayShare =>
+        _job is null && _maxScripts > 1 && !_memory.NeedsClaim && !calls.Exists(static call => call.RunsAlone || call.SearchesSnapshot);
 
     private bool HasForwardedCall => calls.Exists(static call => !call.Origin.IsNone);
 
@@ -181,6 +182,11 @@ internal sealed class ScriptRound(
         {
             _conflicts += Keys.HasConflict ? 1 : 0;
             Rest(isAfterConflict: Keys.HasConflict);
+            if (_conflicts >= MaxKeyConflicts)
+            {
+                // The indexed keys change too fast for a snapshot, so the writers have to wait.
+                SwitchSnapshot(static call => call.SearchesSnapshot);
+            }
         }
 
         // Memory comes first, so that the admitted long script never waits for a round that waits for admission.
@@ -470,7 +476,7 @@ internal sealed class ScriptRound(
         {
             CompleteWithoutKeys(run.Commit.Messages);
         }
-        else if (run.Commit is { HasEffects: false, OnDatabases: null } && workspace is { Keys: [], Listings.AreOfOneRevision: true })
+        else if (run.Commit is { HasEffects: false, OnDatabases: null } && workspace is { Keys: [], Listings.AreOfOneInstant: true })
         {
             // Each search was a linearizable read, and all saw the same state. Later writes don't matter.
             Complete();
@@ -713,6 +719,19 @@ internal sealed class ScriptRound(
         Keys.Learn(sent.Keys);
         _maxScripts = sent.DependsOnDeadlines && _conflicts >= PromptCommits ? 1 : _maxScripts;
         Rest(isAfterConflict: true);
+
+        // Calls that only search stay on their snapshot. Their conflict came from another call, or from a change of the catalog.
+        SwitchSnapshot(call => !(call.SearchesSnapshot && call.HasOnlySearched) || _conflicts >= MaxKeyConflicts);
+    }
+
+    private void SwitchSnapshot(Predicate<ScriptCall> match)
+    {
+        HashSet<ScriptCall> switched = [.. calls.FindAll(call => match(call) && call.TrySwitchSnapshot())];
+        PutBack(switched.Contains);
+        if (calls.Count == 0)
+        {
+            End();
+        }
     }
 
     // A transaction is answered before all partitions have applied it. The next round would find its keys locked or old.

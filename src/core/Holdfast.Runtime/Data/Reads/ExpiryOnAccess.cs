@@ -43,20 +43,22 @@ internal sealed class ExpiryOnAccess(PartitionReplica replica, ClusterClock cloc
     /// must wait for; zero if there is none, or if the log takes no entry now.
     /// </summary>
     public LogIndex AdvanceFor(in Request read) =>
-        MayBeOverdue && (read.Operation == Operation.Search || SeesOverdue(read)) ? Advance() : LogIndex.Zero;
+        MayBeOverdue && (read.Operation == Operation.Search || SeesOverdue(read))
+            ? Advance(read.TimeMs == 0 ? clock.UnixMs : Math.Min(read.TimeMs, clock.UnixMs))
+            : LogIndex.Zero;
 
-    private LogIndex Advance()
+    private LogIndex Advance(ulong stampMs)
     {
-        if (_advance.Entry.Term != replica.Raft.Term || _advance.StampMs < clock.UnixMs)
+        if (_advance.Entry.Term != replica.Raft.Term || _advance.StampMs < stampMs)
         {
             _command.ResetWrittenCount();
-            CommandCodec.Encode(Command.Advance(clock.UnixMs, MaxKeysPerEntry), _command);
+            CommandCodec.Encode(Command.Advance(stampMs, MaxKeysPerEntry), _command);
             if (replica.Propose(_command.WrittenSpan, out EntryId entry) != ProposeResult.Accepted)
             {
                 return LogIndex.Zero;
             }
 
-            _advance = (entry, clock.UnixMs);
+            _advance = (entry, stampMs);
         }
 
         return _advance.Entry.Index;

@@ -32,6 +32,7 @@ internal static class SearchedRanges
 
     /// <summary>Whether the entries that a replica has applied may have changed the result of a search.</summary>
     public static bool IsOutdated(KeyspaceState state, in ScriptListing search) => search.Digest != (ulong)state.Indexes.CatalogVersion
+        || search.DeadlineMs <= state.TimeMs
         || (!search.Start.SequenceEqual(CatalogRequests.KeyPrefix)
             && state.Indexes.MayHaveChanged(search.Start, since: new Revision(search.From.Value - 1)));
 

@@ -27,13 +27,16 @@ internal sealed class ListedRange(PartitionId partition, PartitionReplica? repli
 
     public ulong Digest { get; set; }
 
+    /// <inheritdoc cref="ScriptListing.DeadlineMs"/>
+    public ulong DeadlineMs { get; init; }
+
     /// <inheritdoc cref="ScriptListing.IsSearch"/>
     public bool IsSearch => ToListing().IsSearch;
 
-    /// <summary>Whether it is a search, and a leader on this engine has seen a change since. No commit can pass then.</summary>
+    /// <summary>Whether it is a search of a snapshot, or its keys are known to have changed since. No commit can pass then.</summary>
     public bool IsOutdated { get; set; }
 
-    public ScriptListing ToListing() => new() { Digest = Digest, From = From, To = To, Start = Start, End = End };
+    public ScriptListing ToListing() => new() { Digest = Digest, From = From, To = To, Start = Start, End = End, DeadlineMs = DeadlineMs };
 }
 
 /// <summary>KEYS and SCAN in a run: the names in the partitions, corrected by what the run has changed.</summary>
@@ -57,22 +60,28 @@ internal sealed class KeyListings(KeySources sources, Workspace workspace)
     private int _remotePageKeys = FirstRemotePageKeys;
     private int _names;
     private int _shown;
+    private int _searches;
 
     public List<ListedRange> Ranges { get; } = [];
 
     /// <summary>The prefixes of the index that the next searches read.</summary>
     public byte[][] IndexPrefixes { get; set; } = [];
 
-    /// <summary>Whether there are ranges, and all are searches of one revision of one partition.</summary>
-    public bool AreOfOneRevision => Ranges is [var first, ..]
-        && Ranges.TrueForAll(range =>
-            range.IsSearch && (range.Partition, range.From, range.Digest) == (first.Partition, first.From, first.Digest));
+    /// <summary>Whether there are ranges, and all are searches that have seen the same state. Those need no check.</summary>
+    public bool AreOfOneInstant => Ranges is [var first, ..] && AreSearchesFrom(0)
+        && Ranges.DistinctBy(static range => (range.Partition, range.Digest)).CountBy(static range => range.Partition)
+            .All(static versions => versions.Value == 1)
+        && (sources.Snapshot is not null || _searches == 1 || Ranges.TrueForAll(range =>
+            (range.Partition, range.From) == (first.Partition, first.From) && !workspace.IsPast(range.DeadlineMs)));
 
     /// <summary>The bytes that <see cref="Ranges"/> add to a commit.</summary>
     public long Bytes { get; private set; }
 
     /// <summary>See <see cref="IKeyCopies.Cost"/>.</summary>
     public long Cost { get; private set; }
+
+    /// <summary>Whether there are ranges from this position on, and all are searches.</summary>
+    public bool AreSearchesFrom(int first) => Ranges.Count > first && Ranges.FindIndex(first, static range => !range.IsSearch) < 0;
 
     /// <summary>
     /// Replies to a listing with all names in its range, or to a scan with its next page. A listing's revision, if any, limits the stored
@@ -110,7 +119,9 @@ internal sealed class KeyListings(KeySources sources, Workspace workspace)
             return reply;
         }
 
-        workspace.NoteDeadline(reply.TimeToLiveMs == 0 ? ulong.MaxValue : reply.TimeToLiveMs);
+        ulong deadlineMs = reply.TimeToLiveMs == 0 ? ulong.MaxValue : reply.TimeToLiveMs;
+        workspace.NoteDeadline(deadlineMs);
+        _searches++;
 
         // Without a result from an index, the reply depends only on the catalog.
         bool hasReadIndex = !request.Value.IsEmpty && reply.Flags.HasFlag(ReplyFlags.Found);
@@ -123,14 +134,19 @@ internal sealed class KeyListings(KeySources sources, Workspace workspace)
                 End = KeyRange.EndOfPrefix(prefix),
                 From = new ScanCursor(reply.Revision.Value + 1),
                 Digest = (ulong)reply.Number,
+
+                // While time is stopped, no other client can see a key expire.
+                DeadlineMs = Math.Max(deadlineMs, workspace.StoppedMs + 1),
             };
+            range.IsOutdated = sources.Snapshot is not null || workspace.IsPast(range.DeadlineMs);
             if (range.Replica is { Serves: true, Machine.State: var state })
             {
-                range.IsOutdated = SearchedRanges.IsOutdated(state, range.ToListing());
-                workspace.NeedsCommit |= range.IsOutdated
-                    || state.Locks.OldestInTheWay(CatalogRequests.KeyPrefix, CatalogRequests.EndOfKeys, writes: false) is not null;
+                range.IsOutdated |= SearchedRanges.IsOutdated(state, range.ToListing());
+                workspace.NeedsCommit |=
+                    state.Locks.OldestInTheWay(CatalogRequests.KeyPrefix, CatalogRequests.EndOfKeys, writes: false) is not null;
             }
 
+            workspace.NeedsCommit |= range.IsOutdated;
             Add(range);
         }
 
@@ -316,7 +332,7 @@ internal sealed class KeyListings(KeySources sources, Workspace workspace)
         }
 
         Ranges.Add(range);
-        Bytes += ScriptListing.HeaderBytes + range.Start.Length + range.End.Length;
+        Bytes += range.ToListing().EncodedBytes;
     }
 
     private readonly struct StoredNameVisitor(KeyListings listings, ListedRange range) : IPairVisitor

@@ -114,15 +114,19 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
     public SlotLayout Layout { get; } = services.Table.Layout!;
 
     /// <summary>Whether replies are outstanding, or not yet stored.</summary>
-    public bool IsFetching => _inFlight.Count + _unsent.Count + _openQueries > 0 || _unstored?.Count > 0;
+    public bool IsFetching => _inFlight.Count + _unsent.Count + _openQueries > 0 || _unstored?.Count > 0
+        || Snapshot is { IsPending: true };
+
+    /// <summary>If set, searches read it, and no run that has searched can commit.</summary>
+    public SearchSnapshot? Snapshot { get; init; }
 
     /// <summary>Whether a leader is executing a search or the requests for a remote key, or a large collection is being stored.</summary>
     public bool AwaitsLongWork => (_openDrafts + _openSearches > 0 || _unstored?.Count > 0) && !_isDisposed;
 
     /// <summary>Whether the attempt is over: a read has failed or found no memory, or a key changed between two reads.</summary>
-    public bool HasFailed { get; private set; }
+    public bool HasFailed { get => field || Snapshot is { IsPending: false, Id.IsNone: true }; private set; }
 
-    /// <summary>Whether the reason for <see cref="HasFailed"/> is a key that changed.</summary>
+    /// <summary>Whether the reason for <see cref="HasFailed"/> is a key that changed, or a snapshot that can't be searched.</summary>
     public bool HasConflict { get; private set; }
 
     /// <summary>Whether the reason for <see cref="HasFailed"/> is that other rounds hold the memory.</summary>
@@ -300,13 +304,15 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
             awaited?.Add(partition);
             _openSearches += isSearch ? 1 : 0;
             request.TimeMs = request.TimeMs == 0 && awaited is not null ? StoppedMs : request.TimeMs;
+            request.Cut = isSearch ? Snapshot?.Id ?? default : default;
             services.Send(request, deadlineMicros, (in Reply answer) =>
             {
                 _openQueries--;
                 _openSearches -= isSearch ? 1 : 0;
                 awaited?.Remove(partition);
                 services.Given.Observe(answer, Layout);
-                HasFailed |= answer.Fault.Row().IsPassing;
+                HasConflict |= isSearch && answer.Flags.HasFlag(ReplyFlags.More);
+                HasFailed |= HasConflict || answer.Fault.Row().IsPassing;
                 _queries[key] = isSearch && !_isDisposed && !TryCount(answer.Payload.Length) ? EncodeOverLimit() : Encode(answer);
             });
         }
@@ -327,6 +333,7 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
     public void Dispose()
     {
         _isDisposed = true;
+        Snapshot?.Dispose();
         _contents?.Dispose();
         _contents = null;
         _unstored = null;

@@ -1,0 +1,55 @@
+using Holdfast.Access;
+using Holdfast.Api;
+using Holdfast.Primitives;
+
+namespace Holdfast.Runtime.Data.Drafts.Copies;
+
+/// <summary>
+/// The snapshot that an attempt searches instead of the current keys. Scripts that do nothing else then need no locks and no commit
+/// (docs/adr/0084).
+/// </summary>
+internal sealed class SearchSnapshot : IDisposable
+{
+    private readonly ScriptServices _services;
+    private int _partitions;
+    private bool _isDisposed;
+
+    /// <summary>Requests it.</summary>
+    public SearchSnapshot(ScriptServices services, long deadlineMicros)
+    {
+        _services = services;
+        services.Send(DatabaseProbes.PacedSnapshot, deadlineMicros, OnReply);
+    }
+
+    public bool IsPending { get; private set; } = true;
+
+    /// <summary>None while it is pending, and if it was refused.</summary>
+    public TransactionId Id { get; private set; }
+
+    /// <inheritdoc/>
+    public void Dispose()
+    {
+        foreach (PartitionId partition in PartitionId.First(_partitions))
+        {
+            _services.Send(
+                new Request { Operation = Operation.EndCut, Partition = partition, Cut = Id }, _services.NowMicros + 1_000_000,
+                static (in Reply _) => { });
+        }
+
+        (_partitions, _isDisposed) = (0, true);
+    }
+
+    private void OnReply(in Reply reply)
+    {
+        IsPending = false;
+        if (reply.Fault == FaultCode.None)
+        {
+            (Id, _partitions) = (TransactionId.Read(reply.Payload), (int)reply.Number);
+        }
+
+        if (_isDisposed)
+        {
+            Dispose();
+        }
+    }
+}
