@@ -238,6 +238,9 @@ public enum WorkKind
 
     /// <summary>A former primary had diverged, and its data was replaced.</summary>
     ReplacingFailback,
+
+    /// <summary>A standby was interrupted between the pieces of a step, and requested its keys whole.</summary>
+    ResumedStep,
 }
 
 /// <summary>How often each kind of work occurred.</summary>

@@ -62,7 +62,7 @@ internal sealed class SiteClients(IReadOnlyList<Site> sites, SiteHistory history
     }
 
     private SiteWriteKind DrawKind() =>
-        Flushes && _random.Chance(0.005) ? SiteWriteKind.Flush : _random.Chance(0.5) ? SiteWriteKind.Push : SiteWriteKind.Transfer;
+        Flushes && _random.Chance(0.01) ? SiteWriteKind.Flush : _random.Chance(0.5) ? SiteWriteKind.Push : SiteWriteKind.Transfer;
 
     private void KeepWriting()
     {

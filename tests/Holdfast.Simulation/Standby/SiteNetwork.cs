@@ -58,8 +58,11 @@ internal sealed class SiteNetwork(World world, WorkCounts work)
         }
     }
 
-    public void Observe(FeedRequest request) =>
+    public void Observe(FeedRequest request)
+    {
+        work.Add(WorkKind.ResumedStep, request.WholeKeys ? 1 : 0);
         world.Expect(CopyRule, ForbidsCopies && request.From is null ? $"{request}" : null);
+    }
 
     public void Observe(Site primary, FeedReply reply)
     {

@@ -39,6 +39,9 @@ internal sealed class SiteProcess : IBackupCluster
 
     public StandbyService Service { get; }
 
+    /// <summary>If positive, the process is restarted after so many further requests of its service.</summary>
+    public int RequestsUntilRestart { get; set; }
+
     /// <inheritdoc/>
     public ClusterView View => _engine.View.Current;
 
@@ -64,6 +67,11 @@ internal sealed class SiteProcess : IBackupCluster
     /// <inheritdoc/>
     public Task<byte[]> AskAsync(ReadOnlyMemory<byte> request, CancellationToken cancellation)
     {
+        if (RequestsUntilRestart > 0 && --RequestsUntilRestart == 0)
+        {
+            _world.After(_random.Next(2_000), Restart);
+        }
+
         var sink = new Sink(Context);
         Context.After(_random.Next(100), () => (sink.Session = Host.Node!.Open(sink)).Submit(request.Span));
         return sink.Reply.Task.WaitAsync(cancellation);
@@ -86,6 +94,15 @@ internal sealed class SiteProcess : IBackupCluster
         catch (Exception failure)
         {
             _world.Fail(ThrowRule, $"n{Host.Index}: {failure}");
+        }
+    }
+
+    private void Restart()
+    {
+        if (Context.IsAlive && Host is { IsPaused: false, IsInUse: true })
+        {
+            Host.Kill();
+            Host.Start();
         }
     }
 

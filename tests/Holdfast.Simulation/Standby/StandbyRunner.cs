@@ -1,3 +1,4 @@
+using Holdfast.Api;
 using Holdfast.Primitives;
 
 namespace Holdfast.Simulation;
@@ -75,8 +76,7 @@ internal sealed class StandbyRunner
         _clients.UsesBothSites = true;
         _operator.WaitUntilFollowing();
 
-        // A flush is applied in pieces, and a standby that is interrupted between them needs a full copy.
-        _network.ForbidsCopies = !_clients.Flushes && Sites.TrueForAll(static site => site.World.KeepsAllHistory);
+        _network.ForbidsCopies = Sites.TrueForAll(static site => site.World.KeepsAllHistory);
         bool promotes = _world.Random.Chance(0.4);
         long until = _calmAt - (promotes ? _options.FaultMicros / 2 : 0);
         for (int i = 0; _world.Violation is null && (i < (promotes ? 0 : MinSwitchovers) || _world.Now < until); i++)
@@ -109,6 +109,14 @@ internal sealed class StandbyRunner
     {
         _clients.ReadInBurst(standby);
         InjectSoon(standby);
+
+        // The pieces take only moments, so other faults hardly ever fall between them.
+        if (_world.Now < _calmAt && !_options.World.IsHealthy && _world.Random.Chance(0.4))
+        {
+            Array.ForEach(standby.Running, process => process.RequestsUntilRestart = IsLeader(process) ? _world.Random.Next(1, 10) : 0);
+        }
+
+        static bool IsLeader(SiteProcess process) => Stage.Of(process.Host, GroupId.System) is { Role: GroupRole.Leader };
     }
 
     private void OnYield()

@@ -172,9 +172,10 @@ public sealed class SiteCommands
 
         if (Store.Record.IsStandby)
         {
-            throw SiteErrors.Of(
-                FaultCode.ConditionFailed,
-                "the standby has no complete copy of its primary; to promote it with whatever it has, use --accept-incomplete");
+            string cause = (await Store.ReadStateAsync(cancellation)).Position.Positions is null
+                ? "the standby has no complete copy of its primary"
+                : "the standby was interrupted while it applied many changes, and needs its primary to complete them";
+            throw SiteErrors.Of(FaultCode.ConditionFailed, $"{cause}; to promote it with whatever it has, use --accept-incomplete");
         }
     }
 

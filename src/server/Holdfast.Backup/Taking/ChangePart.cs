@@ -14,11 +14,13 @@ namespace Holdfast.Backup.Taking;
 /// <param name="to">The moment at which they end.</param>
 /// <param name="stops">Positions in between.</param>
 /// <param name="overflows">The partitions to copy whole.</param>
+/// <param name="wholeKeys">Whether to write edited keys whole. The result can then be applied to any state between the two moments.</param>
 internal sealed class ChangePart(
-    ClusterCalls calls, DataWriter writer, ulong[] from, Moment to, IReadOnlyList<ulong[]> stops, Overflows overflows)
+    ClusterCalls calls, DataWriter writer, ulong[] from, Moment to, IReadOnlyList<ulong[]> stops, Overflows overflows,
+    bool wholeKeys = false)
 {
     private readonly HistoryReader?[] _readers = new HistoryReader?[to.Positions.Length];
-    private readonly UntoldKeys _untold = new(calls);
+    private readonly UntoldKeys _untold = new(calls) { IncludesEdited = wholeKeys };
     private long _copied;
     private long _copiedBytes;
     private bool _mustRepeat;
@@ -135,9 +137,9 @@ internal sealed class ChangePart(
             PairBlock block = blocks[last.Partition] = blocks.GetValueOrDefault(last.Partition) ?? new PairBlock(writer, last.Partition);
             long before = block.Count;
             await block.AddAsync(calls, to, ListPlace.At(key), (in _, in _) => deadlineMs, cancellation);
-            if (block.Count == before && deadlineMs != 0)
+            if (block.Count == before)
             {
-                // It has expired, but is not removed yet. Its earlier value must not come back.
+                // It or its last field has expired, but is not removed yet. Its earlier value must not come back.
                 block.AddExpiry(key, new Revision(last.Revision));
             }
         }

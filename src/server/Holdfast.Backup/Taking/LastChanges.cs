@@ -65,10 +65,16 @@ internal sealed class LastChanges : IEqualityComparer<int>
                 change.Value = StringParts.Untold;
             }
 
+            EditScope scope = EditScopes.Of(change);
+            if (scope != EditScope.Whole && _untold.IncludesEdited)
+            {
+                _untold.Add(_partition, change, EditScope.Untold);
+                continue;
+            }
+
             int place = _changes.WrittenCount;
             (change.TimeToLiveMs, change.Transaction) = (0, default);
             change.Write(_changes);
-            EditScope scope = EditScopes.Of(change);
             if (scope != EditScope.Whole && _last.TryGetValue(place, out int before))
             {
                 _before[place] = before;

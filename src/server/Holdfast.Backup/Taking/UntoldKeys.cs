@@ -25,6 +25,9 @@ internal sealed class UntoldKeys(ClusterCalls calls)
     private readonly SortedDictionary<string, Entry> _keys = new(StringComparer.Ordinal);
     private readonly List<(HistoryPlace From, HistoryPlace Until)> _gaps = [];
 
+    /// <summary>Whether every key counts whose last change is an edit of its earlier value.</summary>
+    public bool IncludesEdited { get; init; }
+
     /// <summary>Notes a change of a key.</summary>
     public void Add(int partition, in ChangeItem change, EditScope scope)
     {

@@ -42,7 +42,9 @@ public sealed class SiteFormatTests
     public void The_messages_keep_their_formats()
     {
         AssertRoundTrip($$"""{"id":"b","epoch":2,"recoveries":1,"revision":9,"primary":"a","fork":{{Fork}}}""", SiteJson.Default.SiteInfo);
-        AssertRoundTrip($$"""{"primary":"a","standby":"b","from":[5],"recoveries":1,"known":{{Digests}}}""", SiteJson.Default.FeedRequest);
+        AssertRoundTrip(
+            $$"""{"primary":"a","standby":"b","from":[5],"recoveries":1,"known":{{Digests}},"whole_keys":true}""",
+            SiteJson.Default.FeedRequest);
         AssertRoundTrip(
             $$"""
             {"parts":[],"digests":{{Digests}},"epoch":2,"recoveries":1,"time":"2027-01-02T03:04:05+00:00","is_final":true,

@@ -4,7 +4,7 @@ using Holdfast.Backup.Stores;
 namespace Holdfast.Backup.Standby.Applying;
 
 /// <summary>
-/// Holds the files of one reply until it is complete, so that a link that breaks leaves the standby's data as it was. All but the first
+/// Holds the files of replies until they are complete, so that a link that breaks leaves the standby's data as it was. All but the first
 /// few go to a temporary file. One caller.
 /// </summary>
 internal sealed class FileSpool(TableStorage storage) : IFileSink, IFileSource, IDisposable
@@ -16,6 +16,9 @@ internal sealed class FileSpool(TableStorage storage) : IFileSink, IFileSource, 
 
     /// <summary>Is called for each file.</summary>
     public required Action OnFile { get; init; }
+
+    /// <summary>The size of all files.</summary>
+    public long Bytes => _heapBytes + _diskBytes;
 
     /// <inheritdoc/>
     public Task WriteAsync(string name, ReadOnlyMemory<byte> content, CancellationToken cancellation)

@@ -39,7 +39,7 @@ internal sealed class StepWriter(ClusterCalls calls, SiteStore store, TableStora
     /// <param name="files">Its files.</param>
     /// <param name="reached">The position after it.</param>
     /// <param name="copiesUsers">Whether the users are copied too.</param>
-    /// <param name="cancellation">Cancels it. After a cancellation between two pieces, the standby needs a full copy.</param>
+    /// <param name="cancellation">Cancels it. Between two pieces, that leaves the standby loading.</param>
     public async Task<SiteState> ApplyAsync(
         SiteState state, FeedReply reply, IFileSource files, SitePosition reached, bool copiesUsers, CancellationToken cancellation)
     {
@@ -47,7 +47,7 @@ internal sealed class StepWriter(ClusterCalls calls, SiteStore store, TableStora
         RestorePlan? plan = reply.Parts.Count > 0 ? PlanOf(reply.Parts) : null;
         bool isCopy = reply.Parts is [{ Kind: BackupKind.Pairs }, ..];
         FlushedKeys? flushed = plan is null ? null : new FlushedKeys(plan);
-        if (!isCopy && flushed?.FlushedSlots is null or 0)
+        if (!isCopy && !state.IsLoading && flushed?.FlushedSlots is null or 0)
         {
             await _definitions.WriteIndexesAsync(reply, cancellation);
             if (await TryWriteAtomicallyAsync(state, plan, files, reached, cancellation) is { } next)
@@ -56,10 +56,10 @@ internal sealed class StepWriter(ClusterCalls calls, SiteStore store, TableStora
             }
         }
 
-        // Edits can't be applied twice, so a writer that is interrupted from here on leaves no position to resume from.
+        // After an interruption, the next writer repeats a copy. For other steps, it requests the same keys again, but whole.
         using EditedKeys edited = await CheckAsync(plan!, files, cancellation);
-        state = await store.WriteAsync(
-            state.Next(state.Position with { Positions = null, DataUntil = null }) with { IsLoading = true }, cancellation);
+        SitePosition start = isCopy ? state.Position with { Positions = null, DataUntil = null } : state.Position;
+        state = await store.WriteAsync(state.Next(start) with { IsLoading = true }, cancellation);
         await (isCopy ? ClearAsync(plan!, cancellation) : FlushAsync(flushed!, cancellation));
         await _definitions.WriteIndexesAsync(reply, cancellation);
         await WriteInPiecesAsync(plan!, files, edited, cancellation);

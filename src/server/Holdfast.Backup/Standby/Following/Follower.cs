@@ -16,6 +16,9 @@ namespace Holdfast.Backup.Standby.Following;
 /// <param name="term">The term in which the node leads.</param>
 internal sealed class Follower(SiteHost host, ulong term) : IDisposable
 {
+    /// <summary>A backlog may be this large, or as large as the step before it. Beyond that, the standby is not catching up.</summary>
+    private const long MinBacklogBytes = 64 << 20;
+
     /// <summary>Each step that finds changes takes a moment at the primary, which pauses its writers briefly.</summary>
     private static readonly TimeSpan StepInterval = TimeSpan.FromMilliseconds(200);
 
@@ -35,6 +38,9 @@ internal sealed class Follower(SiteHost host, ulong term) : IDisposable
 
     // Null until this follower is the writer, and after any failure that leaves the stored state in doubt.
     private (SiteState State, ClusterCalls Calls)? _claim;
+
+    // The changes after the claimed state that have arrived already.
+    private Backlog? _next;
     private DateTimeOffset? _dataUntil;
     private DefinitionDigests? _known;
     private long _usersVersion;
@@ -57,9 +63,11 @@ internal sealed class Follower(SiteHost host, ulong term) : IDisposable
             catch (OperationCanceledException) when (untilChange.IsCancellationRequested)
             {
                 _claim = null;
+                DropBacklog();
             }
             catch (Exception failure) when (!cancellation.IsCancellationRequested)
             {
+                DropBacklog();
                 delay = OnFailure(failure);
             }
 
@@ -69,7 +77,17 @@ internal sealed class Follower(SiteHost host, ulong term) : IDisposable
     }
 
     /// <inheritdoc/>
-    public void Dispose() => _link?.Dispose();
+    public void Dispose()
+    {
+        DropBacklog();
+        _link?.Dispose();
+    }
+
+    private void DropBacklog()
+    {
+        _next?.Dispose();
+        _next = null;
+    }
 
     private TimeSpan OnFailure(Exception failure)
     {
@@ -93,6 +111,7 @@ internal sealed class Follower(SiteHost host, ulong term) : IDisposable
 
         if (_claim?.State.Position.SiteVersion != site.Version)
         {
+            DropBacklog();
             SiteState stored = await host.Store.ReadStateAsync(untilChange);
             if (Takeover.HasOpened(site, stored))
             {
@@ -114,7 +133,10 @@ internal sealed class Follower(SiteHost host, ulong term) : IDisposable
         if (site.Takeover is { } plan)
         {
             _claim = null;
-            state = state with { Position = state.Position with { DataUntil = _dataUntil } };
+
+            // Incomplete data is no state that the primary had, so that one can't continue from it.
+            SitePosition reached = state.Position with { DataUntil = _dataUntil };
+            state = state with { Position = state.IsLoading ? reached with { Positions = null, DataUntil = null } : reached };
             await (state.IsLoading && !plan.AcceptsIncomplete
                 ? host.Store.WriteAsync(site with { Takeover = null }, cancellation)
                 : Takeover.OpenAsync(calls, host.Store, site, state, _clock.GetUtcNow(), cancellation));
@@ -192,33 +214,52 @@ internal sealed class Follower(SiteHost host, ulong term) : IDisposable
     private async Task<TimeSpan> FollowAsync(
         SiteRecord site, SiteState state, ClusterCalls calls, CancellationToken untilChange, CancellationToken cancellation)
     {
-        (long began, DateTimeOffset sent) = (_clock.GetTimestamp(), _clock.GetUtcNow());
+        // A node may have changed a user by itself, as for 'holdfast user reset'.
+        _known = (host.Cluster.Users?.Version ?? 0) == _usersVersion ? _known : null;
+        long began = _clock.GetTimestamp();
         bool isCopy = _lacksChanges || state.Position.Positions is null;
-        using var files = new FileSpool(host.Storage) { OnFile = () => Status.Receive(StateOf(isCopy)) };
-        if (await ReceiveAsync(site, state.Position, isCopy, files, untilChange) is not { } reply)
+        StandbyState activity = isCopy ? StandbyState.Copying : StandbyState.Following;
+        var request = new FeedRequest(
+            site.PeerId!, host.Cluster.View.Id!, isCopy ? null : state.Position.Positions, state.Position.Recoveries, _known,
+            WholeKeys: state.IsLoading && !isCopy);
+        using Backlog step = _next ?? new Backlog(host, Status, activity);
+        _next = null;
+        if (step.Reply is null && !await TryReceiveAsync(site, step, request, untilChange))
         {
             return TimeSpan.Zero;
         }
 
-        DateTimeOffset received = _clock.GetUtcNow();
-        SitePosition reached = state.Position with
+        FeedReply reply = step.Reply!;
+        if (reply.Parts.Count > 0 || reply.Digests != _known || !(step.RequestedAt - state.Position.DataUntil < IdleStoreInterval))
         {
-            Positions = reply.Parts is [.., var last] ? last.To : state.Position.Positions,
-            Epoch = reply.Epoch,
-            Recoveries = reply.Recoveries,
-            Definitions = reply.Digests,
-            DataUntil = sent,
-        };
-        if (reply.Parts.Count > 0 || reply.Digests != _known || !(sent - state.Position.DataUntil < IdleStoreInterval))
-        {
-            Status.Receive(StateOf(isCopy));
-            _claim = (await ApplyAsync(site, state, calls, reply, files, reached, untilChange, cancellation), calls);
+            Status.Receive(activity);
+
+            // A long step could outlast the primary's history, so the changes after it are received meanwhile.
+            using var applied = CancellationTokenSource.CreateLinkedTokenSource(untilChange);
+            long maxBytes = reply.IsFinal ? 0 : Math.Max(step.Files.Bytes, MinBacklogBytes);
+            _next = new Backlog(host, Status, activity);
+            Task receiving = _next.KeepReceivingAsync(LinkOf(site), request.After(reply), maxBytes, applied.Token);
+            try
+            {
+                _claim = (await ApplyAsync(site, state, calls, step, untilChange, cancellation), calls);
+            }
+            finally
+            {
+#pragma warning disable VSTHRD103 // CancelAsync would leave the simulator's one thread
+                applied.Cancel();
+#pragma warning restore VSTHRD103
+                await receiving;
+            }
+
             (_known, _usersVersion) = (reply.Digests, host.Cluster.Users?.Version ?? 0);
+            if (_next.Reply is null)
+            {
+                DropBacklog();
+            }
         }
 
-        (_dataUntil, _lacksChanges) = (sent, false);
-        TimeSpan skew = reply.Time < sent ? sent - reply.Time : reply.Time > received ? received - reply.Time : TimeSpan.Zero;
-        Status.SetData(sent, (long)skew.TotalMilliseconds);
+        (_dataUntil, _lacksChanges) = (step.RequestedAt, false);
+        Status.SetData(_dataUntil, step.SkewMs);
         Status.Progress(StandbyState.Following);
         if (isCopy)
         {
@@ -231,42 +272,40 @@ internal sealed class Follower(SiteHost host, ulong term) : IDisposable
         }
 
         return new[] { TimeSpan.Zero, StepInterval - _clock.GetElapsedTime(began) }.Max();
-
-        static StandbyState StateOf(bool isCopy) => isCopy ? StandbyState.Copying : StandbyState.Following;
     }
 
-    /// <summary>Returns null if the standby needs a full copy instead.</summary>
-    private async Task<FeedReply?> ReceiveAsync(
-        SiteRecord site, SitePosition position, bool isCopy, FileSpool files, CancellationToken cancellation)
+    /// <summary>Returns false if the standby needs a full copy instead.</summary>
+    private async Task<bool> TryReceiveAsync(SiteRecord site, Backlog step, FeedRequest request, CancellationToken cancellation)
     {
-        // A node may have changed a user by itself, as for 'holdfast user reset'.
-        _known = (host.Cluster.Users?.Version ?? 0) == _usersVersion ? _known : null;
-        var request = new FeedRequest(site.PeerId!, host.Cluster.View.Id!, isCopy ? null : position.Positions, position.Recoveries, _known);
         try
         {
-            Status.SetWaiting(true);
-            return await LinkOf(site).ReadAsync(request, files, () => Status.SetWaiting(true), cancellation);
+            await step.ReceiveAsync(LinkOf(site), request, cancellation);
+            return true;
         }
-        catch (SiteLinkException lost) when (lost.Code == FaultCode.SnapshotGone && !isCopy)
+        catch (SiteLinkException lost) when (lost.Code == FaultCode.SnapshotGone && request.From is not null)
         {
             _lacksChanges = true;
             host.LogChange($"it takes a full copy: {lost.Message}");
-            return null;
-        }
-        finally
-        {
-            Status.SetWaiting(false);
+            return false;
         }
     }
 
     /// <summary>A promotion waits for changes that are written in pieces, because the data is incomplete until then.</summary>
     private async Task<SiteState> ApplyAsync(
-        SiteRecord site, SiteState state, ClusterCalls calls, FeedReply reply, FileSpool files, SitePosition reached,
-        CancellationToken untilChange, CancellationToken cancellation)
+        SiteRecord site, SiteState state, ClusterCalls calls, Backlog step, CancellationToken untilChange, CancellationToken cancellation)
     {
+        FeedReply reply = step.Reply!;
+        SitePosition reached = state.Position with
+        {
+            Positions = reply.Parts is [.., var last] ? last.To : state.Position.Positions,
+            Epoch = reply.Epoch,
+            Recoveries = reply.Recoveries,
+            Definitions = reply.Digests,
+            DataUntil = step.RequestedAt,
+        };
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         var writer = new StepWriter(calls, host.Store, host.Storage, _clock) { RoleChanged = untilChange };
-        Task<SiteState> applying = writer.ApplyAsync(state, reply, files, reached, site.CopiesUsers, ending.Token);
+        Task<SiteState> applying = writer.ApplyAsync(state, reply, step.Files, reached, site.CopiesUsers, ending.Token);
         while (!applying.IsCompleted)
         {
             CancellationToken change = host.NextChange;

@@ -68,8 +68,15 @@ public sealed record DefinitionDigests(string Users, string Libraries, string Se
 /// <param name="From">The positions up to which the standby has all changes; null requests a full copy.</param>
 /// <param name="Recoveries">The primary's <see cref="ClusterView.Epoch"/> as the standby knows it; null if it has no data of it.</param>
 /// <param name="Known">The definitions that the standby has.</param>
+/// <param name="WholeKeys">Whether it needs the values of changed keys instead of their edits, because it has applied some of those.</param>
 public sealed record FeedRequest(
-    string Primary, string Standby, IReadOnlyList<ulong>? From = null, ulong? Recoveries = null, DefinitionDigests? Known = null);
+    string Primary, string Standby, IReadOnlyList<ulong>? From = null, ulong? Recoveries = null, DefinitionDigests? Known = null,
+    bool WholeKeys = false)
+{
+    /// <summary>The request for the changes that follow a reply to this one.</summary>
+    public FeedRequest After(FeedReply reply) =>
+        new(Primary, Standby, reply.Parts is [.., var last] ? last.To : From, reply.Recoveries, reply.Digests);
+}
 
 /// <summary>The end of the reply to a <see cref="FeedRequest"/>. The files of its manifests come before it.</summary>
 /// <param name="Parts">The full copy, if one was requested, and the changes. It is empty if nothing has changed.</param>

@@ -31,9 +31,9 @@ internal sealed class ChangeFeed(ClusterCalls calls, SiteStore store, Definition
         try
         {
             // The last step needs a moment in any case, which waits for the transactions that have prepared.
-            parts = request.From is not { } from ? await CopyAsync(files, cancellation)
-                : !isFinal && now.SequenceEqual(from) ? []
-                : [await StepAsync(from, now, files, copiesOverflows: false, cancellation)];
+            parts = request.From is not { } from ? await CopyAsync(request, files, cancellation)
+                : !isFinal && !request.WholeKeys && now.SequenceEqual(from) ? []
+                : [await StepAsync(request, from, now, files, cancellation)];
         }
         catch (ChangesLostException)
         {
@@ -88,7 +88,7 @@ internal sealed class ChangeFeed(ClusterCalls calls, SiteStore store, Definition
         }
     }
 
-    private async Task<List<BackupManifest>> CopyAsync(IFileSink files, CancellationToken cancellation)
+    private async Task<List<BackupManifest>> CopyAsync(FeedRequest request, IFileSink files, CancellationToken cancellation)
     {
         Moment began = await calls.TakeMomentAsync(countKeys: false, cancellation);
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
@@ -105,7 +105,7 @@ internal sealed class ChangeFeed(ClusterCalls calls, SiteStore store, Definition
                 ulong[] now = await calls.ReadPositionsAsync(cancellation);
                 if (hasEnded || !now.SequenceEqual(from))
                 {
-                    changes.Add(await StepAsync(from, now, files, copiesOverflows: true, cancellation));
+                    changes.Add(await StepAsync(request, from, now, files, cancellation));
                 }
             }
 
@@ -121,16 +121,19 @@ internal sealed class ChangeFeed(ClusterCalls calls, SiteStore store, Definition
     }
 
     private Task<BackupManifest> StepAsync(
-        IReadOnlyList<ulong> from, ulong[] now, IFileSink files, bool copiesOverflows, CancellationToken cancellation)
+        FeedRequest request, IReadOnlyList<ulong> from, ulong[] now, IFileSink files, CancellationToken cancellation)
     {
         ChangeAttempts.RequireProgress(from, now);
-        return new ChangeAttempts(calls, clock) { CopiesOverflows = copiesOverflows }.RunAsync(WriteAsync, cancellation);
+        return new ChangeAttempts(calls, clock) { CopiesOverflows = request.From is null }.RunAsync(WriteAsync, cancellation);
 
         async Task<BackupManifest?> WriteAsync(Moment moment, Overflows overflows, int maxStringBytes)
         {
             ClusterView view = calls.Cluster.View;
             await using var writer = new DataWriter(files, view.Id!, BackupNames.NewId(moment.Time));
-            var part = new ChangePart(calls, writer, [.. from], moment, stops: [], overflows) { MaxStringBytes = maxStringBytes };
+            var part = new ChangePart(calls, writer, [.. from], moment, stops: [], overflows, request.WholeKeys)
+            {
+                MaxStringBytes = maxStringBytes,
+            };
             return !await part.TryWriteAsync(cancellation) ? null : part.Describe(new BackupManifest
             {
                 Format = BackupManifest.NewestFormat,
