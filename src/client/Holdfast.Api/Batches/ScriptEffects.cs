@@ -123,7 +123,7 @@ public ref struct ScriptListing
     /// <summary>The name after the range; empty for no bound.</summary>
     public ReadOnlySpan<byte> End;
 
-    /// <summary>For a search: when the first key or field of its index expires, in ms since the Unix epoch. It fails from then on.</summary>
+    /// <summary>For a search: when its index first loses a key or field, in ms since the Unix epoch. It fails from then on.</summary>
     public ulong DeadlineMs;
 
     /// <summary>The length of its encoding.</summary>

@@ -165,7 +165,7 @@ internal sealed class PartitionIndex : IDisposable
             }
             else if (isThorough && _writer.FindExpired(_store.Clock.TimeMs) is { } expired)
             {
-                RemoveExpired(Find(new Slot(expired.Slot), expired.Key));
+                UpdateKey(Find(new Slot(expired.Slot), expired.Key));
             }
             else
             {
@@ -187,17 +187,6 @@ internal sealed class PartitionIndex : IDisposable
         return Steps < endSteps && !_host.IsSuspended;
     });
 
-    // The sweep may come later, and a search on an earlier cut must still find the key.
-    private void RemoveExpired(FoundKey key)
-    {
-        if (!key.Record.IsNone)
-        {
-            _store.Cuts.NoteIndexedChange(key.Record);
-        }
-
-        UpdateKey(key);
-    }
-
     private void UpdateKey(FoundKey key)
     {
         if (_host.TryRun(_read, key, out long storeSteps) && storeSteps <= _store.Options.SliceSteps)
@@ -218,8 +207,17 @@ internal sealed class PartitionIndex : IDisposable
 
     private FoundKey Find(Slot slot, byte[] key) => new(slot, key, _store.Table.Find(slot, key));
 
-    private long Read(FoundKey key) =>
-        _writer.Read(key.Slot.Value, key.Name, _store.Elements.OrderOf(key.Name), _host.Open(key.Record, _store.Clock.TimeMs));
+    private long Read(FoundKey key)
+    {
+        ulong timeMs = _store.Clock.TimeMs;
+        if (!key.Record.IsNone && (key.Record.IsPast(timeMs) || key.Record.HasDueFields(timeMs)))
+        {
+            // The sweep may come later, and a search on an earlier cut must still find what has expired.
+            _store.Cuts.NoteIndexedChange(key.Record);
+        }
+
+        return _writer.Read(key.Slot.Value, key.Name, _store.Elements.OrderOf(key.Name), _host.Open(key.Record, timeMs));
+    }
 
     /// <summary>A key with its record, if it has one. The record is valid until the table changes.</summary>
     private readonly ref struct FoundKey(Slot slot, ReadOnlySpan<byte> name, Record record)

@@ -50,6 +50,9 @@ internal sealed class RoundKeys(ScriptServices services, ulong round, Transactio
     /// <inheritdoc cref="KeySources.HasConflict"/>
     public bool HasConflict => _sources!.HasConflict;
 
+    /// <summary>Whether the attempt's snapshot was refused, as it is behind a long transaction.</summary>
+    public bool LacksSnapshot => _sources!.Snapshot is { IsRefused: true };
+
     /// <inheritdoc cref="KeySources.LacksMemory"/>
     public bool LacksMemory => _sources!.LacksMemory;
 

@@ -182,9 +182,9 @@ internal sealed class ScriptRound(
         {
             _conflicts += Keys.HasConflict ? 1 : 0;
             Rest(isAfterConflict: Keys.HasConflict);
-            if (_conflicts >= MaxKeyConflicts)
+            if (_conflicts >= MaxKeyConflicts || Keys.LacksSnapshot)
             {
-                // The indexed keys change too fast for a snapshot, so the writers have to wait.
+                // Without a snapshot that can be searched, the writers have to wait.
                 SwitchSnapshot(static call => call.SearchesSnapshot);
             }
         }

@@ -44,7 +44,7 @@ internal sealed class ExpiryOnAccess(PartitionReplica replica, ClusterClock cloc
     /// </summary>
     public LogIndex AdvanceFor(in Request read) =>
         MayBeOverdue && (read.Operation == Operation.Search || SeesOverdue(read))
-            ? Advance(read.TimeMs == 0 ? clock.UnixMs : Math.Min(read.TimeMs, clock.UnixMs))
+            ? Advance(read is { Operation: Operation.Search, TimeMs: > 0 } ? Math.Min(read.TimeMs, clock.UnixMs) : clock.UnixMs)
             : LogIndex.Zero;
 
     private LogIndex Advance(ulong stampMs)

@@ -124,7 +124,7 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
     public bool AwaitsLongWork => (_openDrafts + _openSearches > 0 || _unstored?.Count > 0) && !_isDisposed;
 
     /// <summary>Whether the attempt is over: a read has failed or found no memory, or a key changed between two reads.</summary>
-    public bool HasFailed { get => field || Snapshot is { IsPending: false, Id.IsNone: true }; private set; }
+    public bool HasFailed { get => field || Snapshot is { IsRefused: true }; private set; }
 
     /// <summary>Whether the reason for <see cref="HasFailed"/> is a key that changed, or a snapshot that can't be searched.</summary>
     public bool HasConflict { get; private set; }

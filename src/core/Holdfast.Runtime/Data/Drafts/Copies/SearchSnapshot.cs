@@ -23,7 +23,8 @@ internal sealed class SearchSnapshot : IDisposable
 
     public bool IsPending { get; private set; } = true;
 
-    /// <summary>None while it is pending, and if it was refused.</summary>
+    public bool IsRefused => !IsPending && Id.IsNone;
+
     public TransactionId Id { get; private set; }
 
     /// <inheritdoc/>
