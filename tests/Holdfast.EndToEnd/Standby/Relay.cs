@@ -15,6 +15,7 @@ internal sealed class Relay : IAsyncDisposable
     private volatile TaskCompletionSource _disconnection = new();
     private volatile Cluster _target;
     private volatile bool _isCut;
+    private long _forwardedBytes;
 
     /// <param name="target">The cluster.</param>
     /// <param name="delay">The delay in each direction.</param>
@@ -28,6 +29,9 @@ internal sealed class Relay : IAsyncDisposable
     public IReadOnlyList<int> Ports { get; }
 
     public string[] Endpoints => [.. Ports.Select(port => $"127.0.0.1:{port}")];
+
+    /// <summary>The bytes that it has passed on in both directions.</summary>
+    public long ForwardedBytes => Volatile.Read(ref _forwardedBytes);
 
     /// <summary>Sends new connections to another cluster, as a change in DNS does.</summary>
     public void MoveTo(Cluster target) => _target = target;
@@ -97,6 +101,7 @@ internal sealed class Relay : IAsyncDisposable
         {
             await Task.Delay(new[] { TimeSpan.Zero, _delay - Stopwatch.GetElapsedTime(sent) }.Max(), cancellation);
             await (_isCut ? Task.Delay(Timeout.Infinite, cancellation) : to.SendAsync(bytes, cancellation).AsTask());
+            Interlocked.Add(ref _forwardedBytes, bytes.Length);
         }
 
         await receiving;

@@ -18,7 +18,7 @@ public class StandbySeedTests(ITestOutputHelper output)
     [Fact]
     [Trait("Tier", "Long")]
     public void Flushes_promotions_and_failbacks_under_faults_keep_every_rule() =>
-        SeedSeries.AssertCovers(Options, WorkKind.FullCopy, WorkKind.ResumedStep, maxSeeds: 20);
+        SeedSeries.AssertCovers(Options, WorkKind.FullCopy, WorkKind.ResumedStep, maxSeeds: 40);
 
     [Fact]
     public void A_seed_with_resizes_at_both_sites_repeats_exactly()

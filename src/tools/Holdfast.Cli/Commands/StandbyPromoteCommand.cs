@@ -48,7 +48,7 @@ internal sealed class StandbyPromoteCommand : StandbyCommand
             return;
         }
 
-        await ConfirmAsync(call, status, cancellationToken);
+        await ConfirmAsync(call, before, cancellationToken);
         SiteBody site = await standby.PromoteAsync(how, cancellationToken);
         string data = site.TookOver is { } takeover ? ", " + StandbyText.DescribeData(takeover) : "";
         Print(
@@ -58,11 +58,12 @@ internal sealed class StandbyPromoteCommand : StandbyCommand
             "point your clients at this cluster");
     }
 
-    private static async Task ConfirmAsync(Invocation call, StandbyView status, CancellationToken cancellationToken)
+    private static async Task ConfirmAsync(Invocation call, SiteBody site, CancellationToken cancellationToken)
     {
+        StandbyView status = site.Standby!;
         TextWriter output = call.Json ? call.Host.Error : call.Host.Out;
         await output.WriteLineAsync(
-            $"this cluster is a standby of {status.Primary}; {StandbyText.DescribeData(status)}", cancellationToken);
+            $"this cluster is a standby of {status.Primary}; {StandbyText.DescribeData(site)}", cancellationToken);
         await output.FlushAsync(cancellationToken);
         if (status is { State: StandbyState.Following, LagMs: <= MaxLiveLagMs } && !call.Flags.GetValue(Detach))
         {

@@ -13,9 +13,14 @@ internal static class StandbyText
         $"standby of {primary}: {state}" + (lagMs is { } lag ? $", lag {Age(lag)}" : state == "diverged" ? "" : ", no complete copy");
 
     /// <summary>Up to which time a standby has the primary's data.</summary>
-    public static string DescribeData(StandbyView standby) => standby.DataUntil is { } until
-        ? $"it has all writes that the primary acknowledged before {until.UtcDateTime:u} ({Age(standby.LagMs ?? 0)} ago)"
-        : "it has no complete copy of the primary's data";
+    public static string DescribeData(SiteBody site) => site switch
+    {
+        { Loading: true, Standby.DataUntil: { } until } =>
+            $"it is loading changes, and until that ends, keys that have changed since {until.UtcDateTime:u} may be missing or incomplete",
+        { Standby: { DataUntil: { } until } standby } =>
+            $"it has all writes that the primary acknowledged before {until.UtcDateTime:u} ({Age(standby.LagMs ?? 0)} ago)",
+        _ => "it has no complete copy of the primary's data",
+    };
 
     /// <summary>What a primary had when it took over.</summary>
     public static string DescribeData(TakeoverBody takeover) => takeover switch
@@ -32,7 +37,7 @@ internal static class StandbyText
             ?
             [
                 Summarize(standby.Primary, JsonNamingPolicy.KebabCaseLower.ConvertName(standby.State.ToString()), standby.LagMs),
-                standby.DataUntil is null ? null : DescribeData(standby),
+                standby.DataUntil is null ? null : DescribeData(site),
                 site.Loading == true ? "it refuses reads until its data is complete" : null,
                 standby.Problem is { } problem ? $"problem: {problem}" : null,
             ]

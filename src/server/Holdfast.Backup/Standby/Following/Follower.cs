@@ -109,6 +109,12 @@ internal sealed class Follower(SiteHost host, ulong term) : IDisposable
             return site.Peer is null ? Timeout.InfiniteTimeSpan : await NotifyAsync(site, untilChange);
         }
 
+        if (site.Takeover is { AcceptsIncomplete: false } && _next is not null && _claim is var (reached, writer))
+        {
+            // These changes arrived during a long step, and the primary may be lost by now.
+            return await FollowAsync(site, reached, writer, untilChange, cancellation);
+        }
+
         if (_claim?.State.Position.SiteVersion != site.Version)
         {
             DropBacklog();
@@ -135,8 +141,8 @@ internal sealed class Follower(SiteHost host, ulong term) : IDisposable
             _claim = null;
 
             // Incomplete data is no state that the primary had, so that one can't continue from it.
-            SitePosition reached = state.Position with { DataUntil = _dataUntil };
-            state = state with { Position = state.IsLoading ? reached with { Positions = null, DataUntil = null } : reached };
+            SitePosition last = state.Position with { DataUntil = _dataUntil };
+            state = state with { Position = state.IsLoading ? last with { Positions = null, DataUntil = null } : last };
             await (state.IsLoading && !plan.AcceptsIncomplete
                 ? host.Store.WriteAsync(site with { Takeover = null }, cancellation)
                 : Takeover.OpenAsync(calls, host.Store, site, state, _clock.GetUtcNow(), cancellation));
@@ -236,7 +242,7 @@ internal sealed class Follower(SiteHost host, ulong term) : IDisposable
 
             // A long step could outlast the primary's history, so the changes after it are received meanwhile.
             using var applied = CancellationTokenSource.CreateLinkedTokenSource(untilChange);
-            long maxBytes = reply.IsFinal ? 0 : Math.Max(step.Files.Bytes, MinBacklogBytes);
+            long maxBytes = reply.IsFinal || site.Takeover is not null ? 0 : Math.Max(step.Files.Bytes, MinBacklogBytes);
             _next = new Backlog(host, Status, activity);
             Task receiving = _next.KeepReceivingAsync(LinkOf(site), request.After(reply), maxBytes, applied.Token);
             try
@@ -266,7 +272,7 @@ internal sealed class Follower(SiteHost host, ulong term) : IDisposable
             host.LogChange($"the full copy of {site.Peer} is complete");
         }
 
-        if (reply.IsFinal)
+        if (reply.IsFinal && site.Takeover is null)
         {
             await host.Store.WriteAsync(site with { Takeover = new(TakeoverKind.Planned, reply.Epoch) }, cancellation);
         }

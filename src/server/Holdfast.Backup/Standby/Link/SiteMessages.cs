@@ -68,7 +68,7 @@ public sealed record DefinitionDigests(string Users, string Libraries, string Se
 /// <param name="From">The positions up to which the standby has all changes; null requests a full copy.</param>
 /// <param name="Recoveries">The primary's <see cref="ClusterView.Epoch"/> as the standby knows it; null if it has no data of it.</param>
 /// <param name="Known">The definitions that the standby has.</param>
-/// <param name="WholeKeys">Whether it needs the values of changed keys instead of their edits, because it has applied some of those.</param>
+/// <param name="WholeKeys">Whether it needs the values of changed keys instead of their edits, having applied some of those.</param>
 public sealed record FeedRequest(
     string Primary, string Standby, IReadOnlyList<ulong>? From = null, ulong? Recoveries = null, DefinitionDigests? Known = null,
     bool WholeKeys = false)

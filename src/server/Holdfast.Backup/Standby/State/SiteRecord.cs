@@ -82,7 +82,7 @@ internal sealed record SitePosition
     /// <summary>The id of the cluster that all data came from; null if the data is this cluster's own.</summary>
     public string? Source { get; init; }
 
-    /// <summary>The positions in that cluster; null until a full copy is complete. While it loads, it may have some later changes.</summary>
+    /// <summary>The positions in that cluster; null until a full copy is complete. While loading, it has later changes too.</summary>
     public IReadOnlyList<ulong>? Positions { get; init; }
 
     /// <summary>The source's <see cref="SiteInfo.Epoch"/>.</summary>
