@@ -35,10 +35,13 @@ public sealed class RefusedBodyTests(SteadyCluster steady)
         protected override Task SerializeToStreamAsync(Stream stream, TransportContext? context) =>
             SerializeToStreamAsync(stream, context, CancellationToken.None);
 
-        protected override Task SerializeToStreamAsync(Stream stream, TransportContext? context, CancellationToken cancellationToken)
+        protected override async Task SerializeToStreamAsync(Stream stream, TransportContext? context, CancellationToken cancellationToken)
         {
             WasRequested = true;
-            return Task.Delay(Timeout.Infinite, cancellationToken);
+
+            // The client would otherwise keep the headers in its buffer until the body begins.
+            await stream.FlushAsync(cancellationToken);
+            await Task.Delay(Timeout.Infinite, cancellationToken);
         }
 
         protected override bool TryComputeLength(out long length)

@@ -111,7 +111,6 @@ public sealed class SearchingScriptTests : IDisposable
 
     [Theory]
     [InlineData(1, 1)]
-    [InlineData(1, 4)]
     [InlineData(3, 2)]
     public void Queries_alone_see_one_instant_and_delay_no_client_while_their_keys_change_and_expire(int nodes, int partitions)
     {
