@@ -75,19 +75,26 @@ public sealed class AggregateQuery
         int count = pages.Sum(static page => page.Count);
         run.Keep((long)count * SortedHitBytes);
         run.Work((long)count * SortedHitBytes);
-        return Run(InKeyOrder(pages), count, run);
+        return Run(InKeyOrder(pages, run), count, run);
     }
 
     // One array of all hits would have so many references that a garbage collection stops the node noticeably to scan it.
-    private static IEnumerable<Hit> InKeyOrder(IReadOnlyList<HitPage> pages)
+    private static IEnumerable<Hit> InKeyOrder(IReadOnlyList<HitPage> pages, AggregateRun run)
     {
+        // In a script, this runs on the engine's thread, and can pause only between two sorts.
+        const int HitsPerSort = 8_192;
         Comparison<ArraySegment<byte>> order = static (x, y) => x.AsSpan().SequenceCompareTo(y.AsSpan());
         var heads = new PriorityQueue<ArraySegment<Hit>, ArraySegment<byte>>(Comparer<ArraySegment<byte>>.Create(order));
         foreach (HitPage page in pages.Where(static page => page.Count > 0))
         {
             Hit[] hits = page.ReadHits();
-            Array.ConvertAll(hits, static hit => hit.Key).AsSpan().Sort(hits.AsSpan(), order);
-            heads.Enqueue(hits, hits[0].Key);
+            for (int at = 0; at < hits.Length; at += HitsPerSort)
+            {
+                run.CheckProgress();
+                var some = new ArraySegment<Hit>(hits, at, Math.Min(HitsPerSort, hits.Length - at));
+                some.Select(static hit => hit.Key).ToArray().AsSpan().Sort(some.AsSpan(), order);
+                heads.Enqueue(some, some[0].Key);
+            }
         }
 
         while (heads.TryDequeue(out ArraySegment<Hit> rest, out _))

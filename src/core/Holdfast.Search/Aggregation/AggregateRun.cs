@@ -31,6 +31,9 @@ public sealed class AggregateRun(long maxWork, Action<long> reserve, ulong seed,
 
     internal SeededRandom Random => field ??= new(seed);
 
+    /// <summary>For work that was counted in advance.</summary>
+    internal void CheckProgress() => checkProgress();
+
     /// <summary>Counts an operation on so many bytes.</summary>
     internal void Work(long bytes)
     {
