@@ -146,7 +146,7 @@ internal sealed class ScriptCall(EngineSession? session, ulong id, IKeyProgram? 
     public bool KeepsMissingKeys(IKeyProgram script) => _misses.Script == script && _misses.Runs >= MaxRunsWithMisses && Job is null;
 
     /// <summary>
-    /// Moves a call that only searches to a snapshot, or takes it off its snapshot for good. Returns whether
+    /// Moves a call that only searches to a snapshot, or permanently takes it off its snapshot. Returns whether
     /// <see cref="SearchesSnapshot"/> has changed.
     /// </summary>
     public bool TrySwitchSnapshot()

@@ -1,4 +1,4 @@
-// What the calls below /v1/cluster answer (docs/internals/admin-api.md).
+// The responses of the routes below /v1/cluster (docs/internals/admin-api.md).
 import { askJson, type Question } from './http.js';
 import type { Schemas } from './types.js';
 

@@ -1,4 +1,4 @@
-// Who may do what (docs/internals/admin-api.md, "Users").
+// Users and their permissions (docs/internals/admin-api.md, "Users").
 import { askJson, sendJson, type Question } from './http.js';
 import type { Schemas } from './types.js';
 
