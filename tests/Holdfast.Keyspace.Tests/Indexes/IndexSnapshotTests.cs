@@ -52,6 +52,35 @@ public sealed class IndexSnapshotTests
     }
 
     [Fact]
+    public void A_query_on_a_cut_finds_what_has_expired_since_but_is_not_removed()
+    {
+        using IndexedPartitions keyspace = WithDeadlines();
+        keyspace.States[0].Cuts.Begin(Cut);
+        keyspace.ApplyToAll(Command.Advance(25, limit: 0));
+
+        Assert.Equal("1\nlate", Show(keyspace.Search(["@f:{x}", "NOCONTENT"])));
+        Assert.Equal(3, ReadCut(keyspace, "@f:{x}")!.Total);
+        keyspace.States[0].Cuts.End(Cut);
+    }
+
+    [Theory]
+    [InlineData(10, 3, 11)]
+    [InlineData(11, 2, 21)]
+    [InlineData(21, 1, 31)]
+    [InlineData(31, 0, 0)]
+    public void A_query_at_a_future_time_leaves_out_what_expires_until_then(ulong timeMs, int total, ulong firstDeadlineMs)
+    {
+        using IndexedPartitions keyspace = WithDeadlines();
+        using (var read = new IndexRead(keyspace.States[0], keyspace.Request("@f:{x}") with { Take = 9 }, 1 << 20, cut: default, timeMs))
+        {
+            Assert.Contains(Enumerable.Range(0, 1_000), _ => read.Step());
+            Assert.Equal((total, firstDeadlineMs), (new HitPage([.. read.Result!.Value]).Total, read.FirstDeadlineMs ?? 0));
+        }
+
+        Assert.Equal(3, keyspace.Search(["@f:{x}"]).Total);
+    }
+
+    [Fact]
     public void A_cut_is_not_searched_with_an_index_that_has_missed_changes()
     {
         using var keyspace = new IndexedPartitions("SCHEMA f TAG");
@@ -88,6 +117,19 @@ public sealed class IndexSnapshotTests
 
             return indexes.Steps - before;
         }
+    }
+
+    // A key expires at time 11, a field at 21, and another key at 31.
+    private static IndexedPartitions WithDeadlines()
+    {
+        var keyspace = new IndexedPartitions("SCHEMA f TAG");
+        keyspace.ApplyToAll(Command.Advance(1, limit: 0));
+        Array.ForEach(["early", "field", "late"], key => keyspace.ApplyToAll(Call(Function.HSet, key, "f", "x", "other", "y")));
+        keyspace.ApplyToAll(Command.Expire(default, "early"u8, Lifetime.After(10)));
+        keyspace.ApplyToAll(Call(Function.HPExpire, "field", "20", "FIELDS", "1", "f"));
+        keyspace.ApplyToAll(Command.Expire(default, "late"u8, Lifetime.After(30)));
+        Assert.Equal(3, keyspace.Search(["@f:{x}"]).Total);
+        return keyspace;
     }
 
     private static HitPage? ReadCut(IndexedPartitions keyspace, string query)

@@ -29,7 +29,10 @@ internal sealed class IndexHost(RecordStore store, IndexDefinition definition) :
     public bool IsSuspended => _sliced is not null;
 
     /// <summary>The time of the keys that work in slices sees; null if too many of them have changed since.</summary>
-    public ulong? FrozenTimeMs => store.Cuts.Find(_sliced!.Value.Cut)?.TimeMs;
+    public ulong? FrozenTimeMs => store.Cuts.Find(_sliced!.Value.Cut) is { } cut ? Math.Max(cut.TimeMs, MinTimeMs) : null;
+
+    /// <summary>Keys and fields that expire until this time count as expired.</summary>
+    public ulong MinTimeMs { get; init; }
 
     public bool Covers(Record record) => record.Type == definition.KeyType && definition.Covers(record.Key);
 
@@ -42,7 +45,7 @@ internal sealed class IndexHost(RecordStore store, IndexDefinition definition) :
         (Record record, ulong timeMs) = _sliced is not { Cut.IsNone: false } ? (store.Table.Find(new Slot(slot), key), store.Clock.TimeMs)
             : store.Cuts.Find(_sliced.Value.Cut) is { } cut ? (cut.Find(new Slot(slot), key), cut.TimeMs)
             : default;
-        return Open(record, timeMs);
+        return Open(record, Math.Max(timeMs, MinTimeMs));
     }
 
     /// <summary>Null unless the record has the index's type, and is live at that time.</summary>

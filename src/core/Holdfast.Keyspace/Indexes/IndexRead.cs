@@ -12,7 +12,9 @@ namespace Holdfast.Keyspace;
 /// <param name="request">The request.</param>
 /// <param name="maxBytes">The longest result for each of the partition's limit shares.</param>
 /// <param name="cut">The cut whose keys it searches; none for the current ones.</param>
-public sealed class IndexRead(KeyspaceState keyspace, IndexRequest request, long maxBytes, TransactionId cut = default) : IDisposable
+/// <param name="timeMs">If this is after the partition's time, it also leaves out what expires until then.</param>
+public sealed class IndexRead(KeyspaceState keyspace, IndexRequest request, long maxBytes, TransactionId cut = default, ulong timeMs = 0)
+    : IDisposable
 {
     // After so many slices in which keys kept changing, it updates a snapshot of the index instead.
     private const int MaxSlicesBehindWrites = 32;
@@ -128,7 +130,7 @@ public sealed class IndexRead(KeyspaceState keyspace, IndexRequest request, long
         KeyspaceCut? frozen = cut.IsNone ? null : keyspace.Store.Cuts.Find(cut);
         LacksCut = !cut.IsNone
             && (frozen?.IndexedChanges is null || frozen.Revision < index.StartRevision || frozen.Revision < _indexes.CatalogRevision);
-        _isLong |= !isCurrent || request.Result == IndexResult.Status
+        _isLong |= !isCurrent || request.Result == IndexResult.Status || index.FirstDeadlineMs <= timeMs
             || frozen?.IndexedChanges?.Keys.Any(key => index.Definition.Covers(key)) == true;
         if (LacksCut || WaitsForMemory)
         {
@@ -144,7 +146,7 @@ public sealed class IndexRead(KeyspaceState keyspace, IndexRequest request, long
         FirstDeadlineMs = index.FirstDeadlineMs;
         SearchQuery? query = request.Result == IndexResult.Status ? null
             : _resources.RunningQueryOf(request) ?? _resources.Requests.Parse(request, index.Definition);
-        var host = new IndexHost(keyspace.Store, index.Definition);
+        var host = new IndexHost(keyspace.Store, index.Definition) { MinTimeMs = timeMs };
         if (_isLong)
         {
             BeginSlices(index, query, host, index.Snapshot(frozen));
@@ -171,6 +173,7 @@ public sealed class IndexRead(KeyspaceState keyspace, IndexRequest request, long
         void Run()
         {
             snapshot.CatchUp(index.Definition, host, keyspace.Store);
+            FirstDeadlineMs = snapshot.FirstDeadlineMs;
             _search = query is null ? null : new PartitionSearch(request, query, snapshot.Tree, snapshot.Totals, host, MaxResultBytes);
             Result = _search?.Run() ?? (status with { Keys = snapshot.Totals.Keys, InvalidKeys = snapshot.Totals.InvalidKeys }).Encode();
         }

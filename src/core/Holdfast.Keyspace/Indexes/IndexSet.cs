@@ -86,7 +86,7 @@ public sealed class IndexSet
     /// <summary>An index that grows by more than this is discarded, and fails its queries. Null is no limit.</summary>
     public void LimitGrowth(long? roomBytes) => _maxBytes = UsedBytes + roomBytes ?? long.MaxValue;
 
-    /// <summary>Whether an indexed key under one of the indexes' prefixes may have changed since a search read a revision.</summary>
+    /// <summary>Whether an indexed key under one of the indexes' prefixes may have changed since a revision, except by expiring.</summary>
     public bool MayHaveChanged(ReadOnlySpan<byte> prefix, Revision since) =>
         IsOutdated || since > _store.Clock.Revision || _changes?.MayHaveChanged(prefix, since) != false;
 
@@ -143,11 +143,11 @@ public sealed class IndexSet
             if (member.Index is not { } index)
             {
                 // It may have been searched before it failed.
-                _changes!.Mark(match);
+                MarkPrefix(match);
             }
             else if (index.Mark(record))
             {
-                _changes!.Mark(match);
+                MarkPrefix(match);
                 _store.Cuts.NoteIndexedChange(record);
                 Enqueue(member);
                 _ = index.IsBehind && _behind.Add(member);
@@ -232,6 +232,15 @@ public sealed class IndexSet
 #if !SHIPPING
     internal void LoseMarks() => Array.ForEach(_members, static member => member.Index?.LoseMarks());
 #endif
+
+    // Removing what has expired changes no result. A search reports its first deadline instead.
+    private void MarkPrefix(int match)
+    {
+        if (!_store.Expired.IsSweeping)
+        {
+            _changes!.Mark(match);
+        }
+    }
 
     private void UpdateGraphs(Member member)
     {

@@ -13,6 +13,9 @@ internal sealed class IndexSnapshot(IndexTree tree, IndexTotals totals, (Slot Sl
 
     public IndexTotals Totals { get; private set; } = totals;
 
+    /// <summary>The <see cref="IndexWriter.FirstDeadlineMs"/> after <see cref="CatchUp"/>.</summary>
+    public ulong? FirstDeadlineMs { get; private set; }
+
     /// <summary>Whether <see cref="CatchUp"/> is suspended.</summary>
     public bool IsCatchingUp { get; private set; }
 
@@ -32,7 +35,7 @@ internal sealed class IndexSnapshot(IndexTree tree, IndexTotals totals, (Slot Sl
             Update(slot, key);
         }
 
-        (Totals, IsCatchingUp) = (writer.Totals, false);
+        (Totals, FirstDeadlineMs, IsCatchingUp) = (writer.Totals, writer.FirstDeadlineMs, false);
 
         void Update(ushort slot, byte[] key)
         {

@@ -18,6 +18,7 @@ public sealed class SearchingScriptTests : IDisposable
         IndexCatalog.Of([new CatalogEntry([1], Words("PREFIX 2 a: d: SCHEMA text TEXT"), aliases: [])]);
 
     private readonly RecordingSink _sink = new();
+    private readonly List<long> _deadlines = [];
     private TestCluster _cluster = null!;
     private BatchClient _client = null!;
 
@@ -157,15 +158,47 @@ public sealed class SearchingScriptTests : IDisposable
         Assert.InRange(script.Found - Documents, Math.Max(1, addedBeforeCommit), int.MaxValue);
     }
 
-    [Fact]
-    public void A_script_finishes_while_indexed_keys_keep_expiring()
+    [Theory]
+    [InlineData(1, 1, true)]
+    [InlineData(1, 2, false)]
+    [InlineData(3, 2, true)]
+    public void A_slow_query_delays_no_other_key_while_its_own_keep_expiring(int nodes, int partitions, bool writes)
     {
-        Counter script = Begin(nodes: 1, partitions: 2, new Counter(Operation.Put), expiresEveryMs: 20);
+        Counter script = Begin(nodes, partitions, new Counter(writes ? Operation.Put : Operation.Get), expiresEveryMs: 20);
+        (long beginMs, long worstMs) = (_cluster.NowMs, 0);
+
+        while (IsRunning)
+        {
+            long sentMs = _cluster.NowMs;
+            _client.Put("b:other", "value");
+            worstMs = Math.Max(worstMs, _cluster.NowMs - sentMs);
+        }
+
+        AssertDone();
+        Assert.InRange(worstMs, 0, 60);
+        Assert.InRange(_cluster.NowMs - beginMs, 400, long.MaxValue);
+        AssertSawItsTime(script);
+    }
+
+    [Fact]
+    public void A_query_that_is_slower_than_planned_runs_again_without_stopping_time()
+    {
+        Counter script = Begin(nodes: 1, partitions: 1, new Counter(Operation.Put), expiresEveryMs: 40);
+        _cluster.Until(() => script.TimeMs != 0);
+        (long plannedMs, _cluster.StepMicros) = (script.TimeMs, 3_000);
+
+        while (script.TimeMs == plannedMs && IsRunning)
+        {
+            long sentMs = _cluster.NowMs;
+            _client.Put("b:other", "value");
+            Assert.InRange(_cluster.NowMs - sentMs, 0, 60);
+        }
 
         _cluster.Until(() => !IsRunning);
 
         AssertDone();
-        Assert.InRange(script.Found, 1, Documents - 1);
+        Assert.InRange(script.TimeMs, plannedMs + 1, long.MaxValue);
+        AssertSawItsTime(script);
     }
 
     [Fact]
@@ -200,6 +233,13 @@ public sealed class SearchingScriptTests : IDisposable
 
     private void AssertDone() => Assert.True(_sink.Replies[0].IsDone, _sink.Replies[0].Payload);
 
+    private void AssertSawItsTime(Counter script)
+    {
+        Assert.InRange(script.TimeMs, 1, TestNode.WallClockOrigin + _cluster.NowMs);
+        Assert.InRange(script.Found, 1, Documents - 1);
+        Assert.Equal(_deadlines.Count(deadlineMs => deadlineMs > script.TimeMs), script.Found);
+    }
+
     private BatchReply Exchange(in Request request) => _client.Exchange(0, Fakes.Requests.Encode(request with { Id = 1 }));
 
     private BatchSink Add(string key) => _client.Begin(0, Fakes.Requests.Call(1, Function.HSet, [key, "text", "word"]));
@@ -217,7 +257,8 @@ public sealed class SearchingScriptTests : IDisposable
         Assert.All(adds, add => Assert.Equal(FaultCode.None, _client.Wait(add).Fault));
         for (int i = 0; i < Documents && expiresEveryMs > 0; i++)
         {
-            Expiry expiry = Expiry.After(100 + (i * expiresEveryMs));
+            _deadlines.Add(TestNode.WallClockOrigin + _cluster.NowMs + 100 + (i * expiresEveryMs));
+            Expiry expiry = Expiry.At(_deadlines[^1]);
             var expire = new Request { Id = 1, Operation = Operation.Expire, Key = Encoding.ASCII.GetBytes($"d:{i}"), Expiry = expiry };
             _client.Begin(0, Fakes.Requests.Encode(expire));
         }
@@ -243,11 +284,14 @@ public sealed class SearchingScriptTests : IDisposable
 
         public long Found => Totals.FirstOrDefault();
 
-        public bool HasStoppedTime { get; private set; }
+        /// <summary>The time of its last run for which time stops; zero if there was none.</summary>
+        public long TimeMs { get; private set; }
+
+        public bool HasStoppedTime => TimeMs != 0;
 
         public void Run(IKeyCopies copies)
         {
-            HasStoppedTime |= copies.StoppedMicros != 0;
+            TimeMs = Math.Max(TimeMs, (long)(copies.StoppedMicros / 1_000));
             Totals.Clear();
             copies.BeginSearch(Catalog.Entries[0].Definition.Prefixes, "it has written");
             foreach (string text in Queries)

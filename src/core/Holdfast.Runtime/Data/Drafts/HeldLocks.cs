@@ -16,6 +16,9 @@ internal enum LockScope : byte
     /// <summary>Its keys, and the prefixes that it searches.</summary>
     Keys,
 
+    /// <summary>The same, and its runs have a future time (<see cref="CommitSchedule"/>).</summary>
+    Scheduled,
+
     /// <summary>The partitions of its keys, whose time stops too.</summary>
     Partitions,
 }

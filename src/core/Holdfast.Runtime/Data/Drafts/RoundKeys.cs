@@ -30,9 +30,12 @@ internal sealed class RoundKeys(ScriptServices services, ulong round, Transactio
     private readonly HashSet<byte[]> _searched = new(BytesComparer.Instance);
     private readonly DraftJob? _job = calls.Count > 0 ? calls[0].Job : null;
     private KeySearch? _search;
+    private CommitSchedule? _schedule;
     private KeySources? _sources;
     private KeyReadiness? _readiness;
     private HeldLocks? _locks;
+    private long _beginMicros;
+    private bool _isScheduled;
     private bool _hasWaitedForLocks;
     private bool _wereReplicasReady;
     private uint _epoch;
@@ -66,6 +69,12 @@ internal sealed class RoundKeys(ScriptServices services, ulong round, Transactio
     /// <summary>Whether a run has used KEYS or SCAN.</summary>
     public bool HasListed { get; private set; }
 
+    /// <summary>Whether stopping time for a whole attempt would make all clients wait for a query.</summary>
+    public bool HasSlowSearch => _schedule is { HasSlowSearch: true } && services.FeatureLevel() >= FeatureLevels.StoppedTime;
+
+    /// <summary>Whether the attempt's time is planned, and still ahead.</summary>
+    public bool IsAheadOfSchedule => _isScheduled && _schedule!.IsAhead;
+
     /// <inheritdoc cref="KeySources.HasFetchedData"/>
     public bool HasFetchedData => _sources!.HasFetchedData;
 
@@ -91,6 +100,7 @@ internal sealed class RoundKeys(ScriptServices services, ulong round, Transactio
         };
         (_readiness, _locks) = (new KeyReadiness(services, deadlineMicros), null);
         (_hasWaitedForLocks, _wereReplicasReady) = (false, false);
+        (_beginMicros, _isScheduled) = (services.NowMicros, scope == LockScope.Scheduled);
         foreach (ScriptCall call in calls)
         {
             for (int i = 0; i < Math.Min(call.Keys.Count, call.PreparedKeys); i++)
@@ -140,6 +150,21 @@ internal sealed class RoundKeys(ScriptServices services, ulong round, Transactio
 
     /// <inheritdoc cref="HeldLocks.Send()"/>
     public void RenewLocks() => _locks?.Send();
+
+    /// <summary>Whether the time of the attempt's runs has come, so that they may take effect. Stops time just before.</summary>
+    public bool TryReachTime()
+    {
+        if (_isScheduled && _schedule!.TryBeginStop())
+        {
+            // In this order, no waiting writer gets between the two locks.
+            (HeldLocks? ofKeys, _locks) = (_locks, null);
+            BeginLocking(LockScope.Partitions);
+            RenewLocks();
+            ofKeys?.Release();
+        }
+
+        return !_isScheduled || services.Clock.UnixMs >= _sources!.StoppedMs;
+    }
 
     /// <summary>Whether the scripts can run now.</summary>
     public bool IsReady()
@@ -200,6 +225,11 @@ internal sealed class RoundKeys(ScriptServices services, ulong round, Transactio
         bool isContended = MayLock && workspace.Keys.Exists(IsContended);
         if (!workspace.HasMisses && !isContended)
         {
+            if (_searched.Count > 0)
+            {
+                (_schedule ??= new(services)).OnSearched(services.NowMicros - _beginMicros);
+            }
+
             return false;
         }
 
@@ -430,7 +460,12 @@ internal sealed class RoundKeys(ScriptServices services, ulong round, Transactio
             }
         }
 
-        _sources!.StoppedMs = _locks!.StopsTime ? services.Clock.UnixMs : 0;
+        // The results that a scheduled attempt has fetched are valid only at its time, so further locks must not change that.
+        if (!_isScheduled || _sources!.StoppedMs == 0)
+        {
+            _beginMicros = _sources!.HasSearched ? _beginMicros : services.NowMicros;
+            _sources.StoppedMs = _isScheduled ? _schedule!.Plan() : _locks!.StopsTime ? services.Clock.UnixMs : 0;
+        }
     }
 
     private struct WriteSearch(Dictionary<byte[], bool>.AlternateLookup<ReadOnlySpan<byte>> keys) : INameVisitor

@@ -91,6 +91,9 @@ internal sealed class ScriptRound(
     // The commit in flight, until its keys are needed. Most commits pass before that.
     private SentCommit? _unlearned;
 
+    // Commits or confirms the run that waits for its time.
+    private Action? _concludeScheduled;
+
     // Sends the commit whose home has just confirmed its quorum.
     private Action? _sendConfirmed;
 
@@ -99,6 +102,7 @@ internal sealed class ScriptRound(
         Resting,
         Waiting,
         Running,
+        Scheduled,
         Confirming,
         Committing,
         HandedOver,
@@ -144,16 +148,20 @@ internal sealed class ScriptRound(
     /// run.
     /// </summary>
     private LockScope NextScope =>
-        _conflicts >= (Keys.HasListed ? 1 : _long is not null || _firstDeadlineMs <= services.Clock.UnixMs ? 2 : MaxKeyConflicts)
-            ? LockScope.Partitions
-            : _attempts > 1 || _job is { TakeCommit: not null } || services.Availability.HasDoubts ? LockScope.Keys
-            : LockScope.None;
+        _conflicts >= ConflictsToStopTime ? Keys is { HasSlowSearch: true, HasListed: false } ? LockScope.Scheduled : LockScope.Partitions
+        : _attempts > 1 || _job is { TakeCommit: not null } || services.Availability.HasDoubts ? LockScope.Keys
+        : LockScope.None;
+
+    private int ConflictsToStopTime =>
+        Keys.HasListed || (HasExpiredKey && Keys.HasSlowSearch) ? 1 : _long is not null || HasExpiredKey ? 2 : MaxKeyConflicts;
+
+    private bool HasExpiredKey => _firstDeadlineMs <= services.Clock.UnixMs;
 
     /// <summary>Takes the next steps that are possible. Returns whether it has run scripts or ended.</summary>
     public bool Advance()
     {
         // Ending a job that is running would finish its work without pauses.
-        if (_phase is Phase.Resting or Phase.Waiting || (_phase == Phase.Running && _job is null))
+        if (_phase is Phase.Resting or Phase.Waiting or Phase.Scheduled || (_phase == Phase.Running && _job is null))
         {
             RemoveEnded();
         }
@@ -161,6 +169,11 @@ internal sealed class ScriptRound(
         if (_phase == Phase.HandedOver && !_job!.IsWanted())
         {
             End();
+        }
+
+        if (_phase == Phase.Scheduled)
+        {
+            ConcludeWhenDue();
         }
 
         if (_sendConfirmed is { } send)
@@ -465,6 +478,37 @@ internal sealed class ScriptRound(
         PutBack(static call => !call.HasRun);
         _spanning = run.Spanning;
         _memory.AddOutput(run.Commit.Bytes + run.ResultBytes);
+        if (Keys.TryReachTime())
+        {
+            Conclude(run, workspace);
+        }
+        else
+        {
+            Schedule(run, workspace);
+        }
+    }
+
+    // A method of its own, because its closure is allocated on entry.
+    private void Schedule(RoundRun run, Workspace workspace) =>
+        (_phase, _concludeScheduled) = (Phase.Scheduled, () => Conclude(run, workspace));
+
+    private void ConcludeWhenDue()
+    {
+        if (Keys.TryReachTime())
+        {
+            (Action conclude, _concludeScheduled) = (_concludeScheduled!, null);
+            conclude();
+        }
+        else if (Keys.IsAheadOfSchedule)
+        {
+            // The wait is as much a part of the query as its work, so neither the calls nor the locks time out.
+            _progressMicros = services.NowMicros;
+            services.Table.Deadlines.Progress.Note();
+        }
+    }
+
+    private void Conclude(RoundRun run, Workspace workspace)
+    {
         if (calls is [{ Job.TakeCommit: { } takeCommit }])
         {
             _phase = Phase.HandedOver;
@@ -476,7 +520,8 @@ internal sealed class ScriptRound(
         {
             CompleteWithoutKeys(run.Commit.Messages);
         }
-        else if (run.Commit is { HasEffects: false, OnDatabases: null } && workspace is { Keys: [], Listings.AreOfOneInstant: true })
+        else if (run.Commit is { HasEffects: false, OnDatabases: null, TimeMs: 0 }
+            && workspace is { Keys: [], Listings.AreOfOneInstant: true })
         {
             // Each search was a linearizable read, and all saw the same state. Later writes don't matter.
             Complete();
@@ -858,7 +903,7 @@ internal sealed class ScriptRound(
     private void End()
     {
         calls.Clear();
-        (_phase, _unlearned) = (Phase.Done, null);
+        (_phase, _unlearned, _concludeScheduled) = (Phase.Done, null, null);
         _long?.Dispose();
         Keys.EndAttempt();
         _memory.ReleaseOutput();

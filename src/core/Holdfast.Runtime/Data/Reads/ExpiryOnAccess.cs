@@ -43,9 +43,7 @@ internal sealed class ExpiryOnAccess(PartitionReplica replica, ClusterClock cloc
     /// must wait for; zero if there is none, or if the log takes no entry now.
     /// </summary>
     public LogIndex AdvanceFor(in Request read) =>
-        MayBeOverdue && (read.Operation == Operation.Search || SeesOverdue(read))
-            ? Advance(read is { Operation: Operation.Search, TimeMs: > 0 } ? Math.Min(read.TimeMs, clock.UnixMs) : clock.UnixMs)
-            : LogIndex.Zero;
+        MayBeOverdue && (read.Operation == Operation.Search || SeesOverdue(read)) ? Advance(clock.UnixMs) : LogIndex.Zero;
 
     private LogIndex Advance(ulong stampMs)
     {

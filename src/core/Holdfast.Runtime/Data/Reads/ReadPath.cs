@@ -33,10 +33,8 @@ internal sealed class ReadPath(RoutingTable table, PartitionQueues queues, Parti
             return;
         }
 
-        // While time is stopped, a draft leaves out the expired keys by itself, but it can't do that in the results of a search.
-        LogIndex advance = locks.Drafts.StoppedMs is null || read.Request is { Operation: Operation.Search, TimeMs: > 0 }
-            ? replica.Expiry.AdvanceFor(read.Request)
-            : LogIndex.Zero;
+        // While time is stopped, a draft and its searches leave out the expired keys by themselves.
+        LogIndex advance = locks.Drafts.StoppedMs is null ? replica.Expiry.AdvanceFor(read.Request) : LogIndex.Zero;
         LogIndex own = LogIndex.Max(session.LastProposed(read.Partition, replica.Raft.Term), advance);
         var arrival = new EntryId(replica.Raft.Term, replica.Raft.LastIndex);
         bool isWitnessed = session.IsForwarder && ReadWitness.TryRead(read.Encoded, out ReadWitness witness)

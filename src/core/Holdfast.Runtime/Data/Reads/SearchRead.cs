@@ -17,9 +17,11 @@ internal sealed class SearchRead : ISlicedRead
 
     private readonly PartitionMachine _machine;
     private readonly TransactionId _cut;
+    private readonly ulong _timeMs;
     private IndexRead? _read;
 
-    private SearchRead(PartitionMachine machine, in Request request) => (_machine, _cut, Tag) = (machine, request.Cut, request.Argument);
+    private SearchRead(PartitionMachine machine, in Request request) =>
+        (_machine, _cut, _timeMs, Tag) = (machine, request.Cut, request.TimeMs, request.Argument);
 
     /// <summary>An <see cref="Operation.EndCut"/> with this argument stops it. Zero if nothing does.</summary>
     public long Tag { get; }
@@ -61,7 +63,7 @@ internal sealed class SearchRead : ISlicedRead
         try
         {
             long maxBytes = Math.Min(MaxResultBytes, _machine.MaxReadBytes / SharesOfReplyBudget);
-            _read ??= new IndexRead(_machine.State, _machine.State.Indexes.Resources.Requests.Read(request), maxBytes, _cut);
+            _read ??= new IndexRead(_machine.State, _machine.State.Indexes.Resources.Requests.Read(request), maxBytes, _cut, _timeMs);
             if (!_read.Step())
             {
                 return false;

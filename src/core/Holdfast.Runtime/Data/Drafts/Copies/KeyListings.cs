@@ -134,9 +134,7 @@ internal sealed class KeyListings(KeySources sources, Workspace workspace)
                 End = KeyRange.EndOfPrefix(prefix),
                 From = new ScanCursor(reply.Revision.Value + 1),
                 Digest = (ulong)reply.Number,
-
-                // While time is stopped, no other client can see a key expire.
-                DeadlineMs = Math.Max(deadlineMs, workspace.StoppedMs + 1),
+                DeadlineMs = deadlineMs,
             };
             range.IsOutdated = sources.Snapshot is not null || workspace.IsPast(range.DeadlineMs);
             if (range.Replica is { Serves: true, Machine.State: var state })

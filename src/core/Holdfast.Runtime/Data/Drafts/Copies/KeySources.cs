@@ -95,7 +95,7 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
     private const int DescriptionBytes = 64;
 
     private readonly Dictionary<byte[], FetchedKey> _keys = new(BytesComparer.Instance);
-    private readonly Dictionary<byte[], byte[]?> _queries = new(BytesComparer.Instance);
+    private readonly Dictionary<byte[], ReadOnlyMemory<byte>> _queries = new(BytesComparer.Instance);
     private readonly FetchAllowance _allowance = new(services.Limits.FetchedBytes, services.Options.MaxFetchCost);
     private readonly Queue<(FetchedKey Key, ArrayBufferWriter<byte>? Draft)> _unsent = new();
     private readonly List<PartitionId> _inFlight = [];
@@ -138,7 +138,7 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
     /// <summary>If set, it doesn't fetch the keys that these locks have found stuck.</summary>
     public HeldLocks? Locks { get; set; }
 
-    /// <summary>The time of its runs and its commit in Unix ms, if the leaders have stopped theirs for it; else zero.</summary>
+    /// <summary>The time of its runs and its commit in Unix ms, if the leaders stop theirs for it; else zero.</summary>
     public ulong StoppedMs { get; set; }
 
     /// <summary>Whether it serves short scripts, which must not wait for a long query of one of them.</summary>
@@ -152,6 +152,9 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
 
     /// <summary>Whether it has keys from other nodes, which a new attempt would have to fetch again.</summary>
     public bool HasFetchedData => _keys.Count > 0;
+
+    /// <summary>Whether it has sent a search.</summary>
+    public bool HasSearched { get; private set; }
 
     /// <summary>How many of the fetched keys exist.</summary>
     public int FoundCount { get; private set; }
@@ -296,13 +299,14 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
     {
         (request.Id, request.TimeoutMs) = (0, 0);
         byte[] key = Encode(request);
-        if (_queries.TryAdd(key, null))
+        if (_queries.TryAdd(key, default))
         {
             _openQueries++;
             (PartitionId partition, bool isSearch) = (request.Partition, request.Operation == Operation.Search);
             List<PartitionId>? awaited = request.Operation == Operation.Listeners ? null : _listing ??= [];
             awaited?.Add(partition);
             _openSearches += isSearch ? 1 : 0;
+            HasSearched |= isSearch;
             request.TimeMs = request.TimeMs == 0 && awaited is not null ? StoppedMs : request.TimeMs;
             request.Cut = isSearch ? Snapshot?.Id ?? default : default;
             services.Send(request, deadlineMicros, (in Reply answer) =>
@@ -317,7 +321,7 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
             });
         }
 
-        return Reply.TryRead(_queries[key], out reply, out _) == OperationStatus.Done;
+        return Reply.TryRead(_queries[key].Span, out reply, out _) == OperationStatus.Done;
     }
 
     /// <summary>Keeps the attempt's first reply to a local read and returns it, so that all runs see the same.</summary>
@@ -325,7 +329,12 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
     {
         (request.Id, request.TimeoutMs) = (0, 0);
         byte[] key = Encode(request);
-        _ = Reply.TryRead(_queries[key] = _queries.GetValueOrDefault(key) ?? Encode(reply), out Reply first, out _);
+        if (_queries.GetValueOrDefault(key).IsEmpty)
+        {
+            _queries[key] = Encode(reply);
+        }
+
+        _ = Reply.TryRead(_queries[key].Span, out Reply first, out _);
         return first;
     }
 
@@ -356,11 +365,11 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
         return encoded.WrittenSpan.ToArray();
     }
 
-    private static byte[] Encode(in Reply reply)
+    private static ReadOnlyMemory<byte> Encode(in Reply reply)
     {
         var encoded = new ArrayBufferWriter<byte>(Reply.HeaderBytes + reply.Payload.Length);
         reply.Write(encoded);
-        return encoded.WrittenSpan.ToArray();
+        return encoded.WrittenMemory;
     }
 
     private PartitionReplica? Usable(PartitionId partition) => !Avoids(partition)
@@ -494,7 +503,7 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
         }
         else if (operation == Operation.Measure || reply.Flags.HasFlag(ReplyFlags.More))
         {
-            key.Measure = Encode(reply with { Flags = reply.Flags & ~ReplyFlags.More });
+            key.Measure = Encode(reply with { Flags = reply.Flags & ~ReplyFlags.More }).ToArray();
             key.Elements = reply.Payload.IsEmpty ? 0 : reply.Number;
             long copyCost = Math.Max(services.Options.MaxFetchCost, Math.Max(reply.Number, key.Elements * KeyContent.ElementCost));
             key.StringLength = reply.Payload.IsEmpty ? reply.Number : 0;
@@ -556,7 +565,7 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
         }
     }
 
-    private byte[] EncodeOverLimit() => Encode(new Reply
+    private ReadOnlyMemory<byte> EncodeOverLimit() => Encode(new Reply
     {
         Fault = FaultCode.ValueTooLarge,
         Outcome = Outcome.NotApplied,
