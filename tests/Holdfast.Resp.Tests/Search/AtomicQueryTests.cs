@@ -80,6 +80,23 @@ public sealed class AtomicQueryTests : IDisposable
         Assert.StartsWith(nameof(Operation.EndCut), log[^1], StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("HPEXPIRE {0} 50 FIELDS 1 price")]
+    [InlineData("PEXPIRE {0} 50")]
+    public void A_query_sees_one_instant_if_its_hits_expire_between_its_partitions(string expire)
+    {
+        Array.ForEach(["d:1", "d:2", "d:3"], key => _shop.Run(expire.Replace("{0}", key, StringComparison.Ordinal)));
+        Assert.Equal("*1 :3", _shop.Run("FT.SEARCH i", "@price:[0 99]", "LIMIT", "0", "0"));
+        int searches = 0;
+        _shop.Node.Gate.Fails = (operation, _) =>
+        {
+            _shop.Node.Clock.UnixTimeMicroseconds += operation == Operation.Search && ++searches == 3 ? 100_000 : 0;
+            return null;
+        };
+
+        Assert.Equal("*1 :0", _shop.Run("FT.SEARCH i", "@price:[0 99]", "LIMIT", "0", "0"));
+    }
+
     [Fact]
     public void A_slow_query_is_stopped_when_its_client_has_left()
     {

@@ -17,7 +17,7 @@ public static class DatabaseProbes
     /// <summary>Whether a request is a <see cref="PacedSnapshot"/>.</summary>
     public static bool IsPacedSnapshot(in Request request) => request is { Operation: Operation.Cut, Argument: PacedArgument };
 
-    /// <summary>Probes for any change of a key with this prefix.</summary>
+    /// <summary>Probes for any change of a key with this prefix. The reply's time to live is the partition's time.</summary>
     public static Request ForChanges(ReadOnlySpan<byte> prefix) =>
         new() { Operation = Operation.List, Flags = RequestFlags.IfRevision, Key = prefix, Value = KeyRange.EndOfPrefix(prefix) };
 

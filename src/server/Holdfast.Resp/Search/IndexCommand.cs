@@ -266,8 +266,7 @@ internal abstract class IndexCommand : PartitionedReply
         (Action<byte[]>? onResult, PartitionId? searched) = _handlers[part];
         if (searched is { } partition)
         {
-            _instant.OnReply(reply);
-            _instant.OnResult(partition, reply.Revision);
+            _instant.OnResult(partition, reply);
         }
 
         _isOutdated |= !_instant.IsBroken
@@ -361,7 +360,7 @@ internal abstract class IndexCommand : PartitionedReply
 
     private Wait Probe(byte[] prefix)
     {
-        _onReply = _instant.OnReply;
+        _onReply = _instant.OnProbe;
         foreach ((PartitionId partition, Revision revision) in _instant.Probes)
         {
             SendTo(Session, partition, DatabaseProbes.ForChanges(prefix) with { Revision = revision });

@@ -5,13 +5,15 @@ namespace Holdfast.Resp.Search;
 
 /// <summary>
 /// Makes the results of several requests show one instant (docs/adr/0084). They do if no partition has changed under the index's prefix
-/// between its first result and a probe after the last one. Otherwise the command runs again on a snapshot.
+/// between its first result and a probe after the last one, and nothing that they show has expired by then. Otherwise the command runs
+/// again on a snapshot.
 /// </summary>
 internal sealed class QueryInstant(SharedSnapshots snapshots)
 {
     // The revision of each partition when it was first read.
     private readonly SortedDictionary<uint, Revision> _revisions = [];
     private SharedSnapshots.Share? _share;
+    private ulong _firstDeadlineMs = ulong.MaxValue;
     private int _results;
 
     /// <summary>The snapshot that requests read; none for the current state.</summary>
@@ -24,14 +26,16 @@ internal sealed class QueryInstant(SharedSnapshots snapshots)
     public IEnumerable<(PartitionId Partition, Revision Revision)> Probes =>
         _results > 1 && Cut.IsNone ? _revisions.Select(static read => (new PartitionId(read.Key), read.Value)) : [];
 
-    public void OnResult(PartitionId partition, Revision revision)
+    public void OnResult(PartitionId partition, in Reply result)
     {
         _results++;
-        _revisions.TryAdd(partition.Value, revision);
+        _revisions.TryAdd(partition.Value, result.Revision);
+        _firstDeadlineMs = result.TimeToLiveMs == 0 ? _firstDeadlineMs : Math.Min(_firstDeadlineMs, result.TimeToLiveMs);
+        IsBroken |= result.Flags.HasFlag(ReplyFlags.More);
     }
 
-    /// <summary>Takes the reply to a probe or a search. Both have the flag if too much has changed.</summary>
-    public void OnReply(in Reply reply) => IsBroken |= (reply.Flags & ReplyFlags.More) != ReplyFlags.None;
+    // A key or field is gone at its deadline, but changes its partition only when it is removed.
+    public void OnProbe(in Reply reply) => IsBroken |= reply.Flags.HasFlag(ReplyFlags.More) || _firstDeadlineMs <= reply.TimeToLiveMs;
 
     /// <summary>Calls the action when there is a snapshot. If that is refused, requests read the current state again.</summary>
     public void TakeSnapshot(Action onReply) => _share = snapshots.Join(onReply);
@@ -45,6 +49,6 @@ internal sealed class QueryInstant(SharedSnapshots snapshots)
         }
 
         _revisions.Clear();
-        (_share, _results, IsBroken) = (null, 0, false);
+        (_share, _firstDeadlineMs, _results, IsBroken) = (null, ulong.MaxValue, 0, false);
     }
 }

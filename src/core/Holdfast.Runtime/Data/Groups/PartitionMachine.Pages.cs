@@ -33,6 +33,7 @@ internal sealed partial class PartitionMachine
         {
             PageWork = 0;
             reply.Flags = RecentChanges.MayHaveChanged(State, request.Revision, request.Key) ? ReplyFlags.More : ReplyFlags.None;
+            reply.TimeToLiveMs = State.TimeMs;
             return;
         }
 
