@@ -77,6 +77,12 @@ public sealed class IndexSnapshotTests
             Assert.Equal((total, firstDeadlineMs), (new HitPage([.. read.Result!.Value]).Total, read.FirstDeadlineMs ?? 0));
         }
 
+        using (var read = new IndexRead(keyspace.States[0], new(IndexResult.Status, keyspace.Catalog.Id, 0), 1 << 20, cut: default, timeMs))
+        {
+            Assert.Contains(Enumerable.Range(0, 1_000), _ => read.Step());
+            Assert.Equal(firstDeadlineMs, read.FirstDeadlineMs ?? 0);
+        }
+
         Assert.Equal(3, keyspace.Search(["@f:{x}"]).Total);
     }
 

@@ -83,8 +83,10 @@ public sealed class IndexRead(KeyspaceState keyspace, IndexRequest request, long
         bool isStarved = _slicesBehindWrites >= MaxSlicesBehindWrites && member.Index is { IsBuilding: false, HasOverflowed: false };
         bool isCurrent = (keyspace.Store.Options.Bugs.SkipsIndexDrain && member.Index is { IsBuilding: false })
             || (!(isStarved && !member.Index!.IsUpdating) && _indexes.Update(member, isThorough: true));
-        if (request.Result == IndexResult.Status && ((isCurrent && cut.IsNone) || member.Index is null or { IsBuilding: true }))
+        bool isExact = isCurrent && cut.IsNone && !(member.Index?.FirstDeadlineMs <= timeMs);
+        if (request.Result == IndexResult.Status && (isExact || member.Index is null or { IsBuilding: true }))
         {
+            FirstDeadlineMs = isExact ? member.Index?.FirstDeadlineMs : null;
             Result = (member.Index?.Status ?? new IndexStatus { Failure = member.Failure }).Encode();
             return true;
         }

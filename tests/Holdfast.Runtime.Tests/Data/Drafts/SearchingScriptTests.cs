@@ -202,6 +202,20 @@ public sealed class SearchingScriptTests : IDisposable
     }
 
     [Fact]
+    public void A_query_that_is_much_faster_than_planned_does_not_wait_for_its_time()
+    {
+        Counter script = Begin(nodes: 1, partitions: 1, new Counter(Operation.Put), expiresEveryMs: 100);
+        _cluster.StepMicros = 20_000;
+        _cluster.Until(() => script.TimeMs != 0);
+        (long plannedMs, _cluster.StepMicros) = (script.TimeMs, 1_000);
+
+        _cluster.Until(() => !IsRunning);
+
+        AssertDone();
+        Assert.InRange(TestNode.WallClockOrigin + _cluster.NowMs, 0, plannedMs - 1_000);
+    }
+
+    [Fact]
     public void A_script_does_not_commit_what_it_found_before_a_deletion_by_prefix()
     {
         Counter script = Begin(nodes: 1, partitions: 1, new Counter(Operation.Put));

@@ -72,8 +72,8 @@ internal sealed class RoundKeys(ScriptServices services, ulong round, Transactio
     /// <summary>Whether stopping time for a whole attempt would make all clients wait for a query.</summary>
     public bool HasSlowSearch => _schedule is { HasSlowSearch: true } && services.FeatureLevel() >= FeatureLevels.StoppedTime;
 
-    /// <summary>Whether the attempt's time is planned, and still ahead.</summary>
-    public bool IsAheadOfSchedule => _isScheduled && _schedule!.IsAhead;
+    /// <summary>Null unless the attempt runs as of a future time.</summary>
+    public CommitSchedule? Schedule => _isScheduled ? _schedule : null;
 
     /// <inheritdoc cref="KeySources.HasFetchedData"/>
     public bool HasFetchedData => _sources!.HasFetchedData;
@@ -154,7 +154,7 @@ internal sealed class RoundKeys(ScriptServices services, ulong round, Transactio
     /// <summary>Whether the time of the attempt's runs has come, so that they may take effect. Stops time just before.</summary>
     public bool TryReachTime()
     {
-        if (_isScheduled && _schedule!.TryBeginStop())
+        if (Schedule?.TryBeginStop() == true)
         {
             // In this order, no waiting writer gets between the two locks.
             (HeldLocks? ofKeys, _locks) = (_locks, null);
@@ -460,10 +460,10 @@ internal sealed class RoundKeys(ScriptServices services, ulong round, Transactio
             }
         }
 
-        // The results that a scheduled attempt has fetched are valid only at its time, so further locks must not change that.
-        if (!_isScheduled || _sources!.StoppedMs == 0)
+        // The results of searches are valid only at the time that was sent with them, so further locks must not change that.
+        if (_sources!.StoppedMs == 0 || !(_isScheduled || _sources.HasSearched))
         {
-            _beginMicros = _sources!.HasSearched ? _beginMicros : services.NowMicros;
+            _beginMicros = _sources.HasSearched ? _beginMicros : services.NowMicros;
             _sources.StoppedMs = _isScheduled ? _schedule!.Plan() : _locks!.StopsTime ? services.Clock.UnixMs : 0;
         }
     }

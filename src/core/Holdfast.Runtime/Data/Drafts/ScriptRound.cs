@@ -478,9 +478,13 @@ internal sealed class ScriptRound(
         PutBack(static call => !call.HasRun);
         _spanning = run.Spanning;
         _memory.AddOutput(run.Commit.Bytes + run.ResultBytes);
-        if (Keys.TryReachTime())
+        if (calls.Count == 0 || workspace.Listings.IsOutdated || Keys.TryReachTime())
         {
             Conclude(run, workspace);
+        }
+        else if (Keys.Schedule!.IsTooFarAhead)
+        {
+            Rest(isAfterConflict: true);
         }
         else
         {
@@ -499,7 +503,7 @@ internal sealed class ScriptRound(
             (Action conclude, _concludeScheduled) = (_concludeScheduled!, null);
             conclude();
         }
-        else if (Keys.IsAheadOfSchedule)
+        else if (Keys.Schedule!.IsAhead)
         {
             // The wait is as much a part of the query as its work, so neither the calls nor the locks time out.
             _progressMicros = services.NowMicros;
@@ -650,8 +654,7 @@ internal sealed class ScriptRound(
         var sent = new SentCommit(
             commit.IsSpread ? [.. commit.WrittenKeys] : [], run.Scripts, commit.DependsOnDeadlines, workspace.Keys,
             commit.Messages, commit.OnDatabases, commit.Layout);
-        if (workspace.Listings.Ranges.Exists(static range => range.IsOutdated)
-            || (_attempts == 1 && merger.IsBehindOlder(this, workspace.Keys) && MayShare))
+        if (workspace.Listings.IsOutdated || (_attempts == 1 && merger.IsBehindOlder(this, workspace.Keys) && MayShare))
         {
             OnConflict(sent);
             return;

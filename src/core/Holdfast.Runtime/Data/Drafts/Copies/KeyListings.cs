@@ -74,6 +74,9 @@ internal sealed class KeyListings(KeySources sources, Workspace workspace)
         && (sources.Snapshot is not null || _searches == 1 || Ranges.TrueForAll(range =>
             (range.Partition, range.From) == (first.Partition, first.From) && !workspace.IsPast(range.DeadlineMs)));
 
+    /// <summary>Whether no commit can pass.</summary>
+    public bool IsOutdated => Ranges.Exists(static range => range.IsOutdated);
+
     /// <summary>The bytes that <see cref="Ranges"/> add to a commit.</summary>
     public long Bytes { get; private set; }
 
