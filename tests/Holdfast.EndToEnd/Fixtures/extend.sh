@@ -25,7 +25,7 @@ trap 'kill -KILL "$node" 2>/dev/null || true; rm -rf "$work"' EXIT
 
 redis() { redis-cli -e -p "$port" "$@"; }
 
-until [[ $(redis INFO 2>/dev/null) == *"holdfast_feature_level:$level"$'\r'* ]]; do
+until [[ $(redis INFO 2>/dev/null) == *"holdfast_feature_level:$level"$'\r'* ]] && redis DBSIZE &>/dev/null; do
   kill -0 "$node"
   sleep 0.2
 done
