@@ -8,11 +8,12 @@ namespace Holdfast.Resp.Databases;
 /// <summary>A snapshot that a command reads from. The default is none.</summary>
 /// <param name="Id">Its name.</param>
 /// <param name="Partitions">How many partitions keep it.</param>
-internal readonly record struct ReadSnapshot(TransactionId Id, int Partitions)
+/// <param name="TimeMs">When it was complete, in Unix ms. Each partition's own time may be a little earlier.</param>
+internal readonly record struct ReadSnapshot(TransactionId Id, int Partitions, ulong TimeMs)
 {
     /// <summary>Reads the reply to an <see cref="Operation.Cut"/>. Nodes of 0.4.0 give no count, but then it is fixed.</summary>
     public static ReadSnapshot Of(in Reply reply, SlotLayout layout) =>
-        new(TransactionId.Read(reply.Payload), reply.Number > 0 ? (int)reply.Number : layout.Partitions);
+        new(TransactionId.Read(reply.Payload), reply.Number > 0 ? (int)reply.Number : layout.Partitions, reply.TimeToLiveMs);
 
     /// <summary>The version for a read from a snapshot. Its value doesn't matter: it only shows that the reader handles moves.</summary>
     public static uint? SlotVersionFor(RespSession session) => session.Layout.HasChanged ? 0 : null;

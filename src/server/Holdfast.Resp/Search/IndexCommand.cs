@@ -390,6 +390,7 @@ internal abstract class IndexCommand : PartitionedReply
             IndexRequest request = requestOf(partition)!;
             last = request == last.Request ? last : (request, request.Encode());
             var search = new Request { Operation = Operation.Search, Key = prefix, Value = last.Encoded, Cut = Cut, Argument = Tag };
+            search.TimeMs = _instant.TimeMs;
             _handlers.Add((result => onResult(partition, result), Layout.Owners[partition]));
             SendTo(Session, Layout.Owners[partition], search, part: _handlers.Count - 1);
         }

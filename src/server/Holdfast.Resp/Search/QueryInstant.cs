@@ -19,6 +19,9 @@ internal sealed class QueryInstant(SharedSnapshots snapshots)
     /// <summary>The snapshot that requests read; none for the current state.</summary>
     public TransactionId Cut => _share?.Snapshot.Id ?? default;
 
+    /// <summary>The time as of which all partitions search the snapshot; zero without one.</summary>
+    public ulong TimeMs => _share?.Snapshot.TimeMs ?? 0;
+
     /// <summary>Whether the results may not be of one instant.</summary>
     public bool IsBroken { get; private set; }
 

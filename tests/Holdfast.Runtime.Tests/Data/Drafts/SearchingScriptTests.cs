@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Globalization;
 using System.Text;
 using Holdfast.Api;
 using Holdfast.Placement;
@@ -126,6 +127,18 @@ public sealed class SearchingScriptTests : IDisposable
         AssertDone();
         Assert.False(script.HasStoppedTime);
         Assert.InRange(Assert.Single(script.Totals.Distinct()), 1, long.MaxValue);
+    }
+
+    [Fact]
+    public void A_query_on_a_snapshot_sees_all_partitions_at_the_same_time()
+    {
+        Counter script = Begin(nodes: 3, partitions: 4, new Counter { Take = Documents }, expiresEveryMs: 1, sliceSteps: 2_000);
+
+        _cluster.Until(() => !IsRunning);
+
+        AssertDone();
+        Assert.Equal(Enumerable.Range(Documents - (int)script.Found, (int)script.Found), script.Numbers.Order());
+        Assert.InRange(script.Found, 1, Documents - 1);
     }
 
     [Fact]
@@ -259,9 +272,9 @@ public sealed class SearchingScriptTests : IDisposable
     private BatchSink Add(string key) => _client.Begin(0, Fakes.Requests.Call(1, Function.HSet, [key, "text", "word"]));
 
     // Returns when the first query has begun.
-    private Counter Begin(int nodes, int partitions, Counter script, int expiresEveryMs = 0)
+    private Counter Begin(int nodes, int partitions, Counter script, int expiresEveryMs = 0, int sliceSteps = 40)
     {
-        _cluster = TestCluster.Formed(nodes, partitions, static options => options with { SliceSteps = 40 });
+        _cluster = TestCluster.Formed(nodes, partitions, options => options with { SliceSteps = sliceSteps });
         _client = new BatchClient(_cluster);
         _cluster.Steps(1_100);
         Request create = CatalogRequests.Replace(
@@ -296,6 +309,11 @@ public sealed class SearchingScriptTests : IDisposable
 
         public List<long> Totals { get; } = [];
 
+        /// <summary>The numbers of the keys that its last query has found, if it returns keys.</summary>
+        public List<int> Numbers { get; } = [];
+
+        public int Take { get; init; }
+
         public long Found => Totals.FirstOrDefault();
 
         /// <summary>The time of its last run for which time stops; zero if there was none.</summary>
@@ -325,14 +343,17 @@ public sealed class SearchingScriptTests : IDisposable
             }
         }
 
-        private static long? Count(IKeyCopies copies, string text)
+        private long? Count(IKeyCopies copies, string text)
         {
-            var query = new IndexRequest(IndexResult.BestHits, Catalog.Id, Index: 0) { Arguments = Words(text) };
+            var query = new IndexRequest(IndexResult.BestHits, Catalog.Id, Index: 0) { Arguments = Words(text), Take = Take };
+            Numbers.Clear();
             long? total = 0;
             foreach (PartitionId partition in copies.Layout!.Owners)
             {
                 Reply reply = Send(copies, new Request { Operation = Operation.Search, Partition = partition, Value = query.Encode() });
-                total += reply.Flags.HasFlag(ReplyFlags.Found) ? new HitPage(reply.Payload.ToArray()).Total : null;
+                HitPage? page = reply.Flags.HasFlag(ReplyFlags.Found) ? new HitPage(reply.Payload.ToArray()) : null;
+                total += page?.Total;
+                Numbers.AddRange(page?.ReadHits().Select(static hit => int.Parse(hit.Key[2..], CultureInfo.InvariantCulture)) ?? []);
             }
 
             return total;

@@ -177,22 +177,27 @@ internal sealed class TransactionReplies(NodeId self, CommitPublisher publisher)
         Send(transaction, reply);
     }
 
-    /// <summary>Encodes the reply to a request for a snapshot: the id by which the partitions know it, and their number.</summary>
+    /// <summary>
+    /// Encodes the reply to a request for a snapshot: the id by which the partitions know it, and their number. Once it is decided, its
+    /// time to live is the time of the decision, at which all partitions were locked.
+    /// </summary>
     public ReadOnlyMemory<byte> NameOf(Transaction transaction)
     {
         byte[] id = new byte[TransactionId.Size];
         transaction.Id.Write(id);
-        return SuccessOf(transaction, id, transaction.Layout.Partitions, new Revision(transaction.Layout.Version));
+        ulong timeMs = transaction.Home.Machine.State.Cuts.PositionOf(transaction.Id)?.TimeMs ?? 0;
+        return SuccessOf(transaction, id, transaction.Layout.Partitions, new Revision(transaction.Layout.Version), timeMs);
     }
 
     /// <summary>Encodes a successful reply.</summary>
     public ReadOnlyMemory<byte> SuccessOf(
-        Transaction transaction, ReadOnlySpan<byte> payload, long number = -1, Revision revision = default)
+        Transaction transaction, ReadOnlySpan<byte> payload, long number = -1, Revision revision = default, ulong timeMs = 0)
     {
         var encoded = new ArrayBufferWriter<byte>();
         PartitionId home = transaction.Home.Group.Partition;
         ulong id = transaction.Request.Id;
-        new Reply { Id = id, Number = number, Revision = revision, ServedBy = self, Partition = home, Payload = payload }.Write(encoded);
+        var reply = new Reply { Id = id, Number = number, Revision = revision, ServedBy = self, Partition = home, Payload = payload };
+        (reply with { TimeToLiveMs = timeMs }).Write(encoded);
         return encoded.WrittenMemory;
     }
 

@@ -403,6 +403,7 @@ internal sealed class TwoPhaseCommit(
         home.KeepItems(reply.Payload);
         transaction.Round?.Distribute(home, home.Items);
         transaction.Removed = Math.Max(0, reply.Number);
+        transaction.Computed = transaction.Request.Operation == Operation.Cut ? replies.NameOf(transaction) : transaction.Computed;
         transaction.HasAllResults = transaction.Clients.All(static client => client.HasComputedReply || !client.NeedsRevisions);
         if (reply.Fault != FaultCode.None)
         {

@@ -308,7 +308,11 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
             _openSearches += isSearch ? 1 : 0;
             HasSearched |= isSearch;
             request.TimeMs = request.TimeMs == 0 && awaited is not null ? StoppedMs : request.TimeMs;
-            request.Cut = isSearch ? Snapshot?.Id ?? default : default;
+            if (isSearch && Snapshot is { } snapshot)
+            {
+                (request.Cut, request.TimeMs) = (snapshot.Id, snapshot.TimeMs);
+            }
+
             services.Send(request, deadlineMicros, (in Reply answer) =>
             {
                 _openQueries--;

@@ -27,6 +27,9 @@ internal sealed class SearchSnapshot : IDisposable
 
     public TransactionId Id { get; private set; }
 
+    /// <summary>The time at which its searches see all partitions, in Unix ms.</summary>
+    public ulong TimeMs { get; private set; }
+
     /// <inheritdoc/>
     public void Dispose()
     {
@@ -45,7 +48,7 @@ internal sealed class SearchSnapshot : IDisposable
         IsPending = false;
         if (reply.Fault == FaultCode.None)
         {
-            (Id, _partitions) = (TransactionId.Read(reply.Payload), (int)reply.Number);
+            (Id, _partitions, TimeMs) = (TransactionId.Read(reply.Payload), (int)reply.Number, reply.TimeToLiveMs);
         }
 
         if (_isDisposed)
