@@ -24,6 +24,11 @@ POLL_SECONDS = 0.01
 COUNTER = "batches"
 
 
+def has_data_until(status: Any, moment: datetime) -> bool:
+    """Whether a standby with this status has all writes up to a moment."""
+    return status["state"] == "following" and bool(status.get("data_until")) and datetime.fromisoformat(status["data_until"]) >= moment
+
+
 class Site(Holdfast):
     """A cluster that the other site reaches through a relay."""
 
@@ -49,8 +54,7 @@ class Site(Holdfast):
         now = datetime.now(UTC)
 
         def check() -> None:
-            status = self.call("GET")["standby"]
-            if status["state"] != "following" or not status.get("data_until") or datetime.fromisoformat(status["data_until"]) < now:
+            if not has_data_until(status := self.call("GET")["standby"], now):
                 raise BenchmarkError(f"the standby is behind: {status}")
 
         self.retry(check)

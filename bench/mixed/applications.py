@@ -63,7 +63,7 @@ class Applications:
         copied = self._verify_through(Client(ports, "copy"))
         # Keys still expire, so the original is read last. What it has then must have been in the copy.
         original = self.cache.verify(self.clients["checks"])
-        expect("the list of cache keys and versions that were not restored", sorted(original.items() - copied.items())[:10], [])
+        expect("the list of cache keys and versions that the copy lacks", sorted(original.items() - copied.items())[:10], [])
 
     def _verify_through(self, client: Client) -> dict[int, int]:
         self._queue.verify(client)

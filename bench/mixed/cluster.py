@@ -13,10 +13,12 @@ from harness.servers import Holdfast, Testbed, http_get
 from mixed.clients import RETRY_SECONDS, RETRYABLE
 from mixed.supervisor import Supervisor
 
+TRANSIENT_SECONDS = 30
+
 
 class Cluster(Holdfast):
-    def __init__(self, bed: Testbed, supervisor: Supervisor, build: Build, nodes: int, *flags: str) -> None:
-        self.backups = bed.folder / "backups"
+    def __init__(self, bed: Testbed, supervisor: Supervisor, build: Build, nodes: int, *flags: str, backups: str = "backups") -> None:
+        self.backups = bed.folder / backups
         self.backups.mkdir(exist_ok=True)
         super().__init__(bed, build, nodes, "--backups", str(self.backups), *flags)
         self.nodes = range(nodes)
@@ -66,17 +68,25 @@ class Cluster(Holdfast):
         self.poll("a leader of the system group", all_agree)
         return leaders[0]
 
-    def administer(self, *arguments: object) -> None:
-        """Runs a client command. It is repeated only after a suspension, which can make it time out."""
-        suspensions = self._supervisor.suspensions
+    def administer(self, *arguments: object, transient: str | None = None) -> None:
+        """Runs a client command. It is repeated only after the transient error, or a suspension, which can make it time out."""
+        deadline = self._supervisor.seconds + TRANSIENT_SECONDS
+        while True:
+            suspensions = self._supervisor.suspensions
+            if (error := self._run_client(arguments)) is None:
+                return
+            is_transient = transient is not None and transient in error and self._supervisor.seconds < deadline
+            if not is_transient and self._supervisor.suspensions == suspensions:
+                raise BenchmarkError(f"holdfast {arguments[0]} failed: {error[-1000:]}")
+            self._supervisor.sleep(RETRY_SECONDS)
+
+    def _run_client(self, arguments: Sequence[object]) -> str | None:
+        """Returns the output if the command has failed."""
         log = self.bed.folder / "command.log"
         with log.open("wb") as output:
             process = self.bed.spawn([*self.program, *arguments], output)
         self._supervisor.wait_for(f"holdfast {arguments[0]}", lambda: process.poll() is not None)
-        if process.returncode != 0:
-            if self._supervisor.suspensions == suspensions:
-                raise BenchmarkError(f"holdfast {arguments[0]} failed: {log.read_text()[-1000:]}")
-            self.administer(*arguments)
+        return None if process.returncode == 0 else log.read_text()
 
     def _check_running(self) -> None:
         for node, process in self.running.items():

@@ -44,8 +44,9 @@ def disk_mebibytes(folder: Path) -> float:
 
 
 class Resources:
-    def __init__(self, cluster: Cluster) -> None:
+    def __init__(self, cluster: Cluster, site: str) -> None:
         self._cluster = cluster
+        self._site = site
         self._samples: defaultdict[tuple[Resource, int | None], list[list[float]]] = defaultdict(lambda: [[], [], [], []])
         self.latest: dict[tuple[Resource, int | None], float] = {}
 
@@ -62,7 +63,7 @@ class Resources:
     def report(self) -> list[str]:
         """Prints the table, and returns what has grown beyond its limit."""
         grown = []
-        tables.header("Resource", "Node", "Quarter 1", "Quarter 2", "Quarter 3", "Quarter 4", "Limit")
+        tables.header("Resource", f"Node of the {self._site}", "Quarter 1", "Quarter 2", "Quarter 3", "Quarter 4", "Limit")
         for (resource, node), quarters in sorted(self._samples.items(), key=lambda item: (item[0][0].title, item[0][1])):
             figures = [round(resource.summarize(values)) if values else 0 for values in quarters]
             limit = round(figures[1] * resource.factor + resource.slack)
@@ -71,5 +72,5 @@ class Resources:
             owner = "all" if node is None else str(node)
             tables.row(resource.title, owner, *(figure or "" for figure in figures), limit if is_checked else "")
             if is_checked and figures[3] > limit:
-                grown.append(f"'{resource.title}' grew from {figures[1]} to {figures[3]} (node: {owner})")
+                grown.append(f"'{resource.title}' grew from {figures[1]} to {figures[3]} (node of the {self._site}: {owner})")
         return grown

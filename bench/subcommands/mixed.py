@@ -1,4 +1,4 @@
-"""The release check: a job queue, a cache, etcd watches and search on five nodes, with memory limits, backups and faults."""
+"""The release check: a job queue, a cache, etcd watches and search on five nodes, with limits, backups, a standby, resizes and faults."""
 
 import argparse
 import shutil
@@ -15,18 +15,22 @@ from mixed.activity import Activity
 from mixed.applications import Applications
 from mixed.cluster import Cluster
 from mixed.faults import Faults
+from mixed.resizes import FIRST_PARTITIONS, Resizes
 from mixed.resources import DISK, FILES, MEMORY, Resources
+from mixed.standby import Standby
 from mixed.supervisor import Supervisor
 
 NODE_FLAGS = [
     *["--engines", "2", "--max-memory", "96MiB", "--maxmemory-policy", "volatile-lru", "--idle-poll", "off"],
-    *["--partitions", "10"],
+    *["--partitions", str(FIRST_PARTITIONS)],
     # At the memory limit, automatic compaction may cancel a watcher that is five seconds behind. The writer compacts instead.
     *["--etcd-history", "off"],
 ]
 LONG_RUN_MINUTES = 60
 SAMPLE_SECONDS = 5
 MAX_FAULT_SECONDS = 20
+FAULTS_PER_RESIZE = 3
+FAULTS_PER_STANDBY_FAULT = 2
 
 # The cluster deletes expired backups only once an hour.
 RETENTION_RUN_MINUTES = 90
@@ -65,7 +69,10 @@ class ReleaseCheck:
         self._cluster = Cluster(bed, self._supervisor, self._build, 5, *NODE_FLAGS)
         self._applications = Applications(self._supervisor, self._cluster.ports, options.seed)
         self._faults = Faults(self._supervisor, self._cluster, options.seed, min(MAX_FAULT_SECONDS, options.fault_every / 2))
-        self._resources = Resources(self._cluster)
+        self._resizes = Resizes(self._cluster)
+        self._standby = Standby(self._cluster, self._supervisor, self._build, options.seed)
+        self._resources = Resources(self._cluster, "primary")
+        self._standby_resources = Resources(self._standby.cluster, "standby")
         self._activity = Activity(self._cluster)
         self._began = self._next_sample = 0.0
         self._minute = 0
@@ -75,16 +82,21 @@ class ReleaseCheck:
         print()
         self._cluster.start()
         self._cluster.administer("backup", "schedule", "--copy-every", "3m", "--keep", "6m", "--endpoint", self._cluster.endpoints)
+        self._standby.start()
         self._run_load()
         counts = self._counts()
         optional = ["expired backups"] if self._options.minutes < RETENTION_RUN_MINUTES else []
         print()
-        problems = self._resources.report() + [f"the run had no {name}" for name in counts if counts[name] == 0 and name not in optional]
-        print()
+        problems = [f"the run had no {name}" for name in counts if counts[name] == 0 and name not in optional]
+        for resources in self._resources, self._standby_resources:
+            problems += resources.report()
+            print()
         tables.paragraph(f"In total: {listed(counts)}. Retried errors: {listed(self._applications.errors())}.")
         self._supervisor.finish("the check of all data", self._applications.verify)
+        self._standby.catch_up()
+        self._supervisor.finish("the check of the standby", lambda: self._applications.verify_copy(self._standby.cluster.ports))
         self._check_backup()
-        tables.paragraph("Nothing acknowledged was lost, and the restored backup matches.")
+        tables.paragraph("Nothing acknowledged was lost, the standby has it all, and the restored backup matches.")
         if self._options.minutes < LONG_RUN_MINUTES:
             tables.paragraph(f"Growth is checked only in runs of at least {LONG_RUN_MINUTES} minutes.")
         elif problems:
@@ -115,12 +127,24 @@ class ReleaseCheck:
             if self._elapsed >= self._length:
                 break
             self._applications.wait_for_progress()  # The fault could otherwise end a hang, and hide it.
-            is_early = self._elapsed < self._length / 5
-            self._faults.inject(is_early)
-            if not is_early:
-                self._faults.move_backups()
+            self._disturb()
         self._supervisor.on_tick.remove(self._record)
         self._applications.stop()
+
+    def _disturb(self) -> None:
+        # The fault comes while slots are moving. The first one is left out, because it kills all nodes.
+        resizes = self._faults.count % FAULTS_PER_RESIZE == 1
+        if resizes:
+            self._resizes.begin()
+        is_early = self._elapsed < self._length / 5
+        self._faults.inject(is_early)
+        if self._faults.count % FAULTS_PER_STANDBY_FAULT == 0:
+            self._standby.inject_fault()
+        if resizes:
+            self._resizes.finish()
+        if not is_early:
+            self._faults.move_backups()
+        self._standby.catch_up()
 
     def _check_backup(self) -> None:
         """Uses the scheduled backups, because a new full backup would leave the incremental ones untested."""
@@ -134,12 +158,14 @@ class ReleaseCheck:
 
     def _counts(self) -> dict[str, int]:
         applications = self._applications
-        return {**applications.counts, "cache hits": applications.cache.hits, "faults": self._faults.count, **self._activity.counts()}
+        disturbances = {"faults": self._faults.count, "resizes": self._resizes.count, "faults of the standby": self._standby.faults}
+        return {**applications.counts, "cache hits": applications.cache.hits, **disturbances, **self._activity.counts()}
 
     def _record(self) -> None:
         if self._elapsed >= self._next_sample:
             self._next_sample = self._elapsed + SAMPLE_SECONDS
-            self._resources.sample(quarter=min(3, int(4 * self._elapsed / self._length)))
+            for resources in self._resources, self._standby_resources:
+                resources.sample(quarter=min(3, int(4 * self._elapsed / self._length)))
         if self._elapsed >= 60 * (self._minute + 1):
             self._minute += 1
             memory, disk, files = (self._resources.latest.get((resource, 0), 0) for resource in (MEMORY, DISK, FILES))
