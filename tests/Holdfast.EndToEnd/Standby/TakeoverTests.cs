@@ -127,30 +127,34 @@ public sealed class TakeoverTests(ITestOutputHelper output)
         await using Site first = await Site.StartAsync(output, flags: "--max-memory=16MiB");
         await using Site second = await Site.StartAsync(output, partitions: 4, flags: "--max-memory=15MiB");
         int keys = 0;
-        await FillAsync();
+        while (!(await WriteAsync()).IsError)
+        {
+            keys++;
+        }
+
         await second.FollowAsync(first);
         long copied = (await first.CallAsync("DBSIZE")).Number;
         Assert.Equal(copied, (await second.CallAsync("DBSIZE")).Number);
 
-        // Small steps are transactions, which a promotion can give up.
-        for (int megabytes = 17; megabytes <= 24; megabytes++)
+        // Small steps are transactions, which a promotion can give up. A full primary could drop its history, and so cause a full copy.
+        (await first.CallAsync("CONFIG SET maxmemory 64mb")).OrThrow();
+        for (bool isFailing = false; !isFailing;)
         {
-            (await first.CallAsync($"CONFIG SET maxmemory {megabytes}mb")).OrThrow();
-            await FillAsync();
+            for (int end = keys + 5; keys < end; keys++)
+            {
+                (await WriteAsync()).OrThrow();
+            }
+
+            await second.Cluster.UntilAsync("the standby has the keys, or no memory for them", async () =>
+                (await second.CallAsync("DBSIZE")).Number == keys
+                || (isFailing = (string?)(await second.StatusAsync())["standby"]!["state"] == "failing"));
         }
 
-        await second.WaitForStateAsync("failing");
         await second.PromoteAsync();
 
         Assert.InRange((await second.CallAsync("DBSIZE")).Number, copied, keys);
 
-        async Task FillAsync()
-        {
-            while (!(await first.CallAsync($"SET key{keys} {new string('x', 50_000)}")).IsError)
-            {
-                keys++;
-            }
-        }
+        Task<RedisReply> WriteAsync() => first.CallAsync($"SET key{keys} {new string('x', 50_000)}");
     }
 
     [Fact]

@@ -167,7 +167,8 @@ public sealed class SiteCommands
         if (!await WaitAsync(() => Task.FromResult(Store.Record.Takeover is null), cancellation))
         {
             throw Unfinished(
-                "the promotion has begun, and ends when the standby has applied all that it received; check 'holdfast status'");
+                "the promotion has begun, and ends when the standby has applied all that it received; check 'holdfast status', "
+                + "or promote it now with whatever it has, with --accept-incomplete");
         }
 
         if (Store.Record.IsStandby)
