@@ -16,6 +16,7 @@ internal sealed class InstantWorkload(SeededRandom random)
     private const string CallArguments = "return redis.call(unpack(ARGV))";
     private const string Claim = "if redis.call('FT.SEARCH', ARGV[1], ARGV[2], 'LIMIT', 0, 0)[1] == 0 then "
         + "return redis.call('HSET', KEYS[1], unpack(ARGV, 3)) end return 0";
+    private const string ListAndClaim = "redis.call('KEYS', 'ft:guard:*') " + Claim;
 
     private readonly List<(PipelinedCommand Command, bool ReadsCopies)> _queries = [];
     private int _version;
@@ -73,7 +74,8 @@ internal sealed class InstantWorkload(SeededRandom random)
     private PipelinedCommand NextClaim()
     {
         (string key, int group) = (ClaimKey(_claims), GroupOfClaim(_claims++));
-        return new(["EVAL", Claim, "1", key, SearchWorkload.HashIndex, Filter(group), "w", "claim", .. Fields(group, NextVersion())]);
+        string script = _claims % ClaimsPerGroup == 2 ? ListAndClaim : Claim;
+        return new(["EVAL", script, "1", key, SearchWorkload.HashIndex, Filter(group), "w", "claim", .. Fields(group, NextVersion())]);
     }
 
     private PipelinedCommand[] Query(int group)

@@ -10,7 +10,7 @@ internal sealed class SearchTraffic(World world) : ISideWork
     private const long TimeoutMicros = 7 * VirtualTime.Second;
 
     private readonly SeededRandom _random = world.Random.Fork();
-    private readonly SearchWorkload _workload = new(world.Random.Fork());
+    private readonly SearchWorkload _workload = new(world.Random.Fork(), hasHashPrefix: world.Seed % 4 != 0);
     private readonly InstantWorkload _instants = new(world.Random.Fork());
     private readonly RespFrontEnds _frontEnds = new();
     private readonly List<PipelineConnection> _connections = [];

@@ -8,7 +8,7 @@ namespace Holdfast.Simulation;
 /// Plans writes and queries. Each write has a unique version, from which all its fields follow. The clients share a group of keys, and
 /// soon move on to the next, because a write with an unknown outcome weakens all later checks of its key.
 /// </summary>
-internal sealed class SearchWorkload(SeededRandom random)
+internal sealed class SearchWorkload(SeededRandom random, bool hasHashPrefix)
 {
     public const int Tags = 3;
     public const string HashIndex = "hashes";
@@ -44,7 +44,7 @@ internal sealed class SearchWorkload(SeededRandom random)
     {
         string definition = index == DocumentIndex
             ? $"ON JSON PREFIX 1 {DocumentPrefix} SCHEMA $.g AS g NUMERIC $.n AS n NUMERIC $.t AS t TAG $.w AS w TEXT $.v AS v {Vector}"
-            : $"PREFIX 1 {HashPrefix} SCHEMA g NUMERIC n NUMERIC t TAG w TEXT v {Vector}";
+            : (hasHashPrefix ? $"PREFIX 1 {HashPrefix} " : "") + $"SCHEMA g NUMERIC n NUMERIC t TAG w TEXT v {Vector}";
         return Record(["FT.CREATE", index, .. definition.Split(' ')], new Change(index, Version: 1, []));
     }
 
