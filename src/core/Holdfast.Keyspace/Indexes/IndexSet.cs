@@ -90,6 +90,19 @@ public sealed class IndexSet
     public bool MayHaveChanged(ReadOnlySpan<byte> prefix, Revision since) =>
         IsOutdated || since > _store.Clock.Revision || _changes?.MayHaveChanged(prefix, since) != false;
 
+    /// <summary>The types that are indexed under a key's name, with one bit for each.</summary>
+    public uint TypesIndexedAt(ReadOnlySpan<byte> key)
+    {
+        uint types = 0;
+        for (int match = _prefixes.First(key); match >= 0; match = _prefixes.Next(match))
+        {
+            IndexDefinition definition = _members[_prefixes[match]].Entry.Definition;
+            types |= definition.Covers(key) ? 1U << (int)definition.KeyType : 0;
+        }
+
+        return types;
+    }
+
     /// <summary>Called after each entry. One that has added to a backlog pays for a slice, so writers can't outrun an index.</summary>
     public void KeepUp()
     {

@@ -15,9 +15,6 @@ public sealed class SearchingScriptTests : IDisposable
 {
     private const int Documents = 200;
 
-    private static readonly IndexCatalog Catalog =
-        IndexCatalog.Of([new CatalogEntry([1], Words("PREFIX 2 a: d: SCHEMA text TEXT"), aliases: [])]);
-
     private readonly RecordingSink _sink = new();
     private readonly List<long> _deadlines = [];
     private TestCluster _cluster = null!;
@@ -193,6 +190,67 @@ public sealed class SearchingScriptTests : IDisposable
         AssertSawItsTime(script);
     }
 
+    [Theory]
+    [InlineData(1, 1)]
+    [InlineData(3, 2)]
+    public void A_slow_query_of_an_index_without_a_prefix_delays_no_key_of_another_type(int nodes, int partitions)
+    {
+        Counter script = Begin(nodes, partitions, new Counter(Operation.Put) { Catalog = CatalogOf("SCHEMA text TEXT") });
+
+        long worstMs = RunBesideWriter(i => _client.Put($"d:string{i}", "value"));
+
+        Assert.InRange(worstMs, 0, 60);
+        Assert.InRange(script.Found, Documents + 1, Documents + 9);
+    }
+
+    [Theory]
+    [InlineData("SCHEMA text TEXT", 1, 1)]
+    [InlineData("SCHEMA text TEXT", 3, 2)]
+    [InlineData("PREFIX 1 d: SCHEMA text TEXT", 1, 1)]
+    public void A_slow_query_delays_no_script_on_other_keys(string definition, int nodes, int partitions)
+    {
+        Begin(nodes, partitions, new Counter(Operation.Put) { Catalog = CatalogOf(definition) });
+
+        Assert.InRange(RunBesideWriter(_ => RunOtherScript()), 0, 80);
+    }
+
+    [Fact]
+    public void A_script_that_began_in_the_round_of_a_slow_query_does_not_wait_for_it()
+    {
+        Begin(nodes: 1, partitions: 1, new Counter());
+        _cluster.Until(() => !IsRunning);
+        (RecordingSink slow, RecordingSink quick, long beginMs) = (new(), new(), _cluster.NowMs);
+
+        // A write in flight makes the round lock its keys from the start.
+        _client.Begin(0, Fakes.Requests.Put(1, "b:script", "value"));
+        var other = new Counter(Operation.Put) { Queries = [], Key = "b:script" };
+        Assert.True(_cluster[0].Engine.Open(slow).TryRun(1, new Counter(Operation.Put), ["result"u8.ToArray()], timeoutMs: 0));
+        Assert.True(_cluster[0].Engine.Open(quick).TryRun(1, other, ["b:script"u8.ToArray()], timeoutMs: 0));
+        _cluster.Until(() => quick.Replies.Count > 0);
+
+        Assert.True(quick.Replies[0].IsDone);
+        Assert.InRange(_cluster.NowMs - beginMs, 0, 60);
+        Assert.Empty(slow.Replies);
+    }
+
+    [Theory]
+    [InlineData(1, 1)]
+    [InlineData(3, 2)]
+    public void A_slow_query_in_a_script_that_lists_keys_delays_no_other_key(int nodes, int partitions)
+    {
+        Counter script = Begin(nodes, partitions, new Counter(Operation.Put) { Lists = true });
+        int addedBeforeCommit = 0;
+
+        long worstMs = RunBesideWriter(i =>
+        {
+            _client.Put($"b:{i}", "value");
+            addedBeforeCommit = _client.Get(0, "result") == "" ? i + 1 : addedBeforeCommit;
+        });
+
+        Assert.InRange(worstMs, 0, 80);
+        Assert.InRange(script.Listed, Math.Max(10, addedBeforeCommit), addedBeforeCommit + 1);
+    }
+
     [Fact]
     public void A_query_that_is_slower_than_planned_runs_again_without_stopping_time()
     {
@@ -258,6 +316,8 @@ public sealed class SearchingScriptTests : IDisposable
 
     private static byte[][] Words(string text) => Array.ConvertAll(text.Split(' '), Encoding.ASCII.GetBytes);
 
+    private static IndexCatalog CatalogOf(string definition) => IndexCatalog.Of([new CatalogEntry([1], Words(definition), aliases: [])]);
+
     private void AssertDone() => Assert.True(_sink.Replies[0].IsDone, _sink.Replies[0].Payload);
 
     private void AssertSawItsTime(Counter script)
@@ -265,6 +325,32 @@ public sealed class SearchingScriptTests : IDisposable
         Assert.InRange(script.TimeMs, 1, TestNode.WallClockOrigin + _cluster.NowMs);
         Assert.InRange(script.Found, 1, Documents - 1);
         Assert.Equal(_deadlines.Count(deadlineMs => deadlineMs > script.TimeMs), script.Found);
+    }
+
+    // Keeps one new document in flight, and returns the longest wait of the other work in ms.
+    private long RunBesideWriter(Action<int> other)
+    {
+        (BatchSink write, long beginMs, long worstMs) = (Add("d:new"), _cluster.NowMs, 0);
+        for (int i = 0; IsRunning; i++)
+        {
+            write = write.Reply is null ? write : Add($"d:new{i % 8}");
+            long sentMs = _cluster.NowMs;
+            other(i);
+            worstMs = Math.Max(worstMs, _cluster.NowMs - sentMs);
+        }
+
+        AssertDone();
+        Assert.InRange(_cluster.NowMs - beginMs, 400, long.MaxValue);
+        return worstMs;
+    }
+
+    private void RunOtherScript()
+    {
+        var sink = new RecordingSink();
+        var script = new Counter(Operation.Put) { Queries = [], Key = "b:script" };
+        Assert.True(_cluster[0].Engine.Open(sink).TryRun(1, script, [], timeoutMs: 0));
+        _cluster.Until(() => sink.Replies.Count > 0);
+        Assert.True(sink.Replies[0].IsDone);
     }
 
     private BatchReply Exchange(in Request request) => _client.Exchange(0, Fakes.Requests.Encode(request with { Id = 1 }));
@@ -278,7 +364,7 @@ public sealed class SearchingScriptTests : IDisposable
         _client = new BatchClient(_cluster);
         _cluster.Steps(1_100);
         Request create = CatalogRequests.Replace(
-            IndexCatalog.Empty, Catalog, new SlotLayout(partitions), static key => SlotHash.Of(key, default));
+            IndexCatalog.Empty, script.Catalog, new SlotLayout(partitions), static key => SlotHash.Of(key, default));
         Assert.Equal(FaultCode.None, Exchange(create).Fault);
         BatchSink[] adds = [.. Enumerable.Range(0, Documents).Select(i => Add($"d:{i}"))];
         Assert.All(adds, add => Assert.Equal(FaultCode.None, _client.Wait(add).Fault));
@@ -303,6 +389,15 @@ public sealed class SearchingScriptTests : IDisposable
     /// <summary>Counts the indexed keys with each query, and may then read or create the key <c>result</c>.</summary>
     private sealed class Counter(Operation? operation = null) : IKeyProgram
     {
+        public IndexCatalog Catalog { get; init; } = CatalogOf("PREFIX 2 a: d: SCHEMA text TEXT");
+
+        public string Key { get; init; } = "result";
+
+        /// <summary>Whether it also counts the keys under <c>b:</c>.</summary>
+        public bool Lists { get; init; }
+
+        public long Listed { get; private set; }
+
         public string[] Queries { get; init; } = ["word"];
 
         public long MinFoundForOperation { get; init; }
@@ -337,9 +432,11 @@ public sealed class SearchingScriptTests : IDisposable
                 Totals.Add(total);
             }
 
+            Listed = Lists ? Send(copies, new Request { Operation = Operation.List, Key = "b:"u8, Value = "b;"u8 }).Number : 0;
             if (operation is { } next && Found >= MinFoundForOperation)
             {
-                _ = Send(copies, new Request { Operation = next, Key = "result"u8, Value = next == Operation.Put ? "done"u8 : default });
+                byte[] key = Encoding.ASCII.GetBytes(Key);
+                _ = Send(copies, new Request { Operation = next, Key = key, Value = next == Operation.Put ? "done"u8 : default });
             }
         }
 

@@ -84,6 +84,24 @@ public sealed class DraftLockTests : IDisposable
     }
 
     [Fact]
+    public void A_lock_on_the_whole_partition_delays_no_write_while_it_is_queued_behind_a_search()
+    {
+        ArrayBufferWriter<byte> whole = Header(holder: 2, stopsTime: false);
+        whole.Write(LockRequest.WholePartition);
+        Assert.True(IsGranted(holder: 1, Prefixes(holder: 1, "a:")));
+        Assert.False(IsGranted(holder: 2, whole));
+
+        AwaitReply(Send(Fakes.Requests.Put(++_lastId, "b:1", "value")));
+
+        Assert.False(IsGranted(holder: 2, whole));
+        Release(holder: 1);
+        Assert.True(IsGranted(holder: 2, whole));
+        ulong write = Send(Fakes.Requests.Put(++_lastId, "b:1", "value"));
+        _cluster.Steps(50);
+        Assert.Null(_sink.Find(write));
+    }
+
+    [Fact]
     public void A_request_with_too_long_prefixes_locks_the_whole_partition()
     {
         Assert.True(IsGranted(holder: 1, Prefixes(holder: 1, new string('a', 40_000), new string('b', 40_000))));

@@ -6,7 +6,7 @@ namespace Holdfast.Runtime.Data.Drafts;
 /// </summary>
 internal sealed class CommitSchedule(ScriptServices services)
 {
-    /// <summary>Each plan stops time so much longer than the last. So a round ends up with a plain stop if only that can help.</summary>
+    /// <summary>Each stop is so much longer than the last. So a round ends up with a plain stop if only that can help.</summary>
     private const int StopGrowth = 4;
 
     // How early the next plan stops time. The request must reach all leaders meanwhile.
@@ -34,7 +34,7 @@ internal sealed class CommitSchedule(ScriptServices services)
     {
         long leadMicros = LeadMicros;
         _dueMicros = services.NowMicros + leadMicros;
-        (_stopAtMicros, _nextStopMicros) = (_dueMicros - _nextStopMicros, StopGrowth * _nextStopMicros);
+        _stopAtMicros = _dueMicros - _nextStopMicros;
         return services.Clock.UnixMs + (ulong)(leadMicros / 1_000);
     }
 
@@ -42,7 +42,7 @@ internal sealed class CommitSchedule(ScriptServices services)
     public bool TryBeginStop()
     {
         bool begins = IsAhead && services.NowMicros >= _stopAtMicros;
-        _stopAtMicros = begins ? null : _stopAtMicros;
+        (_stopAtMicros, _nextStopMicros) = begins ? (null, StopGrowth * _nextStopMicros) : (_stopAtMicros, _nextStopMicros);
         return begins;
     }
 }

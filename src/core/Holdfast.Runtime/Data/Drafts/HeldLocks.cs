@@ -39,6 +39,11 @@ internal sealed class HeldLocks(ScriptServices services, TransactionAge age, Loc
     /// <summary>Whether the leaders stop their time. That needs a time on the holder's reads, which level 18 refuses.</summary>
     public bool StopsTime { get; } = scope == LockScope.Partitions && services.FeatureLevel() >= FeatureLevels.StoppedTime;
 
+    public LockScope Scope => scope;
+
+    /// <inheritdoc cref="LockRequest.IsLoose"/>
+    public bool IsLoose { get; init; }
+
     /// <summary>The partitions that have not granted their locks yet.</summary>
     public IEnumerable<PartitionId> Awaited => _parts.Where(static part => !part.Value.IsGranted).Select(static part => part.Key);
 
@@ -125,7 +130,7 @@ internal sealed class HeldLocks(ScriptServices services, TransactionAge age, Loc
         if (!_parts.TryGetValue(partition, out Part? part) && !IsReleased && !services.Availability.IsInDoubt(partition))
         {
             _parts.Add(partition, part = new Part());
-            LockRequest.WriteHeader(age, StopsTime, part.Value, prefixes);
+            LockRequest.WriteHeader(age, StopsTime, part.Value, prefixes, IsLoose);
         }
 
         return part;

@@ -69,11 +69,22 @@ internal sealed class RoundKeys(ScriptServices services, ulong round, Transactio
     /// <summary>Whether a run has used KEYS or SCAN.</summary>
     public bool HasListed { get; private set; }
 
+    /// <inheritdoc cref="KeySources.AwaitsSearch"/>
+    public bool AwaitsSearch => _sources!.AwaitsSearch;
+
+    /// <summary>Whether a run has searched an index without a prefix.</summary>
+    public bool HasSearchedAllKeys => _searched.Contains([]);
+
     /// <summary>Whether stopping time for a whole attempt would make all clients wait for a query.</summary>
     public bool HasSlowSearch => _schedule is { HasSlowSearch: true } && services.FeatureLevel() >= FeatureLevels.StoppedTime;
 
     /// <summary>Null unless the attempt runs as of a future time.</summary>
     public CommitSchedule? Schedule => _isScheduled ? _schedule : null;
+
+    /// <summary>Whether the time of the attempt's runs has come, so that they may take effect.</summary>
+    /// <remarks>The writes that have passed a loose lock would fail the commit, until the stop is granted.</remarks>
+    public bool HasReachedTime => !_isScheduled
+        || (services.Clock.UnixMs >= _sources!.StoppedMs && !(HasSearchedAllKeys && _locks is { StopsTime: true, IsWaiting: true }));
 
     /// <inheritdoc cref="KeySources.HasFetchedData"/>
     public bool HasFetchedData => _sources!.HasFetchedData;
@@ -151,19 +162,23 @@ internal sealed class RoundKeys(ScriptServices services, ulong round, Transactio
     /// <inheritdoc cref="HeldLocks.Send()"/>
     public void RenewLocks() => _locks?.Send();
 
-    /// <summary>Whether the time of the attempt's runs has come, so that they may take effect. Stops time just before.</summary>
-    public bool TryReachTime()
+    /// <summary>Stops time if the <see cref="Schedule"/> says so. True once for each attempt at most.</summary>
+    public bool TryBeginStop()
     {
-        if (Schedule?.TryBeginStop() == true)
+        if (Schedule?.TryBeginStop() != true)
         {
-            // In this order, no waiting writer gets between the two locks.
-            (HeldLocks? ofKeys, _locks) = (_locks, null);
-            BeginLocking(LockScope.Partitions);
-            RenewLocks();
-            ofKeys?.Release();
+            return false;
         }
 
-        return !_isScheduled || services.Clock.UnixMs >= _sources!.StoppedMs;
+        ReplaceLocks(LockScope.Partitions);
+        return true;
+    }
+
+    /// <summary>Makes the next run list the keys as they are once the locks are granted. It keeps the results of the searches.</summary>
+    public void ForgetListings()
+    {
+        _sources!.ForgetListings();
+        _hasWaitedForLocks = true;
     }
 
     /// <summary>Whether the scripts can run now.</summary>
@@ -225,7 +240,7 @@ internal sealed class RoundKeys(ScriptServices services, ulong round, Transactio
         bool isContended = MayLock && workspace.Keys.Exists(IsContended);
         if (!workspace.HasMisses && !isContended)
         {
-            if (_searched.Count > 0)
+            if (_searched.Count > 0 && !(_isScheduled && _locks is { StopsTime: true }))
             {
                 (_schedule ??= new(services)).OnSearched(services.NowMicros - _beginMicros);
             }
@@ -295,12 +310,20 @@ internal sealed class RoundKeys(ScriptServices services, ulong round, Transactio
     public void Learn(List<ScriptKey> keys) =>
         keys.ForEach(key => _known[key.Name] = key.NeedsContent || _known.GetValueOrDefault(key.Name));
 
-    /// <summary>Keeps later attempts from locking the keys of calls that leave the round, unless a run turns out to use them.</summary>
-    public void Forget(IEnumerable<ScriptCall> leaving)
+    /// <summary>Keeps the round from locking the keys of calls that have left it, unless a run turns out to use them.</summary>
+    public void Forget(List<ScriptCall> left)
     {
-        foreach (byte[] key in leaving.SelectMany(static call => call.Keys))
+        int known = _known.Count;
+        IEnumerable<byte[]> kept = calls.SelectMany(static call => call.Keys);
+        foreach (byte[] key in left.SelectMany(static call => call.Keys).Except(kept, BytesComparer.Instance))
         {
             _known.Remove(key);
+        }
+
+        // Other locks end when the attempt makes no progress, but a query counts as progress.
+        if (_known.Count < known && AwaitsSearch && _locks is { IsReleased: false, Scope: not LockScope.Partitions })
+        {
+            ReplaceLocks(_locks.Scope);
         }
     }
 
@@ -336,6 +359,7 @@ internal sealed class RoundKeys(ScriptServices services, ulong round, Transactio
 
         HasListed |= other.HasListed;
         _searched.UnionWith(other._searched);
+        _schedule = other.HasSlowSearch && !HasSlowSearch ? other._schedule : _schedule;
     }
 
     /// <inheritdoc/>
@@ -380,7 +404,11 @@ internal sealed class RoundKeys(ScriptServices services, ulong round, Transactio
 
     private void BeginLocking(LockScope scope)
     {
-        _locks ??= new HeldLocks(services, age, scope, [.. _searched]);
+        // All writes would wait for the empty prefix, so it is locked strictly only if that takes no longer than a stop.
+        _locks ??= new HeldLocks(services, age, scope, [.. _searched])
+        {
+            IsLoose = HasSearchedAllKeys && _schedule is not { HasSlowSearch: false },
+        };
         _sources!.Locks = _job is null ? _locks : null;
         foreach (byte[] key in _known.Keys)
         {
@@ -392,6 +420,15 @@ internal sealed class RoundKeys(ScriptServices services, ulong round, Transactio
         {
             _locks.Add(new PartitionId(i));
         }
+    }
+
+    // In this order, no waiting writer gets between the two locks.
+    private void ReplaceLocks(LockScope scope)
+    {
+        (HeldLocks? old, _locks) = (_locks, null);
+        BeginLocking(scope);
+        RenewLocks();
+        old?.Release();
     }
 
     // Their number grows whenever a run lacks a later one. So a script that does use all its declared keys needs only a few more runs.

@@ -94,6 +94,7 @@ internal sealed class RoundRun(ScriptServices services, Workspace workspace, int
         Scripts++;
         workspace.BeginScript();
         (bool hadMisses, int fetchMisses, int ranges) = (workspace.HasMisses, workspace.FetchMisses, workspace.Listings.Ranges.Count);
+        int missedSearches = workspace.Listings.MissedSearches;
         if (EndsSlowSearch && !hadMisses && !call.IsLong && call.KeepsMissingKeys(script))
         {
             OnInterrupted(call, script);
@@ -115,6 +116,7 @@ internal sealed class RoundRun(ScriptServices services, Workspace workspace, int
 
             call.AddNeededPartitions(workspace.NeededPartitions);
             call.HasMissedKeys |= !hadMisses;
+            call.HasSearched |= workspace.Listings.MissedSearches > missedSearches;
             call.WantedBytes = script == call.Program ? workspace.WantedBytes : call.WantedBytes;
             return hasReturned && !workspace.LacksKey && !workspace.IsGivenUp;
         }

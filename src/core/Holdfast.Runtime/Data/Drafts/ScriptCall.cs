@@ -96,6 +96,9 @@ internal sealed class ScriptCall(EngineSession? session, ulong id, IKeyProgram? 
     /// <summary>Whether its scripts changed a key or published a message in the last run.</summary>
     public bool HasWritten { get; private set; }
 
+    /// <summary>Whether one of its runs has waited for a search.</summary>
+    public bool HasSearched { get; set; }
+
     /// <summary>Whether its scripts searched in the last run, and did nothing else.</summary>
     public bool HasOnlySearched { get; set; }
 

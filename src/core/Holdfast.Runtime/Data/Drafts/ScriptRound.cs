@@ -33,6 +33,9 @@ internal sealed class ScriptRound(
     /// <summary>After this time, a round no longer holds up the next one of its line.</summary>
     private const long SlowMicros = 250_000;
 
+    /// <summary>The same for an attempt that waits for a query.</summary>
+    private const long SlowSearchMicros = 10_000;
+
     /// <summary>An attempt that makes no progress for this long releases its locks, because it may wait for one of their waiters.</summary>
     private const long FirstHoldMicros = 500_000;
 
@@ -148,12 +151,14 @@ internal sealed class ScriptRound(
     /// run.
     /// </summary>
     private LockScope NextScope =>
-        _conflicts >= ConflictsToStopTime ? Keys is { HasSlowSearch: true, HasListed: false } ? LockScope.Scheduled : LockScope.Partitions
+        _conflicts >= ConflictsToStopTime ? Keys.HasSlowSearch ? LockScope.Scheduled : LockScope.Partitions
         : _attempts > 1 || _job is { TakeCommit: not null } || services.Availability.HasDoubts ? LockScope.Keys
         : LockScope.None;
 
-    private int ConflictsToStopTime =>
-        Keys.HasListed || (HasExpiredKey && Keys.HasSlowSearch) ? 1 : _long is not null || HasExpiredKey ? 2 : MaxKeyConflicts;
+    // With a loose lock on all keys, only a stop keeps other writes out of the way of the commit.
+    private int ConflictsToStopTime => Keys.HasListed || (Keys.HasSlowSearch && (HasExpiredKey || Keys.HasSearchedAllKeys)) ? 1
+        : _long is not null || HasExpiredKey ? 2
+        : MaxKeyConflicts;
 
     private bool HasExpiredKey => _firstDeadlineMs <= services.Clock.UnixMs;
 
@@ -220,6 +225,12 @@ internal sealed class ScriptRound(
         if (_phase == Phase.Settling && (IsSlow || _settling!.IsReady()))
         {
             _phase = Phase.Done;
+        }
+
+        if (_phase == Phase.Waiting && Keys.AwaitsSearch && services.NowMicros - _attemptMicros >= SlowSearchMicros)
+        {
+            // Neither the next round nor this one's other calls wait for the query.
+            _slowMicros = _stuckMicros = services.NowMicros;
         }
 
         bool hasRun = _phase == Phase.Waiting && TryRun();
@@ -478,7 +489,7 @@ internal sealed class ScriptRound(
         PutBack(static call => !call.HasRun);
         _spanning = run.Spanning;
         _memory.AddOutput(run.Commit.Bytes + run.ResultBytes);
-        if (calls.Count == 0 || workspace.Listings.IsOutdated || Keys.TryReachTime())
+        if (calls.Count == 0 || workspace.Listings.IsOutdated || Keys.HasReachedTime)
         {
             Conclude(run, workspace);
         }
@@ -498,7 +509,14 @@ internal sealed class ScriptRound(
 
     private void ConcludeWhenDue()
     {
-        if (Keys.TryReachTime())
+        if (Keys.TryBeginStop() && Keys.HasListed)
+        {
+            // Only the stop keeps a listing from changing, so the calls run again. Their searches already have results.
+            Keys.ForgetListings();
+            _memory.ReleaseOutput();
+            (_phase, _concludeScheduled) = (Phase.Waiting, null);
+        }
+        else if (Keys.HasReachedTime)
         {
             (Action conclude, _concludeScheduled) = (_concludeScheduled!, null);
             conclude();
@@ -842,7 +860,7 @@ internal sealed class ScriptRound(
         return true;
     }
 
-    // A partition that is slow must not stall the scripts that don't use it.
+    // A partition or a query that is slow must not stall the scripts that don't use it.
     private void ReleaseBystanders()
     {
         if (services.NowMicros < _stuckMicros || _hasSplit)
@@ -851,11 +869,12 @@ internal sealed class ScriptRound(
         }
 
         _hasSplit = true;
-        Predicate<ScriptCall> isBystander = call => !call.HasMissedKeys && !Keys.WaitsForPartitionOf(call);
+        Predicate<ScriptCall> isBystander = call => !call.HasMissedKeys && !call.HasSearched && !Keys.WaitsForPartitionOf(call);
         if (!calls.TrueForAll(isBystander))
         {
-            Keys.Forget(calls.FindAll(isBystander));
+            List<ScriptCall> bystanders = calls.FindAll(isBystander);
             PutBack(isBystander);
+            Keys.Forget(bystanders);
         }
     }
 

@@ -37,7 +37,7 @@ internal sealed class DraftLocks(PartitionReplica replica, LoggedLocks logged, C
     private const long NextReplyMicros = 100_000;
 
     private readonly NameLocks _keys = new();
-    private readonly PrefixLocks _prefixes = new();
+    private readonly PrefixLocks _prefixes = new(replica);
 
     // Oldest first.
     private readonly List<Holder> _holders = [];
@@ -75,7 +75,8 @@ internal sealed class DraftLocks(PartitionReplica replica, LoggedLocks logged, C
             return null;
         }
 
-        var search = new WriteSearch(_keys, _prefixes) { Oldest = StoppedMs is null ? null : _holders[0].Age };
+        uint createdTypes = _prefixes.HasLoose ? CreatedTypes.Of(replica, request) : CreatedTypes.Any;
+        var search = new WriteSearch(_keys, _prefixes, createdTypes) { Oldest = StoppedMs is null ? null : _holders[0].Age };
         if (search.Oldest is null && !request.IsOnSpace())
         {
             RequestNames.Visit(request, ref search);
@@ -98,24 +99,25 @@ internal sealed class DraftLocks(PartitionReplica replica, LoggedLocks logged, C
 
         var wanted = LockRequest.Read(request.Value);
         long replyMicros = nowMicros + (holder is null ? FirstReplyMicros : NextReplyMicros);
-        holder ??= Add(new Holder(id, wanted.Age, wanted.StopsTime) { Prefixes = _prefixes.Hold(id, wanted.Age, wanted.Prefixes) });
+        holder ??= Add(new Holder(id, wanted.Age, wanted.StopsTime)
+        {
+            Prefixes = _prefixes.Hold(id, wanted.Age, wanted.Prefixes, wanted.IsLoose),
+            IsLoose = wanted.IsLoose,
+        });
         Reply(holder, LockRequest.Queued);
         (holder.Request, holder.LeaseMicros) = ((session, request.Id, replyMicros), nowMicros + LeaseMicros);
         (int count, bool wasWhole) = (_keys.NamesOf(id).Count, holder.IsWhole);
         while (!holder.IsWhole && wanted.TryReadKey(out ReadOnlySpan<byte> key))
         {
             holder.IsWhole = key.IsEmpty;
-            if (holder.IsWhole)
-            {
-                _keys.HoldRange(id, holder.Age, default, default, isWritten: false);
-            }
-            else
+            if (!holder.IsWhole)
             {
                 _keys.Hold(id, holder.Age, key, isWritten: false);
             }
         }
 
         holder.Turn = (count, wasWhole) == (_keys.NamesOf(id).Count, holder.IsWhole) ? holder.Turn : null;
+        HoldWholePartition();
     }
 
     /// <summary>Replies to the holders whose keys are ready. The requests that a release has woken must be routed first.</summary>
@@ -134,7 +136,7 @@ internal sealed class DraftLocks(PartitionReplica replica, LoggedLocks logged, C
                 continue;
             }
 
-            var search = new WriteSearch(_keys, _prefixes);
+            var search = new WriteSearch(_keys, _prefixes, CreatedTypes.Any);
             holder.Turn ??= (holder.IsWhole || !PendingNames.TryVisit(replica, ref search) || search.Oldest is not null
                 ? replica.Raft.LastIndex
                 : replica.StateIndex, clock.UnixMs);
@@ -179,6 +181,22 @@ internal sealed class DraftLocks(PartitionReplica replica, LoggedLocks logged, C
         return holder;
     }
 
+    // If a holder did that while it is queued behind a search, all writes would wait for the query.
+    private void HoldWholePartition()
+    {
+        TransactionAge? oldestSearch = null;
+        foreach (Holder holder in _holders)
+        {
+            if (holder is { IsWhole: true, HoldsAllKeys: false } && !(oldestSearch < holder.Age))
+            {
+                holder.HoldsAllKeys = true;
+                _keys.HoldRange(holder.Id, holder.Age, default, default, isWritten: false);
+            }
+
+            oldestSearch ??= holder.Prefixes.Length > 0 ? holder.Age : null;
+        }
+    }
+
     private void EndTurn(Holder holder)
     {
         if (holder is { StopsTime: true, Turn: not null })
@@ -203,6 +221,7 @@ internal sealed class DraftLocks(PartitionReplica replica, LoggedLocks logged, C
             onRelease();
         }
 
+        HoldWholePartition();
         Invariant.Require(_keys.Count <= _holders.Count, "each locked key has a holder");
     }
 
@@ -212,9 +231,10 @@ internal sealed class DraftLocks(PartitionReplica replica, LoggedLocks logged, C
             ? _holders[0].Age < holder.Age || CanEnd(logged.FindHolder(default, default, writes: false))
             : _keys.NamesOf(holder.Id).Any(IsInUse) || Array.Exists(holder.Prefixes, IsPrefixInUse));
 
+        // Transactions on other keys pass a loose lock, so their stream might never end. The search itself waits for the prepared ones.
         bool IsPrefixInUse(PrefixLocks.PrefixRange prefix) => _prefixes.FindOldest(prefix.Start, prefix.End) < holder.Age
             || _keys.HasOlderConflict(prefix.Start, prefix.End, writes: true, holder.Age)
-            || CanEnd(logged.FindHolder(prefix.Start, prefix.End, writes: false));
+            || (!holder.IsLoose && CanEnd(logged.FindHolder(prefix.Start, prefix.End, writes: false)));
 
         // Blocked clients wait for a prepared write too, so they must not keep the holder from learning that it is stuck.
         bool IsInUse(byte[] key) => HasOlder(holder.Age, key) || (logged.FindHolder(key, writes: false) is { } prepared
@@ -262,7 +282,11 @@ internal sealed class DraftLocks(PartitionReplica replica, LoggedLocks logged, C
 
         public required PrefixLocks.PrefixRange[] Prefixes { get; init; }
 
+        public required bool IsLoose { get; init; }
+
         public bool IsWhole { get; set; }
+
+        public bool HoldsAllKeys { get; set; }
 
         public long LeaseMicros { get; set; }
 
@@ -273,7 +297,7 @@ internal sealed class DraftLocks(PartitionReplica replica, LoggedLocks logged, C
         public (LogIndex Index, ulong SinceMs)? Turn { get; set; }
     }
 
-    private struct WriteSearch(NameLocks keys, PrefixLocks prefixes) : INameVisitor
+    private struct WriteSearch(NameLocks keys, PrefixLocks prefixes, uint createdTypes) : INameVisitor
     {
         public TransactionAge? Oldest { get; set; }
 
@@ -281,7 +305,7 @@ internal sealed class DraftLocks(PartitionReplica replica, LoggedLocks logged, C
         {
             if (isWritten)
             {
-                Add(keys.OldestInTheWay(name, writes: true), prefixes.FindOldest(name));
+                Add(keys.OldestInTheWay(name, writes: true), prefixes.FindOldest(name, createdTypes));
             }
         }
 

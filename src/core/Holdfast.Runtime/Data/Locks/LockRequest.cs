@@ -21,6 +21,7 @@ internal ref struct LockRequest
     private const byte WaitsForOlderFlag = 2;
     private const byte StopsTimeFlag = 4;
     private const byte HasPrefixesFlag = 8;
+    private const byte IsLooseFlag = 16;
 
     private ByteReader _keys;
 
@@ -32,6 +33,9 @@ internal ref struct LockRequest
     /// <summary>The prefixes that the holder searches. Drafts search only from <see cref="FeatureLevels.AtomicSearches"/> on.</summary>
     public byte[][] Prefixes { get; private init; }
 
+    /// <summary>Whether the prefixes hold only indexed keys (<see cref="PrefixLocks"/>).</summary>
+    public bool IsLoose { get; private init; }
+
     public static LockRequest Read(ReadOnlySpan<byte> value)
     {
         var reader = new ByteReader(value);
@@ -41,18 +45,22 @@ internal ref struct LockRequest
         {
             Age = age,
             StopsTime = (flags & StopsTimeFlag) != 0,
+            IsLoose = (flags & IsLooseFlag) != 0,
             Prefixes = (flags & HasPrefixesFlag) != 0 && value.Length <= MaxBytes ? ReadPrefixes(ref reader) : [],
             _keys = value.Length > MaxBytes ? new(WholePartition) : reader,
         };
     }
 
-    public static void WriteHeader(TransactionAge age, bool stopsTime, ArrayBufferWriter<byte> value, params byte[][] prefixes)
+    public static void WriteHeader(
+        TransactionAge age, bool stopsTime, ArrayBufferWriter<byte> value, byte[][]? prefixes = null, bool isLoose = false)
     {
+        prefixes ??= [];
         int prefixBytes = sizeof(uint) + prefixes.Sum(static prefix => sizeof(uint) + prefix.Length);
         var writer = new ByteWriter(value.GetSpan(HeaderBytes + prefixBytes));
         writer.UInt64(age.Ms);
         writer.UInt64(age.Tie);
-        writer.Byte((byte)(WaitsForOlderFlag | (stopsTime ? StopsTimeFlag : 0) | (prefixes.Length > 0 ? HasPrefixesFlag : 0)));
+        writer.Byte((byte)(WaitsForOlderFlag | (stopsTime ? StopsTimeFlag : 0) | (prefixes.Length > 0 ? HasPrefixesFlag : 0)
+            | (isLoose ? IsLooseFlag : 0)));
         if (prefixes.Length > 0)
         {
             writer.UInt32((uint)prefixes.Length);

@@ -64,6 +64,9 @@ internal sealed class KeyListings(KeySources sources, Workspace workspace)
 
     public List<ListedRange> Ranges { get; } = [];
 
+    /// <summary>How many searches had no result yet.</summary>
+    public int MissedSearches { get; private set; }
+
     /// <summary>The prefixes of the index that the next searches read.</summary>
     public byte[][] IndexPrefixes { get; set; } = [];
 
@@ -114,6 +117,7 @@ internal sealed class KeyListings(KeySources sources, Workspace workspace)
     {
         if (!workspace.TryQuery(request, out Reply reply))
         {
+            MissedSearches++;
             return Refuse("the result is being fetched"u8);
         }
 

@@ -153,6 +153,9 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
     /// <summary>Whether it has keys from other nodes, which a new attempt would have to fetch again.</summary>
     public bool HasFetchedData => _keys.Count > 0;
 
+    /// <summary>Whether a search has no result yet.</summary>
+    public bool AwaitsSearch => _openSearches > 0;
+
     /// <summary>Whether it has sent a search.</summary>
     public bool HasSearched { get; private set; }
 
@@ -326,6 +329,16 @@ internal sealed class KeySources(ScriptServices services, RoundMemory memory, lo
         }
 
         return Reply.TryRead(_queries[key].Span, out reply, out _) == OperationStatus.Done;
+    }
+
+    /// <summary>Drops the pages of KEYS and SCAN, so that the next run fetches them again. None may be in flight.</summary>
+    public void ForgetListings()
+    {
+        foreach (byte[] query in _queries.Keys)
+        {
+            _ = Request.TryRead(query, out Request request, out _);
+            _ = request.Operation is Operation.List or Operation.Scan && _queries.Remove(query);
+        }
     }
 
     /// <summary>Keeps the attempt's first reply to a local read and returns it, so that all runs see the same.</summary>
