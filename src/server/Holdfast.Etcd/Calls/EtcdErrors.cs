@@ -48,7 +48,7 @@ internal static class EtcdErrors
         // Only this text tells a client that its write may have been applied.
         { Outcome: Outcome.Unknown } or { Code: FaultCode.Timeout or FaultCode.SessionExpired } =>
             Of(StatusCode.Unavailable, "request timed out"),
-        { Code: FaultCode.NoLeader or FaultCode.Starting or FaultCode.Loading } => NoLeader,
+        { Code: FaultCode.NoLeader or FaultCode.Starting or FaultCode.Loading or FaultCode.Moved } => NoLeader,
         { Code: FaultCode.Stopping } => Stopped,
         { Code: FaultCode.Overloaded or FaultCode.TooManyRequests } => TooManyRequests,
         { Code: FaultCode.MemoryFull or FaultCode.DiskFull } => Of(StatusCode.ResourceExhausted, "mvcc: database space exceeded"),

@@ -39,6 +39,12 @@ public sealed class EtcdErrorsTests
         AssertRefused(text, () => throw EtcdErrors.Of(new Fault(fault, Outcome.NotApplied, "the detail")), code);
 
     [Fact]
+    public void Every_transient_fault_has_a_code_that_clients_retry() => Assert.All(
+        Enum.GetValues<FaultCode>().Where(static fault => fault.Row().IsPassing),
+        static fault => Assert.True(
+            EtcdErrors.Of(new Fault(fault, Outcome.NotApplied, "")).StatusCode is StatusCode.Unavailable or StatusCode.ResourceExhausted));
+
+    [Fact]
     public void A_write_that_may_have_been_applied_is_always_reported_as_timed_out() => Assert.All(
         Enum.GetValues<FaultCode>(),
         fault => AssertRefused(
