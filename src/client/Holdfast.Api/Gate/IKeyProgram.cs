@@ -18,6 +18,9 @@ public interface IKeyProgram
     /// <summary>The bytes of its last run's result, which it holds until the run has committed.</summary>
     long ResultBytes => 0;
 
+    /// <summary>Whether it is known to search. It then shares its commit only with other such programs, because it may be slow.</summary>
+    bool Searches => false;
+
     /// <summary>The caller's next program, which may run right after this one and share its commit.</summary>
     IKeyProgram? Following => null;
 

@@ -88,7 +88,7 @@ internal static class ScriptCommands
         {
             Report = ScriptReport.Of(ScriptReport.PartsFor(session)),
             IsQueuedCommand = true,
-            TakesEncodedReply = session.Replies.Spec.Group == SearchRows.Group,
+            IsQueuedSearch = session.Replies.Spec.Group == SearchRows.Group,
         };
         session.QueuingInto!.Take(run, cache: null);
     }

@@ -56,7 +56,7 @@ internal sealed class ScriptHost
         }
 
         _usesLegacyNumbers = LuaNumberSetting.ValueOf(_server) == SharedSettings.LegacyNumbers;
-        (_run, _budget, _repliesInResp3) = (run, budget, run.TakesEncodedReply && run.Resp3);
+        (_run, _budget, _repliesInResp3) = (run, budget, run.IsQueuedSearch && run.Resp3);
         var writer = new RespWriter(result, run.Resp3);
         try
         {
@@ -67,7 +67,7 @@ internal sealed class ScriptHost
             long garbageBytes = Math.Min(MaxGarbageBytes, Math.Min(Limits.MemoryBytes / 4, _server.Budget.Scripts.LimitBytes / 8));
             var limits = new LuaLimits(Steps: long.MaxValue, Limits.MemoryBytes, budget, garbageBytes);
             LuaValue value = run.Script.IsFunction ? RunFunction(run, limits) : RunScript(run, limits);
-            if (run.TakesEncodedReply && result.Length > 0)
+            if (run.IsQueuedSearch && result.Length > 0)
             {
                 budget.ChargeOutput(result.Length);
                 return;

@@ -24,8 +24,8 @@ internal sealed class ScriptRun(ScriptCaller caller, StoredScript script, byte[]
     /// <summary>Whether it stands for a command of a transaction, and is no client's script.</summary>
     public bool IsQueuedCommand { get; init; }
 
-    /// <summary>Whether that command writes its reply to <see cref="Result"/> itself, unless it fails.</summary>
-    public bool TakesEncodedReply { get; init; }
+    /// <summary>Whether that command is a search. It writes its reply to <see cref="Result"/> itself, unless it fails.</summary>
+    public bool IsQueuedSearch { get; init; }
 
     /// <summary>The keys that the caller names.</summary>
     public byte[][] Keys => keys;

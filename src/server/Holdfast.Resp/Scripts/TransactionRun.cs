@@ -58,6 +58,9 @@ internal sealed class TransactionRun(byte[] operations, byte[] key, IReadOnlyLis
     public string Name => string.Join(' ', scripts.Select(static script => script.Run.Name));
 
     /// <inheritdoc/>
+    public bool Searches => scripts.Any(static script => script.Run.IsQueuedSearch);
+
+    /// <inheritdoc/>
     public long Cost => _budget?.Cost ?? 0;
 
     /// <inheritdoc/>

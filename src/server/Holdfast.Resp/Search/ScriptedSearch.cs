@@ -25,7 +25,7 @@ internal sealed class ScriptedSearch(CopiesGate gate)
     /// <summary>Gives the script its reply. That of a queued command bypasses Lua, whose tables have no nulls and no order.</summary>
     public void Write(ChunkedBuffer reply, ValueOutput output)
     {
-        if (gate.Run is { TakesEncodedReply: true } queued)
+        if (gate.Run is { IsQueuedSearch: true } queued)
         {
             reply.CopyTo(queued.Result);
             output.Builder.Add((byte)'_', -1);

@@ -233,6 +233,25 @@ public sealed class SearchingScriptTests : IDisposable
         Assert.Empty(slow.Replies);
     }
 
+    [Fact]
+    public void A_script_does_not_wait_with_a_query_that_is_queued_behind_another()
+    {
+        Begin(nodes: 1, partitions: 1, new Counter(Operation.Put));
+        Assert.Equal(FaultCode.None, _client.Wait(Add("a:1")).Fault);
+        _cluster.Until(() => HasLocks);
+        (RecordingSink queued, RecordingSink quick, long beginMs) = (new(), new(), _cluster.NowMs);
+
+        var query = new Counter(Operation.Put) { Searches = true };
+        var other = new Counter(Operation.Put) { Queries = [], Key = "b:script" };
+        Assert.True(_cluster[0].Engine.Open(queued).TryRun(1, query, ["result"u8.ToArray()], timeoutMs: 0));
+        Assert.True(_cluster[0].Engine.Open(quick).TryRun(1, other, ["b:script"u8.ToArray()], timeoutMs: 0));
+        _cluster.Until(() => quick.Replies.Count > 0);
+
+        Assert.True(quick.Replies[0].IsDone);
+        Assert.InRange(_cluster.NowMs - beginMs, 0, 60);
+        Assert.True(IsRunning);
+    }
+
     [Theory]
     [InlineData(1, 1)]
     [InlineData(3, 2)]
@@ -390,6 +409,8 @@ public sealed class SearchingScriptTests : IDisposable
     private sealed class Counter(Operation? operation = null) : IKeyProgram
     {
         public IndexCatalog Catalog { get; init; } = CatalogOf("PREFIX 2 a: d: SCHEMA text TEXT");
+
+        public bool Searches { get; init; }
 
         public string Key { get; init; } = "result";
 

@@ -116,7 +116,7 @@ internal sealed class RoundRun(ScriptServices services, Workspace workspace, int
 
             call.AddNeededPartitions(workspace.NeededPartitions);
             call.HasMissedKeys |= !hadMisses;
-            call.HasSearched |= workspace.Listings.MissedSearches > missedSearches;
+            call.Searches |= workspace.Listings.MissedSearches > missedSearches;
             call.WantedBytes = script == call.Program ? workspace.WantedBytes : call.WantedBytes;
             return hasReturned && !workspace.LacksKey && !workspace.IsGivenUp;
         }

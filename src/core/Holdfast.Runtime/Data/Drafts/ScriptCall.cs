@@ -96,8 +96,8 @@ internal sealed class ScriptCall(EngineSession? session, ulong id, IKeyProgram? 
     /// <summary>Whether its scripts changed a key or published a message in the last run.</summary>
     public bool HasWritten { get; private set; }
 
-    /// <summary>Whether one of its runs has waited for a search.</summary>
-    public bool HasSearched { get; set; }
+    /// <summary>Whether its program is known to search, or one of its runs has waited for a search.</summary>
+    public bool Searches { get; set; } = program is { Searches: true };
 
     /// <summary>Whether its scripts searched in the last run, and did nothing else.</summary>
     public bool HasOnlySearched { get; set; }
@@ -256,6 +256,7 @@ internal sealed class ScriptCall(EngineSession? session, ulong id, IKeyProgram? 
         Refuse(self, FaultCode.Timeout, Outcome.NotApplied, Obstacle is { Move: not null }
             ? "the script timed out while its keys were moving to another partition"
             : Obstacle is not null ? "the script timed out while one of its keys was locked by another request"
+            : Searches ? "the transaction or script timed out during its queries; send fewer at once, or send them on their own"
             : HasMissedKeys ? "the script timed out while reading keys that it did not declare; pass them in KEYS"
             : IsLong ? "the long-running script timed out: either it had to wait for other long-running scripts, or its keys kept changing"
             : "the script timed out; possible causes: its keys were unavailable, its keys kept changing, or it used too many keys");

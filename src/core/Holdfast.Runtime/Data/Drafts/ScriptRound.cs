@@ -869,7 +869,7 @@ internal sealed class ScriptRound(
         }
 
         _hasSplit = true;
-        Predicate<ScriptCall> isBystander = call => !call.HasMissedKeys && !call.HasSearched && !Keys.WaitsForPartitionOf(call);
+        Predicate<ScriptCall> isBystander = call => !call.HasMissedKeys && !call.Searches && !Keys.WaitsForPartitionOf(call);
         if (!calls.TrueForAll(isBystander))
         {
             List<ScriptCall> bystanders = calls.FindAll(isBystander);

@@ -20,6 +20,7 @@ internal sealed class ScriptRunner : IDisposable
     private const int SpanningLine = -1;
     private const int KeylessLine = -2;
     private const int SnapshotLine = -3;
+    private const int SearchLine = -4;
 
     /// <summary>A forwarded call ends this much early, so that its sender learns that it was not applied.</summary>
     private const long ReturnMicros = 100_000;
@@ -237,7 +238,7 @@ internal sealed class ScriptRunner : IDisposable
             line = i == 0 || partition == line ? partition : SpanningLine;
         }
 
-        line = call.SearchesSnapshot ? SnapshotLine : line;
+        line = call.SearchesSnapshot ? SnapshotLine : call.Searches ? SearchLine : line;
         return _lines.GetValueOrDefault(line) ?? (_lines[line] = new ScriptLine(_waiting));
     }
 
