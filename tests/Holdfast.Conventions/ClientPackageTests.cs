@@ -25,6 +25,6 @@ public sealed partial class ClientPackageTests
     public void No_listed_type_leaves_the_client_package() => Assert.Empty(Listed.Except(Declared));
 
     // The optional part is the return type of a delegate.
-    [GeneratedRegex(@"^public ([a-z]+ )+(\S+ (?=\w+\())?(?<name>\w+)", RegexOptions.Multiline | RegexOptions.ExplicitCapture, 1000)]
+    [GeneratedRegex(@"^public ([a-z]+ )+(\S+ (?=\w+\())?(?<name>\w+)", RegexOptions.Multiline | RegexOptions.ExplicitCapture, 60_000)]
     private static partial Regex PublicType();
 }

@@ -34,12 +34,12 @@ public sealed partial class TidinessTests
         where pattern.IsMatch(line.Text)
         select $"{Repository.Relative(file)}:{line.Number}";
 
-    [GeneratedRegex(@"NotImplementedException|\bTODO\b|\bFIXME\b|\bHACK\b", RegexOptions.ExplicitCapture, 1000)]
+    [GeneratedRegex(@"NotImplementedException|\bTODO\b|\bFIXME\b|\bHACK\b", RegexOptions.ExplicitCapture, 60_000)]
     private static partial Regex Unfinished();
 
-    [GeneratedRegex(@"Thread\.Sleep\(|await Task\.Delay\((TimeSpan\.From|[0-9])", RegexOptions.ExplicitCapture, 1000)]
+    [GeneratedRegex(@"Thread\.Sleep\(|await Task\.Delay\((TimeSpan\.From|[0-9])", RegexOptions.ExplicitCapture, 60_000)]
     private static partial Regex FixedSleep();
 
-    [GeneratedRegex("#nullable disable", RegexOptions.ExplicitCapture, 1000)]
+    [GeneratedRegex("#nullable disable", RegexOptions.ExplicitCapture, 60_000)]
     private static partial Regex NullableOff();
 }

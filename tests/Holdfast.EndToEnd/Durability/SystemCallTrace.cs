@@ -83,18 +83,18 @@ internal sealed partial class SystemCallTrace
 
     private static double Seconds(string text) => double.Parse(text, CultureInfo.InvariantCulture);
 
-    [GeneratedRegex(@"^(?<thread>\d+) +(?<time>\d+\.\d+) (?<call>.*)$", RegexOptions.ExplicitCapture, 1000)]
+    [GeneratedRegex(@"^(?<thread>\d+) +(?<time>\d+\.\d+) (?<call>.*)$", RegexOptions.ExplicitCapture, 60_000)]
     private static partial Regex Line();
 
-    [GeneratedRegex(@"^fdatasync\(\d+<(?<file>[^>]*)>", RegexOptions.ExplicitCapture, 1000)]
+    [GeneratedRegex(@"^fdatasync\(\d+<(?<file>[^>]*)>", RegexOptions.ExplicitCapture, 60_000)]
     private static partial Regex Sync();
 
-    [GeneratedRegex(@"^<\.\.\. \w+ resumed>", RegexOptions.ExplicitCapture, 1000)]
+    [GeneratedRegex(@"^<\.\.\. \w+ resumed>", RegexOptions.ExplicitCapture, 60_000)]
     private static partial Regex Resumed();
 
-    [GeneratedRegex(@"= (?<result>\d+)(<[^>]*>)? <(?<took>\d+\.\d+)>$", RegexOptions.ExplicitCapture, 1000)]
+    [GeneratedRegex(@"= (?<result>\d+)(<[^>]*>)? <(?<took>\d+\.\d+)>$", RegexOptions.ExplicitCapture, 60_000)]
     private static partial Regex Done();
 
-    [GeneratedRegex(@"^p?writev?2?(64)?\((?<fd>\d+)<(?<file>[^>]*)>", RegexOptions.ExplicitCapture, 1000)]
+    [GeneratedRegex(@"^p?writev?2?(64)?\((?<fd>\d+)<(?<file>[^>]*)>", RegexOptions.ExplicitCapture, 60_000)]
     private static partial Regex Write();
 }

@@ -81,6 +81,6 @@ public sealed partial class LogTests(ITestOutputHelper output)
     private static Task SaysAsync(Cluster cluster, string what) => cluster.UntilAsync(
         $"node 0 says '{what}'", () => Task.FromResult(cluster[0].Log.Contains($" holdfast node 0: {what}", StringComparison.Ordinal)));
 
-    [GeneratedRegex(@"^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z [a-z]+ +\d{4} holdfast node 0: ", RegexOptions.None, 1000)]
+    [GeneratedRegex(@"^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z [a-z]+ +\d{4} holdfast node 0: ", RegexOptions.None, 60_000)]
     private static partial Regex Timed();
 }

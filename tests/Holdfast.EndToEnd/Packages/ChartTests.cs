@@ -152,9 +152,10 @@ public sealed partial class ChartTests : IAsyncLifetime, IDisposable
         }
     }
 
-    [GeneratedRegex(@"^ +args:\n( +- (?<line>.+)\n)+", RegexOptions.Multiline | RegexOptions.ExplicitCapture, 1000)]
+    [GeneratedRegex(@"^ +args:\n( +- (?<line>.+)\n)+", RegexOptions.Multiline | RegexOptions.ExplicitCapture, 60_000)]
     private static partial Regex Arguments();
 
-    [GeneratedRegex(@"kv-holdfast-(?<pod>[0-9]+)\.kv-holdfast-nodes\.default\.svc\.cluster\.local:8000", RegexOptions.ExplicitCapture, 1000)]
+    [GeneratedRegex(@"kv-holdfast-(?<pod>[0-9]+)\.kv-holdfast-nodes\.default\.svc\.cluster\.local:8000",
+        RegexOptions.ExplicitCapture, 60_000)]
     private static partial Regex PodAddress();
 }

@@ -95,7 +95,7 @@ public sealed partial class BenchCommandTests : IDisposable
     /// <summary>Matches a table row whose first figure is not zero.</summary>
     private static string Row(string title) => $@"\n\| {Regex.Escape(title)} \| [0.]*[1-9].*";
 
-    [GeneratedRegex(@"^    [a-z]+\b", RegexOptions.Multiline, 1000)]
+    [GeneratedRegex(@"^    [a-z]+\b", RegexOptions.Multiline, 60_000)]
     private static partial Regex Subcommand();
 
     // Much of each run is spent waiting, so they overlap.

@@ -63,14 +63,14 @@ public sealed partial class TutorialTests
         }
     }
 
-    [GeneratedRegex(@"^```(?<language>\w*)\n(?<code>.*?)^```", RegexOptions.Multiline | RegexOptions.Singleline, 1000)]
+    [GeneratedRegex(@"^```(?<language>\w*)\n(?<code>.*?)^```", RegexOptions.Multiline | RegexOptions.Singleline, 60_000)]
     private static partial Regex CodeBlocks();
 
-    [GeneratedRegex(@"\b800[0-2]\b", RegexOptions.None, 1000)]
+    [GeneratedRegex(@"\b800[0-2]\b", RegexOptions.None, 60_000)]
     private static partial Regex Ports();
 
     /// <summary>redis-cli prints the duration of a command from standard input that took half a second or more.</summary>
-    [GeneratedRegex(@"^\(\d+\.\d+s\)\n", RegexOptions.Multiline, 1000)]
+    [GeneratedRegex(@"^\(\d+\.\d+s\)\n", RegexOptions.Multiline, 60_000)]
     private static partial Regex Durations();
 
     private sealed record Step(string Command, string? Output);

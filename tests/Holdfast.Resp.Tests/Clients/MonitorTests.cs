@@ -204,6 +204,6 @@ public sealed partial class MonitorTests : IDisposable
         Assert.Equal((true, "", ""), (early.IsCutOff, early.Take(), late.Take()));
     }
 
-    [GeneratedRegex("\\+[0-9.]+ |\"", RegexOptions.None, 1000)]
+    [GeneratedRegex("\\+[0-9.]+ |\"", RegexOptions.None, 60_000)]
     private static partial Regex Decoration();
 }

@@ -132,7 +132,7 @@ public sealed partial class KeyEventConformanceTests
     private static string ByKey(IEnumerable<string> events) =>
         string.Join(' ', events.OrderBy(keyEvent => keyEvent.Split(':')[0], StringComparer.Ordinal));
 
-    [GeneratedRegex(@"__keyspace@(?<db>\d+)__:(?<key>\w+)\r\n\$\d+\r\n(?<event>\S+)\r\n", RegexOptions.ExplicitCapture, 1000)]
+    [GeneratedRegex(@"__keyspace@(?<db>\d+)__:(?<key>\w+)\r\n\$\d+\r\n(?<event>\S+)\r\n", RegexOptions.ExplicitCapture, 60_000)]
     private static partial Regex Message();
 
     private sealed record Step(string Command, string[] Events)

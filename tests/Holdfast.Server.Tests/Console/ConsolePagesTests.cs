@@ -105,6 +105,6 @@ public sealed partial class ConsolePagesTests(SiteHost host) : IClassFixture<Sit
 
     private Task<HttpResponseMessage> GetAsync(string path, params string[] headers) => host.SendAsync(HttpMethod.Get, path, headers);
 
-    [GeneratedRegex("(href|src)=\"(?<name>[0-9a-f]{16}/[^\"]+)\"", RegexOptions.ExplicitCapture, 1000)]
+    [GeneratedRegex("(href|src)=\"(?<name>[0-9a-f]{16}/[^\"]+)\"", RegexOptions.ExplicitCapture, 60_000)]
     private static partial Regex Names();
 }

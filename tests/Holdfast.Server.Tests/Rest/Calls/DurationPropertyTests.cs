@@ -40,6 +40,6 @@ public sealed partial class DurationPropertyTests
         return milliseconds <= (long)TimeSpan.FromDays(36_500).TotalMilliseconds ? milliseconds : null;
     }
 
-    [GeneratedRegex(@"\A(?<number>[0-9]+)(?<unit>ms|s|m|h|d)\z", RegexOptions.ExplicitCapture, 1000)]
+    [GeneratedRegex(@"\A(?<number>[0-9]+)(?<unit>ms|s|m|h|d)\z", RegexOptions.ExplicitCapture, 60_000)]
     private static partial Regex Form();
 }

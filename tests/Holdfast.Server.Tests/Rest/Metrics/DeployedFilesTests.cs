@@ -69,15 +69,16 @@ public sealed partial class DeployedFilesTests : HostedTest
         }
     }
 
-    [GeneratedRegex("""\b(?<name>(holdfast|process)_[a-z_]+)(\{(?<labels>[^}]*)\})?""", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex("""\b(?<name>(holdfast|process)_[a-z_]+)(\{(?<labels>[^}]*)\})?""",
+        RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Use();
 
-    [GeneratedRegex("""(?<label>\w+)=~?"(?<value>[^"]*)"?""", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex("""(?<label>\w+)=~?"(?<value>[^"]*)"?""", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Label();
 
-    [GeneratedRegex(@"- alert: (?<name>\w+)", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex(@"- alert: (?<name>\w+)", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Alert();
 
-    [GeneratedRegex(@"runbook_url: (?<link>\S+)", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex(@"runbook_url: (?<link>\S+)", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Runbook();
 }

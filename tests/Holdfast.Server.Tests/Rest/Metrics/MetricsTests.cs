@@ -172,7 +172,8 @@ public sealed partial class MetricsTests : HostedTest
         Has(text, "holdfast_nodes{state=\"up\"} 1");
     }
 
-    [GeneratedRegex("""^(?<name>[a-z_]+)(\{[a-z]+="[^"\\]*"(,[a-z]+="[^"\\]*")*\})? (?<value>\S+)$""", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex("""^(?<name>[a-z_]+)(\{[a-z]+="[^"\\]*"(,[a-z]+="[^"\\]*")*\})? (?<value>\S+)$""",
+        RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Sample();
 
     private static void Has(string text, string line) => Assert.Contains(line + "\n", text, StringComparison.Ordinal);

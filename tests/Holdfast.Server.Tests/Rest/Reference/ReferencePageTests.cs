@@ -88,18 +88,19 @@ public sealed partial class ReferencePageTests : HostedTest
     private static IEnumerable<string> ReadSources(string project) =>
         Directory.EnumerateFiles(Repository.PathOf($"src/{project}"), "*.cs", SearchOption.AllDirectories).Select(File.ReadAllText);
 
-    [GeneratedRegex(@"# HELP (?<name>\S+) (?<help>.+)\n# TYPE \S+ (?<type>\w+)\n(?<samples>[^#]*)", RegexOptions.ExplicitCapture, 1000)]
+    [GeneratedRegex(@"# HELP (?<name>\S+) (?<help>.+)\n# TYPE \S+ (?<type>\w+)\n(?<samples>[^#]*)", RegexOptions.ExplicitCapture, 60_000)]
     private static partial Regex MetricFamily();
 
-    [GeneratedRegex("""(?<=[{,])\w+(?==")""", RegexOptions.ExplicitCapture, 1000)]
+    [GeneratedRegex("""(?<=[{,])\w+(?==")""", RegexOptions.ExplicitCapture, 60_000)]
     private static partial Regex Label();
 
-    [GeneratedRegex("""(\bCode = |new (ProblemView|HostProblem)\(\s*|\sAdd\(\s*)"(?<code>[a-z-]+)",""", RegexOptions.ExplicitCapture, 1000)]
+    [GeneratedRegex("""(\bCode = |new (ProblemView|HostProblem)\(\s*|\sAdd\(\s*)"(?<code>[a-z-]+)",""",
+        RegexOptions.ExplicitCapture, 60_000)]
     private static partial Regex ProblemCode();
 
-    [GeneratedRegex(@"\bclass ExitStatus\b", RegexOptions.ExplicitCapture, 1000)]
+    [GeneratedRegex(@"\bclass ExitStatus\b", RegexOptions.ExplicitCapture, 60_000)]
     private static partial Regex ExitStatusClass();
 
-    [GeneratedRegex(@"const int \w+ = (?<status>\d+);", RegexOptions.ExplicitCapture, 1000)]
+    [GeneratedRegex(@"const int \w+ = (?<status>\d+);", RegexOptions.ExplicitCapture, 60_000)]
     private static partial Regex ExitStatus();
 }

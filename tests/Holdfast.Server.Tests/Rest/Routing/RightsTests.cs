@@ -216,7 +216,7 @@ public sealed partial class RightsTests : HostedTest
         Assert.Equal(allowed ? 200 : 403, await StatusAsync(request.Split(' ')[0], request.Split(' ')[1], null, "ada"));
     }
 
-    [GeneratedRegex(@"\{\w+\}", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex(@"\{\w+\}", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Segment();
 
     private async Task<int> StatusAsync(string method, string target, string? body, string caller)

@@ -78,9 +78,9 @@ public sealed partial class TargetPropertyTests
         return Encoding.ASCII.GetBytes(random.Chance(0.5) ? text : text.TrimEnd('='));
     }
 
-    [GeneratedRegex("%(?![0-9A-Fa-f]{2})", RegexOptions.None, 1000)]
+    [GeneratedRegex("%(?![0-9A-Fa-f]{2})", RegexOptions.None, 60_000)]
     private static partial Regex BrokenEscape();
 
-    [GeneratedRegex("%..", RegexOptions.Singleline, 1000)]
+    [GeneratedRegex("%..", RegexOptions.Singleline, 60_000)]
     private static partial Regex Escape();
 }

@@ -109,6 +109,7 @@ public sealed partial class HelpTests
     }
 
     /// <summary>A flag whose default is a value rather than a description.</summary>
-    [GeneratedRegex(@"\n  (?<flag>--[a-z-]+)(?:[^\n]|\n   )*?\[default: (?!detected|localhost)(?<value>[\w-]+)\]", RegexOptions.None, 1000)]
+    [GeneratedRegex(@"\n  (?<flag>--[a-z-]+)(?:[^\n]|\n   )*?\[default: (?!detected|localhost)(?<value>[\w-]+)\]",
+        RegexOptions.None, 60_000)]
     private static partial Regex LiteralDefault();
 }

@@ -37,7 +37,7 @@ public sealed partial class StalledExportTests
         }
     }
 
-    [GeneratedRegex("[0-9]{13}", RegexOptions.ExplicitCapture, 1000)]
+    [GeneratedRegex("[0-9]{13}", RegexOptions.ExplicitCapture, 60_000)]
     private static partial Regex Milliseconds();
 
     private sealed class LateClock : TimeProvider

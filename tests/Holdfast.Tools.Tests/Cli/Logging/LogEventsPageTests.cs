@@ -63,6 +63,6 @@ public sealed partial class LogEventsPageTests
         GeneratedPage.AssertCurrent("docs/reference/log-events.md", page.ToString(), Regenerate);
     }
 
-    [GeneratedRegex(@"(?<=\{)\w+(?=\})", RegexOptions.None, 1000)]
+    [GeneratedRegex(@"(?<=\{)\w+(?=\})", RegexOptions.None, 60_000)]
     private static partial Regex Placeholder();
 }

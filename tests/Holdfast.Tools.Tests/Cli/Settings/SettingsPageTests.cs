@@ -105,6 +105,6 @@ public sealed partial class SettingsPageTests
         page.Append("| ").AppendJoin(" | ", cells.Select(cell => cell.Replace("|", "\\|", StringComparison.Ordinal))).Append(" |\n");
 
     /// <summary>Flags, variables, URLs and address patterns, which the page shows as code.</summary>
-    [GeneratedRegex(@"--[a-z-]+|HOLDFAST_\w+|\w+://[\w/:]+|(?:HOST:PORT|NAME)(?:\[\S+\])?", RegexOptions.None, 1000)]
+    [GeneratedRegex(@"--[a-z-]+|HOLDFAST_\w+|\w+://[\w/:]+|(?:HOST:PORT|NAME)(?:\[\S+\])?", RegexOptions.None, 60_000)]
     private static partial Regex Code();
 }
